@@ -34,9 +34,15 @@ func installation(t *testing.T, version int) (root string, cfg python.Config) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { os.RemoveAll(root) })
+	chmodParents := func(mode os.FileMode) error {
+		return errors.Join(os.Chmod(root, mode), os.Chmod(root+"/keys", mode), os.Chmod(root+"/keys/current", mode))
+	}
+	t.Cleanup(func() {
+		_ = chmodParents(0o700)
+		os.RemoveAll(root)
+	})
 
-	for _, name := range []string{"data/secrets.key", "keys/current/executors.key", "reports/old"} {
+	for _, name := range []string{"data/belfry.json", "data/secrets.key", "keys/current/executors.key", "reports/old"} {
 		path := filepath.Join(root, name)
 		err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, nil, 0o600))
 	}
@@ -46,6 +52,8 @@ func installation(t *testing.T, version int) (root string, cfg python.Config) {
 	syscall.ForkLock.RLock() // else the child of another test may have the file open when it is executed
 	err = errors.Join(err, os.WriteFile(program, oldLandlock, 0o755))
 	syscall.ForkLock.RUnlock()
+
+	err = errors.Join(err, chmodParents(0o500)) // like /var/lib
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -181,14 +189,66 @@ func TestWithoutRootOnAnOlderLandlock(t *testing.T) {
 		completed(t, r, job(t, execute(fmt.Sprintf("return open(%q).read()", root+"/reports/old"))), new(any))
 	})
 
-	t.Run("errors name the remedy", func(t *testing.T) {
+	t.Run("data below a writable directory stays open, and is named", func(t *testing.T) {
 		root, cfg := installation(t, 4)
+		if err := os.Chmod(root, 0o700); err != nil {
+			t.Fatal(err)
+		}
 		r := open(t, cfg)
 
-		for name, want := range map[string]string{"/data/new": "files of functions elsewhere", "/new": "create a subdirectory"} {
-			err := failed(t, r, job(t, execute(fmt.Sprintf("open(%q, 'w')", root+name))), "PermissionError")
-			if !strings.Contains(err.Message, want) {
-				t.Errorf("%s: got the error %q, want %q in it", name, err.Message, want)
+		completed(t, r, job(t, execute(fmt.Sprintf("return open(%q, 'w').write('a')", root+"/a.csv"))), new(any))
+		for _, want := range []string{`including "` + root + `/data"`, "/var/lib/belfry", "add --sandbox restricted"} {
+			if !strings.Contains(r.SandboxGaps(), want) {
+				t.Errorf("the gaps are %q, want %q in them", r.SandboxGaps(), want)
+			}
+		}
+	})
+
+	t.Run("data in a directory of Write is named", func(t *testing.T) {
+		for _, level := range []python.Level{"", python.LevelRestricted} {
+			root, cfg := installation(t, 4)
+			cfg.Sandbox = level
+			cfg.Write = []string{root + "/data"}
+
+			if gaps := open(t, cfg).SandboxGaps(); !strings.Contains(gaps, root+"/data") || strings.Contains(gaps, "executors.key") {
+				t.Errorf("level %q: the gaps are %q, want only the data directory named", level, gaps)
+			}
+		}
+	})
+
+	t.Run("only the files of others are usable in the data directory", func(t *testing.T) {
+		root, cfg := installation(t, 4)
+		usable := []string{".pgpass", ".ssh/id", "statements/a", ".config/gcloud/a"}
+		closed := []string{
+			"secrets.key.new", "before-cluster/backup.tar", "cluster-init/progress.json", "nats.damaged-1/a", "snapshot",
+			"belfry-future", "tls.key", "disk/a", ".config/belfry/login",
+		}
+		create := func(names ...string) {
+			for _, name := range names {
+				path := filepath.Join(root, "data", name)
+				if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, nil, 0o600)); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		create(usable...)
+		create(closed...)
+		if err := errors.Join(os.Symlink("disk", root+"/data/state"), os.Symlink(".", root+"/data/alias")); err != nil {
+			t.Fatal(err)
+		}
+
+		cfg.Protected = append(cfg.Protected, root+"/data/tls.key")
+		r := open(t, cfg)
+		create("later")
+
+		write := execute("return open(kwargs['path'], 'a+').write('a')")
+		for _, name := range append(usable, ".ssh/known_hosts") {
+			completed(t, r, job(t, write).with(fmt.Sprintf(`{"path":"%s/data/%s"}`, root, name)), new(any))
+		}
+		for _, name := range append(closed, "later", "new", "alias/secrets.key") {
+			err := failed(t, r, job(t, write).with(fmt.Sprintf(`{"path":"%s/data/%s"}`, root, name)), "PermissionError")
+			if !strings.Contains(err.Message, "files of functions elsewhere") {
+				t.Errorf("%s: got the error %q, want the remedy in it", name, err.Message)
 			}
 		}
 	})

@@ -60,12 +60,18 @@ type sandboxes struct {
 	landlock       int  // the kernel's version of it, or 0
 	ownUsers       bool // workers have users of their own
 	protectProcess bool // the level process keeps functions from Config.Protected
+
+	knowsOwnFiles bool               // Config.Protected is set
+	exposed       map[Level][]string // for each level, those of its paths that stay open
 }
 
 // newSandboxes takes the level from the Config. Without one there, it takes the highest level up to restricted that this
 // machine supports, but see Config.NewInstallation. ownUsers says that workers have users of their own.
 func newSandboxes(cfg Config, found hello, ownUsers bool) (sandboxes, error) {
 	s := sandboxes{why: found.Levels, level: cfg.Sandbox, landlock: found.Landlock, ownUsers: ownUsers, protectProcess: found.ProtectProcess}
+	s.knowsOwnFiles = len(cfg.Protected) > 0
+	s.exposed = found.Exposed
+
 	if cfg.Sandbox != "" {
 		if why := s.why[cfg.Sandbox]; why != "" {
 			return sandboxes{}, fmt.Errorf("the sandbox %s is not available (%s): ask for a lower level with --sandbox", cfg.Sandbox, why)
@@ -107,6 +113,13 @@ func (s sandboxes) levelFor(want string) (Level, error) {
 		return "", fmt.Errorf("the function wants the sandbox %s, and this executor reaches %s (%s)", l, s.level, why)
 	}
 	return l, nil
+}
+
+// warnOfExposed logs that Config.Write opens Belfry's own files.
+func (s sandboxes) warnOfExposed(cfg Config) {
+	if s.level.limitsFiles() && len(s.exposed[s.level]) > 0 {
+		cfg.Logger.Warn("functions run in a weaker sandbox, because --write opens files of Belfry", "reason", s.gaps())
+	}
 }
 
 // warnOfPrivate logs that one private path opens the private files in all others. The kernel has no such right for a

@@ -2,6 +2,8 @@ package python
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -23,6 +25,11 @@ func (s sandboxes) gaps() string {
 	}
 
 	gaps := s.kernelGaps(s.level)
+	if s.level.limitsFiles() && len(s.exposed[s.level]) > 0 {
+		exposed := fmt.Sprintf("functions can use %s (move Belfry's data and keys out of the directories of --write)", s.exposedNames())
+		gaps = strings.TrimSuffix(exposed+"; "+gaps, "; ")
+	}
+
 	if gaps == "" {
 		return ""
 	}
@@ -31,14 +38,32 @@ func (s sandboxes) gaps() string {
 
 // ownFiles says how far a level below restricted protects Belfry's own files.
 func (s sandboxes) ownFiles() string {
-	switch {
-	case !s.protectProcess:
+	if !s.protectProcess {
 		return "including its data and keys"
-	case s.landlock < landlockTruncate:
-		return "except its data and keys, which they can only truncate (fixed in Linux 6.2)"
-	default:
-		return "except its data and keys"
 	}
+	if len(s.exposed[s.level]) > 0 {
+		return fmt.Sprintf("including %s (its data and keys are open below a directory that this user can write: "+
+			"move them to a place such as /var/lib/belfry)", s.exposedNames())
+	}
+
+	text := "except its data and keys"
+	if !s.knowsOwnFiles {
+		text += " (unless this user can write a directory above them: check with --data)"
+	}
+	if s.landlock < landlockTruncate {
+		text += ", which they can only truncate (fixed in Linux 6.2)"
+	}
+	return text
+}
+
+// exposedNames lists the protected paths that stay open. It quotes and cuts them, because the leader refuses a heartbeat
+// whose text is long or has control characters.
+func (s sandboxes) exposedNames() string {
+	var names []string
+	for _, path := range slices.Compact(slices.Sorted(slices.Values(s.exposed[s.level]))) {
+		names = append(names, strconv.QuoteToASCII(path))
+	}
+	return fmt.Sprintf("%.400s", strings.Join(names, ", "))
 }
 
 // remedy says how to reach the level restricted.

@@ -18,13 +18,18 @@ import (
 )
 
 // reachCode returns which files of the unit's machine a function can open.
-const reachCode = `def execute(current_user, **kwargs):
+// It tries every file of the data directory, so a name that datadir.py lacks fails the test.
+const reachCode = `import os
+
+def execute(current_user, **kwargs):
+    worker = os.path.dirname(os.getcwd())
+    data = [(os.path.join(at, name), "r+") for at, _, names in os.walk("/var/lib/belfry") for name in names if not at.startswith(worker)]
     reached = []
-    for path, mode in ("/var/lib/belfry/new", "w"), ("/var/lib/belfry/belfry.json", "r"), ("/mnt/secrets", "r"), ("/srv/reports/new", "w"):
+    for path, mode in *data, ("/var/lib/belfry/new", "w"), ("/var/lib/belfry/belfry.json", "r"), ("/mnt/secrets", "r"), ("/srv/reports/new", "w"):
         try:
             open(path, mode).close()
             reached.append(path)
-        except PermissionError:
+        except (PermissionError, FileNotFoundError):
             pass
     return " ".join(reached)
 `
@@ -59,20 +64,25 @@ func TestTheUnitsOnAnOlderLandlock(t *testing.T) {
 		}
 	}
 
+	pgpass := filepath.Join(p.Dir, ".pgpass")
+	if err := errors.Join(os.WriteFile(pgpass, nil, 0o600), os.Chown(pgpass, nobody, nobody)); err != nil {
+		t.Fatal(err)
+	}
+
 	check("new", "default", "", "executor local: in the sandbox restricted, .*truncate.*signal")
 
 	executor := start(p.Executor("own", readUnit(t, "belfry-exec.service").flags("--pool", "own", "--python", python)...))
-	check("standalone", "own", "/srv/reports/new", "executor own: .*add --sandbox restricted")
+	check("standalone", "own", "/var/lib/belfry/.pgpass /srv/reports/new", "executor own: .*add --sandbox restricted")
 
 	const identityOf050 = `{"mode": "standalone", "node": "local", "format": 3, "served": true}`
 	if err := errors.Join(executor.Stop(), p.Stop(), os.WriteFile(filepath.Join(p.Dir, datadir.IdentityFile), []byte(identityOf050), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	p.Start()
-	check("upgraded", "default", "/srv/reports/new", "executor local: .*add --sandbox restricted")
+	check("upgraded", "default", "/var/lib/belfry/.pgpass /srv/reports/new", "executor local: .*except its data.*add --sandbox restricted")
 
-	shown := string(must[[]byte](t)(exec.Command(p.Program, "exec", "check", "--python", python).Output()))
-	for _, want := range []string{"add --sandbox restricted", "can signal Belfry and other runs"} {
+	shown := string(must[[]byte](t)(exec.Command(p.Program, "exec", "check", "--data", "/srv/reports/data", "--python", python).Output()))
+	for _, want := range []string{`including "/srv/reports/data"`, "add --sandbox restricted", "can signal Belfry and other runs"} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("want %q in the output of exec check:\n%s", want, shown)
 		}

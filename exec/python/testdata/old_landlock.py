@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Python on a kernel with an older Landlock. Its file name gives the version, as in python-4. With 0 there is none.
 
-The real kernel enforces the rules. It treats a ruleset without newer rights as the older kernel does."""
+The real kernel enforces the rules. It treats a ruleset without newer rights as the older kernel does.
+The directories above this program count as read-only, so that its own can stand for /var/lib."""
 
 import os
 import runpy
@@ -10,6 +11,7 @@ import sys
 from typing import Any, Optional
 
 VERSION = int(sys.argv[0].rpartition("-")[2])
+DIRECTORY = os.path.dirname(os.path.realpath(sys.argv[0]))
 RIGHTS = {1: 13, 2: 14, 3: 15, 4: 15}.get(VERSION, 16)  # how many rights on files it knows: see landlock(7)
 
 
@@ -25,6 +27,12 @@ def create_ruleset(attr: Optional[bytes], size: int, flags: int) -> Any:
     return real_create_ruleset(attr, size, flags)
 
 
+def access(path: Any, mode: int, **options: Any) -> bool:
+    if mode & os.W_OK and DIRECTORY.startswith("%s/" % path):
+        return False
+    return real_access(path, mode, **options)
+
+
 if "-c" in sys.argv:
     os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
 
@@ -33,6 +41,8 @@ sys.path[0] = os.path.dirname(sys.argv[0])
 
 from belfry_shim import sandbox  # noqa: E402
 
+real_access = os.access
+os.access = access
 real_create_ruleset = sandbox._create_ruleset
 sandbox._create_ruleset = create_ruleset
 runpy.run_path(sys.argv[0], run_name="__main__")

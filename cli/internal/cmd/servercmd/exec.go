@@ -111,7 +111,10 @@ func checkCommand() cmdkit.Command {
 	return cmdkit.Command{
 		Name: "check", Usage: "show what an executor finds on this machine: Python, its packages, slots, sandboxes",
 		Example: "belfry exec check --python /opt/reports/bin/python",
-		Flags:   bind.Flags{slotsFlag(&cfg.Executor.Slots), pythonFlag(&cfg.Python.Python)},
+		Flags: bind.Flags{
+			slotsFlag(&cfg.Executor.Slots), pythonFlag(&cfg.Python.Python),
+			bind.Strings(&cfg.Python.Protected, "data", "also check whether the sandbox can keep functions from this data `DIR`"),
+		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			offer, err := executor.Check(ctx, cfg)
 			if err != nil {

@@ -49,7 +49,7 @@ class Hints:
         return hint
 
     def _of_protected(self, causes: list[BaseException]) -> str:
-        """Explains a denied path in or beside Belfry's own files, at the level process."""
+        """Explains a denied path among Belfry's own files, at the level process."""
         names = [name for cause in causes if isinstance(cause, PermissionError) for name in (cause.filename, cause.filename2)]
         denied = [os.path.realpath(os.fsdecode(name)) for name in names if isinstance(name, (str, bytes))] if self._protected else []
 
@@ -58,13 +58,6 @@ class Hints:
                 continue
             if within(path, self._protected):
                 return "the sandbox protects Belfry's data directory and keys: keep the files of functions elsewhere"
-
-            directory = os.path.dirname(path)
-            if any(within(protected, (directory,)) for protected in self._protected):
-                return (
-                    "the sandbox may be the reason: Belfry has its own files below %s, so functions cannot add or remove files "
-                    "directly in it; create a subdirectory for them, and reload the executor" % directory
-                )
         return ""
 
     def _of_sandbox(self, causes):

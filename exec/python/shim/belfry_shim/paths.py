@@ -91,6 +91,15 @@ def contains(directory: str, path: str) -> bool:
     return within(os.path.realpath(path), (os.path.realpath(directory),))
 
 
+def below_writable(path: str, protected: Sequence[str]) -> bool:
+    """Whether this user can create files in a directory above a path, other than a protected one. Pass paths without links."""
+    while path != "/":
+        path = os.path.dirname(path)
+        if not within(path, protected) and os.access(path, os.W_OK | os.X_OK):
+            return True
+    return False
+
+
 def around(path: str, protected: Sequence[str]) -> Iterator[str]:
     """Yields paths that cover all that is below a path now, except the protected paths. Pass paths without links.
 

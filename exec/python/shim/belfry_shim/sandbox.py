@@ -23,7 +23,7 @@ import struct
 import sys
 from collections.abc import Iterator
 
-from belfry_shim import limits, mounts, paths, user
+from belfry_shim import datadir, limits, mounts, paths, user
 from belfry_shim.libc import ctypes, libc as _libc, reason
 
 LEVELS = ("none", "process", "restricted", "isolated")
@@ -52,7 +52,8 @@ class Sandbox:
     what they read. Paths are opened anew for each worker, as files may have been replaced.
 
     `protected` are Belfry's own files. Only Landlock keeps workers with the executor's user from them. If
-    `protect_process` is true, it also does so at the level process.
+    `protect_process` is true, it also does so at the level process. `exposed` has for each level those that
+    stay open, because functions may create files above them.
     """
 
     def __init__(self, own_user, own_users, group, read, write, protected, protect_process):
@@ -76,6 +77,12 @@ class Sandbox:
         # Version 1 refuses every move between directories, and code at the level process may rely on those.
         self.protect_process = protect_process and own_user is None and self.abi >= 2
 
+        real = [os.path.realpath(path) for path in self.protected]
+        granted = [path for path in self.protected if any(paths.contains(directory, path) for directory in write)]
+        reachable = [path for path, at in zip(self.protected, real) if path in granted or paths.below_writable(at, real)]
+        self.exposed = {"process": reachable, "restricted": granted, "isolated": granted}
+        self.foreign = tuple(datadir.foreign(real))  # listed once, so that later files are closed
+
     def tried(self):
         """Tries each level. Returns for each why it cannot be entered, or "". A level that fails is tried
         a second time, because the machine may have been busy."""
@@ -92,7 +99,7 @@ class Sandbox:
         """Returns the real paths that a level protects. Links may change, as those of Kubernetes' secrets do."""
         if level == "none" or level == "process" and not self.protect_process:
             return []
-        return [os.path.realpath(path) for path in self.protected]
+        return [os.path.realpath(path) for path in self.protected if path not in self.exposed[level]]
 
     def _tried(self, level):
         r, w = os.pipe()
@@ -203,7 +210,8 @@ class Sandbox:
         handled = _ALL[min(self.abi, len(_ALL) - 1)] & ~(_EXECUTE | _READ_DIR | _IOCTL_DEV)
         ruleset: int = _create_ruleset(struct.pack("=Q", handled), 8, 0)
 
-        for path in paths.around("/", protected):
+        foreign = [path for path in self.foreign if not os.path.islink(path)]  # a rule would open a link's target
+        for path in (*paths.around("/", protected), *foreign):
             try:
                 _allow(ruleset, path, handled)
             except OSError:
