@@ -172,6 +172,9 @@ func runWithLateAnswer(t *testing.T, r *python.Runtime, j *testRun, worker int) 
 			if <-ctx.Done(); !errors.Is(ctx.Err(), context.Canceled) {
 				t.Error("the code has not ended")
 			}
+			if !watchExit(t, worker)() {
+				t.Error("the worker has not exited")
+			}
 			return wire.CallbackResult{ID: "sci_1"}, nil
 		},
 	})
