@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/internal/releases"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 var record = flag.String("record", "", "write what the present code offers to testdata, as the release with this `name`")
@@ -32,17 +33,19 @@ func TestTheRecordsAreThoseOfTheReleases(t *testing.T) {
 }
 
 func TestNothingThatAReleaseOfferedIsGone(t *testing.T) {
-	now := offered(t)
+	setting.Long(t)
 	if *record != "" {
-		now.write(t, filepath.Join("testdata", *record))
+		writeRecord(t, filepath.Join("testdata", *record))
 		return
 	}
 
-	lastBreaking := read(t, filepath.Join("testdata", lastBreakingRelease))
+	now, released := offers(t)
 	for _, release := range releases.All() {
 		t.Run(release, func(t *testing.T) {
-			old := read(t, filepath.Join("testdata", release))
-			checkNoNewEntry(t, release, lastBreaking.packages.breaks(old.packages))
+			old := released[release]
+			if len(knownBreaks(t, release)) > 0 {
+				checkNoNewEntry(t, release, released[lastBreakingRelease].packages.breaks(old.packages))
+			}
 
 			list := allowed()[release]
 			used := make([]bool, len(list))
@@ -70,9 +73,23 @@ type offer struct {
 	lines    []string
 }
 
-func offered(t *testing.T) offer {
-	return offer{declarationsOf(t, moduleDir).importable(t), slices.Concat(commands(t), verbs(), pythonNames(t))}
+// offers returns what the present code offers, and what each release did.
+func offers(t *testing.T) (now offer, released map[string]offer) {
+	const present = "present"
+	versions := map[string]declarations{present: declarationsOf(t, moduleDir)}
+	for _, release := range releases.All() {
+		versions[release] = readDeclarations(t, filepath.Join("testdata", release))
+	}
+	checked := importable(t, versions)
+
+	released = map[string]offer{}
+	for _, release := range releases.All() {
+		released[release] = offer{checked[release], readLines(t, filepath.Join("testdata", release))}
+	}
+	return offer{checked[present], offeredLines(t)}, released
 }
+
+func offeredLines(t *testing.T) []string { return slices.Concat(commands(t), verbs(), pythonNames(t)) }
 
 // missing lists what old offers and the present code lacks.
 func (now offer) missing(t *testing.T, old offer) (gone []string) {
@@ -86,20 +103,20 @@ func (now offer) missing(t *testing.T, old offer) (gone []string) {
 
 const linesFile = "offer.txt"
 
-func (now offer) write(t *testing.T, dir string) {
+func writeRecord(t *testing.T, dir string) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	declarationsOf(t, moduleDir).write(t, dir)
-	if err := os.WriteFile(filepath.Join(dir, linesFile), joined(now.lines), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, linesFile), joined(offeredLines(t)), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func read(t *testing.T, dir string) offer {
+func readLines(t *testing.T, dir string) []string {
 	text, err := os.ReadFile(filepath.Join(dir, linesFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return offer{readDeclarations(t, dir).importable(t), split(text)}
+	return split(text)
 }

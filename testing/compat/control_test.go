@@ -40,7 +40,8 @@ func TestEachKindOfBreakIsFound(t *testing.T) {
 		"signature": "func F(...int) {}",
 	})
 
-	got := now.importable(t).breaks(readDeclarations(t, recorded).importable(t))
+	versions := importable(t, map[string]declarations{"old": readDeclarations(t, recorded), "now": now})
+	got := versions["now"].breaks(versions["old"])
 
 	want := []string{
 		"Go field.T.B: removed",

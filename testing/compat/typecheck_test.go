@@ -26,21 +26,44 @@ type checker struct {
 	checked   map[string]*types.Package
 }
 
-// importable returns the packages of which other modules can use a name.
-func (all declarations) importable(t *testing.T) packages {
-	c := &checker{t: t, positions: token.NewFileSet(), files: map[string][]*ast.File{}, checked: map[string]*types.Package{}}
-	libraries := c.parse(all)
-	for _, library := range loadForLinux(t, ".", gopackages.NeedName|gopackages.NeedTypes, libraries...) {
-		if len(library.Errors) == 0 {
-			c.checked[library.PkgPath] = library.Types
-		}
+// importable returns, for each version of a module, the packages of which other modules can use a name.
+// The versions share their libraries, since loading those takes most of the time.
+func importable(t *testing.T, versions map[string]declarations) map[string]packages {
+	checkers := map[string]*checker{}
+	var imports []string
+	for name, all := range versions {
+		checkers[name] = &checker{t: t, positions: token.NewFileSet(), files: map[string][]*ast.File{}}
+		imports = append(imports, checkers[name].parse(all)...)
 	}
 
+	libraries := loadLibraries(t, imports)
+
+	found := map[string]packages{}
+	for name, c := range checkers {
+		c.checked = maps.Clone(libraries)
+		found[name] = c.importable()
+	}
+	return found
+}
+
+// loadLibraries returns those of the packages that the module still requires.
+func loadLibraries(t *testing.T, imports []string) map[string]*types.Package {
+	libraries := map[string]*types.Package{}
+	slices.Sort(imports)
+	for _, library := range loadForLinux(t, ".", gopackages.NeedName|gopackages.NeedTypes, slices.Compact(imports)...) {
+		if len(library.Errors) == 0 {
+			libraries[library.PkgPath] = library.Types
+		}
+	}
+	return libraries
+}
+
+func (c *checker) importable() packages {
 	found := packages{}
 	for importPath := range c.files {
 		p, err := c.Import(importPath)
 		if err != nil {
-			t.Fatal(err)
+			c.t.Fatal(err)
 		}
 		public := p.Name() != "main" && !strings.Contains(importPath+"/", "/internal/")
 		if public && slices.ContainsFunc(p.Scope().Names(), token.IsExported) {
