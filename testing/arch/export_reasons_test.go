@@ -1,0 +1,19 @@
+package arch
+
+const exportReasonsFile = "testing/arch/export_reasons_test.go"
+
+// exportReasons says why each name that is new since the last release can be neither unexported nor below internal/.
+// A key looks like "exec.New" or "exec.Config.Slots". Each release begins with an empty list.
+func exportReasons() map[string]string {
+	return map[string]string{
+		"exec/process.Offer.DefaultGaps":     "cli prints it in exec check",
+		"exec/python.Config.NewInstallation": "node chooses the stricter sandbox for a new data directory",
+		"exec/python.Config.Protected":       "node and exec/process name the files that functions must not reach",
+		"exec/python.Offer.Gaps":             "cli prints it in exec check",
+		"exec/python.Runtime.SandboxGaps":    "exec and exec/process report the missing protections",
+		"exec/wire.Heartbeat.SandboxGaps":    "executors send it to the leader as JSON",
+		"node.Config.Protected":              "cli names the files of its flags that contain secrets",
+		"node/datadir.Identity.Sandboxed":    "node stores it in belfry.json",
+		"node/scheduler.Status.SandboxGaps":  "the status of the cluster shows it",
+	}
+}
