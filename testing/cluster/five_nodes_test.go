@@ -68,23 +68,21 @@ func TestFiveFoundersShrinkToFour(t *testing.T) {
 
 // Five nodes of a former release have three copies, and get five with the upgrade.
 func TestUpgradesToFiveCopies(t *testing.T) {
-	if !strings.Contains(os.Getenv("UPGRADE_FROM"), releaseOfSteps) {
-		t.Skip("make upgrade runs this test")
-	}
+	setting.Long(t)
 	t.Parallel()
 	m := cluster.NewMembers(t, 5, "--no-exec")
-	for _, p := range m.Nodes {
-		p.Program = cluster.Release(t, releaseOfSteps)
-	}
-	m.Start()
-	users := &testUsers{t: t, m: m}
-	users.create(3)
-	stopAll(t, m)
-	for _, p := range m.Nodes {
-		p.Program = ""
-	}
+	data := releaseData{release: releaseOfSteps, name: "five-nodes", nodes: m.Nodes, write: func(program, _ string) {
+		useProgram(m, m.Nodes, program)
+		m.Start()
+		(&testUsers{t: t, m: m}).create(3)
+	}}
+	data.load(t)
+
 	m.Start()
 	waitCopies(t, m, 5)
+
+	users := &testUsers{t: t, m: m, ids: []string{"u0", "u1", "u2"}}
+	users.checkReads()
 	loseTwo(t, m, users)
 }
 

@@ -33,7 +33,7 @@ func runHasEnded(run api.Run) bool { return run.Status == api.Completed || run.S
 
 // followUps schedules an item outside of steps, one in a step that ends, and one in a step whose tries fail in the release.
 const followUps = `import valstorm
-def mail(name): return valstorm.schedule("mail", after="1d", name=name).id
+def mail(name): return valstorm.schedule("mail", after="25000d", name=name).id
 def tried():
     made = mail("second")
     if not hasattr(valstorm, "aio"):  # the release lacks it
@@ -45,21 +45,21 @@ def execute(current_user, **data):
 `
 
 // The release gave items ids without their step. A run of it finds its items, and its later steps get their own.
-func TestARunOfTheFirstReleaseWithStepsFindsItsItems(t *testing.T) {
+func TestUpgradesKeepTheItemsOfTheFirstReleaseWithSteps(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t)
-	newest := p.Program
-	p.Program = cluster.Release(t, "d5bd543")
-	p.Start()
-	create(t, p.Client(api.Admin), "mail", "def execute(current_user, **data): pass")
-	mustRun(t, p, "function", "create", "--name", "f", "--retry", "100", "--file", tempFile(t, "f.py", followUps))
-	mustRun(t, p, "function", "run", "f", "--key", "k")
-	runOfKey(t, p, "k", "waits for its next try", func(run api.Run) bool { return run.RetryAt != 0 })
-	if err := p.Stop(); err != nil {
-		t.Fatal(err)
-	}
-	p.Program = newest
+	data := releaseData{release: releaseOfSteps, name: "scheduled-items", nodes: []*cluster.Process{p}, write: func(program, _ string) {
+		p.Program = program
+		p.Start()
+
+		create(t, p.Client(api.Admin), "mail", "def execute(current_user, **data): pass")
+		mustRun(t, p, "function", "create", "--name", "f", "--retry", "100", "--file", tempFile(t, "f.py", followUps))
+		mustRun(t, p, "function", "run", "f", "--key", "k")
+		runOfKey(t, p, "k", "waits for its next try", func(run api.Run) bool { return run.RetryAt != 0 })
+	}}
+	data.load(t)
+
 	p.Start()
 	run := runOfKey(t, p, "k", "has ended", runHasEnded)
 	items := cluster.Judge(t, p.Conn()).Items

@@ -1,8 +1,6 @@
 package cluster_test
 
 import (
-	"os"
-	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -14,47 +12,69 @@ import (
 func TestAClusterStartsWithoutItsFounders(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	restartWithoutFounders(t, "")
+	m := newFoundersAndSuccessors(t)
+	replaceFounders(t, m)
+	stopAll(t, m)
+
+	startSuccessors(t, m)
 }
 
 // The directories of such a cluster start, too, if a former release wrote them.
 func TestUpgradesWithoutTheFounders(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	for _, from := range []string{releaseOfSteps, releaseOfBackups} {
 		t.Run("from "+from, func(t *testing.T) {
-			if !strings.Contains(os.Getenv("UPGRADE_FROM"), from) {
-				t.Skip("make upgrade runs this test")
-			}
-			restartWithoutFounders(t, cluster.Release(t, from))
+			t.Parallel()
+			m := newFoundersAndSuccessors(t)
+			data := releaseData{release: from, name: "replaced-founders", nodes: m.Nodes[3:], write: func(program, _ string) {
+				founders := *m // they would wait for the successors if they knew their addresses
+				founders.Nodes = m.Nodes[:3]
+				useProgram(&founders, founders.Nodes, program)
+				useProgram(m, m.Nodes[3:], program)
+
+				replaceFounders(t, m)
+			}}
+			data.load(t)
+
+			startSuccessors(t, m)
 		})
 	}
 }
 
-// restartWithoutFounders replaces the founders one by one, while the nodes run a program; "" is the present one. Then it
-// stops all nodes, and starts them with the present program.
-func restartWithoutFounders(t *testing.T, program string) {
+// newFoundersAndSuccessors prepares three founders, and three nodes that join later.
+func newFoundersAndSuccessors(t *testing.T) *cluster.Members {
 	t.Helper()
 	m := cluster.NewMembers(t, 3, "--no-exec")
-	for _, p := range m.Nodes {
-		p.Program = program
+	for range 3 {
+		m.AddTo("--no-exec")
 	}
-	m.Start()
-	users := &testUsers{t: t, m: m}
-	users.create(3)
-	for n, founder := range m.Nodes[:3] {
-		joiner := m.AddTo("--no-exec")
-		joiner.Program = program
-		joiner.Start()
+	return m
+}
+
+// replaceFounders starts the founders, creates three users, and replaces the founders one by one.
+func replaceFounders(t *testing.T, m *cluster.Members) {
+	t.Helper()
+	founders := m.Nodes[:3]
+	m.StartOf(founders...)
+	(&testUsers{t: t, m: m}).create(3)
+
+	for n, successor := range m.Nodes[3:] {
+		successor.Start()
 		waitSettled(t, m, 4)
-		remove(t, m.Nodes[3+n].Client(api.Admin), founder)
-		founder.Kill()
+
+		remove(t, successor.Client(api.Admin), founders[n])
+		founders[n].Kill()
 	}
+}
+
+// startSuccessors starts the cluster without its founders. It must have their users, and store another.
+func startSuccessors(t *testing.T, m *cluster.Members) {
+	t.Helper()
 	m.Nodes = m.Nodes[3:]
-	stopAll(t, m)
-	for _, p := range m.Nodes {
-		p.Program = ""
-	}
 	m.Start()
+
+	users := &testUsers{t: t, m: m, ids: []string{"u0", "u1", "u2"}}
 	users.create(1)
 	users.checkReads()
 }

@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -13,13 +14,49 @@ import (
 	"github.com/belfryhq/belfry/node/clusterkey"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/internal/oidcmock"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-func TestUpgradesKeepSSOWorking(t *testing.T) {
-	if !strings.Contains(os.Getenv("UPGRADE_FROM"), releaseOfBackups) {
-		t.Skip("make upgrade runs this test")
+// A login of the first release with single sign-on has created a user. The person's issuer and subject still lead to it.
+func TestUpgradesKeepTheUsersOfSSO(t *testing.T) {
+	provider, node := prepareSSO(t, oidcmock.Okta())
+	data := releaseData{release: releaseOfBackups, name: "sso", nodes: []*cluster.Process{node}, write: func(program, dir string) {
+		node.Program = program
+		node.Start()
+
+		user := sso{doorsOf(t, node), provider}.admitted(grace())
+		writeDataFile(t, filepath.Join(dir, "user"), []byte(user["id"]))
+		writeDataFile(t, filepath.Join(dir, "issuer"), []byte(provider.Issuer))
+	}}
+	dir := data.load(t)
+	user := string(must[[]byte](t)(os.ReadFile(filepath.Join(dir, "user"))))
+	formerIssuer := string(must[[]byte](t)(os.ReadFile(filepath.Join(dir, "issuer"))))
+
+	node.Start()
+	s := sso{doorsOf(t, node), provider}
+	link := func(issuer string) {
+		s.do("user.identity_link", fmt.Sprintf(`{"id":%q,"issuer":%q,"subject":%q}`, user, issuer, grace().Subject))
 	}
+
+	// A link stores nothing if the identity already leads to the user.
+	s.unchanged(func() { link(formerIssuer) })
+
+	// The provider has another port than in the stored data, and so another issuer.
+	link(provider.Issuer)
+	if got := s.admitted(grace())["id"]; got != user {
+		t.Errorf("the person logs in as %s, want %s", got, user)
+	}
+	cluster.Judge(t, s.log)
+}
+
+func TestUpgradesKeepSSOWorking(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	forEachRollingRelease(t, logInDuringUpgrade)
+}
+
+func logInDuringUpgrade(t *testing.T, from string) {
 	provider := oidcmock.Start(t, oidcmock.Okta())
 	m := cluster.NewMembers(t, 3, slices.Concat([]string{"--no-exec", "--url", "http://localhost"}, provider.Flags())...)
 	key := clusterkey.New()
@@ -30,7 +67,7 @@ func TestUpgradesKeepSSOWorking(t *testing.T) {
 	}
 
 	old, current := m.Nodes[0], m.Nodes[1]
-	old.Program = cluster.Release(t, releaseOfBackups)
+	old.Program = cluster.Release(t, from)
 	m.Start()
 	s := sso{doorsOf(t, current), provider}
 	person := grace()
@@ -56,8 +93,11 @@ func TestUpgradesKeepSSOWorking(t *testing.T) {
 	link := func() httpAnswer {
 		return s.send("POST /api/user/identity_link", `{"id":"admin","identity":"`+user+`"}`, bearer(s.admin)...)
 	}
-	if a := link(); !a.refusedWith(api.UpgradePending) {
-		t.Errorf("a link in a mixed cluster gets %d %s, want upgrade_pending", a.status, a.body)
+	if from == releaseOfBackups { // it has no links
+		a := link()
+		if !a.refusedWith(api.UpgradePending) {
+			t.Errorf("a link in a mixed cluster gets %d %s, want upgrade_pending", a.status, a.body)
+		}
 	}
 
 	if err := old.Stop(); err != nil {

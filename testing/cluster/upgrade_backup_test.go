@@ -19,7 +19,7 @@ func (u *upgrade) backUp(p *cluster.Process) releaseBackup {
 	u.t.Helper()
 	saved := releaseBackup{file: filepath.Join(u.t.TempDir(), "belfry.tar"), commits: cluster.Commits(u.t, p.Conn())}
 
-	out, err := exec.CommandContext(u.t.Context(), u.before, "--nats", p.URL, "backup", saved.file).CombinedOutput()
+	out, err := exec.CommandContext(u.t.Context(), p.Program, "--nats", p.URL, "backup", saved.file).CombinedOutput()
 	if err != nil {
 		u.t.Fatalf("the backup of the former release fails: %v: %s", err, out)
 	}

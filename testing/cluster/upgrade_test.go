@@ -52,6 +52,20 @@ func releasesToRun() []string {
 	return []string{releases.Last()}
 }
 
+// forEachRollingRelease runs a test for those of releasesToRun that can form a cluster with the present program.
+func forEachRollingRelease(t *testing.T, test func(t *testing.T, from string)) {
+	for _, from := range releasesToRun() {
+		if !hasFormat3(from) {
+			continue
+		}
+
+		t.Run("from "+from, func(t *testing.T) {
+			t.Parallel()
+			test(t, from)
+		})
+	}
+}
+
 // upgradeCallers create items at the same time.
 const upgradeCallers = 4
 

@@ -19,11 +19,12 @@ def execute(current_user, **data):
 
 const waitingSteps = `[
   {"name": "first", "function": "echo", "data": {"n": 1}},
-  {"name": "answer", "wait": {"signal": ["approved"], "timeout": "1d"}},
+  {"name": "answer", "wait": {"signal": ["approved"], "timeout": "25000d"}},
   {"name": "last", "when": "steps.answer.result.name == 'approved'", "function": "echo", "data": {"n": "{{ steps.first.result.n + 1 }}"}}
 ]`
 
 // beginWaits leaves a function, an automation and the item of a rule waiting, if the former release has steps.
+// They wait for 68 years, so that stored data stays valid.
 func (u *upgrade) beginWaits(p *cluster.Process) {
 	u.t.Helper()
 	if !u.steps {
@@ -36,7 +37,7 @@ func (u *upgrade) beginWaits(p *cluster.Process) {
 		{"function", "run", "waits", "--key", "function"},
 		{"automation", "run", "waits", "--key", "automation"},
 		{"run", "signal", "--key", "function", "early", "--data", `{"n":3}`},
-		{"rule", "create", "--name", "alarm", "--subject", "down", "--key", "alarm", "--after", "1d", "--function", "echo", "--cancel-on", "up"},
+		{"rule", "create", "--name", "alarm", "--subject", "down", "--key", "alarm", "--after", "25000d", "--function", "echo", "--cancel-on", "up"},
 		{"message", "send", "down"},
 	} {
 		mustRun(u.t, p, command...)
