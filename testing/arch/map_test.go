@@ -191,6 +191,7 @@ func packages() []entry {
 		{path: "testing/arch", sentence: "tests of the architecture"},
 		{path: "testing/compat", imports: everything, sentence: "fails if something is gone that a release offered"},
 		{path: "testing/internal/releases", sentence: "lists the releases, and builds them from git's history"},
+		{path: "testing/internal/promises", imports: everything, sentence: "runs the tests of the last release against the present program"},
 		{path: "testing/internal/effects", imports: everything, sentence: "tests what functions do where features meet"},
 		{path: "testing/internal/openapi", imports: "eventlog node/api node/access node/command", sentence: "describes the API in OpenAPI and in Markdown"},
 		{path: "testing/internal/timecases", imports: everything, sentence: "the times and durations that Go and Python must read alike"},
