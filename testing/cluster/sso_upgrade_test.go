@@ -116,11 +116,18 @@ func logInDuringUpgrade(t *testing.T, from string) {
 // logInAcross begins a login on one node and finishes it on another, as behind a load balancer. It returns the user.
 func logInAcross(t *testing.T, from, to *cluster.Process) string {
 	t.Helper()
-	b := newSSOBrowser(t, from.HTTP)
-	page := b.begin("/runs")
+	var b *ssoBrowser
 
-	b.node = to.HTTP
-	b.finish(page)
+	// A login also fails with the reason "provider" if the cluster cannot store the session, as during an election.
+	wait.Until(t, "the provider and the cluster are available for a login", func() bool {
+		b = newSSOBrowser(t, from.HTTP)
+		page := b.begin("/runs")
+
+		b.node = to.HTTP
+		b.finish(page)
+		return !strings.Contains(b.at, "failed=provider")
+	})
+
 	if b.at != "/runs" {
 		t.Fatalf("a login from %s to %s ends at %s:\n%s", from.Name, to.Name, b.at, to.Stderr())
 	}
