@@ -4,7 +4,7 @@
 
 # It skips only the tests that simulate months.
 race: ## run the tests with the race detector, RACE_TIMES (1) times
-	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS) ./testing/internal/libraries)
+	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS) ./testing/internal/libraries ./testing/internal/promises)
 	$(LONG) -race -p 1 -parallel 4 $(PROGRAMS)
 
 # A directory with the interpreter as python3 goes first in PATH: tests take that one.
@@ -95,10 +95,10 @@ cuts: ## kill -9 at each step of CUTS (5) cuts of history, alone and in a cluste
 	CUTS=$(or $(CUTS),5) $(GO) test -count=1 -run TestCuts -v -timeout 0 ./testing/cluster
 	CUT_ITEMS=100000 CUT_RUNS=1000 CUT_TIMES=100 $(GO) test -count=1 -run SurvivesManyCuts -v -timeout 0 ./node/scheduler
 
-# After 4,200 messages the nodes have compared their states. make check upgrades from the last three releases, with fewer.
-UPGRADE_FROM ?= e03f9a2 1c2c33a d5bd543 dc8552f8
+# After 4,200 messages the nodes have compared their states. make check upgrades from the last release, with fewer.
+UPGRADE_FROM ?= all
 UPGRADE_MESSAGES ?= 4200
 ROLLING_RATE ?= 50
 upgrade: ## upgrade three nodes under load: one by one to a next release, and from each commit of UPGRADE_FROM (all releases)
 	ROLLING_RATE=$(ROLLING_RATE) $(GO) test -count=1 -run TestARollingUpgrade -v -timeout 30m ./testing/cluster
-	UPGRADE_FROM="$(UPGRADE_FROM)" UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run TestUpgrades -v -timeout 30m ./testing/cluster
+	UPGRADE_FROM="$(UPGRADE_FROM)" UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run 'TestUpgrades|WithOtherSettings|MaintenanceBehindNginx' -v -timeout 30m ./testing/cluster

@@ -7,14 +7,15 @@ CHECKS_BUSY := programs page effects libraries promises
 CHECKS_WAITING := chaos-short kubernetes race-packages race-programs
 CHECKS_COMPUTING := race-simulated long-packages sim-short lint modules
 
-.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat ui-built lint-go lint-new lint-workflows
+.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat library-environment ui-built lint-go lint-new lint-workflows
 
 # The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
 test race $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING): export RAPID_SEED ?= 1
 race race-packages race-simulated race-programs: export CGO_ENABLED = 1
 
 # LONG_ONLY contain long tests and no product code. make test does not compile them, so make check runs all their tests.
-LONG_ONLY := ./testing/page ./testing/chaos ./testing/sequence ./testing/bench ./testing/compare ./testing/internal/libraries
+LONG_ONLY := ./testing/page ./testing/chaos ./testing/sequence ./testing/bench ./testing/compare \
+	./testing/internal/libraries ./testing/internal/promises
 
 # The race detector makes tests several times slower. A package has it for all its tests, unless one of these lists names it.
 # The tests of PROGRAMS drive the built program. That has it only for the kills and failovers of RACED.
@@ -67,7 +68,8 @@ chaos-short: ## damage files, cut links, play an operator, and throw faults for 
 	$(LONG) -parallel 4 -skip $(STORMS) ./testing/chaos ./testing/sequence
 	CHAOS_SEED=1 CHAOS_MINUTES=1 $(LONG) -v -run $(STORMS) ./testing/chaos
 
-promises:
+promises: library-environment ## run the last release's own tests against this program
+	EFFECTS_SEEDS=2 EFFECTS_DEPLOYS=5 $(LONG) -parallel 3 ./testing/internal/promises
 
 kubernetes: ## validate the manifests, and run them and the compose file in namespaces; needs root
 	$(GO) -C testing/internal/kubernetes test -vet=off -count=1 -parallel 4 -timeout 20m .
@@ -78,10 +80,12 @@ EFFECTS_SEED ?= 1
 effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (20) seeds from EFFECTS_SEED (1) on
 	export EFFECTS_SEEDS=$(EFFECTS_SEEDS) EFFECTS_SEED=$(EFFECTS_SEED); $(call long-tests,./testing/internal/effects,-parallel 8)
 
-libraries: ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
+libraries: library-environment ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
+	$(LONG) -parallel 4 ./testing/internal/libraries
+
+library-environment:
 	@if command -v micromamba >/dev/null; then $(MAKE) -s bin/libraries/environment.yml; \
 	else .ci/missing micromamba "install micromamba"; fi
-	$(LONG) -parallel 4 ./testing/internal/libraries
 
 bin/libraries/environment.yml: testing/internal/libraries/environment.yml
 	rm -rf $(@D)
