@@ -40,6 +40,18 @@ func withDryRun(do verb) verb {
 	}
 }
 
+// refusingDryRun guards a change that has no dry run. Strict decoding is not enough, as a user takes fields of any name.
+// false and null ask for no dry run, so they reach the handler.
+func refusingDryRun(do verb) verb {
+	return func(ctx context.Context, r *request) (any, error) {
+		kind := r.body.Kind("dry_run")
+		if r.body.Has("dry_run") && kind != jsontext.KindFalse && kind != jsontext.KindNull {
+			return nil, api.Errorf(api.Invalid, "dry_run", `%s has no field "dry_run": take it out to make the real change; nothing was stored`, r.verb)
+		}
+		return do(ctx, r)
+	}
+}
+
 // try decides a command for one record, and answers with the record as it would be. It stores nothing.
 func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any, error) {
 	entity, id := c.Target()

@@ -86,6 +86,9 @@ func (ch *changer) withTraits(operation api.Operation, do verb) verb {
 	if operation.Has(trait.Planned) {
 		do = withDryRun(do)
 	}
+	if !operation.Has(api.TraitDryRun) && !operation.Has(api.TraitRead) {
+		do = refusingDryRun(do)
+	}
 	if operation.Has(api.TraitByName) && !operation.Has(trait.LateName) {
 		do = ch.byName(operation, do)
 	}

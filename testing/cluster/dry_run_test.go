@@ -7,6 +7,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -45,4 +46,30 @@ func TestADryRunAnswersAsTheRequestWouldAndStoresNothing(t *testing.T) {
 		t.Error("records have changed")
 	}
 	r.run(1, "--user vic apply .", "the role editor")
+}
+
+func TestAChangeWithoutADryRunRefusesTheFieldOverNATSAndHTTP(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	p := cluster.New(t, "--no-exec")
+	p.Start()
+	overNATS := p.Client(api.Admin)
+	overHTTP := newSchemaCaller(t, p)
+
+	const body = `{"dry_run":true}`
+	for _, op := range api.Operations() {
+		if op.Has(api.TraitRead) || op.Has(api.TraitDryRun) {
+			continue
+		}
+
+		_, err := overNATS.Ask(t.Context(), op.Entity(), op.Verb(), jsontext.Value(body))
+		if !api.Is(err, api.Invalid) || api.FieldOf(err) != "dry_run" {
+			t.Errorf("%s over NATS: %v", op.Name, err)
+		}
+
+		response, _ := overHTTP.try(api.Admin, op.Name, body)
+		if !strings.Contains(response, `"field":"dry_run"`) {
+			t.Errorf("%s over HTTP: %s", op.Name, response)
+		}
+	}
 }
