@@ -81,7 +81,7 @@ type Snoozed struct {
 	HoldsRevision uint64 `json:"holds_revision,omitzero"`
 }
 
-// FieldResumed is the only field of the Updated that ends the snooze of a function. Its value is an object with a reason.
+// FieldResumed makes an Updated end the snooze of a function. It comes alone or with a new version. Its value is an object with a reason.
 const FieldResumed = "resumed"
 
 // ReasonExpired is the reason of the cancel of a run that has not begun within its start_within.

@@ -51,3 +51,20 @@ func TestLimitsOfFunctions(t *testing.T) {
 		t.Errorf("RecordFromLog returned %+v, want the record of the state", f)
 	}
 }
+
+// Logs of 0.5.0 have new code without a resume, and its nodes must get the same state from every log.
+func TestTheEventOfNewCodeAloneEndsNoSnooze(t *testing.T) {
+	const item = "sci_0000000000000001"
+	s := projection.NewState()
+	fold(s,
+		event(eventlog.EntityFunction, "fun_a", 1, 1, &eventlog.FunctionCreated{Name: "a"}),
+		created(item, 2000, "fun_a"),
+		event(eventlog.EntityItem, item, 2, 2000, &eventlog.Claimed{RunAttempt: head(item, 1)}),
+		event(eventlog.EntityItem, item, 3, 2001, &eventlog.Snoozed{RunAttempt: head(item, 1), Until: 9000, Holds: "fun_a", HoldsRevision: 1}),
+		event(eventlog.EntityFunction, "fun_a", 2, 2002, &eventlog.Updated{Changes: []byte(`{"code":"new","version":2}`)}),
+	)
+
+	if until := s.Gate("fun_a", nil, 2003).Snoozed; until != 9000 {
+		t.Errorf("the snooze ends at %d, want 9000", until)
+	}
+}

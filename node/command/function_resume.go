@@ -1,7 +1,9 @@
 package command
 
 import (
+	"bytes"
 	"cmp"
+	"fmt"
 
 	"github.com/go-json-experiment/json"
 
@@ -47,4 +49,14 @@ func (c ResumeFunction) decide(state *projection.State) ([]eventlog.Event, error
 
 	resumed, _ := json.Marshal(map[string]map[string]string{eventlog.FieldResumed: {"reason": in.Reason}}) // it was read from JSON
 	return []eventlog.Event{c.event(eventlog.EntityFunction, in.ID, f.Header().Revision+1, &eventlog.Updated{Changes: resumed})}, nil
+}
+
+// resumingNewCode makes the update of a snoozed function end that snooze, if the update stores a new version.
+func resumingNewCode(update *eventlog.Updated) *eventlog.Updated {
+	if !update.Has("version") {
+		return update
+	}
+
+	members := bytes.TrimSuffix(update.Changes, []byte("}"))
+	return &eventlog.Updated{Changes: fmt.Appendf(nil, `%s,%q:{"reason":"new code"}}`, members, eventlog.FieldResumed)}
 }

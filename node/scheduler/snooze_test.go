@@ -135,13 +135,14 @@ func TestWhatEndsASnooze(t *testing.T) {
 			h.do(command.Resolve{By: h.by("admin"), Of: "fun_bill", Resolution: eventlog.Resolution{Failure: 1, UntilSeq: 1}})
 		}, blocked},
 		{"a description", "", updateFunction(`"description":"d"`), blocked},
-		{"new code", "", updateFunction(`"code":"new"`), blocked},
+		{"a setting beside the same code", "", updateFunction(`"code":"code","timeout":"7s"`), blocked},
 		{"new code under a limit", whole, updateFunction(`"code":"new"`), blocked},
 		{"a new limit", "", func(h *harness) { h.createLimit(grouped) }, blocked},
 		{"another bound", grouped, updateLimit(`"concurrency":5`), blocked},
 		{"another function in the limit", grouped, updateLimit(`"functions":["bill","mail"]`), blocked},
 		{"groups for a snoozed limit", whole, updateLimit(`"group_by":"data.shop"`), blocked},
 
+		{"new code", "", updateFunction(`"code":"new"`), free},
 		{"a function that is created again", "", func(h *harness) {
 			h.do(command.CancelJob{By: h.by("admin"), ID: "sci_a0000"}, command.Delete{By: h.by("admin"), Entity: eventlog.EntityFunction, ID: "fun_bill"})
 			h.createFunction("bill", "code")
@@ -204,7 +205,7 @@ func TestBesideAnOldMemberAnUpdateEndsASnooze(t *testing.T) {
 		h.burst("bill", "a", 2)
 		time.Sleep(time.Second)
 
-		h.updateFunction("bill", api.FunctionInput{Code: new("new")})
+		h.updateFunction("bill", api.FunctionInput{Description: new("new")})
 		time.Sleep(time.Second)
 
 		h.wantStatuses(map[string]projection.Status{"a0000": projection.Queued, "a0001": projection.Completed})

@@ -204,3 +204,22 @@ func TestAResumeEndsTheSnoozeOfAFunction(t *testing.T) {
 		c.tellLine(`function.resume {"id":"hello"} => conflict id`, nil)
 	})
 }
+
+func TestOnlyTheStoringOfNewCodeEndsASnooze(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		const update = `function.update#fix {"id":"hello","code":"new"}`
+		own := c.snooze(command.SnoozeGroup)
+		other := c.dueItem()
+
+		c.tellLine(`function.update {"id":"hello","code":"new","dry_run":true} => ={"version":2,"revision":2}`, nil)
+		c.wantHeld("item", other, "snoozed 01:00")
+
+		c.tellLine(update+` => {"version":2,"revision":2}`, nil)
+		c.wantHeld("item", own, "snoozed 01:00")
+		c.wantHeld("item", other, "slots")
+
+		c.snooze(command.SnoozeGroup)
+		c.tellLine(update+` => ={"version":2,"revision":2}`, nil)
+		c.wantHeld("item", other, "snoozed 01:00")
+	})
+}

@@ -343,3 +343,36 @@ func TestRollbacksOverARenameThatTheNodeHasNotSeen(t *testing.T) {
 		})
 	}
 }
+
+func TestApplyEndsASnoozeWithNewCode(t *testing.T) {
+	setting.Long(t)
+	r := shop(t)
+	r.manifest()
+	r.write("lib.py", "N = 1\n")
+	r.write("bill.py", `# /// script
+# [tool.belfry]
+# include = ["lib.py"]
+# ///
+import valstorm
+def execute(current_user, busy=False, **kwargs):
+    if busy:
+        raise valstorm.Snooze(after="1h")
+`)
+	r.run(0, "apply .")
+
+	for _, change := range []struct{ name, file, text string }{
+		{"code", "bill.py", r.read("bill.py") + "# fixed\n"},
+		{"rollback", "bill.py", r.read("bill.py")},
+		{"include", "lib.py", "N = 2\n"},
+	} {
+		r.run(0, `function run bill --data {"busy":true}`)
+		wait.Until(t, "the run snoozes", func() bool { return r.list("run")[0]["retry_at"] != nil })
+		r.run(0, "item create --function bill --in 0s --name "+change.name)
+		r.run(0, "apply .", "unchanged")
+		r.run(0, "item get "+change.name, "a snooze blocks it")
+
+		r.write(change.file, change.text)
+		r.run(0, "apply .", "1 updated")
+		wait.Until(t, "the item "+change.name+" completes", func() bool { return r.field("item", change.name, "status") == `"Completed"` })
+	}
+}

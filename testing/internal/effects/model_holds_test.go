@@ -95,6 +95,9 @@ func (m *model) snoozeLong() {
 func (m *model) endSnooze(function string) {
 	limit := fields{"id": function}
 	switch {
+	case m.setup.records[function] == nil && m.chance(50):
+		code := ask[api.Function](m.node, "function.get", fields{"id": function}).Code
+		m.do("function.update", fields{"id": function, "code": code + "\n# a new version\n"})
 	case m.setup.records[function] == nil: // a function passes its snooze on to a limit that it joins
 		m.do("limit.create", fields{"name": function, "functions": []string{function}})
 		m.do("limit.resume", limit)

@@ -90,9 +90,9 @@ function sentence(event: Event): string {
       if (event.entity === "rule") return `created, for ${[d.subject].flat().join(" and ")}`
       return (event.revision > 1 ? "restored" : d.rule ? "created by a rule" : "created") + (d.run_date_time ? `, due ${moment(d.run_date_time, now.peek())}` : d.cron_schedule ? `: ${d.cron_schedule}` : "")
     case "updated":
-      if (d.resumed && event.entity === "function") return "ended its snooze" + (d.resumed.reason ? `: “${d.resumed.reason}”` : "")
+      if (d.resumed && !d.version && event.entity === "function") return "ended its snooze" + (d.resumed.reason ? `: “${d.resumed.reason}”` : "")
       if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `resolved the failure “${d.resolved.error}”` : `reopened the failure “${d.resolved.error}”`
-      return Object.keys(d).filter(name => !["version", "next_run", "anchor", "applied"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
+      return Object.keys(d).filter(name => !["version", "next_run", "anchor", "applied", "resumed"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
     case "retry_advanced": return "the wait for the next attempt was skipped"
