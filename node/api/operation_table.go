@@ -92,8 +92,7 @@ var operations = []Operation{
 	row[TriggerLedger, Ledger]("trigger.ledger", viewer, list|byName,
 		"Lists what became of each due time of a schedule in a period, with totals and all changes."),
 	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun|operates,
-		"Runs a schedule for its due times in a past period, or cancels such a backfill.").
-		notNull("to"),
+		"Runs a schedule for its due times in a past period, or cancels such a backfill."),
 
 	row[ItemInput, Item]("item.create", editor, waits,
 		"Schedules one run of a function or an automation.").
@@ -179,11 +178,10 @@ var operations = []Operation{
 	row[plannedDelete, Deleted]("limit.delete", editor, byName|planned,
 		"Deletes a limit."),
 	row[LimitPause, Limit]("limit.pause", editor, byName|operates,
-		"Keeps the runs of a limit, or of one of its groups, from starting.").
-		notNull("group"),
+		"Keeps the runs of a limit, or of one of its groups, from starting."),
 	row[LimitPause, Limit]("limit.resume", editor, byName|operates,
 		"Resumes a limit, or one of its groups.").
-		notNull("group").without("until"),
+		without("until"),
 
 	row[CalendarInput, Calendar]("calendar.create", editor, planned,
 		"Creates a calendar of closed days, for schedules.").

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 type changer struct {
 	scheduler  *scheduler.Scheduler
 	reader     *query.Reader
+	logger     *slog.Logger
 	signatures signatures
 }
 

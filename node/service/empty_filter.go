@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -27,15 +28,23 @@ func refusing(widens func(fields map[string]any, field string) bool, do verb) ve
 	}
 }
 
-// emptyBulkFilter lists the options of bulk changes, so that a new filter is safe by default.
+// emptyBulkFilter lists the options of bulk changes, so that a new filter is safe by default. The handlers
+// refuse a request whose filters are all null, as they do one without filters.
 func emptyBulkFilter(fields map[string]any, field string) bool {
 	options := []string{"reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data"}
 	return !slices.Contains(options, field) && isEmpty(fields[field])
 }
 
-// nullGroup allows "", which is the group of the runs without a value.
-func nullGroup(fields map[string]any, field string) bool {
-	return field == "group" && fields[field] == nil
+// warningOfNull logs a change that has taken its widest scope because a field is null. The field may come from an optional
+// argument or from an unset variable, and Belfry cannot tell which.
+func (ch *changer) warningOfNull(field string, do verb) verb {
+	return func(ctx context.Context, r *request) (any, error) {
+		response, err := do(ctx, r)
+		if err == nil && r.body.Kind(field) == jsontext.KindNull {
+			ch.logger.Warn("a field of a change is null, and counts as not given: leave it out if that is intended", "verb", r.verb, "field", field, "user", r.user)
+		}
+		return response, err
+	}
 }
 
 func emptyBackfillEnd(fields map[string]any, field string) bool {
@@ -46,15 +55,18 @@ func emptyOwnerOfAllTokens(fields map[string]any, field string) bool {
 	return field == "id" && fields["all"] == true && isEmpty(fields[field])
 }
 
-// isEmpty is false for a list without elements: "ids": [] selects nothing, and Go clients rely on that.
+// isEmpty is false for null, which means "not given". It is also false for a list without elements: "ids": [] selects
+// nothing, and Go clients rely on that.
 func isEmpty(value any) bool {
 	switch value := value.(type) {
 	case string:
 		return strings.TrimSpace(value) == ""
 	case []any:
-		return slices.ContainsFunc(value, isEmpty)
+		return slices.ContainsFunc(value, isNullOrEmpty)
 	case map[string]any:
 		return len(value) == 0
 	}
-	return value == nil
+	return false
 }
+
+func isNullOrEmpty(value any) bool { return value == nil || isEmpty(value) }

@@ -24,8 +24,9 @@ func (h *triggers) verbs() map[string]verb {
 		"create": h.records.create, "get": decoded(h.reader, h.records.get), "list": queries(h.reader, h.reader.ListTriggers), "count": queries(h.reader, h.reader.CountTriggers),
 		"update": h.update, "delete": changes(h.changer, h.records.newDelete),
 		"pause": changes(h.changer, command.NewPauseTrigger), "resume": changes(h.changer, command.NewResumeTrigger),
-		"run": decoded(h.reader, h.run), "preview": decoded(h.reader, h.preview), "backfill": refusing(emptyBackfillEnd, decoded(h.reader, h.backfill)),
-		"ledger": queries(h.reader, h.reader.Ledger),
+		"run": decoded(h.reader, h.run), "preview": decoded(h.reader, h.preview),
+		"backfill": refusing(emptyBackfillEnd, h.changer.warningOfNull("to", decoded(h.reader, h.backfill))),
+		"ledger":   queries(h.reader, h.reader.Ledger),
 	}
 }
 

@@ -45,9 +45,7 @@ func (c *components) request(op api.Operation) *schema {
 	}
 	c.applyFieldRules(op, s)
 
-	if !op.Has(api.TraitBulk) { // there, null is an empty filter
-		allowNull(s, notNull(op))
-	}
+	allowNull(s, notNull(op))
 	return s
 }
 
