@@ -51,23 +51,19 @@ const (
 	providerErrorMax = 1000
 )
 
-// checkProvider refuses a wrong issuer. Other problems of the provider must not stop the scheduler: each login asks again.
-func (n *Node) checkProvider(ctx context.Context) error {
+// checkProvider only warns, since a problem of SSO must not stop the scheduler. Each login asks the provider again.
+func (n *Node) checkProvider(ctx context.Context) {
 	if n.cfg.OIDC == nil {
-		return nil
+		return
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, providerCheckTimeout)
 	defer cancel()
 
 	err := login.NewProvider(*n.cfg.OIDC, "").Check(ctx)
-	if errors.Is(err, login.ErrIssuer) {
-		return err
-	}
 	if err != nil {
 		n.cfg.Logger.Warn("single sign-on does not work yet: check the provider and --oidc-issuer; tokens and links work", "error", api.Cut(err.Error(), providerErrorMax))
 	}
-	return nil
 }
 
 // writeLocalAccess lets those who can read the data directory make tokens and links, and see the status, while this process runs.

@@ -215,9 +215,7 @@ func (n *Node) prepareMachine(ctx context.Context) (exec.Runtime, error) {
 	if err := n.prepareLogins(); err != nil {
 		return nil, err
 	}
-	if err := n.checkProvider(ctx); err != nil {
-		return nil, err
-	}
+	n.checkProvider(ctx)
 	if err := n.openPorts(); err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/address"
@@ -38,9 +37,6 @@ type OIDCAllowed struct {
 	Groups []string
 }
 
-// discoveryPath follows the issuer in the address that providers show most prominently.
-const discoveryPath = "/.well-known/openid-configuration"
-
 // domainPattern refuses what people may take for a domain: an address, a URL, a wildcard.
 var domainPattern = regexp.MustCompile(`^[\pL\pN_-]+(\.[\pL\pN_-]+)*$`)
 
@@ -52,8 +48,6 @@ func (c OIDCConfig) Validate() error {
 		return errors.New("OpenID Connect needs --oidc-issuer and --oidc-client: give both")
 	case err != nil || issuer.Host == "" || issuer.Scheme != "https" && (issuer.Scheme != "http" || !address.IsLoopback(issuer.Hostname())):
 		return fmt.Errorf("--oidc-issuer %s: give the provider's https address, such as https://accounts.google.com", c.Issuer)
-	case strings.HasSuffix(c.Issuer, discoveryPath):
-		return fmt.Errorf("--oidc-issuer is the address of the provider's settings: use --oidc-issuer %s", strings.TrimSuffix(c.Issuer, discoveryPath))
 	case command.CheckRole("", cmp.Or(c.Role, eventlog.RoleNone)) != nil:
 		return fmt.Errorf("--oidc-role %s: use none, viewer, sender, auditor, operator, editor or maintainer", c.Role)
 	case c.GroupsClaim != "" && len(c.allowed().Groups) == 0:

@@ -11,6 +11,9 @@ import (
 	"golang.org/x/oauth2"
 )
 
+// discoveryPath follows the issuer in the address that providers show most prominently.
+const discoveryPath = "/.well-known/openid-configuration"
+
 // discovery is what a provider publishes about itself.
 type discovery struct {
 	provider   *oidc.Provider
@@ -34,6 +37,10 @@ func (p *Provider) Check(ctx context.Context) error {
 func (p *Provider) discover(ctx context.Context) (*discovery, error) {
 	if found := p.found.Load(); found != nil {
 		return found, nil
+	}
+
+	if issuer, isSettings := strings.CutSuffix(p.cfg.Issuer, discoveryPath); isSettings {
+		return nil, fmt.Errorf("%w: it is the address of the provider's settings: use --oidc-issuer %s", ErrIssuer, issuer)
 	}
 
 	provider, err := oidc.NewProvider(withTimeout(ctx), p.cfg.Issuer)

@@ -125,28 +125,27 @@ func TestSSOStartNamesTheRightIssuer(t *testing.T) {
 	for name, c := range map[string]struct {
 		vendor oidcmock.Vendor
 		path   string
-		status int
 	}{
-		"Authentik without its slash": {oidcmock.Authentik(), "/application/o/belfry", 1},
-		"Okta with a slash":           {oidcmock.Okta(), "/", 1},
-		"Okta's settings":             {oidcmock.Okta(), "/.well-known/openid-configuration", 2},
-		"Entra for all tenants":       {oidcmock.Entra(), "/common/v2.0", 1},
-		"Entra by its domain":         {oidcmock.Entra(), "/example.onmicrosoft.com/v2.0", 1},
+		"Authentik without its slash": {oidcmock.Authentik(), "/application/o/belfry"},
+		"Okta with a slash":           {oidcmock.Okta(), "/"},
+		"Okta's settings":             {oidcmock.Okta(), "/.well-known/openid-configuration"},
+		"Entra for all tenants":       {oidcmock.Entra(), "/common/v2.0"},
+		"Entra by its domain":         {oidcmock.Entra(), "/example.onmicrosoft.com/v2.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			provider, node := prepareSSO(t, c.vendor)
 			issuer := &node.Args[len(node.Args)-1]
 			*issuer = provider.Root + c.path
 
-			refusal := node.StartError(c.status)
-			hint := regexp.MustCompile(`use --oidc-issuer (\S*[^\s,:])`).FindStringSubmatch(refusal)
-			if hint == nil {
-				t.Fatalf("the start says %q, want the right issuer", refusal)
-			}
-
-			*issuer = strings.ReplaceAll(hint[1], "TENANT_ID", oidcmock.Tenant)
 			node.Start()
-			sso{doorsOf(t, node), provider}.admitted(grace())
+			s := sso{doorsOf(t, node), provider}
+			s.waitForLog("use --oidc-issuer")
+			s.wantRefusal(oidcmock.Settings{Person: grace()}, "setup", "refused a caller")
+
+			hint := regexp.MustCompile(`use --oidc-issuer ([^\s",]+)`).FindStringSubmatch(node.Stderr())
+			*issuer = strings.ReplaceAll(hint[1], "TENANT_ID", oidcmock.Tenant)
+			s.restartWith()
+			s.admitted(grace())
 		})
 	}
 }
