@@ -105,9 +105,7 @@ func Read(content string, o Options) (Import, error) {
 	if len(r.result.Jobs) == 0 {
 		return Import{}, fmt.Errorf("%s has no line with a command: give a crontab, such as the output of crontab -l", o.File)
 	}
-	if err := r.checkUserColumn(); err != nil {
-		return Import{}, err
-	}
+	r.checkUserColumn()
 	r.result.Read, r.result.Write = sandboxPaths(r.paths)
 	return r.result, nil
 }

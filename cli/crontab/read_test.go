@@ -150,11 +150,12 @@ func TestPasswordsThatResembleSwitchesAreNoticed(t *testing.T) {
 
 func TestAUserColumnIsNoticed(t *testing.T) {
 	for want, crontabs := range map[string][]string{
-		"error": {
-			"15 3 * * * postgres /usr/local/bin/x", "@daily ann /home/ann/a.sh", "@daily deploy cd /app && a", "@daily news [ -x /a ] && /a",
-			"@daily Debian-exim test -x /a", "@daily app A=1 b", "@daily mysql /usr/bin/a", "@daily app tidy\n@daily app php /a.php", "@daily postgres vacuumdb",
+		"error": {"15 3 * * * postgres /usr/local/bin/x", "@daily postgres vacuumdb"},
+		"warning": {
+			"@daily ann /home/ann/a.sh", "@daily deploy cd /app && a", "@daily news [ -x /a ] && /a", "@daily with-vault /usr/bin/a",
+			"@daily Debian-exim test -x /a", "@daily app A=1 b", "@daily mysql /usr/bin/a", "@daily app tidy\n@daily app php /a.php",
+			"@daily app tidy --all", "@daily backup /srv/data", "@daily /a\n@daily ann /usr/bin/b",
 		},
-		"warning": {"@daily app tidy --all", "@daily backup /srv/data", "@daily /a\n@daily ann /usr/bin/b"},
 		"nothing": {
 			"@daily php /a.php", "@daily nice /usr/bin/a", "@daily find /usr/bin/a", "@daily tidy --all", "@daily tidy > /a", "@daily docker exec a b",
 			"@daily tidy all\n@daily /a", "@daily run-parts /etc/periodic/daily", "@daily cd /a/bin/b && c", "@daily Rscript /a.R",

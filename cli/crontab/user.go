@@ -76,20 +76,15 @@ func (g *userGuess) add(line int, first, rest string) {
 	g.candidates = append(g.candidates, userCandidate{line: line, name: first, likely: likely})
 }
 
-// checkUserColumn refuses a crontab that seems to have a user in each line. It warns if the signs are weak or mixed.
-func (r *reader) checkUserColumn() error {
+// checkUserColumn warns of a crontab that seems to have a user in each line. An unknown wrapper looks the same as a user.
+func (r *reader) checkUserColumn() {
 	guess := r.guess
 	likely := slices.IndexFunc(guess.candidates, func(c userCandidate) bool { return c.likely })
 	if len(guess.candidates) == 0 || likely < 0 && guess.hasPlainLines {
-		return nil
+		return
 	}
 
 	c := guess.candidates[max(likely, 0)]
-	if c.likely && !guess.hasPlainLines {
-		return fmt.Errorf("%s:%d: %s looks like a user before the command: add --system, or --system=false if it is a program", r.File, c.line, c.name)
-	}
-
 	r.number = c.line
 	r.warn("%s was read as a program: if it is a user, delete the new files and import with --system", c.name)
-	return nil
 }
