@@ -96,6 +96,9 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 // that lock. It does not check the code of a repeated request again.
 func (h *functions) withCode(ctx context.Context, r *request, name string, old, version *eventlog.FunctionSpec, read func(command.Body) (command.Command, error)) (any, error) {
 	past, err := h.changer.past(ctx, r)
+	if err == nil && len(past) == 0 {
+		err = refusePastedKeys(ctx, h.scheduler, r.body, old.Env)
+	}
 	if err != nil {
 		return nil, err
 	}

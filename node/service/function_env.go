@@ -6,7 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-json-experiment/json"
+
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/fileset"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
@@ -84,6 +88,32 @@ func withSecretRemedy(problem, name string) string {
 		return problem + ": write it in capitals, in env and in the code, and store it with belfry secret set " + capitals
 	}
 	return problem + ": store it under Secrets in the web UI, or with belfry secret set " + name
+}
+
+// refusePastedKeys keeps a key out of env, and so out of the event log. A string that looks like a key is a name all the
+// same if the function has it already, or if an executor has such a variable.
+func refusePastedKeys(ctx context.Context, sched *scheduler.Scheduler, body command.Body, stored []string) error {
+	var given struct {
+		Env []string `json:"env"`
+	}
+	rest, _ := fileset.Cut(body.JSON)
+	_ = json.Unmarshal(rest, &given) // the command has decoded it
+
+	for n, name := range given.Env {
+		if keyshape.IsValue(name) && !slices.Contains(stored, name) && !anyExecutorHas(sched.Status(ctx), name) {
+			return api.Errorf(api.Invalid, "env", keyshape.InEnv, n+1)
+		}
+	}
+	return nil
+}
+
+func anyExecutorHas(status scheduler.Status, variable string) bool {
+	for _, names := range status.Variables {
+		if slices.Contains(names, variable) {
+			return true
+		}
+	}
+	return false
 }
 
 // pastedKeyNote warns of the first API key in code.

@@ -109,6 +109,22 @@ func TestAKeyInPlaceOfANameIsNeitherStoredNorRepeated(t *testing.T) {
 	})
 }
 
+func TestAVariableOfAnExecutorMayLookLikeAKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const name = "token_3f2a9c0d3f2a9c0d3f2a9c0d"
+		const create = `function.create {"name":"f","code":"pass","env":["` + name + `"]}`
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.tellLine(create+" => invalid env", nil)
+
+		c.announceVariables("x1", "default", []string{name})
+		c.tellLine(create, nil)
+
+		c.announceVariables("x1", "default", []string{})
+		c.tellLine(`function.update {"id":"f","env":["A","`+name+`"]}`, nil)
+	})
+}
+
 func TestAHookChecksSignaturesWithAStoredSecret(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, url := newHookCluster(t)

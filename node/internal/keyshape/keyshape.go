@@ -9,6 +9,9 @@ import (
 	"unicode"
 )
 
+// InEnv is the format of the error for a key in the env of a function. It takes the key's position, so that it does not repeat the key.
+const InEnv = "entry %d of env looks like a value, not a name: store it with belfry secret set, under a name such as API_KEY, and put that name into env"
+
 var (
 	// vendorKey matches whole keys of well-known vendors. pasted-key.ts of the web UI has the same list.
 	vendorKey = regexp.MustCompile(`\b(?:(?:[sr]k_(?:live|test)|whsec|gh[pousr]|github_pat|shp(?:at|ss))_[A-Za-z0-9+/]{16,}|` +
