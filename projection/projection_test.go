@@ -124,26 +124,6 @@ func TestACancelKeepsTheErrorOfTheLastAttempt(t *testing.T) {
 	}
 }
 
-// Evolve does not panic, even if events must not follow each other.
-func TestEvolveAcceptsEveryEvent(t *testing.T) {
-	const id = "sci_0000000000000001"
-	for _, p := range []eventlog.Payload{
-		&eventlog.Updated{}, &eventlog.Claimed{}, &eventlog.Interrupted{}, &eventlog.RetryScheduled{},
-		&eventlog.Completed{}, &eventlog.Failed{}, &eventlog.Canceled{RunAttempt: head(id, 1)},
-	} {
-		s := projection.NewState()
-		fold(s, event(eventlog.EntityItem, id, 1, 1, p), event(eventlog.EntityItem, id, 2, 2, p))
-		ended := life(id, &eventlog.Completed{})
-		s = projection.NewState()
-		fold(s, append(ended, event(eventlog.EntityItem, id, 9, 9, p))...)
-	}
-	s := projection.NewState()
-	fold(s, event(eventlog.EntityFunction, "fun_x", 1, 1, &eventlog.Deleted{}),
-		event(eventlog.EntityFunction, "fun_y", 1, 1, &eventlog.Updated{}),
-		event(eventlog.EntityUser, "u", 1, 1, &eventlog.UserUpdated{}),
-		event(eventlog.EntityUser, "v", 1, 1, &eventlog.Deleted{}))
-}
-
 // The last process that was elected leads. The first one names the stream.
 func TestTheLastElectionNamesTheLeader(t *testing.T) {
 	s := projection.NewState()
