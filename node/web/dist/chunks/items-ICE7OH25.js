@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-3OUL5HBI.js";import"./chunk-KIHEERDI.js";import"./chunk-LGHIMXAY.js";import"./chunk-VQ4S46EA.js";import"./chunk-RFVU4OYZ.js";import"./chunk-XPOPJ22M.js";import"./chunk-26ZJM6OS.js";import"./chunk-UVEGRQJW.js";import"./chunk-75UQOYBH.js";export{r as Items,m as Says};

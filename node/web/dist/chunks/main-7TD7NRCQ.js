@@ -1,0 +1,1 @@
+import"./chunk-FDP4WJMX.js";

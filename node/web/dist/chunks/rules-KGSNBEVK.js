@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-6ENDPE3D.js";import"./chunk-Y2P55VNW.js";import"./chunk-IFOE7OZS.js";import"./chunk-MUIWN5ME.js";import"./chunk-XPOPJ22M.js";import"./chunk-26ZJM6OS.js";import"./chunk-UVEGRQJW.js";import"./chunk-75UQOYBH.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-UIOHVIE6.js";import"./chunk-LGHIMXAY.js";import"./chunk-VQ4S46EA.js";import"./chunk-26ZJM6OS.js";import"./chunk-UVEGRQJW.js";import"./chunk-75UQOYBH.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-BOJO26WS.js";import"./chunk-VQ4S46EA.js";import"./chunk-V7E4D6AN.js";import"./chunk-LTGYZV2E.js";import"./chunk-AU33QRHT.js";import"./chunk-XPOPJ22M.js";import"./chunk-YEYM6TQV.js";import"./chunk-26ZJM6OS.js";import"./chunk-UVEGRQJW.js";import"./chunk-75UQOYBH.js";export{r as Schedules,m as Words};
