@@ -103,9 +103,9 @@ func TestSSOWithAuthentik(t *testing.T) {
 	provider, node := prepareSSO(t, oidcmock.Authentik(), "--oidc-group", "ops")
 
 	provider.Set(oidcmock.Settings{Issuer: provider.Root + "/"})
-	if refusal := node.StartError(1); !strings.Contains(refusal, "a different issuer for each provider") {
-		t.Errorf("the start says %q, want the issuer mode", refusal)
-	}
+	node.Start()
+	sso{doorsOf(t, node), provider}.waitForLog("a different issuer for each provider")
+	node.Kill()
 
 	unsigned := oidcmock.Settings{Person: grace("ops"), Algorithm: "HS256"}
 	provider.Set(unsigned)

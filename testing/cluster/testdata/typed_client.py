@@ -75,7 +75,7 @@ async def mistakes(belfry: Client, other: AsyncClient) -> None:
     belfry.item.create(name="a", priority="high")  # type: ignore[arg-type]
     belfry.item.craete(name="a")  # type: ignore[attr-defined]
     belfry.itme.create(name="a")  # type: ignore[attr-defined]
-    belfry.item.cancel_many(key=None)  # type: ignore[arg-type]
+    belfry.item.cancel_many(key=7)  # type: ignore[arg-type]
     belfry.run.get("a")["stauts"]  # type: ignore[typeddict-item]
     belfry.run.get("a")["error"]["mesage"]  # type: ignore[typeddict-item]
     belfry.wait(belfry.enqueue("triple"))["stauts"]  # type: ignore[typeddict-item]
