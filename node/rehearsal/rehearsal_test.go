@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/rehearsal"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // code is a function with these lines in execute.
@@ -116,6 +117,7 @@ func TestVerdicts(t *testing.T) {
 }
 
 func TestGlobalsOfHelpers(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	runtimes := start(t, python.Config{})
 	const state = "TOKEN = None\ndef login():\n    global TOKEN\n    TOKEN = 't'\ndef use(): return TOKEN.upper()\n" +
@@ -162,6 +164,7 @@ func TestStepsAndCalledFunctionsHaveTheirEffectsOnce(t *testing.T) {
 }
 
 func TestErrors(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	runtimes := start(t, python.Config{})
 	if _, err := rehearsal.Play(t.Context(), runtimes, rehearsal.Script{Function: code("f", "x = = 1")}); err == nil || !strings.HasPrefix(err.Error(), "f, line 5: ") {

@@ -80,6 +80,7 @@ func TestBlockedRunsNeedAttentionAndADrainingBacklogDoesNot(t *testing.T) {
 }
 
 func TestAttentionStories(t *testing.T) {
+	setting.Long(t)
 	const (
 		nothing = `run.failures {} => {"attention":[]}`
 		daily   = `calendar.create {"name":"bank"}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // newBatchCluster is newHookCluster for lists.
@@ -86,6 +87,7 @@ func TestAnUnsplitBatchNeedsAttentionUnlessARuleTakesItWhole(t *testing.T) {
 }
 
 func TestAStandbyForwardsBatchesOfTheVendorsSizes(t *testing.T) {
+	setting.Long(t)
 	for _, size := range []int{159_000, 768 << 10, 3 << 20} {
 		synctest.Test(t, func(t *testing.T) {
 			c, url := newBatchCluster(t)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog/check"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // logWithCuts returns the whole log of a world, and how many of its commits were purged. Cuts come at once, so that runs
@@ -27,6 +28,7 @@ func logWithCuts(t *testing.T, seed uint64) (commits []check.Commit, purged int)
 // Each case changes a sound log as a faulty product would have written it. A world may lack the event that a case needs,
 // such as a step that is open at a cut. Then the next world is tried.
 func TestTheJudgeFindsFaultsOfHistory(t *testing.T) {
+	setting.Long(t)
 	found := map[string]bool{}
 	for seed := uint64(1); seed <= worldsMax && (seed == 1 || slices.Contains(slices.Collect(maps.Values(found)), false)); seed++ {
 		sound, purged := logWithCuts(t, seed)

@@ -97,7 +97,7 @@ func TestRequests(t *testing.T) {
 	codes, sent, compared := map[api.Code]int{}, 0, 0
 	worlds := uint64(12)
 	if Race || testing.Short() {
-		worlds = 4
+		worlds = 2
 	}
 	for seed := first; seed < first+worlds || time.Now().Before(until); seed++ {
 		nodes := 1 + 2*int(seed%2)

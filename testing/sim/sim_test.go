@@ -138,7 +138,7 @@ func TestSeeds(t *testing.T) {
 	minutes, core, cores := setting.Number(t, "SIM_MINUTES", 0), setting.Number(t, "SIM_CORE", uint64(0)), setting.Number(t, "SIM_CORES", uint64(1))
 	if count == 0 && minutes == 0 {
 		if count = 20; Race || testing.Short() {
-			count = 4
+			count = 2
 		}
 	}
 	began, printed, all := time.Now(), time.Now(), &tally{faults: map[string]int{}}

@@ -100,6 +100,7 @@ func (c *comparison) differ(t test, format string, args ...any) {
 
 // The evaluators of the product and of the judge share no code, and find the same occurrences.
 func TestAgainstTheProduct(t *testing.T) {
+	setting.Long(t)
 	seed := setting.Seed(t, "CRONTAB_SEED")
 	t.Logf("CRONTAB_SEED=%d", seed)
 	r := rand.New(rand.NewPCG(seed, 1))

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const daily = `"cron_schedule":"0 9 * * *"`
@@ -252,6 +253,7 @@ func TestMissingRefusesAListFromBeforeAnotherBackfill(t *testing.T) {
 }
 
 func TestWorkIsBoundedForAScheduleOfEverySecond(t *testing.T) {
+	setting.Long(t)
 	w := newWorld(t, `"cron_schedule":"@every 1s","active":false`)
 	w.until("12-31 00:00")
 

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/scheduler/fair"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // model makes random changes, and finds by a search of all jobs what the queue must say.
@@ -134,6 +135,7 @@ func (m *model) change() {
 }
 
 func TestTheQueueAgreesWithASearchOfAllJobs(t *testing.T) {
+	setting.Long(t)
 	for seed := range uint64(40) {
 		m := &model{world: newWorld("p", "p", "q", "p", "p"), random: rand.New(rand.NewPCG(seed, 0))}
 		for step := range 300 {
