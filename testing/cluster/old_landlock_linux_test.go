@@ -71,6 +71,11 @@ func TestTheUnitsOnAnOlderLandlock(t *testing.T) {
 
 	check("new", "default", "", "executor local: in the sandbox restricted, .*truncate.*signal")
 
+	fresh := must[[]byte](t)(exec.Command(p.Program, "exec", "check", "--data", "/var/lib/belfry", "--python", python).Output())
+	if !regexp.MustCompile("by default +in the sandbox restricted").Match(fresh) {
+		t.Errorf("want restricted as the default of a new node in the output of exec check:\n%s", fresh)
+	}
+
 	executor := start(p.Executor("own", readUnit(t, "belfry-exec.service").flags("--pool", "own", "--python", python)...))
 	check("standalone", "own", "/var/lib/belfry/.pgpass /srv/reports/new", "executor own: .*add --sandbox restricted")
 

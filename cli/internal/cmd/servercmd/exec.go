@@ -116,6 +116,8 @@ func checkCommand() cmdkit.Command {
 			bind.Strings(&cfg.Python.Protected, "data", "also check whether the sandbox can keep functions from this data `DIR`"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			cfg.Python.NewInstallation = slices.ContainsFunc(cfg.Python.Protected, beganSandboxed)
+
 			offer, err := executor.Check(ctx, cfg)
 			if err != nil {
 				return err
@@ -127,6 +129,12 @@ func checkCommand() cmdkit.Command {
 			return s.Term.Print(offerText(offer))
 		},
 	}
+}
+
+// beganSandboxed reports whether a data directory is known to belong to a new installation.
+func beganSandboxed(dir string) bool {
+	identity, err := datadir.ReadIdentity(dir)
+	return err == nil && identity.Sandboxed
 }
 
 func offerText(offer executor.Offer) string {
