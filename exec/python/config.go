@@ -76,7 +76,8 @@ type Config struct {
 	// fell back to the level process. That stays the default of Sandbox there, unless this is set. Defaults to false.
 	NewInstallation bool
 	// Protected are Belfry's own files and directories. Without root, Landlock keeps functions from them, unless Sandbox
-	// is none or process, or they lie below a directory in which functions can create files.
+	// is none or process, or they lie below a directory in which functions can create files. From restricted on,
+	// those below a readable directory, such as /opt, stay readable.
 	// Empty paths are ignored. Defaults to none.
 	Protected []string
 	// Read and Write are absolute paths outside of the workers' directories. In the levels

@@ -177,16 +177,82 @@ func TestWithoutRootOnAnOlderLandlock(t *testing.T) {
 		}
 	})
 
-	t.Run("the level restricted protects keys below a readable directory", func(t *testing.T) {
+	t.Run("at restricted, a readable directory stays whole, and its keys are named", func(t *testing.T) {
 		root, cfg := installation(t, 4)
 		cfg.Sandbox = python.LevelRestricted
-		cfg.Read = []string{root}
+		cfg.Read = []string{root + "/keys"}
 		r := open(t, cfg)
 
-		if got := probe(t, r, root); got != "move signal socket" {
-			t.Errorf("a function is allowed %q, want no keys and no writes", got)
+		completed(t, r, job(t, execute(fmt.Sprintf("import os\nreturn os.listdir(%q)", root+"/keys/current"))), new(any))
+		if gaps := r.SandboxGaps(); !strings.Contains(gaps, `can read "`+root+`/keys/executors.key" (move`) {
+			t.Errorf("the gaps are %q, want only the key named", gaps)
 		}
-		completed(t, r, job(t, execute(fmt.Sprintf("return open(%q).read()", root+"/reports/old"))), new(any))
+	})
+
+	t.Run("a worker is replaced if the entries beside a protected path change", func(t *testing.T) {
+		root, cfg := installation(t, 4)
+		r := open(t, cfg)
+		read := job(t, execute("import os\nopen(kwargs['path']).close()\nreturn os.getpid()"))
+		workerThatReads := func(name string) (pid int) {
+			completed(t, r, read.with(fmt.Sprintf(`{"path":"%s/%s"}`, root, name)), &pid)
+			return pid
+		}
+		replace := func(name string) {
+			path := filepath.Join(root, name)
+			err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path+".new", nil, 0o600), os.Rename(path+".new", path))
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		first := workerThatReads("reports/old")
+		for _, name := range []string{"data/belfry.json", "data/snapshot.new", "data/nats/a", "reports/old"} {
+			replace(name)
+			if workerThatReads("reports/old") != first {
+				t.Fatalf("writing %s has replaced the worker", name)
+			}
+		}
+
+		if err := os.Chmod(root+"/keys", 0o700); err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{"data/.netrc", "data/.netrc", "keys/resolv.conf", "keys/resolv.conf", "keys/new/a"} {
+			replace(name)
+			workerThatReads(name)
+		}
+	})
+
+	t.Run("hints advise no flag that overlaps with a protected path", func(t *testing.T) {
+		root, cfg := installation(t, 4)
+		if err := os.WriteFile(root+"/data/app.db", nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		r := open(t, cfg)
+
+		for _, c := range []struct{ level, code, kind string }{
+			{"process", "import sqlite3\nsqlite3.connect('%s/data/app.db').execute('create table a (b)')", "OperationalError"},
+			{"restricted", "open('%s/data/new', 'w')", "PermissionError"},
+			{"restricted", "import os\nos.listdir('%s/keys')", "PermissionError"},
+			{"restricted", "import sys\nsys.path.insert(0, '%s/data')\nimport shop", "ModuleNotFoundError"},
+		} {
+			j := job(t, execute(fmt.Sprintf(c.code, root)))
+			j.Sandbox = c.level
+
+			message := failed(t, r, j, c.kind).Message
+			if !strings.Contains(message, "--sandbox process") || strings.Contains(message, "--write /") || strings.Contains(message, "--read /") {
+				t.Errorf("%s: got the error %q, want only remedies that work", c.code, message)
+			}
+		}
+	})
+
+	t.Run("the command line and the environment name no key", func(t *testing.T) {
+		_, cfg := installation(t, 4)
+
+		var seen string
+		completed(t, open(t, cfg), job(t, execute("return open('/proc/self/cmdline').read() + open('/proc/self/environ').read()")), &seen)
+		if strings.Contains(seen, "executors.key") {
+			t.Errorf("a function sees %q", seen)
+		}
 	})
 
 	t.Run("data below a writable directory stays open, and is named", func(t *testing.T) {
@@ -239,15 +305,14 @@ func TestWithoutRootOnAnOlderLandlock(t *testing.T) {
 
 		cfg.Protected = append(cfg.Protected, root+"/data/tls.key")
 		r := open(t, cfg)
-		create("later")
 
 		write := execute("return open(kwargs['path'], 'a+').write('a')")
 		for _, name := range append(usable, ".ssh/known_hosts") {
 			completed(t, r, job(t, write).with(fmt.Sprintf(`{"path":"%s/data/%s"}`, root, name)), new(any))
 		}
-		for _, name := range append(closed, "later", "new", "alias/secrets.key") {
+		for _, name := range append(closed, "new", "alias/secrets.key") {
 			err := failed(t, r, job(t, write).with(fmt.Sprintf(`{"path":"%s/data/%s"}`, root, name)), "PermissionError")
-			if !strings.Contains(err.Message, "files of functions elsewhere") {
+			if !strings.Contains(err.Message, "out of the data directory") {
 				t.Errorf("%s: got the error %q, want the remedy in it", name, err.Message)
 			}
 		}

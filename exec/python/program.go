@@ -1,6 +1,7 @@
 package python
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -84,7 +85,8 @@ func (g program) start(ctx context.Context) (*parent, error) {
 	var printed head
 	p := &parent{conn: conn, workers: map[uint64]*process{}, ended: make(chan struct{}), over: make(chan struct{})}
 	// Not -I, with which Python ignores the seed. The environment has no other variable for Python.
-	p.cmd = exec.Command(g.python, "-s", "-X", "utf8", g.entry, "3", string(config))
+	p.cmd = exec.Command(g.python, "-s", "-X", "utf8", g.entry, "3")
+	p.cmd.Stdin = bytes.NewReader(config) // it names the files of keys, and everybody can read a command line
 	p.cmd.Dir = "/"
 	p.cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", hashSeed}
 	p.cmd.Stdout, p.cmd.Stderr = &printed, &printed

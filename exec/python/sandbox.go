@@ -86,6 +86,10 @@ func newSandboxes(cfg Config, found hello, ownUsers bool) (sandboxes, error) {
 		s.level = LevelProcess
 		cfg.Logger.Warn("functions run in a weaker sandbox, because they may rely on files that earlier releases left open", "reason", s.gaps())
 	}
+	if s.level == LevelProcess && s.protectProcess && s.knowsOwnFiles {
+		cfg.Logger.Info("functions cannot create files directly in a protected data directory, not even SQLite's journal: " +
+			"move their files out of the data directory, or use --sandbox process")
+	}
 	return s, nil
 }
 
@@ -115,10 +119,10 @@ func (s sandboxes) levelFor(want string) (Level, error) {
 	return l, nil
 }
 
-// warnOfExposed logs that Config.Write opens Belfry's own files.
+// warnOfExposed logs that functions can reach Belfry's own files.
 func (s sandboxes) warnOfExposed(cfg Config) {
 	if s.level.limitsFiles() && len(s.exposed[s.level]) > 0 {
-		cfg.Logger.Warn("functions run in a weaker sandbox, because --write opens files of Belfry", "reason", s.gaps())
+		cfg.Logger.Warn("functions run in a weaker sandbox, because files of Belfry lie in a directory that they can read", "reason", s.gaps())
 	}
 }
 

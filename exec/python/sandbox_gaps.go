@@ -26,7 +26,7 @@ func (s sandboxes) gaps() string {
 
 	gaps := s.kernelGaps(s.level)
 	if s.level.limitsFiles() && len(s.exposed[s.level]) > 0 {
-		exposed := fmt.Sprintf("functions can use %s (move Belfry's data and keys out of the directories of --write)", s.exposedNames())
+		exposed := fmt.Sprintf("functions can read %s (move Belfry's data and keys to a place such as /var/lib/belfry)", s.exposedNames())
 		gaps = strings.TrimSuffix(exposed+"; "+gaps, "; ")
 	}
 
@@ -72,7 +72,7 @@ func (s sandboxes) remedy() string {
 		return fmt.Sprintf("the sandbox restricted is not available (%.100s)", strings.Join(strings.Fields(why), " "))
 	}
 
-	remedy := "to close the files, name the directories that functions need with --read and --write, and add --sandbox restricted"
+	remedy := "to close the files, move those of functions out of the data directory, name their directories with --read and --write, and add --sandbox restricted"
 	if s.landlock < landlockMoves {
 		remedy += "; before Linux 5.19, functions then cannot rename or link a file into another directory"
 	}

@@ -1,6 +1,6 @@
 """Main file of the parent of all workers. It sends a hello, then forks workers.
 
-The runtime starts it as `python -s -X utf8 worker.py SOCKET CONFIG`. SOCKET is the number of an
+The runtime starts it as `python -s -X utf8 worker.py SOCKET < CONFIG`. SOCKET is the number of an
 inherited file descriptor, CONFIG is JSON. Every Python 3 must be able to run this file, so that a
 Python that is too old can still report its version.
 """
@@ -24,4 +24,4 @@ if __name__ == "__main__":
     sys.dont_write_bytecode = True  # workers cannot write to the shim's directory
     sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
     from belfry_shim import parent
-    parent.main(fd, sys.argv[2], hello)
+    parent.main(fd, sys.stdin.read(), hello)

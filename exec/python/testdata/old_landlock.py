@@ -2,7 +2,7 @@
 """Python on a kernel with an older Landlock. Its file name gives the version, as in python-4. With 0 there is none.
 
 The real kernel enforces the rules. It treats a ruleset without newer rights as the older kernel does.
-The directories above this program count as read-only, so that its own can stand for /var/lib."""
+The directories above this program count as read-only and otherwise empty, so that its own can stand for /var/lib."""
 
 import os
 import runpy
@@ -33,16 +33,24 @@ def access(path: Any, mode: int, **options: Any) -> bool:
     return real_access(path, mode, **options)
 
 
+def scandir(path: Any = ".") -> Any:
+    if DIRECTORY.startswith("%s/" % path):
+        return [entry for entry in real_scandir(path) if (DIRECTORY + "/").startswith(entry.path + "/")]
+    return real_scandir(path)
+
+
 if "-c" in sys.argv:
     os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
 
-sys.argv = sys.argv[-3:]  # worker.py SOCKET CONFIG
+sys.argv = sys.argv[-2:]  # worker.py SOCKET
 sys.path[0] = os.path.dirname(sys.argv[0])
 
 from belfry_shim import sandbox  # noqa: E402
 
 real_access = os.access
 os.access = access
+real_scandir = os.scandir
+os.scandir = scandir
 real_create_ruleset = sandbox._create_ruleset
 sandbox._create_ruleset = create_ruleset
 runpy.run_path(sys.argv[0], run_name="__main__")

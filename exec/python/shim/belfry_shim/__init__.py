@@ -5,6 +5,7 @@ killer           kills all processes of a user
 ipc              removes the shared memory of a user
 sandbox          the levels of isolation that a worker enters
 paths            the files that a worker can open in its sandbox
+allowed          notices when the entries around protected paths change
 user             the name of a worker's user
 
 serve            a worker: one run or check after the other

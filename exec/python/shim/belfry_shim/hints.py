@@ -4,12 +4,17 @@ import errno
 import os
 import sys
 
-from belfry_shim.paths import within
+from belfry_shim.paths import contains, within
 from valstorm import run
 from valstorm._retry import Retry, Snooze
 
 # Texts in other errors that mean the same as a PermissionError.
-_DENIED = ("Permission denied", "Operation not permitted", "unable to open database file", "attempt to write a readonly database")
+_SQLITE_DENIED = ("unable to open database file", "attempt to write a readonly database")
+_DENIED = ("Permission denied", "Operation not permitted", *_SQLITE_DENIED)
+_MOVE = (
+    "the sandbox may be the reason: move the files of functions out of the data directory and away from Belfry's keys, "
+    "or start the executor with --sandbox process"
+)
 _CHAIN_MAX = 10
 _DEPENDENCY_BLOCK = (
     "name its package in a dependency block at the top of the code, with the four lines "
@@ -57,8 +62,19 @@ class Hints:
             if within(path, self._writable):
                 continue
             if within(path, self._protected):
-                return "the sandbox protects Belfry's data directory and keys: keep the files of functions elsewhere"
+                return _MOVE
+
+        if self._protected and any(text in str(cause) for cause in causes for text in _SQLITE_DENIED):  # it names no path
+            return _MOVE
         return ""
+
+    def _advise_flag(self, directory: str, advice: str) -> str:
+        """Returns advice to open a directory with --read or --write, unless the executor would refuse to start with it."""
+        if not self._protected:
+            return advice
+        if os.path.isabs(directory) and any(contains(directory, path) or contains(path, directory) for path in self._protected):
+            return _MOVE
+        return advice + "; the directory must be apart from Belfry's data, keys and --env-file"
 
     def _of_sandbox(self, causes):
         if self._landlock == 1 and any(getattr(cause, "errno", 0) == errno.EXDEV for cause in causes):
@@ -68,7 +84,8 @@ class Hints:
         for cause in causes:
             hidden = _hidden() if isinstance(cause, ModuleNotFoundError) else None
             if hidden:
-                return "the sandbox may be the reason: it hides %s, which is in sys.path; start the executor with --read %s" % (hidden, hidden)
+                advice = "the sandbox may be the reason: it hides %s, which is in sys.path; start the executor with --read %s" % (hidden, hidden)
+                return self._advise_flag(hidden, advice)
             if isinstance(cause, PermissionError):
                 path = cause.filename2 or cause.filename
                 if path is None and cause.errno == errno.EPERM:
@@ -87,13 +104,15 @@ class Hints:
                 return ""
             directory = path if os.path.isdir(path) else os.path.dirname(path)
             if within(path, self._readable):
-                return (
+                return self._advise_flag(
+                    directory,
                     "functions may read %s as far as its mode lets them, see ls -l; to change files there, start the executor with --write %s"
                     % (path, directory)
                 )
             if directory == "/":
                 directory = "DIR"
-        return (
+        return self._advise_flag(
+            directory,
             "the sandbox may be the reason: use the current directory or tempfile.gettempdir(), or start the executor "
             "with --read %s, or --write %s to change files there" % (directory, directory)
         )

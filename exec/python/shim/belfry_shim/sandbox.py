@@ -23,7 +23,8 @@ import struct
 import sys
 from collections.abc import Iterator
 
-from belfry_shim import datadir, limits, mounts, paths, user
+from belfry_shim import limits, mounts, paths, user
+from belfry_shim.allowed import Allowed
 from belfry_shim.libc import ctypes, libc as _libc, reason
 
 LEVELS = ("none", "process", "restricted", "isolated")
@@ -53,7 +54,7 @@ class Sandbox:
 
     `protected` are Belfry's own files. Only Landlock keeps workers with the executor's user from them. If
     `protect_process` is true, it also does so at the level process. `exposed` has for each level those that
-    stay open, because functions may create files above them.
+    stay open, because functions may create files above them or, from restricted on, read a directory above them.
     """
 
     def __init__(self, own_user, own_users, group, read, write, protected, protect_process):
@@ -71,6 +72,7 @@ class Sandbox:
         self.abi = _landlock_abi()
         self.filter = _filter(os.uname().machine) if _libc is not None else None
 
+        self.own_files = protected
         self.protected = protected if own_user is None else []
         self.above_protected = {path for path in self.readable for at in self.protected if paths.contains(path, at)}
         self.needed = (*python, *read)  # readable even in a protected directory, where the shim usually is
@@ -80,8 +82,9 @@ class Sandbox:
         real = [os.path.realpath(path) for path in self.protected]
         granted = [path for path in self.protected if any(paths.contains(directory, path) for directory in write)]
         reachable = [path for path, at in zip(self.protected, real) if path in granted or paths.below_writable(at, real)]
-        self.exposed = {"process": reachable, "restricted": granted, "isolated": granted}
-        self.foreign = tuple(datadir.foreign(real))  # listed once, so that later files are closed
+        readable = [path for path in self.protected if any(paths.contains(above, path) for above in (*self.above_protected, *write))]
+        self.exposed = {"process": reachable, "restricted": readable, "isolated": readable}
+        self.allowed = None  # set in a worker that the level process keeps from protected paths
 
     def tried(self):
         """Tries each level. Returns for each why it cannot be entered, or "". A level that fails is tried
@@ -96,10 +99,17 @@ class Sandbox:
         return found
 
     def protected_at(self, level: str) -> list[str]:
-        """Returns the real paths that a level protects. Links may change, as those of Kubernetes' secrets do."""
-        if level == "none" or level == "process" and not self.protect_process:
-            return []
-        return [os.path.realpath(path) for path in self.protected if path not in self.exposed[level]]
+        """Returns the real paths that the level process denies, or that --read and --write cannot open at a higher one.
+        Links may change, as those of Kubernetes' secrets do."""
+        if level in ("restricted", "isolated"):
+            return [os.path.realpath(path) for path in self.own_files]
+        if level == "process" and self.protect_process:
+            return [os.path.realpath(path) for path in self.protected if path not in self.exposed[level]]
+        return []
+
+    def current(self) -> bool:
+        """Whether the rules of this worker still fit the files of the machine."""
+        return self.allowed is None or self.allowed.current()
 
     def _tried(self, level):
         r, w = os.pipe()
@@ -138,9 +148,9 @@ class Sandbox:
         _need_ctypes()
         if file_size > 0:
             resource.setrlimit(resource.RLIMIT_FSIZE, (file_size, file_size))
-        protected = self.protected_at(level)
+        protected = self.protected_at(level) if level == "process" else []
         if rank > 1:
-            rules = self._prepare(dir, protected)
+            rules = self._prepare(dir)
         elif protected:
             rules = self._prepare_all_but(dir, protected)
         resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
@@ -174,7 +184,7 @@ class Sandbox:
         except OSError:
             pass  # in a container without CAP_SYS_ADMIN, the user has no name
 
-    def _prepare(self, dir, protected):
+    def _prepare(self, dir):
         """Returns the descriptor of a new Landlock ruleset."""
         if self.abi < 1:
             raise OSError("the kernel has no Landlock")
@@ -183,7 +193,7 @@ class Sandbox:
         size = 24 if self.abi >= 6 else 8  # older kernels only accept the first field
         ruleset = _create_ruleset(attr, size, 0)
         read = _EXECUTE | _READ_FILE | _READ_DIR
-        for path in self._readable_but(protected):
+        for path in self.readable:
             _allow(ruleset, path, read & handled)
         _allow(ruleset, "/proc/self", read & handled)
         write = _READ_FILE | _WRITE_FILE | _TRUNCATE
@@ -210,8 +220,8 @@ class Sandbox:
         handled = _ALL[min(self.abi, len(_ALL) - 1)] & ~(_EXECUTE | _READ_DIR | _IOCTL_DEV)
         ruleset: int = _create_ruleset(struct.pack("=Q", handled), 8, 0)
 
-        foreign = [path for path in self.foreign if not os.path.islink(path)]  # a rule would open a link's target
-        for path in (*paths.around("/", protected), *foreign):
+        self.allowed = Allowed(protected)
+        for path in self.allowed.entries:
             try:
                 _allow(ruleset, path, handled)
             except OSError:
