@@ -1,6 +1,10 @@
 package python
 
-import measure "github.com/belfryhq/belfry/exec/internal/resources"
+import (
+	"time"
+
+	measure "github.com/belfryhq/belfry/exec/internal/resources"
+)
 
 // FakeFreeMemory puts the runtime on a machine of 1 GiB. Call it before the first run.
 func (r *Runtime) FakeFreeMemory(free func() int64) {
@@ -12,4 +16,13 @@ func (r *Runtime) ForgetWorkers() {
 	r.pool.evict()
 	r.pool.exiting.Wait()
 	r.pool.census = newCensus()
+}
+
+// FakeMemoryClock lets the given time pass between two looks at the free memory. Call it before the first run.
+func (r *Runtime) FakeMemoryClock(step time.Duration) {
+	var now time.Time
+	r.memory.now = func() time.Time {
+		now = now.Add(step)
+		return now
+	}
 }

@@ -15,9 +15,14 @@ func memoryLimitText(limit int64) string {
 	return fmt.Sprintf("the run needs more memory than its %d bytes (%d MiB): raise the function's memory_limit", limit, limit>>20)
 }
 
-func memoryShortText(ofRun, total int64) string {
-	return fmt.Sprintf("the executor was about to run out of its %d MiB of memory, and stopped its largest run, which used %d MiB: "+
-		"give the executor more memory, or lower the function's slots", total>>20, ofRun>>20)
+func memoryShortText(ofRun, total int64, runs int) string {
+	advice := "give the executor more memory"
+	if runs > 1 {
+		advice += ", or lower the function's slots"
+	}
+
+	return fmt.Sprintf("the executor was about to run out of its %d MiB of memory, and stopped its largest run, which used %d MiB: %s",
+		total>>20, ofRun>>20, advice)
 }
 
 func processLimitText(limit int) string {

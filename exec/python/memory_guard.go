@@ -12,10 +12,16 @@ import (
 )
 
 const (
-	// Memory is short below a sixteenth of the total, within these bounds. That leaves time to measure the runs twice.
+	// Memory is short below a sixteenth of the total, within these bounds.
 	shortPart     = 16
 	shortBytesMin = 64 << 20
 	shortBytesMax = 512 << 20
+	// watchBytes is the free memory below which the guard measures the runs, even if memory is not short yet.
+	watchBytes = 256 << 20
+	// stopTime is how long a busy machine may take to notice a run, kill it and free its memory.
+	stopTime = 150 * time.Millisecond
+	// stopBytesMax bounds the memory that is held back for that time, since a run that grows fast may still fit.
+	stopBytesMax = 96 << 20
 	// harmlessGrowthBytes is about what a small run needs. It may have that much, however short memory is.
 	harmlessGrowthBytes = 8 << 20
 	// fillersMax is how many processes the guard expects to fill memory at full speed. More would cost too many looks.
@@ -28,9 +34,11 @@ const (
 // process without a reason that the run could report, or on Kubernetes the whole container.
 //
 // Little free memory is not enough, since a machine may work like that for months. The guard waits until half of the rest
-// is gone too, and stops a run only if the runs have taken most of that half.
+// is gone too, and stops a run only if the runs have taken most of that half. It acts earlier if the rest would not
+// last for stopTime.
 type memoryGuard struct {
 	read      func() measure.Memory
+	now       func() time.Time
 	evictIdle func()
 	woken     chan struct{} // gets a value when a run begins
 	closed    chan struct{}
@@ -42,13 +50,28 @@ type memoryGuard struct {
 	busy map[*worker]bool
 }
 
-// shortage is a measurement from a time at which memory was short, in bytes.
-type shortage struct{ free, ofRuns int64 }
+// shortage is a measurement from a time at which memory was short, or nearly so.
+type shortage struct {
+	at           time.Time
+	free, ofRuns int64 // bytes
+}
+
+// urgent reports whether the free memory would be gone within stopTime, at the rate since this measurement.
+func (s *shortage) urgent(free int64, now time.Time) bool {
+	lost := s.free - free
+	if free >= stopBytesMax || lost <= 2*harmlessGrowthBytes {
+		return false
+	}
+
+	secondsLeft := now.Sub(s.at).Seconds() * float64(free) / float64(lost)
+	return secondsLeft < stopTime.Seconds()
+}
 
 func startMemoryGuard(evictIdle func()) *memoryGuard {
 	closed := make(chan struct{})
 	g := &memoryGuard{
 		read:      func() measure.Memory { return measure.ReadMemory(os.DirFS("/")) },
+		now:       time.Now,
 		evictIdle: evictIdle,
 		woken:     make(chan struct{}, 1),
 		closed:    closed,
@@ -112,33 +135,49 @@ func (g *memoryGuard) awaitRun() bool {
 }
 
 func (g *memoryGuard) look(memory measure.Memory) {
+	now := g.now()
 	free := memory.Headroom
-	if free >= min(max(memory.Total/shortPart, shortBytesMin), shortBytesMax) {
+	short := min(max(memory.Total/shortPart, shortBytesMin), shortBytesMax)
+	if free >= max(short, watchBytes) {
 		g.shortage = nil
 		return
 	}
 
 	before := g.shortage
-	if before != nil && before.free/2 <= free && free <= 2*before.free {
-		return // measuring the runs walks all their pages
-	}
+	isFirst := before == nil || free > 2*before.free
+	becameShort := free < short && (isFirst || before.free >= short)
+	halved := !isFirst && free < before.free/2
+	urgent := !isFirst && before.urgent(free, now)
 
-	g.evictIdle()
-	largest, ofLargest, ofRuns := g.measureRuns()
-	g.shortage = &shortage{free: free, ofRuns: ofRuns}
-	if before == nil || free > before.free {
+	if becameShort || halved || urgent {
+		g.evictIdle()
+	} else if !isFirst {
 		return
 	}
 
-	if ofRuns-before.ofRuns > max((before.free-free)/2, harmlessGrowthBytes) {
-		largest.watchdog.kill(errorMemory, memoryShortText(ofLargest, memory.Total))
+	runs := g.busyWorkers()
+	largest, ofLargest, ofRuns := measureRuns(runs)
+	g.shortage = &shortage{at: now, free: free, ofRuns: ofRuns}
+
+	runsOut := urgent || halved && free < short/2
+	if runsOut && ofRuns-before.ofRuns > max((before.free-free)/2, harmlessGrowthBytes) {
+		largest.watchdog.kill(errorMemory, memoryShortText(ofLargest, memory.Total, len(runs)))
 	}
 }
 
-// measureRuns counts each shared page once. largest is nil only if ofAll is 0.
-func (g *memoryGuard) measureRuns() (largest *worker, ofLargest, ofAll int64) {
-	for _, w := range g.busyWorkers() {
-		bytes := treeOf(w.proc.id(), 0).proportional()
+// memoryOf counts each shared page once. Only a worker with subprocesses needs the slow walk over its pages for that.
+func memoryOf(worker int) int64 {
+	tree := treeOf(worker, 0)
+	if len(tree.members) > 1 {
+		return tree.proportional()
+	}
+	return max(tree.largest-inheritedBy(worker), 0)
+}
+
+// measureRuns returns a nil worker only if ofAll is 0.
+func measureRuns(runs []*worker) (largest *worker, ofLargest, ofAll int64) {
+	for _, w := range runs {
+		bytes := memoryOf(w.proc.id())
 		ofAll += bytes
 		if bytes > ofLargest {
 			largest = w

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
@@ -16,6 +17,7 @@ func withFakeMemory(t *testing.T) (_ *python.Runtime, leave func(mib int64)) {
 	r := open(t, python.Config{})
 	free := make(chan int64)
 	r.FakeFreeMemory(func() int64 { return <-free })
+	r.FakeMemoryClock(time.Second)
 	t.Cleanup(func() { close(free) })
 
 	return r, func(mib int64) {
@@ -72,6 +74,26 @@ func TestTheLargestRunStopsWhenRunsUseUpTheMemory(t *testing.T) {
 	}
 	if o = growing(); o.Kind != wire.Completed {
 		t.Errorf("the smaller run: got %s, %+v", o.Kind, o.Error)
+	}
+}
+
+func TestARunThatGrowsFastStopsEarlier(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	r, leave := withFakeMemory(t)
+	r.FakeMemoryClock(10 * time.Millisecond)
+	resume := runToPause(t, r, "pause()\nkept = b'x' * (40 << 20)\npause()\nmore = b'x' * (30 << 20)\npause()\ntime.sleep(999)")
+
+	leave(150)
+	resume()
+	leave(110)
+	if o := resume(); o.Error != nil {
+		t.Fatalf("with 110 MiB left: got %+v", o.Error)
+	}
+
+	leave(80)
+	if o := resume(); o.Error == nil || !strings.HasSuffix(o.Error.Message, "give the executor more memory") {
+		t.Errorf("got %s, %+v, want an error about the executor's memory, without advice on slots", o.Kind, o.Error)
 	}
 }
 

@@ -59,7 +59,6 @@ func (d *watchdog) watch() {
 		switch {
 		case d.processes > 0 && threads > d.processes:
 			d.kill(errorProcesses, processLimitText(d.processes))
-			_ = syscall.Kill(-d.proc.id(), syscall.SIGKILL) // all at once: a fork loop is faster than the parent's sweep
 		case d.tooMuch(used):
 			d.kill(errorMemory, memoryLimitText(d.memory))
 		}
@@ -102,4 +101,5 @@ func (d *watchdog) pauseAt(used int64) time.Duration {
 func (d *watchdog) kill(kind, message string) {
 	d.exceeded.CompareAndSwap(nil, &wire.Error{Type: kind, Message: message})
 	d.proc.kill()
+	_ = syscall.Kill(-d.proc.id(), syscall.SIGKILL) // a fork loop or a growing run is faster than the parent
 }
