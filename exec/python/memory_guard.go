@@ -19,7 +19,7 @@ const (
 	// watchBytes is the free memory below which the guard measures the runs, even if memory is not short yet.
 	watchBytes = 256 << 20
 	// stopTime is how long a busy machine may take to notice a run, kill it and free its memory.
-	stopTime = 150 * time.Millisecond
+	stopTime = 40 * time.Millisecond
 	// stopBytesMax bounds the memory that is held back for that time, since a run that grows fast may still fit.
 	stopBytesMax = 96 << 20
 	// harmlessGrowthBytes is about what a small run needs. It may have that much, however short memory is.

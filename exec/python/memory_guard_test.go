@@ -81,7 +81,7 @@ func TestARunThatGrowsFastStopsEarlier(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	r, leave := withFakeMemory(t)
-	r.FakeMemoryClock(10 * time.Millisecond)
+	r.FakeMemoryClock(2 * time.Millisecond)
 	resume := runToPause(t, r, "pause()\nkept = b'x' * (40 << 20)\npause()\nmore = b'x' * (30 << 20)\npause()\ntime.sleep(999)")
 
 	leave(150)
