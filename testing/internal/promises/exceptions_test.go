@@ -11,5 +11,13 @@ type exception struct {
 
 // exceptions returns the exceptions by the name of their suite. Each release begins with none.
 func exceptions() map[string][]exception {
-	return map[string][]exception{}
+	return map[string][]exception{
+		"guides": {{
+			test:        "TestTheManualOfTheWheel/mypy_finds_the_mistakes_and_no_others",
+			file:        "testing/cluster/testdata/typed_client.py",
+			old:         "cancel_many(key=None)  # type: ignore[arg-type]",
+			new:         "cancel_many(key=None)",
+			wrongResult: "The client's types refused None for a filter, although 0.4.0 took it as not given.",
+		}},
+	}
 }
