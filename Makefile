@@ -50,12 +50,14 @@ cluster: build ## build, and run three nodes with their data in ./data/n1 to n3;
 	done; \
 	while sleep 3; do ./bin/belfry --nats $(CLUSTER_NATS) cluster status | sed '/^stream/,$$d'; done
 
+# make lint runs go vet. Several packages keep the processors busy, so more threads in the linker would only add work.
+TEST_FLAGS := -vet=off -toolexec 'env GOMAXPROCS=1'
+
 # The tests share bin/test/belfry. Building it first tells go test whether their cached results still apply.
-# Four packages at once keep the processors busy, so more threads in the compiler and the linker would only add work.
 PACKAGES ?= $(call all-but,$(LONG_ONLY))
 test: ## run the short tests of all packages, or of PACKAGES=./node/command
 	$(GO) build -o bin/test/belfry ./cli/belfry
-	@$(GO) test -short -vet=off -toolexec 'env GOMAXPROCS=1' -p 4 -parallel 4 -timeout 30m $(PACKAGES)
+	@$(GO) test -short $(TEST_FLAGS) -p 4 -parallel 4 -timeout 30m $(PACKAGES)
 
 check: ui-built ## run the long tests and the linters, as CI does after make test
 	@MAKE="$(MAKE)" .ci/check "$(CHECKS_BUSY)" "$(CHECKS_WAITING)" "$(CHECKS_COMPUTING)"

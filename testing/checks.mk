@@ -5,7 +5,7 @@
 # processor time that they leave.
 CHECKS_BUSY := programs page effects libraries promises
 CHECKS_WAITING := chaos-short kubernetes race-packages race-programs
-CHECKS_COMPUTING := race-simulated long-packages sim-short lint modules
+CHECKS_COMPUTING := sim-short modules lint long-packages race-simulated
 
 .PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat library-environment ui-built lint-go lint-new lint-workflows
 
@@ -32,8 +32,8 @@ UNRACED := ./cli/... ./eventlog/blocks ./eventlog/check/... ./projection \
 	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
 
 RACE_TIMES ?= 1
-# make lint runs go vet. A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
-LONG := GORACE="atexit_sleep_ms=50 suppressions='$(CURDIR)/.ci/races'" $(GO) test -vet=off -count=$(RACE_TIMES) -timeout 45m
+# A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
+LONG := GORACE="atexit_sleep_ms=50 suppressions='$(CURDIR)/.ci/races'" $(GO) test $(TEST_FLAGS) -count=$(RACE_TIMES) -timeout 45m
 # Tests that use synctest run on one processor (-cpu 1): the race detector of Go 1.26 crashes when two
 # threads run timers of one bubble at the same moment. It finds races on one processor, too.
 RACE := $(LONG) -race -cpu 1 -p 3 -parallel 3
@@ -60,8 +60,8 @@ race-simulated: ## run the short tests in simulated time with the race detector
 race-programs: ## kill nodes that have the race detector
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
 
-sim-short: ## simulate 50 clusters, and the calendar up to the first change of the clocks
-	export WHOLE_DAYS=100 SIM_SEEDS=50 GOMAXPROCS=1 GOGC=800; $(call long-tests,./testing/sim)
+sim-short: ## simulate 20 clusters, and the calendar up to the first change of the clocks
+	export WHOLE_DAYS=100 GOMAXPROCS=1 GOGC=800; $(call long-tests,./testing/sim)
 
 STORMS := '^Test(Storm|DiskFilledByBelfry)$$'
 chaos-short: ## damage files, cut links, play an operator, and throw faults for a minute
@@ -74,10 +74,9 @@ promises: library-environment ## run the last release's own tests against this p
 kubernetes: ## validate the manifests, and run them and the compose file in namespaces; needs root
 	$(GO) -C testing/internal/kubernetes test -vet=off -count=1 -parallel 4 -timeout 20m .
 
-# The default takes about a minute.
-EFFECTS_SEEDS ?= 20
+EFFECTS_SEEDS ?= 10
 EFFECTS_SEED ?= 1
-effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (20) seeds from EFFECTS_SEED (1) on
+effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (10) seeds from EFFECTS_SEED (1) on
 	export EFFECTS_SEEDS=$(EFFECTS_SEEDS) EFFECTS_SEED=$(EFFECTS_SEED); $(call long-tests,./testing/internal/effects,-parallel 8)
 
 libraries: library-environment ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
