@@ -4,8 +4,8 @@
 # .ci/check makes these three lists side by side. The first two use real processes and real time. The third one gets the
 # processor time that they leave.
 CHECKS_BUSY := programs page effects libraries promises
-CHECKS_WAITING := chaos-short kubernetes race-packages race-programs
-CHECKS_COMPUTING := sim-short modules lint long-packages race-simulated
+CHECKS_WAITING := chaos-short kubernetes race-packages race-programs long-packages
+CHECKS_COMPUTING := sim-short modules lint race-simulated
 
 .PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat library-environment ui-built lint-go lint-new lint-workflows
 
