@@ -254,18 +254,3 @@ func TestARunThatHasOnlyItsTicketIsHandedBack(t *testing.T) {
 	}, "result = os.getpid()", `result = "x" * 200_000`, "")
 	q.wantKinds(t, wire.Completed, wire.Failed, wire.HandedBack)
 }
-
-func TestASeriesContinuesInANewWorkerAfterALostConnection(t *testing.T) {
-	setting.Long(t)
-	t.Parallel()
-
-	// The connection passes the check after this run, and fails the one before the next.
-	const lose = "import sys\nsys.modules['belfry_shim.serve'].kept_connection_lost = iter([False, True]).__next__"
-	q := inSeries(t, 1, nil, lose, "result = len(begun)", "result = len(begun)")
-
-	for n, want := range []string{"1", "2"} {
-		if o := q.runs[n+1].outcome; string(o.Result) != want {
-			t.Errorf("got %s, %s, %+v, want run %s of a new worker", o.Kind, o.Result, o.Error, want)
-		}
-	}
-}

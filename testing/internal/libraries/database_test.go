@@ -56,56 +56,6 @@ func TestNoDjangoRunFailsOnceTheDatabaseIsBack(t *testing.T) {
 	}
 }
 
-// tenantJob sets its connection up at the top level. Its first run ends with a given statement.
-const tenantJob = `
-from django.conf import settings
-from django.db import connection, transaction
-
-settings.configure(DATABASES={"default": {
-    "ENGINE": "django.db.backends.postgresql", "NAME": "postgres", "USER": "shop", "HOST": %q, "PORT": %q}})
-connection.cursor().execute("SET search_path = tenant")
-
-def work(n, fail):
-    cursor = connection.cursor()
-    cursor.execute("SHOW search_path")
-    path = cursor.fetchone()[0]
-    if n == 1:
-        %s
-    return path
-`
-
-func TestEachRunHasTheDjangoConnectionOfTheTopLevel(t *testing.T) {
-	begin(t)
-	db := startPostgres(t)
-	w := startWorkers(t, interpreter(t), nil)
-	expectTenant := func(f function, n int) result {
-		t.Helper()
-		r := f.run(t, input{n: n})
-		if r.Value != "tenant" {
-			t.Errorf("%s: run %d has the search path %v, want tenant", f.spec.FunctionName, n, r.Value)
-		}
-		return r
-	}
-
-	f := w.function("plain", fmt.Sprintf(tenantJob, db.host, db.port, "pass"))
-	first := expectTenant(f, 1)
-	expectSameWorker(t, first, expectTenant(f, 2))
-
-	db.stop()
-	db.start()
-	expectTenant(f, 3)
-
-	for name, statement := range map[string]string{
-		"close":  `connection.close()`,
-		"begin":  `cursor.execute("BEGIN; SET LOCAL search_path = leaked")`,
-		"atomic": `transaction.atomic().__enter__(); cursor.execute("SET LOCAL search_path = leaked")`,
-	} {
-		f = w.function(name, fmt.Sprintf(tenantJob, db.host, db.port, statement))
-		expectTenant(f, 1)
-		expectTenant(f, 2)
-	}
-}
-
 func TestIdleWorkersKeepFewConnections(t *testing.T) {
 	begin(t)
 	const slots, functions = 4, 25

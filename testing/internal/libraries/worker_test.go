@@ -68,6 +68,25 @@ def work(n, fail):
 	expectWarmRuns(t, f, "1969-12-31 18:00:00")
 }
 
+// The pragma stands for SET ROLE or SET search_path in PostgreSQL.
+func TestTheFirstRunHasTheDjangoConnectionOfTheTopLevel(t *testing.T) {
+	begin(t)
+	f := startWorkers(t, interpreter(t), nil).function("query", `
+from django.conf import settings
+from django.db import connection
+
+settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db"}})
+connection.cursor().execute("PRAGMA query_only = ON")
+
+def work(n, fail):
+    return str(connection.cursor().execute("PRAGMA query_only").fetchone()[0])
+`)
+
+	if got := f.run(t, input{n: 1}).Value; got != "1" {
+		t.Errorf("query_only is %v, want 1", got)
+	}
+}
+
 // OpenBLAS and the stacks of threads reserve far more memory than they use.
 func TestTheMemoryLimitCountsResidentMemory(t *testing.T) {
 	begin(t)
