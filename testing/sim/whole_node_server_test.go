@@ -31,7 +31,8 @@ func slowStats(every time.Duration) (undo func()) {
 
 // slowServer sets another interval of a running server: how often it resets its limit of repeated log lines.
 func slowServer(n *node.Node, every time.Duration) {
-	embedded := unexported[*server.Server](unexported[*broker.Broker](n, "broker"), "server")
+	handle := unexported[struct{ hidden any }](unexported[*broker.Broker](n, "broker"), "server")
+	embedded := handle.hidden.(*server.Server)
 	unexported[chan time.Duration](embedded, "rateLimitLoggingCh") <- every
 }
 
