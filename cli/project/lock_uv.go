@@ -9,6 +9,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/exec/script"
 )
 
 // uvLockEnding makes the name of the file that uv lock --script writes: job.py.lock for job.py. That file cannot serve as a
@@ -49,7 +50,8 @@ func parseUVLock(text string) (pins []lock.Pin, _ error) {
 // readUVLock reads uv's lock of a function, if it has one.
 func (p *Project) readUVLock(f *Function) {
 	file := f.File + uvLockEnding
-	if file == f.LockFile || !f.hasPackages() || !p.tree.has(file) {
+	block, _ := script.Parse(f.Code) // it was read before
+	if file == f.LockFile || len(block.Dependencies) == 0 || !p.tree.has(file) {
 		return
 	}
 

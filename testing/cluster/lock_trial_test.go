@@ -195,6 +195,14 @@ func TestTheLockOfUVDecidesTheVersions(t *testing.T) {
 
 	r.write("job.py.lock", "version = 99")
 	r.run(0, "apply .", "Belfry ignores this file")
+
+	// uv writes blocks without [tool.belfry].
+	r.manifest("[[function]]", `name = "plain"`, `file = "plain.py"`)
+	r.write("plain.py", "# /// script\n# dependencies = [\"greet\"]\n# ///\n"+greetVersion)
+	r.write("plain.py.lock", "version = 1\n[[package]]\nname = 'greet'\nversion = '1'\nsource = {registry = 'index'}\n")
+	r.run(0, "lock .")
+	r.run(0, "apply .")
+	r.run(0, "function run plain --wait", `"1"`)
 }
 
 func TestApplyResolvesEqualDependenciesOnce(t *testing.T) {
