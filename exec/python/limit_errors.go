@@ -18,7 +18,7 @@ func memoryLimitText(limit int64) string {
 func memoryShortText(ofRun, total int64, runs int) string {
 	advice := "give the executor more memory"
 	if runs > 1 {
-		advice += ", or lower the function's slots"
+		advice += ", or run fewer at once, with a concurrency limit or a lower --slots"
 	}
 
 	return fmt.Sprintf("the executor was about to run out of its %d MiB of memory, and stopped its largest run, which used %d MiB: %s",
