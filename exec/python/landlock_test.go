@@ -222,6 +222,39 @@ func TestWithoutRootOnAnOlderLandlock(t *testing.T) {
 		}
 	})
 
+	t.Run("a change during a run is explained, and ends its series", func(t *testing.T) {
+		root, cfg := installation(t, 4)
+		r := open(t, cfg)
+
+		// A run signals through a pipe that it is under way, and waits until the file is replaced.
+		pipe := root + "/reports/pipe"
+		if err := unix.Mkfifo(pipe, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		replaceDuringRun := func(*queue) {
+			go func() {
+				waiting, err := os.OpenFile(pipe, os.O_WRONLY, 0)
+				err = errors.Join(err, os.WriteFile(root+"/reports/new", nil, 0o600), os.Rename(root+"/reports/new", root+"/data/.netrc"))
+				if err != nil {
+					t.Error(err)
+				}
+				waiting.Close()
+			}()
+		}
+		await := fmt.Sprintf("with open(%q) as f: f.read()\n", pipe)
+		read := fmt.Sprintf("open(%q).close()", root+"/data/.netrc")
+
+		q := inSeriesOf(t, r, 1, replaceDuringRun, "", await, read)
+		if err := q.runs[2].outcome.Error; err != nil {
+			t.Errorf("the run after the change fails with %+v", err)
+		}
+
+		replaceDuringRun(nil)
+		if err := failed(t, r, job(t, execute(await+read)), "PermissionError"); !strings.Contains(err.Message, "during this run") {
+			t.Errorf("got the error %q, want the reason in it", err.Message)
+		}
+	})
+
 	t.Run("hints advise no flag that overlaps with a protected path", func(t *testing.T) {
 		root, cfg := installation(t, 4)
 		if err := os.WriteFile(root+"/data/app.db", nil, 0o600); err != nil {

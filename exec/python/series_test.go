@@ -14,6 +14,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -86,7 +87,11 @@ def execute(current_user, body=""):
 // A busy machine may break a series up. So it tries until the runtime has reserved runs and reached the one at the place together.
 func inSeries(t *testing.T, together int, change func(*queue), bodies ...string) (q *queue) {
 	t.Helper()
-	r := borrow(t)
+	return inSeriesOf(t, borrow(t), together, change, bodies...)
+}
+
+func inSeriesOf(t *testing.T, r *python.Runtime, together int, change func(*queue), bodies ...string) (q *queue) {
+	t.Helper()
 	wait.Until(t, "the runs share a series", func() bool {
 		for range 20 {
 			completed(t, r, job(t, seriesCode), new(any))

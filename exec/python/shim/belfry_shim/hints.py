@@ -15,6 +15,10 @@ _MOVE = (
     "the sandbox may be the reason: move the files of functions out of the data directory and away from Belfry's keys, "
     "or start the executor with --sandbox process"
 )
+_REPLACED = (
+    "the sandbox may be the reason: a file beside or above Belfry's own was added or replaced during this run; "
+    "retry the run, or start the executor with --sandbox process"
+)
 _CHAIN_MAX = 10
 _DEPENDENCY_BLOCK = (
     "name its package in a dependency block at the top of the code, with the four lines "
@@ -23,7 +27,7 @@ _DEPENDENCY_BLOCK = (
 
 
 class Hints:
-    def __init__(self, level="none", directory="/", writable=(), readable=(), packages="", protected=(), landlock=0):
+    def __init__(self, level="none", directory="/", writable=(), readable=(), packages="", protected=(), landlock=0, is_current=lambda: True):
         self._restricted = level in ("restricted", "isolated")
         self._isolated = level == "isolated"
         self._writable = (directory, *writable)
@@ -31,6 +35,7 @@ class Hints:
         self._packages = packages
         self._protected = protected
         self._landlock = landlock  # its version
+        self._is_current = is_current  # whether the worker's rules still fit the files
 
     def hint(self, error):
         """Returns what to do about an error, or ""."""
@@ -57,6 +62,8 @@ class Hints:
         """Explains a denied path among Belfry's own files, at the level process."""
         names = [name for cause in causes if isinstance(cause, PermissionError) for name in (cause.filename, cause.filename2)]
         denied = [os.path.realpath(os.fsdecode(name)) for name in names if isinstance(name, (str, bytes))] if self._protected else []
+        if denied and not self._is_current():
+            return _REPLACED
 
         for path in denied:
             if within(path, self._writable):
