@@ -50,8 +50,9 @@ cluster: build ## build, and run three nodes with their data in ./data/n1 to n3;
 	done; \
 	while sleep 3; do ./bin/belfry --nats $(CLUSTER_NATS) cluster status | sed '/^stream/,$$d'; done
 
-# make lint runs go vet. Several packages keep the processors busy, so more threads in the linker would only add work.
-TEST_FLAGS := -vet=off -toolexec 'env GOMAXPROCS=1'
+# make lint runs go vet. Several packages keep the processors busy, so the compiler and the linker get one thread each.
+# They end soon, and collect garbage only when they grow large.
+TEST_FLAGS := -vet=off -toolexec 'env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=768MiB'
 
 # The tests share bin/test/belfry. Building it first tells go test whether their cached results still apply.
 PACKAGES ?= $(call all-but,$(LONG_ONLY))

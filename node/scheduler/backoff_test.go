@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // endAs returns a function whose attempts end at once, with the given kind of outcome.
@@ -80,6 +81,7 @@ func TestAWorkingExecutorCompletesWhatAnotherHandsBack(t *testing.T) {
 
 // The scheduler ignores an executor whose heartbeats have invalid fields. Its items run on another executor.
 func TestInvalidHeartbeatsAreIgnored(t *testing.T) {
+	setting.Long(t)
 	for name, change := range map[string]func(*wire.Heartbeat){
 		"an incarnation of 600 KB":        func(a *wire.Heartbeat) { a.Incarnation = strings.Repeat("x", 600_000) },
 		"no incarnation":                  func(a *wire.Heartbeat) { a.Incarnation = "" },
@@ -123,6 +125,7 @@ func TestInvalidHeartbeatsAreIgnored(t *testing.T) {
 
 // A run is not retried if its outcome is final, as when its result cannot be stored.
 func TestAFinalFailureIsNotRetried(t *testing.T) {
+	setting.Long(t)
 	for final, claims := range map[bool]int{true: 1, false: 3} {
 		t.Run(fmt.Sprintf("final %t", final), func(t *testing.T) {
 			withScheduler(t, func(t *testing.T, h *harness) {

@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (h *harness) cancel(run string) {
@@ -22,6 +23,7 @@ func (h *harness) cancel(run string) {
 
 // A run calls two others, which call 500 each. 50 of these run, and the rest are queued.
 func TestACancelEndsAllCalls(t *testing.T) {
+	setting.Long(t)
 	withPlayer(t, func(h *harness, _ *player, _ *executor) {
 		h.createFunction("leaf", "1m")
 		h.createFunction("branch", "valstorm.call_each leaf 500")
@@ -137,6 +139,7 @@ func TestCallsGiveAllNodesAndStoresTheSameState(t *testing.T) {
 
 // The data of the calls does not fit one commit.
 func TestTheNextLeaderStartsTheRestOfTheCalls(t *testing.T) {
+	setting.Long(t)
 	withPlayer(t, func(h *harness, _ *player, e *executor) {
 		e.kill()
 		time.Sleep(10 * time.Second)

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestConcurrencyHoldsInAllAndInEachGroup(t *testing.T) {
@@ -160,6 +161,7 @@ func TestWaitingRunsFollowTheirUserToAnotherGroup(t *testing.T) {
 }
 
 func TestALimitKnowsWhenItsBacklogIsDone(t *testing.T) {
+	setting.Long(t)
 	for _, fields := range []string{`"rate":"5/1s"`, `"rate":"5/1s","group_rate":"1/1s"`, `"concurrency":3`, `"concurrency":5,"group_concurrency":1`} {
 		withRareCheckpoints(t, func(t *testing.T, h *harness) {
 			h.serve(50, succeed(time.Second), "bill")
@@ -236,6 +238,7 @@ func TestAPauseHoldsALimitOrAGroup(t *testing.T) {
 }
 
 func TestASnoozeHoldsOtherRuns(t *testing.T) {
+	setting.Long(t)
 	const grouped, whole = `"functions":["bill"],"group_by":"data.shop"`, `"functions":["bill"]`
 	for name, test := range map[string]struct {
 		limit string
@@ -296,6 +299,7 @@ func TestALimitHoldsWhileTheClockIsALittleBehind(t *testing.T) {
 }
 
 func TestAfterAThousandSnoozesARunFails(t *testing.T) {
+	setting.Long(t)
 	withRareCheckpoints(t, func(t *testing.T, h *harness) {
 		h.serve(1, func(wire.Run) (wire.Outcome, time.Duration) { return snooze(wire.SnoozeRun, time.Millisecond), 0 }, "bill")
 		h.burst("bill", "a", 1)

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestABurstDelaysNoOtherFunctionAndNoTrigger(t *testing.T) {
@@ -137,6 +138,7 @@ func TestItemsOfAKeyRunOneAtATimeInTheOrderOfTheirMessages(t *testing.T) {
 }
 
 func TestAMovedItemKeepsItsPlaceInTheQueueOfItsKey(t *testing.T) {
+	setting.Long(t)
 	withScheduler(t, func(t *testing.T, h *harness) {
 		h.serve(8, succeed(time.Minute), "slack")
 		h.createLimit(`"functions":["slack"]`)

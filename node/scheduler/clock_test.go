@@ -138,6 +138,7 @@ func TestTriggersAreResumedAfterTheClockWasAhead(t *testing.T) {
 // A run that waits for its next attempt until the clock reaches a wrong time keeps no occurrence from running once its
 // trigger is resumed. A trigger that was paused by the wrong clock goes on from now, too.
 func TestRunsThatWaitAfterTheClockWasAheadAreCanceled(t *testing.T) {
+	setting.Long(t)
 	var e *executor
 	withClockAhead(t, false, func(h *harness) {
 		e = h.startExecutor("local", "i1", 4, func(wire.Run) (wire.Outcome, time.Duration) {

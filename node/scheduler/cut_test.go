@@ -129,6 +129,7 @@ func TestTimesAndCountsOutlastACut(t *testing.T) {
 
 // The sweep brings the calls before their caller, whose id sorts later.
 func TestCallsAreNoOrphansAfterACut(t *testing.T) {
+	setting.Long(t)
 	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.createFunction("child", "valstorm.sleep 1h")
 		h.begin("valstorm.call_each child 3")

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (h *harness) drain(request api.ClusterDrain) {
@@ -97,6 +98,7 @@ func TestTheHintsOfARefusedDrainLeadToADrain(t *testing.T) {
 
 // Each attempt ends with its executor, until the sixth.
 func TestAPlannedStopIsNoLoss(t *testing.T) {
+	setting.Long(t)
 	reported := func(errorType string) func(*executor) {
 		return func(e *executor) {
 			e.run = func(wire.Run) (wire.Outcome, time.Duration) {

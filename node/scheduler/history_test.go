@@ -168,6 +168,7 @@ func TestAClockThatJumpsAheadDeletesNothing(t *testing.T) {
 }
 
 func TestLimitsCutNothingOnHoldOrByAWrongClock(t *testing.T) {
+	setting.Long(t)
 	for name, hold := range map[string]func(*harness) (end func()){
 		"after a restore": func(h *harness) func() {
 			h.restore(0)
@@ -214,6 +215,7 @@ func TestRestartsDoNotKeepAnAgeFromCutting(t *testing.T) {
 }
 
 func TestRestatementsDoNotCountTowardsTheNextCut(t *testing.T) {
+	setting.Long(t)
 	withHistory(t, func(t *testing.T, h *harness, _ *player) {
 		h.createFunction("f", "1s")
 		for n := range 20 {

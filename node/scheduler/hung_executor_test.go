@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const (
@@ -29,6 +30,7 @@ func (h *harness) startHungExecutor(name string, slots int) *executor {
 // A run on a hung executor fails when its timeout and the grace period are over. A jump of the clock or a restart
 // does not change that, nor does a late result.
 func TestARunOnAHungExecutorTimesOut(t *testing.T) {
+	setting.Long(t)
 	for name, disturb := range map[string]func(*harness){
 		"nothing else happens": func(*harness) {},
 		"the clock jumps":      func(h *harness) { h.clockOffset.Store(int64(24 * time.Hour)) },
@@ -79,6 +81,7 @@ func TestARunOnAHungExecutorTimesOut(t *testing.T) {
 
 // A hung executor gets no more runs than it has slots, and is asked repeatedly to cancel them.
 func TestAHungExecutorGetsNoMoreRuns(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
 		h.boot()

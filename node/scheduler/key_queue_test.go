@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const queueOfK = `"key":"k","again":"add","one_at_a_time":true`
@@ -128,6 +129,7 @@ func TestAKeyKeepsItsOrderThroughReusedNumbersPruningAndRestarts(t *testing.T) {
 }
 
 func TestTheNextOfAKeyWaitsForTheCallsOfAnEndedHead(t *testing.T) {
+	setting.Long(t)
 	for _, c := range []struct {
 		name, again, calls string
 		restart            bool

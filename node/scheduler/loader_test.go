@@ -124,6 +124,7 @@ func TestAStartFromTheStore(t *testing.T) {
 }
 
 func TestAStoreThatDoesNotFitTheLogIsBuiltAnew(t *testing.T) {
+	setting.Long(t)
 	// ofCopy takes the store of a copy of the data directory, which has gone on by itself.
 	ofCopy := func(commits int) func(*harness) {
 		return func(h *harness) {
@@ -187,6 +188,7 @@ func (h *harness) breakReads() {
 
 // A request that meets a failed read stores nothing and gets unavailable. The node builds its store anew, and then takes it.
 func TestAFailedReadIsNeverNotFound(t *testing.T) {
+	setting.Long(t)
 	const id = "item0150"
 	for name, request := range map[string]func(*harness) scheduler.Request{
 		"a command reads the job": func(h *harness) scheduler.Request {

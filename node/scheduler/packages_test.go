@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const locked = eventlog.PrefixFunction + "locked"
@@ -68,6 +69,7 @@ func TestAnExecutorThatPreparesIsPassedOverForThatVersionOnly(t *testing.T) {
 }
 
 func TestWhichExecutorGetsARunWithPackages(t *testing.T) {
+	setting.Long(t)
 	preparing, failing := announces(true, wire.Preparing{Function: locked, Version: 1}), announces(true, wire.Preparing{Function: locked, Version: 1, Failing: true})
 	for name, c := range map[string]struct {
 		large, small func(*executor)
@@ -97,6 +99,7 @@ func TestWhichExecutorGetsARunWithPackages(t *testing.T) {
 }
 
 func TestABacklogThatNoExecutorTakesMakesNoTurnLonger(t *testing.T) {
+	setting.Long(t)
 	for name, c := range map[string]struct {
 		version api.FunctionInput
 		other   func(*executor)

@@ -288,6 +288,7 @@ func TestARunAfterAWaitIsRecalledAndKeepsItsSteps(t *testing.T) {
 }
 
 func TestAHandBackRefundsItsStartUnderARate(t *testing.T) {
+	setting.Long(t)
 	for limit, starts := range map[string]int{
 		`"rate":"1/1d"`:                              1,
 		`"rate":"1/1d","burst":3`:                    4,
@@ -318,6 +319,7 @@ func TestARefundKeepsTheDistanceToALaterStart(t *testing.T) {
 }
 
 func TestMessagesDuringAnUnstartedClaimMeetAWaitingItem(t *testing.T) {
+	setting.Long(t)
 	for rule, want := range map[string]string{
 		`"again":"keep"`:                         "attempt 1 count 3",
 		`"again":"keep","at_most_every":"1m"`:    "attempt 1 count 3",
@@ -350,6 +352,7 @@ func TestMessagesDuringAnUnstartedClaimMeetAWaitingItem(t *testing.T) {
 }
 
 func TestNoRunIsPrefetchedIfALossWouldGiveAWrongOutcome(t *testing.T) {
+	setting.Long(t)
 	for name, c := range map[string]struct {
 		onLoss      string
 		startWithin *string

@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // Commits are nearly full here, and still none ends between an event and what a rule makes of it.
@@ -54,6 +55,7 @@ func TestARuleFailsIfItsCommitIsFull(t *testing.T) {
 
 // The leader stores the first part of the triggers, and then nothing more.
 func TestTheNextLeaderReadsTheRestOfTheTriggers(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		const triggers = 160
 		h := newHarness(t, memlog.Faults{})

@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // ruleID is the id of the rule that newRule has given a name.
@@ -213,6 +214,7 @@ func TestCancelOnLeavesARunAlone(t *testing.T) {
 
 // The cancel is stored, so it holds through a restart.
 func TestNoAttemptFollowsTheOneThatARuleHasCanceled(t *testing.T) {
+	setting.Long(t)
 	const cancelOn, replace = `"subject":"a","key":"k","cancel_on":[{"subject":"b"}]`, `"subject":"b","key":"k","after":"1d"`
 	for name, c := range map[string]struct{ rule, script, want string }{
 		"it would wait":           {cancelOn, "valstorm.step hello 5s\nvalstorm.sleep 1s\nvalstorm.step reminder", "Canceled: hello Completed, wait 2 Canceled"},

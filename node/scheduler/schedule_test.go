@@ -118,6 +118,7 @@ func (h *harness) job(id string) (i *projection.Job) {
 
 // A run schedules an item, which is stored in the run's partition and runs as the run's user.
 func TestARunSchedulesAnItem(t *testing.T) {
+	setting.Long(t)
 	withRun(t, func(h *harness, client *scheduleClient, e *executor, r wire.Run) {
 		at := time.Now()
 		m := client.schedule(r, "local", scheduledItem("next", "1h"))

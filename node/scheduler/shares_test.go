@@ -8,6 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // byName lets runs take an hour if the name of their function or item begins with "long", and else 5 ms.
@@ -181,6 +182,7 @@ func TestDedicatedSlotsKeepTheOrderWithinALimit(t *testing.T) {
 }
 
 func TestATurnDoesNotVisitEveryFunctionThatWaits(t *testing.T) {
+	setting.Long(t)
 	withRareCheckpoints(t, func(t *testing.T, h *harness) {
 		h.serveAuto(wire.AutoSlots{Common: 8, Spare: 2, Dedicated: 500}, 4, byName)
 		for n := range 200 {

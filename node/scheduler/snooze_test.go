@@ -106,6 +106,7 @@ func TestASnoozedRunIsARunThatWaitsForItsRetry(t *testing.T) {
 }
 
 func TestWhatEndsASnooze(t *testing.T) {
+	setting.Long(t)
 	const whole, grouped = `"functions":["bill"]`, `"functions":["bill"],"group_by":"data.shop"`
 	const blocked, free = projection.Queued, projection.Completed
 

@@ -15,12 +15,14 @@ import (
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const day = 24 * time.Hour
 
 // Each week all processes are replaced, and the code changes. The run goes on after 30 days, in its own version.
 func TestAWaitOf30DaysLastsThroughRestartsLeadersAndReleases(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
 		h.store = store.InMemory()

@@ -318,6 +318,7 @@ func TestARunByHandOfAPausedTrigger(t *testing.T) {
 
 // Each occurrence fires once although the node restarts again and again.
 func TestTriggersFireOnceAcrossRestarts(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
 		h.store = store.InMemory()

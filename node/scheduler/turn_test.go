@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // costlyCondition is true, and takes 120 steps for each round. It pays for texts, which take little time.
@@ -33,6 +34,7 @@ func TestTheLoopEvaluatesNoExpressionForACallersMessage(t *testing.T) {
 }
 
 func TestManyCostlyRulesShareABudgetAndSilenceNoPlainOne(t *testing.T) {
+	setting.Long(t)
 	for subject, happens := range map[string]func(*harness){
 		"a":                          func(h *harness) { h.send("a") },
 		"belfry.feed.user.*.created": func(h *harness) { h.do(h.newUser("ada")) },

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // readBytes counts the bytes of the commits that are read from a log.
@@ -31,6 +32,7 @@ func (l *readBytes) Get(ctx context.Context, seq uint64) (eventlog.Message, erro
 }
 
 func TestRunsThatGoOnReadLittleMoreThanTheLogHas(t *testing.T) {
+	setting.Long(t)
 	for name, of := range map[string]struct{ runs, waits int }{
 		"many runs wake together": {runs: 200, waits: 2},
 		"a run has many waits":    {runs: 1, waits: 100},

@@ -85,6 +85,7 @@ func TestCreateManyAnswersAlthoughItsRecordsAreTooLong(t *testing.T) {
 
 // item.create_many finds a thousand existing items with a few reads of the log, because they share commits.
 func TestCreateManyReadsExistingItemsTogether(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t)
 		defer c.stop()
@@ -115,6 +116,7 @@ func TestCreateManyReadsExistingItemsTogether(t *testing.T) {
 
 // Each version of a function can be as long as a page, so function.versions answers in pages.
 func TestVersionsOfLongCodeComeInPages(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a", "b")
 		defer c.stop()

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // waitForUsers lets the run begin an attempt that ends in a wait for the signal yes of some users.
@@ -65,6 +66,7 @@ func TestEarlySignalsOfOthersNeitherEndAWaitNorBlockIt(t *testing.T) {
 }
 
 func TestManySignalsOfOthersCrowdOutNoApproval(t *testing.T) {
+	setting.Long(t)
 	withApprovers(t, func(r *byHand) {
 		r.withKey("k")
 		next := r.schedule("k")

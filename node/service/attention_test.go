@@ -51,6 +51,7 @@ func (c *testCluster) wantAttention(request string, want ...string) {
 const overdueAtOnce = `{"overdue_after":"1ms"}`
 
 func TestBlockedRunsNeedAttentionAndADrainingBacklogDoesNot(t *testing.T) {
+	setting.Long(t)
 	for _, test := range heldCases() {
 		t.Run(test.name, func(t *testing.T) {
 			withAStandby(t, func(c *testCluster) {

@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // auditEvents returns the ids of all events that fit a filter. It reads pages of two events.
@@ -214,6 +215,7 @@ func (l skewedLog) Get(ctx context.Context, seq uint64) (eventlog.Message, error
 
 // The events of a time range are complete, although the clocks of nodes differ.
 func TestAuditEventsOfATimeAreCompleteWithDifferentClocks(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()

@@ -1,9 +1,14 @@
 package service
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/testing/setting"
+)
 
 // The tests begin at 2000-01-01T00:00:00Z. Berlin's clocks go forward on 2000-03-26, and back on 2000-10-29.
 func TestAWaitEndsWhenItsTextSays(t *testing.T) {
+	setting.Long(t)
 	const data = `{"due":"2000-03-26T12:00:00+02:00","day":"2000-03-27","zone":"Europe/Berlin","days":2,"delay":"90m","clock":"7:30"}`
 	started := func(wait string) story {
 		return story(`automation.create {"name":"a","steps":[{"name":"a","wait":{` + wait + `}}]}

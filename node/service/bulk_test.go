@@ -195,6 +195,7 @@ func (c *testCluster) dueTimes(node string) string {
 
 // One request moves each matching item once, although it is repeated.
 func TestUpdateManyMovesEachItemOnce(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a", "b", "c")
 		defer c.stop()

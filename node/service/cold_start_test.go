@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // complete reports an attempt that loads for a time, and then runs for another.
@@ -65,6 +66,7 @@ func TestARunShowsItsColdStartWithinBounds(t *testing.T) {
 }
 
 func TestSharingIsSuggestedWhenItWouldSaveMostTime(t *testing.T) {
+	setting.Long(t)
 	cold := func(runs int, reason wire.ColdReason, loadMS int64) []*wire.ColdStart {
 		return slices.Repeat([]*wire.ColdStart{{Reason: reason, LoadMS: loadMS}}, runs)
 	}

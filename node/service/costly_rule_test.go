@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // costly is a true condition that takes more work than a turn. It pays for texts, which take little time.
@@ -104,6 +105,7 @@ func TestAFailoverAmidCostlyMessagesLeavesTheirOutcomeUnknown(t *testing.T) {
 }
 
 func TestTheAnswerNamesTheMessagesThatFoundNoTime(t *testing.T) {
+	setting.Long(t)
 	withCostlyRule(t, "a", func(c *testCluster) {
 		request, all := numbers(0, 40)
 		for _, leftOver := range []bool{true, false} {

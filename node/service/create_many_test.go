@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // A standby gets a request for many items, and the first reply of the leader is lost. Each item is created once, and the
@@ -127,6 +128,7 @@ func TestCreateManyNamesExistingItems(t *testing.T) {
 // Allocations stand for processor time, which varies too much for a test. An item takes about 95, half of
 // them for its rows in the store.
 func TestCreateManyAllocatesLittle(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()

@@ -279,6 +279,7 @@ func TestARepeatedRequestOutlastsTheRunThatItNames(t *testing.T) {
 }
 
 func TestVersionsComeInPagesWithoutGaps(t *testing.T) {
+	setting.Long(t)
 	withRunByHand(t, func(r *byHand) {
 		const versions = 40
 		for _, id := range []string{"fun_000000000000000a", "fun_000000000000000b"} {

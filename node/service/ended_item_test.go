@@ -11,11 +11,13 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // A create that is repeated after its item has run answers with the item, because the caller may have lost the first
 // answer. If the item was canceled, it is refused, since nothing will run. create_many does the same for each item.
 func TestARepeatedCreateOfAnEndedItem(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a", "b", "c")
 		defer c.stop()

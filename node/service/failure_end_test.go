@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (r *byHand) failForGood() {
@@ -31,6 +32,7 @@ func (r *byHand) startBy(verb, body string) *byHand {
 }
 
 func TestAFailureCountsWhenItEnds(t *testing.T) {
+	setting.Long(t)
 	const day = 24 * time.Hour
 	for _, lasts := range []time.Duration{2 * time.Second, time.Hour, time.Hour + time.Millisecond, 7 * time.Hour, day, 8 * day, 30 * day, 400 * day} {
 		t.Run(lasts.String(), func(t *testing.T) {

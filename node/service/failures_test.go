@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // failed is the end of a run whose code raised an error.
@@ -117,6 +118,7 @@ func (c *testCluster) failures(node, request string, runs map[string]string) str
 
 // Failures with the same error are one, until somebody is done with it. When it comes again, only the new runs count.
 func TestFailuresNeedAttentionUntilSomebodyIsDone(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := withoutExecutors(t)
 		defer c.stop()

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // heldCase leads to a reason. The executor of the test takes no runs, so all due runs wait.
@@ -134,6 +135,7 @@ func withAStandby(t *testing.T, test func(*testCluster)) {
 }
 
 func TestHeldSaysWhyARunDoesNotStart(t *testing.T) {
+	setting.Long(t)
 	for _, test := range heldCases() {
 		t.Run(test.name, func(t *testing.T) {
 			withAStandby(t, func(c *testCluster) {

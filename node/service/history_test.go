@@ -130,6 +130,7 @@ func TestThePreviewOfHistoryComesTrue(t *testing.T) {
 }
 
 func TestThePreviewWarnsOfALimitThatIsExceededLater(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")
 		defer c.stop()

@@ -196,6 +196,7 @@ func TestABatchContinuesAfterItsLeaderHasDied(t *testing.T) {
 }
 
 func TestElementsBeyondAFullKeyAreLeftToTheVendorsRetry(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c, url := newBatchCluster(t)
 		defer c.stop()

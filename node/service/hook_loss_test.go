@@ -33,6 +33,7 @@ func (c *testCluster) hasDropped(want string) {
 }
 
 func TestADeliveryForAFullKeyIsRefusedUntilThereIsRoom(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c, url := newBatchCluster(t)
 		defer c.stop()
@@ -52,6 +53,7 @@ func TestADeliveryForAFullKeyIsRefusedUntilThereIsRoom(t *testing.T) {
 }
 
 func TestNoElementOvertakesOneThatAFullKeyHasRefused(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c, url := newBatchCluster(t)
 		defer c.stop()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (r *byHand) finishesAStep() {
@@ -35,6 +36,7 @@ func (r *byHand) failsInACall(end func(*byHand)) *byHand {
 }
 
 func TestKeepStepsNamesTheRerunThatIsAhead(t *testing.T) {
+	setting.Long(t)
 	for name, advance := range map[string]func(*byHand){
 		"it is open":       func(*byHand) {},
 		"it has completed": func(r *byHand) { r.returns("1") },

@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func (r *byHand) look(view func(*projection.State)) { _ = r.leader.cfg.Scheduler.Look(view) }
@@ -205,6 +206,7 @@ func TestTheStepsOfAPrunedCallDoNotRunAgain(t *testing.T) {
 }
 
 func TestPruningKeepsAndRemovesARunWithAllItsSteps(t *testing.T) {
+	setting.Long(t)
 	for name, end := range map[string]func(*byHand){
 		"it fails":          (*byHand).raises,
 		"a rule cancels it": func(r *byHand) { r.tell(`function.create {"name":"other","code":"pass"}`) },

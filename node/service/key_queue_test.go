@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // createQueueRule creates a rule for the queue of the key k. Its name is its subject.
@@ -64,6 +65,7 @@ func TestHeldNamesThePausedHeadOfAQueue(t *testing.T) {
 }
 
 func TestABulkRerunQueuesInOrderAndLeavesRoomForMessages(t *testing.T) {
+	setting.Long(t)
 	withAStandby(t, func(c *testCluster) {
 		c.createQueueRule("a")
 		failed := c.enqueue(slices.Repeat([]string{"a"}, 251)...)

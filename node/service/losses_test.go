@@ -8,9 +8,11 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestDroppedMessagesNeedAttention(t *testing.T) {
+	setting.Long(t)
 	tell(t, map[string]story{
 		"they stay after the resume, until a user dismisses them": orders + `}
 			rule.pause {"id":"orders"}

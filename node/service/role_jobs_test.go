@@ -20,6 +20,7 @@ func workOfAdmin(role story) story {
 }
 
 func TestRolesAndTheWorkOfOthers(t *testing.T) {
+	setting.Long(t)
 	tell(t, map[string]story{
 		"an auditor sees contents": workOfAdmin("auditor") + `
 			bob:trigger.get {"name":"pay"} => ={"data":{"a":1}}

@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const (
@@ -13,6 +14,7 @@ const (
 )
 
 func TestAPauseCanKeepMessages(t *testing.T) {
+	setting.Long(t)
 	tell(t, map[string]story{
 		"the default drops them, and says so": orders + `}
 			rule.pause {"id":"orders"} => {"keep_messages":null,"note":"messages will be dropped until the rule is resumed: to queue them, pause it with keep_messages (--keep-messages)"}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestCancelingManyRuns(t *testing.T) {
@@ -73,6 +74,7 @@ func TestCancelingManyRunsSparesTheNextRunOfABackfill(t *testing.T) {
 }
 
 func TestTheJudgeAcceptsACancelOfRunsInSeveralCommits(t *testing.T) {
+	setting.Long(t)
 	withBank(t, func(_ *testing.T, c *testCluster) {
 		for range bulkChunk + 1 {
 			c.must("a", "function.run", "", `{"id":"hello"}`)

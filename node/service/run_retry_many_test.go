@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // retryMany sends a request of a user, and compares the numbers of the answer. It returns the batch.
@@ -78,6 +79,7 @@ func withoutExecutors(t *testing.T) *testCluster {
 // One request repeats each matching failure once, with its data. The answer of the leader is lost, so the standby answers
 // timeout. The repetition answers how many runs the request has repeated, and two requests never repeat the same run.
 func TestRetryManyRepeatsEachFailureOnce(t *testing.T) {
+	setting.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a", "b", "c")
 		defer c.stop()
@@ -145,6 +147,7 @@ func TestRetryManyRepeatsTheLatestTry(t *testing.T) {
 // Two people have counted the same failures. The first one repeats them, and they fail again. When the second one asks,
 // Belfry repeats only the runs that the first one has left, and names the batch that repeats the others.
 func TestRetryManyRepeatsOnlyWhatWasCounted(t *testing.T) {
+	setting.Long(t)
 	for name, filter := range map[string]string{"all that failed": `"status":"Failed"`, "one failure": `"failure":%q`} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -3,6 +3,8 @@ package service
 import (
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // approvalsBy starts a run $r with one approval for each list of users.
@@ -21,6 +23,7 @@ func approvalsBy(lists ...string) story {
 }
 
 func TestTheApprovalsOfADeletedUser(t *testing.T) {
+	setting.Long(t)
 	const (
 		bobApproves = `bob:run.signal {"id":"$r","name":"yes"}
 			wait 1s

@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // byHand is a run of hello for which the test does what the dispatcher and an executor do.
@@ -149,6 +150,7 @@ func TestTheOutputOfARunHasAllItsAttempts(t *testing.T) {
 }
 
 func TestARunAtItsLimitsCanBeReadAndRepeated(t *testing.T) {
+	setting.Long(t)
 	withRunByHand(t, func(r *byHand) {
 		for range 40 { // their tracebacks do not fit an event
 			r.claim()
@@ -185,6 +187,7 @@ func TestAResultThatDoesNotFitFailsItsStep(t *testing.T) {
 
 // In JSON, the messages take six times their length.
 func TestARunGoesOnAfterManyCallsHaveFailedInColor(t *testing.T) {
+	setting.Long(t)
 	withRunByHand(t, func(r *byHand) {
 		r.claim()
 		r.call("hello", 300, "{}")
@@ -283,6 +286,7 @@ func TestAllNodesKeepTheResultOfACallAlike(t *testing.T) {
 }
 
 func TestARunKeepsAThousandSignals(t *testing.T) {
+	setting.Long(t)
 	withRunByHand(t, func(r *byHand) {
 		signal := command.SignalRun{By: command.By{User: api.Admin, Now: bySystem().Now, CauseIndex: -1}, Request: api.Signal{ID: r.id, Name: "s"}}
 		for range api.KeptSignalsMax {
