@@ -78,6 +78,12 @@ func TestARequestForAnotherPrefixIsRefused(t *testing.T) {
 func TestABackupEndsWhenTheNodeStops(t *testing.T) {
 	p := start(t)
 	p.reply = func(m *nats.Msg) {
+		// A node with an embedded server insists on an inbox. The client then waits there for chunks.
+		if !strings.Contains(string(m.Data), "INBOX") {
+			m.RespondMsg(&nats.Msg{Header: nats.Header{api.HeaderErrorCode: {"400"}}, Data: []byte(`{"error":{"code":"invalid","message":"no inbox"}}`)})
+			return
+		}
+
 		m.Respond(m.Data)
 		p.Close()
 	}
