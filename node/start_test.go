@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/testing/port"
 )
 
 // A first start that is refused leaves the data directory empty, so that the next one may have another name.
@@ -44,9 +45,10 @@ func TestARefusedFirstStartLeavesTheDirectoryEmpty(t *testing.T) {
 
 // A member whose Raft store is missing does not start, since it may have voted.
 func TestAMemberWithoutItsRaftStoreIsRefused(t *testing.T) {
+	addrs := port.Free(t, 5)
 	cfg := Config{
-		DataDir: t.TempDir(), NoExec: true, RaftAddr: "127.0.0.1:1", NATSAddr: "127.0.0.1:2", HTTPAddr: "127.0.0.1:3",
-		Cluster: &ClusterConfig{Name: "n1", Addr: "127.0.0.1:4", Join: []string{"127.0.0.1:1", "127.0.0.1:5"}}, Logger: slog.New(slog.DiscardHandler),
+		DataDir: t.TempDir(), NoExec: true, RaftAddr: addrs[0], NATSAddr: addrs[1], HTTPAddr: addrs[2],
+		Cluster: &ClusterConfig{Name: "n1", Addr: addrs[3], Join: []string{addrs[0], addrs[4]}}, Logger: slog.New(slog.DiscardHandler),
 	}
 	d, err := datadir.Open(cfg.DataDir, cfg.identity())
 	if err == nil {
