@@ -279,7 +279,7 @@ func (e Entity) Known() bool {
 // Schema is the level of the events that this release knows. A release with a higher level may write events that this one
 // cannot read. A reader ignores unknown fields, so a field without which a leader would decide wrongly needs a new type,
 // or a case in Event.Level.
-func Schema() int { return len(eventTypes) + levelsOfFields }
+func Schema() int { return len(eventTypes) + len(levelsOfFields()) }
 
 // LevelProjects is the Schema that added the fields of projects.
 const LevelProjects = 81
@@ -296,9 +296,12 @@ const LevelDrains = 89
 const (
 	// levelSharing is the Schema that added the isolation "shared" and the slots of a function.
 	levelSharing = 82
-	// levelsOfFields counts the levels without a type of their own: LevelProjects, levelSharing and LevelRuns.
-	levelsOfFields = 3
+	// levelKeptWorkers is the Schema that added keep_worker and kill_after. It follows the last type of 0.5.0.
+	levelKeptWorkers = 100
 )
+
+// levelsOfFields lists the levels without a type of their own, in ascending order.
+func levelsOfFields() []int { return []int{LevelProjects, levelSharing, LevelRuns, levelKeptWorkers} }
 
 // BaseSchema is the level that a cluster always writes. It writes a later type once all its members read that. Do not raise
 // BaseSchema for a new type: clusters would need a full stop for the upgrade.
@@ -307,8 +310,10 @@ const BaseSchema = 59
 // Level is the lowest Schema that has the type.
 func (t Type) Level() int {
 	level := slices.Index(Types(), t) + 1
-	if level >= LevelProjects {
-		level += levelsOfFields
+	for _, taken := range levelsOfFields() {
+		if level >= taken {
+			level++
+		}
 	}
 	return level
 }

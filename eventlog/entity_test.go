@@ -108,8 +108,11 @@ func TestTypesKeepTheirLevels(t *testing.T) {
 	if level := eventlog.Type("belfry.hook.deleted").Level(); level != eventlog.BaseSchema {
 		t.Errorf("the last type of the base has level %d, want %d: add new types at the end", level, eventlog.BaseSchema)
 	}
-	if types := eventlog.Types(); max(types[len(types)-1].Level(), eventlog.LevelRuns) != eventlog.Schema() {
+	if types := eventlog.Types(); max(types[len(types)-1].Level(), levelKeptWorkers) != eventlog.Schema() {
 		t.Errorf("the last type has level %d, want %d", types[len(types)-1].Level(), eventlog.Schema())
+	}
+	if level := eventlog.Type("belfry.run.handed_over").Level(); level != levelKeptWorkers-1 {
+		t.Errorf("the last type of 0.5.0 has level %d, want %d", level, levelKeptWorkers-1)
 	}
 	if level := eventlog.Type("belfry.history.erasure_requested").Level(); level != eventlog.LevelProjects-1 {
 		t.Errorf("the last type before projects has level %d, want %d", level, eventlog.LevelProjects-1)

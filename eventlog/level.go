@@ -36,11 +36,11 @@ func (e *Event) ofProjects() bool {
 	return false
 }
 
-// ofSharing says whether an event makes a function shared, or sets its slots. A leader from before these settings would
-// refuse every update of a shared function, and lose the slots in a cut of history.
-func (e *Event) ofSharing() bool {
+// levelOfWorkers is the level of the settings that an event gives the workers of a function, or 0. A leader from before a
+// setting would ignore it, lose it in a cut of history, and refuse every update of a shared function.
+func (e *Event) levelOfWorkers() int {
 	if e.Entity != EntityFunction {
-		return false
+		return 0
 	}
 
 	var f FunctionSpec
@@ -51,7 +51,14 @@ func (e *Event) ofSharing() bool {
 		_ = json.Unmarshal(d.Changes, &f, lenient()) // a field that cannot be read sets nothing
 	}
 
-	return f.Isolation == IsolationShared || f.Slots != 0
+	switch {
+	case f.KeepWorker || f.KillAfter != 0:
+		return levelKeptWorkers
+	case f.Isolation == IsolationShared || f.Slots != 0:
+		return levelSharing
+	default:
+		return 0
+	}
 }
 
 // ofJobRoles says whether an event gives a role that came with narrowed tokens. An older member would read it as none.
@@ -86,8 +93,8 @@ func (e *Event) Level() int {
 	if e.ofVendors() {
 		return LevelRuns
 	}
-	if e.ofSharing() {
-		return levelSharing
+	if level := e.levelOfWorkers(); level != 0 {
+		return level
 	}
 	if e.ofProjects() {
 		return LevelProjects

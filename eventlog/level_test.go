@@ -97,3 +97,23 @@ func TestSharedIsolationAndSlotsNeedTheirOwnLevel(t *testing.T) {
 		}
 	}
 }
+
+const levelKeptWorkers = 100
+
+func TestKeepWorkerAndKillAfterNeedTheirOwnLevel(t *testing.T) {
+	for _, c := range []struct {
+		data  eventlog.Payload
+		newer bool
+	}{
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{KeepWorker: true, Isolation: eventlog.IsolationShared}}, true},
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{KillAfter: 1}}, true},
+		{&eventlog.Updated{Changes: []byte(`{"keep_worker":true}`)}, true},
+		{&eventlog.Updated{Changes: []byte(`{"kill_after":"30s"}`)}, true},
+		{&eventlog.FunctionCreated{}, false},
+		{&eventlog.Updated{Changes: []byte(`{"keep_worker":false}`)}, false},
+	} {
+		if e := sample(0, payloadOf{eventlog.EntityFunction, c.data}); (e.Level() == levelKeptWorkers) != c.newer {
+			t.Errorf("%+v has the level %d", c.data, e.Level())
+		}
+	}
+}

@@ -173,6 +173,9 @@ func samples() []eventlog.Event {
 		Run: "run_11", Name: "hello", Try: true, Draft: &eventlog.Draft{Code: "c", Files: map[string]string{"a.py": "1"}, Lock: "greet==1"},
 	}})
 	payloads = append(payloads, formerUserSamples()...)
+	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{
+		Name: "task", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, KeepWorker: true, KillAfter: 30e9},
+	}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

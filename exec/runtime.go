@@ -62,6 +62,9 @@ type Callbacks struct {
 	// Stopping is closed when the executor begins to stop. The attempt then begins no further step: it ends as HandedBack.
 	// It may be nil.
 	Stopping <-chan struct{}
+	// GraceOver is closed when a stopping executor waits no longer for its runs. Code that was asked to end then gets only
+	// the Runtime's default time, whatever its KillAfterMS says. It may be nil.
+	GraceOver <-chan struct{}
 	// Series offers further attempts. It may be nil.
 	Series Series
 }

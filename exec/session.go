@@ -74,7 +74,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 		},
 		slots: &slots{
 			runtime: runtime, conn: conn, work: work, questions: questions, reporter: reporter, life: life,
-			stopping: make(chan struct{}), stoppingAround: cfg.Stopping,
+			stopping: make(chan struct{}), graceOver: make(chan struct{}), stoppingAround: cfg.Stopping,
 		},
 	}
 	life.Go(s.receiver.receive)
@@ -147,6 +147,7 @@ func (s *session) stop(ctx context.Context) error {
 
 	graceEnd := time.Now().Add(s.grace)
 	s.work.awaitRuns(ctx, s.grace)
+	close(s.slots.graceOver)
 	s.work.stopRuns()
 	// Even if ctx has ended: wait until the runtime has stopped all runs.
 	s.work.awaitRuns(context.WithoutCancel(ctx), killMax)

@@ -21,6 +21,7 @@ type slots struct {
 	idle      atomic.Int32 // goroutines of serve without a run
 
 	stopping       chan struct{}   // closed when the executor begins to stop
+	graceOver      chan struct{}   // see Callbacks.GraceOver
 	stoppingAround <-chan struct{} // see Config.Stopping
 }
 

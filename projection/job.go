@@ -161,9 +161,10 @@ type Execution struct {
 	Incarnation string `json:"incarnation" cbor:"5,keyasint,omitempty"` // the executor's
 	Pool        string `json:"pool" cbor:"6,keyasint,omitempty"`
 	ClaimSeq    uint64 `json:"claim_seq" cbor:"7,keyasint,omitempty"` // of the last claim
-	// Version and Timeout are those of the function or the automation at the last claim.
-	Version int               `json:"version" cbor:"17,keyasint,omitempty"`
-	Timeout eventlog.Duration `json:"timeout" cbor:"18,keyasint,omitempty"`
+	// Version, Timeout and KillAfter are those of the function or the automation at the last claim.
+	Version   int               `json:"version" cbor:"17,keyasint,omitempty"`
+	Timeout   eventlog.Duration `json:"timeout" cbor:"18,keyasint,omitempty"`
+	KillAfter eventlog.Duration `json:"kill_after,omitzero" cbor:"44,keyasint,omitempty"`
 	// Open says that the last attempt has not ended.
 	Open     bool          `json:"open" cbor:"8,keyasint,omitempty"`
 	Claimed  eventlog.Time `json:"claimed" cbor:"9,keyasint,omitempty"`

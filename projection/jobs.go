@@ -62,9 +62,11 @@ func (s *State) noteClaim(job *Job, beginsKey bool) {
 		s.keysBegan.put(name, keyBegan{max(s.FamilyBegan(name), job.FirstClaimed), job.Rule, job.ID})
 	}
 	r, target := job.run(), s.Target(job)
-	r.Version, r.Timeout = versionOf(target).Version, 0
+	r.Version = versionOf(target).Version
+	r.Timeout = 0
 	if f, ok := target.(*Function); ok {
 		r.Timeout = f.Timeout
+		r.KillAfter = f.KillAfter
 	}
 }
 

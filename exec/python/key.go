@@ -26,6 +26,7 @@ type workerKey struct {
 	revision revision
 	user     string
 
+	keepWorker       bool
 	sources          wire.Files
 	lock             string
 	memory           int64
@@ -60,7 +61,8 @@ func (r *Runtime) keyOf(spec *wire.RunSpec) (workerKey, *wire.Error) {
 	}
 
 	key := workerKey{
-		sources: spec.Files, lock: spec.Lock, memory: spec.MemoryLimit, level: level, fileSize: spec.FileSizeLimit,
+		keepWorker: spec.KeepWorker,
+		sources:    spec.Files, lock: spec.Lock, memory: spec.MemoryLimit, level: level, fileSize: spec.FileSizeLimit,
 		processes: cmp.Or(spec.ProcessLimit, processesStandard), files: cmp.Or(spec.FileLimit, filesStandard),
 		env: strings.Join(names, "\x00"), variables: vars, stored: stored,
 	}

@@ -26,7 +26,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Roles](): "roles",
 
 		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry on_executor_loss pool isolation
-			slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice`,
+			keep_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice`,
 		reflect.TypeFor[api.Automation]():    meta + owned + "description steps",
 		reflect.TypeFor[eventlog.Step]():     "name function automation continue_on_error retry timeout wait",
 		reflect.TypeFor[eventlog.StepWait](): "for timeout",

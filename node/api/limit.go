@@ -211,6 +211,10 @@ const (
 	DefaultOutputLimit  = eventlog.Size(1 << 20)
 	// CPULimitMin is the least processor time: with less, code can hardly do anything.
 	CPULimitMin = eventlog.Duration(100 * time.Millisecond)
+	// KillAfterMin lets code receive its exception before it is killed.
+	KillAfterMin = eventlog.Duration(100 * time.Millisecond)
+	// KillAfterMax bounds how long a cancel may wait for code that ignores it.
+	KillAfterMax = eventlog.Duration(time.Hour)
 	// ProcessLimitMax is how many processes of one run a machine can still schedule.
 	ProcessLimitMax = 4096
 	// SlotsMax bounds the slots of a function. An executor has at most 1,024, and other functions need some.

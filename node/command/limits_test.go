@@ -27,6 +27,14 @@ func TestBoundsOfFunctionLimits(t *testing.T) {
 			[]api.FunctionInput{{Isolation: new("warm")}, {Isolation: new("shared")}, {Isolation: new("fresh")}},
 			[]api.FunctionInput{{Isolation: new("")}, {Isolation: new("Fresh")}, {Isolation: new("cold")}},
 		},
+		"keep_worker": {
+			[]api.FunctionInput{{KeepWorker: new(true)}, {KeepWorker: new(true), Isolation: new("shared")}, {KeepWorker: new(false), Isolation: new("fresh")}},
+			[]api.FunctionInput{{KeepWorker: new(true), Isolation: new("fresh")}},
+		},
+		"kill_after": {
+			[]api.FunctionInput{{KillAfter: new("0s")}, {KillAfter: new("100ms")}, {KillAfter: new("1h")}},
+			[]api.FunctionInput{{KillAfter: new("")}, {KillAfter: new("99ms")}, {KillAfter: new("-1s")}, {KillAfter: new("61m")}},
+		},
 		"slots": {
 			[]api.FunctionInput{{Slots: new(0)}, {Slots: new(1)}, {Slots: new(1000)}},
 			[]api.FunctionInput{{Slots: new(-1)}, {Slots: new(1001)}},

@@ -71,20 +71,21 @@ func (a *attempt) resolve(state *projection.State) bool {
 
 // terms are what held for the function of an attempt at its claim.
 type terms struct {
-	version int
-	timeout eventlog.Duration
+	version   int
+	timeout   eventlog.Duration
+	killAfter eventlog.Duration
 }
 
 // claimedTerms does not rely on the executor. The state has them also if a former leader made the claim.
 func (t *attempts) claimedTerms(a *attempt) terms {
 	if a.function != nil {
-		return terms{a.function.Version, a.function.Timeout}
+		return terms{a.function.Version, a.function.Timeout, a.function.KillAfter}
 	}
 	job := t.decider.state.Job(a.job)
 	if job == nil || job.Live.Run.Timeout == 0 { // of an automation
 		return terms{timeout: api.TimeoutMax}
 	}
-	return terms{job.Live.Run.Version, job.Live.Run.Timeout}
+	return terms{job.Live.Run.Version, job.Live.Run.Timeout, job.Live.Run.KillAfter}
 }
 
 // attempts has the open ones. It sends them to their executors, and decides how each one ended.

@@ -23,6 +23,7 @@ func withDraft(f *projection.Function, job *projection.Job) *projection.Function
 	drafted.Files = draft.Files
 	drafted.Lock = draft.Lock
 	drafted.Isolation = eventlog.IsolationFresh // live runs must not meet what a draft leaves in a process
+	drafted.KeepWorker = false
 	return &drafted
 }
 

@@ -18,8 +18,8 @@ func (c Config) grace() time.Duration { return overdueAfter * c.HeartbeatEvery }
 
 // closeOverdue closes attempts that executors do not end, though they are alive. An attempt is
 // overdue when the grace period has passed since the function's timeout, or since a caller canceled
-// the run. A node whose clock is wrong, or that has not listened for a whole grace period, must not
-// call it: reports may be on their way.
+// the run. The function's kill_after extends that period. A node whose clock is wrong, or that has not
+// listened for a whole grace period, must not call it: reports may be on their way.
 func (t *attempts) closeOverdue(now time.Time) {
 	grace := t.cfg.grace()
 	for _, a := range t.open {
@@ -27,13 +27,16 @@ func (t *attempts) closeOverdue(now time.Time) {
 		if a.claimSeq == 0 || open <= grace {
 			continue
 		}
-		if c := t.cancels[a.run]; c != nil && now.Sub(c.since) > grace {
+
+		claimed := t.claimedTerms(a)
+		toStop := grace + time.Duration(claimed.killAfter)
+		if c := t.cancels[a.run]; c != nil && now.Sub(c.since) > toStop {
 			t.closeHung(a, command.EndedCanceled, command.Reported{})
 			continue
 		}
-		claimed := t.claimedTerms(a)
+
 		timeout := t.decider.state.Job(a.job).Live.TimeoutOr(claimed.timeout)
-		if open <= max(0, time.Duration(timeout)-a.openBefore)+grace {
+		if open <= max(0, time.Duration(timeout)-a.openBefore)+toStop {
 			continue
 		}
 		t.closeHung(a, command.EndedFailed, command.Reported{

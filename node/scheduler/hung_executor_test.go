@@ -194,3 +194,54 @@ func TestUnreceivedRunsGoToAnotherExecutor(t *testing.T) {
 		}
 	})
 }
+
+// Code may use its kill_after after a timeout or a cancel. The value at the claim counts, also for a new leader.
+func TestKillAfterExtendsTheWaitForAnExecutor(t *testing.T) {
+	const id, killAfter = "0000000000000001", time.Minute
+
+	for name, c := range map[string]struct {
+		disturb func(*harness)
+		stopped time.Duration // when the executor should have told the code to end
+		want    projection.Status
+	}{
+		"a timeout": {func(*harness) {}, 10 * time.Second, projection.Failed},
+		"a cancel": {func(h *harness) {
+			h.do(command.CancelJob{By: h.by("admin"), ID: eventlog.PrefixItem + id})
+		}, time.Second, projection.Canceled},
+		"a timeout after a change and a restart": {func(h *harness) {
+			h.updateFunction("hello", api.FunctionInput{KillAfter: new("0s")})
+			h.Stop()
+			h.boot()
+		}, 10 * time.Second, projection.Failed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				h := newHarness(t, memlog.Faults{})
+				h.boot()
+				defer func() { h.Stop() }()
+				e := h.startHungExecutor("local", 1)
+				defer e.kill()
+
+				h.createFunction("hello", "code")
+				h.updateFunction("hello", api.FunctionInput{Timeout: new("10s"), KillAfter: new("1m"), KeepWorker: new(true)})
+				h.do(h.newItem(id, "hello", 0))
+				deadline := time.Now().Add(c.stopped + killAfter + grace)
+				time.Sleep(time.Second)
+				c.disturb(h)
+
+				time.Sleep(time.Until(deadline) - 2*time.Second)
+				if got := h.status(id); got != projection.Processing {
+					t.Fatalf("2 s before the deadline, the item is %v, want Processing", got)
+				}
+				if sent := e.runs()["run_"+id][0]; !sent.KeepWorker || sent.KillAfterMS != killAfter.Milliseconds() {
+					t.Errorf("the executor got %+v, want keep_worker and kill_after", sent)
+				}
+
+				time.Sleep(5 * time.Second)
+				if got := h.status(id); got != c.want {
+					t.Errorf("3 s after the deadline, the item is %v, want %v", got, c.want)
+				}
+			})
+		})
+	}
+}

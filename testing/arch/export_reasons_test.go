@@ -6,6 +6,16 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 // A key looks like "exec.New" or "exec.Config.Slots". Each release begins with an empty list.
 func exportReasons() map[string]string {
 	return map[string]string{
+		"eventlog.FunctionSpec.KeepWorker":   "a field of events and of the API",
+		"eventlog.FunctionSpec.KillAfter":    "a field of events and of the API",
+		"exec.Callbacks.GraceOver":           "exec/python shortens kill_after when the executor stops",
+		"exec/wire.RunSpec.KeepWorker":       "the leader sends it to executors as JSON",
+		"exec/wire.RunSpec.KillAfterMS":      "the leader sends it to executors as JSON",
+		"node/api.FunctionInput.KeepWorker":  "a field of the API",
+		"node/api.FunctionInput.KillAfter":   "a field of the API",
+		"node/api.KillAfterMax":              "a limit of the API",
+		"node/api.KillAfterMin":              "a limit of the API",
+		"projection.Execution.KillAfter":     "the scheduler of a new leader reads it",
 		"exec/process.Offer.DefaultGaps":     "cli prints it in exec check",
 		"exec/python.Config.NewInstallation": "node chooses the stricter sandbox for a new data directory",
 		"exec/python.Config.Protected":       "node and exec/process name the files that functions must not reach",

@@ -10,7 +10,8 @@ function valuesOf(f: Func): Fields {
   return {
     name: f.name, description: f.description ?? "", timeout: f.timeout, memory_limit: f.memory_limit, pool: f.pool,
     max_attempts: String(f.retry.max_attempts), backoff: f.retry.backoff, multiplier: String(f.retry.multiplier), max_backoff: f.retry.max_backoff,
-    on_executor_loss: f.on_executor_loss, isolation: f.isolation, slots: String(f.slots ?? 0), sandbox: f.sandbox, cpu_limit: f.cpu_limit,
+    on_executor_loss: f.on_executor_loss, isolation: f.isolation, keep_worker: String(f.keep_worker ?? false), kill_after: f.kill_after ?? "0s",
+    slots: String(f.slots ?? 0), sandbox: f.sandbox, cpu_limit: f.cpu_limit,
     process_limit: String(f.process_limit), file_limit: String(f.file_limit), file_size_limit: f.file_size_limit, output_limit: f.output_limit, env: (f.env ?? []).join(" "),
   }
 }
@@ -21,12 +22,18 @@ const draftOf = (f: Func) => `settings of ${f.id} ${JSON.stringify(valuesOf(f))}
 const ofRetry = ["max_attempts", "backoff", "multiplier", "max_backoff"]
 const numbers = ["max_attempts", "multiplier", "slots", "process_limit", "file_limit"]
 
+function typed(name: string, text: string): unknown {
+  if (name === "env") return readEnv(text)
+  if (name === "keep_worker") return text === "true"
+  return numbers.includes(name) ? Number(text) : text
+}
+
 /** The request that changes what differs. */
 function changes(was: Fields, is: Fields): object {
   const input: Record<string, unknown> = {}, retry: Record<string, unknown> = {}
   for (const [name, text] of Object.entries(is)) {
     if (text === was[name]) continue
-    const value = name === "env" ? readEnv(text) : numbers.includes(name) ? Number(text) : text
+    const value = typed(name, text)
     if (ofRetry.includes(name)) retry[name] = value
     else input[name] = value
   }
@@ -81,6 +88,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     {text("name", "Name", error)}
     {text("description", "Description", error)}
     {text("timeout", "Timeout", error, "Such as 90s, 5m or 1h30m.")}
+    {text("kill_after", "Kill after", error, "Time to clean up after a timeout or a cancel. 0s: one second.")}
     {text("memory_limit", "Memory", error, "Resident memory of each process of a run, such as 512MiB.")}
     {text("max_attempts", "Maximum attempts", error, "1: a failed run is not retried.")}
     {text("backoff", "First retry delay", error)}
@@ -89,6 +97,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     {choice("on_executor_loss", "If its executor is lost", error, { retry: "Retry the run", fail: "Let the run fail" })}
     {text("pool", "Pool of executors", error)}
     {choice("isolation", "Process", error, { warm: "warm: reused for one version and user", shared: "shared: reused across functions and users", fresh: "fresh: a new one for each run" })}
+    {choice("keep_worker", "Keep the worker", error, { false: "No: reset it after each run, and replace it after an exception", true: "Yes: undo nothing, and keep it after an exception" })}
     {text("slots", "Slots", error, "Runs at once on each executor. 0: the executor's base slots.")}
     {choice("sandbox", "Sandbox", error, { "": "The executor's own", none: "none", process: "process or stricter", restricted: "restricted or stricter", isolated: "isolated" })}
     {text("cpu_limit", "Processor time", error, "0s: no limit.")}
