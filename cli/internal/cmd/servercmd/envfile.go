@@ -2,18 +2,15 @@ package servercmd
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
-	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
@@ -106,7 +103,7 @@ func variables(flag, path string, secret bool, log *slog.Logger) (map[string]str
 	case secret && mode&0o044 != 0 && !isCredential(path) && !isMountedSecret(path, mode):
 		log.Warn("the secrets for functions can be read by other users of this machine: run chmod 600 on the file", "file", path)
 	}
-	return parseEnv(flag, path, text)
+	return parseEnv(flag, path, text, log)
 }
 
 // isMountedSecret tells whether a file is like a Secret of Kubernetes: on a read-only mount, and shared only with the pod's
@@ -153,84 +150,3 @@ func readEnvFile(flag, path string) (text string, mode fs.FileMode, err error) {
 	}
 	return string(raw), info.Mode().Perm(), nil
 }
-
-var envName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
-
-// parseEnv reads lines KEY=value like shells and python-dotenv: spaces around the value do not count, and # begins a
-// comment after a space. An error names the line and never shows it, because it may contain a secret.
-func parseEnv(flag, path, text string) (map[string]string, error) {
-	env := map[string]string{}
-	rest := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
-	for n := 1; rest != ""; {
-		wrong := func(format string, args ...any) error {
-			return cmderr.Usagef("--%s %s, line %d %s", flag, path, n, fmt.Sprintf(format, args...))
-		}
-		line, after, _ := strings.Cut(rest, "\n")
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-			rest = after
-			n++
-			continue
-		}
-		name, _, found := strings.Cut(line, "=")
-		words := strings.Fields(name)
-		if len(words) == 2 && words[0] == "export" {
-			words = words[1:]
-		}
-		if !found || len(words) != 1 || !envName.MatchString(words[0]) {
-			return nil, wrong("is not KEY=value: use letters, digits and _ for the key")
-		}
-		name = words[0]
-		if _, twice := env[name]; twice {
-			return nil, wrong("repeats %s: remove one of the two lines", name)
-		}
-		_, value, _ := strings.Cut(rest, "=")
-		value, after, ok := readEnvValue(value)
-		if !ok {
-			return nil, wrong("has a quote without its pair: put the whole value between two quotes")
-		}
-		if !utf8.ValidString(value) || strings.ContainsRune(value, 0) {
-			return nil, wrong("has a value that is not UTF-8 text: correct it")
-		}
-		env[name] = value
-		n += strings.Count(rest[:len(rest)-len(after)], "\n")
-		rest = after
-	}
-	return env, nil
-}
-
-// readEnvValue reads the value at the beginning of a text, and returns the lines after it. A value in quotes may have
-// several lines. The only escape sequence is \" within double quotes. ok is false if a quote has no pair.
-func readEnvValue(text string) (value, after string, ok bool) {
-	line, after, _ := strings.Cut(text, "\n")
-	value = withoutComment(line)
-	if value == "" || value[0] != '\'' && value[0] != '"' {
-		return value, after, true
-	}
-	quote := value[:1]
-	_, text, _ = strings.Cut(text, quote)
-	for end := 0; ; end++ {
-		next := strings.Index(text[end:], quote)
-		if next < 0 {
-			return "", "", false
-		}
-		end += next
-		escaped := quote == `"` && strings.HasSuffix(text[:end], `\`)
-		line, after, _ = strings.Cut(text[end+1:], "\n")
-		// In the first line \" may also be the end of a value, such as "C:\dir\".
-		if withoutComment(line) == "" && (!escaped || !strings.Contains(text[:end], "\n")) {
-			value = text[:end]
-			if quote == `"` {
-				value = strings.ReplaceAll(value, `\"`, quote)
-			}
-			return value, after, true
-		}
-		if !escaped {
-			return "", "", false // text after the quotes
-		}
-	}
-}
-
-// comment matches a comment after a value, and the spaces before it.
-var comment = regexp.MustCompile(`\s+#.*`)
-
-func withoutComment(line string) string { return strings.TrimSpace(comment.ReplaceAllString(line, "")) }

@@ -14,7 +14,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 )
 
-// Environment files are read like by shells and python-dotenv. Only variables in values are not replaced.
+// These values never change, although python-dotenv reads some of them differently.
 func TestParseEnv(t *testing.T) {
 	for name, c := range map[string]struct {
 		text string
@@ -40,7 +40,7 @@ func TestParseEnv(t *testing.T) {
 		"$ in a value":                        {"A=$HOME\nB=\"${A}\"", map[string]string{"A": "$HOME", "B": "${A}"}},
 		"keys with lower-case letters and _":  {"_a1=1\nA_B=2", map[string]string{"_a1": "1", "A_B": "2"}},
 	} {
-		got, err := parseEnv("env-file", "f", c.text)
+		got, err := parseEnv("env-file", "f", c.text, slog.New(slog.DiscardHandler))
 		if err != nil || !maps.Equal(got, c.want) {
 			t.Errorf("%s: got %q, %v, want %q", name, got, err, c.want)
 		}
@@ -61,12 +61,11 @@ func TestParseEnvRejectsInvalidLines(t *testing.T) {
 		"a quote that ends early":   "KEY='hunter2'hunter2'",
 		"two kinds of quotes":       `KEY='hunter2"`,
 		"a quote that ends later":   "KEY='hunter2\nC='hunter2'",
-		"a key twice":               "A=hunter2",
 		"a NUL character":           "KEY=hunter2\x00",
 		"invalid UTF-8":             "KEY=hunter2\xff",
 		"export without =":          "export hunter2",
 	} {
-		_, err := parseEnv("secrets-file", "secrets.env", "A=1\n\n# c\n"+line+"\nB=2\n")
+		_, err := parseEnv("secrets-file", "secrets.env", "A=1\n\n# c\n"+line+"\nB=2\n", slog.New(slog.DiscardHandler))
 		if _, wrong := errors.AsType[*cmderr.UsageError](err); !wrong || !strings.Contains(err.Error(), "secrets.env, line 4 ") ||
 			strings.Contains(err.Error(), "hunter2") || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: got error %q, want one line that names line 4 and hides its text", name, err)
