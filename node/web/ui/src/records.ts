@@ -275,6 +275,10 @@ export interface Function extends Meta {
   env: string[]
   /** the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots */
   slots?: number
+  /** `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false` */
+  keep_worker?: boolean
+  /** how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second */
+  kill_after?: string
   /** modules and data beside the code, as an object from path to content; absent if empty, and in lists */
   files?: Record<string, string>
   /** the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists */
@@ -287,7 +291,7 @@ export interface Function extends Meta {
   parameters?: Parameter[]
   /** the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs` */
   data_fields?: Parameter[]
-  /** suggests the isolation `shared` if cold starts dominate its time; only in `function.get` */
+  /** suggests `keep_worker` or the isolation `shared` if cold starts dominate its time; only in `function.get` */
   advice?: string
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]

@@ -28,6 +28,8 @@ class FunctionOperations:
         output_limit: _String | None = ...,
         env: Sequence[_String] | None = ...,
         slots: int | None = ...,
+        keep_worker: bool | None = ...,
+        kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         dry_run: bool | None = ...,
@@ -56,6 +58,8 @@ class FunctionOperations:
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
             env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
             slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
+            kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -127,6 +131,8 @@ class FunctionOperations:
         output_limit: _String | None = ...,
         env: Sequence[_String] | None = ...,
         slots: int | None = ...,
+        keep_worker: bool | None = ...,
+        kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         dry_run: bool | None = ...,
@@ -157,6 +163,8 @@ class FunctionOperations:
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
             env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
             slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
+            kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -2892,6 +2900,8 @@ class AsyncFunctionOperations:
         output_limit: _String | None = ...,
         env: Sequence[_String] | None = ...,
         slots: int | None = ...,
+        keep_worker: bool | None = ...,
+        kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         dry_run: bool | None = ...,
@@ -2920,6 +2930,8 @@ class AsyncFunctionOperations:
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
             env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
             slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
+            kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -2991,6 +3003,8 @@ class AsyncFunctionOperations:
         output_limit: _String | None = ...,
         env: Sequence[_String] | None = ...,
         slots: int | None = ...,
+        keep_worker: bool | None = ...,
+        kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         dry_run: bool | None = ...,
@@ -3021,6 +3035,8 @@ class AsyncFunctionOperations:
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
             env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
             slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
+            kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             dry_run: checks the request and stores nothing. The response is the record as it would be

@@ -783,6 +783,10 @@ class Function(TypedDict):
     """the names of the environment variables that the code gets: stored secrets, or variables of the executor"""
     slots: NotRequired[int]
     """the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots"""
+    keep_worker: NotRequired[bool]
+    """`true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`"""
+    kill_after: NotRequired[str]
+    """how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second"""
     files: NotRequired[dict[str, str]]
     """modules and data beside the code, as an object from path to content; absent if empty, and in lists"""
     lock: NotRequired[str]
@@ -798,7 +802,7 @@ class Function(TypedDict):
     data_fields: NotRequired[list[Parameter]]
     """the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs`"""
     advice: NotRequired[str]
-    """suggests the isolation `shared` if cold starts dominate its time; only in `function.get`"""
+    """suggests `keep_worker` or the isolation `shared` if cold starts dominate its time; only in `function.get`"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 

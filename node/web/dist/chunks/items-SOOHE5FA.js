@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-5HYVX2N5.js";import"./chunk-KQNR67RK.js";import"./chunk-6ZCDVIJ2.js";import"./chunk-O25PWXR3.js";import"./chunk-RFZSACRS.js";import"./chunk-GK4SEBF3.js";import"./chunk-RHYVKHGH.js";import"./chunk-QZUGYN53.js";import"./chunk-FDP4WJMX.js";export{r as Items,m as Says};

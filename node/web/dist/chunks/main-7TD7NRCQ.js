@@ -1,1 +1,0 @@
-import"./chunk-FDP4WJMX.js";

@@ -1,0 +1,1 @@
+import"./chunk-EDSO6CUV.js";

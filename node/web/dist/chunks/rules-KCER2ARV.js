@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-J3CEKDHW.js";import"./chunk-2LHTP53H.js";import"./chunk-ZHY7ZSXY.js";import"./chunk-LGWE6JFT.js";import"./chunk-GK4SEBF3.js";import"./chunk-RHYVKHGH.js";import"./chunk-QZUGYN53.js";import"./chunk-FDP4WJMX.js";export{r as Rules,m as counted};

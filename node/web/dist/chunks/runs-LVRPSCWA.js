@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-GHM4PDWR.js";import"./chunk-6ZCDVIJ2.js";import"./chunk-O25PWXR3.js";import"./chunk-RHYVKHGH.js";import"./chunk-QZUGYN53.js";import"./chunk-FDP4WJMX.js";export{m as RunTable,r as Runs,p as Took};

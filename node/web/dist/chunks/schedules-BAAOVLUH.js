@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-K6UB2UKF.js";import"./chunk-O25PWXR3.js";import"./chunk-R4IO6XA4.js";import"./chunk-RXD4RM67.js";import"./chunk-YEDJTOFQ.js";import"./chunk-GK4SEBF3.js";import"./chunk-CJUKGPYP.js";import"./chunk-RHYVKHGH.js";import"./chunk-QZUGYN53.js";import"./chunk-FDP4WJMX.js";export{r as Schedules,m as Words};
