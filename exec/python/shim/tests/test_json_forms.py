@@ -71,7 +71,7 @@ class Forms(unittest.TestCase):
         circle = Box(None)
         circle.content = [circle, circle]
         for value, message in (
-            (Box([object()]), r"result.content\[0\]: an object is not JSON"), (Box(float("nan")), "nan is not JSON"),
+            (Box([object()]), r"result.content\[0\]: an object is not JSON"),
             (Box, "a type is not JSON"), (circle, "nested"),
         ):
             self.assertRaisesRegex(ResultNotJSON, message, encode, value)

@@ -41,10 +41,15 @@ class Encode(unittest.TestCase):
         self.assertIsInstance(error, _json.ResultNotJSON)
         self.assertIn('result.a[0]["b c"]: an object is not JSON', str(error))
 
-    def test_keys_are_not_turned_into_strings(self):
-        for key in (1, 1.5, None, True, (1,), b"a"):
+    def test_keys_without_a_plain_form_are_refused(self):
+        for key in ((1,), b"a", frozenset()):
             with self.assertRaises(_json.ResultNotJSON):
                 _json.encode({key: 1})
+
+    def test_data_is_not_converted(self):
+        for value in ({1: 1}, {None: 1}, [float("nan")]):
+            with self.assertRaises(TypeError):
+                _json.encode(value, _json.DATA)
 
     def test_the_same_value_twice_is_no_cycle(self):
         shared = [1]

@@ -28,8 +28,11 @@ class LibraryForms(unittest.TestCase):
         assert_form(numpy.datetime64("2030-01-02T00:00:00.000000001"), "2030-01-02T00:00:00.000000001")
         assert_form(numpy.array(["2030-01-02"], "datetime64[D]"), ["2030-01-02"])
 
+    def test_numpy_numbers_and_keys_that_json_lacks_are_converted_in_a_result(self) -> None:
+        self.assertEqual(encode({numpy.int64(1): numpy.array([numpy.nan])}), b'{"1":[null]}')
+
     def test_numpy_values_that_would_lose_something_are_refused(self) -> None:
-        for value in (numpy.array([numpy.nan]), numpy.timedelta64(1, "ns"), numpy.complex64(1), numpy.longdouble(1)):
+        for value in (numpy.timedelta64(1, "ns"), numpy.complex64(1), numpy.longdouble(1)):
             self.assertRaisesRegex(ResultNotJSON, "is not JSON", encode, value)
 
     def test_a_pydantic_model_can_be_made_again_of_its_form(self) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import sys
 import types
 from math import isfinite
 
@@ -60,9 +61,12 @@ class Value:
         self.not_json = not_json
         self.too_large = too_large
         self.less = less
+        # If it is set, NaN, infinity and keys that are not strings are converted, and it gets a warning of that.
+        self.warn: Callable[[str], None] | None = None
 
 
 RESULT = Value("result", 256 << 10, ResultNotJSON, ResultTooLarge, "return less")
+RESULT.warn = lambda text: print("WARNING belfry: " + text, file=sys.stderr)  # a worker replaces it
 ITEM = Value("name", 16 << 10, TypeError, ValueError, "shorten it")
 DATA = Value("data", 256 << 10, TypeError, ValueError, "store it elsewhere and pass a reference")
 
@@ -70,18 +74,22 @@ DATA = Value("data", 256 << 10, TypeError, ValueError, "store it elsewhere and p
 def encode(value: object, of: Value = RESULT) -> bytes:
     """Returns a value as JSON, in bytes. Parts such as a UUID get the forms of valstorm._forms.
 
-    It is stricter than json.dumps: it rejects NaN, infinity, and text that is not Unicode. It also
-    rejects keys that are not strings. json.dumps converts them, so two keys could become the same.
+    NaN, infinity and keys that are not strings are converted in a result, whose work is done. Other
+    values reject them. Unlike json.dumps, it always rejects text that is not Unicode, and keys that
+    would become the same.
     """
+    changed = None
     try:
         try:
-            _check(value, 0)
-        except _OtherType:  # only then, so that plain values are not copied
-            value = _with_forms(value, 0)
-            _check(value, 0)
+            value = _plain(value)
+        except _Convertible as flaw:
+            if of.warn is None:
+                raise
+            changed = flaw.text(of)
+            value = _plain(_converted(_with_forms(value, 0)))
         data = compact(value).encode()
     except _Flaw as flaw:
-        raise of.not_json("%s%s: %s; %s" % (of.name, "".join(reversed(flaw.path)), flaw.why, _ALLOWED)) from None
+        raise of.not_json("%s; %s" % (flaw.text(of), _ALLOWED)) from None
     except UnicodeEncodeError:
         raise of.not_json("the %s contains a string with a lone surrogate, which is not Unicode" % of.name) from None
     except RecursionError:
@@ -91,7 +99,20 @@ def encode(value: object, of: Value = RESULT) -> bytes:
     if len(data) > of.bytes_max:
         size = "%d bytes of JSON; %d are allowed" % (len(data), of.bytes_max)
         raise of.too_large("the %s is %s: %s" % (of.name, size, of.less))
+
+    if changed and of.warn:
+        of.warn("%s: such numbers are stored as null, and such keys as strings; convert them yourself" % changed)
     return data
+
+
+def _plain(value: object) -> object:
+    """Returns a value that has only the types of JSON."""
+    try:
+        _check(value, 0)
+    except _OtherType:  # only then, so that plain values are not copied
+        value = _with_forms(value, 0)
+        _check(value, 0)
+    return value
 
 
 class _Flaw(Exception):
@@ -100,9 +121,42 @@ class _Flaw(Exception):
         self.why = why
         self.path: list[str] = []
 
+    def text(self, of: Value) -> str:
+        return "%s%s: %s" % (of.name, "".join(reversed(self.path)), self.why)
+
 
 class _OtherType(_Flaw):
     """A part has a type that JSON lacks."""
+
+
+class _Convertible(_Flaw):
+    """A number that JSON lacks, or a key that is not a string."""
+
+
+def _converted(value: object) -> object:
+    """Returns a copy with None for NaN and infinity, and with strings for the keys that have a form."""
+    if isinstance(value, float) and not isfinite(value):
+        return None
+    if isinstance(value, list):
+        return [_converted(item) for item in value]
+    if not isinstance(value, dict):
+        return value
+
+    converted = {}
+    for key, item in value.items():
+        name = _key_text(key)
+        if name in converted:
+            raise _Flaw("two keys would both become %.100s" % json.dumps(name))
+        converted[name] = _converted(item)
+    return converted
+
+
+def _key_text(key: object) -> object:
+    """Writes numbers, booleans and None as json.dumps does. A key without a plain form stays, and is rejected."""
+    form = _with_forms(key, 0)
+    if isinstance(form, str):
+        return form
+    return json.dumps(form) if form is None or isinstance(form, (int, float)) else key
 
 
 def _with_forms(value: object, depth: int) -> object:
@@ -129,7 +183,7 @@ def _check(value: object, depth: int) -> None:
     if isinstance(value, dict):
         for key, item in value.items():
             if not isinstance(key, str):
-                raise _Flaw("a key is %s, not a string" % _a(key))
+                raise _Convertible("a key is %s, not a string" % _a(key))
             try:
                 _check(item, depth + 1)
             except _Flaw as flaw:
@@ -144,7 +198,7 @@ def _check(value: object, depth: int) -> None:
                 raise
     elif isinstance(value, float):
         if not isfinite(value):
-            raise _Flaw("%r is not JSON" % float(value))
+            raise _Convertible("%r is not JSON" % float(value))
     elif isinstance(value, (types.GeneratorType, types.AsyncGeneratorType)):
         raise _Flaw("a generator is not JSON, and its body did not run: return a list of what it would yield")
     elif not isinstance(value, (str, int)):
