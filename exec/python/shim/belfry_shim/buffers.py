@@ -59,10 +59,14 @@ class Buffers:
             flushed = self._flush_writers()
         if many:
             gc.collect(0)  # only now: it may close a file before it flushes the buffer around it
+        self.flush_known()
+        return flushed
+
+    def flush_known(self) -> None:
+        """Flushes the buffers that need no search."""
         if "logging.handlers" in sys.modules:
             self._flush_handlers()
         self._native.flush()
-        return flushed
 
     def _search(self, kinds: set[type], generation: int | None) -> None:
         """Adds the file objects that lead to the output. kinds are the types of all objects in the generation."""

@@ -198,6 +198,7 @@ class Capture:
         try:
             if (sys.stdout, sys.stderr) != self._own or (sys.__stdout__, sys.__stderr__) != self._own:
                 self._flush_replaced()
+                self._reset()
             if self._output.wrapped:
                 self._buffers.suspected, self._output.wrapped = True, False
             flushed = self._buffers.flush(last)
@@ -210,6 +211,13 @@ class Capture:
                 stream.__dict__.update(self._attributes)
         return flushed
 
+    def flush_streams(self):
+        """Is the `flush` of a worker with keep_worker. It leaves the streams as the run has set them."""
+        self._flush_replaced()
+        self._buffers.flush_known()
+        for stream in self._own:
+            stream.flush()
+
     def _flush_replaced(self):
         """Flushes the streams that the run has put in place of ours, as Python does at the end of a process."""
         for stream in (sys.stdout, sys.stderr):
@@ -217,7 +225,6 @@ class Capture:
                 stream.flush()
             except Exception:  # it is closed, or None
                 pass
-        self._reset()
 
 
 def _giving_way(handler, basic_config):

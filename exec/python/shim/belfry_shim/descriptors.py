@@ -20,7 +20,8 @@ class Descriptors:
     """The open files of the process, as the module of the function has left them."""
 
     def __init__(self) -> None:
-        self.connected = False  # to a server, such as a database; set by few_are_open
+        self.connected = False  # to a server, such as a database; set by look
+        self.count = 0  # the same
         self._runs = 0
         self._open = _open()
         self._watch(self._open)
@@ -29,17 +30,24 @@ class Descriptors:
         """Whether the run has left only a few descriptors, and no file that is locked or open for writing.
         Each open descriptor counts towards the limit of the next run. A copy of the output's descriptors may
         belong to a file object with text in its buffer."""
-        self._runs += 1
-        if self._runs % _CHECK_EVERY != 1 and self._poll.poll(0) == self._still_free:
+        found = self.look()
+        if found is None:
             return True
-
-        found = _open()
-        self._watch(found)
 
         left = found - self._open
         if len(left) > _OPEN_MAX or not found >= {0, 1, 2}:
             return False
         return not any(map(_affects_next_run, left))
+
+    def look(self) -> set[int] | None:
+        """Updates `connected` and `count` after a run. Returns the open descriptors, or None if they seem unchanged."""
+        self._runs += 1
+        if self._runs % _CHECK_EVERY != 1 and self._poll.poll(0) == self._still_free:
+            return None
+
+        found = _open()
+        self._watch(found)
+        return found
 
     def _watch(self, found: set[int]) -> None:
         """Prepares `_poll`, which tells in one system call whether the next descriptors are still unused, and the
@@ -48,6 +56,7 @@ class Descriptors:
         free = list(islice((fd for fd in count() if fd not in found), _WATCHED))
 
         self.connected = bool(connections)
+        self.count = len(found)
         self._still_free = [(fd, select.POLLNVAL) for fd in free]
         self._poll = select.poll()
         for fd in (0, 1, 2, *connections, *free):

@@ -18,24 +18,29 @@ def enclosed() -> bool:
     frame: FrameType | None = sys._getframe()
     while frame is not None:
         code = frame.f_code
-        if code.co_name == "call" and code.co_filename.endswith("belfry_shim/serve.py"):
-            return _generator_handles()  # it has called execute
-        if not code.co_filename.startswith(_OURS) and _handles(code, frame.f_lasti):
+        if calls_execute(frame):
+            return _generator_handles()
+        if not code.co_filename.startswith(_OURS) and handles(code, frame.f_lasti):
             return True
         frame = frame.f_back
     return True  # another thread
+
+
+def calls_execute(frame: FrameType) -> bool:
+    return frame.f_code.co_name == "call" and frame.f_code.co_filename.endswith("belfry_shim/serve.py")
 
 
 def _generator_handles() -> bool:
     """Whether a generator has yielded within a try or a with. It is on no stack, and Python closes it when the loop
     over it is left."""
     for found in heap.instances({GeneratorType}):
-        if found.gi_frame and _handles(found.gi_code, found.gi_frame.f_lasti):
+        if found.gi_frame and handles(found.gi_code, found.gi_frame.f_lasti):
             return True
     return False
 
 
-def _handles(code: CodeType, offset: int) -> bool:
+def handles(code: CodeType, offset: int) -> bool:
+    """Whether a try or a with may enclose an instruction."""
     table = getattr(code, "co_exceptiontable", None)
     if table is None:
         return any(operation in _SETUPS for operation in code.co_code[::2])

@@ -33,7 +33,7 @@ def shut_down(errors: list[BaseException], interrupted: bool, warn: Callable[[st
     abandoned = set(threading.enumerate()) if interrupted else {threading.current_thread()}
 
     for error in errors:
-        _call_excepthook(error)
+        call_excepthook(error)
 
     if interrupted:
         _kill_processes()
@@ -49,7 +49,7 @@ def shut_down(errors: list[BaseException], interrupted: bool, warn: Callable[[st
     _flush_files()
 
 
-def _call_excepthook(error: BaseException) -> None:
+def call_excepthook(error: BaseException) -> None:
     if sys.excepthook is _FIRST_HOOK or isinstance(error, _NO_FAILURES):
         return
 
