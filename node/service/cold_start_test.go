@@ -65,7 +65,7 @@ func TestARunShowsItsColdStartWithinBounds(t *testing.T) {
 	}
 }
 
-func TestSharingIsSuggestedWhenItWouldSaveMostTime(t *testing.T) {
+func TestASettingIsSuggestedWhenItWouldSaveMostTime(t *testing.T) {
 	setting.Long(t)
 	cold := func(runs int, reason wire.ColdReason, loadMS int64) []*wire.ColdStart {
 		return slices.Repeat([]*wire.ColdStart{{Reason: reason, LoadMS: loadMS}}, runs)
@@ -83,7 +83,9 @@ func TestSharingIsSuggestedWhenItWouldSaveMostTime(t *testing.T) {
 		"no run":                 {},
 		"the first run":          {starts: cold(1, wire.ColdFirst, 300)},
 		"two cold starts":        {starts: cold(2, wire.ColdUser, 300)},
-		"failures":               {starts: cold(5, wire.ColdFailure, 300)},
+		"failures":               {starts: cold(5, wire.ColdFailure, 300), want: "set keep_worker = true"},
+		"setups when shared":     {starts: cold(5, wire.ColdSetup, 300), update: `"isolation":"shared"`, want: "set keep_worker = true"},
+		"failures when kept":     {starts: cold(5, wire.ColdFailure, 300), update: `"keep_worker":true`},
 		"long runs":              {starts: cold(3, wire.ColdUser, 300), runMS: 400},
 		"quick loads":            {starts: cold(5, wire.ColdUser, 5)},
 		"warm since then":        {starts: slices.Concat(cold(5, wire.ColdUser, 300), warm)},

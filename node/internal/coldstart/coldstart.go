@@ -14,16 +14,16 @@ var words = map[wire.ColdReason]string{
 	wire.ColdUser:        `the warm workers belonged to other users: isolation = "shared" lets users share workers`,
 	wire.ColdBusy:        "the warm workers were busy with other runs: later runs reuse this worker, too",
 	wire.ColdFresh:       `the function asks for a new worker for each run: isolation = "warm" reuses workers`,
-	wire.ColdFailure:     "an exception, a timeout, a cancel or a crash retired the last worker: catch the exceptions that you expect",
-	wire.ColdWait:        "the last worker ended at a wait inside try or with, or with an open connection: leave the block and close the connection first",
-	wire.ColdLeftovers:   "an earlier run left processes, threads or open files behind, or changed its process: clean up before execute returns",
-	wire.ColdSetup:       "an earlier run set variables, log handlers or hooks on which an imported module may rely: move that setup to the top level",
+	wire.ColdFailure:     "an exception, a timeout, a cancel or a crash retired the last worker: keep_worker = true keeps it after an exception",
+	wire.ColdWait:        "the last worker ended at a wait inside try or with, or with an open connection: leave the block and close the connection first, or set keep_worker = true, with which only a skipped finally or with ends it",
+	wire.ColdLeftovers:   "an earlier run left processes, threads or open files behind, or changed its process: clean up before execute returns, or set keep_worker = true",
+	wire.ColdSetup:       "an earlier run set variables, log handlers or hooks on which an imported module may rely: move that setup to the top level, or set keep_worker = true",
 	wire.ColdChanged:     "an imported file, or another function of a shared worker, had changed: later runs reuse this worker",
 	wire.ColdReload:      "the executor was reloaded, or a secret has changed: later runs reuse this worker",
 	wire.ColdIdle:        "the last worker was idle for too long: import less at the top level if the delay matters",
 	wire.ColdEvicted:     `idle workers took too much memory: give the executor more memory, or use fewer workers with isolation = "shared"`,
 	wire.ColdConnections: `too many idle workers held a connection: raise --idle-workers, or use fewer workers with isolation = "shared"`,
-	wire.ColdRecycled:    "the last worker had served its number of runs, or had grown too large: look for a memory leak if this is frequent",
+	wire.ColdRecycled:    "the last worker had served its number of runs, or had kept too much memory or too many threads, processes or open files: look for a leak if this is frequent",
 }
 
 // Reasons lists the reasons that this release knows.
@@ -43,4 +43,9 @@ func Words(reason string) string {
 // CuredBySharing reports whether a reason follows from having workers for each function and user.
 func CuredBySharing(reason string) bool {
 	return slices.Contains([]wire.ColdReason{wire.ColdUser, wire.ColdEvicted, wire.ColdConnections}, wire.ColdReason(reason))
+}
+
+// CuredByKeeping reports whether keep_worker usually avoids a reason.
+func CuredByKeeping(reason string) bool {
+	return slices.Contains([]wire.ColdReason{wire.ColdFailure, wire.ColdSetup, wire.ColdLeftovers}, wire.ColdReason(reason))
 }
