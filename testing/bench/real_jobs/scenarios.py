@@ -33,6 +33,9 @@ import sentry_sdk
 sentry_sdk.init("http://key@MOCK/1")
 """
 
+PANDAS_JOB = 'pandas.DataFrame({"a": [1, 1, 2], "b": [3, 4, 5]}).groupby("a").sum()'
+PLANNED_FAILURE = "a planned failure"
+
 
 @dataclass(frozen=True)
 class Scenario:
@@ -45,6 +48,8 @@ class Scenario:
     functions: int = 1
     users: int = 1
     shared: bool = False  # Belfry's isolation
+    keep_worker: bool = False
+    planned_failures: bool = False  # some jobs raise PLANNED_FAILURE
     slots: int = 0  # the function's slots and Celery's concurrency; 0 keeps their defaults
     wait: float = 0  # seconds until the mock responds to a warm job
 
@@ -80,7 +85,7 @@ SCENARIOS = {
     "W3": Scenario(
         "40 functions with Django and pandas, `shared`",
         imports=DJANGO + "import pandas",
-        before='pandas.DataFrame({"a": [1, 1, 2], "b": [3, 4, 5]}).groupby("a").sum()',
+        before=PANDAS_JOB,
         functions=40, shared=True, cold_jobs=40, warm_up_jobs=200, warm_jobs=800,
     ),
     "W4": Scenario(
@@ -99,5 +104,13 @@ SCENARIOS = {
         "a schedule beside six long jobs",
         after='while phase == "long": pass',
         functions=2, long_jobs=6, ticks=5,
+    ),
+    "W6": Scenario(
+        "as W3, but 30 % of the jobs fail, `shared` and `keep_worker`",
+        imports=DJANGO + "import pandas",
+        before=PANDAS_JOB,
+        after=f'if number % 10 < 3: raise ValueError("{PLANNED_FAILURE}")',
+        functions=40, shared=True, keep_worker=True, planned_failures=True,
+        cold_jobs=40, warm_up_jobs=200, warm_jobs=800,
     ),
 }

@@ -55,6 +55,8 @@ class Belfry:
             settings["slots"] = scenario.slots
         if scenario.shared:
             settings["isolation"] = "shared"
+        if scenario.keep_worker:
+            settings["keep_worker"] = True
 
         for n in range(scenario.users):
             self._request("user/create", id=f"user{n}", name=f"User {n}")

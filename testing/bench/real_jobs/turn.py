@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from . import waiting
 from .mock import Mock, Phase
 from .processes import Processes
-from .scenarios import Scenario
+from .scenarios import PLANNED_FAILURE, Scenario
 from .systems import Job, System
 
 EVENT_SECONDS_MAX = 5  # Sentry's client gives up 2 s after its process begins to exit
@@ -120,5 +120,8 @@ class Turn:
 
     def _check_errors(self) -> None:
         errors = self.system.errors()
-        if errors:
-            raise Incomplete(f"a job failed: {errors[0][:500]}")
+        unplanned = [error for error in errors if PLANNED_FAILURE not in error]
+        if unplanned:
+            raise Incomplete(f"a job failed: {unplanned[0][:500]}")
+        if self.scenario.planned_failures and not errors:
+            raise Incomplete("no job has failed, although some should")
