@@ -85,7 +85,7 @@ func (c *census) remove(worker workerKey, reason wire.ColdReason) {
 // retiredFor returns why a worker says that it ends. The code of a run can forge that.
 func retiredFor(answer response) wire.ColdReason {
 	switch answer.Retired {
-	case wire.ColdFresh, wire.ColdWait, wire.ColdLeftovers, wire.ColdSetup, wire.ColdChanged:
+	case wire.ColdFresh, wire.ColdWait, wire.ColdLeftovers, wire.ColdSetup, wire.ColdChanged, wire.ColdRecycled:
 		return answer.Retired
 	default:
 		return wire.ColdFailure

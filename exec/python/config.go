@@ -87,7 +87,8 @@ type Config struct {
 	// StartMax is how long Python may take to start. Defaults to 1m: a machine is slow while many
 	// processes start at once.
 	StartMax time.Duration
-	// StopMax is how long code may take to end after it was asked to. Then it is killed. Defaults to 1s.
+	// StopMax is how long code may take to end after it was asked to, unless its RunSpec has KillAfterMS. Then it is killed.
+	// Defaults to 1s.
 	StopMax time.Duration
 	// ExitMax is how long a worker may take for sys.excepthook, threads and atexit handlers. Then it is killed. Defaults to 5s.
 	ExitMax time.Duration

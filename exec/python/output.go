@@ -24,6 +24,7 @@ type output struct {
 	captured   map[string]*splitter // by stream: text that Python sends in messages
 	raw        [2]*splitter         // text that subprocesses write to the file descriptors 1 and 2
 	background splitter             // text that belongs to no run
+	stacks     []byte               // takes the text of rawBackground unless it is nil: see collectStacks
 	log        *slog.Logger
 	function   string // the name of the function that ran last
 	buf        [4096]byte
@@ -181,8 +182,12 @@ func (o *output) readRaw(which int, fd uintptr, follower bool) (int, error) {
 	}
 
 	n, err := syscall.Read(int(fd), o.buf[:])
-	if n > 0 {
+	switch {
+	case n <= 0:
+	case which != rawBackground || o.stacks == nil:
 		o.write(stream, o.buf[:n])
+	case len(o.stacks) < stacksBytesMax:
+		o.stacks = append(o.stacks, o.buf[:n]...)
 	}
 	return n, err
 }

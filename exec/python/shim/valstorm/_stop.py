@@ -4,8 +4,8 @@
 class Stopped(BaseException):
     """The base class of `TimedOut` and `Canceled`, which Belfry raises in the code of a run that must end.
 
-    It is not a subclass of `Exception`, so `except Exception` does not catch it. Code that is still running one second
-    later is killed.
+    It is not a subclass of `Exception`, so `except Exception` does not catch it. Code that is still running after
+    the function's `kill_after`, one second by default, is killed.
     """
 
 
