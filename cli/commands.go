@@ -33,6 +33,7 @@ func commands() []cmdkit.Command {
 		rulecmd.Command(),
 		hookcmd.Command(),
 		secretcmd.Command(),
+		secretcmd.Variable(),
 		limitcmd.Command(),
 		calendarcmd.Command(),
 		messagecmd.Command(),

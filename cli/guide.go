@@ -20,6 +20,7 @@ func guides() map[string]string {
 		"rule":       "rules",
 		"hook":       "webhooks",
 		"secret":     "secrets",
+		"variable":   "variables",
 		"limit":      "rate-limits",
 		"calendar":   "holidays",
 		"message":    "rules",

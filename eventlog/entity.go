@@ -19,7 +19,8 @@ const (
 	EntityHook       Entity = "hook"
 	EntityLimit      Entity = "limit"
 	EntityCalendar   Entity = "calendar"
-	EntitySecret     Entity = "secret" // not among Kinds: it has none of the usual operations
+	EntitySecret     Entity = "secret"   // not among Kinds: it has none of the usual operations
+	EntityVariable   Entity = "variable" // nor is this
 	EntityMessage    Entity = "message"
 	EntityRun        Entity = "run"
 	EntityNode       Entity = "node"
@@ -237,6 +238,9 @@ var eventTypes = []struct {
 	{"belfry.user.hand_over_started", empty[HandOverStarted]},
 	{"belfry.item.handed_over", empty[HandedOver]},
 	{"belfry.run.handed_over", empty[HandedOver]},
+	{"belfry.variable.created", empty[VariableCreated]},
+	{"belfry.variable.updated", empty[Updated]},
+	{"belfry.variable.deleted", empty[Deleted]},
 }
 
 func empty[P any, T interface {

@@ -1,6 +1,13 @@
 package eventlog
 
-import "github.com/go-json-experiment/json"
+import (
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/internal/envlist"
+)
+
+// envBeforeVariablesMax is how many names a leader from before variables accepts in the env of a function.
+const envBeforeVariablesMax = 64
 
 // policies are fields of older types of events. A leader from before limits would ignore them, and decide wrongly.
 type policies struct {
@@ -52,6 +59,8 @@ func (e *Event) levelOfWorkers() int {
 	}
 
 	switch {
+	case !envlist.AllRequired(f.Env) || len(f.Env) > envBeforeVariablesMax:
+		return Type("belfry.variable.deleted").Level()
 	case f.KeepWorker || f.KillAfter != 0:
 		return levelKeptWorkers
 	case f.Isolation == IsolationShared || f.Slots != 0:

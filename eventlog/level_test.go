@@ -117,3 +117,21 @@ func TestKeepWorkerAndKillAfterNeedTheirOwnLevel(t *testing.T) {
 		}
 	}
 }
+
+func TestPatternsOptionalNamesAndLongEnvNeedTheLevelOfVariables(t *testing.T) {
+	for _, c := range []struct {
+		data  eventlog.Payload
+		newer bool
+	}{
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Env: []string{"A", "SHOP_*"}, KeepWorker: true}}, true},
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Env: make([]string, 65)}}, true},
+		{&eventlog.Updated{Changes: []byte(`{"env":["A?"]}`)}, true},
+		{&eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Env: make([]string, 64)}}, false},
+		{&eventlog.Updated{Changes: []byte(`{"env":["A"]}`)}, false},
+	} {
+		e := sample(0, payloadOf{eventlog.EntityFunction, c.data})
+		if newer := e.Level() >= eventlog.Type("belfry.variable.created").Level(); newer != c.newer {
+			t.Errorf("%+v has the level %d", c.data, e.Level())
+		}
+	}
+}

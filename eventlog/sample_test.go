@@ -176,6 +176,10 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{
 		Name: "task", FunctionSpec: eventlog.FunctionSpec{Code: "c", Version: 1, KeepWorker: true, KillAfter: 30e9},
 	}})
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityVariable, &eventlog.VariableCreated{Name: "SHOP_URL", Spec: eventlog.PlainValue{Value: "https://shop.example"}}},
+		payloadOf{eventlog.EntityVariable, &eventlog.Updated{Changes: jsontext.Value(`{"value":""}`)}},
+		payloadOf{eventlog.EntityVariable, &eventlog.Deleted{Name: "SHOP_URL"}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -302,6 +306,7 @@ func sample(i int, p payloadOf) eventlog.Event {
 		eventlog.EntityMessage: "msg_01jxs7e8000000000000000012", eventlog.EntityCluster: "01JXS7E8000000000000000014",
 		eventlog.EntityHook: "hok_01jxs7e8000000000000000015", eventlog.EntityLimit: "lim_01jxs7e8000000000000000016",
 		eventlog.EntityCalendar: "cal_01jxs7e8000000000000000017", eventlog.EntitySecret: "sec_API_KEY",
+		eventlog.EntityVariable: "var_SHOP_URL",
 	}[e.Entity]
 	e.Partition = eventlog.PartitionOf(e.Entity, e.Subject)
 	return e

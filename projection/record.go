@@ -169,6 +169,8 @@ func newRecord(entity eventlog.Entity) Record {
 		return new(Calendar)
 	case eventlog.EntitySecret:
 		return new(Secret)
+	case eventlog.EntityVariable:
+		return new(Variable)
 	case eventlog.EntityTrigger:
 		return new(Trigger)
 	default:

@@ -37,13 +37,14 @@ func (s *State) SecretChanged(name string) uint64 {
 // SecretUsers are the records that name a secret, newest first.
 type SecretUsers struct{ Functions, Hooks []eventlog.Ref }
 
-// SecretUsers returns the users of each name, whether or not a secret has it.
+// SecretUsers returns the users of each name, whether or not a secret has it. A pattern uses the secrets and
+// variables that it matches.
 func (s *State) SecretUsers() map[string]SecretUsers {
 	byName := map[string]SecretUsers{}
 
 	for _, r := range s.Records(eventlog.EntityFunction) {
 		f := r.(*Function)
-		for _, name := range f.Env {
+		for _, name := range s.EnvNames(f.Env) {
 			users := byName[name]
 			users.Functions = append(users.Functions, eventlog.Ref{ID: f.ID, Name: f.Name})
 			byName[name] = users

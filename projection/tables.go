@@ -42,6 +42,7 @@ func (s *State) addTables() {
 	s.recordChanges = newTable(b, prefixChange, tableOptions[RecordChange]{}, lifeOptions[RecordChange]{kind: "change", alive: never[RecordChange]})
 	s.skippedSpans = newTable(b, prefixSkipped, tableOptions[SkippedSpan]{}, lifeOptions[SkippedSpan]{kind: "skip", alive: never[SkippedSpan]})
 	s.definitions[eventlog.EntitySecret] = newDefinitions(b, eventlog.EntitySecret, s.adoptDefinition)
+	s.definitions[eventlog.EntityVariable] = newDefinitions(b, eventlog.EntityVariable, s.adoptDefinition)
 
 	// These follow from other rows, or end by themselves.
 	s.counts = newTable(b, prefixCount, tableOptions[int]{resident: true}, lifeOptions[int]{})

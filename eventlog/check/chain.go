@@ -54,7 +54,7 @@ func (c *chains) judge(e *Event) *chain {
 	case e.Entity == "trigger": // schedules.event reports the following for triggers
 	case before.gone != 0:
 		c.findings.fail("C7", e.place(), "%s of %s at %d, after it was deleted at %d", e.Type, e.Subject, e.Seq, before.gone)
-	case created && before.revision != 0 && slices.Contains([]string{"function", "automation", "hook", "user", "limit", "calendar", "secret"}, e.Entity):
+	case created && before.revision != 0 && slices.Contains([]string{"function", "automation", "hook", "user", "limit", "calendar", "secret", "variable"}, e.Entity):
 		c.findings.fail("R1", e.place(), "%s %s is created again at %d", e.Entity, e.Subject, e.Seq)
 	}
 	if e.Revision != before.revision+1 {

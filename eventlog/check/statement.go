@@ -64,7 +64,7 @@ const (
 
 // isRecord says that the log restates an entity under its own name.
 func isRecord(entity string) bool {
-	return slices.Contains([]string{"function", "automation", "user", "trigger", "rule", "hook", "calendar", "limit", "secret"}, entity)
+	return slices.Contains([]string{"function", "automation", "user", "trigger", "rule", "hook", "calendar", "limit", "secret", "variable"}, entity)
 }
 
 // statements judges that the log can begin at each cut (H3), and that restatements change nothing (H2). The log states a

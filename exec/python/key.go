@@ -33,14 +33,16 @@ type workerKey struct {
 	level            Level
 	processes, files int
 	fileSize         int64
-	env              string // names of variables, separated by NUL
+	env              string // the entries of env, separated by NUL
 	variables        *variables
 	stored           storedSecrets
+	plain            storedSecrets // stored variables, which are never masked
 }
 
-// withoutStored returns what stays the same when a secret gets a new value.
+// withoutStored returns what stays the same when a secret or a variable gets a new value.
 func (k workerKey) withoutStored() workerKey {
 	k.stored = ""
+	k.plain = ""
 	return k
 }
 
@@ -55,7 +57,7 @@ func (r *Runtime) keyOf(spec *wire.RunSpec) (workerKey, *wire.Error) {
 	slices.Sort(names)
 
 	vars := r.pool.variables.Load()
-	stored, missing := vars.storedFor(names, spec.Secrets)
+	stored, plain, missing := vars.storedFor(names, spec.Secrets)
 	if missing != nil {
 		return workerKey{}, missing
 	}
@@ -64,7 +66,7 @@ func (r *Runtime) keyOf(spec *wire.RunSpec) (workerKey, *wire.Error) {
 		keepWorker: spec.KeepWorker,
 		sources:    spec.Files, lock: spec.Lock, memory: spec.MemoryLimit, level: level, fileSize: spec.FileSizeLimit,
 		processes: cmp.Or(spec.ProcessLimit, processesStandard), files: cmp.Or(spec.FileLimit, filesStandard),
-		env: strings.Join(names, "\x00"), variables: vars, stored: stored,
+		env: strings.Join(names, "\x00"), variables: vars, stored: stored, plain: plain,
 	}
 
 	if !spec.Shared {

@@ -53,7 +53,7 @@ func (p *pool) take(key workerKey, spec *wire.RunSpec) *worker {
 
 		loaded, has := w.functions[spec.Function]
 		switch {
-		case w.key.stored != key.stored: // its code may have read the old value at import
+		case w.key.stored != key.stored || w.key.plain != key.plain: // its code may have read the old value at import
 			p.retireIdle(i, wire.ColdReload)
 		case has && loaded == revisionOf(spec):
 			return p.remove(i)

@@ -2,48 +2,70 @@ package python
 
 import (
 	"fmt"
-	"slices"
+	"maps"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/internal/envlist"
 )
 
-// storedBytesMax bounds the stored secrets of a function in JSON. The rest of packetBytesMax is for other variables.
+// storedBytesMax bounds the stored secrets of a function in JSON, since all its output is searched for them. The leader bounds
+// stored variables.
 const storedBytesMax = 100 << 10
 
-// storedSecrets are the values that a worker has from the leader: NAME=value, each followed by a zero byte. As a string, they
+// storedSecrets are values that a worker has from the leader: NAME=value, each followed by a zero byte. As a string, they
 // can be a part of its key.
 type storedSecrets string
 
-// storedFor returns the secrets of a run for the names that the executor does not have itself.
-func (v *variables) storedFor(names []string, sent []wire.Secret) (storedSecrets, *wire.Error) {
-	var stored strings.Builder
-	for _, name := range names {
-		_, plain := v.env[name]
-		if _, secret := v.secrets[name]; plain || secret {
-			continue
-		}
-
-		n := slices.IndexFunc(sent, func(s wire.Secret) bool { return s.Name == name })
-		if n < 0 {
-			return "", &wire.Error{Type: errorEnv, Message: "the function needs the variable " + name +
-				", which this executor does not have: set it as a secret; or add it to its --env-file, or --secrets-file, then run belfry cluster reload"}
-		}
-		if sent[n].Error != "" {
-			return "", &wire.Error{Type: errorSecretUnreadable, Message: sent[n].Error}
-		}
-		stored.WriteString(name + "=" + sent[n].Value + "\x00")
+// storedFor returns the secrets and the plain variables of a run, for the names that the executor does not have itself.
+func (v *variables) storedFor(entries []string, sent []wire.Secret) (secrets, plain storedSecrets, _ *wire.Error) {
+	byName := make(map[string]wire.Secret, len(sent))
+	for _, value := range sent {
+		byName[value.Name] = value
 	}
 
-	if stored.Len() > storedBytesMax/encodedTimesMax {
-		quoted, _ := jsontext.AppendQuote(nil, stored.String()) // the values came in JSON
+	for _, entry := range entries {
+		if _, stored := byName[entry]; envlist.IsRequired(entry) && !stored && !v.has(entry) {
+			return "", "", &wire.Error{Type: errorEnv, Message: "the function needs the variable " + entry +
+				", which this executor does not have: set it as a secret or a variable; or add it to its --env-file, or --secrets-file, then run belfry cluster reload"}
+		}
+	}
+
+	var secretText, plainText []byte
+	for _, name := range envlist.Expand(entries, maps.Keys(byName)) {
+		value, stored := byName[name]
+		switch {
+		case !stored || v.has(name):
+		case value.Error != "":
+			return "", "", &wire.Error{Type: errorSecretUnreadable, Message: value.Error}
+		case value.Plain:
+			plainText = append(plainText, name+"="+value.Value+"\x00"...)
+		default:
+			secretText = append(secretText, name+"="+value.Value+"\x00"...)
+		}
+	}
+
+	if len(secretText) > storedBytesMax/encodedTimesMax {
+		quoted, _ := jsontext.AppendQuote(nil, secretText) // the values came in JSON
 		if len(quoted) > storedBytesMax {
-			return "", &wire.Error{Type: errorSecretsTooLarge, Message: fmt.Sprintf("the secrets of the function have %d bytes, more than %d: take some out of its env", len(quoted), storedBytesMax)}
+			return "", "", &wire.Error{Type: errorSecretsTooLarge, Message: fmt.Sprintf("the secrets of the function have %d bytes, more than %d: take some out of its env", len(quoted), storedBytesMax)}
 		}
 	}
-	return storedSecrets(stored.String()), nil
+	return storedSecrets(secretText), storedSecrets(plainText), nil
+}
+
+// has reports whether the executor's own files have a name.
+func (v *variables) has(name string) bool {
+	_, plain := v.env[name]
+	_, secret := v.secrets[name]
+	return plain || secret
+}
+
+// namesFor returns the names that the env of a function asks of the executor's own files.
+func (v *variables) namesFor(entries []string) []string {
+	return envlist.Expand(entries, maps.Keys(v.env), maps.Keys(v.secrets))
 }
 
 // all yields each name with its value.

@@ -24,7 +24,12 @@ func CheckID(field, text string) *Error {
 			return nil
 		}
 	}
-	if text == "" || ValidUserID(text) || strings.HasPrefix(text, eventlog.PrefixMessage) || strings.HasPrefix(text, eventlog.PrefixSecret) { // names of nodes look like ids of users
+	for _, prefix := range []string{eventlog.PrefixMessage, eventlog.PrefixSecret, eventlog.PrefixVariable} {
+		if strings.HasPrefix(text, prefix) {
+			return nil
+		}
+	}
+	if text == "" || ValidUserID(text) { // names of nodes look like ids of users
 		return nil
 	}
 	return Errorf(Invalid, field, "%q is not an id: give the id of the record, not its name", text)

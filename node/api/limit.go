@@ -229,8 +229,8 @@ const (
 	OutputLimitMin = eventlog.Size(1 << 10)
 	// OutputLimitMax is what an executor keeps of any attempt's output.
 	OutputLimitMax = eventlog.Size(1 << 20)
-	// EnvMax bounds the variables of a function. One variable can hold several values.
-	EnvMax = 64
+	// EnvMax bounds the entries in the env of a function. A pattern is one entry, however many variables it matches.
+	EnvMax = 1000
 	// EnvNameMax bounds their names, so that all of them fit an event with the code.
 	EnvNameMax = 128
 )

@@ -208,6 +208,13 @@ var operations = []Operation{
 	row[SecretDelete, Deleted]("secret.delete", editor, 0,
 		"Deletes a secret."),
 
+	row[VariableSet, StoredVariable]("variable.set", editor, 0,
+		"Stores a plain variable, for the functions that name it."),
+	row[ReadInput, StoredVariables]("variable.list", editor, read,
+		"Lists the variables with their values."),
+	row[VariableDelete, Deleted]("variable.delete", editor, 0,
+		"Deletes a variable."),
+
 	row[AutomationInput, Automation]("automation.create", editor, planned,
 		"Creates an automation, a sequence of steps.").
 		requires("name", "steps"),

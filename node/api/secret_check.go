@@ -17,11 +17,14 @@ type Variables struct {
 
 // Variable says where a name that functions or webhooks use gets its value.
 type Variable struct {
-	Name   string `json:"name"`            // the name of the variable
+	Name   string `json:"name"`            // the name of the variable, or a pattern that matches nothing
 	Stored bool   `json:"stored,omitzero"` // a stored secret has this name, and Belfry can decrypt it
+	// Plain says that a stored variable has this name. A stored secret wins over it.
+	Plain bool `json:"plain,omitzero"`
 	// InFile says that a file of an executor has the name, or for a webhook a file of the leader. That value wins.
 	InFile bool `json:"in_file,omitzero"`
-	// Problem says why runs or deliveries fail, and Affects names the first function or webhook of which that is true.
+	// Problem says why runs or deliveries fail, or that a pattern matches nothing.
+	// Affects names the first function or webhook of which that is true.
 	Problem string       `json:"problem,omitzero"`
 	Affects eventlog.Ref `json:"affects,omitzero"`
 }

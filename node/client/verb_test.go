@@ -97,6 +97,10 @@ func verbs() map[string]struct {
 		"secret.delete": {func(x ctx, c c) error { return errorOf(c.DeleteSecret(x, api.SecretDelete{Name: "A"})) }, `{"name":"A"}`, true},
 		"secret.check":  {func(x ctx, c c) error { return errorOf(c.CheckSecrets(x, api.SecretCheck{ID: "fun_1"})) }, `{"id":"fun_1"}`, false},
 
+		"variable.set":    {func(x ctx, c c) error { return errorOf(c.SetVariable(x, api.VariableSet{Name: "A"})) }, `{"name":"A","value":""}`, true},
+		"variable.list":   {func(x ctx, c c) error { return errorOf(c.Variables(x)) }, `{}`, false},
+		"variable.delete": {func(x ctx, c c) error { return errorOf(c.DeleteVariable(x, api.VariableDelete{Name: "A"})) }, `{"name":"A"}`, true},
+
 		"limit.create": {func(x ctx, c c) error { return errorOf(c.Limits().Create(x, api.LimitInput{Name: &name})) }, `{"name":"hello"}`, true},
 		"limit.get":    {func(x ctx, c c) error { return errorOf(c.Limits().Get(x, "lim_1")) }, `{"id":"lim_1"}`, false},
 		"limit.count":  {func(x ctx, c c) error { return errorOf(c.Limits().Count(x, api.NamedList{})) }, `{}`, false},

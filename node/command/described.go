@@ -72,7 +72,7 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 		if e.Entity == eventlog.EntityRule {
 			d.Link = "/rules/" + e.Subject
 		}
-		if e.Entity == eventlog.EntitySecret {
+		if e.Entity == eventlog.EntitySecret || e.Entity == eventlog.EntityVariable {
 			d.Link = "/secrets"
 		}
 		if e.Entity == eventlog.EntityHook {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/envlist"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
@@ -14,7 +15,7 @@ import (
 // CheckSecret returns the first mistake in a request. It quotes nothing, since the caller may have mixed up the fields.
 func CheckSecret(in api.SecretSet) error {
 	return cmp.Or(
-		checkSecretName(in.Name),
+		checkStoredName(in.Name, "STRIPE_KEY"),
 		must(!keyshape.IsValue(in.Name), api.Invalid, "name", "name looks like a value, and the audit log would keep it: choose one such as STRIPE_KEY"),
 		must(in.Value != "", api.Invalid, "value", "value is empty: give one, or use secret.delete"),
 		must(len(in.Value) <= api.SecretBytesMax, api.TooLarge, "value", "value has %d bytes, more than %d: store only the key itself", len(in.Value), api.SecretBytesMax),
@@ -22,11 +23,12 @@ func CheckSecret(in api.SecretSet) error {
 	)
 }
 
-func checkSecretName(name string) error {
+// checkStoredName checks the name of a secret or a variable.
+func checkStoredName(name, example string) error {
 	return cmp.Or(
 		must(name != "" && secretName.MatchString(name) && len(name) <= api.EnvNameMax, api.Invalid, "name",
-			"name is not one such as STRIPE_KEY: use capitals, digits and underscores, no digit first, at most %d", api.EnvNameMax),
-		must(!reservedEnv(name), api.Invalid, "name", "the executor sets this variable itself, or it would change how Python starts: choose another name"),
+			"name is not one such as %s: use capitals, digits and underscores, no digit first, at most %d", example, api.EnvNameMax),
+		must(!envlist.Reserved(name), api.Invalid, "name", "the executor sets this variable itself, or it would change how Python starts: choose another name"),
 	)
 }
 
@@ -84,7 +86,7 @@ func (c DeleteSecret) asks(*projection.State) access.Request {
 
 func (c DeleteSecret) decide(state *projection.State) ([]eventlog.Event, error) {
 	name := c.Request.Name
-	if err := checkSecretName(name); err != nil {
+	if err := checkStoredName(name, "STRIPE_KEY"); err != nil {
 		return nil, err
 	}
 
@@ -93,12 +95,19 @@ func (c DeleteSecret) decide(state *projection.State) ([]eventlog.Event, error) 
 		return nil, api.Errorf(api.NotFound, "name", "there is no secret with this name: see secret.list")
 	}
 
-	switch users := state.SecretUsers()[name]; {
-	case c.Request.Force:
-	case len(users.Functions) > 0:
-		return nil, api.Errorf(api.InUse, "name", "the function %s has %s in its env: take it out there, or delete with force", show(users.Functions[0].Name), name)
-	case len(users.Hooks) > 0:
-		return nil, api.Errorf(api.InUse, "name", "the webhook %s checks signatures with %s: change the webhook, or delete with force", show(users.Hooks[0].Name), name)
+	if !c.Request.Force {
+		if err := cmp.Or(checkUnneeded(state, name), checkUnusedByHooks(state, name)); err != nil {
+			return nil, err
+		}
 	}
 	return []eventlog.Event{c.event(eventlog.EntitySecret, secret.ID, secret.Revision+1, &eventlog.Deleted{Name: name})}, nil
+}
+
+func checkUnusedByHooks(state *projection.State, name string) error {
+	for _, r := range state.Records(eventlog.EntityHook) {
+		if h := r.(*projection.Hook); h.Spec.Secret == name {
+			return api.Errorf(api.InUse, "name", "the webhook %s checks signatures with %s: change the webhook, or delete with force", show(h.Name), name)
+		}
+	}
+	return nil
 }

@@ -27,7 +27,7 @@ func newEventFilter(in api.AuditEvents) (f eventFilter, err error) {
 		return f, err
 	}
 	if in.Entity != "" && !eventlog.Entity(in.Entity).Known() {
-		return f, api.Errorf(api.Invalid, "entity", "there are no events of %q: use %s", in.Entity, kindList(eventlog.EntitySecret, eventlog.EntityMessage, eventlog.EntityCluster, eventlog.EntityHistory, eventlog.EntityNode, eventlog.EntityPartitions))
+		return f, api.Errorf(api.Invalid, "entity", "there are no events of %q: use %s", in.Entity, kindList(eventlog.EntitySecret, eventlog.EntityVariable, eventlog.EntityMessage, eventlog.EntityCluster, eventlog.EntityHistory, eventlog.EntityNode, eventlog.EntityPartitions))
 	}
 	for _, verb := range in.Verbs {
 		f.upkeep = f.upkeep || eventlog.Type("belfry.history."+verb).Upkeep()

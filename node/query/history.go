@@ -134,7 +134,7 @@ func (rd *Reader) baseOf(ctx context.Context, b beginning, life eventlog.Life, e
 }
 
 func kindsWithHistory() []eventlog.Kind {
-	return append(eventlog.Kinds(), eventlog.Kind{Entity: eventlog.EntitySecret})
+	return append(eventlog.Kinds(), eventlog.Kind{Entity: eventlog.EntitySecret}, eventlog.Kind{Entity: eventlog.EntityVariable})
 }
 
 // entityOf returns the entity of a job or a record that is not deleted; "" for an unknown id.

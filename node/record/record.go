@@ -48,6 +48,11 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		return &api.Calendar{Meta: r.Meta, CalendarSpec: r.Spec}
 	case *projection.Secret:
 		return new(r.Meta)
+	case *projection.Variable:
+		return &struct {
+			eventlog.Meta
+			eventlog.PlainValue
+		}{r.Meta, r.Spec}
 	case *projection.Trigger:
 		return trigger(r, last, names)
 	default: // its fields are those of the API

@@ -24,6 +24,8 @@ type attempt struct {
 	// that moment. Nil after a restart, until they are known again.
 	function *projection.Function
 	user     *projection.User
+	// envNames are the names that its patterns matched when it was sent. A deleted name matches no longer.
+	envNames []string
 
 	// automation is set if the leader carries the attempt out itself: see attempts.carryOut.
 	automation *projection.Automation

@@ -12,7 +12,8 @@ import (
 
 // executor is a fake executor. It receives runs, calls a Go function for each, and reports the outcomes.
 type executor struct {
-	knowsSecrets atomic.Bool
+	knowsSecrets  atomic.Bool
+	knowsPatterns atomic.Bool
 
 	bus               *localBus
 	name, incarnation string
@@ -104,6 +105,7 @@ func (e *executor) heartbeat() []byte {
 	a := wire.Heartbeat{
 		Version: wire.Version, Name: e.name, Incarnation: e.incarnation, Pool: "default", Slots: max(1, e.slots),
 		Windows: map[string]int{"local": e.slots, "n1": e.slots, "n2": e.slots}, Reconnects: e.reconnects, Secrets: e.knowsSecrets.Load(),
+		Patterns: e.knowsPatterns.Load(),
 	}
 	for _, h := range e.held {
 		a.Attempts = append(a.Attempts, h)

@@ -3,7 +3,7 @@ package scheduler
 import "github.com/belfryhq/belfry/projection"
 
 // features are what code may use, and executors of earlier releases lack. An executor with a later one has the earlier ones.
-type features struct{ steps, approvers, files, secrets bool }
+type features struct{ steps, approvers, files, secrets, variables bool }
 
 // needsOf returns the features that an executor needs for a job.
 func needsOf(state *projection.State, due *projection.Due) features {
@@ -12,7 +12,7 @@ func needsOf(state *projection.State, due *projection.Due) features {
 		return features{}
 	}
 	if due.Draft { // its code may use any
-		return features{steps: true, approvers: true, files: true, secrets: usesSecrets(state, f)}
+		return features{steps: true, approvers: true, files: true, secrets: usesSecrets(state, f), variables: usesVariables(state, f)}
 	}
 
 	files, lock := f.Files, f.Lock
@@ -22,9 +22,13 @@ func needsOf(state *projection.State, due *projection.Due) features {
 			files, lock = pinned.Files, pinned.Lock
 		}
 	}
-	return features{steps: f.UsesSteps || due.NeedsSteps, approvers: f.NamesApprovers, files: len(files) > 0 || lock != "", secrets: usesSecrets(state, f)}
+	return features{
+		steps: f.UsesSteps || due.NeedsSteps, approvers: f.NamesApprovers, files: len(files) > 0 || lock != "",
+		secrets: usesSecrets(state, f), variables: usesVariables(state, f),
+	}
 }
 
 func (f features) cover(needs features) bool {
-	return (f.steps || !needs.steps) && (f.approvers || !needs.approvers) && (f.files || !needs.files) && (f.secrets || !needs.secrets)
+	return (f.steps || !needs.steps) && (f.approvers || !needs.approvers) && (f.files || !needs.files) &&
+		(f.secrets || !needs.secrets) && (f.variables || !needs.variables)
 }

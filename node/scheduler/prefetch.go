@@ -37,7 +37,7 @@ func mayStopClaims(e *eventlog.Event) bool {
 	case *eventlog.Snoozed:
 		return d.Holds != ""
 	}
-	return e.Entity == eventlog.EntityLimit || e.Entity == eventlog.EntityRule || e.Entity == eventlog.EntitySecret
+	return e.Entity == eventlog.EntityLimit || e.Entity == eventlog.EntityRule || e.Entity == eventlog.EntitySecret || e.Entity == eventlog.EntityVariable
 }
 
 func (t *attempts) mustNotStart(a *attempt) bool {

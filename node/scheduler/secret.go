@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/internal/envlist"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -42,26 +44,31 @@ func (c *Config) decrypt(secret *projection.Secret) (string, error) {
 	return value, nil
 }
 
-// secretsFor returns the stored secrets among the variables of a function. One that cannot be decrypted is no error yet,
+// secretsFor returns the stored secrets and variables of a function. A secret that cannot be decrypted is no error yet,
 // because the executor's own files may have that name.
 func (t *attempts) secretsFor(f *projection.Function) (secrets []wire.Secret) {
-	for _, name := range f.Env {
-		stored := t.decider.state.Secret(name)
-		if stored == nil {
-			continue
-		}
+	state := t.decider.state
 
-		value, err := t.cfg.decrypt(stored)
-		secret := wire.Secret{Name: name, Value: value}
-		if err != nil {
-			secret.Error = err.Error()
+	for _, name := range state.EnvNames(f.Env) {
+		if stored := state.Secret(name); stored != nil {
+			secrets = append(secrets, t.cfg.decrypted(stored))
+		} else if variable := state.Variable(name); variable != nil {
+			secrets = append(secrets, wire.Secret{Name: name, Value: variable.Spec.Value, Plain: true})
 		}
-		secrets = append(secrets, secret)
 	}
 	return secrets
 }
 
-// hasOutdatedSecrets says that a secret of an attempt was set or deleted after its claim. It is false until the claim is stored.
+func (c *Config) decrypted(stored *projection.Secret) wire.Secret {
+	value, err := c.decrypt(stored)
+	if err != nil {
+		return wire.Secret{Name: stored.Name, Error: err.Error()}
+	}
+	return wire.Secret{Name: stored.Name, Value: value}
+}
+
+// hasOutdatedSecrets says that a secret or a variable of an attempt was set or deleted after its claim. It is false until the
+// claim is stored.
 func (t *attempts) hasOutdatedSecrets(a *attempt) bool {
 	state := t.decider.state
 
@@ -69,9 +76,32 @@ func (t *attempts) hasOutdatedSecrets(a *attempt) bool {
 	if f == nil { // a former leader has made the claim
 		f = state.FunctionByRef(a.target, true)
 	}
-	return f != nil && a.claimSeq != 0 && slices.ContainsFunc(f.Env, func(name string) bool { return state.SecretChanged(name) > a.claimSeq })
+	if f == nil || a.claimSeq == 0 {
+		return false
+	}
+
+	changed := func(name string) bool { return lastChange(state, name) > a.claimSeq }
+	return slices.ContainsFunc(state.EnvNames(f.Env), changed) || slices.ContainsFunc(a.envNames, changed)
+}
+
+// lastChange returns the last commit that has changed the stored value of a name; 0 if none has.
+func lastChange(state *projection.State, name string) uint64 {
+	secret := state.SecretChanged(name)
+	if state.Secret(name) != nil {
+		return secret
+	}
+	if variable := state.Variable(name); variable != nil {
+		return max(secret, variable.Seq)
+	}
+	return max(secret, state.Deletion(eventlog.EntityVariable, eventlog.PrefixVariable+name).Seq)
 }
 
 func usesSecrets(state *projection.State, f *projection.Function) bool {
-	return slices.ContainsFunc(f.Env, func(name string) bool { return state.Secret(name) != nil })
+	return slices.ContainsFunc(state.EnvNames(f.Env), func(name string) bool { return state.Secret(name) != nil })
+}
+
+// usesVariables says that an earlier executor would miss a value of the function, or mask a plain one.
+func usesVariables(state *projection.State, f *projection.Function) bool {
+	isPlain := func(name string) bool { return state.Variable(name) != nil && state.Secret(name) == nil }
+	return !envlist.AllRequired(f.Env) || slices.ContainsFunc(f.Env, isPlain)
 }

@@ -36,7 +36,7 @@ func (d *dispatcher) checkSecretKeys() {
 // unreadableSecret returns the name of a function's secret that neither this node can decrypt nor an executor has in its
 // own files, or "".
 func (x *executors) unreadableSecret(e *executor, f *projection.Function) string {
-	for _, name := range f.Env {
+	for _, name := range x.decider.state.EnvNames(f.Env) {
 		secret := x.decider.state.Secret(name)
 		if secret != nil && x.cfg.SecretsKey.Misses(secret.Spec.KeyID) && !slices.Contains(e.variables, name) {
 			return name

@@ -93,6 +93,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	}
 	if e.knows.secrets && !spec.Recalled {
 		spec.Secrets = t.secretsFor(a.function)
+		a.envNames = t.decider.state.EnvNames(a.function.Env)
 	}
 	if e.lacksCode(a.function) || withCode {
 		spec.Code, spec.Files, spec.Lock = a.function.Code, wire.FilesOf(a.function.Files), a.function.Lock
@@ -120,10 +121,10 @@ func bytesInBatch(s *wire.RunSpec) int {
 	}
 	bytes := len(s.Data) + len(s.User) + len(s.Group) + specBytes
 	for _, name := range s.Env {
-		bytes += len(name)
+		bytes += len(name) + len(`"",`)
 	}
 	for _, secret := range s.Secrets {
-		bytes += len(secret.Name) + len(secret.Error) + len(`\u0000`)*len(secret.Value)
+		bytes += len(`{"name":"","value":"","plain":true},`) + len(secret.Name) + len(secret.Error) + len(`\u0000`)*len(secret.Value)
 	}
 	return bytes
 }

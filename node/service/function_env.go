@@ -3,51 +3,100 @@ package service
 import (
 	"context"
 	"fmt"
+	"iter"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json"
 
+	"github.com/belfryhq/belfry/internal/envlist"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/fileset"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
 )
+
+// envNoteLinesMax bounds the warnings of a function whose env is long. secret.check has all.
+const envNoteLinesMax = 64
 
 // envSources finds out, for one request, what provides the names in the env of functions.
 type envSources struct {
 	scheduler *scheduler.Scheduler
 	status    scheduler.Status
-	found     map[nameInPool]api.Variable
+	secrets   map[string]bool // the stored ones, by name
+	variables map[string]bool
+	found     map[envQuestion]api.Variable
 }
 
-type nameInPool struct{ name, pool string }
+type envQuestion struct {
+	name, pool string
+	required   bool
+}
 
-func newEnvSources(sched *scheduler.Scheduler, status scheduler.Status) *envSources {
-	return &envSources{scheduler: sched, status: status, found: map[nameInPool]api.Variable{}}
+func newEnvSources(sched *scheduler.Scheduler, status scheduler.Status) (*envSources, error) {
+	s := &envSources{scheduler: sched, status: status, secrets: map[string]bool{}, variables: map[string]bool{}, found: map[envQuestion]api.Variable{}}
+
+	err := sched.Look(func(st *projection.State) {
+		for _, secret := range st.Secrets() {
+			s.secrets[secret.Name] = true
+		}
+		for _, variable := range st.Variables() {
+			s.variables[variable.Name] = true
+		}
+	})
+	return s, err
+}
+
+// findAll has an element for each name that the entries of an env give, and one for each pattern that matches nothing.
+func (s *envSources) findAll(entries []string, pool string) (all []api.Variable) {
+	available := []iter.Seq[string]{maps.Keys(s.secrets), maps.Keys(s.variables)}
+	for _, executor := range s.status.In(pool) {
+		available = append(available, slices.Values(s.status.Variables[executor]))
+	}
+
+	names := envlist.Expand(entries, available...)
+	for _, name := range names {
+		all = append(all, s.find(envQuestion{name, pool, slices.Contains(entries, name)}))
+	}
+
+	for _, entry := range entries {
+		if !envlist.IsPattern(entry) || slices.ContainsFunc(names, func(name string) bool { return envlist.Matches(entry, name) }) {
+			continue
+		}
+
+		v := api.Variable{Name: entry}
+		if _, known := s.executors(entry, pool); len(known) > 0 {
+			v.Problem = fmt.Sprintf("%s matches no secret and no variable in pool %s", entry, pool)
+		}
+		all = append(all, v)
+	}
+	return all
 }
 
 // find reports a problem only if a live executor is known to be without the name.
-func (s *envSources) find(name, pool string) api.Variable {
-	if v, known := s.found[nameInPool{name, pool}]; known {
+func (s *envSources) find(q envQuestion) api.Variable {
+	if v, known := s.found[q]; known {
 		return v
 	}
 
-	value, err := s.scheduler.Secret(name)
-	with, without := s.executors(name, pool)
-	v := api.Variable{Name: name, Stored: value != "", InFile: len(with) > 0}
+	value, err := s.scheduler.Secret(q.name)
+	with, without := s.executors(q.name, q.pool)
+	v := api.Variable{Name: q.name, Stored: value != "", Plain: s.variables[q.name], InFile: len(with) > 0}
 	switch {
 	case v.Stored || len(without) == 0:
 	case err != nil:
-		v.Problem = fmt.Sprintf("Belfry cannot decrypt the secret %s, so runs wait", name)
+		v.Problem = fmt.Sprintf("Belfry cannot decrypt the secret %s, so runs wait", q.name)
+	case v.Plain || !q.required:
 	case v.InFile:
-		v.Problem = fmt.Sprintf("%s has no value on executor %s, so runs fail there", name, without[0])
+		v.Problem = fmt.Sprintf("%s has no value on executor %s, so runs fail there", q.name, without[0])
 	default:
-		v.Problem = fmt.Sprintf("%s has no value in pool %s, so runs fail", name, pool)
+		v.Problem = fmt.Sprintf("%s has no value in pool %s, so runs fail", q.name, q.pool)
 	}
 
-	s.found[nameInPool{name, pool}] = v
+	s.found[q] = v
 	return v
 }
 
@@ -66,24 +115,35 @@ func (s *envSources) executors(name, pool string) (with, without []string) {
 	return with, without
 }
 
-// envNote has a line for each name in the env of a function that has no value.
+// envNote has a line for each required name in the env of a function that has no value, and for each pattern without a match.
 func envNote(ctx context.Context, sched *scheduler.Scheduler, f *api.Function) string {
 	if len(f.Env) == 0 {
 		return ""
 	}
 
+	sources, err := newEnvSources(sched, sched.Status(ctx))
+	if err != nil { // the function is saved, with or without warnings
+		return ""
+	}
+
 	var lines []string
-	sources := newEnvSources(sched, sched.Status(ctx))
-	for _, name := range f.Env {
-		if problem := sources.find(name, f.Pool).Problem; problem != "" {
-			lines = append(lines, withSecretRemedy(problem, name))
+	for _, v := range sources.findAll(f.Env, f.Pool) {
+		if v.Problem != "" {
+			lines = append(lines, withSecretRemedy(v.Problem, v.Name))
 		}
+	}
+
+	if more := len(lines) - envNoteLinesMax; more > 0 {
+		lines = append(lines[:envNoteLinesMax], fmt.Sprintf("%d more names need belfry secret set or belfry variable set: belfry secret list shows them", more))
 	}
 	return strings.Join(lines, "\n")
 }
 
 // withSecretRemedy adds what to do. The web UI knows such lines by the command, and shows a button in their place.
 func withSecretRemedy(problem, name string) string {
+	if envlist.IsPattern(name) {
+		return problem + ": correct the pattern, or store values with belfry secret set or belfry variable set"
+	}
 	if capitals := strings.ToUpper(name); capitals != name {
 		return problem + ": write it in capitals, in env and in the code, and store it with belfry secret set " + capitals
 	}
@@ -99,8 +159,10 @@ func refusePastedKeys(ctx context.Context, sched *scheduler.Scheduler, body comm
 	rest, _ := fileset.Cut(body.JSON)
 	_ = json.Unmarshal(rest, &given) // the command has decoded it
 
-	for n, name := range given.Env {
-		if keyshape.IsValue(name) && !slices.Contains(stored, name) && !anyExecutorHas(sched.Status(ctx), name) {
+	for n, entry := range given.Env {
+		name := envlist.Name(entry)
+		isKept := slices.Contains(stored, entry) || slices.Contains(stored, name)
+		if keyshape.IsValue(name) && !isKept && !anyExecutorHas(sched.Status(ctx), name) {
 			return api.Errorf(api.Invalid, "env", keyshape.InEnv, n+1)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/envlist"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/node/query"
@@ -35,18 +36,22 @@ func (h *secretChecks) check(ctx context.Context, r *request, in api.SecretCheck
 		return nil, err
 	}
 
-	sources := newEnvSources(h.scheduler, status)
+	sources, err := newEnvSources(h.scheduler, status)
+	if err != nil {
+		return nil, err
+	}
+
 	found := variableSet{}
-	for _, name := range in.Names {
-		found.add(sources.find(name, api.DefaultPool), eventlog.Ref{})
+	for _, v := range sources.findAll(in.Names, api.DefaultPool) {
+		found.add(v, eventlog.Ref{})
 	}
 
 	for _, record := range records {
 		ref := eventlog.Ref{ID: record.Header().ID, Name: record.Header().Name}
 		switch record := record.(type) {
 		case *projection.Function:
-			for _, name := range record.Env {
-				found.add(sources.find(name, record.Pool), ref)
+			for _, v := range sources.findAll(record.Env, record.Pool) {
+				found.add(v, ref)
 			}
 		case *projection.Hook:
 			if record.Spec.Secret != "" {
@@ -66,8 +71,8 @@ func validateSecretCheck(in api.SecretCheck) error {
 		return api.Errorf(api.Invalid, "names", "names has more than %d entries: check fewer at once", api.EnvMax)
 	}
 
-	for n, name := range in.Names {
-		if len(name) > api.EnvNameMax || keyshape.IsValue(name) {
+	for n, entry := range in.Names {
+		if name := envlist.Name(entry); len(name) > api.EnvNameMax || keyshape.IsValue(name) {
 			return api.Errorf(api.Invalid, fmt.Sprintf("names[%d]", n), "entry %d looks like a value: give a name such as API_KEY", n+1)
 		}
 	}
@@ -100,6 +105,7 @@ func (s variableSet) add(v api.Variable, user eventlog.Ref) {
 		v.Affects = user
 	}
 
+	v.Plain = v.Plain || earlier.Plain
 	v.InFile = v.InFile || earlier.InFile
 	v.Problem = cmp.Or(earlier.Problem, v.Problem)
 	v.Affects = cmp.Or(earlier.Affects, v.Affects)

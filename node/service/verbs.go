@@ -60,6 +60,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	add(eventlog.EntityMessage, messages.verbs())
 	add(eventlog.EntitySecret, (&storedSecrets{scheduler: sched, reader: reader, changer: changer, keys: cluster.keys}).verbs())
 	add(eventlog.EntitySecret, map[string]verb{"check": decoded(reader, (&secretChecks{scheduler: sched, reader: reader, hooks: hooks}).check)})
+	add(eventlog.EntityVariable, (&storedVariables{reader: reader, changer: changer}).verbs())
 
 	runs := &runs{scheduler: sched, reader: reader, changer: changer, waits: waits, lost: newLostMessages(cfg, reader, cluster.peers)}
 	add(eventlog.EntityRun, runs.verbs())

@@ -236,6 +236,9 @@ func (c *schemaCaller) administer() {
 	c.call("secret.list", `{}`)
 	c.call("secret.check", `{"names":["MISSING"]}`)
 	c.call("secret.delete", `{"name":"API_KEY","force":true}`)
+	c.call("variable.set", `{"name":"SHOP_URL","value":"one"}`)
+	c.call("variable.list", `{}`)
+	c.call("variable.delete", `{"name":"SHOP_URL"}`)
 
 	c.call("audit.verify", `{"wait":"1m"}`)
 	c.call("history.set", `{"keep":"90d","keep_bytes":"50GiB"}`)

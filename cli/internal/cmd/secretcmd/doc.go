@@ -1,2 +1,2 @@
-// Package secretcmd implements belfry secret.
+// Package secretcmd implements belfry secret and belfry variable.
 package secretcmd

@@ -94,6 +94,13 @@ func noteVariable(s *cmdkit.Session, v api.Variable) {
 		s.Term.Note("%s: %s", render.NameOrID(v.Affects), v.Problem)
 	}
 	if v.Stored && v.InFile {
-		s.Term.Note("a server's --secrets-file or --env-file also has %s, and that value wins: remove it there, and run belfry cluster reload", v.Name)
+		noteFileWins(s, v.Name)
 	}
+	if v.Stored && v.Plain {
+		s.Term.Note("the secret %s wins over a variable with that name, which stays readable: run belfry variable delete %[1]s", v.Name)
+	}
+}
+
+func noteFileWins(s *cmdkit.Session, name string) {
+	s.Term.Note("a server's --secrets-file or --env-file also has %s, and that value wins: remove it there, and run belfry cluster reload", name)
 }

@@ -1,0 +1,113 @@
+// Package envlist reads the env setting of a function. An entry has one of three forms:
+//
+//	API_KEY    a required name: without a value, the run fails
+//	DEBUG?     an optional name
+//	SHOP_*     a pattern: all names with this prefix
+//
+// The leader applies it to stored values, and an executor to its own files.
+package envlist
+
+import (
+	"iter"
+	"slices"
+	"strings"
+)
+
+// NameBytesMax bounds a name. It is api.EnvNameMax.
+const NameBytesMax = 128
+
+// ownPrefix begins Belfry's own settings, such as BELFRY_TOKEN. A file may have them for the sake of another program.
+const ownPrefix = "BELFRY_"
+
+// IsPattern reports whether an entry is a pattern.
+func IsPattern(entry string) bool { return strings.HasSuffix(entry, "*") }
+
+// IsRequired reports whether an entry is neither a pattern nor an optional name.
+func IsRequired(entry string) bool { return !IsPattern(entry) && !strings.HasSuffix(entry, "?") }
+
+// AllRequired reports whether a list has only required names, as all lists of release 0.5.0 do.
+func AllRequired(entries []string) bool {
+	return !slices.ContainsFunc(entries, func(entry string) bool { return !IsRequired(entry) })
+}
+
+// Name returns an entry without its mark. For a pattern, that is the prefix.
+func Name(entry string) string {
+	if IsRequired(entry) {
+		return entry
+	}
+	return entry[:len(entry)-1]
+}
+
+// Reserved reports whether the executor sets a variable itself, or whether it would change how Python starts.
+func Reserved(name string) bool {
+	switch name {
+	case "PATH", "HOME", "TMPDIR", "LANG", "TZ":
+		return true
+	}
+	return strings.HasPrefix(name, "PYTHON") || strings.HasPrefix(name, "LD_")
+}
+
+// Matchable reports whether any pattern can match a name. It is false if env could not have the name itself, and for
+// Belfry's own settings.
+func Matchable(name string) bool {
+	return len(name) <= NameBytesMax && !Reserved(name) && !strings.HasPrefix(name, ownPrefix)
+}
+
+// Matches reports whether an entry is a pattern that matches a name.
+func Matches(entry, name string) bool {
+	return IsPattern(entry) && strings.HasPrefix(name, Name(entry)) && Matchable(name)
+}
+
+// Expand returns the names in a list, and the available ones that its patterns match, each once. Required and optional names
+// count even if they are not available. Do not modify the result, which may be the list itself.
+func Expand(entries []string, available ...iter.Seq[string]) []string {
+	if AllRequired(entries) {
+		return entries
+	}
+
+	var names []string
+	for _, entry := range entries {
+		if !IsPattern(entry) {
+			names = append(names, Name(entry))
+		}
+	}
+
+	if prefixes := prefixesOf(entries); len(prefixes) > 0 {
+		for _, source := range available {
+			for name := range source {
+				if prefixes.match(name) {
+					names = append(names, name)
+				}
+			}
+		}
+	}
+
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// prefixes are sorted, and none begins with another. So only the last one before a name can match it.
+type prefixes []string
+
+func prefixesOf(entries []string) prefixes {
+	var all []string
+	for _, entry := range entries {
+		if IsPattern(entry) {
+			all = append(all, Name(entry))
+		}
+	}
+	slices.Sort(all)
+
+	var shortest prefixes
+	for _, prefix := range all {
+		if len(shortest) == 0 || !strings.HasPrefix(prefix, shortest[len(shortest)-1]) {
+			shortest = append(shortest, prefix)
+		}
+	}
+	return shortest
+}
+
+func (p prefixes) match(name string) bool {
+	n, found := slices.BinarySearch(p, name)
+	return (found || n > 0 && strings.HasPrefix(name, p[n-1])) && Matchable(name)
+}

@@ -1,0 +1,58 @@
+package scheduler_test
+
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+)
+
+func (h *harness) setVariable(name, value string) {
+	h.t.Helper()
+	h.do(command.SetVariable{By: h.by(api.Admin), Request: api.VariableSet{Name: name, Value: value}})
+}
+
+func TestAnEarlierExecutorGetsNoRunWithVariablesOrPatterns(t *testing.T) {
+	for _, entry := range []string{"MODE", "MODE?", "MO*"} {
+		withPrefetcher(t, func(h *harness, p *prefetcher) {
+			p.knowsSecrets.Store(true)
+			h.setVariable("MODE", "live")
+			h.update(eventlog.EntityFunction, "fun_slack", `"env":["`+entry+`"]`)
+			h.do(h.newItem("0000000000000001", "slack", 0))
+			p.wantSecrets(h, 0)
+
+			p.knowsPatterns.Store(true)
+			p.wantSecrets(h, 1, wire.Secret{Name: "MODE", Value: "live", Plain: true})
+		})
+	}
+}
+
+func TestAPrefetchedRunFollowsWhatItsPatternMatches(t *testing.T) {
+	withPrefetcher(t, func(h *harness, p *prefetcher) {
+		p.knowsSecrets.Store(true)
+		p.knowsPatterns.Store(true)
+		h.update(eventlog.EntityFunction, "fun_slack", `"env":["SHOP_*"]`)
+		h.do(h.newItem("0000000000000001", "slack", 0))
+		p.wantSecrets(h, 1)
+
+		h.setVariable("OTHER", "other")
+		p.wantSecrets(h, 1)
+
+		h.setVariable("SHOP_A", "plain")
+		p.wantSecrets(h, 2, wire.Secret{Name: "SHOP_A", Value: "plain", Plain: true})
+
+		h.setSecret("SHOP_A", "secret")
+		p.wantSecrets(h, 3, wire.Secret{Name: "SHOP_A", Value: "secret"})
+
+		h.do(command.DeleteSecret{By: h.by(api.Admin), Request: api.SecretDelete{Name: "SHOP_A"}})
+		p.wantSecrets(h, 4, wire.Secret{Name: "SHOP_A", Value: "plain", Plain: true})
+
+		h.do(command.DeleteVariable{By: h.by(api.Admin), Request: api.VariableDelete{Name: "SHOP_A", Force: true}})
+		p.wantSecrets(h, 5)
+
+		p.release()
+		p.wantStarted(h, "attempt 1 count 0")
+	})
+}
