@@ -157,6 +157,8 @@ func emptyLike(value jsontext.Value) jsontext.Value {
 		return jsontext.Value("[]")
 	case jsontext.KindNumber:
 		return jsontext.Value("0")
+	case jsontext.KindTrue, jsontext.KindFalse:
+		return jsontext.Value("false")
 	default:
 		return jsontext.Value(`""`)
 	}

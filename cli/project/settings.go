@@ -109,6 +109,8 @@ func (s *settings) overrides(keys api.Fields, r *record) api.Fields {
 			delete(keys, key)
 		case r.fields[key] != nil:
 			keys[key] = r.fields[key]
+		case key == "kill_after": // the only duration that a record leaves out
+			keys[key] = api.JSON("0s")
 		default:
 			keys[key] = emptyLike(value)
 		}

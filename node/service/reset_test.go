@@ -23,7 +23,7 @@ func membersOf(t *testing.T, object string) (members map[string]jsontext.Value) 
 func TestNullResetsEachField(t *testing.T) {
 	const job = `"description":"d","data":{"a":1},"running_user":"ann"`
 	for kind, fields := range map[string]struct{ required, optional string }{
-		"function": {`"code":"pass"`, `"description":"d","timeout":"1s","memory_limit":"1GiB","retry":{"max_attempts":3},"on_executor_loss":"fail",
+		"function": {`"code":"pass"`, `"description":"d","timeout":"1s","memory_limit":"1GiB","retry":{"max_attempts":3},"on_executor_loss":"fail","kill_after":"5s",
 			"isolation":"fresh","slots":200,"sandbox":"process","cpu_limit":"1s","process_limit":9,"file_limit":99,"file_size_limit":"2MiB","output_limit":"2KiB","env":["A"]`},
 		"trigger": {`"function":"hello","cron_schedule":"@yearly"`, job + `,"retry":{"max_attempts":3},"time_zone":"Asia/Tokyo","overlap":"allow","catch_up":"none",
 			"catch_up_window":"1h","jitter":"1s","starts_at":"2090-01-01T00:00:00Z","ends_at":"2099-01-01T00:00:00Z"`},

@@ -22,7 +22,7 @@ func application(t *testing.T) *repo {
 	r := newRepo(t, start(cluster.New(t, "--env-file", tempFile(t, "env", "DATABASE_URL=x"))), map[string]string{
 		"belfry.toml": "project = 'shop'\nsource_root = 'src'\nexclude = ['*.mo']\n" +
 			"[defaults]\ninclude = ['shop']\ntimeout = '2m'\nenv = ['DATABASE_URL']\nretry = { max_attempts = 4 }\n" +
-			"isolation = 'shared'\nslots = 8\ncpu_limit = '1m'\nfile_size_limit = '1GiB'\n",
+			"isolation = 'shared'\nslots = 8\nkeep_worker = true\nkill_after = '5s'\ncpu_limit = '1m'\nfile_size_limit = '1GiB'\n",
 		"src/shop/__init__.py": "NAME = 'the shop'", "src/shop/de.mo": "\xde\x12\x04\x95",
 		"src/shop/jobs/a.py": job, "src/shop/jobs/b.py": job, "outside.py": job, "own.py": inBlock("timeout = '9s'", "include = []"),
 	})
@@ -44,6 +44,7 @@ func TestDefaultsReachEachFunctionWithoutItsOwnKey(t *testing.T) {
 	r.run(0, "apply .", "3 updated")
 	r.has("function", "b", "timeout", `"3m"`)
 	r.has("function", "own", "timeout", `"9s"`)
+	r.has("function", "own", "keep_worker", "true")
 
 	r.write("src/shop/font.ttf", "\x00\x01\x00\x00\xff\xf0")
 	r.refuses("apply .", `exclude = ["*.ttf"]`)
@@ -60,7 +61,7 @@ func TestExportWritesOnlyWhatDiffersFromTheDefaults(t *testing.T) {
 	c := r.p.Client("admin")
 	storeCode(t, c, "plain", returnsOne)
 	storeCode(t, c, "blocked", emptyBlock+returnsOne)
-	r.run(0, "function update own --timeout 2m")
+	r.run(0, "function update own --timeout 2m --keep-worker=false --kill-after 0s")
 	if _, err := c.Ask(t.Context(), "function", "update", map[string]any{"id": "outside", "timeout": nil, "env": nil}); err != nil {
 		t.Fatal(err)
 	}
@@ -74,6 +75,9 @@ func TestExportWritesOnlyWhatDiffersFromTheDefaults(t *testing.T) {
 	r.run(0, "apply . --overwrite", "6 unchanged")
 	r.has("function", "outside", "timeout", r.field("function", "plain", "timeout"))
 	r.has("function", "outside", "env", "[]")
+	if own := r.read("own.py"); !strings.Contains(own, "keep_worker = false") || !strings.Contains(own, `kill_after = "0s"`) {
+		t.Errorf("export has not overridden the defaults:\n%s", own)
+	}
 }
 
 func TestANewExportKeepsFunctionsWithinTheirPackage(t *testing.T) {
