@@ -152,7 +152,7 @@ func runErrors() []runError {
 		{
 			name:    "Timeout",
 			meaning: "The attempt ran longer than the function's `timeout`, or its executor hung. Some libraries raise an exception of the same name; Belfry's own message begins with `no result within`.",
-			remedy:  "Read the traceback, if there is one, to see where the code was waiting. Raise the limit with `belfry function update NAME --timeout 10m`. If the message says that the executor did not stop the run, restart that executor.",
+			remedy:  "Read the traceback to see where the code was waiting. Raise the limit with `belfry function update NAME --timeout 10m`. If the message says that the executor did not stop the run, restart that executor.",
 			guide:   "retries.md",
 		},
 		{
