@@ -50,7 +50,8 @@ func TestAGlobalAsyncClientWorksInEachRun(t *testing.T) {
 func TestTheTasksAndTimersOfARunEndWithIt(t *testing.T) {
 	t.Parallel()
 	r := borrow(t)
-	j := job(t, "import asyncio\nleft = []\nasync "+execute(`if not left:
+	j := job(t, "import asyncio\nasyncio.left = []\nasync "+execute(`left = asyncio.left # not among the function's globals
+if not left:
     left.append(asyncio.create_task(asyncio.sleep(999)))
     left.append(asyncio.get_running_loop().call_later(999, asyncio.get_running_loop().stop))
 return [work.cancelled() for work in left]`))
@@ -63,23 +64,23 @@ func TestAsyncioRunEndsAsInAScript(t *testing.T) {
 	t.Parallel()
 	r := borrow(t)
 	const head = `import asyncio, concurrent.futures, time
-done, kept = [], []
+asyncio.done, kept = [], []
 async def rows():
     try: yield
-    finally: done.append('generator')
+    finally: asyncio.done.append('generator')
 async def main():
     loop = asyncio.get_running_loop()
     `
 	for name, c := range map[string]struct{ main, want string }{
-		"it waits for the default executor": {"loop.run_in_executor(None, lambda: done.append(time.sleep(0.05)))", "[null]"},
+		"it waits for the default executor": {"loop.run_in_executor(None, lambda: asyncio.done.append(time.sleep(0.05)))", "[null]"},
 		"it closes generators":              {"kept.append(rows()); await kept[-1].asend(None)", `["generator"]`},
 		"settings of the loop end with it": {
-			"done.extend([loop.get_debug(), loop.get_exception_handler(), await asyncio.to_thread(int)])\n    loop.set_debug(True)\n" +
+			"asyncio.done.extend([loop.get_debug(), loop.get_exception_handler(), await asyncio.to_thread(int)])\n    loop.set_debug(True)\n" +
 				"    loop.set_exception_handler(print)\n    with concurrent.futures.ThreadPoolExecutor() as pool: loop.set_default_executor(pool)",
 			"[false,null,0]"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			j := job(t, head+c.main+"\n"+execute("done.clear()\nasyncio.run(main())\nreturn list(done)"))
+			j := job(t, head+c.main+"\n"+execute("asyncio.done.clear()\nasyncio.run(main())\nreturn list(asyncio.done)"))
 			wantRun(t, r, j, c.want, wire.ColdFirst)
 			wantRun(t, r, j, c.want, "")
 		})

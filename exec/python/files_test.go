@@ -57,7 +57,7 @@ func TestEachRunBeginsInAnEmptyDirectory(t *testing.T) {
 	for _, level := range []python.Level{python.LevelNone, python.LevelProcess, ""} {
 		r := open(t, python.Config{Sandbox: level})
 		j := job(t, execute("import os, tempfile\nfound = os.listdir() + os.listdir(tempfile.gettempdir())\n"+
-			"open('a', 'w').close()\nos.makedirs('b/c')\ntempfile.mkdtemp()\nreturn [os.getpid(), found]"))
+			"open('a', 'w').close()\nos.makedirs('b/c')\nreturn [os.getpid(), found]"))
 		first, _ := run(t, r, j)
 		second, _ := run(t, r, j)
 		if !strings.HasSuffix(string(first.Result), ",[]]") || string(first.Result) != string(second.Result) {

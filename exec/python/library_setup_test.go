@@ -23,15 +23,22 @@ func TestTheSecondRunSeesWhatTheFirstSaw(t *testing.T) {
 		lib, body, want string
 		cold            wire.ColdReason
 	}{
-		"an import sets a variable":         {zone, "import lib\nreturn time.localtime(0).tm_hour", "5", ""},
-		"an import adds a log handler":      {handler, "import lib\nreturn len(logging.getLogger('lib').handlers)", "1", ""},
-		"an import filters warnings":        {"warnings.simplefilter('error')", "import lib\nreturn warnings.filters[0][0]", `"error"`, ""},
-		"an import makes a directory":       {"cache = tempfile.mkdtemp()", "import lib\nreturn os.listdir(lib.cache)", "[]", ""},
-		"an import sets a context variable": {"v = contextvars.ContextVar('v'); v.set(1)", "import lib\nreturn lib.v.get()", "1", ""},
-		"an import keeps a file to read":    {"font = open(__file__)", "import lib\nreturn lib.font.closed", "false", ""},
-		"an import keeps a lock":            {"import fcntl; f = open(__file__); fcntl.flock(f, fcntl.LOCK_EX)", "import lib", "null", wire.ColdLeftovers},
-		"the run's later changes are undone": {
-			zone, "import lib\nfound = os.getenv('CUSTOMER')\nos.environ['CUSTOMER'] = 'ann'\nreturn found", "null", ""},
+		"an import sets a variable":                   {zone, "import lib\nreturn time.localtime(0).tm_hour", "5", ""},
+		"an import adds a log handler":                {handler, "import lib\nreturn len(logging.getLogger('lib').handlers)", "1", ""},
+		"an import filters warnings":                  {"warnings.simplefilter('error')", "import lib\nreturn warnings.filters[0][0]", `"error"`, ""},
+		"an import makes a directory":                 {"cache = tempfile.mkdtemp()", "import lib\nreturn os.listdir(lib.cache)", "[]", ""},
+		"an import sets a context variable":           {"v = contextvars.ContextVar('v'); v.set(1)", "import lib\nreturn lib.v.get()", "1", ""},
+		"an import changes the rounding":              {"import decimal; decimal.getcontext().prec = 2", "import decimal, lib\nreturn str(decimal.Decimal(1) / 3)", `"0.33"`, ""},
+		"an import replaces the rounding":             {"import decimal as d; d.setcontext(d.Context(prec=2))", "import decimal, lib\nreturn str(decimal.Decimal(1) / 3)", `"0.33"`, ""},
+		"an import sets the umask":                    {"os.umask(7)", "import lib\nreturn os.umask(7)", "7", ""},
+		"the run extends sys.path only for an import": {"", "sys.path.append('/more')\nimport lib\nreturn sys.path.pop()", `"/more"`, ""},
+		"a library sets a log level once":             {once + "logging.getLogger('lib').setLevel(10)", "import lib\nlib.setup()\nreturn logging.getLogger('lib').level", "10", wire.ColdSetup},
+		"a library makes a temporary file once":       {once + "return tempfile.mkdtemp()", "import lib\nreturn os.listdir(lib.setup())", "[]", wire.ColdSetup},
+		"a library makes a cache at home once":        {once + "os.mkdir('.cache')", "import lib\nlib.setup()\nreturn os.listdir('.cache')", "[]", wire.ColdSetup},
+		"an import keeps a file to read":              {"font = open(__file__)", "import lib\nreturn lib.font.closed", "false", ""},
+		"an import keeps a lock":                      {"import fcntl; f = open(__file__); fcntl.flock(f, fcntl.LOCK_EX)", "import lib", "null", wire.ColdLeftovers},
+		"the run's later changes do not stay": {
+			zone, "import lib\nfound = os.getenv('CUSTOMER')\nos.environ['CUSTOMER'] = 'ann'\nreturn found", "null", wire.ColdSetup},
 		"the run extends sys.path for an import": {"", "if 'lib' not in sys.modules: sys.path.append('/more')\nimport lib\nreturn sys.path[-1]", `"/more"`, ""},
 		"the run sets a variable for an import": {
 			"", "if 'lib' not in sys.modules: os.environ['MODE'] = 'a'\nimport lib\nreturn os.getenv('MODE')", `"a"`, wire.ColdSetup},
@@ -49,6 +56,16 @@ func TestTheSecondRunSeesWhatTheFirstSaw(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestTheImportOfASubmoduleKeepsItsSetup(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	j := withFiles(t, "import app, socket\n"+execute("import app.setup\nreturn socket.getdefaulttimeout()"),
+		map[string]string{"app/__init__.py": "", "app/setup.py": "import socket\nsocket.setdefaulttimeout(7)\n"})
+
+	wantRun(t, r, j, "7.0", wire.ColdFirst)
+	wantRun(t, r, j, "7.0", "")
 }
 
 func TestACPlusPlusLibraryWithoutStreamsDoesNotCrash(t *testing.T) {

@@ -73,12 +73,13 @@ func (q *queue) callbacks(r *queued) exec.Callbacks {
 	return exec.Callbacks{Log: func(l wire.LogLine) { r.lines = append(r.lines, l) }, Series: q}
 }
 
-// seriesCode runs the statements in its data. Each run first notes its id in a global.
+// seriesCode runs the statements in its data. Each run first notes its id in a list.
+// That is no global of the function, whose change would keep Belfry from undoing the run's other changes.
 const seriesCode = `import os, signal, subprocess, time, valstorm
-begun = []
+time.begun = []
 def execute(current_user, body=""):
-    begun.append(valstorm.run.id)
-    scope = dict(globals(), user=current_user, id=valstorm.run.id, result=None)
+    time.begun.append(valstorm.run.id)
+    scope = dict(globals(), begun=time.begun, user=current_user, id=valstorm.run.id, result=None)
     exec(body, scope)
     return scope["result"]
 `
@@ -143,10 +144,10 @@ func TestARunOfASeriesMayFillItsRawPipe(t *testing.T) {
 }
 
 func TestEachRunOfASeriesFindsACleanProcess(t *testing.T) {
-	const body = `result = [os.listdir(), os.environ.get("LEFT"), user.first_name, signal.getsignal(signal.SIGALRM) == signal.SIG_DFL]
-open("file", "w").close(); os.environ["LEFT"] = user.first_name = id; signal.signal(signal.SIGALRM, print)`
+	const body = `result = [os.listdir(), os.umask(0) != 0, user.first_name, signal.getsignal(signal.SIGALRM) == signal.SIG_DFL]
+open("file", "w").close(); user.first_name = id; signal.signal(signal.SIGALRM, print)`
 	for _, r := range inSeries(t, 2, nil, body, body, body).runs {
-		if got, want := string(r.outcome.Result), `[[],null,"Ada",true]`; got != want {
+		if got, want := string(r.outcome.Result), `[[],true,"Ada",true]`; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}

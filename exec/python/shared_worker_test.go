@@ -12,9 +12,19 @@ import (
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
+const sharedApp = `import functools, logging, os, valstorm
+runs = []
+valstorm.before_run(lambda: runs.append(1))
+names = set()
+os.environ['APP'] = 'imported'
+def set_level(level): logging.getLogger('app').setLevel(level)
+@functools.cache
+def set_level_once(): set_level(30)
+`
+
 // sharedJob returns an attempt of a shared function. All of them have the module app.
 func sharedJob(t *testing.T, name, user, code string) *testRun {
-	j := withFiles(t, code, map[string]string{"app.py": "import valstorm\nruns = []\nvalstorm.before_run(lambda: runs.append(1))\nnames = set()\n"})
+	j := withFiles(t, code, map[string]string{"app.py": sharedApp})
 	j.Shared = true
 	j.Function = "fun_" + name
 	j.FunctionName = name
@@ -39,6 +49,41 @@ func TestSharedFunctionsHaveTheirOwnModulesAndCommonImports(t *testing.T) {
 		spawns := "import multiprocessing as m\ndef own(): return 7\n" + execute("with m.get_context('spawn').Pool(1) as p: return p.apply(own)")
 		wantRun(t, r, sharedJob(t, "c", "ann", spawns), "7", wire.ColdFirst)
 	})
+}
+
+func TestTheTopLevelOfASharedFunctionChangesNoOther(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	const imports = "import decimal, logging, os, time\n"
+	report := execute("logging.info('billed')\nreturn [time.localtime(0).tm_hour, str(decimal.Decimal(2) / 3)[:5], logging.getLogger('app').level]")
+	const top = "logging.basicConfig(level=logging.WARNING)\nos.environ['TZ'] = 'XXX-5'\ntime.tzset()\ndecimal.getcontext().prec = 2\n" +
+		"import app\napp.set_level(10)\n"
+	type function struct{ name, code, result, output string }
+	plain := function{"plain", imports + report, `[0,"0.666",0]`, "log|INFO root: billed\n"}
+	special := function{"special", imports + top + report, `[5,"0.67",10]`, ""}
+
+	for _, order := range [][]function{{plain, special}, {special, plain}} {
+		r.ForgetWorkers()
+		for _, warm := range []bool{false, true} {
+			for _, f := range order {
+				o, lines := run(t, r, sharedJob(t, f.name, "ann", f.code))
+				if string(o.Result) != f.result || outputText(lines) != f.output || (o.ColdStart == nil) != warm {
+					t.Errorf("%s, with %s first: got %s, the output %q and the cold start %q: %+v", f.name, order[0].name, o.Result, outputText(lines), coldReason(o), o.Error)
+				}
+			}
+		}
+	}
+}
+
+// The module sets itself up only for the first function.
+func TestTheSetupOfAModuleAppliesToAllSharedFunctions(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	code := "import app, logging, os\napp.set_level_once()\n" + execute("return [os.getenv('APP'), logging.getLogger('app').level]")
+
+	for _, name := range []string{"a", "b"} {
+		wantRun(t, r, sharedJob(t, name, "ann", code), `["imported",30]`, wire.ColdFirst)
+	}
 }
 
 func TestWhatKeepsSharedFunctionsApart(t *testing.T) {

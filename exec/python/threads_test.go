@@ -29,12 +29,51 @@ def send(*call, **options):
     jobs.join()
 `
 
+// opaqueSender waits for its jobs in a way that Belfry cannot tell from other waits.
+var opaqueSender = strings.Replace(sender, "        try:", "        with jobs.not_empty: jobs.not_empty.wait_for(lambda: jobs.queue)\n        try:", 1)
+
+func TestStepsWorkInAGlobalPoolInEachRun(t *testing.T) {
+	t.Parallel()
+	r := open(t, python.Config{Sandbox: python.LevelProcess})
+	const send = "import time\ndone = []\nlib.send(lambda: done.append(step('a', abs, -1)))\n" +
+		"while not lib.jobs.not_empty._waiters: time.sleep(0.001) # until the thread waits again\nreturn done[0]"
+	for name, c := range map[string]struct {
+		lib, body string
+		cold      wire.ColdReason
+	}{
+		"of Python":               {"import concurrent.futures as f\npool = f.ThreadPoolExecutor(1)", "return lib.pool.submit(step, 'a', abs, -1).result()", ""},
+		"of a library":            {sender, send, ""},
+		"that Belfry cannot read": {opaqueSender, send, wire.ColdLeftovers},
+	} {
+		t.Run(name, func(t *testing.T) {
+			code := library(t, c.lib) + "import lib\n" + execute(c.body)
+			for _, cold := range []wire.ColdReason{wire.ColdFirst, c.cold} {
+				if got := coldReason(newLasting(t, r, code).want("completed 1")); got != cold {
+					t.Errorf("got the cold start %q, want %q", got, cold)
+				}
+			}
+		})
+	}
+}
+
+func TestLeakedThreadsLeaveRoomForLaterRuns(t *testing.T) {
+	t.Parallel()
+	r := open(t, python.Config{Sandbox: python.LevelProcess})
+	j := job(t, library(t, sender)+"import lib, threading\n"+execute("for _ in range(5): lib.begin.__wrapped__()\nreturn threading.active_count()"))
+	j.ProcessLimit = 64
+
+	wantRun(t, r, j, "6", wire.ColdFirst)
+	wantRun(t, r, j, "11", "")
+	wantRun(t, r, j, "16", "")
+	wantRun(t, r, j, "6", wire.ColdLeftovers)
+}
+
 func TestABackgroundThreadBelongsToNoLaterRun(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	log, logger := logged.New()
 	r := open(t, python.Config{Sandbox: python.LevelProcess, Logger: logger, Secrets: map[string]string{"TOKEN": "hunter2"}})
-	j := job(t, library(t, sender)+"import lib, valstorm\n"+execute(`lib.send(print, 'hunter2', end='')
+	j := job(t, library(t, opaqueSender)+"import lib, valstorm\n"+execute(`lib.send(print, 'hunter2', end='')
 print('own')
 lib.send(print)
 if kwargs: lib.send(valstorm.schedule, 'f', after=1)`))

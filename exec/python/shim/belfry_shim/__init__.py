@@ -16,9 +16,12 @@ enclosed         would the code notice an exception?
 outcome          an exception as type, message, traceback
 hints            what to do about errors that come from sandboxes
 capture          print and logging as messages
-restore          undoes what a run has changed in the process
-settings         a snapshot of environment, hooks, search paths and logging
-library_setup    keeps what imported modules have changed
+restore          undoes what a run has changed in the process, or ends the worker
+settings         reads and writes variables, logging, rounding and other settings
+calls            notes calls that change the process
+directories      the files that a run has left
+own_globals      notices when the function's globals change
+library_setup    keeps what imports have changed
 importing        notices imports
 origin           whose code is this: the function's, a library's or Python's?
 threads          which threads may outlive a run

@@ -6,8 +6,9 @@ import asyncio
 import os
 import threading
 from asyncio import AbstractEventLoop
+from concurrent.futures import Executor
 from functools import wraps
-from typing import Any, Awaitable
+from typing import Any, Awaitable, Callable
 from weakref import WeakSet
 
 from valstorm._replay.loops import Loops
@@ -17,14 +18,17 @@ from belfry_shim import origin
 # If more tasks of libraries are left, a library probably leaks one in each run, and the worker ends.
 TASKS_MAX = 256
 
-_SETTINGS = ("_default_executor", "_executor_shutdown_called", "_exception_handler", "_task_factory", "_debug")
+_SETTINGS = ("task_factory", "exception_handler", "debug")  # each has a getter and a setter
+_EXECUTOR = ("_default_executor", "_executor_shutdown_called")
 _NO_LOOP = {"_loop": None, "_set_called": False}
 
 
 class EventLoop:
     """Serves an async execute, asyncio.run and async steps. Steps get further loops while this one is busy."""
 
-    def __init__(self) -> None:
+    def __init__(self, note_lost: Callable[[str, str], None]) -> None:
+        """`note_lost` learns what ends with a run although a global may remember it."""
+        self._note_lost = note_lost
         self.loops = Loops(make=self._make, end=self._end)
         self._staying: WeakSet[asyncio.Task[Any]] = WeakSet()  # tasks of libraries and of the top level
         self._timers: WeakSet[asyncio.TimerHandle] = WeakSet()  # that the function has set
@@ -80,6 +84,7 @@ class EventLoop:
             loop.set_task_factory(self._create_task)
         if isinstance(loop, asyncio.BaseEventLoop):
             self._note_timers(loop)
+            self._note_executor(loop)
 
         self._settings[loop] = _settings_of(loop)
         return loop
@@ -101,6 +106,15 @@ class EventLoop:
 
         setattr(loop, "call_at", noted)
 
+    def _note_executor(self, loop: AbstractEventLoop) -> None:
+        set_executor = loop.set_default_executor
+
+        def noted(executor: Executor) -> None:
+            set_executor(executor)
+            self._note_lost("event loop", "executor")
+
+        setattr(loop, "set_default_executor", noted)
+
     def _has_step_tasks(self) -> bool:
         """Whether an earlier step has left a task, which must last until the attempt ends."""
         return any(asyncio.all_tasks(loop).difference(self._staying) for loop, _ in self.loops.all)
@@ -120,16 +134,29 @@ class EventLoop:
             loop.close()  # so the worker ends
 
         for timer in getattr(loop, "_scheduled", ()):
-            if timer in self._timers:
+            if timer in self._timers and not timer.cancelled():
                 timer.cancel()
-        for name, value in settings.items():
-            setattr(loop, name, value)
+                self._note_lost("event loop", "timer")
+        self._reset(loop, settings)
+
+    def _reset(self, loop: AbstractEventLoop, settings: dict[str, Any]) -> None:
+        """A further asyncio.run of the same run expects a new loop."""
+        for name, value in _settings_of(loop).items():
+            if value == settings[name]:
+                continue
+
+            if name in _EXECUTOR:
+                setattr(loop, name, settings[name])
+            else:
+                getattr(loop, "set_" + name)(settings[name])
+                self._note_lost("task factory" if name == "task_factory" else "event loop", name)
 
     def _cancel_tasks(self, loop: AbstractEventLoop) -> None:
         if getattr(loop, "_ready", True):  # such as the cleanup of an async generator
             loop.run_until_complete(asyncio.sleep(0))
 
         while left := asyncio.all_tasks(loop).difference(self._staying):
+            self._note_lost("event loop", "task")
             for task in left:
                 task.cancel()
             loop.run_until_complete(asyncio.gather(*left, return_exceptions=True))
@@ -149,7 +176,8 @@ class EventLoop:
 
 
 def _settings_of(loop: AbstractEventLoop) -> dict[str, Any]:
-    return {name: getattr(loop, name) for name in _SETTINGS if hasattr(loop, name)}
+    public = {name: getattr(loop, "get_" + name)() for name in _SETTINGS}
+    return public | {name: getattr(loop, name) for name in _EXECUTOR if hasattr(loop, name)}
 
 
 def _close_generators(loop: AbstractEventLoop) -> None:

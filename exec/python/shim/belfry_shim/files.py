@@ -9,7 +9,7 @@ from importlib.machinery import FileFinder, SourceFileLoader
 from time import monotonic
 from types import CodeType
 
-from belfry_shim.restore import Noted
+from belfry_shim.calls import Noted
 
 # The date of all files and folders: any change gives them another. Zip archives take none before 1980.
 DATE = 946684800
@@ -30,7 +30,7 @@ class Files:
         self._noted: set[str] = set()
         self._next = 0.0
         for name in ("chmod", "fchmod"):
-            setattr(os, name, Noted(self._noted, name, getattr(os, name)))
+            setattr(os, name, Noted(self._noted.add, name, getattr(os, name)))
 
         class Loader(SourceFileLoader):
             loads_helpers = True  # a rehearsal compares their globals: see valstorm._replay.inputs

@@ -5,15 +5,21 @@ from __future__ import annotations
 import sys
 from typing import Any, Callable, ContextManager
 
+_LOCKS = ("_ModuleLockManager", "_HierarchicalLockManager")  # Python 3.15 takes the second one for dotted names
+
 
 def watch_imports(around: ContextManager[None], imported: Callable[[str], None]) -> None:
     """Enters `around` for each import of a new module, and calls `imported` with its name if it succeeds.
 
     importlib takes a lock for each import, and this extends that lock. A finder or a wrapper of __import__ would add
     frames, which appear in tracebacks and shift the place that a warning names."""
-    bootstrap: Any = sys.modules["_frozen_importlib"]
-    module_lock = bootstrap._ModuleLockManager
+    bootstrap = sys.modules["_frozen_importlib"]
+    for name in _LOCKS:
+        if hasattr(bootstrap, name):
+            setattr(bootstrap, name, _watched(getattr(bootstrap, name), around, imported))
 
+
+def _watched(module_lock: Any, around: ContextManager[None], imported: Callable[[str], None]) -> type:
     class WatchedLock:
         def __init__(self, name: str) -> None:
             self._name = name
@@ -36,4 +42,4 @@ def watch_imports(around: ContextManager[None], imported: Callable[[str], None])
             finally:
                 around.__exit__(*error)
 
-    bootstrap._ModuleLockManager = WatchedLock
+    return WatchedLock

@@ -1,33 +1,28 @@
-"""Keeps the worker from resetting the process under an imported module, which would not set itself up again.
+"""Keeps what an import or django.setup() changes, because the module will not set itself up again.
 
-    change during a run                                              after the run
-    made by an import, or by django.setup()                          stays
-    sys.path, from which a package was then imported                 stays
-    a variable, under which a package was then imported              the worker ends
-    a variable, log handler or hook, by a call of an imported module the worker ends
-    anything else                                                    is undone: see restore.py
-
-Where the worker ends, the change may be meant for the process or for one customer. A new process is right for both.
+That includes files and context variables. If a run imports a new package, its changes of sys.path and of
+DJANGO_SETTINGS_MODULE stay too. restore.py handles all other changes.
 """
 
 from __future__ import annotations
 
-import logging
+import decimal
 import os
 import sys
-from contextvars import ContextVar, copy_context
-from functools import wraps
+from contextvars import Context, ContextVar, copy_context
 from threading import get_ident
-from typing import Any
+from typing import Any, Awaitable
 
 from valstorm._hooks import registered
 
-from belfry_shim import django_support, origin, spawned
+from belfry_shim import django_support, origin, settings, spawned
 from belfry_shim.importing import watch_imports
 from belfry_shim.restore import Process
-from belfry_shim.settings import Settings, environ
+from belfry_shim.settings import DJANGO_SETTINGS, PATH
 
-_DJANGO_SETTINGS = b"DJANGO_SETTINGS_MODULE"  # always meant for the process
+# Belfry, Django and Sentry set these context variables again for each run.
+_PER_RUN = frozenset(("belfry.run", "within", "asgiref.local", "isolation_scope", "current_scope"))
+_UNSET = object()
 
 
 class LibrarySetup:
@@ -38,45 +33,69 @@ class LibrarySetup:
         self._main_thread = get_ident()
         self._depth = 0
         self._before: _Snapshot | None = None  # taken at the outermost level
-        self._new_package = False  # imported since then
 
         # Of the current run:
         self._watching = False
         self._separable = True
-        self._variables: set[bytes] = set()  # on which an imported module may rely
-        self._handlers: list[tuple[logging.Logger, logging.Handler]] = []  # the same
+        self._new_package = False
         self._hooks = 0  # how many hooks may stay
         self._context: dict[ContextVar[Any], Any] = {}  # values that imports have set
+        self._task_context: Context | None = None  # with which an async execute has returned
 
         watch_imports(self, self._imported)
-        self._note_variables()
-        self._note_handlers()
         if "multiprocessing.process" in sys.modules:
             self._imported("multiprocessing.process")
 
+    def begin_shared_load(self) -> None:
+        """Tells the imports of a function's top level, which all functions share, from its other changes."""
+        self._process.begin_shared_load()
+        self._watch(True)
+
     def begin_run(self) -> None:
-        self._watching = self._process.state is not None
+        self._watch(self._process.restorable)
+        self._separable = True
+        self._new_package = False
         self._hooks = len(registered)
+        self._context.clear()
 
-    def end_run(self) -> bool:
+    async def in_task(self, value: Awaitable[Any]) -> Any:
+        """Awaits an async execute. Its task has a context of its own."""
+        result = await value
+        self._task_context = copy_context()
+        return result
+
+    def end_run(self, context: Context) -> bool:
         """Returns False if the worker must end. Call it outside of the run's context, before Process.restore."""
-        self._watching = False
-        if len(registered) > self._hooks:
-            return False
-        if not (self._variables or self._handlers or self._context):
-            return self._separable
-
+        self._watch(False)
         for variable, value in self._context.items():
             variable.set(value)
 
-        kept = self._process.state.settings.environ
-        loses_variable = any(environ.get(name) != kept.get(name) for name in self._variables.copy())
-        loses_handler = any(handler in logger.handlers for logger, handler in self._handlers)
+        if self._new_package:
+            self._keep_search_path()
 
-        self._context.clear()
-        self._variables.clear()
-        self._handlers.clear()
-        return self._separable and not loses_variable and not loses_handler
+        self._note_variables(context)
+        if self._task_context is not None:
+            self._note_variables(self._task_context)
+            self._task_context = None
+        return self._separable and len(registered) <= self._hooks
+
+    def _watch(self, on: bool) -> None:
+        self._watching = on
+        self._process.calls.attributing = on
+
+    def _keep_search_path(self) -> None:
+        is_set = self._process.expected().get(DJANGO_SETTINGS) is not None
+        self._process.adopt(settings.read(), {PATH} if is_set else {PATH, DJANGO_SETTINGS})
+
+    def _note_variables(self, context: Context) -> None:
+        for variable, value in context.items():
+            if variable.name in _PER_RUN or variable.get(_UNSET) is value:
+                continue
+
+            if not isinstance(value, decimal.Context):
+                self._process.note_lost("context variable", variable)
+            elif settings.rounding(value) != settings.rounding(decimal.getcontext()):
+                self._process.note_lost("rounding")
 
     def __enter__(self) -> None:
         if get_ident() != self._main_thread:  # a snapshot would also catch what the run changes meanwhile
@@ -84,7 +103,7 @@ class LibrarySetup:
 
         self._depth += 1
         if self._depth == 1 and self._watching:
-            self._new_package = False
+            self._process.calls.attributing = False
             self._before = self._snapshot()
 
     def __exit__(self, *_: object) -> None:
@@ -99,6 +118,7 @@ class LibrarySetup:
         if after is not None:
             self._keep(self._before, after)
         self._before = None
+        self._process.calls.attributing = self._watching
 
     def _snapshot(self) -> _Snapshot | None:
         try:
@@ -108,63 +128,32 @@ class LibrarySetup:
             return None
 
     def _keep(self, before: _Snapshot, after: _Snapshot) -> None:
-        state = self._process.state
-        if self._new_package:
-            state.settings.adopt_path(before.settings)
-            if _DJANGO_SETTINGS in before.settings.environ:
-                state.settings.environ.setdefault(_DJANGO_SETTINGS, before.settings.environ[_DJANGO_SETTINGS])
-            self._variables.update(name for name, _ in before.settings.environ.items() ^ state.settings.environ.items())
-
-        if not state.settings.adopt(before.settings, after.settings):
+        if not self._process.adopt_import(before.settings, after.settings):
             self._separable = False
 
         self._hooks += after.hooks - before.hooks
-        for directory, old, new in zip(state.directories, before.files, after.files):
+        for directory, old, new in zip(self._process.directories, before.files, after.files):
             directory.files |= new - old
 
         for variable, value in after.context.items():
-            if variable not in before.context:
+            if before.context.get(variable, _UNSET) is not value:
                 self._context[variable] = value
 
     def _imported(self, name: str) -> None:
         if self._before is not None and "." not in name and origin.is_imported_module(name):
             self._new_package = True
+        if origin.is_own_module(name):
+            self._process.globals.add(name)
 
         if name == "django":
             django_support.keep_setup(sys.modules[name], self)
         elif name == "multiprocessing.process":
             spawned.pass_run_on(sys.modules[name])
 
-    def _called_by_module(self) -> bool:
-        return self._watching and not self._depth and origin.is_imported(origin.caller())
-
-    def _note_variables(self) -> None:
-        putenv = os.putenv  # os.environ calls it
-
-        @wraps(putenv)
-        def noted(name: Any, value: Any) -> None:
-            putenv(name, value)
-            if self._called_by_module():
-                self._variables.add(os.fsencode(name))
-
-        setattr(os, "putenv", noted)
-
-    def _note_handlers(self) -> None:
-        add_handler = logging.Logger.addHandler
-
-        @wraps(add_handler)
-        def noted(logger: logging.Logger, hdlr: logging.Handler) -> None:
-            is_new = hdlr not in logger.handlers and not isinstance(hdlr, logging.NullHandler)
-            add_handler(logger, hdlr)
-            if is_new and self._called_by_module():
-                self._handlers.append((logger, hdlr))
-
-        setattr(logging.Logger, "addHandler", noted)
-
 
 class _Snapshot:
     def __init__(self, process: Process) -> None:
-        self.settings = Settings()
-        self.files = [set(os.listdir(directory.path)) for directory in process.state.directories]
+        self.settings = settings.read()
+        self.files = [set(os.listdir(directory.path)) for directory in process.directories]
         self.hooks = len(registered)
         self.context = copy_context()

@@ -40,6 +40,12 @@ def is_imported_module(name: object) -> bool:
     return spec.origin is None or spec.has_location and not is_standard(spec.origin)
 
 
+def is_own_module(name: str) -> bool:
+    """Whether this is the name of a file of the function. See files.py for their loader."""
+    loader = getattr(sys.modules.get(name), "__dict__", {}).get("__loader__")
+    return getattr(loader, "loads_helpers", False)
+
+
 def caller(subject: object = None) -> FrameType | None:
     """Returns the innermost frame outside of Python and Belfry.
 

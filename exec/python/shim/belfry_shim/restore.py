@@ -1,216 +1,241 @@
-"""Undoes what a run has changed in the process, so that each run finds it like the first one.
+"""Lets each run find the process as the top level of its function has left it, or else ends the worker.
 
-`keep` remembers the state of the process once the module of the function has loaded. `restore` restores
-it after each run. Functions such as os.chdir are wrapped to note their calls, so that the state behind
-them is restored only after runs that have called them. If a change cannot be undone, the worker ends.
-library_setup.py adds the changes that imports make later.
+Undoing a change is wrong if a global remembers it, as in `if not ready: set_up()`. A new worker is always right.
+
+    change during a run                                          after the run
+    made by an import                                            stays: see library_setup.py
+    a file in the working directory, or a kind in _UNDONE        is undone, unless a library has made it or
+                                                                 a global of the function has changed
+    anything else, such as a variable or a temporary file        the worker ends
+
+In a shared worker, the settings that a function's top level makes apply only to the runs of that function.
 """
 
-import _signal
-import _thread
+from __future__ import annotations
+
 import decimal
-import logging
 import os
 import random
-import resource
-import shutil
 import signal
 import sys
-import time
-from functools import wraps
 from typing import Any
-from _signal import set_wakeup_fd
 
+from belfry_shim import directories, origin, settings
+from belfry_shim.calls import Calls
 from belfry_shim.descriptors import Descriptors
-from belfry_shim.settings import Settings
+from belfry_shim.own_globals import OwnGlobals
+from belfry_shim.settings import DIRECTORY, DJANGO_SETTINGS, EXCEPTHOOK, PATH, WARNINGS, Glance, Key, Settings
 
-# Functions whose effects can be undone.
-_RESTORED = (
-    (os, ("chdir", "fchdir", "umask", "set_blocking")),
-    (signal, ("alarm", "setitimer", "pthread_sigmask", "set_wakeup_fd")),
-    (_signal, ("signal", "set_wakeup_fd")),  # signal.signal calls it
-    (random, ("seed", "setstate")),
-)
-# Functions whose effects cannot be undone. After a run that calls one, the worker ends.
-_LASTING = (
-    (os, ("dup2", "nice", "setpriority", "sched_setaffinity", "sched_setscheduler", "setpgid", "setpgrp", "chroot")),
-    (resource, ("setrlimit", "prlimit")),
-    (_thread, ("start_new_thread", "start_new")),  # returns before the thread is counted
-)
+# Ordinary scripts make these changes in each run, so a new worker for each would be too slow.
+_UNDONE = frozenset((
+    "directory", "umask", "signals", "warnings", "level", "handlers", "filters", "disabled", "stops records", "handler",
+    "file", "context variable", "event loop",
+))
 _TIMERS = (signal.ITIMER_REAL, signal.ITIMER_VIRTUAL, signal.ITIMER_PROF)
 
-# The kernel dates changes of directories by a clock that advances in ticks. Two changes within this many
-# nanoseconds may have the same time.
-_TICK = 20_000_000
-
-
-class Noted:
-    """Replaces a function and notes each call of it."""
-
-    def __init__(self, notes, name, function):
-        self._note, self._name, self._function = notes.add, name, function
-
-    def __call__(self, *args, **kwargs):
-        self._note(self._name)
-        return self._function(*args, **kwargs)
-
-    def __getattr__(self, name):
-        return getattr(self._function, name)
-
-    def __eq__(self, other):  # for tests such as `os.chdir in os.supports_fd`
-        return other is self or other == self._function
-
-    def __hash__(self):
-        return hash(self._function)
+# How many changes a worker remembers as harmless. Beyond that, it forgets all of them.
+HARMLESS_MAX = 1024
 
 
 class Process:
-    """Notes which functions the code calls, and restores the process after each run."""
+    def __init__(self) -> None:
+        self.calls = Calls()
+        self.globals = OwnGlobals()
+        self.directories: list[directories.Directory] = []
+        self.descriptors = Descriptors()
+        self.restorable = False  # set by keep
 
-    state: Any = None  # set by keep
-
-    def __init__(self):
-        self._noted = set()  # names of the functions in _RESTORED that the run has called
-        self._lasting = set()  # the same for _LASTING
-        self._home = os.getcwd()  # the working directory in which runs begin
+        self._home = os.getcwd()
         self._temporary = os.environ["TMPDIR"]
-        for functions, notes in ((_RESTORED, self._noted), (_LASTING, self._lasting)):
-            for module, names in functions:
-                for name in names:
-                    if hasattr(module, name):
-                        setattr(module, name, Noted(notes, name, getattr(module, name)))
-        for kind, names in (
-            (logging.Logger, ("setLevel", "addHandler", "removeHandler", "addFilter", "removeFilter")),
-            (logging.Handler, ("setLevel", "setFormatter", "addFilter", "removeFilter")),
-        ):
-            for name in names:
-                setattr(kind, name, _noted_method(self._noted, getattr(kind, name)))
+        self._common: Settings = {}  # of all functions
+        self._private: dict[str, Settings] = {}  # what each shared function has in their place, by module
+        self._module = ""  # of the current function
+        self._own: Settings = {}  # its entry in _private
+        self._glance = Glance()
+        self._moved = False  # the working directory may differ from that of the last call of keep
+        self._lost: set[Key] = set()  # changes of the run that others undo
+        self._harmless: set[tuple[str, Key]] = set()  # changes that a function has made without remembering them
 
-    def seed(self):
+    def switch_to(self, module: str) -> None:
+        """Gives the process the settings of a function, which need not have loaded yet."""
+        if module == self._module:
+            return
+
+        previous = self._own
+        self._module = module
+        self._own = self._private.setdefault(module, {})
+        if previous == self._own:
+            return
+
+        keys = previous.keys() | self._own.keys()
+        settings.write(self.expected(), keys)
+        self._moved |= DIRECTORY in keys
+        self._settle()
+
+    def begin_shared_load(self) -> None:
+        self._common = settings.read()
+        self.calls.forget_setters()
+
+    def seed(self) -> Any:
         """Returns the state of `random` if the module that has just loaded has seeded it, or None."""
-        return random.getstate() if self._noted & {"seed", "setstate"} else None
+        return random.getstate() if self.calls.reset & {"seed", "setstate"} else None
 
-    def keep(self):
-        """Remembers the state. If that fails, the worker ends after this run."""
-        self.state = None
+    def keep(self, shared: bool) -> None:
+        """Remembers the state after a function has loaded. If that fails, the worker ends after this run."""
+        self.restorable = False
         try:
-            self.state = _State(self._home, self._temporary)
-            self._noted &= {"set_wakeup_fd"}  # an event loop of the module has called it: the first run undoes that
-            self._lasting.clear()
-        except Exception:  # the module has replaced something that _State uses
-            pass
+            self._keep_settings(shared)
+            self.directories = directories.below(self._home, self._temporary)
+            self._moved = False
+            self.descriptors = Descriptors()
+            for module in (self._module, *self.globals.files()):
+                self.globals.add(module)
+        except Exception:  # the module has replaced something that this uses
+            return
 
-    def disarm(self):
+        self.calls.reset &= {"set_wakeup_fd"}  # an event loop of the module has called it: the first run undoes that
+        self.calls.lasting.clear()
+        self._lost.clear()
+        self.restorable = not any(signal.getitimer(timer)[0] for timer in _TIMERS)
+
+    def _keep_settings(self, shared: bool) -> None:
+        found = settings.read()
+        private = filter(self._is_private, settings.differences(self._common, found)) if shared else ()
+
+        for key in private:
+            self._own[key] = found.get(key)
+            found[key] = self._common.get(key)
+
+        self._common = found
+        self._settle()
+
+    def _is_private(self, key: Key) -> bool:
+        """A module that has made a setting may remember that, and not repeat it for the next function."""
+        _, subject = key
+        if not settings.can_write(key) or key == DJANGO_SETTINGS or subject in self.calls.by_library:
+            return False
+        return not self.globals.changed(self.calls.by_file.get(subject, ()))
+
+    def expected(self) -> Settings:
+        """The settings with which the runs of the current function begin."""
+        return {**self._common, **self._own}
+
+    def adopt(self, found: Settings, keys: set[Key]) -> None:
+        """Lets these settings stay, for all functions."""
+        for key in keys:
+            self._common[key] = found.get(key)
+            self._own.pop(key, None)
+        self._moved |= DIRECTORY in keys
+        self.calls.setters = True  # so restore compares all settings
+
+    def adopt_import(self, before: Settings, after: Settings) -> bool:
+        """Lets the changes between two snapshots stay. Returns False if the run had changed one of the same settings
+        before, so that the two changes cannot be separated."""
+        expected = self.expected()
+        keys = settings.differences(before, after)
+        if before[WARNINGS] != expected[WARNINGS]:  # libraries import within catch_warnings
+            keys.discard(WARNINGS)
+
+        self.adopt(after, keys)
+        return all(before.get(key) == expected.get(key) for key in keys - {PATH})
+
+    def note_lost(self, kind: str, subject: object = None) -> None:
+        """Notes a change that ends with the run, such as a context variable."""
+        self._lost.add((kind, subject))
+
+    def disarm(self) -> None:
         """Stops the timers of a run."""
-        if "alarm" in self._noted or "setitimer" in self._noted:
+        if "alarm" in self.calls.reset or "setitimer" in self.calls.reset:
             for timer in _TIMERS:
                 signal.setitimer(timer, 0)
 
-    def restore(self):
-        """Restores the state. Returns False if that is not possible."""
-        return self.state is not None and not self._lasting and self.state.restore(self._noted)
+    def restore(self) -> str:
+        """Prepares the next run. Returns why the worker must end instead, as a ColdReason of exec/wire, or ""."""
+        if not self.restorable or self.calls.lasting:
+            return "leftovers"
 
+        suspected = self.calls.setters or not self._glance.is_current()
+        changed = self._changed_settings() if suspected else set()
+        moved = self._moved or DIRECTORY in changed
+        try:
+            files = [path for directory in self.directories for path in directory.added(moved)]
+        except directories.Damaged:
+            return "leftovers"
 
-class _State:
-    """The state of the process once the module of the function has loaded."""
+        if (changed or files or self._lost) and not self._undo(changed, files):
+            return "setup"
+        if suspected:
+            self._settle()
 
-    def __init__(self, home, temporary):
-        self._dir = os.getcwd()
-        self._umask = os.umask(0o077)
-        os.umask(self._umask)
-        self._mask = signal.pthread_sigmask(signal.SIG_BLOCK, ())
-        self._timers = any(signal.getitimer(timer)[0] for timer in _TIMERS)
-        self.settings = Settings()
-        self._decimal = decimal.getcontext().copy()
-        # Includes directories that the module has made. Relative paths are faster.
-        path_of = os.path.relpath if self._dir == home else str
-        self.directories = [_Directory(path_of(at), at) for top in (home, temporary) for at, _, _ in os.walk(top)]
-        self.descriptors = Descriptors()
+        self._reset()
+        return "" if self.descriptors.few_are_open() else "leftovers"
 
-    def restore(self, noted):
-        """Restores the state after a run that has called the noted functions. Returns False if that is not possible."""
-        if self._timers:
+    def _changed_settings(self) -> set[Key]:
+        expected = self.expected()
+        if set(sys.path) == set(expected[PATH]) and len(sys.path) > len(expected[PATH]):
+            sys.path[:] = expected[PATH]  # a script inserts its directory again in each run
+
+        found = settings.read()
+        changed = settings.differences(expected, found)
+
+        # Sentry installs its hook once, however often it is initialized.
+        if EXCEPTHOOK in changed and _package_of(found[EXCEPTHOOK]) not in ("", _package_of(expected[EXCEPTHOOK])):
+            self.adopt(found, {EXCEPTHOOK})
+            changed.remove(EXCEPTHOOK)
+        return changed
+
+    def _undo(self, changed: set[Key], files: list[str]) -> bool:
+        """Undoes all changes. It returns False, and undoes none, if a global may remember one."""
+        changes = changed | self._lost | {(self._kind_of(path), path) for path in files}
+        if any(kind not in _UNDONE or subject in self.calls.by_library for kind, subject in changes):
             return False
-        if noted:
-            self._undo(noted)
-        self.settings.restore()
+
+        # A setup happens in the first run that makes its change, so later runs save the search.
+        new = {(self._module, change) for change in changes} - self._harmless
+        if new and self.globals.changed((self._module, *self.globals.files())):
+            return False
+        if len(self._harmless) > HARMLESS_MAX:
+            self._harmless.clear()
+        self._harmless |= new
+
+        settings.write(self.expected(), changed)
+        for path in files:
+            directories.remove(path)
+        self._lost.clear()
+        return True
+
+    def _kind_of(self, path: str) -> str:
+        """Libraries remember temporary files and their caches in $HOME, which is also the working directory."""
+        is_cached = os.path.dirname(path) == self._temporary or path.startswith(self._home + "/.")
+        return "cached file" if is_cached else "file"
+
+    def _settle(self) -> None:
+        """Call it when the process has the expected settings."""
+        self._glance = Glance()
+        self.calls.forget_setters()
+
+    def _reset(self) -> None:
+        """Resets what belongs to a single run."""
+        decimal.getcontext().clear_flags()
         if "faulthandler" in sys.modules:
             sys.modules["faulthandler"].cancel_dump_traceback_later()
-        decimal.setcontext(self._decimal.copy())
         if "numpy.random" in sys.modules:
             sys.modules["numpy.random"].seed()
-        for directory in self.directories:
-            if not directory.restore():
-                return False
-        return self.descriptors.few_are_open()
 
-    def _undo(self, noted):
-        if "logging" in noted:
-            self.settings.restore_logging()
-        os.chdir(self._dir)
-        os.umask(self._umask)
-        if "set_blocking" in noted:
+        called = self.calls.reset
+        if not called:
+            return
+
+        if "set_blocking" in called:
             for fd in (1, 2):
                 os.set_blocking(fd, True)  # programs lose output if it is not
-        set_wakeup_fd(-1)
-        self.settings.restore_signals()
-        signal.pthread_sigmask(signal.SIG_SETMASK, self._mask)
-        if "seed" in noted or "setstate" in noted:
+        if "seed" in called or "setstate" in called:
             random.seed()
-        noted.clear()
+        signal.set_wakeup_fd(-1)
+        called.clear()
 
 
-class _Directory:
-    """A directory in which each run finds the same files."""
-
-    def __init__(self, here, path):
-        self._here = os.fsencode(here)  # its path from the working directory in which runs begin
-        self.path = path
-        self._real = os.path.realpath(path)
-        self.files = set(os.listdir(path))
-        self._mode = os.stat(path).st_mode
-        self._changed = None
-
-    def restore(self):
-        """Removes the files that the run has added. Returns False if it has removed any."""
-        try:
-            now = os.stat(self._here)
-        except PermissionError:  # the run has changed the mode of the working directory
-            now = os.stat(self.path)
-        if now.st_mode != self._mode:
-            os.chmod(self.path, self._mode)
-        if now.st_mtime_ns == self._changed:
-            return True
-        if os.path.realpath(self.path) != self._real:  # the run has put a link in its place, to files of others
-            return False
-        found = set(os.listdir(self.path))
-        for name in found - self.files:
-            path = os.path.join(self.path, name)
-            if os.path.isdir(path) and not os.path.islink(path):
-                shutil.rmtree(path)
-            else:
-                os.unlink(path)
-        _forget_temporary()
-        changed = os.stat(self.path).st_mtime_ns
-        self._changed = changed if changed < time.time_ns() - _TICK else None
-        return found >= self.files
-
-
-def _forget_temporary():
-    """Makes multiprocessing forget the directory of its sockets if that was removed."""
-    process = sys.modules.get("multiprocessing.process")
-    config = getattr(process and process.current_process(), "_config", {})
-    if not os.path.isdir(config.get("tempdir") or "."):
-        removed = config.pop("tempdir")
-        for finalizer in list(sys.modules["multiprocessing.util"]._finalizer_registry.values()):
-            if any(argument is removed for argument in finalizer._args):  # it would fail at the exit
-                finalizer.cancel()
-
-
-def _noted_method(notes, method):
-    @wraps(method)
-    def noted(self, *args, **kwargs):
-        notes.add("logging")
-        return method(self, *args, **kwargs)
-
-    return noted
+def _package_of(function: object) -> str:
+    """The imported package that defines a function, or "" for the function's own code and for Python's."""
+    module = str(getattr(function, "__module__", ""))
+    return module.partition(".")[0] if origin.is_imported_module(module) else ""

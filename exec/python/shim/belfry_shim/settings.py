@@ -1,10 +1,10 @@
-"""A snapshot of the settings of the process: environment, hooks, search paths, signal handlers and logging."""
+"""Reads and writes the settings of the process, such as variables, logging, rounding and signal handlers."""
 
 from __future__ import annotations
 
-import _locale
 import asyncio
 import builtins
+import decimal
 import gc
 import locale
 import logging
@@ -16,175 +16,196 @@ import tempfile
 import threading
 import time
 import warnings
+from _locale import setlocale  # the public wrappers of these two are several times slower
 from _signal import getsignal
 from functools import partial
-from operator import is_
-from typing import Any, Callable
+from operator import attrgetter
+from typing import Any, Callable, Iterable
 
-from belfry_shim import origin
+Key = tuple[str, Any]  # the kind of a setting, and its subject, such as ("level", logging.root)
+Settings = dict[Key, Any]  # a missing key and None mean the same: the default
+
+DIRECTORY = ("directory", "directory")
+UMASK = ("umask", "umask")
+SIGNALS = ("signals", "signals")
+WARNINGS = ("warnings", "warnings")
+PATH = ("path", "path")
+EXCEPTHOOK = ("attribute", (sys, "excepthook"))
+DJANGO_SETTINGS = ("variable", b"DJANGO_SETTINGS_MODULE")
 
 _SIGNALS = sorted(signal.valid_signals())[:31]
+_ROUNDING = ("prec", "rounding", "Emin", "Emax", "capitals", "clamp")
+_rounding_of = attrgetter(*_ROUNDING)
 
-# Options of the interpreter: for each, the function that reads it and the one that sets it.
-_OPTIONS: tuple[tuple[Callable[[], Any], Callable[[Any], Any]], ...] = (
-    (socket.getdefaulttimeout, socket.setdefaulttimeout),
-    (partial(_locale.setlocale, locale.LC_ALL, None), partial(locale.setlocale, locale.LC_ALL)),
-    (partial(getattr, logging.root.manager, "disable"), logging.disable),
-    (gc.isenabled, lambda was: gc.enable() if was else gc.disable()),
-    (gc.get_threshold, lambda was: gc.set_threshold(*was)),
-    (sys.getrecursionlimit, sys.setrecursionlimit),
-    (sys.getswitchinterval, sys.setswitchinterval),
-    (sys.gettrace, sys.settrace),
-    (sys.getprofile, sys.setprofile),
+# Options that Belfry can also set: for each, the function that reads it and the one that sets it.
+_OPTIONS: dict[str, tuple[Callable[[], Any], Callable[[Any], Any]]] = {
+    "timeout": (socket.getdefaulttimeout, socket.setdefaulttimeout),
+    "locale": (partial(setlocale, locale.LC_ALL, None), partial(locale.setlocale, locale.LC_ALL)),
+    "disabled level": (partial(getattr, logging.root.manager, "disable"), logging.disable),
+    "record factory": (logging.getLogRecordFactory, logging.setLogRecordFactory),
+}
+_INTERPRETER = (
+    gc.isenabled, gc.get_threshold, sys.getrecursionlimit, sys.getswitchinterval, sys.gettrace, sys.getprofile,
 )
-_READERS = tuple(get for get, _ in _OPTIONS)
+_READERS: tuple[Callable[[], Any], ...] = (*(get for get, _ in _OPTIONS.values()), *_INTERPRETER)
 
 # Attributes that code may replace.
-_NAMES = (
-    (sys, ("stdin", "path", "meta_path", "path_hooks", "excepthook", "displayhook", "dont_write_bytecode")),
-    (os, ("environ",)),
-    (tempfile, ("tempdir",)),
-    (warnings, ("filters", "showwarning")),
-    (logging, ("_logRecordFactory", "_warnings_showwarning")),
-    (logging.root, ("level", "handlers")),
-    (builtins, ("print", "open", "input")),
-    (asyncio.events, ("_event_loop_policy",)),
-    (threading, ("excepthook",)),
-)
-_OWNERS = tuple(owner for owner, names in _NAMES for _ in names)
-_ATTRIBUTES = tuple(name for _, names in _NAMES for name in names)
-_NAMESPACES = tuple(map(vars, _OWNERS))  # faster than getattr
+_ATTRIBUTES = [
+    *((sys, name) for name in ("stdin", "excepthook", "displayhook", "dont_write_bytecode")),
+    *((builtins, name) for name in ("print", "open", "input")),
+    (os, "environ"),
+    (warnings, "showwarning"),
+    (asyncio.events, "_event_loop_policy"),
+    (threading, "excepthook"),
+]
+_WATCHED = [*_ATTRIBUTES, (tempfile, "tempdir"), (logging.root, "level")]
+_NAMESPACES = tuple(vars(owner) for owner, _ in _WATCHED)  # faster than getattr
+_NAMES = tuple(name for _, name in _WATCHED)
 
-_PATH = 0  # places in the result of _lists
-_WARNINGS = 1
-
-environ: dict[bytes, bytes] = getattr(os.environ, "_data")  # a plain dict, so comparing it is fast
+_environ: dict[bytes, bytes] = getattr(os.environ, "_data")  # a plain dict, so comparing it is fast
 
 
-class Settings:
+class Glance:
+    """The settings that are quick to compare. The others change through functions that calls.py wraps."""
+
     def __init__(self) -> None:
-        self.environ = dict(environ)
-        self._options = [get() for get in _READERS]
-        self._names = list(map(dict.get, _NAMESPACES, _ATTRIBUTES))
-        self._lists = [held[:] for held in _lists()]
-        self._signals = list(map(getsignal, _SIGNALS))
-        self._loggers = _loggers()
+        self._parts = [part.copy() for part in _quick_parts()]
 
-    def adopt(self, before: Settings, after: Settings) -> bool:
-        """Takes over the changes between two later snapshots. Returns False if the run had changed one of the same
-        settings before, so that the two changes cannot be separated."""
-        if before._lists[_WARNINGS] != self._lists[_WARNINGS]:  # libraries import within catch_warnings
-            after._lists[_WARNINGS] = before._lists[_WARNINGS]
-
-        separable = True
-        for part, kept in vars(self).items():
-            base = _by_key(kept)
-            old = _by_key(vars(before)[part])
-            new = _by_key(vars(after)[part])
-
-            for key in old.keys() | new.keys():
-                if old.get(key) == new.get(key):
-                    continue
-                separable = separable and old.get(key) == base.get(key)
-                if key in new:
-                    kept[key] = new[key]
-                else:
-                    kept.pop(key, None)
-        return separable
-
-    def adopt_path(self, other: Settings) -> None:
-        self._lists[_PATH] = other._lists[_PATH]
-
-    def restore(self) -> None:
-        """Restores all but logging and signal handlers, which take long to compare."""
-        if not all(map(is_, map(dict.get, _NAMESPACES, _ATTRIBUTES), self._names)):
-            self._restore_names()
-
-        if [get() for get in _READERS] != self._options:
-            for (get, put), was in zip(_OPTIONS, self._options):
-                if get() != was:
-                    put(was)
-
-        if _lists() != self._lists:
-            if warnings.filters != self._lists[_WARNINGS]:
-                warnings.resetwarnings()  # makes the module forget what it has derived from the filters
-            for held, was in zip(_lists(), self._lists):
-                held[:] = was
-
-        if environ != self.environ:
-            self._restore_environment()
-
-    def restore_signals(self) -> None:
-        for number, was in zip(_SIGNALS, self._signals):
-            if getsignal(number) != was:
-                signal.signal(number, was)
-
-    def restore_logging(self) -> None:
-        """Loggers that the run has created are reset."""
-        found = _loggers()
-        for name in found.keys() | self._loggers.keys():
-            logger = logging.getLogger(name)
-            was = self._loggers.get(name) or _unconfigured(logger)
-            if _configuration(logger) == was:
-                continue
-
-            level, logger.propagate, logger.disabled, handlers, logger.filters[:] = was
-            logger.setLevel(level)
-            logger.handlers[:] = [handler for handler, *_ in handlers]
-            for handler, *options in handlers:
-                handler.level, handler.formatter, handler.filters[:] = options
-
-    def _restore_names(self) -> None:
-        for place, (owner, name, was) in enumerate(zip(_OWNERS, _ATTRIBUTES, self._names)):
-            value = getattr(owner, name, None)
-            if name == "excepthook" and _package_of(value) not in ("", _package_of(was)):
-                self._names[place] = value  # Sentry installs its hook once, however often it is initialized
-            elif value is not was:
-                setattr(owner, name, was)
-
-    def _restore_environment(self) -> None:
-        """Leaves unchanged variables alone, because background threads may read them."""
-        for name in environ.keys() - self.environ.keys():
-            del os.environb[name]
-        for name, was in self.environ.items() - environ.items():
-            os.environb[name] = was
-        time.tzset()
+    def is_current(self) -> bool:
+        return _quick_parts() == self._parts
 
 
-def _lists() -> list[Any]:
-    return [sys.path, warnings.filters, sys.meta_path, sys.path_hooks, logging.root.handlers]
+def _quick_parts() -> list[Any]:
+    return [
+        _environ, sys.path, sys.meta_path, sys.path_hooks, warnings.filters, logging.root.handlers,
+        list(map(dict.get, _NAMESPACES, _NAMES)), [get() for get in _READERS], rounding(decimal.getcontext()),
+    ]
 
 
-def _by_key(part: Any) -> dict[Any, Any]:
-    return part if isinstance(part, dict) else dict(enumerate(part))
+def rounding(context: decimal.Context) -> list[Any]:
+    """A decimal context without its flags, which arithmetic sets."""
+    return [_rounding_of(context), context.traps.copy()]
 
 
-def _package_of(function: object) -> str:
-    """The imported package that defines a function, or "" for the function's own code and for Python's."""
-    module = str(getattr(function, "__module__", ""))
-    return module.partition(".")[0] if origin.is_imported_module(module) else ""
+def read() -> Settings:
+    found: Settings = {
+        DIRECTORY: _directory(),
+        UMASK: _umask(),
+        SIGNALS: (list(map(getsignal, _SIGNALS)), signal.pthread_sigmask(signal.SIG_BLOCK, ())),
+        WARNINGS: list(warnings.filters),
+        PATH: list(sys.path),
+        ("importers", None): (list(sys.meta_path), list(sys.path_hooks)),
+        ("rounding", "current"): rounding(decimal.getcontext()),
+        ("rounding", "of new threads"): rounding(decimal.DefaultContext),
+        ("tempdir", None): tempfile.tempdir or os.environ.get("TMPDIR"),  # tempfile sets it at its first use
+    }
+    found.update((("variable", name), value) for name, value in _environ.copy().items())
+    found.update((("option", name), get()) for name, (get, _) in _OPTIONS.items())
+    found.update((("interpreter", get), get()) for get in _INTERPRETER)
+    found.update((("attribute", place), vars(place[0]).get(place[1])) for place in _ATTRIBUTES)
 
-
-def _loggers() -> dict[str, tuple[Any, ...]]:
-    """The configuration of each logger that has one, by name."""
-    found = {"": _configuration(logging.root)}
-    for name, logger in logging.root.manager.loggerDict.copy().items():
-        if not isinstance(logger, logging.Logger):
-            continue
-        if logger.level or logger.handlers or logger.filters or logger.disabled or not logger.propagate:
-            found[name] = _configuration(logger)
+    for logger in (logging.root, *logging.root.manager.loggerDict.copy().values()):
+        if isinstance(logger, logging.Logger):
+            _read_logger(logger, found)
     return found
 
 
-def _configuration(logger: logging.Logger) -> tuple[Any, ...]:
-    return logger.level, logger.propagate, logger.disabled, list(map(_handler, logger.handlers)), logger.filters[:]
+def differences(one: Settings, other: Settings) -> set[Key]:
+    return {key for key in one.keys() | other.keys() if one.get(key) != other.get(key)}
 
 
-def _unconfigured(logger: logging.Logger) -> tuple[Any, ...]:
+def can_write(key: Key) -> bool:
+    return key[0] in _WRITERS
+
+
+def write(wanted: Settings, keys: Iterable[Key]) -> None:
+    for key in keys:
+        kind, subject = key
+        _WRITERS[kind](subject, wanted.get(key))
+
+
+def _directory() -> str:
+    try:
+        return os.getcwd()
+    except FileNotFoundError:
+        return ""
+
+
+def _umask() -> int:
+    mask = os.umask(0o077)
+    os.umask(mask)
+    return mask
+
+
+def _read_logger(logger: logging.Logger, found: Settings) -> None:
+    if not (logger.level or logger.handlers or logger.filters or logger.disabled) and logger.propagate:
+        return
+
+    handlers = [handler for handler in logger.handlers if not isinstance(handler, logging.NullHandler)]
+    found["level", logger] = logger.level or None
+    found["handlers", logger] = handlers or None
+    found["filters", logger] = logger.filters[:] or None
+    found["disabled", logger] = logger.disabled or None
+    found["stops records", logger] = not logger.propagate or None
+
+    for handler in handlers:
+        found["handler", handler] = (handler.level, handler.formatter, handler.filters[:])
+
+
+def _write_handlers(logger: logging.Logger, handlers: list[logging.Handler] | None) -> None:
     """Libraries give their loggers a NullHandler, which stays."""
-    handlers = [_handler(handler) for handler in logger.handlers if isinstance(handler, logging.NullHandler)]
-    return logging.NOTSET, True, False, handlers, []
+    silent = [handler for handler in logger.handlers if isinstance(handler, logging.NullHandler)]
+    logger.handlers = [*silent, *(handlers or ())]
 
 
-def _handler(handler: logging.Handler) -> tuple[Any, ...]:
-    return handler, handler.level, handler.formatter, handler.filters[:]
+def _write_handler(handler: logging.Handler, options: tuple[Any, ...] | None) -> None:
+    if options is not None:  # else no logger has this handler
+        handler.level, handler.formatter, handler.filters[:] = options
+
+
+def _write_variable(name: bytes, value: bytes | None) -> None:
+    if value is None:
+        os.environb.pop(name, None)
+    else:
+        os.environb[name] = value
+
+    if name == b"TZ":
+        time.tzset()
+
+
+def _write_rounding(which: str, wanted: list[Any]) -> None:
+    context = decimal.getcontext() if which == "current" else decimal.DefaultContext
+    values, traps = wanted
+    for name, value in zip(_ROUNDING, values):
+        setattr(context, name, value)
+    context.traps = traps.copy()
+
+
+def _write_signals(_: object, wanted: tuple[list[Any], set[int]]) -> None:
+    handlers, mask = wanted
+    for number, handler in zip(_SIGNALS, handlers):
+        if getsignal(number) != handler:
+            signal.signal(number, handler)
+    signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+
+
+def _write_warnings(_: object, filters: list[Any]) -> None:
+    warnings.resetwarnings()  # makes the module forget what it has derived from the filters
+    getattr(warnings, "filters")[:] = filters
+
+
+_WRITERS: dict[str, Callable[[Any, Any], object]] = {
+    "directory": lambda _, path: os.chdir(path),
+    "umask": lambda _, mask: os.umask(mask),
+    "signals": _write_signals,
+    "warnings": _write_warnings,
+    "rounding": _write_rounding,
+    "variable": _write_variable,
+    "option": lambda name, value: _OPTIONS[name][1](value),
+    "level": lambda logger, level: logger.setLevel(level or logging.NOTSET),
+    "handlers": _write_handlers,
+    "filters": lambda logger, filters: setattr(logger, "filters", list(filters or ())),
+    "disabled": lambda logger, disabled: setattr(logger, "disabled", bool(disabled)),
+    "stops records": lambda logger, stops: setattr(logger, "propagate", not stops),
+    "handler": _write_handler,
+}

@@ -1,7 +1,8 @@
 """Decides which threads may outlive a run, and to which run the work of a thread or a task belongs.
 
     idle threads of pools, writers of logs    stay; they have no work left, so they serve later runs
-    other threads that a library has started  stay, and belong to no run from then on
+    other threads that a library has started  stay, and belong to no run from then on; those that wait for
+                                              jobs in a queue.Queue may still use steps
     threads that the function has started     end with the worker
 """
 
@@ -24,19 +25,27 @@ from valstorm._frames import current_frames, stack
 # How long a run waits for a QueueListener to write its records, in seconds.
 LOG_QUEUE_MAX = 1.0
 
-_run: ContextVar[int] = ContextVar("run", default=0)  # the number of the run; its tasks inherit it
+_run: ContextVar[int] = ContextVar("belfry.run", default=0)  # the number of the run; its tasks inherit it
 
 
 class Threads:
     def __init__(self, process_limit: int) -> None:
         self._most = process_limit * 3 // 4  # leaves room for the next run, even if a library leaks threads
+        self._growth = process_limit // 8  # of background threads since a function has loaded; more of them are a leak
+        self._background_max: int | None = None
         self._runs = 0
         self._of_libraries: WeakSet[Thread] = WeakSet()
         self._background: WeakSet[Thread] = WeakSet()
+        self._job_takers: WeakSet[Thread] = WeakSet()  # background threads that were seen waiting for a job
+        self._step_users: WeakSet[Thread] = WeakSet()  # threads of libraries that have used steps
         self._jobs: set[Future[Any]] = set()  # of all pools, until they are done
 
         self._note_starts()
         self._note_jobs()
+
+    def keep(self) -> None:
+        """Call it when a function has loaded. Its top level and its first run may start further threads."""
+        self._background_max = None
 
     def begin_run(self) -> None:
         """Call it in the context of the run."""
@@ -49,6 +58,16 @@ class Threads:
         if run:
             return run != self._runs
         return bool(self._background) and threading.current_thread() in self._background
+
+    def may_use_steps(self) -> bool:
+        """Whether the caller may use steps and schedule items for the current run."""
+        thread = threading.current_thread()
+        if thread in self._of_libraries:
+            self._step_users.add(thread)
+
+        if thread in self._job_takers and not _run.get():
+            self._background.discard(thread)  # the output of the step belongs to the run
+        return not self.in_background()
 
     def any_in_background(self) -> bool:
         return _thread._count() > 0 and bool(self._background)
@@ -69,13 +88,20 @@ class Threads:
         if not self.may_stay():
             return False
 
-        self._background.update(thread for thread in _others() if not _finish_work(thread))
-        return True
+        staying = [thread for thread in _others() if not _finish_work(thread)]
+        self._job_takers.update(filter(_waits_for_job, set(staying).difference(self._job_takers)))
+        if any(thread in self._step_users and thread not in self._job_takers for thread in staying):
+            return False  # it could use no steps in the next run
+
+        self._background.update(staying)
+        if self._background_max is None:
+            self._background_max = len(staying) + self._growth
+        return len(staying) <= self._background_max
 
     def _is_of_library(self, thread: Thread) -> bool:
         if thread not in self._of_libraries:
             return False
-        if thread in self._background:
+        if thread in self._background and thread not in self._job_takers:
             return True
 
         top = current_frames().get(thread.ident or 0)
@@ -90,7 +116,12 @@ class Threads:
                 self._of_libraries.add(thread)
             if self.in_background():
                 self._background.add(thread)
-            start(thread)
+
+            run = _run.set(0)  # without the GIL, a thread inherits the context, and a pool's thread serves later runs
+            try:
+                start(thread)
+            finally:
+                _run.reset(run)
 
         setattr(Thread, "start", noted)
 
@@ -113,6 +144,11 @@ def _others() -> list[Thread]:
     foreign = getattr(threading, "_DummyThread")
     main = threading.main_thread()
     return [thread for thread in threading.enumerate() if thread is not main and not isinstance(thread, foreign)]
+
+
+def _waits_for_job(thread: Thread) -> bool:
+    top = current_frames().get(thread.ident or 0)
+    return any(frame.f_code is Queue.get.__code__ for frame in stack(top))
 
 
 def _finish_work(thread: Thread) -> bool:

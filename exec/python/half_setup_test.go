@@ -1,0 +1,69 @@
+package python_test
+
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
+)
+
+const setupImports = "import asyncio, contextvars, decimal, functools, logging, os, signal, socket, sys, tempfile\nv = contextvars.ContextVar('v', default=0)\n"
+
+// A run that does its setup only once must find that setup in each later run.
+func TestNoSetupIsUndoneWhileAGlobalRemembersIt(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	for name, c := range map[string]struct{ kind, setup, check string }{
+		"a variable":                   {"", "os.environ['MODE'] = 'a'", "'MODE' in os.environ"},
+		"a temporary file":             {"", "tempfile.mkdtemp()", "os.listdir(tempfile.gettempdir())"},
+		"a file":                       {"", "open('key', 'w').close()", "os.path.exists('key')"},
+		"the working directory":        {"", "os.chdir('/')", "os.getcwd() == '/'"},
+		"rounding":                     {"", "decimal.getcontext().prec = 3", "decimal.getcontext().prec == 3"},
+		"a new decimal context":        {"", "decimal.setcontext(decimal.Context(prec=3))", "decimal.getcontext().prec == 3"},
+		"a context variable":           {"", "v.set(1)", "v.get()"},
+		"a context variable of a task": {"async ", "v.set(1)", "v.get()"},
+		"a log handler":                {"", "logging.getLogger('a').addHandler(logging.StreamHandler())", "logging.getLogger('a').handlers"},
+		"a signal handler":             {"", "signal.signal(signal.SIGALRM, print)", "signal.getsignal(signal.SIGALRM) is print"},
+		"sys.path":                     {"", "sys.path.append('/more')", "'/more' in sys.path"},
+		"a task":                       {"async ", "asyncio.create_task(asyncio.sleep(999))", "len(asyncio.all_tasks()) > 1"},
+		"a task factory":               {"async ", "asyncio.get_running_loop().set_task_factory(None)", "not asyncio.get_running_loop().get_task_factory()"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := job(t, setupImports+"ready = False\n"+c.kind+execute("global ready\nif not ready: "+c.setup+"\nready = True\nreturn bool("+c.check+")"))
+			wantRun(t, r, j, "true", wire.ColdFirst)
+			wantRun(t, r, j, "true", wire.ColdSetup)
+		})
+	}
+}
+
+func TestWhereCodeMayRememberItsSetup(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	r := borrow(t)
+	for name, c := range map[string]struct {
+		first string // defines first(), which is true once
+		cold  wire.ColdReason
+	}{
+		"a set":                {"seen = set()\ndef first(): return not seen and not seen.add(1)", wire.ColdSetup},
+		"a nested dict":        {"s = {'a': {'new': True}}\ndef first(): return s['a'].pop('new', False)", wire.ColdSetup},
+		"a cache":              {"@functools.cache\ndef once(): pass\ndef first(): return once() or not once.cache_info().hits", wire.ColdSetup},
+		"a class":              {"class S: n = 0\ndef first():\n S.n += 1\n return S.n == 1", wire.ColdSetup},
+		"an object":            {"class S: n = 0\ns = S()\ndef first():\n s.n += 1\n return s.n == 1", wire.ColdSetup},
+		"a default argument":   {"def first(new=[True]): return new and new.pop()", wire.ColdSetup},
+		"a closure":            {"def make():\n new = [True]\n return lambda: new and new.pop()\nfirst = make()", wire.ColdSetup},
+		"nowhere":              {"table = list(range(999))\nclass S: pass\ns = S()\ndef first(): return s and table", ""},
+		"only in the file":     {"def first(): return not os.path.exists('key')", ""},
+		"a logger is no state": {"log = logging.getLogger('a')\ndef first(): return not log.debug('x')", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const body = "if first(): open('key', 'w').close()\nreturn os.path.exists('key')"
+			inFile := withFiles(t, "import os\n"+execute("from state import first\n"+body), map[string]string{"state.py": setupImports + c.first})
+			inFile.Function += "_file"
+
+			for _, j := range []*testRun{job(t, setupImports+c.first+"\n"+execute(body)), inFile} {
+				wantRun(t, r, j, "true", wire.ColdFirst)
+				wantRun(t, r, j, "true", c.cold)
+			}
+		})
+	}
+}
