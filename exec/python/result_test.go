@@ -52,6 +52,29 @@ func TestAResultGetsItsJSONForm(t *testing.T) {
 	}
 }
 
+func TestResultsAreConvertedWithAWarning(t *testing.T) {
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
+
+	for _, c := range []struct{ value, want, warning string }{
+		{`[1.5, float("nan")]`, `[1.5,null]`, "result[1]: nan is not JSON"},
+		{`{"x": float("-inf"), "y": (float("inf"),)}`, `{"x":null,"y":[null]}`, "result.x: -inf is not JSON"},
+		{`{"days": {date(2026, 12, 31): date(2027, 1, 1)}}`, `{"days":{"2026-12-31":"2027-01-01"}}`, "result.days: a key is a date"},
+		{`{2: 0, 1.5: 0, None: 0, True: 0, Decimal("0.10"): 0}`, `{"2":0,"1.5":0,"null":0,"true":0,"0.10":0}`, "result: a key is an int"},
+		{`{"day": date(2026, 12, 31)}`, `{"day":"2026-12-31"}`, ""},
+	} {
+		outcome, lines := run(t, r, jobFor("from datetime import date\nfrom decimal import Decimal\nreturn "+c.value))
+		if string(outcome.Result) != c.want {
+			t.Errorf("%s: got %s, want %s: %+v", c.value, outcome.Result, c.want, outcome.Error)
+		}
+
+		output := outputText(lines)
+		if c.warning == "" && len(lines) > 0 || c.warning != "" && !strings.Contains(output, "log|WARNING belfry: "+c.warning) {
+			t.Errorf("%s: got the output %q, want the warning %q", c.value, output, c.warning)
+		}
+	}
+}
+
 func TestResultsThatAreNotJSON(t *testing.T) {
 	t.Parallel()
 	r, jobFor := borrow(t), warmJobs(t)
@@ -60,9 +83,9 @@ func TestResultsThatAreNotJSON(t *testing.T) {
 		"a complex number":         {`return {"when at": 1j}`, `result["when at"]: a complex is not JSON`},
 		"a set":                    {`return {1, 2}`, "result: a set is not JSON"},
 		"bytes":                    {`return b"x"`, "result: a bytes is not JSON"},
-		"not a number":             {`return [float("nan")]`, "result[0]: nan is not JSON"},
-		"infinity":                 {`return {"x": float("-inf")}`, "result.x: -inf is not JSON"},
-		"a number key":             {`return {"a": {1: "x"}}`, "result.a: a key is an int, not a string"},
+		"a tuple key":              {`return {"a": {(1, 2): "x"}}`, "result.a: a key is a tuple, not a string"},
+		"keys that collide":        {`return {1: "x", "1": "y"}`, `two keys would both become "1"`},
+		"a set after NaN":          {`return [float("nan"), {1}]`, "result[1]: a set is not JSON"},
 		"a list that holds itself": {"a = []\na.append(a)\nreturn a", "nested deeper than 500 levels, or contains itself"},
 		"600 nested lists":         {"a = []\nfor _ in range(600): a = [a]\nreturn a", "nested deeper than 500 levels"},
 		"a lone surrogate":         {`return {"a": "\ud800"}`, "lone surrogate"},
@@ -87,7 +110,6 @@ func TestOnlyAResultThatCannotBeStoredIsFinal(t *testing.T) {
 	r, jobFor := borrow(t), warmJobs(t)
 	for body, final := range map[string]bool{
 		`return {1.5}`:         true,
-		`return float("nan")`:  true,
 		`return object()`:      true,
 		`return "x" * 300_000`: true,
 		"class D(dict):\n    def items(self): return [('a', 1)] * 2\nreturn D(a=1)":  true,

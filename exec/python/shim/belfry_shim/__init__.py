@@ -12,6 +12,12 @@ serve            a worker: one run or check after the other
 channel          the messages between the runtime and a worker
 files            the files of a function: written, imported, the same for each run
 function         the code of a function: loaded once, called for each run
+resetting        how a worker lives by default: the process is reset, and an exception ends it
+keeping          how it lives with keep_worker: nothing is undone
+kept_threads     to which run the threads of such a worker belong
+room             notices when such a worker nears a limit
+cleanup          would a wait skip a finally or a with?
+last_stacks      where the code hangs when it is killed
 enclosed         would the code notice an exception?
 outcome          an exception as type, message, traceback
 hints            what to do about errors that come from sandboxes

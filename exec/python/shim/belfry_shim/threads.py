@@ -79,7 +79,7 @@ class Threads:
         if _thread._count() > self._most or not all(job.done() for job in self._jobs.copy()):
             return False
 
-        return all(self._is_of_library(thread) for thread in _others() if not _finish_work(thread))
+        return all(self._is_of_library(thread) for thread in _others() if not finish_work(thread))
 
     def end_run(self) -> bool:
         """Moves the threads of libraries to the background. Returns False if the worker must end."""
@@ -88,7 +88,7 @@ class Threads:
         if not self.may_stay():
             return False
 
-        staying = [thread for thread in _others() if not _finish_work(thread)]
+        staying = [thread for thread in _others() if not finish_work(thread)]
         self._job_takers.update(filter(_waits_for_job, set(staying).difference(self._job_takers)))
         if any(thread in self._step_users and thread not in self._job_takers for thread in staying):
             return False  # it could use no steps in the next run
@@ -151,7 +151,7 @@ def _waits_for_job(thread: Thread) -> bool:
     return any(frame.f_code is Queue.get.__code__ for frame in stack(top))
 
 
-def _finish_work(thread: Thread) -> bool:
+def finish_work(thread: Thread) -> bool:
     """Lets a writer of logs catch up. Returns whether the thread now waits for work that only a later run gives it."""
     if thread in getattr(pools, "_threads_queues"):
         return True

@@ -1,0 +1,95 @@
+package python_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// The sum holds the GIL, and checks for no signal.
+func TestATimeoutInsideCShowsWhereTheCodeHung(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	r := open(t, python.Config{Secrets: map[string]string{"KEY": "hunter2_hunter2"}})
+	j := job(t, `import threading
+def hunter2_hunter2():
+    return sum(range(10 ** 13))
+def helper(begun):
+    with begun:
+        begun.notify()
+        begun.wait()
+def execute(current_user, **kwargs):
+    if kwargs:
+        with (begun := threading.Condition()):
+            threading.Thread(target=helper, args=[begun]).start()
+            begun.wait()
+        hunter2_hunter2()
+`)
+	j.Env = []string{"KEY"}
+	j.KillAfterMS = 100
+	completed(t, r, j, new(any)) // starts the worker, so that the timeout counts for the code alone
+
+	j.Data = jsontext.Value(`{"hang":true}`)
+	j.TimeoutMS = 2000
+	outcome, lines := run(t, r, j)
+
+	want := `Traceback (most recent call last):
+  File "<function send mail v1>", line 13, in execute
+  File "<function send mail v1>", line 3, in ***
+
+Another thread (most recent call last):
+  File "<function send mail v1>", line 7, in helper
+`
+	if outcome.Kind != wire.TimedOut || outcome.Stopped != wire.StoppedKilled || !strings.HasPrefix(outcome.Error.Traceback, want) || len(lines) > 0 {
+		t.Errorf("got %s, %s, %+v and the output %q, want a killed run with the traceback\n%s", outcome.Kind, outcome.Stopped, outcome.Error, outputText(lines), want)
+	}
+}
+
+// cancelOnceBegun runs a body inside a try with this finally. It cancels the run when that has begun.
+func cancelOnceBegun(t *testing.T, finally string, do exec.Callbacks) (outcome wire.Outcome, output []string) {
+	t.Helper()
+	r := open(t, python.Config{StopMax: 1})
+	j := job(t, execute("import time, valstorm\ntry:\n    print('begun')\n    time.sleep(1000)\nfinally:\n    "+finally))
+	j.KillAfterMS = 2 * wait.Timeout.Milliseconds()
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	do.Log = func(line wire.LogLine) {
+		output = append(output, line.Text)
+		cancel()
+	}
+
+	outcome = r.Run(ctx, &j.RunSpec, do)
+	return outcome, output
+}
+
+func TestCodeMayCleanUpAndScheduleUntilKillAfter(t *testing.T) {
+	t.Parallel()
+	schedule := func(ctx context.Context, _ wire.Item) (wire.CallbackResult, error) {
+		return wire.CallbackResult{ID: "sci_1", RunDateTime: "2026-03-01T12:00:00.000Z"}, ctx.Err()
+	}
+
+	outcome, output := cancelOnceBegun(t, "time.sleep(0.1); valstorm.schedule('f', after=1); print('cleaned up')", exec.Callbacks{Schedule: schedule})
+	if outcome.Kind != wire.Canceled || outcome.Stopped != wire.StoppedAsked || len(output) != 2 {
+		t.Errorf("got %s, %s and the output %q, want a canceled run that has cleaned up", outcome.Kind, outcome.Stopped, output)
+	}
+}
+
+func TestAStoppingExecutorDoesNotWaitForKillAfter(t *testing.T) {
+	t.Parallel()
+	over := make(chan struct{})
+	close(over)
+
+	outcome, _ := cancelOnceBegun(t, "time.sleep(10)", exec.Callbacks{GraceOver: over})
+	if outcome.Stopped != wire.StoppedKilled {
+		t.Errorf("got %s, %s, want a killed run", outcome.Kind, outcome.Stopped)
+	}
+}
