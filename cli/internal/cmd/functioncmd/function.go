@@ -50,7 +50,7 @@ func bindForm(form *crud.Form) *formOptions {
 
 	form.Parse("code", bind.StringFlag("file", "the `FILE` with the code; - for standard input"), opts.readCode)
 	form.Parse("lock", bind.StringFlag("lock", "the `FILE` with the exact versions of its packages; '' for the newest ones (default: Belfry keeps or makes one)"), readLock)
-	form.Parse("env", bind.StringsFlag("env", "`NAME` of a secret or an executor's variable that the code gets in its environment; repeat it for more; '' for none"),
+	form.Parse("env", bind.StringsFlag("env", "`NAME` of a secret or a variable that the code gets in its environment, 'NAME?' if it is optional, or 'PREFIX*'; repeat it for more; '' for none"),
 		func(v bind.Value) (any, error) { return v.Names(), nil })
 	return opts
 }

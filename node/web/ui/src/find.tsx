@@ -14,7 +14,7 @@ const places: [name: string, address: string, needs?: string][] = [
   ["New limit", "/limits?new=1", "limit.create"], ["New calendar", "/calendars?new=1", "calendar.create"],
   ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Webhooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
   ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit log", "/audit", "audit.events"], ["Cluster", "/cluster"], ["Users", "/users"],
-  ["Limits", "/limits"], ["Calendars", "/calendars"], ["Secrets", "/secrets", "secret.list"],
+  ["Limits", "/limits"], ["Calendars", "/calendars"], ["Secrets", "/secrets", "secret.list"], ["Variables", "/secrets", "variable.list"],
 ]
 const each = 6 // results of one kind
 

@@ -1,11 +1,13 @@
-// The stored secrets, and the names that still need a value.
+// The stored secrets and variables, and the names that still need a value.
 import { ask } from "../api"
 import { Search } from "../list"
 import { useAnswer } from "../live"
-import { Action, askFirst, count, Empty, RefLink, say, When } from "../parts"
+import { Action, askFirst, count, Empty, say, When } from "../parts"
 import type { Secret, Secrets as SecretList } from "../records"
 import { place } from "../route"
 import { askNewSecret, whoCanRead } from "./secret-form"
+import { UsedBy, usersOf } from "./used-by"
+import { VariableList } from "./variable-list"
 import { fileWins, Problems, SetValue, useVariables } from "./variables"
 
 export function Secrets() {
@@ -22,7 +24,7 @@ export function Secrets() {
       <Search label="Name" />
       <Action needs="secret.set" main shortcut="n" act={() => askNewSecret()}>New secret</Action>
     </div>
-    <p>A function gets the secrets that its settings name. <b>{whoCanRead}</b></p>
+    <p>A function gets the secrets and variables that its settings name. <b>{whoCanRead}</b></p>
     <Problems variables={checked?.variables.filter(fits)} named />
     {!!checked?.more && <p class="soft">Warnings may be missing for {count(checked.more, "name")}: see the pages of their functions.</p>}
     <div class="sheet">
@@ -33,6 +35,7 @@ export function Secrets() {
         </table>
         : <Empty answer={answer} what="secrets">{sought ? "No secret has this in its name." : "A secret is an API key or a password for a function or a webhook. There is none yet."}</Empty>}
     </div>
+    <VariableList sought={sought} inFiles={inFiles} />
   </>
 }
 
@@ -43,21 +46,13 @@ function Row({ secret, inFile }: { secret: Secret; inFile: boolean }) {
       {secret.unreadable && <div class="bad">Belfry cannot decrypt it: set it again.</div>}
       {inFile && <div class="bad">{fileWins}</div>}
     </td>
-    <td data-label="used by"><UsedBy secret={secret} /></td>
+    <td data-label="used by"><UsedBy of={secret} /></td>
     <td><When at={secret.modified_date} /> <small>by {secret.modified_by}</small></td>
     <td><div class="buttons">
       <SetValue name={secret.name} stored={!secret.unreadable} />
       <Action needs="secret.delete" danger label={`Delete ${secret.name}`} act={() => askDelete(secret)}>Delete…</Action>
     </div></td>
   </tr>
-}
-
-const usersOf = ({ functions = [], hooks = [] }: Secret) => [...functions, ...hooks]
-
-function UsedBy({ secret }: { secret: Secret }) {
-  const users = usersOf(secret)
-  if (!users.length) return <span class="soft">nothing</span>
-  return <>{users.map((user, n) => <>{n > 0 && ", "}<RefLink to={user} /></>)}{!!secret.more_users && ` and ${secret.more_users} more`}</>
 }
 
 function askDelete(secret: Secret): void {
@@ -69,6 +64,6 @@ function askDelete(secret: Secret): void {
   askFirst({
     manual: "secrets",
     title: `Delete ${secret.name}?`, yes: force ? "Delete it anyway" : "Delete", no: "Keep it", danger: true, act,
-    says: <>{force && <>It is used by <UsedBy secret={secret} />. Without a value, runs and deliveries fail. </>}You cannot get its value back.</>,
+    says: <>{force && <>It is used by <UsedBy of={secret} />. Runs and deliveries that need it fail. </>}You cannot get its value back.</>,
   })
 }

@@ -4,6 +4,7 @@ import { ApiError, ask, failure, type Func } from "../api"
 import { Action, Field } from "../parts"
 import { may } from "../session"
 import { askNewSecret } from "./secret-form"
+import { askNewVariable } from "./variable-form"
 import { Sources, useVariables } from "./variables"
 
 /** The entries of the field. NAME=value is one entry, also with quotes, commas, or spaces around the sign. */
@@ -23,13 +24,16 @@ function addAndSave(field: HTMLInputElement, name: string): void {
 
 export function EnvField({ f, field, error }: { f: Func; field: RefObject<HTMLInputElement | null>; error?: ApiError }) {
   const variables = useVariables({ id: f.id }).value?.variables
-  const add = () => askNewSecret({ says: `This also saves the settings of ${f.name}.`, stored: name => addAndSave(field.current!, name) })
+  const adding = { says: `This also saves the settings of ${f.name}.`, stored: (name: string) => addAndSave(field.current!, name) }
   return <div class="later">
-    <Field label="Secrets and variables" name="env" error={error} hint="Their names, with spaces between them. The code finds the values in os.environ.">
+    <Field label="Secrets and variables" name="env" error={error} hint="Their names, with spaces between them. DEBUG? is optional, and SHOP_* gives all that begin with SHOP_. The code finds the values in os.environ.">
       <input ref={field} name="env" class="mono" autocomplete="off" spellcheck={false} defaultValue={(f.env ?? []).join(" ")} />
     </Field>
     <Sources variables={variables} />
-    <p class="buttons"><Action needs="secret.set" act={add}>Add a secret…</Action></p>
+    <p class="buttons">
+      <Action needs="secret.set" act={() => askNewSecret(adding)}>Add a secret…</Action>
+      <Action needs="variable.set" act={() => askNewVariable(adding)}>Add a variable…</Action>
+    </p>
   </div>
 }
 

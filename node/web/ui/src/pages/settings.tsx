@@ -55,7 +55,7 @@ export function Settings({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const [open, setOpen] = useState(() => sessionStorage.getItem(draftOf(f)) !== null)
   return <div class="sheet pad later">
     <details open={open} onToggle={event => setOpen(event.currentTarget.open)}>
-      <summary>Settings <small>{f.timeout} at most, {f.memory_limit}, {count(f.retry.max_attempts, "attempt")}, pool {f.pool}, {f.env?.length ? count(f.env.length, "secret") : "no secrets"}</small></summary>
+      <summary>Settings <small>{f.timeout} at most, {f.memory_limit}, {count(f.retry.max_attempts, "attempt")}, pool {f.pool}, {f.env?.length ? count(f.env.length, "variable") : "no variables"}</small></summary>
       {open && <SettingsForm f={f} saved={saved} />}
       <p class="buttons"><Action danger act={() => askToDelete("function", f, "Its versions and runs stay in the audit log. This works only if no active schedule and no unfinished item uses it.")}>Delete {f.name}…</Action></p>
     </details>

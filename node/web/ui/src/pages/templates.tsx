@@ -36,7 +36,7 @@ const examples: Record<string, string> = {
 
 /** A field for each secret of a template that has no value yet. */
 function SecretFields({ template }: { template: Template }) {
-  const missing = useVariables({ names: template.env }).value?.variables.filter(v => !v.stored && !v.in_file)
+  const missing = useVariables({ names: template.env }).value?.variables.filter(v => !v.stored && !v.plain && !v.in_file)
   if (!missing?.length) return null
 
   return <>
