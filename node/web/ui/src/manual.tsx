@@ -40,6 +40,7 @@ export type ManualPage =
   | "secrets"
   | "sso#link-an-identity-to-an-existing-user"
   | "steps#inspect-and-control-a-run"
+  | "variables"
   | "webhooks"
   | "webhooks#replace-a-leaked-or-lost-url"
   | "workers#reload-workers"

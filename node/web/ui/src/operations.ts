@@ -34,6 +34,7 @@ export const reads: ReadonlySet<string> = new Set([
   "calendar.count",
   "secret.list",
   "secret.check",
+  "variable.list",
   "automation.get",
   "automation.list",
   "automation.count",

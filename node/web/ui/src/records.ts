@@ -271,7 +271,7 @@ export interface Function extends Meta {
   file_size_limit: string
   /** how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB` */
   output_limit: string
-  /** the names of the environment variables that the code gets: stored secrets, or variables of the executor */
+  /** the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*` */
   env: string[]
   /** the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots */
   slots?: number
@@ -1050,6 +1050,23 @@ export interface StepWait {
   by?: string[]
 }
 
+export interface StoredVariable {
+  name: string
+  value: string
+  created_date: string
+  created_by: string
+  modified_date: string
+  modified_by: string
+  overridden?: boolean
+  functions?: Ref[]
+  more_users?: number
+  note?: string
+}
+
+export interface StoredVariables {
+  variables: StoredVariable[]
+}
+
 export interface StreamStatus {
   messages: number
   bytes: number
@@ -1289,6 +1306,7 @@ export interface UserWork {
 export interface Variable {
   name: string
   stored?: boolean
+  plain?: boolean
   in_file?: boolean
   problem?: string
   affects?: Ref

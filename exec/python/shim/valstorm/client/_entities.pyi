@@ -56,7 +56,7 @@ class FunctionOperations:
             file_limit: the most open files of each process
             file_size_limit: the largest file that a run may write; `0B` for no limit
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
-            env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
+            env: the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`
             slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
@@ -161,7 +161,7 @@ class FunctionOperations:
             file_limit: the most open files of each process
             file_size_limit: the largest file that a run may write; `0B` for no limit
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
-            env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
+            env: the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`
             slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
@@ -1574,6 +1574,44 @@ class SecretOperations:
             force: deletes the secret although functions or webhooks name it
         """
 
+class VariableOperations:
+    def set(
+        self, *,
+        name: _String,
+        value: _String,
+        force: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> StoredVariable:
+        """Stores a plain variable, for the functions that name it.
+
+        Args:
+            name: the name of an environment variable in capitals, such as SHOP_URL
+            value: a string without a zero byte, which may be empty; the audit log keeps it in plain text
+            force: stores the variable although a secret has this name. The secret wins until it is deleted
+        """
+    def list(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> StoredVariables:
+        """Lists the variables with their values.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+        """
+    def delete(
+        self, *,
+        name: _String,
+        force: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Deleted:
+        """Deletes a variable.
+
+        Args:
+            name: the name of the variable
+            force: deletes the variable although functions need it
+        """
+
 class AutomationOperations:
     def create(
         self, id: _String | None = ..., *,
@@ -2662,6 +2700,7 @@ class Entities:
     limit: LimitOperations
     calendar: CalendarOperations
     secret: SecretOperations
+    variable: VariableOperations
     automation: AutomationOperations
     user: UserOperations
     run: RunOperations
@@ -2928,7 +2967,7 @@ class AsyncFunctionOperations:
             file_limit: the most open files of each process
             file_size_limit: the largest file that a run may write; `0B` for no limit
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
-            env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
+            env: the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`
             slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
@@ -3033,7 +3072,7 @@ class AsyncFunctionOperations:
             file_limit: the most open files of each process
             file_size_limit: the largest file that a run may write; `0B` for no limit
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
-            env: the names of the environment variables that the code gets: stored secrets, or variables of the executor
+            env: the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`
             slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
@@ -4446,6 +4485,44 @@ class AsyncSecretOperations:
             force: deletes the secret although functions or webhooks name it
         """
 
+class AsyncVariableOperations:
+    async def set(
+        self, *,
+        name: _String,
+        value: _String,
+        force: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> StoredVariable:
+        """Stores a plain variable, for the functions that name it.
+
+        Args:
+            name: the name of an environment variable in capitals, such as SHOP_URL
+            value: a string without a zero byte, which may be empty; the audit log keeps it in plain text
+            force: stores the variable although a secret has this name. The secret wins until it is deleted
+        """
+    async def list(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> StoredVariables:
+        """Lists the variables with their values.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+        """
+    async def delete(
+        self, *,
+        name: _String,
+        force: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Deleted:
+        """Deletes a variable.
+
+        Args:
+            name: the name of the variable
+            force: deletes the variable although functions need it
+        """
+
 class AsyncAutomationOperations:
     async def create(
         self, id: _String | None = ..., *,
@@ -5534,6 +5611,7 @@ class AsyncEntities:
     limit: AsyncLimitOperations
     calendar: AsyncCalendarOperations
     secret: AsyncSecretOperations
+    variable: AsyncVariableOperations
     automation: AsyncAutomationOperations
     user: AsyncUserOperations
     run: AsyncRunOperations

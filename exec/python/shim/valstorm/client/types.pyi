@@ -780,7 +780,7 @@ class Function(TypedDict):
     output_limit: str
     """how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`"""
     env: list[str]
-    """the names of the environment variables that the code gets: stored secrets, or variables of the executor"""
+    """the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`"""
     slots: NotRequired[int]
     """the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots"""
     keep_worker: NotRequired[bool]
@@ -833,7 +833,7 @@ class FunctionTemplate(TypedDict):
     code: str
     """its Python code"""
     env: list[str]
-    """the names of the variables that the code needs"""
+    """the variables that the code gets: NAME, NAME? if it is optional, or PREFIX*"""
     retry: RetryInput
     """how it retries failed attempts"""
     test: dict[str, Any]
@@ -2476,6 +2476,34 @@ class StepWait(_StepWaitKeywords):
     by: NotRequired[list[str]]
     """the ids of the users whose signals end the wait; each may have `{{ expressions }}`"""
 
+class StoredVariable(TypedDict):
+    """StoredVariable is a plain setting for functions. Belfry neither encrypts nor masks it."""
+    name: str
+    """the name of the variable"""
+    value: str
+    """its value"""
+    created_date: str
+    """when it was first set"""
+    created_by: str
+    """the id of the user who first set it"""
+    modified_date: str
+    """when it was last changed"""
+    modified_by: str
+    """the id of the user who last changed it"""
+    overridden: NotRequired[bool]
+    """true if a secret has the same name, so functions get the secret's value"""
+    functions: NotRequired[list[Ref]]
+    """have the name in their env, or a pattern that matches it. A long list is shortened, and `more_users` counts the rest"""
+    more_users: NotRequired[int]
+    """`functions` have the name in their env, or a pattern that matches it. A long list is shortened, and `more_users` counts the rest"""
+    note: NotRequired[str]
+    """warns, in the response of variable.set, of a value that looks like an API key"""
+
+class StoredVariables(TypedDict):
+    """StoredVariables is the response of variable.list, whose request is `secret.list`."""
+    variables: list[StoredVariable]
+    """all stored variables, sorted by name"""
+
 class StreamStatus(TypedDict):
     """StreamStatus is the status of the event stream."""
     messages: int
@@ -2956,15 +2984,17 @@ class UserWork(TypedDict):
 class Variable(TypedDict):
     """Variable says where a name that functions or webhooks use gets its value."""
     name: str
-    """the name of the variable"""
+    """the name of the variable, or a pattern that matches nothing"""
     stored: NotRequired[bool]
     """a stored secret has this name, and Belfry can decrypt it"""
+    plain: NotRequired[bool]
+    """true if a stored variable has this name. A stored secret wins over it"""
     in_file: NotRequired[bool]
     """true if a file of an executor has the name, or for a webhook a file of the leader. That value wins"""
     problem: NotRequired[str]
-    """says why runs or deliveries fail, and `affects` names the first function or webhook of which that is true"""
+    """says why runs or deliveries fail, or that a pattern matches nothing. `affects` names the first function or webhook of which that is true"""
     affects: NotRequired[Ref]
-    """`problem` says why runs or deliveries fail, and `affects` names the first function or webhook of which that is true"""
+    """`problem` says why runs or deliveries fail, or that a pattern matches nothing. `affects` names the first function or webhook of which that is true"""
 
 class Variables(TypedDict):
     """Variables is the response of secret.check. Those with a problem come first, and then they are sorted by name."""

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-FJAQ3RJT.js";import"./chunk-KXSPQ5V5.js";import"./chunk-MDBL6D4W.js";import"./chunk-6F6XNP3X.js";import"./chunk-X6WFEKOO.js";import"./chunk-LZUGJAMN.js";import"./chunk-WFRB2EKV.js";import"./chunk-42NKHF6A.js";import"./chunk-EDSO6CUV.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-LEF6XHYK.js";

@@ -1,1 +1,0 @@
-import"./chunk-EDSO6CUV.js";

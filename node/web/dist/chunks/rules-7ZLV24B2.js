@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-ADKWG6LZ.js";import"./chunk-5LG2NBSF.js";import"./chunk-QETAAI2M.js";import"./chunk-WOE2D2GG.js";import"./chunk-LZUGJAMN.js";import"./chunk-WFRB2EKV.js";import"./chunk-42NKHF6A.js";import"./chunk-EDSO6CUV.js";export{r as Rules,m as counted};

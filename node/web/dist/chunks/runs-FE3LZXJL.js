@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-7LFNHCJ4.js";import"./chunk-MDBL6D4W.js";import"./chunk-6F6XNP3X.js";import"./chunk-WFRB2EKV.js";import"./chunk-42NKHF6A.js";import"./chunk-EDSO6CUV.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-TNRHFYYN.js";import"./chunk-6F6XNP3X.js";import"./chunk-FGOFVAUG.js";import"./chunk-USXG5MZC.js";import"./chunk-DDGJ5LTZ.js";import"./chunk-LZUGJAMN.js";import"./chunk-ZAK33U6O.js";import"./chunk-WFRB2EKV.js";import"./chunk-42NKHF6A.js";import"./chunk-EDSO6CUV.js";export{r as Schedules,m as Words};
