@@ -1,5 +1,7 @@
 """Notices files and connections that a run has left open."""
 
+from __future__ import annotations
+
 import _socket
 import fcntl
 import os
