@@ -78,6 +78,9 @@ func (e *Event) ofJobRoles() bool {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
+	if e.hasCiphertext() {
+		return LevelMasks
+	}
 	if d, ok := e.Data.(*RunCreated); ok && d.Draft != nil {
 		return levelDrafts
 	}

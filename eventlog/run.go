@@ -179,6 +179,7 @@ type Completed struct {
 	RunAttempt
 	Ended
 	Result jsontext.Value `json:"result"`
+	Masks  Masks          `json:"masks,omitzero"` // of Result
 }
 
 // Failed ends an item or a run whose last attempt failed.

@@ -45,11 +45,13 @@ type RunStep struct {
 	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"`
 	// InPlaceOf has the approvers that the code named, if a stand-in has answered for them after a hand-over.
 	InPlaceOf []string `json:"in_place_of,omitzero" cbor:"in_place_of,omitempty"`
+	// Masks are those of Result. Only events have them.
+	Masks Masks `json:"masks,omitzero" cbor:"masks,omitempty"`
 }
 
 // Size is about how many bytes the step takes in the message that lets its run go on.
 func (s *RunStep) Size() int {
-	size := textSize(s.Name) + len(s.Result)
+	size := textSize(s.Name) + len(s.Result) + s.Masks.Size()
 	if s.Error != nil {
 		size += textSize(s.Error.Type) + textSize(s.Error.Message)
 	}
@@ -138,7 +140,8 @@ type Calls struct {
 type Call struct {
 	Data   jsontext.Value `json:"data,omitzero"`
 	Result jsontext.Value `json:"result,omitzero"`
-	Kept   string         `json:"mark,omitzero"` // in place of Data: its Mark
+	Masks  Masks          `json:"masks,omitzero" cbor:"masks,omitempty"` // of Result
+	Kept   string         `json:"mark,omitzero"`                         // in place of Data: its Mark
 	// Run has done this call for the run that this one repeats, without a result. The new run keeps its finished work.
 	Run string `json:"run,omitzero" cbor:"run,omitempty"`
 }

@@ -2,6 +2,7 @@ package projection
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -24,6 +25,9 @@ type Calls struct {
 	// Marks and Runs have an entry for each call, for a rerun: see Kept. Rows that an earlier release has restated have none.
 	Marks []string `json:"marks" cbor:"55,keyasint,omitempty"`
 	Runs  []string `json:"runs" cbor:"56,keyasint,omitempty"`
+
+	// Masks are those of Results as a list. An event replaces them.
+	Masks eventlog.Masks `json:"masks,omitzero" cbor:"70,keyasint,omitempty"`
 }
 
 const (
@@ -38,6 +42,8 @@ func newCalls(asked *eventlog.Calls) *Calls {
 	for n, call := range asked.List {
 		c.Marks = append(c.Marks, call.Mark())
 		c.Runs = append(c.Runs, call.Run)
+		c.Masks = append(c.Masks, call.Masks.InList(n)...)
+		c.Bytes += call.Masks.Size()
 
 		if c.Results[n], c.Bytes = call.Result, c.Bytes+len(call.Result); call.Result == nil {
 			c.Results[n] = jsontext.Value("null")
@@ -63,8 +69,10 @@ func (c *Calls) ended(index int, e *eventlog.Event) {
 	failure := eventlog.CallFailure{Index: index}
 	switch d := e.Data.(type) {
 	case *eventlog.Completed:
-		if c.Bytes += len(d.Result); c.Bytes <= CallBytesMax {
+		c.Bytes += len(d.Result) + d.Masks.Size()
+		if c.Bytes <= CallBytesMax {
 			c.Results[index] = d.Result
+			c.Masks = append(slices.Clip(c.Masks), d.Masks.InList(index)...)
 			c.setRun(index, "")
 		}
 		return

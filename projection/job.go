@@ -185,6 +185,7 @@ type Execution struct {
 	Ended  eventlog.Ended  `json:"ended" cbor:"12,keyasint,omitempty"`
 	Error  *eventlog.Error `json:"error" cbor:"13,keyasint,omitempty"`
 	Result jsontext.Value  `json:"result" cbor:"14,keyasint,omitempty"`
+	Masks  eventlog.Masks  `json:"masks,omitzero" cbor:"70,keyasint,omitempty"` // of Result
 }
 
 // RunID is the id of the job's run.
@@ -315,6 +316,7 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.Status = Completed
 		job.ended(d.Ended, nil)
 		job.run().Result = d.Result
+		job.run().Masks = d.Masks
 	case *eventlog.Failed:
 		job.Status, job.Failure = Failed, failureOf(&d.Error)
 		job.ended(d.Ended, &d.Error)

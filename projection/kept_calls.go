@@ -12,6 +12,7 @@ func (c *Calls) Kept(step string) *eventlog.KeptCalls {
 		return nil
 	}
 
+	masks := c.Masks.ByElement()
 	kept := &eventlog.KeptCalls{Step: step, Target: c.Asked.Function.ID + c.Asked.Automation.ID}
 	for n, mark := range c.Marks {
 		call := eventlog.Call{Kept: mark, Run: c.Runs[n]}
@@ -19,6 +20,7 @@ func (c *Calls) Kept(step string) *eventlog.KeptCalls {
 		isLeftToStart := n >= c.Next && n < len(c.Asked.List) && c.Asked.List[n].Result == nil
 		if call.Run == "" && !isLeftToStart {
 			call.Result = c.Results[n]
+			call.Masks = masks[n]
 		}
 
 		kept.List = append(kept.List, call)

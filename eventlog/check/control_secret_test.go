@@ -11,7 +11,17 @@ func secretControls() []control {
 		}
 	}
 
+	masked := func(result, ciphertext string) func(*validLog) {
+		return func(g *validLog) {
+			step := g.addSteps().named["one"]
+			step.data["result"] = result
+			step.data["masks"] = []fields{{"secrets": []string{"KEY"}, "key_id": "k", "ciphertext": ciphertext}}
+		}
+	}
+
 	return []control{
+		{"E1", "a true result in plain text", masked("***", "password")},
+		{"E1", "a mask beside a result that is not masked", masked("password", valid)},
 		{"E1", "a value in plain text", created("KEY", "k", "password")},
 		{"E1", "a value without the id of its key", created("KEY", "", valid)},
 		{"E1", "a secret under the id of another one", created("OTHER", "k", valid)},

@@ -146,6 +146,7 @@
 // Of secrets, judged by Commit:
 //
 //	E1  Each value has the form of a ciphertext, and names its key. The id follows from the name.
+//	    The same holds for the mask of a result, which names its secrets and may be without a ciphertext.
 //
 // Of history, judged by Commit:
 //

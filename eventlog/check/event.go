@@ -139,6 +139,7 @@ type Facts struct {
 	Signal    string          `json:"signal"`
 	Skipped   bool            `json:"skipped"`
 	Result    json.RawMessage `json:"result"`
+	Masks     []mask          `json:"masks"`
 	Error     *struct{}       `json:"error"`
 	PassedOn  *PassedOn       `json:"passed_on"`
 	Waiting   *Wait           `json:"waiting"`

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"bytes"
 	"encoding/base64"
 	"strings"
 )
@@ -21,8 +22,32 @@ func judgeSecret(e *Event, findings *Findings) {
 		return
 	}
 
-	raw, err := base64.StdEncoding.DecodeString(e.Data.Ciphertext)
-	if err != nil || e.Data.KeyID == "" || len(raw) < ciphertextBlock || len(raw)%ciphertextBlock != ciphertextOverhead {
+	if !isCiphertext(e.Data.KeyID, e.Data.Ciphertext) {
 		findings.fail("E1", e.place(), "secret %s gets a value at %d that is not a ciphertext with the id of its key", e.Subject, e.Seq)
 	}
+}
+
+// mask says that a result has *** in place of secrets.
+type mask struct {
+	Secrets    []string `json:"secrets"`
+	KeyID      string   `json:"key_id"`
+	Ciphertext string   `json:"ciphertext"`
+}
+
+// judgeMasks judges E1 of the result of a run or a step. A mask has neither a key nor a ciphertext if the true result is lost.
+func judgeMasks(e *Event, findings *Findings) {
+	for _, m := range e.Data.Masks {
+		isLost := m.KeyID == "" && m.Ciphertext == ""
+		switch {
+		case len(m.Secrets) == 0 || !bytes.Contains(e.Data.Result, []byte("***")):
+			findings.fail("E1", e.place(), "%s has a mask at %d without a secret or a masked result", e.Subject, e.Seq)
+		case !isLost && !isCiphertext(m.KeyID, m.Ciphertext):
+			findings.fail("E1", e.place(), "%s has a mask at %d that is not a ciphertext with the id of its key", e.Subject, e.Seq)
+		}
+	}
+}
+
+func isCiphertext(keyID, encoded string) bool {
+	raw, err := base64.StdEncoding.DecodeString(encoded)
+	return err == nil && keyID != "" && len(raw) >= ciphertextBlock && len(raw)%ciphertextBlock == ciphertextOverhead
 }

@@ -179,6 +179,7 @@ func (v *Verdict) event(e *Event) {
 	switch e.Entity {
 	case "item", "run":
 		ledBy = v.job(e, effect)
+		judgeMasks(e, v.Findings)
 	case "trigger":
 		if rewound := v.schedules.event(e); rewound {
 			v.Last = e.Time // the times in between have not come yet

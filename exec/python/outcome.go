@@ -129,7 +129,7 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 		o = failed(errorNotJSON, "the result is no JSON that can be stored: an object may have a key twice")
 		o.Final = true
 	default:
-		o = wire.Outcome{Kind: wire.Completed, Result: answer.Result}
+		o = wire.Outcome{Kind: wire.Completed, Result: answer.Result, Unmasked: answer.Unmasked}
 	}
 	o.Signaled = answer.Signaled
 	return o

@@ -28,44 +28,54 @@ type mask struct {
 	longest int // the most bytes that a secret can take when it is encoded
 }
 
-// secret is a text to find, and the variable that it comes from.
-type secret struct{ variable, text string }
+// secret is a text to find.
+type secret struct {
+	text string
+	origin
+}
 
-// newMask makes a mask for the values of these variables. In a value of several lines, each line is a
-// secret, too.
+// origin is the variable that a secret comes from, and its text before any encoding.
+type origin struct{ variable, plain string }
+
+// newMask makes a mask for the values of these variables.
 func newMask(variables map[string]string) (m mask) {
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
-		value := variables[name]
-		// People write a value of several lines, such as a key, in one line with \n.
-		for _, text := range append(strings.Split(strings.ReplaceAll(value, `\n`, "\n"), "\n"), value) {
-			text = strings.TrimSpace(text)
-			if len(text) < secretBytesMin || strings.EqualFold(text, "true") || strings.EqualFold(text, "false") {
-				continue
-			}
-			m.addForms(name, text)
-		}
+		m.addValue(name, variables[name])
 	}
 	return m
 }
 
+// addValue adds the value of a variable. In a value of several lines, each line is a secret, too.
+func (m *mask) addValue(name, value string) {
+	// People write a value of several lines, such as a key, in one line with \n.
+	for _, text := range append(strings.Split(strings.ReplaceAll(value, `\n`, "\n"), "\n"), value) {
+		text = strings.TrimSpace(text)
+		if len(text) < secretBytesMin || strings.EqualFold(text, "true") || strings.EqualFold(text, "false") {
+			continue
+		}
+		m.addForms(name, text)
+	}
+}
+
 // addForms adds a text, and the forms of it that search cannot decode.
 func (m *mask) addForms(name, text string) {
+	from := origin{name, text}
 	m.longest = max(m.longest, encodedTimesMax*len(text))
 	for _, text := range []string{text, inLatin1(text)} {
 		if len(text) < secretBytesMin {
 			continue
 		}
-		m.add(name, text)
-		m.add(name, strings.ReplaceAll(text, " ", "+")) // as in URLs
+		m.add(from, text)
+		m.add(from, strings.ReplaceAll(text, " ", "+")) // as in URLs
 		for _, part := range inBase64(text) {
-			m.add(name, part)
+			m.add(from, part)
 		}
 	}
 }
 
-func (m *mask) add(variable, text string) {
+func (m *mask) add(from origin, text string) {
 	if !slices.ContainsFunc(m.secrets, func(s secret) bool { return s.text == text }) {
-		m.secrets = append(m.secrets, secret{variable, text})
+		m.secrets = append(m.secrets, secret{text, from})
 	}
 }
 
@@ -153,7 +163,7 @@ func (m mask) variables(s string) string {
 // place is where a secret was found.
 type place struct {
 	from, to int
-	variable string
+	origin
 }
 
 // find returns the places of all secrets, from the beginning of the text to its end.
@@ -176,7 +186,7 @@ func (m mask) search(v view, deeper int, found *[]place) {
 				break
 			}
 			at += next
-			*found = append(*found, place{v.origin(at), v.origin(at + len(s.text)), s.variable})
+			*found = append(*found, place{v.origin(at), v.origin(at + len(s.text)), s.origin})
 		}
 	}
 	if deeper == 0 {

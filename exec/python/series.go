@@ -97,6 +97,7 @@ func (s *series) advance(c *call, o wire.Outcome) bool {
 	ctx, do := s.queue.Next(o)
 	*c = newCall(ctx, s.further[s.place], do)
 	s.place++
+	s.worker.inherit(c.spec)
 	s.worker.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), s.worker.mask)
 	s.resumeRaw()
 	return true
@@ -117,6 +118,7 @@ func (w *worker) serve(c *call, runsMax int) (wire.Outcome, workerState, error) 
 	if c.spec.Function != w.spec.Function {
 		w.meanRun = 0
 	}
+	w.inherit(c.spec)
 	w.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), w.mask)
 	s := w.newSeries(c, runsMax)
 	if s.timer != nil {

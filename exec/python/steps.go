@@ -198,6 +198,7 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	}
 	step := begun[0]
 	step.Number, step.Result = s.stored+1, done.Result
+	step.Unmasked = done.Unmasked
 	var answer wire.CallbackResult
 	var err error
 	s.limit.after(func() { answer, err = s.do.Step(ctx, step) })

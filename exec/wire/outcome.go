@@ -93,6 +93,8 @@ type Outcome struct {
 	Result   jsontext.Value `json:"result,omitzero"`
 	Error    *Error         `json:"error,omitzero"`
 	Wait     *Wait          `json:"wait,omitzero"`
+	// Unmasked is set if Result is masked.
+	Unmasked *Unmasked `json:"unmasked,omitzero"`
 	// Steps are those that were in progress when the attempt failed or timed out. For each it was a try.
 	Steps []Step `json:"steps,omitzero"`
 	// Sandbox is the level in which the attempt ran; "" if it never began.

@@ -51,5 +51,5 @@ func (s *RunSpec) Like(other *RunSpec) bool {
 		s.OutputLimit == other.OutputLimit && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&
 		slices.Equal(s.Env, other.Env) && s.Rehearsal == other.Rehearsal && s.Shared == other.Shared && s.Slots == other.Slots &&
 		s.KeepWorker == other.KeepWorker && s.KillAfterMS == other.KillAfterMS &&
-		s.Limit == other.Limit && s.Recalled == other.Recalled && slices.Equal(s.Secrets, other.Secrets)
+		s.Limit == other.Limit && s.Recalled == other.Recalled && s.EncryptsResults == other.EncryptsResults && slices.Equal(s.Secrets, other.Secrets)
 }

@@ -1,5 +1,7 @@
 package wire
 
+import "github.com/go-json-experiment/json/jsontext"
+
 // Secret is a stored secret or a stored variable that the Env of a run asks for. A variable of the executor with the same name wins.
 type Secret struct {
 	Name  string `json:"name"`
@@ -11,3 +13,13 @@ type Secret struct {
 
 // String hides the value from logs.
 func (s Secret) String() string { return s.Name + "=(secret)" }
+
+// Unmasked is the true form of a masked result. The leader encrypts it for the code that reads the result.
+type Unmasked struct {
+	Result jsontext.Value `json:"result"`
+	// Secrets are the values, or parts of values, that occur in Result. They are not encoded, even if they are there.
+	Secrets []Secret `json:"secrets"`
+}
+
+// String hides the values from logs.
+func (Unmasked) String() string { return "(secret)" }

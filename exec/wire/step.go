@@ -25,6 +25,10 @@ type Step struct {
 	Error    *Error         `json:"error,omitzero"`
 	Failures []CallFailure  `json:"failures,omitzero"` // of call_each
 	Logs     []LogLine      `json:"logs,omitzero"`
+	// Unmasked is set if the Result of a step to store is masked.
+	Unmasked *Unmasked `json:"unmasked,omitzero"`
+	// Secrets occur in the true Result of a step that had ended before, and in no earlier step. The executor masks them.
+	Secrets []Secret `json:"secrets,omitzero"`
 	// InPlaceOf has the approvers that the code named, if a stand-in has answered. Executors of earlier releases ignore it.
 	InPlaceOf []string `json:"in_place_of,omitzero"`
 	// Inputs describe what the step is given, by names such as "argument 1", "variable total" or "global CACHE". Only a

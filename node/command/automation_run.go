@@ -66,8 +66,10 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 		}
 		if ended.Skipped = ended.Skipped && ended.Result == nil; !ended.Skipped { // a wait that was cut short counts as one whose time is over
 			what.Result = orNull(ended.Result)
+			what.Masks = ended.Masks
 		}
 		scope.Steps[ended.Name] = valueOf(map[string]any{"result": orNull(ended.Result), "status": record.StatusOf(&ended), "error": ended.Error})
+		scope.Withhold(ended.Name, ended.Masks)
 	}
 	return EndedCompleted, what
 }

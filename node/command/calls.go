@@ -41,7 +41,7 @@ func resolveCalls(state *projection.State, caller *projection.Job, in WaitReques
 	}
 	size := 0
 	for _, call := range calls.List {
-		size += len(call.Data) + len(call.Result)
+		size += len(call.Data) + len(call.Result) + call.Masks.Size()
 	}
 	if size > api.CallsBytesMax {
 		return nil, fmt.Errorf("the data of the calls has %d bytes, and %d are allowed: pass ids, and let the function read the rest", size, api.CallsBytesMax)
@@ -130,7 +130,9 @@ func calledStep(step eventlog.RunStep, calls *projection.Calls) eventlog.RunStep
 		step.Error = &eventlog.Error{Type: calls.Failures[0].Type, Message: calls.Failures[0].Message}
 	case step.Kind == eventlog.StepCall:
 		step.Result = calls.Results[0]
+		step.Masks = calls.Masks.ByElement()[0]
 	default:
+		step.Masks = calls.Masks
 		step.Result, _ = json.Marshal(calls.Results) // they were read from JSON
 		if len(calls.Failures) > 0 {
 			step.Failures = slices.SortedFunc(slices.Values(calls.Failures), func(a, b eventlog.CallFailure) int { return cmp.Compare(a.Index, b.Index) })

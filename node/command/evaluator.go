@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command/expression"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -28,6 +29,7 @@ type evaluator struct {
 	compiled *expression.Cache
 	subject  string
 	data     jsontext.Value
+	masks    eventlog.Masks // see message
 
 	scope *expression.Scope // nil until an expression needs it
 	known map[source]outcome
@@ -50,6 +52,7 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 	if !known {
 		if e.scope == nil {
 			e.scope, e.known = expression.NewScope(e.subject, e.data), map[source]outcome{}
+			e.scope.Withhold("", e.masks)
 			e.spent += len(e.data) / bytesPerStep
 		}
 		spare := e.spent >= sharedSteps

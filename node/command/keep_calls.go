@@ -27,6 +27,7 @@ func resultsOf(partial *eventlog.Partial) (results []jsontext.Value) {
 
 func callsOfPartial(partial *eventlog.Partial) *eventlog.KeptCalls {
 	results := resultsOf(partial)
+	masks := partial.Masks.ByElement()
 
 	failed := map[int]bool{}
 	for _, f := range partial.Failures {
@@ -38,6 +39,7 @@ func callsOfPartial(partial *eventlog.Partial) *eventlog.KeptCalls {
 		call := eventlog.Call{Kept: mark}
 		if !failed[n] {
 			call.Result = orNull(results[n])
+			call.Masks = masks[n]
 		}
 		kept.List = append(kept.List, call)
 	}
@@ -79,9 +81,9 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 		case !job.Status.Final():
 			return nil, api.Errorf(api.IllegalTransition, "keep_steps",
 				"%s does the work of a call and is %s: wait until it has ended, or cancel it, then retry its caller", job.ID, job.Status)
-		case job.Status == projection.Completed && size+len(job.Live.Run.Result) <= projection.CallBytesMax:
-			calls[n] = eventlog.Call{Kept: call.Kept, Result: orNull(job.Live.Run.Result)}
-			size += len(job.Live.Run.Result)
+		case job.Status == projection.Completed && size+len(job.Live.Run.Result)+job.Live.Run.Masks.Size() <= projection.CallBytesMax:
+			calls[n] = eventlog.Call{Kept: call.Kept, Result: orNull(job.Live.Run.Result), Masks: job.Live.Run.Masks}
+			size += len(job.Live.Run.Result) + job.Live.Run.Masks.Size()
 		default:
 			calls[n].Run = job.ID
 		}
@@ -221,7 +223,15 @@ func countResults(calls []eventlog.Call) (count int) {
 
 func resultBytes(calls []eventlog.Call) (size int) {
 	for _, call := range calls {
-		size += len(call.Result)
+		size += len(call.Result) + call.Masks.Size()
+	}
+	return size
+}
+
+// maskBytes is what the masks of calls take in an event.
+func maskBytes(calls []eventlog.Call) (size int) {
+	for _, call := range calls {
+		size += call.Masks.StoredSize()
 	}
 	return size
 }

@@ -129,7 +129,7 @@ func continueCall(state *projection.State, created *eventlog.RunCreated, of *pro
 	size = keptBytes(of)
 	for n, kept := range created.KeptCalls {
 		calls, err := updateCalls(state, kept.List)
-		grown := size + resultBytes(calls) - resultBytes(kept.List)
+		grown := size + resultBytes(calls) + maskBytes(calls) - resultBytes(kept.List) - maskBytes(kept.List)
 		if err == nil && len(created.Data)+grown <= keptBytesMax {
 			created.KeptCalls[n].List = calls
 			size = grown
@@ -151,9 +151,9 @@ func keptBytes(job *projection.Job) int {
 	have := job.Progress()
 
 	rest, _ := json.Marshal([]any{job.Live.Answers, keptCallsOf(have), have.FailedCalls}) // they were read from JSON
-	size := len(rest) + have.Bytes + have.Steps*stepBytes
+	size := len(rest) + have.Bytes + have.MaskBytes + have.Steps*stepBytes
 	if have.Calls != nil {
-		size += min(have.Calls.Bytes, projection.CallBytesMax) + len(have.Calls.Results)*callBytes
+		size += min(have.Calls.Bytes, projection.CallBytesMax) + have.Calls.Masks.StoredSize() + len(have.Calls.Results)*callBytes
 	}
 	return size
 }

@@ -134,6 +134,7 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 		m.id, m.subject, m.data = derivedID(eventlog.PrefixMessage, e.Time, id, f.Rule), failedSubject(f.Rule), c.Book.describeFailure(state, e, f)
 	} else {
 		m.subject, m.data = subjectOf(e), c.Book.describe(state, e)
+		m.masks = masksOf(e)
 	}
 	m.values = c.Book.evaluator(m.subject, m.data)
 	m.values.spent = c.Spent

@@ -36,8 +36,9 @@ func (b *Rulebook) evaluator(subject string, data jsontext.Value) *evaluator {
 type message struct {
 	id, subject string
 	data        jsontext.Value
-	own         bool     // an event of Belfry
-	ledBy       []string // the rules that led to it
+	own         bool           // an event of Belfry
+	ledBy       []string       // the rules that led to it
+	masks       eventlog.Masks // of the result in an event of Belfry
 }
 
 // ruleMatch is the decision about one message: what all rules do with it.
@@ -65,6 +66,7 @@ func (m *ruleMatch) apply(rules []*projection.Rule) {
 	defer func() { m.book.steps.Add(int64(len(rules) + m.values.spent - before)) }()
 	m.values.paused = nil
 	m.values.failed = nil
+	m.values.masks = m.masks
 
 	var matched []*projection.Rule
 	for _, r := range rules {
@@ -254,6 +256,9 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 		return nil, errors.New("the message is too large for an item: pick fields with data")
 	}
 	if r.Data == nil {
+		if err := m.checkWholeEvent(r); err != nil {
+			return nil, err
+		}
 		return parseData(asArguments(m.data))
 	}
 	data, err := m.values.fill(*r.Data)

@@ -70,6 +70,7 @@ type Reported struct {
 	FunctionVersion   int
 	Started, Finished time.Time // zero Started: it never began
 	Result            jsontext.Value
+	Masks             eventlog.Masks // of Result
 	Error             eventlog.Error
 	Logs              []eventlog.LogLine
 	LogsTruncated     bool
@@ -233,14 +234,14 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 	head, ended := attemptOf(job), c.ended(job)
 	switch c.Ending {
 	case EndedCompleted:
-		if len(c.Result) > api.DataBytesMax {
+		if len(c.Result)+c.Masks.Size() > api.DataBytesMax {
 			return c.failure(job, state, true, eventlog.Error{Type: ErrorResultTooLarge, Message: "the result is too large: store it elsewhere and return a reference"})
 		}
 		if depth(c.Result) > api.ResultDepthMax {
 			return c.failure(job, state, true, eventlog.Error{Type: ErrorResultTooLarge, Message: fmt.Sprintf("the result is nested more than %d deep: flatten it", api.ResultDepthMax)})
 		}
 		c.Result, _ = eventlog.NormalizeJSON(c.Result) // it was decoded before
-		return &eventlog.Completed{RunAttempt: head, Ended: ended, Result: c.Result}
+		return &eventlog.Completed{RunAttempt: head, Ended: ended, Result: c.Result, Masks: c.Masks}
 	case EndedFailed:
 		if c.Snooze != NoSnooze && !noRetry && job.Live.Run.Snoozes < api.SnoozesMax {
 			return c.snoozed(job, state)

@@ -83,6 +83,9 @@ func (s *steps) end(step eventlog.RunStep) {
 	if size := step.Size() - len(step.Name); len(step.Result) > len("null") && s.have.Bytes+size > api.StepBytesMax {
 		step.Result, step.Failures, step.Error = nil, nil, resultsTooLarge(s.have.Bytes+size)
 	}
+	if step.Result == nil {
+		step.Masks = nil
+	}
 	if step.Error != nil {
 		short := bounded(*step.Error)
 		short.Message = cut(short.Message, stepMessageMax)

@@ -46,6 +46,7 @@ func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
 func Steps(job *projection.Job, ended []projection.Step) (steps []api.RunStep) {
 	for _, step := range ended {
 		step.Fingerprint = 0 // only replays need it
+		step.Masks = nil
 		steps = append(steps, api.RunStep{Status: StatusOf(&step.RunStep), Attempt: step.Attempt, RunStep: step.RunStep})
 	}
 	for n, size := len(steps)-1, 0; n >= 0; n-- {

@@ -84,6 +84,9 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 
 	needs := needsOf(d.decider.state, next.Due)
 	passedOver := d.executors.unprepared(next.Due)
+	if needs.steps {
+		passedOver = append(passedOver, d.executors.withoutUnmasking(pool, next.Due)...)
+	}
 	if needs.secrets {
 		passedOver = append(passedOver, d.executors.withoutSecrets(next.Due)...)
 	}

@@ -20,17 +20,21 @@ func (s *Scheduler) SecretKeys() (own, needed []string) {
 
 // checkSecretKeys reads secrets.key once a second while a key is missing.
 func (d *dispatcher) checkSecretKeys() {
-	var needed []string
-	for _, secret := range d.decider.state.Secrets() {
-		if !slices.Contains(needed, secret.Spec.KeyID) {
-			needed = append(needed, secret.Spec.KeyID)
-		}
-	}
-
+	needed := keysInUse(d.decider.state)
 	if slices.ContainsFunc(needed, d.cfg.SecretsKey.Misses) {
 		_, _ = d.cfg.SecretsKey.Read() // cluster.status reports the error
 	}
 	d.neededKeys.Store(&needed)
+}
+
+// keysInUse returns the ids of the keys that the stored secrets need.
+func keysInUse(state *projection.State) (ids []string) {
+	for _, secret := range state.Secrets() {
+		if !slices.Contains(ids, secret.Spec.KeyID) {
+			ids = append(ids, secret.Spec.KeyID)
+		}
+	}
+	return ids
 }
 
 // unreadableSecret returns the name of a function's secret that neither this node can decrypt nor an executor has in its

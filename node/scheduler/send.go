@@ -82,6 +82,11 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 		return
 	}
 	spec := specOf(t.decider.state, job, a.function, a.user.ID, user)
+	if failure := t.unmaskSteps(e, job, &spec); failure != nil {
+		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: a.function.Version, Final: true, Error: *failure})
+		return
+	}
+	spec.EncryptsResults = t.cfg.encryptsResults()
 	spec.Link = t.cfg.Site + "/runs/" + a.run
 	if l := t.decider.state.LimitOf(job.Target); l != nil {
 		spec.Limit = l.ID

@@ -18,6 +18,9 @@ func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Cal
 		By: command.BySystem(q.decider.now()), Version: version, Number: ask.Step.Number, Step: StepOf(*ask.Step),
 		RunningAttempt: command.RunningAttempt{Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation},
 	}
+	_, keysInUse := q.secretKeys()
+	c.Step.Masks = q.cfg.masksOf(ask.Step.Result, ask.Step.Unmasked, keysInUse)
+
 	var have projection.Progress
 	answer, err := q.do(ctx, Request{Commands: []command.Command{c}, View: func(state *projection.State) {
 		reply.Epoch = state.Cluster().Leader.Seq

@@ -39,7 +39,7 @@ func packages() []entry {
 			sentence: "reads cron expressions and computes their occurrences",
 		},
 		// A package of its own, so that only one place knows the library of expressions.
-		{path: "node/command/expression", pure: true, sentence: "evaluates the conditions and templates of rules"},
+		{path: "node/command/expression", imports: "eventlog", pure: true, sentence: "evaluates the conditions and templates of rules"},
 		{
 			// A package of its own, since service and scheduler both need it and may not import each other.
 			path: "node/record", imports: "node/internal/signature node/internal/coldstart projection eventlog node/api", pure: true,
@@ -52,6 +52,7 @@ func packages() []entry {
 		{path: "node/internal/coldstart", imports: "exec/wire", pure: true, sentence: "explains the reasons of cold starts"},
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
 		{path: "node/internal/secretkey", imports: "eventlog exec/atomicfile", sentence: "encrypts the values of secrets"},
+		{path: "node/internal/unmask", imports: "eventlog exec/wire node/internal/secretkey", sentence: "encrypts and restores the true form of masked results"},
 		{path: "node/internal/settings", imports: "node/api", sentence: "finds the members whose settings differ"},
 		{path: "node/internal/keyshape", sentence: "recognizes API keys by their shape"},
 		{path: "node/internal/hookvendor", imports: "eventlog node/api", sentence: "the options, handshakes and responses of the vendors of webhooks"},
@@ -89,7 +90,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "internal/envlist node/internal/secretkey node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.

@@ -146,7 +146,7 @@ func TestNoStoredSecretIsWrittenAnywhere(t *testing.T) {
 
 	for how, want := range map[string]string{
 		"raise": `"message":"***"`, "return": `"result":{"n":1,"header":"Bearer ***"}`,
-		"step": "SecretInData", "step name": "SecretInData", "schedule": "SecretInData", "call": "SecretInData",
+		"step": `"result":["***"]`, "step name": "SecretInData", "schedule": "SecretInData", "call": "SecretInData",
 	} {
 		v.want(v.run(how), want)
 	}

@@ -54,7 +54,7 @@ func pay(value any, left *int) {
 		}
 	case digits:
 		*left -= len(v.text) / bytesPerUnit
-	case nil, bool, int, float64:
+	case nil, bool, int, float64, withheld:
 	default:
 		payOther(reflect.ValueOf(value), left)
 	}
@@ -92,6 +92,10 @@ func field(args ...any) (any, error) {
 		value, there = element(of, args[1])
 	case []string:
 		value, there = element(of, args[1])
+	case withheld:
+		if of.whole {
+			return nil, of
+		}
 	}
 	if len(args) > 4 {
 		return there, nil
@@ -157,6 +161,10 @@ func join(args ...any) (any, error) {
 func texts(function string, values []any) ([]string, error) {
 	all := make([]string, len(values))
 	for n, value := range values {
+		if w, ok := value.(withheld); ok {
+			return nil, w
+		}
+
 		var ok bool
 		if all[n], ok = value.(string); value == nil {
 			return nil, &MissingError{Path: unnamed, Null: true}

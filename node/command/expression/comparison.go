@@ -30,11 +30,19 @@ func same(a, b any) bool {
 	return runtime.Equal(beside(a, b), beside(b, a))
 }
 
-func equal(args ...any) (any, error) { return same(args[0], args[1]), nil }
+func equal(args ...any) (any, error) {
+	if err := findWithheld(args); err != nil {
+		return nil, err
+	}
+	return same(args[0], args[1]), nil
+}
 
 func in(args ...any) (any, error) {
 	value := args[0]
 	if list, ok := args[1].([]any); ok {
+		if err := findWithheld(args); err != nil {
+			return nil, err
+		}
 		return slices.ContainsFunc(list, func(element any) bool { return same(value, element) }), nil
 	}
 	if name, is := signalName(value); is {

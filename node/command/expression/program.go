@@ -30,6 +30,8 @@ type Scope struct {
 	Budget *int `expr:"$budget"`
 	limit  int  // see Limit
 	exact  any  // Event with all digits of its fractions; nil if Event has lost none
+
+	secrets []string // the names of those in withheld values
 }
 
 // MissingError says that the message lacks a field that an expression needs, or that the field is null.
@@ -55,15 +57,16 @@ var lastField = regexp.MustCompile(`\.\w+$`)
 
 // The calls that rewriter adds. People cannot write these names.
 const (
-	nameBudget    = "$budget"
-	callSpend     = "$spend"
-	callField     = "$field"
-	callNeed      = "$need"
-	callEqual     = "$equal"
-	callIn        = "$in"
-	callSlice     = "$slice"
-	callSum       = "$sum"
-	callCalculate = "$calculate"
+	nameBudget      = "$budget"
+	callSpend       = "$spend"
+	callSpendUnread = "$unread"
+	callField       = "$field"
+	callNeed        = "$need"
+	callEqual       = "$equal"
+	callIn          = "$in"
+	callSlice       = "$slice"
+	callSum         = "$sum"
+	callCalculate   = "$calculate"
 )
 
 func leftOut() []string {
@@ -85,9 +88,9 @@ func newConfig() *conf.Config {
 	config := conf.CreateNew()
 	for _, option := range []expr.Option{
 		expr.Env(Scope{}), expr.Optimize(false),
-		expr.Function(callSpend, spend), expr.Function(callField, field), expr.Function("replace", replace), expr.Function("join", join),
+		expr.Function(callSpend, use), expr.Function(callField, field), expr.Function("replace", replace), expr.Function("join", join),
 		expr.Function(callNeed, need), expr.Function(callEqual, equal), expr.Function(callIn, in), expr.Function(callSlice, slice),
-		expr.Function(callSum, sum), expr.Function(callCalculate, calculate),
+		expr.Function(callSum, sum), expr.Function(callCalculate, calculate), expr.Function(callSpendUnread, spend),
 	} {
 		option(config)
 	}
@@ -118,6 +121,9 @@ func (l Language) compileNode(node ast.Node) (program, error) {
 // run spends what is left of the scope's budget.
 func (p program) run(s *Scope) (any, error) {
 	value, err := expr.Run(p.code, s)
+	if secret := s.withheldError(err); secret != nil {
+		return nil, secret
+	}
 	if missing, ok := errors.AsType[*MissingError](err); ok {
 		return nil, missing
 	}

@@ -102,6 +102,10 @@ func (r *rewriter) binary(n *ast.BinaryNode) ast.Node {
 		if allowMissing(n.Left); isNil(n.Left) {
 			allowMissing(n.Right)
 		}
+		if n.Operator == "==" || n.Operator == "!=" {
+			n.Left = unread(n.Left)
+			n.Right = unread(n.Right)
+		}
 		if n.Operator != "matches" {
 			return n
 		}

@@ -99,6 +99,21 @@ func (r *Ring) Decrypt(name string, value eventlog.EncryptedValue) (_ string, er
 	return keys[n].decrypt(name, value.Ciphertext)
 }
 
+// KeyAmong returns the first key whose id is in use, since all members have had that one. Otherwise it returns the first key
+// of the file, or nil.
+func (r *Ring) KeyAmong(inUse []string) *Key {
+	keys := r.lastKeys()
+	if n := slices.IndexFunc(keys, func(k Key) bool { return slices.Contains(inUse, k.ID) }); n >= 0 {
+		return &keys[n]
+	}
+
+	keys, err := r.Read()
+	if err != nil {
+		return nil
+	}
+	return &keys[0]
+}
+
 // Misses says that the last read did not find the key with this id.
 func (r *Ring) Misses(id string) bool {
 	return !slices.ContainsFunc(r.lastKeys(), func(k Key) bool { return k.ID == id })

@@ -1,0 +1,123 @@
+package python
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// inherit lets the worker mask the secrets in the results that a run gets from its steps. Its function may not name them, or
+// they may have changed since. They stay masked in later runs, because a global may keep them.
+func (w *worker) inherit(spec *wire.RunSpec) {
+	for n := range spec.Steps {
+		for _, s := range spec.Steps[n].Secrets {
+			w.guard.add(s.Name, s.Value)
+			w.mask.addValue(s.Name, s.Value)
+		}
+		if len(spec.Steps[n].Secrets) > 0 {
+			w.mask = w.guard.extend(w.mask)
+		}
+	}
+}
+
+// maskStep masks the result of a step. It refuses a secret if the leader would give a replay the masked result.
+func (w *worker) maskStep(step *wire.Step) *leakError {
+	what := fmt.Sprintf("the result of the step %q", step.Name)
+	step.Unmasked = nil // forged
+
+	if len(step.Result) > wire.ResultBytesMax { // storeStep refuses it
+		return nil
+	}
+	if !w.guard.mask.none() && !step.Result.IsValid() {
+		return w.guard.check(what, step.Result)
+	}
+
+	step.Result, step.Unmasked = w.guard.maskResult(step.Result)
+	if step.Unmasked != nil && !w.spec.EncryptsResults {
+		return &leakError{what: w.mask.text(what), names: namesOf(step.Unmasked.Secrets), needsUpgrade: true}
+	}
+	return nil
+}
+
+// maskOutcome masks the result of a run. It refuses a secret if the leader would give a caller the masked result.
+func (w *worker) maskOutcome(spec *wire.RunSpec, done *wire.Outcome) *leakError {
+	done.Unmasked = nil                                                                          // forged
+	if w.guard.mask.none() || len(done.Result) > wire.ResultBytesMax || !done.Result.IsValid() { // bounded refuses the last two
+		return nil
+	}
+
+	done.Result, done.Unmasked = w.guard.maskResult(done.Result)
+	if done.Unmasked == nil {
+		return nil
+	}
+
+	names := namesOf(done.Unmasked.Secrets)
+	if !spec.EncryptsResults && spec.Source.Kind == "call" {
+		return &leakError{what: "the result for the caller", names: names, needsUpgrade: true}
+	}
+
+	w.proc.pipes.out.warn("the result contains the secret " + names + ", so Belfry shows " + masked +
+		" in its place: if the value is not confidential, store it with belfry variable set")
+	return nil
+}
+
+// maskResult returns a result as people see it. If that differs from the true one, it also returns what the leader encrypts.
+func (g guard) maskResult(result jsontext.Value) (jsontext.Value, *wire.Unmasked) {
+	if g.mask.none() {
+		return result, nil
+	}
+
+	var secrets []wire.Secret
+	for _, f := range g.mask.find(string(result)) {
+		s := wire.Secret{Name: f.variable, Value: f.plain}
+		if !slices.Contains(secrets, s) {
+			secrets = append(secrets, s)
+		}
+	}
+	if secrets == nil {
+		return result, nil
+	}
+
+	return g.maskJSON(result), &wire.Unmasked{Result: result, Secrets: secrets}
+}
+
+// maskJSON masks secrets in strings, keys and numbers. If that is not enough, or makes two keys equal, it masks the whole value.
+func (g guard) maskJSON(value jsontext.Value) jsontext.Value {
+	var out bytes.Buffer
+	decoder := jsontext.NewDecoder(bytes.NewReader(value))
+	encoder := jsontext.NewEncoder(&out)
+
+	for {
+		token, err := decoder.ReadToken()
+		if err != nil {
+			break
+		}
+		if text := token.String(); len(text) >= guardedBytesMin && g.mask.variables(text) != "" {
+			token = jsontext.String(g.mask.text(text))
+		}
+		if encoder.WriteToken(token) != nil {
+			break
+		}
+	}
+
+	result := jsontext.Value(bytes.TrimSpace(out.Bytes()))
+	if !result.IsValid() || g.mask.variables(string(result)) != "" {
+		return jsontext.Value(`"` + masked + `"`)
+	}
+	return result
+}
+
+func namesOf(secrets []wire.Secret) string {
+	var names []string
+	for _, s := range secrets {
+		names = append(names, s.Name)
+	}
+
+	slices.Sort(names)
+	return strings.Join(slices.Compact(names), ", ")
+}

@@ -1,0 +1,144 @@
+package scheduler
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
+	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// errorSecretUnreadable is the type of the error of a run that cannot get the true result of one of its steps.
+const errorSecretUnreadable = "SecretUnreadable"
+
+// formerMaskWarning is the only sign that an executor of 0.5.0 gives when it masks a result.
+var formerMaskWarning = regexp.MustCompile(`the result contains the secret ([\w, ]+), which is stored as \*\*\*`)
+
+// encryptsResults says that all members can pass true results on.
+func (c *Config) encryptsResults() bool {
+	level, _ := c.EventLevel()
+	return level >= eventlog.LevelMasks
+}
+
+// masksOf encrypts the true form of a masked result. It never refuses, because the work is done. It is safe for concurrent use.
+func (c *Config) masksOf(masked jsontext.Value, unmasked *wire.Unmasked, keysInUse []string) eventlog.Masks {
+	if unmasked == nil {
+		return nil
+	}
+
+	var key *secretkey.Key
+	if c.encryptsResults() {
+		key = c.SecretsKey.KeyAmong(keysInUse)
+	}
+	return eventlog.Masks{unmask.NewMask(masked, unmasked, key)}
+}
+
+// masksOfReport returns the masks of the result with which an attempt has ended.
+func (t *attempts) masksOfReport(a *attempt, o *wire.Outcome) eventlog.Masks {
+	if o.Kind != wire.Completed {
+		return nil
+	}
+	if o.Unmasked != nil {
+		return t.cfg.masksOf(o.Result, o.Unmasked, keysInUse(t.decider.state))
+	}
+
+	e := t.executors.of(a)
+	if e != nil && e.unmasks || !bytes.Contains(o.Result, []byte("***")) {
+		return nil
+	}
+
+	for _, line := range o.Logs {
+		if found := formerMaskWarning.FindStringSubmatch(line.Text); found != nil {
+			return eventlog.Masks{{Secrets: strings.Split(found[1], ", ")}}
+		}
+	}
+	return nil
+}
+
+// unmaskSteps gives an attempt the true results of its steps, and its executor the secrets to mask again.
+func (t *attempts) unmaskSteps(e *executor, job *projection.Job, spec *wire.RunSpec) *eventlog.Error {
+	if job.Progress().MaskBytes == 0 {
+		return nil
+	}
+
+	masksByStep := map[string]eventlog.Masks{}
+	for _, step := range t.decider.state.Steps(job) {
+		masksByStep[step.Name] = step.Masks
+	}
+
+	sent := map[wire.Secret]bool{}
+	for n := range spec.Steps {
+		step := &spec.Steps[n]
+		masks := masksByStep[step.Name]
+		if len(masks) == 0 {
+			continue
+		}
+
+		result, secrets, err := unmask.Restore(step.Result, masks, t.cfg.SecretsKey)
+		switch {
+		case errors.Is(err, unmask.ErrLost):
+			return unreadable(step.Name, masks, "only its masked form is stored, because a node or an executor was of an earlier release or secrets.key was missing: "+
+				"correct that, then rerun without keep_steps, which repeats the finished steps")
+		case err != nil:
+			return unreadable(step.Name, masks, fmt.Sprintf("node %s cannot decrypt it, because %v: add the former key to secrets.key on each node, then rerun with keep_steps", t.cfg.Node, err))
+		case !e.unmasks:
+			return unreadable(step.Name, masks, fmt.Sprintf("executor %s is of an earlier release, which would show it: upgrade that executor, then rerun with keep_steps", e.id.name))
+		}
+
+		step.Result = result
+		for _, secret := range secrets {
+			if !sent[secret] {
+				sent[secret] = true
+				step.Secrets = append(step.Secrets, secret)
+			}
+		}
+	}
+	return nil
+}
+
+func unreadable(step string, masks eventlog.Masks, why string) *eventlog.Error {
+	var names []string
+	for _, mask := range masks {
+		names = append(names, mask.Secrets...)
+	}
+	slices.Sort(names)
+
+	message := fmt.Sprintf("the result of the step %q contains the secret %s, and %s", step, strings.Join(slices.Compact(names), ", "), why)
+	return &eventlog.Error{Type: errorSecretUnreadable, Message: message}
+}
+
+// withoutUnmasking returns the executors of earlier releases if a due job has masked results, and its pool has a newer executor.
+func (x *executors) withoutUnmasking(pool string, due *projection.Due) (without []*executor) {
+	hasNewer := false
+	for _, e := range x.byName {
+		switch {
+		case !e.unmasks:
+			without = append(without, e)
+		case x.serves(e, pool) && !e.draining:
+			hasNewer = true
+		}
+	}
+	if !hasNewer || len(without) == 0 {
+		return nil
+	}
+
+	job := x.decider.state.Job(due.ID)
+	if job == nil {
+		return nil
+	}
+
+	have := job.Progress()
+	if have.MaskBytes == 0 && (have.Calls == nil || len(have.Calls.Masks) == 0) {
+		return nil
+	}
+	return without
+}

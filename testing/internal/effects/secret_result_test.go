@@ -1,0 +1,245 @@
+package effects_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// Both values of the secret SITE contain siteMarker. Only the journal may have it.
+const (
+	siteMarker = "Zq7Xv4Kp"
+	siteFirst  = "https://" + siteMarker + ".example.com"
+	siteSecond = "https://" + siteMarker + ".example.org"
+)
+
+func withSite() fields { return fields{"env": []string{"SITE"}} }
+
+// startSite starts a node with the secret SITE, and the function link, whose result contains it.
+func startSite(t *testing.T) *node {
+	t.Helper()
+	n := startNode(t)
+	n.do("secret.set", fields{"name": "SITE", "value": siteFirst})
+	n.function("link", `return {"url": f"{os.environ['SITE']}/{n}", "n": n, "text": "***"}`, withSite())
+	return n
+}
+
+// scenario runs a subtest on the same node, with an empty journal and the first value of SITE.
+func (n *node) scenario(name string, test func(*node)) {
+	n.t.Run(name, func(t *testing.T) {
+		own := *n
+		own.t = t
+		own.must(os.Truncate(n.journalPath(), 0))
+		own.do("secret.set", fields{"name": "SITE", "value": siteFirst})
+
+		test(&own)
+	})
+}
+
+func (n *node) wantNotes(want ...string) {
+	n.t.Helper()
+	if got := n.notes(); !slices.Equal(got, want) {
+		n.t.Errorf("the journal has %q, want %q", got, want)
+	}
+}
+
+func (n *node) wantResult(id, want string) {
+	n.t.Helper()
+	if run := n.awaitEnd(id); string(run.Result) != want {
+		n.t.Errorf("the run is %s with %.200s and %+v, want %.200s", run.Status, run.Result, run.Error, want)
+	}
+}
+
+func (n *node) wantError(id, errorType string, parts ...string) {
+	n.t.Helper()
+	run := n.awaitEnd(id)
+	if run.Error == nil || run.Error.Type != errorType || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(run.Error.Message, part) }) {
+		n.t.Errorf("the run is %s with %+v, want %s with %q", run.Status, run.Error, errorType, parts)
+	}
+}
+
+func (n *node) rerun(id string) string {
+	n.t.Helper()
+	return ask[api.Run](n, "run.retry", fields{"id": id, "keep_steps": true}).ID
+}
+
+// wantNoSite searches all events, and the records and the output of some runs. Only events may have a ciphertext.
+func (n *node) wantNoSite(runs ...string) {
+	n.t.Helper()
+	records := ""
+	for _, id := range runs {
+		records += string(ask[jsontext.Value](n, "run.get", fields{"id": id})) + string(ask[jsontext.Value](n, "run.logs", fields{"id": id}))
+	}
+	events := string(ask[jsontext.Value](n, "audit.events", fields{"limit": 1000}))
+
+	if strings.Contains(records+events+n.process.Stderr(), siteMarker) || strings.Contains(records, "ciphertext") {
+		n.t.Errorf("the secret or its ciphertext shows:\n%s\n%s", records, events)
+	}
+	if verdict := ask[jsontext.Value](n, "audit.verify", fields{"wait": "1m"}); !strings.Contains(string(verdict), `"violations":[]`) {
+		n.t.Errorf("the log verifier says %s", verdict)
+	}
+	n.checkLog()
+}
+
+func TestCodeReadsTheSecretsInResultsAndPeopleDoNot(t *testing.T) {
+	t.Parallel()
+	n := startSite(t)
+
+	n.scenario("a replay and a rerun get the value that a step has returned, after the secret has changed", func(n *node) {
+		n.function("charge", `
+receipt = valstorm.step("charge", lambda: note("charged") and os.environ["SITE"] + "/r")
+valstorm.wait_for("go")
+print(note(receipt))
+if not flag("fixed"):
+    raise ValueError(receipt)
+return receipt`, withSite())
+
+		run := n.item("charge", nil)
+		n.awaitRun(run, "waits", func(r api.Run) bool { return r.Waiting != nil || hasEnded(r) })
+		n.do("secret.set", fields{"name": "SITE", "value": siteSecond})
+		n.do("run.signal", fields{"id": run, "name": "go"})
+		n.wantError(run, "ValueError", "***/r")
+
+		n.setFlag("fixed")
+		rerun := n.rerun(run)
+		n.wantResult(rerun, `"***/r"`)
+		n.wantNotes("charged", siteFirst+"/r", siteFirst+"/r")
+		n.wantNoSite(run, rerun)
+	})
+
+	n.scenario("callers without the secret get the value, and do not show it", func(n *node) {
+		n.do("automation.create", fields{"name": "links", "steps": []fields{{"name": "s", "function": "link", "each": "1..2", "data": fields{"n": "{{ item }}"}}}})
+		n.function("middle", `
+url = valstorm.call("link", {"n": n})["url"]
+print(url)
+return valstorm.step("copy", lambda: url)`)
+		n.function("top", `
+urls = valstorm.call_each("middle", [{"n": 7}, {"n": 8}]) + [link["url"] for link in valstorm.call_each("links", [{}])[0]]
+print(note(" ".join(urls)))
+return urls`)
+
+		run := n.item("top", nil)
+		n.wantResult(run, `["***/7","***/8","***/1","***/2"]`)
+		n.wantNotes(fmt.Sprintf("%[1]s/7 %[1]s/8 %[1]s/1 %[1]s/2", siteFirst))
+		n.wantNoSite(run)
+	})
+
+	n.scenario("a rerun keeps the true results of the calls that have completed", func(n *node) {
+		n.function("flaky", `
+assert n == 0 or flag("up")
+return f"{os.environ['SITE']}/{note(n)}"`, withSite())
+		n.function("both", `note(" ".join(valstorm.call_each("flaky", [{"n": 1}, {"n": 0}])))`)
+
+		run := n.item("both", nil)
+		n.awaitEnd(run)
+		n.setFlag("up")
+		n.wantResult(n.rerun(run), "null")
+		n.wantNotes("0", "1", siteFirst+"/1 "+siteFirst+"/0")
+	})
+
+	n.scenario("the data of calls and items cannot have the value", func(n *node) {
+		n.function("pass on", `
+url = valstorm.call("link")["url"]
+valstorm.call("link", {"n": url}) if n else valstorm.schedule("link", after="1h", data={"n": url})`)
+
+		for _, calls := range []bool{true, false} {
+			run := n.item("pass on", calls)
+			n.wantError(run, "SecretInData", "the secret SITE", "belfry variable set")
+			n.wantNoSite(run)
+		}
+	})
+}
+
+func TestRulesAndAutomationsNeverPassAMaskOn(t *testing.T) {
+	t.Parallel()
+	n := startSite(t)
+	n.function("mail", `note(n)`)
+	n.function("notify", `note(kwargs["name"])`)
+	n.function("load", `note(kwargs["result"])`)
+
+	for name, rule := range map[string]fields{
+		"url":      {"function": "mail", "data": fields{"n": "{{ event.result.url }}"}},
+		"all":      {"function": "load"},
+		"harmless": {"function": "mail", "data": fields{"n": "{{ event.result.n }}{{ event.result.text }}"}},
+		"notify":   {"function": "notify"},
+	} {
+		n.do("rule.create", merged(fields{"name": name, "subject": "belfry.feed.*.*.completed", "when": "event.function.name == 'link' and event.result.n == 7"}, rule))
+	}
+
+	n.awaitEnd(n.item("link", 7))
+	wait.Until(t, "the harmless rules have run", func() bool { return len(n.notes()) >= 2 })
+
+	failures := string(ask[jsontext.Value](n, "run.failures", nil))
+	if len(ask[api.FailuresView](n, "run.failures", nil).Rules) != 2 || !strings.Contains(failures, "the secret SITE") || !strings.Contains(failures, "belfry variable set") {
+		t.Errorf("want the failures of two rules, with the secret and the remedy: %s", failures)
+	}
+
+	n.do("automation.create", fields{"name": "send", "steps": []fields{
+		{"name": "make", "function": "link", "data": fields{"n": 8}},
+		{"name": "count", "function": "mail", "data": fields{"n": "{{ steps.make.result.n }}"}},
+		{"name": "send", "function": "mail", "data": fields{"n": "{{ steps.make.result.url }}"}},
+	}})
+	n.wantError(ask[api.Run](n, "automation.run", fields{"id": "send"}).ID, "StepFailed", "the secret SITE", "belfry variable set")
+
+	if got := fmt.Sprint(slices.Sorted(slices.Values(n.notes()))); got != "[7*** 8 link]" {
+		t.Errorf("the journal has %s", got)
+	}
+}
+
+func TestARunWithoutTheKeyOfItsResultsFailsAndCanBeRerun(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startSite(t)
+	n.function("mail", `
+url = valstorm.call("link", {"n": 7})["url"]
+valstorm.wait_for("go")
+note(url)`)
+
+	run := n.item("mail", nil)
+	n.awaitRun(run, "waits for its signal", func(r api.Run) bool { return r.Waiting != nil && r.Waiting.Kind == "wait_for" })
+
+	key := filepath.Join(n.process.Dir, "secrets.key")
+	n.process.Kill()
+	n.must(os.Rename(key, key+".old"))
+	n.process.Start()
+	n.client = n.process.Client(api.Admin)
+
+	n.do("run.signal", fields{"id": run, "name": "go"})
+	n.wantError(run, "SecretUnreadable", "the secret SITE", "secrets.key is missing", "keep_steps")
+	n.wantNotes()
+
+	n.must(os.Rename(key+".old", key))
+	n.wantResult(n.rerun(run), "null")
+	n.wantNotes(siteFirst + "/7")
+}
+
+func TestTheLargestResultsMayContainSecrets(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startSite(t)
+
+	const large = `(os.environ["SITE"] + " ").ljust(n, "x") * (262_142 // n)`
+	n.function("step", `
+text = valstorm.step("s", lambda: `+strings.Replace(large, "262_142", "262_100", 1)+`)
+valstorm.sleep(0)
+return len(text.split(os.environ["SITE"])) - 1`, withSite())
+	n.function("large", "return "+large, withSite())
+	n.function("call", `return len(valstorm.call("large", {"n": n}).split("`+siteMarker[:4]+`")) - 1`)
+	n.function("many", `return sum(link["url"][8:12] == "`+siteMarker[:4]+`" for link in valstorm.call_each("link", [{"n": n} for n in range(1000)]))`)
+
+	n.wantResult(n.item("step", 262_100), "1")
+	n.wantResult(n.item("step", 29), "9037")
+	n.wantResult(n.item("call", 262_142), "1")
+	n.wantResult(n.item("call", 29), "9039")
+	n.wantResult(n.item("many", nil), "1000")
+	n.checkLog()
+}
