@@ -12,14 +12,20 @@ import (
 )
 
 // inherit lets the worker mask the secrets in the results that a run gets from its steps. Its function may not name them, or
-// they may have changed since. They stay masked in later runs, because a global may keep them.
+// they may have changed since. They stay masked in the output of later runs, because a global may keep them. The guard forgets
+// them, so that a run does not fail for a value that has become a plain variable.
 func (w *worker) inherit(spec *wire.RunSpec) {
+	if w.guard.inherited {
+		w.guard = newGuard(w.key.stored)
+	}
+
 	for n := range spec.Steps {
 		for _, s := range spec.Steps[n].Secrets {
 			w.guard.add(s.Name, s.Value)
 			w.mask.addValue(s.Name, s.Value)
 		}
 		if len(spec.Steps[n].Secrets) > 0 {
+			w.guard.inherited = true
 			w.mask = w.guard.extend(w.mask)
 		}
 	}

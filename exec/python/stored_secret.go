@@ -14,7 +14,10 @@ const guardedBytesMin = 8
 
 // guard keeps stored secrets out of the data that events contain. It masks them in results, whose true form the leader
 // encrypts. It refuses other data that code reads later, since that code would continue with a wrong value.
-type guard struct{ mask mask }
+type guard struct {
+	mask      mask
+	inherited bool // mask also has secrets from the steps of the present run
+}
 
 func newGuard(stored storedSecrets) (g guard) {
 	for name, value := range stored.all {

@@ -121,8 +121,8 @@ func runErrors() []runError {
 		},
 		{
 			name:    "SecretInData",
-			meaning: "A step, a call, a wait or a scheduled item contains the value of a stored secret. Belfry refuses to write that value to the audit log, and does not retry the run.",
-			remedy:  "Leave the value out, and read it from `os.environ` where the code needs it.",
+			meaning: "The name of a step, a call, a wait or a scheduled item contains the value of a stored secret. Until all nodes are upgraded, this also applies to the result of a step or a called run. Belfry refuses to write that value to the audit log, and does not retry the run.",
+			remedy:  "Leave the value out, and read it from `os.environ` where the code needs it. If the value is not confidential, store it as a plain [variable](../variables.md).",
 			guide:   "secrets.md",
 		},
 		{
@@ -133,8 +133,8 @@ func runErrors() []runError {
 		},
 		{
 			name:    "SecretUnreadable",
-			meaning: "Belfry cannot decrypt a secret that the function needs. Either the stored value is damaged, or the executor lost its own value for that name while the leader did not have the right `secrets.key`.",
-			remedy:  "Copy the right [`secrets.key`](../security.md) to the node in the message, or set the secret again. Then rerun the run.",
+			meaning: "Belfry cannot decrypt a secret that the function needs. Either the stored value is damaged, or the executor lost its own value for that name while the leader did not have the right `secrets.key`. The error also occurs if the result of a step or a call contains a secret, and the run cannot get its true value.",
+			remedy:  "Copy the right [`secrets.key`](../security.md) to the node in the message, or set the secret again. Then rerun the run. For a result, follow the message: it needs its former key and an upgraded executor.",
 			guide:   "secrets.md",
 		},
 		{

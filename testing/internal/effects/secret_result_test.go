@@ -157,6 +157,17 @@ valstorm.call("link", {"n": url}) if n else valstorm.schedule("link", after="1h"
 			n.wantNoSite(run)
 		}
 	})
+
+	n.scenario("a warm caller passes the value on once it is a plain variable", func(n *node) {
+		n.function("forward", `
+url = valstorm.call("link")["url"]
+return valstorm.call("link", {"n": url})["n"] if n else url`)
+		n.wantResult(n.item("forward", false), `"***/None"`)
+
+		n.do("variable.set", fields{"name": "SITE", "value": siteFirst, "force": true})
+		n.do("secret.delete", fields{"name": "SITE", "force": true})
+		n.wantResult(n.item("forward", true), `"`+siteFirst+`/None"`)
+	})
 }
 
 func TestRulesAndAutomationsNeverPassAMaskOn(t *testing.T) {
