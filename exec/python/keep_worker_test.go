@@ -195,3 +195,25 @@ func TestAWaitReplacesAKeptWorkerOnlyIfItSkipsCleanup(t *testing.T) {
 		})
 	}
 }
+
+// The executor must hear of a snooze before the next run begins, because that run may have to wait too.
+func TestASnoozeEndsTheSeriesOfAKeptWorker(t *testing.T) {
+	r := borrow(t)
+	keep := func(q *queue) {
+		quick := job(t, seriesCode)
+		quick.KeepWorker = true
+		for range 20 {
+			completed(t, r, quick, new(any))
+		}
+		for _, run := range q.runs {
+			run.spec.KeepWorker = true
+		}
+	}
+
+	q := inSeriesOf(t, r, 1, keep, "raise ValueError", "raise valstorm.Snooze(after=1)", "")
+
+	q.wantKinds(t, wire.Failed, wire.Failed, wire.Completed)
+	if last := q.runs[2]; last.follows || last.outcome.ColdStart != nil {
+		t.Errorf("the run after the snooze was in its series: %t; cold start: %+v", last.follows, last.outcome.ColdStart)
+	}
+}

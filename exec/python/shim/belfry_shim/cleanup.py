@@ -12,7 +12,7 @@ import linecache
 import sys
 from functools import lru_cache
 from types import AsyncGeneratorType, FrameType, GeneratorType
-from typing import Any, Iterator
+from typing import Iterator
 
 from valstorm._replay.steps import Leave
 
@@ -20,7 +20,7 @@ from belfry_shim import heap, origin
 from belfry_shim.enclosed import calls_execute, handles
 from belfry_shim.outcome import _OURS
 
-_TRIES: tuple[Any, ...] = (ast.Try, getattr(ast, "TryStar", ast.Try))
+_TRIES: tuple[type[ast.Try], ...] = (ast.Try, getattr(ast, "TryStar", ast.Try))
 _PLAIN = (ast.Name, ast.Attribute, ast.Tuple, ast.Load)  # parts of the class in an except
 
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import enum
+import io
 import json
 import unittest
+from contextlib import redirect_stderr
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
@@ -66,6 +68,15 @@ class Forms(unittest.TestCase):
             unused: int = 0
 
         assert_form([Row(), enum.IntEnum("Level", "LOW").LOW, UUID(ID)], [{}, 1, ID])
+
+    def test_play_converts_the_results_of_steps_and_runs_with_a_warning(self) -> None:
+        def execute(current_user: object) -> object:
+            return [valstorm.step("days", lambda: {date(2026, 12, 31): 3}), float("inf")]
+
+        with redirect_stderr(io.StringIO()) as output:
+            self.assertEqual(play(execute).result, [{"2026-12-31": 3}, None])
+        self.assertIn("WARNING belfry: result: a key is a date", output.getvalue())
+        self.assertIn("WARNING belfry: result[1]: inf is not JSON", output.getvalue())
 
     def test_a_part_without_a_form_is_refused_with_its_path(self) -> None:
         circle = Box(None)
