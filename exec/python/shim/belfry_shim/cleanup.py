@@ -12,7 +12,7 @@ import linecache
 import sys
 from functools import lru_cache
 from types import AsyncGeneratorType, FrameType, GeneratorType
-from typing import Iterator
+from typing import Any, Iterator
 
 from valstorm._replay.steps import Leave
 
@@ -20,7 +20,7 @@ from belfry_shim import heap, origin
 from belfry_shim.enclosed import calls_execute, handles
 from belfry_shim.outcome import _OURS
 
-_TRIES: tuple[type[ast.Try], ...] = (ast.Try, getattr(ast, "TryStar", ast.Try))
+_TRIES = (ast.Try, getattr(ast, "TryStar", ast.Try))
 _PLAIN = (ast.Name, ast.Attribute, ast.Tuple, ast.Load)  # parts of the class in an except
 
 
@@ -78,15 +78,17 @@ def _notices(frame: FrameType, raised: type[BaseException]) -> bool:
     for node in _around(_parse(source), frame):
         if isinstance(node, (ast.With, ast.AsyncWith)):
             return True
-        if not isinstance(node, _TRIES):
-            continue
-        if node.finalbody:
-            return True
-
-        in_body = any(_contains(statement, frame) for statement in node.body)
-        if in_body and any(_catches(handler.type, frame, raised) for handler in node.handlers):
+        if isinstance(node, _TRIES) and _try_notices(node, frame, raised):
             return True
     return False
+
+
+def _try_notices(node: Any, frame: FrameType, raised: type[BaseException]) -> bool:
+    if node.finalbody:
+        return True
+
+    in_body = any(_contains(statement, frame) for statement in node.body)
+    return in_body and any(_catches(handler.type, frame, raised) for handler in node.handlers)
 
 
 @lru_cache(maxsize=32)
