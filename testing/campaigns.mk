@@ -8,7 +8,7 @@ race: ## run the tests with the race detector, RACE_TIMES (1) times
 	$(LONG) -race -p 1 -parallel 4 $(PROGRAMS)
 
 # A directory with the interpreter as python3 goes first in PATH: tests take that one.
-PYTHONS ?= python3.9 python3.10 python3.11 python3.12 python3.13 python3.14
+PYTHONS ?= python3.9 python3.10 python3.11 python3.12 python3.13 python3.14 python3.15
 pythons: ## run the tests of the Python runtime with each installed version of PYTHONS
 	@for name in $(PYTHONS); do \
 		python=$$($$name -c 'import sys; print(sys.executable)' 2>/dev/null) || { echo "$$name is not there: left out"; continue; }; \

@@ -4,10 +4,13 @@
 # .ci/check makes these three lists side by side. The first two use real processes and real time. The third one gets the
 # processor time that they leave.
 CHECKS_BUSY := programs page effects libraries promises
-CHECKS_WAITING := chaos-short kubernetes race-packages race-programs long-packages
+CHECKS_WAITING := chaos-short kubernetes race-packages race-programs long-packages python-range
 CHECKS_COMPUTING := sim-short modules lint race-simulated
 
-.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat library-environment ui-built lint-go lint-new lint-workflows
+# The oldest and the newest version that workers support.
+PYTHON_RANGE := 3.9 3.15
+
+.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat $(PYTHON_RANGE:%=python-%) library-environment ui-built lint-go lint-new lint-workflows
 
 # The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
 test race $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING): export RAPID_SEED ?= 1
@@ -90,6 +93,16 @@ bin/libraries/environment.yml: testing/internal/libraries/environment.yml
 	rm -rf $(@D)
 	micromamba create -qy -p "$(abspath $(@D))" --override-channels -c conda-forge -f $<
 	cp $< $@
+
+python-range: ## run the short tests of workers on the oldest and the newest Python; needs micromamba
+	@if command -v micromamba >/dev/null; then $(MAKE) --no-print-directory -k $(PYTHON_RANGE:%=python-%); \
+	else .ci/missing micromamba "install micromamba"; fi
+
+$(PYTHON_RANGE:%=python-%): python-%: bin/python-%/bin/python3
+	PATH="$(abspath $(<D)):$$PATH" $(LONG) -short -parallel 4 ./exec/python ./exec/python/shim
+
+bin/python-%/bin/python3:
+	micromamba create -qy -p "$(abspath bin/python-$*)" --override-channels -c conda-forge python=$*
 
 modules: ## check go.mod and go.sum
 	$(GO) mod verify
