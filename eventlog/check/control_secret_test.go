@@ -2,7 +2,7 @@ package check
 
 import "encoding/base64"
 
-// secretControls are errors in the events of secrets.
+// secretControls are errors in the events of secrets and variables.
 func secretControls() []control {
 	valid := base64.StdEncoding.EncodeToString(make([]byte, ciphertextOverhead+ciphertextBlock))
 	created := func(name, key, ciphertext string) func(*validLog) {
@@ -25,5 +25,9 @@ func secretControls() []control {
 		{"E1", "a value in plain text", created("KEY", "k", "password")},
 		{"E1", "a value without the id of its key", created("KEY", "", valid)},
 		{"E1", "a secret under the id of another one", created("OTHER", "k", valid)},
+		{"R1", "a variable that is created again", func(g *validLog) {
+			g.add("A", "variable.created", "var_MODE", 20, fields{"name": "MODE", "value": "one"}).envelope["partition"] = 0
+			g.add("A", "variable.created", "var_MODE", 21, fields{"name": "MODE", "value": "two"}).envelope["partition"] = 0
+		}},
 	}
 }

@@ -2,11 +2,13 @@ package scheduler_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
 )
 
 func (h *harness) setVariable(name, value string) {
@@ -54,5 +56,31 @@ func TestAPrefetchedRunFollowsWhatItsPatternMatches(t *testing.T) {
 
 		p.release()
 		p.wantStarted(h, "attempt 1 count 0")
+	})
+}
+
+func TestAVariableOutlastsThePruningOfItsEvents(t *testing.T) {
+	withHistory(t, func(t *testing.T, h *harness, _ *player) {
+		h.setVariable("MODE", "test")
+		h.setVariable("MODE", "live")
+
+		var last uint64
+		h.see(func(s *projection.State) { last = s.Variable("MODE").Seq })
+
+		h.limitHistory(time.Hour, 0)
+		for tries := 0; h.firstSeq() <= last; tries++ {
+			if tries > 50 {
+				t.Fatalf("nothing is pruned: %v", h.CheckHistory())
+			}
+			h.send("lead.created")
+			time.Sleep(5 * time.Minute)
+		}
+
+		h.rebuild()
+		h.see(func(s *projection.State) {
+			if got := s.Variable("MODE"); got == nil || got.Spec.Value != "live" {
+				t.Errorf("got %+v, want the value live", got)
+			}
+		})
 	})
 }

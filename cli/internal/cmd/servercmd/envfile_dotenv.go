@@ -29,11 +29,11 @@ func dotenvDifference(written, value string) (remedy string) {
 
 	switch {
 	case ok && dotenvReference.MatchString(theirs):
-		return "Belfry does not replace ${NAME}: write the value in its place"
+		return "Belfry does not replace ${NAME}, so write the value in its place"
 	case ok && theirs == value:
 		return ""
 	case strings.Contains(value, `\`):
-		return "Belfry keeps backslashes: write a real line break or tab between the quotes, or leave the quotes out to mean a backslash"
+		return "Belfry keeps backslashes, so write real line breaks and tabs between the quotes, or leave the quotes out to mean a backslash"
 	default:
 		return "remove unusual white space, or put the value between single quotes"
 	}

@@ -4,6 +4,8 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/exec/logging"
 )
 
 func TestALineMeansTheSameAsToDotenvOrGetsAWarning(t *testing.T) {
@@ -33,7 +35,7 @@ func TestALineMeansTheSameAsToDotenvOrGetsAWarning(t *testing.T) {
 		}
 
 		got := log.String()
-		warned := strings.Contains(got, "line=3 variable=KEY")
+		warned := strings.Contains(got, "KEY in line 3")
 		if warned != (c.warning != "") || !strings.Contains(got, c.warning) || strings.Contains(got, "hunter") {
 			t.Errorf("%s: got the log %q, want the warning %q, and no value", c.line, got, c.warning)
 		}
@@ -43,7 +45,24 @@ func TestALineMeansTheSameAsToDotenvOrGetsAWarning(t *testing.T) {
 func TestTheLaterOfTwoLinesWinsWithAWarning(t *testing.T) {
 	var log strings.Builder
 	env, err := parseEnv("env-file", "f", "A=1\nA=2", slog.New(slog.NewTextHandler(&log, nil)))
-	if err != nil || env["A"] != "2" || !strings.Contains(log.String(), "line=2 variable=A") {
+	if err != nil || env["A"] != "2" || !strings.Contains(log.String(), "A in line 2") {
 		t.Errorf("got %q, %v, and the log %q", env, err, &log)
+	}
+}
+
+func TestTheLogOfAServerFoldsNoLineAway(t *testing.T) {
+	var written strings.Builder
+	log := slog.New(logging.Fold(slog.NewTextHandler(&written, nil)))
+
+	for _, text := range []string{"A=${X}\nB=${X}\nC=\"\\n\"", "D=${X}"} { // a start and a reload
+		if _, err := parseEnv("env-file", "f", text, log); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for _, want := range []string{"A in line 1", "B in line 2", "C in line 3", "D in line 1"} {
+		if !strings.Contains(written.String(), want) {
+			t.Errorf("the log does not name %s: %s", want, &written)
+		}
 	}
 }

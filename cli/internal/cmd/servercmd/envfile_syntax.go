@@ -3,7 +3,9 @@ package servercmd
 import (
 	"fmt"
 	"log/slog"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -17,6 +19,9 @@ var envName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, error) {
 	env := map[string]string{}
 	rest := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
+
+	var repeated []string
+	differing := map[string][]string{} // by remedy
 
 	for n := 1; rest != ""; {
 		wrong := func(format string, args ...any) error {
@@ -48,16 +53,25 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 			return nil, wrong("has a value that is not UTF-8 text: correct it")
 		}
 
+		place := fmt.Sprintf("%s in line %d", name, n)
 		if _, twice := env[name]; twice {
-			log.Warn("a file has a variable twice, and the later line wins: remove one of them", "file", path, "line", n, "variable", name)
+			repeated = append(repeated, place)
 		}
 		if remedy := dotenvDifference(written, value); remedy != "" {
-			log.Warn("python-dotenv reads another value from this line than Belfry does", "file", path, "line", n, "variable", name, "remedy", remedy)
+			differing[remedy] = append(differing[remedy], place)
 		}
 
 		env[name] = value
 		n += strings.Count(rest[:len(rest)-len(after)], "\n")
 		rest = after
+	}
+
+	// The log folds lines with the same message, unless they differ in the attribute do.
+	if repeated != nil {
+		log.Warn("a file has a variable twice, and the later line wins", "file", path, "do", "remove one of the lines: "+strings.Join(repeated, ", "))
+	}
+	for _, remedy := range slices.Sorted(maps.Keys(differing)) {
+		log.Warn("python-dotenv reads other values from this file than Belfry does", "file", path, "do", remedy+": "+strings.Join(differing[remedy], ", "))
 	}
 	return env, nil
 }

@@ -24,7 +24,7 @@ export function Secrets() {
       <Search label="Name" />
       <Action needs="secret.set" main shortcut="n" act={() => askNewSecret()}>New secret</Action>
     </div>
-    <p>A function gets the secrets and variables that its settings name. <b>{whoCanRead}</b></p>
+    <p>A function gets the secrets that its settings name. <b>{whoCanRead}</b></p>
     <Problems variables={checked?.variables.filter(fits)} named />
     {!!checked?.more && <p class="soft">Warnings may be missing for {count(checked.more, "name")}: see the pages of their functions.</p>}
     <div class="sheet">

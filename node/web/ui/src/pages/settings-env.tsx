@@ -18,7 +18,8 @@ function setEntries(field: HTMLInputElement, entries: string[]): void {
 }
 
 function addAndSave(field: HTMLInputElement, name: string): void {
-  setEntries(field, [...readEnv(field.value), name])
+  const entries = readEnv(field.value)
+  setEntries(field, entries.includes(name + "?") ? entries : [...entries, name])
   field.form!.requestSubmit()
 }
 

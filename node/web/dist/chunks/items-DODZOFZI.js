@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-7VIQV443.js";import"./chunk-KCHVJ3U3.js";import"./chunk-LMOAHZ55.js";import"./chunk-GUKJ2JO4.js";import"./chunk-JS3K65MA.js";import"./chunk-VQSX2774.js";import"./chunk-TGPCK44Y.js";import"./chunk-TZ6PMHF2.js";import"./chunk-LEF6XHYK.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-LEF6XHYK.js";

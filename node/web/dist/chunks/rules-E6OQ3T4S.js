@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-OBQZ3VYU.js";import"./chunk-NEO3MZQJ.js";import"./chunk-TMIRJCPR.js";import"./chunk-MKSNRGS5.js";import"./chunk-VQSX2774.js";import"./chunk-TGPCK44Y.js";import"./chunk-TZ6PMHF2.js";import"./chunk-LEF6XHYK.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-6GV423LZ.js";import"./chunk-LMOAHZ55.js";import"./chunk-GUKJ2JO4.js";import"./chunk-TGPCK44Y.js";import"./chunk-TZ6PMHF2.js";import"./chunk-LEF6XHYK.js";export{m as RunTable,r as Runs,p as Took};

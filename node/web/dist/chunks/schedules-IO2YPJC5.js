@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-RES5WKAR.js";import"./chunk-GUKJ2JO4.js";import"./chunk-62W4WUAP.js";import"./chunk-YVHG6RKP.js";import"./chunk-5KG62M2Q.js";import"./chunk-VQSX2774.js";import"./chunk-5YM3XXYX.js";import"./chunk-TGPCK44Y.js";import"./chunk-TZ6PMHF2.js";import"./chunk-LEF6XHYK.js";export{r as Schedules,m as Words};
