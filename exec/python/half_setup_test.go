@@ -36,6 +36,21 @@ func TestNoSetupIsUndoneWhileAGlobalRemembersIt(t *testing.T) {
 	}
 }
 
+func TestOrdinaryRunsStayWarmWhileTheirGlobalsChange(t *testing.T) {
+	t.Parallel()
+	j := job(t, setupImports+"runs = 0\nbusy = contextvars.ContextVar('busy')\n"+execute(`global runs
+runs += 1
+tempfile.NamedTemporaryFile().close()
+decimal.Decimal(1) / 3
+busy.set(True), busy.set(False), v.set(1), v.set(0)
+asyncio.run(asyncio.wait_for(asyncio.to_thread(int), 999))
+return runs`))
+
+	r := borrow(t)
+	wantRun(t, r, j, "1", wire.ColdFirst)
+	wantRun(t, r, j, "2", "")
+}
+
 func TestWhereCodeMayRememberItsSetup(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()

@@ -21,7 +21,9 @@ from belfry_shim.restore import Process
 from belfry_shim.settings import DJANGO_SETTINGS, PATH
 
 # Belfry, Django and Sentry set these context variables again for each run.
-_PER_RUN = frozenset(("belfry.run", "within", "asgiref.local", "isolation_scope", "current_scope"))
+_PER_RUN = frozenset((
+    "belfry.run", "within", "asgiref.local", "isolation_scope", "current_scope", "sentry_current_hub", "last-seen",
+))
 _UNSET = object()
 
 
@@ -89,7 +91,7 @@ class LibrarySetup:
 
     def _note_variables(self, context: Context) -> None:
         for variable, value in context.items():
-            if variable.name in _PER_RUN or variable.get(_UNSET) is value:
+            if variable.name in _PER_RUN or _is_unchanged(variable, value):
                 continue
 
             if not isinstance(value, decimal.Context):
@@ -149,6 +151,14 @@ class LibrarySetup:
             django_support.keep_setup(sys.modules[name], self)
         elif name == "multiprocessing.process":
             spawned.pass_run_on(sys.modules[name])
+
+
+def _is_unchanged(variable: ContextVar[Any], value: object) -> bool:
+    """Libraries clear a variable by setting it to its default, or else to None or False."""
+    try:
+        return variable.get() is value
+    except LookupError:
+        return value is None or value is False
 
 
 class _Snapshot:
