@@ -11,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -231,6 +232,40 @@ note(url)`)
 	n.must(os.Rename(key+".old", key))
 	n.wantResult(n.rerun(run), "null")
 	n.wantNotes(siteFirst + "/7")
+}
+
+func TestTrueResultsOutliveTheRunsThatHaveReturnedThem(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startProgram(t, cluster.QuickCuts(t))
+	n.do("secret.set", fields{"name": "SITE", "value": siteFirst})
+	n.function("link", `
+if n == 2:
+    valstorm.wait_for("go")
+return f"{os.environ['SITE']}/{n}"`, withSite())
+	n.function("mail", `note(" ".join([valstorm.call("link", {"n": 0})] + valstorm.call_each("link", [{"n": 1}, {"n": 2}])))`)
+
+	run := n.item("mail", nil)
+	n.awaitRun(run, "has one of two calls left", func(r api.Run) bool { return r.Waiting != nil && r.Waiting.Calls == 2 && r.Waiting.CallsLeft == 1 })
+
+	_, err := n.client.CutHistory(wait.Context(t))
+	n.must(err)
+
+	var calls []api.Run
+	wait.Until(t, "the completed calls are erased", func() bool {
+		calls = ask[api.Page[api.Run]](n, "run.list", fields{"called_by": run}).Records
+		return len(calls) == 1
+	})
+	n.checkLog()
+
+	n.process.Kill()
+	n.process.Start()
+	n.client = n.process.Client(api.Admin)
+
+	n.do("run.signal", fields{"id": calls[0].ID, "name": "go"})
+	n.wantResult(run, "null")
+	n.wantNotes(fmt.Sprintf("%[1]s/0 %[1]s/1 %[1]s/2", siteFirst))
+	n.wantNoSite(run)
 }
 
 func TestTheLargestResultsMayContainSecrets(t *testing.T) {
