@@ -19,7 +19,7 @@ const (
 	ColdFailure     ColdReason = "failure"     // an exception, a timeout, a cancel or a crash retired the last worker
 	ColdWait        ColdReason = "wait"        // the last worker ended at a wait inside try or with, or with an open connection
 	ColdLeftovers   ColdReason = "leftovers"   // a run left processes, threads or open files, or changed its process for good
-	ColdSetup       ColdReason = "setup"       // a run set variables or log handlers on which an imported module may rely
+	ColdSetup       ColdReason = "setup"       // a run left files or changed settings that a global may remember
 	ColdChanged     ColdReason = "changed"     // an imported file, or another function of a shared worker, has changed
 	ColdReload      ColdReason = "reload"      // the executor was reloaded, or a stored secret has changed
 	ColdIdle        ColdReason = "idle"        // the last worker was idle for too long

@@ -17,7 +17,7 @@ var words = map[wire.ColdReason]string{
 	wire.ColdFailure:     "an exception, a timeout, a cancel or a crash retired the last worker: keep_worker = true keeps it after an exception",
 	wire.ColdWait:        "the last worker ended at a wait inside try or with, or with an open connection: leave the block and close the connection first, or set keep_worker = true, with which only a skipped finally or with ends it",
 	wire.ColdLeftovers:   "an earlier run left processes, threads or open files behind, or changed its process: clean up before execute returns, or set keep_worker = true",
-	wire.ColdSetup:       "an earlier run set variables, log handlers or hooks on which an imported module may rely: move that setup to the top level, or set keep_worker = true",
+	wire.ColdSetup:       "an earlier run left files or changed settings, such as variables or logging, that a global may remember: remove the files, move that setup to the top level, or set keep_worker = true",
 	wire.ColdChanged:     "an imported file, or another function of a shared worker, had changed: later runs reuse this worker",
 	wire.ColdReload:      "the executor was reloaded, or a secret has changed: later runs reuse this worker",
 	wire.ColdIdle:        "the last worker was idle for too long: import less at the top level if the delay matters",
