@@ -206,7 +206,7 @@ func TestKillAfterExtendsTheWaitForAnExecutor(t *testing.T) {
 	}{
 		"a timeout": {func(*harness) {}, 10 * time.Second, projection.Failed},
 		"a cancel": {func(h *harness) {
-			h.do(command.CancelJob{By: h.by("admin"), ID: eventlog.PrefixItem + id})
+			h.cancel("run_" + id)
 		}, time.Second, projection.Canceled},
 		"a timeout after a change and a restart": {func(h *harness) {
 			h.updateFunction("hello", api.FunctionInput{KillAfter: new("0s")})

@@ -37,3 +37,19 @@ func TestThePageExplainsColdStartsAndReloads(t *testing.T) {
 	u.sees("The reload is incomplete", "Executor x1: --secrets-file", ": reloaded")
 	u.screenshot("cluster")
 }
+
+func TestTheSettingsTurnKeepWorkerOn(t *testing.T) {
+	p, c := startNode(t)
+	f := must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("task"), Code: new("def execute(current_user): pass")}))(t)
+
+	u := visit(t, p, "/functions/"+f.ID)
+	u.click("Settings")
+	u.choose("Keep the worker", "Yes: undo nothing, and keep it after an exception")
+	u.fill("Kill after", "30s")
+	u.click("Save the settings")
+	u.hears("The settings are saved")
+
+	if f := must(c.Functions().Get(patient(t), "task"))(t); !f.KeepWorker || f.KillAfter.String() != "30s" {
+		t.Errorf("got keep_worker %t and kill_after %s, want true and 30s", f.KeepWorker, f.KillAfter)
+	}
+}
