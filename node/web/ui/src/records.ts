@@ -643,6 +643,16 @@ export interface LogLine {
   text: string
 }
 
+export interface Mask {
+  at?: number[]
+  secrets: string[]
+  whole?: boolean
+  literal?: string[]
+  bytes?: number
+  key_id?: string
+  ciphertext?: string
+}
+
 export interface Meta {
   id: string
   name: string
@@ -961,6 +971,7 @@ export interface RunStep {
   logs?: LogLine[]
   fingerprint?: number
   in_place_of?: string[]
+  masks?: Mask[]
 }
 
 export interface Secret {

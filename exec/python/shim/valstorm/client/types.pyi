@@ -1644,6 +1644,23 @@ class LogLine(TypedDict):
     text: str
     """the line"""
 
+class Mask(TypedDict):
+    """Mask says that a result shows `***` in place of stored secrets, and has the encrypted rest of the true result."""
+    at: NotRequired[list[int]]
+    """the indexes that lead to the masked result within the lists of `call_each`"""
+    secrets: list[str]
+    """the names of the secrets"""
+    whole: NotRequired[bool]
+    """true if one `***` stands for the whole result"""
+    literal: NotRequired[list[str]]
+    """checksums of the strings in which the code itself wrote `***`"""
+    bytes: NotRequired[int]
+    """what the mask adds to the size of the result, for its limits"""
+    key_id: NotRequired[str]
+    """the id of a key in `secrets.key`"""
+    ciphertext: NotRequired[str]
+    """the encrypted difference from the true result; absent if Belfry could not store that"""
+
 class MessageSendRequest(TypedDict):
     """The request of `message.send`."""
     subject: _String
@@ -2302,6 +2319,8 @@ class RunStep(TypedDict):
     """a checksum of the step's inputs; only in runs with steps in threads"""
     in_place_of: NotRequired[list[str]]
     """has the approvers that the code named, if a stand-in has answered for them after a hand-over"""
+    masks: NotRequired[list[Mask]]
+    """set if `result` shows `***` in place of stored secrets; only events have it"""
 
 class Seal(TypedDict):
     """Seal has the log checksum: a running hash of all stored commits."""
