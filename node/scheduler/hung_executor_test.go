@@ -206,7 +206,11 @@ func TestKillAfterExtendsTheWaitForAnExecutor(t *testing.T) {
 	}{
 		"a timeout": {func(*harness) {}, 10 * time.Second, projection.Failed},
 		"a cancel": {func(h *harness) {
-			h.cancel("run_" + id)
+			ctx, stop := context.WithTimeout(h.t.Context(), time.Second)
+			defer stop()
+			if _, err := h.CancelRun(ctx, nil, h.by("admin"), "run_"+id, ""); !api.Is(err, api.Timeout) {
+				h.t.Errorf("got %v, want the timeout of a cancel that goes on", err)
+			}
 		}, time.Second, projection.Canceled},
 		"a timeout after a change and a restart": {func(h *harness) {
 			h.updateFunction("hello", api.FunctionInput{KillAfter: new("0s")})

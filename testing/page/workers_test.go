@@ -40,7 +40,7 @@ func TestThePageExplainsColdStartsAndReloads(t *testing.T) {
 
 func TestTheSettingsTurnKeepWorkerOn(t *testing.T) {
 	p, c := startNode(t)
-	f := must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("task"), Code: new("def execute(current_user): pass")}))(t)
+	f := must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("task"), Code: new("def execute(current_user, **kwargs): pass")}))(t)
 
 	u := visit(t, p, "/functions/"+f.ID)
 	u.click("Settings")
