@@ -178,3 +178,20 @@ func TestTheEndOfAnAttemptNamesItsSandbox(t *testing.T) {
 		}
 	}
 }
+
+func TestAFunctionWithKeepWorkerCannotBecomeFresh(t *testing.T) {
+	kept := function()
+	kept.KeepWorker = true
+	s := given(functionID, kept)
+	update := func(fields string) error {
+		_, err := command.Decide(s.State, command.Update{Entity: eventlog.EntityFunction, By: by("admin"), ID: functionID, Fields: command.ReadBody([]byte(fields))})
+		return err
+	}
+
+	if err := update(`{"isolation":"fresh"}`); !api.Is(err, api.Invalid) || api.FieldOf(err) != "isolation" {
+		t.Errorf("got %v, want an invalid isolation", err)
+	}
+	if err := update(`{"isolation":"fresh","keep_worker":false}`); err != nil {
+		t.Error(err)
+	}
+}
