@@ -75,6 +75,19 @@ func TestTheTopLevelOfASharedFunctionChangesNoOther(t *testing.T) {
 	}
 }
 
+func TestASharedFunctionThatRegistersItselfStaysWarm(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	for _, cold := range []wire.ColdReason{wire.ColdFirst, ""} {
+		for _, name := range []string{"a", "b"} {
+			code := "import app\napp.names.add(__name__)\n" + execute("open('report', 'x').close()")
+			j := sharedJob(t, name, "ann", code)
+			j.Files = withFiles(t, code, map[string]string{"app.py": "names = set()"}).Files
+			wantRun(t, r, j, "null", cold)
+		}
+	}
+}
+
 // The module sets itself up only for the first function.
 func TestTheSetupOfAModuleAppliesToAllSharedFunctions(t *testing.T) {
 	t.Parallel()

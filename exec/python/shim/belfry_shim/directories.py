@@ -11,10 +11,6 @@ import time
 _TICK = 20_000_000
 
 
-class Damaged(Exception):
-    """A run has removed or replaced files that the next one expects."""
-
-
 class Directory:
     """A directory in which each run finds the same files."""
 
@@ -26,17 +22,18 @@ class Directory:
         self._mode = os.stat(path).st_mode
         self._changed: int | None = None
 
-    def added(self, moved: bool) -> list[str]:
-        """Returns the paths of the new entries. `moved` says that the working directory may be another one now."""
+    def added(self, moved: bool) -> list[str] | None:
+        """Returns the paths of the new entries, or None if the run has removed or replaced what the next one expects.
+        `moved` says that the working directory may be another one now."""
         now = os.stat(self.path if moved else self._relative)
         if now.st_mode != self._mode:
-            raise Damaged
+            return None
         if now.st_mtime_ns == self._changed:
             return []
 
         found = set(os.listdir(self.path))
         if not found >= self.files or os.path.realpath(self.path) != self._real:  # a link may lead to files of others
-            raise Damaged
+            return None
 
         if found == self.files and now.st_mtime_ns < time.time_ns() - _TICK:
             self._changed = now.st_mtime_ns

@@ -145,7 +145,7 @@ class LibrarySetup:
         if self._before is not None and "." not in name and origin.is_imported_module(name):
             self._new_package = True
         if origin.is_own_module(name):
-            self._process.globals.add(name)
+            self._process.globals.add_file(name, remember=self._watching)
 
         if name == "django":
             django_support.keep_setup(sys.modules[name], self)

@@ -12,7 +12,7 @@ import functools
 import gc
 import sys
 from collections import deque
-from types import CellType, FunctionType, SimpleNamespace
+from types import CellType, FunctionType, ModuleType, SimpleNamespace
 from typing import Any, Iterable
 
 from valstorm._hooks import FUNCTION_MODULE
@@ -29,11 +29,26 @@ _PLAIN = frozenset((str, bytes, int, float, bool, type(None)))
 class OwnGlobals:
     def __init__(self) -> None:
         self._known: dict[str, list[int]] = {}  # a fingerprint for each module, by name
+        self._has_new_files = False  # since a function has loaded
 
-    def add(self, module: str) -> None:
-        """Remembers the globals of a module as they are now."""
+    def add_file(self, module: str, remember: bool) -> None:
+        """Call it after an import. Without `remember`, its globals count as changed until the next call of keep."""
+        self._has_new_files = True
         self._known[module] = []  # its classes now count as own
-        self._known[module] = self._fingerprint(module)
+        if remember:
+            self._known[module] = self._fingerprint(module)
+
+    def keep(self, function: str) -> None:
+        """Remembers the globals after a function has loaded. In a shared worker, hundreds of functions may import the
+        same files. Each of them then looks again only at those that it names."""
+        files = set(self.files())
+        if not self._has_new_files:
+            files &= set(map(_home_of, _values(vars(sys.modules[function]))))
+        self._has_new_files = False
+
+        self._known[function] = []
+        for module in (function, *files):
+            self._known[module] = self._fingerprint(module)
 
     def files(self) -> list[str]:
         """The names of the modules that are files of the functions."""
@@ -75,5 +90,16 @@ def _values(namespace: Any) -> list[Any]:
     return [value for name, value in namespace.copy().items() if not (name[:2] == name[-2:] == "__")]
 
 
+def _home_of(value: Any) -> object:
+    """The name of the module that a value is, or that defines it or its class."""
+    kind = type(value)
+    if kind is ModuleType:
+        return vars(value).get("__name__")
+    if kind is FunctionType:
+        return value.__module__
+    return _module_of(value if issubclass(kind, type) else kind)
+
+
 def _module_of(kind: type) -> object:
-    return vars(kind).get("__module__")
+    module = vars(kind).get("__module__")
+    return module if type(module) is str else None

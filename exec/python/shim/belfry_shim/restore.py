@@ -88,8 +88,7 @@ class Process:
             self.directories = directories.below(self._home, self._temporary)
             self._moved = False
             self.descriptors = Descriptors()
-            for module in (self._module, *self.globals.files()):
-                self.globals.add(module)
+            self.globals.keep(self._module)
         except Exception:  # the module has replaced something that this uses
             return
 
@@ -157,10 +156,13 @@ class Process:
         suspected = self.calls.setters or not self._glance.is_current()
         changed = self._changed_settings() if suspected else set()
         moved = self._moved or DIRECTORY in changed
-        try:
-            files = [path for directory in self.directories for path in directory.added(moved)]
-        except directories.Damaged:
-            return "leftovers"
+
+        files: list[str] = []
+        for directory in self.directories:
+            added = directory.added(moved)
+            if added is None:
+                return "leftovers"
+            files += added
 
         if (changed or files or self._lost) and not self._undo(changed, files):
             return "setup"
