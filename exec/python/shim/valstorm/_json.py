@@ -101,7 +101,7 @@ def encode(value: object, of: Value = RESULT) -> bytes:
         raise of.too_large("the %s is %s: %s" % (of.name, size, of.less))
 
     if changed and of.warn:
-        of.warn("%s: such numbers are stored as null, and such keys as strings; convert them yourself" % changed)
+        of.warn("%s; Belfry stores NaN and infinity as null, and keys as strings" % changed)
     return data
 
 
