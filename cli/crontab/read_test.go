@@ -201,7 +201,7 @@ func TestAFaultNamesItsLine(t *testing.T) {
 		{"61 * * * * a", "minute: 61 is out of range", false}, {"* * * *", "ends early", false}, {"* * * * *", "no command", false}, {"@daily %a", "no command", false},
 		{"0 0 9 * * * a", "more than five", false}, {"@dayly a", "is not known", false}, {"export A=1", "neither", false}, {"CRON_TZ=Mars", "unknown zone", false},
 		{"RANDOM_DELAY=x", "0 to 1440", false}, {"@daily a\x00", "zero byte", false}, {"0\u00a00 * * * a b", "no-break space", false},
-		{"@daily " + strings.Repeat("a", 17<<10), "16 KiB", false}, {"@daily a" + strings.Repeat(" --token=b", 65), "more than 64", false},
+		{"@daily " + strings.Repeat("a", 17<<10), "16 KiB", false}, {"@daily a" + strings.Repeat(" --token=b", 1001), "more than 1000", false},
 		{"\x1b[32m# a", "colour code", false}, {"A\u00a0= 1", "no-break space", false},
 		{"@daily root a", "add --system", false}, {"@daily /bin/a b", "--system=false", true}, {"@daily root", "no command", true},
 	} {

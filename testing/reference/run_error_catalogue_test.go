@@ -176,7 +176,7 @@ func runErrors() []runError {
 		{
 			name:    "VariableMissing",
 			meaning: "The function's `env` names a variable that has no value on the executor.",
-			remedy:  "Store the value with `belfry secret set NAME` or on the run's page in the web UI, or correct the name in `env`. Then rerun the run.",
+			remedy:  "Store the value with `belfry secret set` or `belfry variable set`, or correct the name in `env`. If the code can do without it, write `NAME?` there. Then rerun the run.",
 			guide:   "secrets.md",
 		},
 		{
