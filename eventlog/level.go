@@ -78,6 +78,9 @@ func (e *Event) ofJobRoles() bool {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
+	if e.hasChoices() {
+		return LevelChoices
+	}
 	if e.hasCiphertext() {
 		return LevelMasks
 	}

@@ -41,7 +41,9 @@ type RunStep struct {
 	// Condition is the false condition of a skipped step with its values, as one line for people.
 	Condition string    `json:"condition,omitzero"`
 	Logs      []LogLine `json:"logs,omitzero"` // the beginning of its output
-	// Fingerprint is a checksum of what the step was given, for replays. Only runs with steps in threads have it.
+	// Choices says that this is no step of the code. Result has what timing has told the code, such as the winner of a race.
+	Choices bool `json:"choices,omitzero" cbor:"choices,omitempty"`
+	// Fingerprint is a checksum of what the step was given, for replays.
 	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"`
 	// InPlaceOf has the approvers that the code named, if a stand-in has answered for them after a hand-over.
 	InPlaceOf []string `json:"in_place_of,omitzero" cbor:"in_place_of,omitempty"`

@@ -69,3 +69,12 @@ func fingerprintSamples(head eventlog.RunAttempt) (all []payloadOf) {
 	}
 	return append(all, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: head.Run, Steps: []eventlog.RunStep{step}}})
 }
+
+func choiceSamples(head eventlog.RunAttempt) []payloadOf {
+	step := eventlog.RunStep{Name: "choices\t1", Kind: eventlog.StepWork, Thread: true, Choices: true, Result: jsontext.Value(`{"q1":{"asked":1}}`)}
+	return []payloadOf{
+		{eventlog.EntityItem, &eventlog.StepEnded{RunAttempt: head, Number: 1, RunStep: step}},
+		{eventlog.EntityRun, &eventlog.StepEnded{RunAttempt: head, Number: 1, RunStep: step}},
+		{eventlog.EntityRun, &eventlog.RunCreated{Run: head.Run, Steps: []eventlog.RunStep{step}}},
+	}
+}

@@ -37,6 +37,9 @@ type Progress struct {
 	FailedCalls *eventlog.KeptCalls `json:"failed_calls" cbor:"56,keyasint,omitempty"`
 	// CallRerun is the first rerun of a call that has ended since the run's last calls began. It may be pruned before the run.
 	CallRerun string `json:"call_rerun,omitzero" cbor:"57,keyasint,omitempty"`
+	// Choices is how many of Steps have choices, and ChoiceBytes their part of Bytes. They have limits of their own.
+	Choices     int `json:"choices,omitzero" cbor:"71,keyasint,omitempty"`
+	ChoiceBytes int `json:"choice_bytes,omitzero" cbor:"72,keyasint,omitempty"`
 	// MaskBytes is the stored size of the masks of the steps that have ended.
 	MaskBytes int `json:"mask_bytes,omitzero" cbor:"70,keyasint,omitempty"`
 }
@@ -107,6 +110,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	l, r := job.progress(), job.run()
 	l.Version, l.Steps, l.Bytes, l.Last = d.Version, d.Number, l.Bytes+d.Size(), d.Finished
 	l.MaskBytes += d.Masks.StoredSize()
+	l.countChoices(&d.RunStep)
 	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal && (l.Wait == nil || l.Wait.Admits(s.User)) }); n >= 0 {
 		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
 	}
@@ -143,5 +147,13 @@ func (job *Job) countKeptSteps(d *eventlog.RunCreated) {
 	for n := range d.Steps {
 		l.Steps, l.Bytes = l.Steps+1, l.Bytes+d.Steps[n].Size()
 		l.MaskBytes += d.Steps[n].Masks.StoredSize()
+		l.countChoices(&d.Steps[n])
+	}
+}
+
+func (l *Progress) countChoices(step *eventlog.RunStep) {
+	if step.Choices {
+		l.Choices++
+		l.ChoiceBytes += step.Size()
 	}
 }

@@ -110,7 +110,7 @@
 //	S1  Steps are 1, 2, 3 …, and their names are unique. A run keeps only steps of the run
 //	    that it repeats.
 //	S2  Only the attempt that holds the claim stores a step of the kind "step". One that has
-//	    failed for good follows the end of its attempt, in the same commit.
+//	    failed for good may also follow the end of its attempt, in the same commit.
 //	S3  A wait ends once, and not before its time, unless by a signal or a caller's skip. No
 //	    claim comes while it is open.
 //	S4  A wait takes the oldest kept signal of its names, in the commit in which both are

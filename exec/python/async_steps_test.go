@@ -88,13 +88,22 @@ func TestAwaitedSteps(t *testing.T) {
 			asyncExecute(slow + "task = asyncio.create_task(aio.step('a', slow))\nawait asyncio.sleep(0)\nawait aio.sleep(1)\nawait task"), "slow | waiting sleep | completed null"},
 		"a wait without await breaks them off": {
 			asyncExecute(slow + "task = asyncio.create_task(aio.step('a', slow))\nawait asyncio.sleep(0)\nsleep(1)\nawait task"), "waiting sleep | slow | completed null"},
-		"a step that the code cancels has failed": {
-			asyncExecute("await asyncio.wait_for(aio.step('a', asyncio.sleep, 600), 0.01)"), "failed CancelledError in a | failed StepFailed"},
-		"one that execute leaves behind has not": {asyncExecute("task = asyncio.create_task(aio.step('a', asyncio.sleep, 600))\nawait asyncio.sleep(0)"), "completed null"},
-		"a wait runs no finally":                 {asyncExecute("try: await aio.sleep(1)\nfinally: print('released')"), "waiting sleep | released | completed null"},
-		"a name twice in tasks":                  {asyncExecute("await asyncio.gather(aio.step('a', int), aio.step('a', int))"), "failed ValueError"},
-		"only the task of execute waits":         {asyncExecute("await asyncio.gather(aio.sleep(1))"), "failed RuntimeError"},
-		"a step within a step":                   {asyncExecute("await aio.step('a', aio.step, 'b', int)"), "failed RuntimeError in a | failed StepFailed"},
-		"a wait within a step":                   {asyncExecute("await aio.step('a', aio.sleep, 1)"), "failed RuntimeError in a | failed StepFailed"},
+		"a step that the code cancels ends no attempt": {
+			asyncExecute("try: await asyncio.wait_for(aio.step('a', asyncio.sleep, 600), 0.01)\nexcept asyncio.TimeoutError: await aio.sleep(1)"),
+			"waiting sleep | completed null"},
+		"one that execute leaves behind is cut off": {asyncExecute("task = asyncio.create_task(aio.step('a', asyncio.sleep, 600))\nawait asyncio.sleep(0)"), "completed null"},
+		"a wait runs no finally":                    {asyncExecute("try: await aio.sleep(1)\nfinally: print('released')"), "waiting sleep | released | completed null"},
+		"a name twice in tasks":                     {asyncExecute("await asyncio.gather(aio.step('a', int), aio.step('a', int))"), "failed ValueError"},
+		"only the task of execute waits":            {asyncExecute("await asyncio.gather(aio.sleep(1))"), "failed RuntimeError"},
+		"a step within a step":                      {asyncExecute("await aio.step('a', aio.step, 'b', int)"), "failed RuntimeError in a | failed StepFailed"},
+		"a wait within a step":                      {asyncExecute("await aio.step('a', aio.sleep, 1)"), "failed RuntimeError in a | failed StepFailed"},
 	})
+}
+
+// Such a leader would store the canceled step as a success.
+func TestACanceledStepFailsUnderAnEarlierLeader(t *testing.T) {
+	t.Parallel()
+	l := newLasting(t, openForSteps(t), asyncExecute("await asyncio.wait_for(aio.step('a', asyncio.sleep, 600), 0.01)"))
+	l.tries = 0
+	l.want("failed CancelledError in a")
 }

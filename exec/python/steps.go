@@ -184,7 +184,7 @@ func (w *worker) beginStep(s *steps, step *wire.Step) error {
 	return w.send(request{Scheduled: &stepAnswer{Stopping: s.toldToStop}})
 }
 
-// storeStep has the leader store a step that the code has done, and answers the worker. An outage of the leader does not count
+// storeStep has the leader store a step that has ended, and answers the worker. An outage of the leader does not count
 // for the run's timeout.
 func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error {
 	if errors.Is(context.Cause(ctx), errTimeout) { // the step has ignored TimedOut: it stays in progress, so that it counts as a try
@@ -199,12 +199,22 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	step := begun[0]
 	step.Number, step.Result = s.stored+1, done.Result
 	step.Unmasked = done.Unmasked
+	if e := done.Error; e != nil {
+		step.Error = &wire.Error{
+			Type:      cut(e.Type, errorTypeBytesMax),
+			Message:   cut(w.mask.errorText(e.Message), errorLineBytesMax),
+			Traceback: cut(w.mask.errorText(e.Traceback), wire.TracebackBytesMax),
+		}
+	}
+
 	var answer wire.CallbackResult
 	var err error
 	s.limit.after(func() { answer, err = s.do.Step(ctx, step) })
 	if err != nil { // ctx has ended, so the run is being stopped
 		return nil // the worker needs no answer then
 	}
-	s.stored++
+	if answer.Error == nil {
+		s.stored++
+	}
 	return w.send(request{Scheduled: &stepAnswer{CallbackResult: answer, Deadline: s.limit.deadline}})
 }

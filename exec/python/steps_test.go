@@ -24,6 +24,7 @@ type lasting struct {
 	r *python.Runtime
 	*testRun
 	storing  func(context.Context) // if set, it is called before a step is stored
+	tries    int                   // see wire.RunSpec.StepTries
 	stopping chan struct{}         // see exec.Callbacks
 }
 
@@ -37,7 +38,7 @@ func newLasting(t *testing.T, r *python.Runtime, code string) *lasting {
 	if !strings.Contains(code, "def execute") {
 		code = execute(code)
 	}
-	return &lasting{t: t, r: r, testRun: job(t, "import os, time, valstorm\nfrom valstorm import step, sleep\n"+code)}
+	return &lasting{t: t, r: r, tries: 1, testRun: job(t, "import os, time, valstorm\nfrom valstorm import step, sleep\n"+code)}
 }
 
 func (l *lasting) store(step wire.Step) wire.Step {
@@ -53,6 +54,7 @@ func (l *lasting) store(step wire.Step) wire.Step {
 func (l *lasting) attempt(ctx context.Context) (wire.Outcome, string) {
 	var story []string
 	spec := l.RunSpec
+	spec.StepTries = l.tries
 	o := l.r.Run(ctx, &spec, exec.Callbacks{
 		Log:      func(line wire.LogLine) { story = append(story, line.Text) },
 		Stopping: l.stopping,

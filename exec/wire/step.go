@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"strings"
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -34,9 +35,13 @@ type Step struct {
 	// Inputs describe what the step is given, by names such as "argument 1", "variable total" or "global CACHE". Only a
 	// Rehearsal has them.
 	Inputs map[string]string `json:"inputs,omitzero"`
-	// Fingerprint is a checksum of what the step was given, for replays. Only runs with steps in threads have it.
+	// Fingerprint is a checksum of what the step was given, for replays.
 	Fingerprint int64 `json:"fingerprint,omitzero"`
 }
+
+// HasChoices says that this is no step of the code. Result has what timing has told the code, such as the winner of a race.
+// The name says it, so that leaders of earlier releases store it too. The name of a step has no tab.
+func (s *Step) HasChoices() bool { return strings.HasPrefix(s.Name, "choices\t") }
 
 // Rehearsal has the steps of an attempt report their Inputs.
 type Rehearsal string

@@ -43,7 +43,7 @@ func hasFinishedWork(state *projection.State, job *projection.Job) bool {
 		return true
 	}
 
-	isOwnStep := func(step projection.Step) bool { return step.Attempt != 0 && step.Error == nil }
+	isOwnStep := func(step projection.Step) bool { return step.Attempt != 0 && step.Error == nil && !step.Choices }
 	isOwnItem := func(a eventlog.ScheduleAnswer) bool { return state.Scheduled(a.Item).Run == job.RunID() }
 	steps := state.Steps(job)
 	if slices.ContainsFunc(steps, isOwnStep) || slices.ContainsFunc(job.Live.Answers, isOwnItem) {

@@ -82,7 +82,7 @@ func versionThatRan(job *projection.Job) int {
 	return job.Live.Run.Ended.FunctionVersion
 }
 
-// dropFingerprints is for steps that continue with other code or data. A replay would take their new arguments for a race.
+// dropFingerprints is for steps that continue with other code or data. A replay would warn of their new arguments.
 func dropFingerprints(steps []eventlog.RunStep) {
 	for n := range steps {
 		steps[n].Fingerprint = 0

@@ -24,6 +24,12 @@ const (
 	stepBytesSpare = 64 << 10
 )
 
+// Bounds of the choices of a run. The worker keeps within them.
+const (
+	choicesMax     = api.RunStepsMax
+	choiceBytesMax = 72 << 10
+)
+
 // steps gathers the events that one command causes for a job. It counts along, as the state does not have them yet.
 type steps struct {
 	by      By
@@ -56,9 +62,23 @@ func (s *steps) endsJob() bool {
 	return false
 }
 
+// resultBytes is the size of the run's steps, without its choices.
+func (s *steps) resultBytes() int { return s.have.Bytes - s.have.ChoiceBytes }
+
+// roomFor returns the error of a run that has no room for a step of its attempt; nil if it has.
+func (s *steps) roomFor(step *eventlog.RunStep) *eventlog.Error {
+	if !step.Choices {
+		return s.full(1)
+	}
+	if s.have.Choices < choicesMax && s.have.ChoiceBytes+step.Size() <= choiceBytesMax {
+		return nil
+	}
+	return &eventlog.Error{Type: ErrorTooManySteps, Message: "the run has no room for more choices"}
+}
+
 // full returns the error of a run that has no room for more steps; nil if it has.
 func (s *steps) full(more int) *eventlog.Error {
-	if s.have.Steps+more <= api.RunStepsMax && s.have.Bytes < api.StepBytesMax+stepBytesSpare {
+	if s.have.Steps-s.have.Choices+more <= api.RunStepsMax && s.resultBytes() < api.StepBytesMax+stepBytesSpare {
 		return nil
 	}
 	return &eventlog.Error{Type: ErrorTooManySteps, Message: fmt.Sprintf(
@@ -80,8 +100,8 @@ func (s *steps) end(step eventlog.RunStep) {
 			step.Result, step.Failures, step.Error = nil, nil, &eventlog.Error{Type: ErrorResultTooLarge, Message: "the result is nested too deeply, or has a name twice"}
 		}
 	}
-	if size := step.Size() - len(step.Name); len(step.Result) > len("null") && s.have.Bytes+size > api.StepBytesMax {
-		step.Result, step.Failures, step.Error = nil, nil, resultsTooLarge(s.have.Bytes+size)
+	if size := s.resultBytes() + step.Size() - len(step.Name); !step.Choices && len(step.Result) > len("null") && size > api.StepBytesMax {
+		step.Result, step.Failures, step.Error = nil, nil, resultsTooLarge(size)
 	}
 	if step.Result == nil {
 		step.Masks = nil
@@ -100,7 +120,8 @@ func resultsTooLarge(size int) *eventlog.Error {
 		"the results of the run's steps would have %d bytes, and %d are allowed: store them elsewhere and return references", size, api.StepBytesMax)}
 }
 
-// tryingMax bounds the steps that fail with one attempt, so that they fit a commit. Further ones get more tries.
+// tryingMax bounds the steps that fail with one attempt, so that they fit a commit. Further ones get more tries,
+// unless the worker has stored them itself.
 const tryingMax = 8
 
 // failForGood fails steps whose tries are used up, in place of their run. That goes on at once, so that its code can handle it.
@@ -121,6 +142,8 @@ type StoreStep struct {
 	Version int // of the attempt's code
 	Number  int
 	Step    eventlog.RunStep
+	// KeepsError stores the Error of Step, if it has one: the code has canceled the step, or its tries are used up.
+	KeepsError bool
 }
 
 // Target implements Command.
@@ -132,7 +155,7 @@ func (c StoreStep) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, api.Errorf(api.IllegalTransition, "", "attempt %d of %s is not running on this executor", c.Attempt, show(c.Run))
 	}
 	s := c.stepsOf(job, c.Version)
-	switch full := s.full(1); {
+	switch full := s.roomFor(&c.Step); {
 	case c.Number <= s.have.Steps:
 		return nil, nil
 	case c.Number > s.have.Steps+1:
@@ -140,7 +163,16 @@ func (c StoreStep) decide(state *projection.State) ([]eventlog.Event, error) {
 	case full != nil:
 		return nil, api.Errorf(api.TooLarge, "", "%s", full.Message)
 	}
-	c.Step.Kind, c.Step.Tries, c.Step.Error = eventlog.StepWork, job.Live.Run.Failures+1, nil
+
+	c.Step.Kind = eventlog.StepWork
+	c.Step.Tries = job.Live.Run.Failures + 1
+	if !c.KeepsError {
+		c.Step.Error = nil
+	}
+	if c.Step.Error != nil {
+		c.Step.Result = nil
+	}
+
 	s.end(c.Step)
 	return s.events, nil
 }

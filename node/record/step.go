@@ -45,6 +45,10 @@ func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
 // Steps lists the steps of a job that have ended, and then its wait.
 func Steps(job *projection.Job, ended []projection.Step) (steps []api.RunStep) {
 	for _, step := range ended {
+		if step.Choices {
+			continue
+		}
+
 		step.Fingerprint = 0 // only replays need it
 		step.Masks = nil
 		steps = append(steps, api.RunStep{Status: StatusOf(&step.RunStep), Attempt: step.Attempt, RunStep: step.RunStep})
@@ -77,6 +81,8 @@ func Steps(job *projection.Job, ended []projection.Step) (steps []api.RunStep) {
 // StatusOf is the status of a step that has ended.
 func StatusOf(step *eventlog.RunStep) api.Status {
 	switch {
+	case step.Canceled():
+		return api.Canceled
 	case step.Error != nil:
 		return api.Failed
 	case step.Skipped:

@@ -112,12 +112,20 @@ func (a *attempt) spec(f *projection.Function) (wire.RunSpec, error) {
 func (a *attempt) store(_ context.Context, step wire.Step) (wire.CallbackResult, error) {
 	p := a.play
 	a.run.gave(step)
-	output, done := a.takeOutput(step), scheduler.StepOf(step)
-	done.Started = p.now
-	if err := p.decide(command.StoreStep{By: command.BySystem(p.now), RunningAttempt: a.open, Version: 1, Number: step.Number, Step: done}); err != nil {
+	var output []string
+	if !step.HasChoices() {
+		output = a.takeOutput(step)
+	}
+
+	c := command.StoreStep{By: command.BySystem(p.now), RunningAttempt: a.open, Version: 1, Number: step.Number, Step: scheduler.StepOf(step), KeepsError: true}
+	c.Step.Started = p.now
+	if err := p.decide(c); err != nil {
 		return refusal(err), nil
 	}
-	p.report.Timeline[len(p.report.Timeline)-1].Output = output
+
+	if output != nil {
+		p.report.Timeline[len(p.report.Timeline)-1].Output = output
+	}
 	return wire.CallbackResult{Step: scheduler.StoredStep(step.Name, a.job.Progress())}, nil
 }
 

@@ -231,7 +231,9 @@ func (p *firstPlay) note(r *run, e *eventlog.Event) {
 	case *eventlog.Signaled:
 		p.tell(r, Entry{What: Signaled, Name: d.Name, Result: d.Data})
 	case *eventlog.StepEnded:
-		p.tell(r, Entry{What: Ended, Step: d.Name, Kind: d.Kind, Name: d.Signal, Result: d.Result, Error: d.Error})
+		if !d.Choices {
+			p.tell(r, Entry{What: Ended, Step: d.Name, Kind: d.Kind, Name: d.Signal, Result: d.Result, Error: d.Error})
+		}
 	case *eventlog.RetryScheduled:
 		p.tell(r, Entry{What: Retries, Error: &d.Error, Until: new(p.report.since(d.RetryAt))})
 	case *eventlog.Snoozed:

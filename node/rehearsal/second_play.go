@@ -30,17 +30,27 @@ type secondPlay struct {
 func (p secondPlay) play(ctx context.Context, r *run) error {
 	steps := r.spec.Steps
 	for n := 1; n < len(steps) || n == len(steps) && r.result != nil; n++ {
+		if n < len(steps) && steps[n].HasChoices() { // the next stop has them, and so repeats the same races
+			continue
+		}
+
 		reached, outcome := p.goOn(ctx, r, n)
 		if err := broken(ctx, outcome); err != nil {
 			return err
 		}
 		p.report.Stops++
-		if difference := p.compare(r, steps[n:], reached, outcome); difference != "" {
-			p.report.find(Differs, "if %s is stopped after the step %q, %s", r.name(), steps[n-1].Name, difference)
+		if difference := p.compare(r, ofCode(steps[n:]), reached, outcome); difference != "" {
+			done := append([]wire.Step{{}}, ofCode(steps[:n])...)
+			p.report.find(Differs, "if %s is stopped after the step %q, %s", r.name(), done[len(done)-1].Name, difference)
 			break
 		}
 	}
 	return nil
+}
+
+// ofCode leaves out the choices.
+func ofCode(steps []wire.Step) []wire.Step {
+	return slices.DeleteFunc(slices.Clone(steps), func(step wire.Step) bool { return step.HasChoices() })
 }
 
 // goOn executes a run that has its first n steps. It returns the step to which the code comes, or one for each thread.
@@ -51,6 +61,10 @@ func (p secondPlay) goOn(ctx context.Context, r *run, n int) (reached []wire.Ste
 	outcome := p.runtime.Run(ctx, &spec, exec.Callbacks{
 		Log: func(wire.LogLine) {},
 		Step: func(_ context.Context, step wire.Step) (wire.CallbackResult, error) {
+			if step.HasChoices() {
+				return wire.CallbackResult{Step: &step}, nil
+			}
+
 			step.Kind = string(eventlog.StepWork)
 			reached = append(reached, step)
 			return stop, nil // it ends the attempt as a crash does

@@ -3,7 +3,7 @@ package scheduler
 import "github.com/belfryhq/belfry/projection"
 
 // features are what code may use, and executors of earlier releases lack. An executor with a later one has the earlier ones.
-type features struct{ steps, approvers, files, secrets, variables bool }
+type features struct{ steps, approvers, files, secrets, variables, choices bool }
 
 // needsOf returns the features that an executor needs for a job.
 func needsOf(state *projection.State, due *projection.Due) features {
@@ -16,19 +16,23 @@ func needsOf(state *projection.State, due *projection.Due) features {
 	}
 
 	files, lock := f.Files, f.Lock
-	if due.NeedsSteps && f.HadFiles {
-		if job := state.Job(due.ID); job != nil && job.HasSteps() { // it goes on with its own version
-			pinned := state.Version(f.ID, job.Pinned())
-			files, lock = pinned.Files, pinned.Lock
+	hasChoices := false
+	if due.NeedsSteps {
+		if job := state.Job(due.ID); job != nil {
+			hasChoices = job.Progress().Choices > 0
+			if f.HadFiles && job.HasSteps() { // it goes on with its own version
+				pinned := state.Version(f.ID, job.Pinned())
+				files, lock = pinned.Files, pinned.Lock
+			}
 		}
 	}
 	return features{
 		steps: f.UsesSteps || due.NeedsSteps, approvers: f.NamesApprovers, files: len(files) > 0 || lock != "",
-		secrets: usesSecrets(state, f), variables: usesVariables(state, f),
+		secrets: usesSecrets(state, f), variables: usesVariables(state, f), choices: hasChoices,
 	}
 }
 
 func (f features) cover(needs features) bool {
 	return (f.steps || !needs.steps) && (f.approvers || !needs.approvers) && (f.files || !needs.files) &&
-		(f.secrets || !needs.secrets) && (f.variables || !needs.variables)
+		(f.secrets || !needs.secrets) && (f.variables || !needs.variables) && (f.choices || !needs.choices)
 }

@@ -87,6 +87,9 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 		return
 	}
 	spec.EncryptsResults = t.cfg.encryptsResults()
+	if !t.cfg.storesChoices() {
+		spec.StepTries = 0
+	}
 	spec.Link = t.cfg.Site + "/runs/" + a.run
 	if l := t.decider.state.LimitOf(job.Target); l != nil {
 		spec.Limit = l.ID

@@ -18,6 +18,9 @@ func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Cal
 		By: command.BySystem(q.decider.now()), Version: version, Number: ask.Step.Number, Step: StepOf(*ask.Step),
 		RunningAttempt: command.RunningAttempt{Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation},
 	}
+	c.KeepsError = true
+	c.Step.Choices = c.Step.Choices && q.cfg.storesChoices() // until then, they count as a step
+
 	_, keysInUse := q.secretKeys()
 	c.Step.Masks = q.cfg.masksOf(ask.Step.Result, ask.Step.Unmasked, keysInUse)
 
@@ -42,6 +45,12 @@ func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Cal
 	return true
 }
 
+// storesChoices says that all members know choices, and steps that an attempt stores with an error.
+func (c *Config) storesChoices() bool {
+	level, _ := c.EventLevel()
+	return level >= eventlog.LevelChoices
+}
+
 // StoredStep is the answer about the last step of a run.
 func StoredStep(name string, have projection.Progress) *wire.Step {
 	return &wire.Step{Name: name, Kind: string(eventlog.StepWork), Finished: have.Last.Std(), Error: (*wire.Error)(have.LastError)}
@@ -50,7 +59,7 @@ func StoredStep(name string, have projection.Progress) *wire.Step {
 // StepOf is a step of an executor as the log has it.
 func StepOf(s wire.Step) eventlog.RunStep {
 	return eventlog.RunStep{
-		Name: s.Name, Thread: s.Thread, Started: eventlog.TimeOf(s.Started), Fingerprint: s.Fingerprint,
+		Name: s.Name, Thread: s.Thread, Started: eventlog.TimeOf(s.Started), Fingerprint: s.Fingerprint, Choices: s.HasChoices(),
 		Result: s.Result, Error: (*eventlog.Error)(s.Error), Logs: linesOf(s.Logs),
 	}
 }

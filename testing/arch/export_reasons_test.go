@@ -6,6 +6,12 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 // A key looks like "exec.New" or "exec.Config.Slots". Each release begins with an empty list.
 func exportReasons() map[string]string {
 	return map[string]string{
+		"exec/wire.Heartbeat.Choices":            "executors send it to the leader as JSON",
+		"exec/wire.RunSpec.StepTries":            "the leader sends it to executors as JSON",
+		"exec/wire.Step.HasChoices":              "the scheduler and the rehearsal tell choices from steps",
+		"node/command.StoreStep.KeepsError":      "the scheduler sets it; without it, the command ignores an error as released",
+		"projection.Progress.Choices":            "a field of rows, which node/command reads",
+		"projection.Progress.ChoiceBytes":        "a field of rows, which node/command reads",
 		"eventlog/check.Facts.Masks":             "the log verifier decodes it from JSON",
 		"exec/wire.Heartbeat.Unmasks":            "executors send it to the leader as JSON",
 		"exec/wire.Outcome.Unmasked":             "executors send it to the leader as JSON",

@@ -79,7 +79,7 @@ func runErrors() []runError {
 		},
 		{
 			name:    "ReplayDiffers",
-			meaning: "When a run resumes, Belfry replays its code with the stored results of its steps. This replay reached a different step than the first execution did. The code is not deterministic, or you changed steps that a rerun with `--keep-steps` has kept.",
+			meaning: "When a run resumes, Belfry replays its code with the stored results of its steps. This replay reached a different step than the first execution did, or is blocked before a future that had ended. The code is not deterministic, or you changed steps that a rerun with `--keep-steps` has kept.",
 			remedy:  "Move clocks, random numbers and all reading of outside data into steps. `belfry function rehearse` [finds such code](../testing.md) before you deploy it. If you changed the steps on purpose, rerun without `--keep-steps`.",
 			guide:   "steps.md",
 		},
@@ -136,6 +136,12 @@ func runErrors() []runError {
 			meaning: "Belfry cannot decrypt a secret that the function needs. Either the stored value is damaged, or the executor lost its own value for that name while the leader did not have the right `secrets.key`. The error also occurs if the result of a step or a call contains a secret, and the run cannot get its true value.",
 			remedy:  "Copy the right [`secrets.key`](../security.md) to the node in the message, or set the secret again. Then rerun the run. For a result, follow the message: it needs its former key and an upgraded executor.",
 			guide:   "secrets.md",
+		},
+		{
+			name:    "StepCanceled",
+			meaning: "The run's own code has canceled a step, as `asyncio.wait_for` does at its timeout. The step is not retried. If a replay no longer cancels it, the step raises `StepFailed` with this type.",
+			remedy:  "None, if you meant to cancel it. Otherwise rerun without `--keep-steps`.",
+			guide:   "steps.md",
 		},
 		{
 			name:    "StepFailed",

@@ -14,7 +14,7 @@ import (
 )
 
 // slowFiles wait for threads or servers.
-var slowFiles = []string{"tests/test_client.py", "tests/test_order.py", "tests/test_races.py"}
+var slowFiles = []string{"tests/test_client.py", "tests/test_order.py", "tests/test_choices.py", "tests/test_step_failures.py"}
 
 func TestPython(t *testing.T) {
 	t.Parallel()

@@ -3,6 +3,7 @@ package effects_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -92,7 +93,7 @@ if n % 2 and not flag(f"again {n // 4}"):
 }
 
 // After the wait, the code comes to its steps in another order, as it may behind a lock. No replay can give the list its first order.
-func TestARunNeverCompletesWithTwoOrdersOfItsThreads(t *testing.T) {
+func TestARunWarnsOfTwoOrdersOfItsThreads(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	n := startNode(t)
@@ -113,14 +114,13 @@ else:
 valstorm.sleep(0)
 valstorm.step("pay", note, f"{n}: ordered at {ordered}, paid {winner}")`)
 
-	for _, use := range []string{"argument", "closure", "call"} {
-		if run := n.awaitEnd(n.item("buy", use)); run.Error == nil || run.Error.Type != "ReplayDiffers" {
-			t.Errorf("%s: the run is %s with %+v, want ReplayDiffers", use, run.Status, run.Error)
-		}
-	}
+	for use, want := range map[string]string{"argument": "argument 1", "closure": "variable winner", "call": "its data", "any order": ""} {
+		run := n.awaitEnd(n.item("buy", use))
+		output := fmt.Sprint(ask[any](n, "run.logs", fields{"id": run.ID}))
 
-	n.awaitEnd(n.item("buy", "any order"))
-	if notes := n.notes(); len(notes) != 1 || notes[0] != "any order: ordered at a, paid a" {
-		t.Errorf("the payments are %q", notes)
+		isWarned := strings.Contains(output, "now gets another value for "+want)
+		if run.Status != api.Completed || isWarned != (want != "") {
+			t.Errorf("%s: the run is %s with the output %s", use, run.Status, output)
+		}
 	}
 }

@@ -12,6 +12,13 @@ type exception struct {
 // exceptions returns the exceptions by the name of their suite. Each release begins with none.
 func exceptions() map[string][]exception {
 	return map[string][]exception{
+		"effects": {{
+			test:        "TestARunNeverCompletesWithTwoOrdersOfItsThreads",
+			file:        "testing/internal/effects/finished_work_test.go",
+			old:         `[]string{"argument", "closure", "call"}`,
+			new:         `[]string{}`,
+			wrongResult: "A guess about races failed these runs, and harmless ones that had run on 0.4.0. They now get a warning.",
+		}},
 		"guides": {{
 			test:        "TestTheManualOfTheWheel/mypy_finds_the_mistakes_and_no_others",
 			file:        "testing/cluster/testdata/typed_client.py",

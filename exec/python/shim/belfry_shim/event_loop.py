@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import os
+import selectors
 import threading
 from asyncio import AbstractEventLoop
 from concurrent.futures import Executor
 from functools import wraps
+from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE
+from types import FrameType
 from typing import Any, Awaitable, Callable
 from weakref import WeakSet
 
@@ -173,6 +176,18 @@ class EventLoop:
             return original(main, **options)
 
         setattr(asyncio, "run", run)
+
+
+def loop_is_busy(frame: FrameType | None) -> bool:
+    """Tells whether a frame is an event loop's own work or a callback, and neither a coroutine nor the wait for events.
+    The loop would only log an exception that is raised there, or lose the wake-up of a task."""
+    if frame is not None and frame.f_globals is vars(selectors) and frame.f_code.co_name == "select":
+        return False
+    while frame is not None and not frame.f_code.co_flags & (CO_COROUTINE | CO_ASYNC_GENERATOR):
+        if frame.f_code is asyncio.BaseEventLoop.run_forever.__code__:
+            return True
+        frame = frame.f_back
+    return False
 
 
 def _settings_of(loop: AbstractEventLoop) -> dict[str, Any]:

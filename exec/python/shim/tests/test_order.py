@@ -1,6 +1,7 @@
 """Steps in threads and tasks. Each test runs code once, and replays it with the journal of that attempt."""
 
 import asyncio
+import inspect
 import os
 import queue
 import threading
@@ -63,7 +64,6 @@ class Replays(unittest.TestCase):
     def setUp(self):
         is_over = order.Patience.is_over
         reactions = order.Order._reactions
-        yield_locks = order.Order.yield_locks
 
         def watched_is_over(*args):
             over = is_over(*args)
@@ -75,13 +75,8 @@ class Replays(unittest.TestCase):
             with self.watch_processor():
                 yield from reactions(*args)
 
-        def watched_yield_locks(*args):
-            with self.watch_processor():
-                yield_locks(*args)
-
         self.patch("valstorm._replay.order.Patience.is_over", watched_is_over)
         self.patch("valstorm._replay.order.Order._reactions", watched_reactions)
-        self.patch("valstorm._replay.order.Order.yield_locks", watched_yield_locks)
 
     def run(self, result=None):
         test = getattr(self, self._testMethodName)
@@ -127,7 +122,7 @@ class Replays(unittest.TestCase):
             random.seed("%s %d" % (self.id(), seed))
             decided = []
             size = random.choice((3, 8))
-            play(async_execute if asyncio.iscoroutinefunction(decide) else execute).result
+            play(async_execute if inspect.iscoroutinefunction(decide) else execute).result
             self.assertGreater(len(decided), 1)
             self.assertEqual(decided, decided[:1] * len(decided))
         return decided[0]
@@ -220,7 +215,7 @@ class Threads(Replays):
 
         self.assertEqual(self.same(decide), ["fast"])
 
-    def test_polling_stores_few_timeouts(self):
+    def test_polling_uses_up_no_steps(self):
         def execute(_):
             over = threading.Event()
             with ThreadPoolExecutor() as pool:
@@ -281,7 +276,7 @@ class Threads(Replays):
 
         self.same(decide)
 
-    def test_a_winner_that_comes_too_late_fails_the_run(self):
+    def test_a_winner_that_cannot_end_fails_the_run(self):
         attempts = []
 
         def execute(_):
@@ -295,11 +290,14 @@ class Threads(Replays):
                 return ask(name)
 
             with ThreadPoolExecutor(2) as pool:
-                next(futures.as_completed([pool.submit(job, "first"), pool.submit(job, "second")]))
-                decided.set()
+                try:
+                    next(futures.as_completed([pool.submit(job, "first"), pool.submit(job, "second")]))
+                finally:
+                    decided.set()
             sleep(1)
 
-        with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers: the run had step "first"'):
+        self.patch("valstorm._replay.order.DEADLOCK", 0.2)
+        with self.assertRaisesRegex(PlayFailed, "ReplayDiffers: the code waits for a future that had ended here"):
             play(execute)
 
 

@@ -6,6 +6,7 @@ the first one without a result does its work.
 
 from __future__ import annotations
 
+import builtins
 import re
 from math import ceil
 
@@ -20,8 +21,6 @@ if TYPE_CHECKING:
 
     from typing_extensions import ParamSpec
 
-    from valstorm._replay.steps import Steps
-
     P = ParamSpec("P")
 
 CALLS_MAX = 1000  # the node has the same limits
@@ -29,7 +28,7 @@ NAME_MAX = 200
 APPROVERS_MAX = 100
 WAIT_MAX = 100 * 365 * 24 * 3600  # seconds
 
-_steps: Steps | None = None  # the worker sets it
+_steps: Any = None  # the worker sets it to its valstorm._replay.steps.Steps
 
 
 class StepFailed(Exception):
@@ -216,6 +215,13 @@ def now() -> datetime:
     return time
 
 
+def is_failed_step(error: BaseException) -> bool:
+    """Whether an exception is a StepFailed, or a group of them as a TaskGroup raises it. A retry would repeat it."""
+    if isinstance(error, getattr(builtins, "BaseExceptionGroup", ())):
+        return all(map(is_failed_step, getattr(error, "exceptions")))
+    return isinstance(error, StepFailed)
+
+
 def _calls(kind: str, function: str, each: list[Mapping[str, Any] | None], name: str | None) -> Any:
     function = _name(function, "the function")
     for data in each:
@@ -225,7 +231,7 @@ def _calls(kind: str, function: str, each: list[Mapping[str, Any] | None], name:
     return _result(_running().wait(function if name is None else _name(name), wait))
 
 
-def _running() -> Steps:
+def _running() -> Any:
     if _steps is None:
         raise RuntimeError("only the code of a run has steps: in a test, run it with valstorm.testing.play()")
     return _steps

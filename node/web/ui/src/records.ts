@@ -969,6 +969,7 @@ export interface RunStep {
   skipped?: boolean
   condition?: string
   logs?: LogLine[]
+  choices?: boolean
   fingerprint?: number
   in_place_of?: string[]
   masks?: Mask[]

@@ -9,20 +9,13 @@ import threading
 import time
 from concurrent.futures import thread as pools
 from functools import lru_cache
+from types import CodeType, FrameType
+from typing import Any, Iterable
 
-from valstorm._frames import caller_of, current_frames, locals_of, stack
+from valstorm._frames import caller_of, current_frames, is_own_file, locals_of, stack
 from valstorm._replay.pause import Pause
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from contextvars import ContextVar
-    from types import CodeType, FrameType
-    from typing import Any, Iterable
-
 STILL_WITHOUT_PROC = 0.02  # seconds for which threads must stand still if the system does not tell their states
-_STANDARD = os.path.dirname(os.__file__)
-# The functions of this package under which a thread does a step, waits for one, or does the job of a pool.
-_FOLLOWED = {"work", "work_in_task", "wait", "block", "suspend", "result_of_job", "_call"}
 
 
 class Stillness:
@@ -66,51 +59,19 @@ def blocks(thread: threading.Thread) -> bool:
     return frame is None or _waits(frame, timed=True)
 
 
-def at_locks() -> list[threading.Thread]:
-    """The other threads that are acquiring a lock or a semaphore of the code."""
-    frames = current_frames()
-    frames.pop(threading.get_ident(), None)
-    return [thread for thread in threading.enumerate() if thread.ident in frames and _acquires(frames[thread.ident])]
-
-
 def has_ready(loop: asyncio.AbstractEventLoop | None) -> bool:
     return bool(getattr(loop, "_ready", None))
 
 
-def has_timer(loop: asyncio.AbstractEventLoop | None, within: ContextVar[Any]) -> bool:
-    """Whether code outside of steps sleeps or has a timeout."""
-    timers = (timer for timer in list(getattr(loop, "_scheduled", ())) if not timer.cancelled())
-    outside = (timer._callback for timer in timers if not timer._context.get(within))
-    return any(not isinstance(getattr(callback, "__self__", None), Pause) for callback in outside)
-
-
-def continues_by_itself(thread: threading.Thread, within: ContextVar[Any]) -> bool:
-    """Whether a thread sleeps, works or waits with a timeout, outside of steps. Jobs and futures note their races."""
-    frame = _top(thread)
-    if frame is None or _is_followed(frame):
-        return False
-
-    loop = _selecting(frame)
-    if loop:
-        return has_timer(loop, within)
-    if frame.f_globals is vars(threading):
-        return locals_of(frame).get("timeout") not in (None, -1)
-    return frame.f_globals.get("__package__") not in ("asyncio", "concurrent.futures")
-
-
-def is_own_file(path: str) -> bool:
-    """False for the files of Python and of installed libraries."""
-    return not path.startswith(_STANDARD) and "-packages/" not in path
-
-
-def deadlocked(still: Stillness, main: threading.Thread, timeouts: bool) -> bool:
-    """Whether no code can continue before the caller does. With `timeouts`, the main thread continues after its own."""
+def deadlocked(still: Stillness, main: threading.Thread | None, timeouts: bool) -> bool:
+    """Whether no code can continue before the caller does. With `timeouts`, the main thread continues after its own.
+    Without `main`, each thread counts as that one, also those of libraries."""
     loop = asyncio._get_running_loop()
     if loop and not _loop_is_stuck(loop, timeouts):
         return False
 
-    others = [t for t in threading.enumerate() if t is not threading.current_thread() and _runs_code(t)]
-    if not all(_is_stuck(thread, thread is main, timeouts) for thread in others):
+    others = [t for t in threading.enumerate() if t is not threading.current_thread() and (not main or _runs_code(t))]
+    if not all(_is_stuck(thread, main in (None, thread), timeouts) for thread in others):
         return False
 
     return not others or still.look(others)
@@ -124,10 +85,6 @@ def _places(threads: Iterable[threading.Thread]) -> set[tuple[int, int]]:
 
 def _top(thread: threading.Thread) -> FrameType | None:
     return current_frames().get(thread.ident or 0)
-
-
-def _is_followed(frame: FrameType | None) -> bool:
-    return any(f.f_code.co_name in _FOLLOWED and f.f_globals.get("__package__") == __package__ for f in stack(frame))
 
 
 def _runs_code(thread: threading.Thread) -> bool:
@@ -159,15 +116,6 @@ def _expects_timeout(frame: FrameType) -> bool:
     """A wait for an event or a future may serve as a timer. That for a semaphore or a connection must not expire."""
     caller = caller_of(frame)
     return caller is not None and caller.f_code.co_name in ("wait", "result", "exception")
-
-
-def _acquires(frame: FrameType) -> bool:
-    caller = caller_of(frame)
-    if caller and caller.f_code is threading.Semaphore.acquire.__code__:
-        return True
-
-    module = frame.f_globals.get("__name__", "")
-    return _takes_lock(frame.f_code, frame.f_lasti) and not module.startswith(("valstorm", "belfry_shim"))
 
 
 @lru_cache(maxsize=1024)

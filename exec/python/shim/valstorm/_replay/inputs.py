@@ -1,25 +1,31 @@
-"""Describes what a step is given. So a rehearsal can compare two plays, and runs the step only in one."""
+"""Describes what a step is given. A rehearsal compares the texts of two plays, and a replay their fingerprints."""
 
 from __future__ import annotations
 
+from contextlib import suppress
+from functools import partial
+from itertools import islice
 from types import CodeType, FunctionType, ModuleType
+from typing import Any, Callable
+from zlib import crc32
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Callable
+from valstorm._frames import is_own_file
 
 # All inputs of a step fit one message.
 INPUTS_MAX = 50
 TEXT_MAX = 2000  # characters
 DEPTH_MAX = 10
+PARTS_MAX = 1000  # of each argument in a fingerprint; that takes about a millisecond
 
-_VALUES = {"datetime", "decimal", "fractions", "uuid"}  # modules whose objects have their whole value in their repr
+PRIME = 65521
+FINGERPRINT = 1 << 32  # marks them; 0.5.0 ignores these, and its own are larger
+
+_VALUES = {"datetime", "decimal", "fractions", "uuid"}  # their objects have their whole value in their repr
 
 
 def inputs(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, str]:
     """The arguments of a step and the variables that its function uses, such as {"argument 1": "'ann'"}."""
-    found = {"argument %d" % number: value for number, value in enumerate(args, 1)}
-    found.update(("argument " + name, value) for name, value in kwargs.items())
+    found = _arguments(args, kwargs)
     waiting, seen = [function], set()
     while waiting:
         used = waiting.pop()
@@ -31,8 +37,40 @@ def inputs(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str
         for name, value in _variables(used).items():
             found.setdefault(name, value)
             waiting.append(value)
-    texts = {name[:TEXT_MAX]: _short(value) for name, value in found.items() if not callable(value)}
+    texts = {name[:TEXT_MAX]: _short(value, 1 << 62) for name, value in found.items() if not callable(value)}
     return dict(list(texts.items())[:INPUTS_MAX])
+
+
+def given(function: Callable[..., Any], args: Any, kwargs: Any, variables: bool) -> dict[str, Any]:
+    """The arguments of a step. With `variables`, those of a closure count too, as in `lambda: pay(total)`.
+    Threads often share the lists in their closures."""
+    if isinstance(function, partial):
+        return given(function.func, (*function.args, *args), {**function.keywords, **kwargs}, variables)
+
+    found = _arguments(args, kwargs)
+    if variables and isinstance(function, FunctionType) and is_own_file(function.__code__.co_filename):
+        found.update(_closure(function, "variable "))
+    return found
+
+
+def fingerprint(values: dict[str, Any]) -> int:
+    """Has the sum of the values' checksums, and that sum weighted by their places. 0 if there are no values."""
+    checksums = [crc32(_short(value, PARTS_MAX).encode()) for value in values.values()]
+    weighted = sum(place * checksum for place, checksum in enumerate(checksums, 1))
+    return FINGERPRINT | sum(checksums) % PRIME << 16 | weighted % PRIME if values else 0
+
+
+def changed(values: dict[str, Any], stored: int) -> str:
+    """Names what differs from a stored fingerprint, or "". The changes of its sums tell the place of one value."""
+    now = fingerprint(values) if stored >> 32 == 1 and values else stored
+    total = (now >> 16) - (stored >> 16)
+    weighted = now % (1 << 16) - stored % (1 << 16)
+    names = (name for place, name in enumerate(values, 1) if (place * total - weighted) % PRIME == 0)
+    return "" if now == stored else next(names, "two or more of " + ", ".join(values))
+
+
+def _arguments(args: Any, kwargs: Any) -> dict[str, Any]:
+    return {"argument %s" % name: value for name, value in [*enumerate(args, 1), *sorted(kwargs.items())]}
 
 
 def _of_helper(names: dict[str, Any]) -> bool:
@@ -40,15 +78,19 @@ def _of_helper(names: dict[str, Any]) -> bool:
     return hasattr(names.get("__loader__"), "loads_helpers")
 
 
+def _closure(function: FunctionType, prefix: str) -> dict[str, Any]:
+    found = {}
+    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or ()):
+        with suppress(ValueError):  # it has no value yet
+            found[prefix + name] = cell.cell_contents
+    return found
+
+
 def _variables(function: FunctionType) -> dict[str, Any]:
-    own, found = function.__globals__, {}
+    own = function.__globals__
     # A closure of a helper counts as global: it may be the cache of a decorator.
     helper = "global %s." % own.get("__name__") if _of_helper(own) else ""
-    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or ()):
-        try:
-            found[(helper or "variable ") + name] = cell.cell_contents
-        except ValueError:  # it has no value yet
-            pass
+    found = _closure(function, helper or "variable ")
     codes = [function.__code__]
     for code in codes:
         codes += [inner for inner in code.co_consts if isinstance(inner, CodeType)]
@@ -65,30 +107,37 @@ def _variables(function: FunctionType) -> dict[str, Any]:
     return found
 
 
-def _short(value: Any) -> str:
+def _short(value: Any, parts: int) -> str:
     try:
-        text = _text(value, ()).encode(errors="replace")
+        text = _text(value, (), parts).encode(errors="replace")
     except Exception:  # such as a dict that another thread changes
         return "<%s>" % type(value).__name__
     if len(text) <= TEXT_MAX:
         return text.decode()
-    from zlib import crc32
-
     return "%s… (checksum %08x)" % (text[:TEXT_MAX].decode(errors="ignore"), crc32(text))
 
 
-def _text(value: Any, within: tuple[int, ...]) -> str:
-    """Shows data. Of other objects, such as a connection, it shows only the type: each process has its own."""
-    if value is None or isinstance(value, (bool, int, float, str, bytes)) or type(value).__module__ in _VALUES:
+def _text(value: Any, within: tuple[int, ...], parts: int) -> str:
+    """Shows about `parts` parts of data. Of other objects, such as a connection, it shows only the type: each process
+    has its own. isinstance would load a lazy object."""
+    kind = type(value)
+    if issubclass(kind, (str, bytes)):
+        return repr(value[:max(parts, 10) * 10])
+    if value is None or issubclass(kind, (int, float)) or kind.__module__ in _VALUES:
         return repr(value)
-    if len(within) < DEPTH_MAX and id(value) not in within:
-        within += (id(value),)
-        if isinstance(value, (list, tuple)):
-            return "[%s]" % ", ".join(_text(part, within) for part in value)
-        if isinstance(value, (set, frozenset)):
-            return "{%s}" % ", ".join(sorted(_text(part, within) for part in value))
-        if hasattr(type(value), "__dataclass_fields__"):
-            value = {name: getattr(value, name) for name in value.__dataclass_fields__}
-        if isinstance(value, dict):
-            return "{%s}" % ", ".join(sorted("%s: %s" % (_text(k, within), _text(v, within)) for k, v in value.items()))
-    return "<%s>" % type(value).__name__
+
+    if len(within) == DEPTH_MAX or id(value) in within:
+        return "<%s>" % kind.__name__
+    within += (id(value),)
+    if hasattr(kind, "__dataclass_fields__"):
+        return _text({name: getattr(value, name) for name in value.__dataclass_fields__}, within, parts)
+    if not issubclass(kind, (list, tuple, set, frozenset, dict)):
+        return "<%s>" % kind.__name__
+
+    show = partial(_text, within=within, parts=parts // (len(value) or 1))
+    rest = ", … %d in all" % len(value) if len(value) > parts else ""
+    if issubclass(kind, dict):
+        return "{%s%s}" % (", ".join(sorted(show(k) + ": " + show(v) for k, v in islice(value.items(), parts))), rest)
+    if issubclass(kind, (list, tuple)):
+        return "[%s%s]" % (", ".join(map(show, islice(value, parts))), rest)
+    return "{%s}" % (rest or ", ".join(sorted(map(show, value))))

@@ -5,23 +5,18 @@ from __future__ import annotations
 import threading
 import time
 from itertools import islice
+from typing import Callable, Generator
 
 from valstorm._replay import activity
-from valstorm._replay.pause import POLL, Pause
-from valstorm._replay.races import Race, Races
+from valstorm._replay.pause import POLL, Pause, Pauses
 from valstorm._run import run
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from contextvars import ContextVar
-    from typing import Any, Iterable
-
-    from valstorm._replay.pause import Pauses
 
 PATIENCE = 5.0  # seconds to wait for code that is busy outside of steps
 PATIENCE_AGAIN = 0.01  # after that was in vain, so that an attempt loses it only once
 REACTION_CPU = 0.05  # seconds of processor time in which code may act on a result before the next step returns
 REACTION_ROUNDS = 50  # likewise, rounds of an event loop
+DEADLOCK = 2.0  # seconds for which all threads must be blocked before a replay gives up
+DEADLOCK_POLL = 0.05
 
 
 class Patience:
@@ -44,36 +39,35 @@ class Patience:
 
 
 class Order:
-    """The turns of the steps of one attempt. A step's number is its place in the journal, from 1."""
+    """The turns of the steps of one attempt. They are numbered from 1, in the order of the journal."""
 
-    def __init__(self, stored: Iterable[dict[str, Any]], main: threading.Thread, within: ContextVar[Any]) -> None:
+    def __init__(self, main: threading.Thread) -> None:
         self.main = main
-        self.numbers: dict[str, int] = {}  # by name
+        self.stored = 0  # the number of the last turn that earlier attempts have stored
         self.parallel = False  # the run has steps in threads or tasks
         self.in_step: set[threading.Thread] = set()  # these run the function of a step, so they act on no result
-        self.waiting: dict[int, Pause] = {}  # for their turns
-        self.skipped: set[int] = set()  # the code did not come to them in their turns, and has not since
-        self.latest = 0  # the step that had the last turn
-        self.races = Races()
-        self.jobs: set[Any] = set()  # each jobs.Job that has come to a step
+        self.waiting: dict[float, Pause] = {}  # for their turns
 
-        self._within = within  # is set within a step
         self._lock = threading.Lock()
-        self._left: dict[int, bool] = {}  # the steps that have yet to return, in order; True for those of `main`
+        self._count = 0
+        self._catching_up = 0  # new steps that wait for the stored ones
+        self._left: dict[float, bool] = {}  # the steps that have yet to return, in order; True for those of `main`
+        self._skipped: set[float] = set()  # the code did not come to them in their turns, and has not since
         self._last = main  # had the last turn
         self._moved = time.monotonic()  # when a step last came or returned
         self._patience = Patience()
-        self._yielding: set[threading.Thread] = set()  # see yield_locks
 
-        for step in stored:
-            self.add(step["name"], not step.get("thread"))
-
-    def add(self, name: str, main: bool) -> None:
-        """Notes the next step of the journal."""
+    def add(self, main: bool) -> int:
+        """Adds a turn after all others, and returns its number."""
         with self._lock:
-            self.numbers[name] = len(self.numbers) + 1
-            self._left[self.numbers[name]] = main
+            self._count += 1
+            self._left[self._count] = main
             self.parallel = self.parallel or not main
+            return self._count
+
+    def misses_step_before(self, number: float) -> bool:
+        with self._lock:
+            return min([next(iter(self._left), number), *self._skipped]) < number
 
     def awaits_thread(self) -> bool:
         """Whether steps wait for their turns, and the next turn is not that of the main thread."""
@@ -90,18 +84,34 @@ class Order:
             if self.parallel:
                 yield from self._earlier_steps(number, pause)
                 yield from self._reactions(pause)
-                self._note_race(number, pause)
         finally:
             self.returned(number)
 
-    def returned(self, number: int) -> None:
+    def catch_up(self, pause: Pause) -> Pauses:
+        """Waits until the stored steps have returned. All callers then continue together."""
+        with self._lock:
+            if next(iter(self._left), self.stored + 1) > self.stored:
+                return
+
+            self._catching_up += 1
+            number = self.stored + 1 - 0.5 / self._catching_up  # after the stored turns, and before all others
+            self.waiting[number] = pause
+
+        try:
+            yield from self._earlier_steps(number, pause)
+            if self._catching_up:
+                yield from self._reactions(pause)
+            self._catching_up = 0
+        finally:
+            self.returned(number)
+            for other in [other for n, other in self.waiting.copy().items() if n % 1]:
+                other.wake()
+
+    def returned(self, number: float) -> None:
         with self._lock:
             self._last = threading.current_thread()
             self._moved = time.monotonic()
-            self.latest = number
-            if number in self.skipped:
-                self.races.add(number, Race.CERTAIN)
-            self.skipped.discard(number)
+            self._skipped.discard(number)
             self._left.pop(number, None)
             own = self.waiting.pop(number, None)
 
@@ -112,24 +122,25 @@ class Order:
         for pause in firsts:
             pause.wake()
 
-    def yield_locks(self) -> None:
-        """Call it between two jobs of a thread. Python's locks are unfair: the thread could pass those that wait for
-        the lock that it has just released. A replay would then come to the steps in another order."""
-        thread = threading.current_thread()
+    def until(self, is_over: Callable[[], bool]) -> Generator[float | None, None, bool]:
+        """Waits for something that an earlier attempt has seen. Returns False if it can never happen."""
         still = activity.Stillness()
-        until = time.process_time() + REACTION_CPU
+        looked = blocked_since = time.monotonic()
+        while not is_over():
+            yield DEADLOCK_POLL
 
-        self._yielding.add(thread)
-        try:
-            while time.process_time() < until:
-                woken = [other for other in activity.at_locks() if not activity.rests(other)]
-                if not woken or still.look(woken):
-                    break
-                time.sleep(POLL / 4)
-        finally:
-            self._yielding.discard(thread)
+            now = time.monotonic()
+            if now - looked < DEADLOCK_POLL:  # it was woken
+                continue
 
-    def _earlier_steps(self, number: int, pause: Pause) -> Pauses:
+            looked = now
+            if self.waiting or not activity.deadlocked(still, None, timeouts=True):
+                blocked_since = now
+            elif now - blocked_since > DEADLOCK:
+                return is_over()
+        return True
+
+    def _earlier_steps(self, number: float, pause: Pause) -> Pauses:
         """The code may never come to an earlier step: it may lie within a finished step, or behind a lock that the
         caller holds. The first of the waiting threads, and of each loop's tasks, watches for that."""
         still = activity.Stillness()
@@ -156,13 +167,13 @@ class Order:
             else:
                 yield POLL
 
-    def _skip_to(self, number: int, moved: float) -> None:
+    def _skip_to(self, number: float, moved: float) -> None:
         with self._lock:
             if moved != self._moved:  # the missing step may have come meanwhile
                 return
 
             for earlier in [n for n in self._left if n < number]:
-                self.skipped.add(earlier)
+                self._skipped.add(earlier)
                 del self._left[earlier]
 
     def _reactions(self, pause: Pause) -> Pauses:
@@ -170,10 +181,6 @@ class Order:
         still = activity.Stillness()
         until = time.process_time() + REACTION_CPU
         while time.process_time() < until:
-            if self._yielding:
-                yield POLL / 4
-                continue
-
             threads = {self._last, self.main} - {pause.thread} - self.in_step
             busy = [thread for thread in threads if not activity.rests(thread)]
             if not busy or still.look(busy):
@@ -184,13 +191,3 @@ class Order:
             if not activity.has_ready(pause.loop):
                 break
             yield 0
-
-    def _note_race(self, number: int, pause: Pause) -> None:
-        """Code that sleeps, works or awaits a timeout continues before a slow step returns, and after a stored one."""
-        if self.races.before(number):
-            return
-
-        threads = {self._last, self.main} - {pause.thread} - self.in_step
-        has_timer = activity.has_timer(pause.loop, self._within)
-        if has_timer or any(activity.continues_by_itself(thread, self._within) for thread in threads):
-            self.races.add(number, Race.POSSIBLE)

@@ -5,12 +5,9 @@ from __future__ import annotations
 import asyncio
 import threading
 from contextlib import closing, suppress
+from typing import Generator, Optional
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Generator, Optional
-
-    Pauses = Generator[Optional[float], None, None]  # seconds; None lasts until Pause.wake
+Pauses = Generator[Optional[float], None, None]  # seconds; None lasts until Pause.wake
 
 POLL = 0.001  # seconds between two looks at other threads, which cannot report that they block
 SLOW_POLL = 0.01  # while a step waits for its turn: to that step, a caller that polls seems busy
@@ -45,7 +42,7 @@ class Pause(threading.Condition):
                         self.wait(seconds)
                     self._woken = False
 
-    async def suspend(self, pauses: Pauses) -> None:
+    async def suspend(self, pauses: Generator[float | None, None, object]) -> None:
         loop = asyncio.get_running_loop()
         with closing(pauses):
             for seconds in pauses:

@@ -3,102 +3,36 @@
 from __future__ import annotations
 
 import asyncio
-import marshal
 import sys
 import threading
-from contextvars import ContextVar
+from typing import Any, Awaitable, Callable, NoReturn
 
 from valstorm._json import Value, decode, encode
-from valstorm._replay.comparison import Comparison
-from valstorm._replay.failures import final_failure, mismatch
-from valstorm._replay.inputs import inputs
-from valstorm._replay.jobs import current_jobs
+from valstorm._replay import inputs, starts, timeouts
+from valstorm._replay.attempt import Attempt, Worker, within
+from valstorm._replay.failures import CANCELED, Message, final_failure, mismatch
 from valstorm._replay.loops import Loops
-from valstorm._replay.order import Order, Patience
-from valstorm._replay.pause import SLOW_POLL, Pause
-from valstorm._replay.within import follow_threads
-from valstorm._stop import Canceled, Stopped, exits_well
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Awaitable, Callable, NoReturn, Protocol
-
-    from valstorm._replay.pause import Pauses
-
-    Message = dict[str, Any]
-
-    class Worker(Protocol):
-        """What Steps needs of the caller of execute."""
-
-        spec: Message  # of the attempt: a RunSpec of exec/wire
-        stop: type[BaseException] | None  # the exception for a run that was told to end
-        calling: bool  # a signal may raise that exception now
-
-        def check_steps(self) -> None:
-            """Raises unless the caller may use steps now."""
-
-        def question(self, **message: Any) -> Message:
-            """Says that a step begins, or stores it. Returns the answer."""
-
-        def failure(self, error: Any, final: bool) -> Message:
-            """Returns the outcome of an attempt that ends with an exception."""
-
-        def unmute(self) -> None:
-            """The stored steps are passed, so output counts again."""
-
-        def leave(self, ending: Any) -> None:
-            """The attempt is over, and no step is in progress. If this returns, the code gets Leave."""
+from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
+from valstorm._stop import Canceled, exits_well
 
 STEPS_MAX = 1000  # the node has the same limits
-TIMEOUTS_MAX = 20  # the timeouts of wait and as_completed that a run stores; a polling loop would use up its steps
-TIMEOUT_STEP = "timeout of futures "  # begins their names
 CALLS = Value("calls", 480 << 10, TypeError, ValueError, "pass ids, and let the function read the rest")
 HANDED_BACK = {"kind": "handed_back"}  # the end of an attempt whose executor is being stopped
 
-within: ContextVar[Work | None] = ContextVar("within", default=None)  # the step within which code runs
+CHANGED = (
+    'the finished %s "%s" now gets another value for %s: it does not run again, so later steps may not match it; '
+    "put clocks, random numbers and what the code reads into steps, and sort lists that threads fill"
+)
+STUCK = "the code waits for a future that had ended here, and now cannot end: put locks and events into steps"
+NO_ROOM = "the run has no room to store more races of futures, so a replay may see another order: put them into steps"
 
 
 class Leave(BaseException):
     """The attempt has its ending. Only code that cannot notice it gets this, so that the process stays warm."""
 
 
-class Attempt:
-    """The steps of one attempt. Steps.lock guards it."""
-
-    def __init__(self, spec: Message, data: bytes, main: threading.Thread) -> None:
-        stored = spec.get("steps", ())
-        self.stored = {step["name"]: step for step in stored}  # not yet handed out, in their order
-        self.count = len(stored)  # with those of this attempt
-        self.muted = bool(stored)
-        self.now: str = spec["scheduled_for"]
-        self.names: dict[str, int] = {}
-        self.working: set[Work] = set()
-        self.ending: Message | None = None
-
-        self.order = Order(stored, main, within)
-        self.comparison = Comparison(marshal.loads(data), stored, self.order)
-        self.storing = threading.Lock()  # so that `order` gets the steps as the journal does
-        self.patience = Patience()  # of wait and as_completed
-        self.main_steps = 0  # that the code has come to
-        self.timed_waits = 0  # for futures, since the last of these
-
-    def next_stored(self) -> Message | None:
-        """The step of the main thread that comes next."""
-        return next((step for step in self.stored.values() if not step.get("thread")), None)
-
-    def mixed_results(self, replayed: bool) -> Message | None:
-        """The failure, if any. A missing step may only be late until the main thread has `replayed` its steps."""
-        renamed = self.comparison.changed_name(self.stored) if replayed else None
-        return self.comparison.changed_values() or renamed
-
-    def outer(self) -> Work | None:
-        """The step in progress within which the caller runs."""
-        work = within.get()
-        return work if work in self.working else None
-
-
 class Work:
-    """A step that is stored already, or in progress. Then "with" encloses its function, and stores `value`."""
+    """A step that the code has come to. If it is not stored yet, "with" encloses its function, and stores `value`."""
 
     def __init__(self, steps: Steps, attempt: Attempt, name: str, main: bool, stored: Message | None) -> None:
         self.steps, self.attempt, self.name, self.stored = steps, attempt, name, stored or {}
@@ -107,45 +41,51 @@ class Work:
         self.outer = within.get()
         self.ended: asyncio.Event | None = None  # of a step that is awaited
         self.value: Any = None
-        self.jobs = current_jobs()
-        self.check_inputs: Callable[[], None] = lambda: None
+        self.jobs = attempt.come_to(name)
 
     def __enter__(self) -> None:
         within.set(self)
         if not asyncio._get_running_loop():  # else the thread runs other tasks meanwhile
             self.attempt.order.in_step.add(threading.current_thread())
-        for job in self.jobs:
-            job.steps.add(self)
-            job.join(self.attempt.order)
 
     def __exit__(self, _: object, error: BaseException | None, __: object) -> bool:
         within.set(self.outer)
         try:
-            self.check_inputs()
             return self.steps.finish(self, error)
         finally:
             self.attempt.order.in_step.discard(threading.current_thread())
-            for job in self.jobs:
-                job.steps.discard(self)
             self.steps.idle(self)
 
 
 class Steps:
     """Serves the calls of valstorm._steps, from any thread. A run without steps costs nothing here."""
 
-    def __init__(self, worker: Worker, loops: Loops | None = None) -> None:
+    def __init__(self, worker: Worker, loops: Loops) -> None:
         self.worker = worker
-        self.loops = loops or Loops()
+        self.loops = loops
         self.thread = threading.current_thread()  # it calls execute; not its number, which gevent changes
         self.lock = threading.Condition()
-        self.data = marshal.dumps(None)  # of the run; the worker copies it before the code can change it
         self.attempt: Attempt | None = None  # None until the code uses steps
         self.task: asyncio.Task[Any] | None = None  # that of an async execute
 
     async def execute(self, value: Awaitable[Any]) -> Any:
         """Awaits what execute has returned."""
         self.task = asyncio.current_task()
-        return await value
+        if self.attempt:
+            self.attempt.jobs.owners[self.task] = self.attempt.jobs.main
+        return await self.let_steps_end(value)
+
+    async def let_steps_end(self, value: Awaitable[Any]) -> Any:
+        """Awaits the first task of a loop. After a failure, its end must not cut off the steps of the other tasks."""
+        try:
+            result = await value
+        except Exception:
+            await self._end_tasks()
+            raise
+
+        if self.attempt and self.attempt.failures.were_replayed:
+            await self._end_tasks()
+        return result
 
     def step_name(self) -> str:
         """The name of the step within which the caller runs, or ""."""
@@ -159,27 +99,46 @@ class Steps:
         """Returns the step as it is stored. If it is not stored yet, it does it first."""
         attempt = self._begin()
         try:
-            work, do = self._start(attempt, name, self._in_main_thread(), function, args, kwargs)
+            work = self._find(attempt, name, "step", self._in_main_thread())
+            self._check(work, inputs.given(function, args, kwargs, variables=not work.fields["thread"]))
+            if work.name in attempt.canceled:
+                return {"name": work.name, "error": CANCELED}
+
             if not work.stored:
+                self._block(attempt, lambda pause: self._after_replay(work, pause))
+                do = self._start(work, function, args, kwargs)
                 with work:
                     value = do()
                     work.value = self.loops.finish(value) if hasattr(value, "__await__") else value
-            self._take_turn(attempt, work.name)
-            return work.stored
+            return self._take_turn(work)
         except Leave:
             self._leave(attempt)
 
     async def work_in_task(self, name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Message:
         """As work. Steps of other tasks than that of execute come in any order, as those of threads do."""
         attempt = self._begin()
+        pause = Pause(asyncio.get_running_loop())
         try:
-            work, do = self._start(attempt, name, asyncio.current_task() is self.task, function, args, kwargs)
+            await timeouts.before_step(attempt, name)
+
+            work = self._find(attempt, name, "step", asyncio.current_task() is self.task)
+            self._check(work, inputs.given(function, args, kwargs, variables=not work.fields["thread"]))
+            if work.name in attempt.canceled:
+                await pause.suspend(attempt.order.until(lambda: False))  # until the code cancels it again
+                return {"name": work.name, "error": CANCELED}
+
             if not work.stored:
+                await pause.suspend(self._after_replay(work, pause))
+                if any(job.is_over for job in work.jobs[1:]):
+                    await asyncio.Event().wait()  # the end of its loop cancels it
+
+                do = self._start(work, function, args, kwargs)
                 with work:
-                    work.ended, value = asyncio.Event(), do()
+                    work.ended = asyncio.Event()
+                    value = do()
                     work.value = await value if hasattr(value, "__await__") else value
-            pause = Pause(asyncio.get_running_loop())
-            await pause.suspend(self._turn(attempt, work.name, pause))
+
+            await pause.suspend(self._turn(work, pause))
             return work.stored
         except Leave:
             await _other_tasks(attempt)
@@ -197,7 +156,7 @@ class Steps:
         with self.lock:
             stored = attempt.next_stored()
         if stored:
-            await pause.suspend(self._turn(attempt, stored["name"], pause))
+            await pause.suspend(attempt.order.turn(attempt.turns[stored["name"]], pause))
 
         await _other_tasks(attempt)
         while not stored and any(other.loop is pause.loop for other in attempt.order.waiting.copy().values()):
@@ -210,173 +169,147 @@ class Steps:
         if not self._in_main_thread():
             raise RuntimeError("only the main thread can wait: call %s there" % wait["kind"])
         try:
-            wait["name"], stored = self._find(attempt, name, wait["kind"], True)
-            self._compare(attempt, wait, stored, wait.get("calls"))
+            work = self._find(attempt, name, wait["kind"], True)
+            stored = work.stored
+            self._check(work, {"its data": wait["calls"]} if "calls" in wait else {})
             if not stored:
+                self._store_choices(work)
+                wait.update(name=work.name, fingerprint=work.fields["fingerprint"])
                 self._end(attempt, {"wait": decode(encode(wait, CALLS).decode())})  # as it is now
+
             results = stored.get("result")
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
                 self._fail(attempt, "ReplayDiffers", mismatch(stored, now))
-            self._take_turn(attempt, wait["name"])
-            return stored
+            return self._take_turn(work)
         except Leave:
             self._leave(attempt)
 
     def replayed_attempt(self) -> Attempt | None:
         """The attempt, if a replay would run the caller's code again."""
-        try:
-            attempt = self._begin()
-        except (RuntimeError, Stopped):
-            return None
-        return None if attempt.outer() else attempt
+        attempt = self._attempt() if self.worker.is_in_run() else None
+        return None if attempt is None or attempt.outer() else attempt
 
-    def name_timeout(self, attempt: Attempt) -> str:
-        """Names the step for the timeout of a wait for a future. It is "" unless execute itself waits."""
-        in_other_task = self.task and asyncio._get_running_loop() and asyncio.current_task() is not self.task
-        if in_other_task or not self._in_main_thread():
-            return ""
-
-        attempt.timed_waits += 1
-        return "%s%d.%d" % (TIMEOUT_STEP, attempt.main_steps + 1, attempt.timed_waits)
-
-    def store_timeout(self, attempt: Attempt, name: str) -> bool:
-        """Gives a timeout a place among the steps, so that a replay knows which came too late. Returns whether it has
-        one. It is stored as the step of a thread, which workers of earlier releases pass over."""
-        journal = attempt.order.numbers.copy()
-        if name not in journal:
-            with self.lock:
-                is_new = attempt.ending is None and not attempt.next_stored()
-            has_room = sum(step.startswith(TIMEOUT_STEP) for step in journal) < TIMEOUTS_MAX
-            if not (name and attempt.order.parallel and is_new and has_room):
-                return False
-
-        try:
-            work, _ = self._start(attempt, name, False, lambda: None, (), {})
-            if not work.stored:
-                with work:
-                    pass
-            return True
-        except Leave:
-            return False  # the next step ends the attempt
-
-    def _take_turn(self, attempt: Attempt, name: str) -> None:
-        if not attempt.order.parallel or asyncio._get_running_loop():  # it must not block the tasks before it
-            attempt.order.returned(attempt.order.numbers[name])
-            self._credit_jobs(attempt, name)
-            return
-
-        pause = Pause()
-        pause.block(self._turn(attempt, name, pause))
-
-    def _turn(self, attempt: Attempt, name: str, pause: Pause) -> Pauses:
-        self._credit_jobs(attempt, name)
-        yield from attempt.order.turn(attempt.order.numbers[name], pause)
-
-    def _credit_jobs(self, attempt: Attempt, name: str) -> None:
-        """Makes a step the last one of the caller's jobs."""
-        number = attempt.order.numbers[name]
-        for job in current_jobs():
-            job.last = max(job.last, number)
-            job.join(attempt.order)
-            if number < job.overtaken:
-                now = "comes to it after it has taken the result of a later step"
-                self._fail(attempt, "ReplayDiffers", mismatch({"kind": "step", "name": name}, now))
-            job.overtaken = 0
-
-    def _compare(self, attempt: Attempt, fields: Message, stored: Message | None, given: Any) -> None:
-        """Adds the fingerprint to the fields of a new step, or checks that of a stored one."""
-        name = fields["name"]
-        if not attempt.order.parallel or attempt.outer() or name.startswith(TIMEOUT_STEP):
-            return
-
-        if stored:
-            attempt.comparison.stored_step(stored, given)
-        else:
-            with self.lock:
-                amid_stored = bool(attempt.next_stored())
-            fields["fingerprint"] = attempt.comparison.new_step(fields, given, amid_stored)
-
-        differs = attempt.mixed_results(replayed=not stored and not fields.get("thread"))
-        if differs:
-            self._end(attempt, differs)
+    def give_up(self, attempt: Attempt) -> NoReturn:
+        """Fails a replay in which all threads and tasks are blocked."""
+        with self.lock:
+            attempt.ending = attempt.ending or final_failure("ReplayDiffers", STUCK)
+        self._leave(attempt)
 
     def end(self, returned: bool) -> Message | None:
         """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception."""
-        if self.attempt is not None:
-            self.loops.close()
-        attempt, self.attempt, self.task = self.attempt, None, None
+        attempt = self.attempt if self.attempt and self.attempt.spec is self.worker.spec else None
         if attempt is None and returned and "steps" in self.worker.spec:
-            attempt = Attempt(self.worker.spec, self.data, self.thread)
+            attempt = Attempt(self.worker, self.thread)
         if attempt is None:
+            self.task = None
             return None
+
+        self.loops.close()
+        with self.lock:
+            if not self.worker.stop and (not returned or attempt.failures.were_replayed):
+                attempt.jobs.main.is_over = True
+                while any(not work.ended and work.thread != threading.get_ident() for work in attempt.working):
+                    self.lock.wait()
+
+            self._conclude(attempt)
+            self.attempt = None
+            self.task = None
+
         left = attempt.next_stored()
         if attempt.ending is None and returned and left:
             return final_failure("ReplayDiffers", mismatch(left, "returns"))
-        return attempt.ending or attempt.mixed_results(replayed=returned)
+        return attempt.ending
 
     def _in_main_thread(self) -> bool:
         return threading.current_thread() is self.thread
 
     def _begin(self) -> Attempt:
         self.worker.check_steps()
+        return self._attempt()
+
+    def _attempt(self) -> Attempt:
         with self.lock:
-            if self.attempt is None:
-                self.attempt = Attempt(self.worker.spec, self.data, self.thread)
-                follow_threads(within)
+            if self.attempt is None or self.attempt.spec is not self.worker.spec:  # cleanup may have begun one
+                self.attempt = Attempt(self.worker, self.thread)
+                if self.task:
+                    self.attempt.jobs.owners[self.task] = self.attempt.jobs.main
+                starts.follow()
             return self.attempt
 
-    def _find(self, attempt: Attempt, name: str, kind: str, main: bool) -> tuple[str, Message | None]:
-        """Returns the name that a step has in this run, and the step if it is stored. Only main steps have an order."""
+    def _find(self, attempt: Attempt, name: str, kind: str, main: bool) -> Work:
+        """Gives a step the name that it has in this run, and looks it up. Only main steps have an order."""
         outer = attempt.outer()
         if outer and outer.thread == threading.get_ident():
             raise RuntimeError("a step cannot have steps or waits within it: call %s outside of it" % kind)
         if attempt.ending is not None and not outer:
             raise Leave
+
         with self.lock:
-            name = _unique(attempt.names, name, main)
-            stored, expected = attempt.stored.get(name), attempt.next_stored()
-            differs = main and expected and not (stored and (stored is expected or stored.get("thread")))
+            name = attempt.take_name(name, main)
+            stored = attempt.stored.get(name)
+            expected = attempt.next_stored()
+            is_known = bool(stored) or name in attempt.canceled
+
+            has_order = name not in attempt.canceled and not (stored and stored.get("thread"))
+            differs = main and has_order and expected and stored is not expected
             differs = differs or stored and stored["kind"] != kind
             if not differs and stored:
                 del attempt.stored[name]
-            attempt.count += not stored
+
+            attempt.count += not is_known
             if main:
                 attempt.main_steps += 1
                 attempt.timed_waits = 0
             else:
                 attempt.order.parallel = True
-            if attempt.muted and not (stored and attempt.stored):
-                attempt.muted = False
-                self.worker.unmute()
+            if not (is_known and attempt.stored):
+                attempt.unmute()
+
         if differs:
             self._fail(attempt, "ReplayDiffers", mismatch(expected or stored or {}, 'comes to %s "%s"' % (kind, name)))
         if attempt.count > STEPS_MAX:
             self._fail(attempt, "TooManySteps", "a run may have %d steps: let it schedule a successor" % STEPS_MAX)
         if stored and main:
             attempt.now = stored["finished"]
-        return name, stored
+        return Work(self, attempt, name, main, stored)
 
-    def _start(
-        self, attempt: Attempt, name: str, main: bool, function: Callable[..., Any], args: Any, kwargs: Any
-    ) -> tuple[Work, Callable[[], Any]]:
-        """Begins a step, unless it is stored. Returns it, and what it has to call."""
-        name, stored = self._find(attempt, name, "step", main)
-        work, rehearsal = Work(self, attempt, name, main, stored), self.worker.spec.get("rehearsal")
-        given = (args, tuple(sorted(kwargs.items())), function)
-        self._compare(attempt, work.fields, stored, given)
-        if not stored:
-            work.check_inputs = attempt.comparison.watch_inputs(given, main)
-            begin = {**work.fields, "inputs": inputs(function, args, kwargs)} if rehearsal else work.fields
-            with self.lock:
-                attempt.working.add(work)
-            try:
-                if self.worker.question(begin=begin).get("stopping") and not attempt.outer():
-                    self._end(attempt, dict(HANDED_BACK))
-            except BaseException:
-                self.idle(work)
-                raise
-        return work, lambda: None if rehearsal == "dry" else function(*args, **kwargs)
+    def _check(self, work: Work, given: dict[str, Any]) -> None:
+        """Gives a new step its fingerprint. Warns if a stored one had other arguments."""
+        if not work.stored:
+            work.fields["fingerprint"] = inputs.fingerprint(given)
+        elif changed := inputs.changed(given, work.stored.get("fingerprint", 0)):
+            work.attempt.warn(CHANGED % (work.stored["kind"], work.name, changed))
+
+    def _after_replay(self, work: Work, pause: Pause) -> Pauses:
+        """A new step of a thread waits until the stored ones have returned: one of them may make the code cancel it."""
+        for job in work.jobs:
+            job.new_steps.add(work)
+
+        if work.jobs and work.fields["thread"]:
+            yield from work.attempt.order.catch_up(pause)
+
+    def _start(self, work: Work, function: Callable[..., Any], args: Any, kwargs: Any) -> Any:
+        """Begins a new step. Returns what it has to call."""
+        attempt = work.attempt
+        rehearsal = self.worker.spec.get("rehearsal")
+        begin = {**work.fields, "inputs": inputs.inputs(function, args, kwargs)} if rehearsal else work.fields
+
+        with self.lock:
+            if attempt.ending is not None and not attempt.outer():
+                raise Leave
+            if attempt.jobs.main.is_over and work.jobs[1:]:
+                raise RuntimeError("execute has ended, so no further step begins")
+            attempt.working.add(work)
+
+        try:
+            self._store_choices(work)
+            if self.worker.question(begin=begin).get("stopping") and not attempt.outer():
+                self._end(attempt, dict(HANDED_BACK))
+        except BaseException:
+            self.idle(work)
+            raise
+        return lambda: None if rehearsal == "dry" else function(*args, **kwargs)
 
     def finish(self, work: Work, error: BaseException | None) -> bool:
         """Stores the result of a step. If it has failed, the attempt ends: the leader decides on another try. Returns
@@ -390,38 +323,87 @@ class Steps:
             else:
                 self._store(work, result)
                 return True
-        attempt, over = work.attempt, self.worker.stop or self.task and self.task.done()
+
+        attempt = work.attempt
+        over = self.worker.stop or self.task and self.task.done()
         if isinstance(error, Canceled) or isinstance(error, asyncio.CancelledError) and over or attempt.outer():
             if done and error:
                 raise error
             return False  # an outer step waits for this one, and fails in its place
+
+        if work.ended and attempt.failures.can_store and _is_cancellation(error):
+            self._send(attempt, {**work.fields, "error": CANCELED})
+            return False
+
         failure = self.worker.failure(error, final=done)
         with self.lock:
-            # A failure goes before the snooze of another step, or else it would use none of its tries.
-            first = attempt.ending
-            if first is None or first == HANDED_BACK or first.get("snooze") and not failure["snooze"]:
-                first = attempt.ending = {**failure, "steps": []}
-            keeps_tries = first.get("final") and not failure["final"] or failure["snooze"] and not first.get("snooze")
-            if "steps" in first and not keeps_tries:
-                first["steps"].append({**work.fields, "error": {**failure["error"], "traceback": ""}})
+            attempt.failures.add(work.fields, failure)
+            attempt.ending = attempt.ending or dict(HANDED_BACK)  # until _conclude
         raise Leave
 
     def _store(self, work: Work, result: bytes) -> None:
-        flush()
-        with work.attempt.storing:
-            answer = self.worker.question(step=work.fields, raw=(b"result", result))
+        attempt = work.attempt
+        with attempt.storing:
+            answer = self._send(attempt, work.fields, result)
             if "error" in answer:
-                self._fail(work.attempt, "StepRefused", answer["error"]["message"])
+                self._fail(attempt, "StepRefused", answer["error"]["message"])
 
             work.stored = answer["step"]
             if "error" not in work.stored:
                 work.stored["result"] = decode(result.decode())
-            work.attempt.order.add(work.name, not work.fields["thread"])
-            work.attempt.comparison.index.add(work.name, work.stored.get("result"), work.fields["thread"])
+            attempt.turns[work.name] = attempt.order.add(main=not work.fields["thread"])
 
-        self.worker.spec["deadline"] = answer.get("deadline")
         if not work.fields["thread"]:
-            work.attempt.now = work.stored["finished"]
+            attempt.now = work.stored["finished"]
+
+    def _store_choices(self, work: Work) -> None:
+        """Stores the choices on which a step may depend, before it begins."""
+        def store(name: str, topics: Message) -> bool:
+            self.worker.question(begin={"name": name, "thread": True})
+            return "error" not in self._send(work.attempt, {"name": name, "thread": True}, encode(topics))
+
+        if work.jobs and not work.attempt.choices.store_before(work.jobs[0], store):
+            work.attempt.warn(NO_ROOM)
+
+    def _send(self, attempt: Attempt, step: Message, result: bytes | None = None) -> Message:
+        """Has the leader store a step with its result or its error. That starts the timeout and the tries again."""
+        flush()
+        answer = self.worker.question(step=step, raw=result and (b"result", result))
+        self.worker.spec["deadline"] = answer.get("deadline")
+        attempt.failures.note_stored_step()
+        return answer
+
+    def _take_turn(self, work: Work) -> Message:
+        self._block(work.attempt, lambda pause: self._turn(work, pause))
+        return work.stored
+
+    def _block(self, attempt: Attempt, pauses: Callable[[Pause], Pauses]) -> None:
+        """A call without await must not block the tasks whose turns come before it, so it only gives up its turn."""
+        pause = Pause()
+        waits = pauses(pause)
+        if asyncio._get_running_loop():
+            next(waits, None)
+            waits.close()
+        else:
+            pause.block(waits)
+
+    def _turn(self, work: Work, pause: Pause) -> Pauses:
+        attempt = work.attempt
+        for job in work.jobs:
+            job.last = max(job.last, attempt.turns[work.name])
+            job.new_steps.discard(work)
+
+        yield from attempt.order.turn(attempt.turns[work.name], pause)
+        attempt.latest = work.name
+        if "error" in work.stored and work.fields["thread"]:
+            attempt.failures.were_replayed = True
+
+    async def _end_tasks(self) -> None:
+        attempt = self.attempt
+        if attempt and not attempt.outer():
+            job = attempt.jobs.current()
+            job.is_over = True
+            await _other_tasks(attempt)
 
     def idle(self, work: Work) -> None:
         with self.lock:
@@ -438,6 +420,15 @@ class Steps:
             attempt.ending = attempt.ending or ending
         raise Leave
 
+    def _conclude(self, attempt: Attempt) -> None:
+        """Call it when no step is in progress. A failed step goes before a wait: it would else get a further try."""
+        if attempt.warnings:
+            attempt.unmute()
+
+        failure = attempt.failures.conclude(lambda step, error: self._send(attempt, {**step, "error": error}))
+        if failure and "error" not in (attempt.ending or {}):
+            attempt.ending = failure
+
     def _leave(self, attempt: Attempt) -> NoReturn:
         """Ends the attempt as a crash does: no finally, except or with of the code runs. Steps of other threads may
         end first, or else they would run again."""
@@ -451,7 +442,9 @@ class Steps:
                 outer = outer.outer
             self.lock.notify_all()
             self.lock.wait_for(lambda: not attempt.working)
-            self.worker.leave(attempt.ending)
+            if self.attempt is attempt:
+                self._conclude(attempt)
+                self.worker.leave(attempt.ending)
         raise Leave
 
 
@@ -470,13 +463,6 @@ async def _other_tasks(attempt: Attempt) -> None:
         await ends[0].wait()
 
 
-def _unique(names: dict[str, int], name: str, main: bool) -> str:
-    """names has the last number of each name, so a replay of a long loop does not try all numbers at each step."""
-    if name in names and not main:
-        raise ValueError('there is a step "%s" already: in threads and tasks, give each step a name of its own' % name)
-    free, number = name, names.get(name, 1)
-    while free in names:
-        number += 1
-        free = "%s#%d" % (name, number)
-    names[free], names[name] = 1, number
-    return free
+def _is_cancellation(error: BaseException | None) -> bool:
+    """False if the step has only awaited something that was canceled. Before Python 3.11, a task cannot tell."""
+    return isinstance(error, asyncio.CancelledError) and getattr(asyncio.current_task(), "cancelling", lambda: 1)() > 0

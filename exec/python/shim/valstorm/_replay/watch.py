@@ -1,172 +1,231 @@
-"""Decides which futures a wait reports as done. The decision follows from the journal, so each replay repeats it."""
+"""Decides which futures a wait reports as done: those of the stored choice, or else those that are done."""
 
 from __future__ import annotations
 
+import math
+import sys
 import time
 from collections import deque
-from concurrent.futures import FIRST_COMPLETED, FIRST_EXCEPTION
+from concurrent.futures import ALL_COMPLETED, FIRST_COMPLETED, FIRST_EXCEPTION
+from contextlib import closing
+from itertools import islice
+from typing import Any, Callable, Generator, Iterable
+from weakref import WeakKeyDictionary, ref
 
-from valstorm._replay import activity
-from valstorm._replay.jobs import job_of
-from valstorm._replay.pause import POLL, SLOW_POLL, Pause
-from valstorm._replay.races import Race
+from valstorm import _steps
+from valstorm._frames import is_own_file
+from valstorm._replay.attempt import OLD_TIMEOUT, Attempt
+from valstorm._replay.choices import Questions
+from valstorm._replay.jobs import Job, is_of_step
+from valstorm._replay.pause import POLL, SLOW_POLL, Pause, Pauses
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Iterable
-
-    from valstorm._replay.pause import Pauses
-    from valstorm._replay.steps import Attempt, Steps
+# A future has one callback for all waits, since the future of a pool cannot remove one.
+_listeners: WeakKeyDictionary[Any, set[Callable[[Any], None]]] = WeakKeyDictionary()
 
 
 class Watch:
-    """Takes futures in the order of their last steps. Those without steps come as they end."""
+    """The futures of one call of the code. Each is in `left` until it is reported, and then in `taken`."""
 
-    def __init__(self, steps: Steps, attempt: Attempt, futures: Iterable[Any], timeout: float | None, pause: Pause):
-        self.pause = pause
-        self.left = {future: job_of(future) for future in futures}
-        self.taken: list[Any] = []
-
-        self._steps = steps
+    def __init__(self, attempt: Attempt, futures: Iterable[Any], timeout: float | None, pause: Pause) -> None:
         self._attempt = attempt
-        self._order = attempt.order
+        self.pause = pause
         self._deadline = None if timeout is None else time.monotonic() + timeout
-        self._cutoff: int | None = None  # after the timeout, only steps before this number count
-        self._plain: deque[Any] = deque()  # done, without steps
-        self._with_steps: set[Any] = set()  # done
-        self._races = True  # a future without steps has yet to pass the others, and the caller would notice that
+        self._cutoff = math.inf  # after a timeout that 0.5.0 has stored, only steps up to this number count
+        self.taken: deque[Any] = deque()
 
-        for future, job in self.left.items():
-            if job.listeners is None:
-                job.listeners = set()
-                future.add_done_callback(job.tell)
-            job.listeners.add(self._ended)
-            if future.done():
-                self._note(future)
+        self._asker = attempt.jobs.current()
+        jobs = [(future, attempt.jobs.of(future)) for future in futures]
+        self.left = dict(sorted(jobs, key=lambda pair: pair[1].number))
+        self._futures = {job: future for future, job in jobs}
+        self._by_origin = {job.origin: job for job in self._futures}
+
+        self._ended: deque[Any] = deque()  # other threads append to it
+        self._done: dict[Any, Job] = {}  # the part of `left` that is done
+
+        for future in self.left:
+            self._listen(future)
+        self._take(future for future, job in self.left.items() if self._asker in job.reported_to)
 
     def close(self) -> None:
-        for job in self.left.values():
-            (job.listeners or set()).discard(self._ended)
+        for future in self.left:
+            _listeners[future].discard(self._tell)
 
-    def wait(self, until: str) -> Pauses:
-        """Takes the futures that wait() returns as done."""
-        self._races = until == FIRST_COMPLETED
-        known = [future for future, job in self.left.items() if job.reported]
-        for future in sorted(known, key=lambda future: self.left[future].last):
-            self._take(future)
+    def _collect(self) -> dict[Any, Job]:
+        while self._ended:
+            future = self._ended.popleft()
+            if future in self.left:
+                self._done[future] = self.left[future]
+        return self._done
 
-        over = any(_ends_wait(future, until) for future in known)
-        while self.left and (not over or any(future.done() for future in self.left)):
-            count = len(self.taken)
-            yield from self.take_next()
-            if len(self.taken) == count or _ends_wait(self.taken[-1], until):
-                break
+    def _take(self, futures: Iterable[Any]) -> None:
+        """Reports futures, in the order of their last steps."""
+        for future in sorted(futures, key=lambda future: (self.left[future].last, self.left[future].number)):
+            job = self.left.pop(future)
+            job.reported_to.add(self._asker)
 
-        while self._take_plain():
-            pass
+            _listeners[future].discard(self._tell)
+            self._done.pop(future, None)
+            self._futures.pop(job, None)
+            self.taken.append(future)
 
-        for future in self.taken:
-            job_of(future).reported = True
+    def _is_over(self, until: str) -> bool:
+        """Whether the futures that are taken end the wait."""
+        if until == FIRST_EXCEPTION and any(map(_has_raised, self.taken)):
+            return True
+        return not self.left or until == FIRST_COMPLETED and bool(self.taken)
 
-    def take_next(self) -> Pauses:
-        """Takes one future, or none after the timeout."""
-        timeout_step = ""
-        if self._deadline is not None and self._cutoff is None:
-            timeout_step = self._steps.name_timeout(self._attempt)
-        if timeout_step in self._order.numbers:
-            yield from self._time_out(timeout_step)
+    def choose(self, until: str, record: bool, follow_journal: bool = True) -> Pauses:
+        """Takes the futures that end a wait, or fewer after its timeout."""
+        if not self.left:
+            return
 
-        while not self._take_plain():
-            if self._first() or self._cutoff:
-                yield from self._earlier_jobs()
-                if first := self._first():
-                    self._take(first)
+        questions = None
+        if record and (until != ALL_COMPLETED or self._deadline is not None):
+            questions = self._attempt.questions.get(self._asker) or Questions(self._attempt.choices, self._asker)
+            self._attempt.questions[self._asker] = questions
+            repeated = yield from self._repeat(questions, until)
+            if repeated:
                 return
 
-            left = None if self._deadline is None else self._deadline - time.monotonic()
-            if left is None or left > 0:
-                yield left
-            elif self._order.awaits_thread():  # these steps have ended in time
+        known = len(self.taken)
+        if follow_journal and self._has_stored_steps():
+            yield from self._follow_journal(until)
+        else:
+            yield from self._wait(lambda: self._may_end(until))
+            done = self._collect()
+            first = min((job.last for job in done.values() if job.last), default=0)  # of several winners
+            self._take([future for future, job in done.items() if until != FIRST_COMPLETED or job.last <= first])
+
+        if questions:
+            questions.note([self._attempt.jobs.of(future) for future in islice(self.taken, known, None)])
+
+    def _wait(self, may_end: Callable[[], bool]) -> Pauses:
+        """Waits for a condition, or until the timeout."""
+        has_paused = False  # a mere look must not block
+        while not may_end():
+            seconds = None if self._deadline is None else self._deadline - time.monotonic()
+            if seconds is None or seconds > 0:
+                has_paused = True
+                yield seconds
+            elif has_paused and self._attempt.order.awaits_thread():  # these steps have ended in time
                 yield SLOW_POLL
             else:
-                yield from self._time_out(timeout_step)
-
-    def _time_out(self, step: str) -> Pauses:
-        if self._steps.store_timeout(self._attempt, step):
-            self._cutoff = self._order.numbers[step]
-            yield from self._order.turn(self._cutoff, self.pause)
-        else:
-            self._cutoff = len(self._order.numbers) + 1
-            self._race(Race.CERTAIN)
-
-    def _race(self, race: Race) -> None:
-        self._races = False
-        for job in self.left.values():
-            job.race(race)
-
-    def _earlier_jobs(self) -> Pauses:
-        """Waits for the jobs that may still end with an earlier step than the first future that is done."""
-        order = self._order
-        still = activity.Stillness()
-        since = time.monotonic()
-
-        while True:
-            first = self._first()
-            number = self.left[first].last if first else self._cutoff or 0
-            missing = {n for n in order.skipped.copy() if n < number}
-            earlier = [
-                job for future, job in self.left.items()
-                if not job.steps and job.last < number and not job.overtaken
-                and (job.last or missing and not future.done())
-            ]
-            if not earlier:
                 return
 
-            stuck = not order.waiting and activity.deadlocked(still, order.main, timeouts=False)
-            if stuck or self._attempt.patience.is_over(since):
-                for job in earlier:
-                    job.overtaken = number
+    def _may_end(self, until: str) -> bool:
+        done = self._collect()
+        if until == FIRST_EXCEPTION and any(map(_has_raised, list(done))):
+            return True
+        return self._is_over(until) or len(done) == len(self.left) or until == FIRST_COMPLETED and bool(done)
+
+    def _repeat(self, questions: Questions, until: str) -> Generator[float | None, None, bool]:
+        """Takes the futures of the stored answer. Returns False if there is none, or if it names other futures."""
+        blocks = self._deadline is None and not self._is_over(until)
+        keys = questions.ask(blocks, about_upcoming=any(map(self._future_of, questions.upcoming())))
+        if keys is None and (blocks or not questions.gave_up):
+            return False
+
+        for key in keys or ():
+            ended = yield from self._attempt.order.until(lambda: self._has_ended(key))
+            if not ended:
+                _steps._running().give_up(self._attempt)
+
+        found = [future for future in map(self._future_of, keys or ()) if future]
+        self._take(set(found))
+
+        if not found:  # a replay that asks more or less often than before may have passed a future's answer
+            later = questions.number + 1
+            self._take([f for f, job in self._collect().items() if questions.reported.get(job.key, later) < later])
+        if keys is None and self._deadline is not None and not self._is_over(until):
+            while time.monotonic() < self._deadline:
+                yield self._deadline - time.monotonic()
+
+        return self._is_over(until) or not blocks and len(found) == len(keys or ())
+
+    def _has_stored_steps(self) -> bool:
+        stored = self._attempt.order.stored
+        were_replayed = (0 < job.last <= stored for job in self.left.values())
+        return bool(self._attempt.stored or self._attempt.old_timeouts or stored and any(were_replayed))
+
+    def _follow_journal(self, until: str) -> Pauses:
+        """Takes one future after the other, in the order of their last steps. Releases up to 0.5.0 stored no choices,
+        and an attempt that fails may end before it has stored one."""
+        attempt = self._attempt
+        while not self._is_over(until) or self._collect():
+            if self._deadline is not None and self._cutoff == math.inf and self._asker is attempt.jobs.main:
+                attempt.timed_waits += 1
+                name = "%s%d.%d" % (OLD_TIMEOUT, attempt.main_steps + 1, attempt.timed_waits)
+                self._cutoff = attempt.old_timeouts.pop(name, math.inf)
+            if self._cutoff == math.inf:
+                yield from self._wait(lambda: bool(self._collect()))
+
+            since = time.monotonic()
+            while self._has_earlier_job() and not attempt.choices.patience.is_over(since):
+                yield POLL
+
+            first = min((job.last for job in self._collect().values()), default=math.inf)
+            if first == math.inf or first > self._cutoff:
+                return
+            self._take([future for future, job in self._collect().items() if job.last == first])
+            if self._is_over(until):
                 return
 
-            yield SLOW_POLL if order.waiting else POLL
+    def _has_earlier_job(self) -> bool:
+        """Whether a job may still end with an earlier step than the futures that are done."""
+        done = self._collect()
+        number = min([self._cutoff + 1, *(job.last for job in done.values())])
+        is_missing = self._attempt.order.misses_step_before(number)
+        pending = (job for future, job in self.left.items() if future not in done and not job.new_steps)
+        return number < math.inf and any(job.last < number and (job.last or is_missing) for job in pending)
 
-    def _first(self) -> Any:
-        """Returns the done future with the earliest last step, or None."""
-        done = (future for future in self._with_steps.copy() if future in self.left)
-        first = min(done, key=lambda future: self.left[future].last, default=None)
-        if first and self._cutoff and self.left[first].last > self._cutoff:
-            return None
-        return first
+    def _future_of(self, key: str) -> Any:
+        """The future in `left` that a key names, or None."""
+        job = (self._attempt.jobs.by_step if is_of_step(key) else self._by_origin).get(key)
+        future = self._futures.get(job) if job else None
+        return future if future in self.left else None
 
-    def _note(self, future: Any) -> None:
-        job = job_of(future)
-        (job.listeners or set()).discard(self._ended)
-        if job.last:
-            self._with_steps.add(future)
-        else:
-            self._plain.append(future)
+    def _has_ended(self, key: str) -> bool:
+        """Whether the future of a key is done, or is not among these."""
+        if is_of_step(key) and key not in self._attempt.jobs.by_step:
+            return len(self._collect()) == len(self.left)
 
-    def _ended(self, future: Any) -> None:
-        self._note(future)
+        future = self._future_of(key)
+        return future is None or future in self._collect()
+
+    def _listen(self, future: Any) -> None:
+        if future not in _listeners:
+            _listeners[future] = set()
+            future.add_done_callback(_tell_listeners)
+
+        _listeners[future].add(self._tell)
+        if type(future).done(future):
+            self._ended.append(future)
+
+    def _tell(self, future: Any) -> None:
+        self._ended.append(future)
         self.pause.wake()
 
-    def _take_plain(self) -> bool:
-        while self._plain:
-            future = self._plain.popleft()
-            if future in self.left:
-                self._take(future)
-                if self._races:
-                    self._race(Race.POSSIBLE)
-                return True
-        return False
 
-    def _take(self, future: Any) -> None:
-        del self.left[future]
-        self._with_steps.discard(future)
-        self.taken.append(future)
+def follow_done(task: Any, replayed_attempt: Callable[[], Attempt | None]) -> None:
+    """The class of tasks is built in, so each task gets its own `done`. It cannot wait for a task of its loop."""
+    def done() -> bool:
+        attempt = is_own_file(sys._getframe(1).f_code.co_filename) and replayed_attempt()
+        if not attempt:
+            return bool(kind.done(weak()))
+
+        with closing(Watch(attempt, [weak()], 0, Pause())) as watch:
+            next(watch.choose(ALL_COMPLETED, record=True, follow_journal=False), None)
+        return bool(watch.taken)
+
+    kind = type(task)
+    weak = ref(task)
+    task.done = done
 
 
-def _ends_wait(future: Any, until: str) -> bool:
-    if until == FIRST_EXCEPTION:
-        return not future.cancelled() and future.exception() is not None
-    return until == FIRST_COMPLETED
+def _tell_listeners(future: Any) -> None:
+    for listener in list(_listeners[future]):
+        listener(future)
+
+
+def _has_raised(future: Any) -> bool:
+    return not future.cancelled() and future.exception() is not None

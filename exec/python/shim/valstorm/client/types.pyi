@@ -2315,8 +2315,10 @@ class RunStep(TypedDict):
     """the false condition of a skipped step, with its values"""
     logs: NotRequired[list[LogLine]]
     """the beginning of its output"""
+    choices: NotRequired[bool]
+    """true if this is no step of the code, and `result` has the outcomes of its races; only events have it"""
     fingerprint: NotRequired[int]
-    """a checksum of the step's inputs; only in runs with steps in threads"""
+    """a checksum of the step's arguments"""
     in_place_of: NotRequired[list[str]]
     """has the approvers that the code named, if a stand-in has answered for them after a hand-over"""
     masks: NotRequired[list[Mask]]

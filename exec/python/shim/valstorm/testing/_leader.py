@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import uuid
 from collections.abc import Mapping
 from copy import deepcopy
@@ -19,6 +20,10 @@ Message = dict[str, Any]
 BACKOFF, BACKOFF_MAX = 10, 600  # seconds; the defaults of a function's `retry`
 SNOOZES_MAX = 1000  # in a row; a node then counts them as failures
 REFUSALS = {"at": "invalid_time", "after": "invalid"}  # a node's error codes
+
+
+class StepCanceled(asyncio.CancelledError):
+    """The error of a step that the code has canceled."""
 
 
 class Leader:
@@ -42,6 +47,7 @@ class Leader:
         left = self.max_attempts - 1 - max(self.failures.values(), default=0)
         return {
             "run": self.run, "attempt": self.attempt, "max_attempts": self.attempt + left,
+            "step_tries": self.max_attempts,
             "scheduled_for": _text(self.start), "source": {"kind": "call", "id": "fun_" + self.run[4:]},
             "function": "fun_" + self.run[4:], "function_version": 1,
             "link": "https://belfry.example/runs/" + self.run,
@@ -58,6 +64,15 @@ class Leader:
         for name in (step["name"], ""):
             self.failures.pop(name, None)
         return step
+
+    def store_failure(self, step: Message) -> Message:
+        """Stores a step with its `error`: an exception, or that of a step that the code has canceled."""
+        error = step["error"].get("is") or StepCanceled(step["error"]["message"])
+        return self.store(step, None, error)
+
+    def store_choices(self, entry: Message, choices: str) -> Message:
+        self.stored.append('%s,"result":%s}' % (compact(entry)[:-1], choices))
+        return entry
 
     def schedule(self, item: Message, data: Message | None) -> Message:
         identity = item.get("step", ""), item["name"]

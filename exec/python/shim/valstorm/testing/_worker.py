@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-import marshal
+import sys
 import threading
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
@@ -14,8 +14,7 @@ from typing import Any, Callable
 from valstorm import _steps
 from valstorm._hooks import Hooks
 from valstorm._json import DATA, compact, decode, encode
-from valstorm._replay import completion
-from valstorm._replay.loops import Loops
+from valstorm._replay import choices, completion
 from valstorm._replay.steps import HANDED_BACK, Leave, Steps
 from valstorm._retry import Fail, Retry, Snooze
 from valstorm._run import run
@@ -25,6 +24,7 @@ from valstorm.models import User
 from valstorm.testing._attempt_hooks import AttemptHooks
 from valstorm.testing._code import MODULE, Code
 from valstorm.testing._leader import Leader, Message
+from valstorm.testing._loops import loops
 from valstorm.testing._played import Played, PlayFailed
 
 ADVICE = "put clocks and random numbers into steps, and use what a step returns, not what it changes"
@@ -40,7 +40,7 @@ class Worker:
         self.asking = threading.Lock()
         # Of one attempt:
         self.spec: Message = {}
-        self.steps = Steps(self)
+        self.steps = Steps(self, loops)
         self.loaded = self.worked = self.calling = False
         self.stop: type[BaseException] | None = None
 
@@ -85,7 +85,7 @@ class Worker:
     def _attempt(self) -> Message:
         """Calls execute once. Returns how that has ended: with a result, an error or a wait, or handed back."""
         self.spec = {**self.leader.spec(), "function_name": self.code.name, "key": self.key, "rehearsal": "real"}
-        self.steps, self.loaded, self.worked = Steps(self), False, False
+        self.steps, self.loaded, self.worked = Steps(self, loops), False, False
         with self._current(), AttemptHooks() as hooks, self.code.loaded() as execute, hooks.of(execute):
             completion.replace_in(getattr(execute, "__globals__", {}))  # a test imports it before the play
             self.loaded, returned = True, False
@@ -94,16 +94,15 @@ class Worker:
                 returned = True
                 ending = {"result": encode(value).decode()}
             except BaseException as error:
-                final = returned or isinstance(error, _steps.StepFailed)
+                final = returned or _steps.is_failed_step(error)
                 ending = {"result": "null"} if exits_well(error) else self.failure(error, final)
             return self.steps.end("result" in ending) or ending
 
     def _call(self, execute: Callable[..., Any]) -> Any:
         """Calls execute between its hooks, with one event loop for all."""
         data = decode(self.data.decode())
-        self.steps.data = marshal.dumps(data)
 
-        with closing(Loops()) as loops:
+        with closing(loops):
             hooks = Hooks(MODULE, loops.finish)
             try:
                 hooks.before()
@@ -137,6 +136,15 @@ class Worker:
         with self.asking:
             return self.leader.schedule(item, data)
 
+    def _store(self, step: Message, raw: tuple[bytes, bytes] | None) -> Message:
+        if raw is None:
+            return self.leader.store_failure(step)
+        if step["name"].startswith(choices.PREFIX):
+            return self.leader.store_choices(step, raw[1].decode())
+
+        self.worked = True
+        return self.leader.store(step, decode(raw[1].decode()))
+
     def _over(self) -> bool:
         return self.steps.attempt is not None and self.steps.attempt.ending is not None
 
@@ -146,12 +154,13 @@ class Worker:
         if not self.loaded:
             raise RuntimeError("steps and waits belong inside execute: code outside of it runs once for each process")
 
+    def is_in_run(self) -> bool:
+        return self.loaded
+
     def question(self, **message: Any) -> Message:
         with self.asking:
             if "step" in message:
-                self.worked = True
-                step = {**message["step"], "kind": "step"}
-                return {"step": self.leader.store(step, decode(message["raw"][1].decode()))}
+                return {"step": self._store({**message["step"], "kind": "step"}, message.get("raw"))}
             begin = message["begin"]
             if begin["thread"]:  # its thread may wait for the step of another one
                 return {}
@@ -174,6 +183,9 @@ class Worker:
 
     def unmute(self) -> None:
         pass
+
+    def warn(self, text: str) -> None:
+        print("WARNING belfry: " + text, file=sys.stderr)
 
     def leave(self, ending: Any) -> None:
         """Returns, as the process of a test must not end. So finally and with run, unlike in a real worker."""

@@ -130,7 +130,9 @@ function sentence(event: Event): string {
   }
 }
 
-function stepEnded({ name, kind, error, skipped, signal }: RunStep): string {
+function stepEnded({ name, kind, error, skipped, signal, choices }: RunStep): string {
+  if (choices) return "the outcome of a race was stored"
+  if (error?.type === "StepCanceled") return `the code canceled the step “${name}”`
   if (error || skipped) return `the step “${name}” ${error ? "failed" : "was skipped"}`
   if (kind === "wait_for") return signal ? `the wait ended with the signal “${signal}”` : "the wait ended without a signal"
   return kind === "sleep" ? "the wait ended" : `the step “${name}” completed`

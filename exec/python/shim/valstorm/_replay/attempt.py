@@ -1,0 +1,168 @@
+"""What one attempt knows of the journal, and of its own steps."""
+
+from __future__ import annotations
+
+import threading
+from contextvars import ContextVar
+from typing import Any, Protocol
+
+from valstorm._replay import choices
+from valstorm._replay.failures import CANCELED, Failures, Message
+from valstorm._replay.jobs import Job, Jobs, key_of
+from valstorm._replay.order import Order
+
+# 0.5.0 stored a timeout as a step. Its name has the number of the next main step, and counts the futures that waits
+# with a timeout have asked for since the last one.
+OLD_TIMEOUT = "timeout of futures "
+WARNINGS_MAX = 3  # of one attempt; each step of a loop may have the same cause
+
+within: ContextVar[Any] = ContextVar("within", default=None)  # the Work of the step within which code runs
+
+
+class Worker(Protocol):
+    """What Steps needs of the caller of execute."""
+
+    spec: Message  # of the attempt: a RunSpec of exec/wire
+    stop: type[BaseException] | None  # the exception for a run that was told to end
+    calling: bool  # a signal may raise that exception now
+
+    def check_steps(self) -> None:
+        """Raises unless the caller may use steps now."""
+
+    def is_in_run(self) -> bool:
+        """Whether the caller works for the present attempt."""
+
+    def question(self, **message: Any) -> Message:
+        """Says that a step begins, or stores it. Returns the answer."""
+
+    def failure(self, error: Any, final: bool) -> Message:
+        """Returns the outcome of an attempt that ends with an exception."""
+
+    def unmute(self) -> None:
+        """The stored steps are passed, so output counts again."""
+
+    def warn(self, text: str) -> None:
+        """Adds a warning to the run's output."""
+
+    def leave(self, ending: Any) -> None:
+        """The attempt is over, and no step is in progress. If this returns, the code gets Leave."""
+
+
+class Attempt:
+    """The steps of one attempt. Steps.lock guards it."""
+
+    def __init__(self, worker: Worker, main: threading.Thread) -> None:
+        self._worker = worker
+        self.spec = spec = worker.spec
+        journal = spec.get("steps", ())
+        self.stored: dict[str, Message] = {}  # not yet handed out, in their order
+        self.canceled: set[str] = set()  # the names of stored steps that the code has canceled
+        self.names: dict[str, int] = {}  # see next_name
+        self.now: str = spec["scheduled_for"]
+        self._muted = bool(journal)
+        self.warnings: list[str] = []  # they wait while it is muted
+
+        self.working: set[Any] = set()
+        self.failures = Failures(spec)
+        self.ending: Message | None = None
+
+        self.order = Order(main)
+        self.turns: dict[str, int] = {}  # by the name of a step, or the topic of an expired timeout
+        self.latest = ""  # the name of the step that had the last turn
+        self.storing = threading.Lock()  # so that `order` gets the steps as the journal does
+
+        self.jobs = Jobs(main)
+        self.choices = choices.Choices([s for s in journal if s["name"].startswith(choices.PREFIX)], self.jobs)
+        self.questions: dict[Job, choices.Questions] = {}  # of each job, since its last step
+        self.journaled = {key_of("step", "")}  # the keys of the stored steps, and of no step
+        self.expired = 0  # timeouts of asyncio in the whole run
+
+        # For waits whose choices are not stored:
+        self.old_timeouts: dict[str, float] = {}  # by name: the turn before each
+        self.main_steps = 0  # that the code has come to
+        self.timed_waits = 0  # since the last of these
+
+        self._read([step for step in journal if not step["name"].startswith(choices.PREFIX)])
+        self.count = len(self.stored) + len(self.canceled)  # with the steps of this attempt
+
+    def next_stored(self) -> Message | None:
+        """The step of the main thread that comes next."""
+        return next((step for step in self.stored.values() if not step.get("thread")), None)
+
+    def outer(self) -> Any:
+        """The step in progress within which the caller runs."""
+        work = within.get()
+        return work if work in self.working else None
+
+    def come_to(self, step: str) -> list[Job]:
+        """Returns the jobs to which a step of the caller belongs. A step within a step has none."""
+        if self.outer():
+            return []
+
+        if questions := self.questions.pop(self.jobs.current(), None):
+            questions.close()
+        return list(self.jobs.come_to(step).lineage())
+
+    def next_name(self, name: str) -> tuple[str, int]:
+        """The name that a step gets in this run, and its number. `names` has the last number of each name, so a replay
+        of a long loop does not try all numbers at each step."""
+        free, number = name, self.names.get(name, 1)
+        while free in self.names:
+            number += 1
+            free = "%s#%d" % (name, number)
+        return free, number
+
+    def take_name(self, name: str, main: bool) -> str:
+        if name in self.names and not main:
+            advice = "in threads and tasks, give each step a name of its own"
+            raise ValueError('there is a step "%s" already: %s' % (name, advice))
+
+        free, number = self.next_name(name)
+        self.names[free] = 1
+        self.names[name] = number
+        return free
+
+    def warn(self, text: str) -> None:
+        if len(self.warnings) < WARNINGS_MAX and text not in self.warnings:
+            self.warnings.append(text)
+            if not self._muted:
+                self._worker.warn(text)
+
+    def unmute(self) -> None:
+        if self._muted:
+            self._worker.unmute()
+            self._muted = False
+            for text in self.warnings:
+                self._worker.warn(text)
+
+    def stored_timeout(self, topic: str) -> Message | None:
+        """The choice of a timeout of asyncio. It is void if a rerun has not kept the steps that it names."""
+        choice = self.choices.stored.get(topic, {})
+        is_valid = choice.get("last") in self.journaled and choice.get("after", choice["last"]) in self.journaled
+        return choice if is_valid else None
+
+    def _read(self, steps: list[Message]) -> None:
+        """Gives each step its turn, and each expired timeout one after the step that it has followed."""
+        self.journaled.update(key_of("step", step["name"]) for step in steps)
+        timeouts: dict[str, list[str]] = {}
+        for topic, choice in sorted(self.choices.stored.items(), key=lambda pair: pair[1].get("expired", 0)):
+            if "expired" in choice and self.stored_timeout(topic):
+                timeouts.setdefault(choice["after"], []).append(topic)
+                self.expired = choice["expired"]
+
+        for step in [{"name": ""}, *steps]:
+            name = step["name"]
+            if name.startswith(OLD_TIMEOUT) and step.get("thread"):
+                self.old_timeouts[name] = self.order.stored
+            elif step.get("error", {}).get("type") == CANCELED["type"]:
+                self.canceled.add(name)
+            elif name:
+                self.stored[name] = step
+                self._add_turn(name, main=not step.get("thread"))
+
+            for topic in timeouts.get(key_of("step", name), ()):
+                self._add_turn("\t" + topic, main=False)
+
+    def _add_turn(self, name: str, main: bool) -> None:
+        self.order.stored = self.order.add(main)
+        self.turns[name] = self.order.stored

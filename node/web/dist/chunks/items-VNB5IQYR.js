@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-23YPJMLS.js";import"./chunk-YMF5ILAG.js";import"./chunk-35UWEVSS.js";import"./chunk-F7O6UXNZ.js";import"./chunk-5OFKQTN6.js";import"./chunk-WBBL3GGK.js";import"./chunk-Y2MCAIRV.js";import"./chunk-CIDSOO5I.js";import"./chunk-CMXMOFOH.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-KCYB3WH6.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-47LQGPIY.js";import"./chunk-PKUB55AS.js";import"./chunk-MPUPNFP7.js";import"./chunk-K5HYFBQL.js";import"./chunk-WBBL3GGK.js";import"./chunk-Y2MCAIRV.js";import"./chunk-CIDSOO5I.js";import"./chunk-CMXMOFOH.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-D26SKBCJ.js";import"./chunk-35UWEVSS.js";import"./chunk-F7O6UXNZ.js";import"./chunk-Y2MCAIRV.js";import"./chunk-CIDSOO5I.js";import"./chunk-CMXMOFOH.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-DCP7YSS3.js";import"./chunk-F7O6UXNZ.js";import"./chunk-XNQC2ATH.js";import"./chunk-UUZZSBXH.js";import"./chunk-WXYBH3NE.js";import"./chunk-WBBL3GGK.js";import"./chunk-KED72AHF.js";import"./chunk-Y2MCAIRV.js";import"./chunk-CIDSOO5I.js";import"./chunk-CMXMOFOH.js";export{r as Schedules,m as Words};

@@ -1,0 +1,165 @@
+package effects_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
+)
+
+// inTasks returns the body of a function that runs an async main, which may use aio and Fail.
+func inTasks(main string) string {
+	return "import asyncio\nfrom valstorm import aio, Fail\n" + strings.TrimSpace(main) + "\nreturn asyncio.run(main())"
+}
+
+func (n *node) rerunWithSteps(run api.Run) api.Run {
+	n.t.Helper()
+	return n.awaitEnd(ask[api.Meta](n, "run.retry", fields{"id": run.ID, "keep_steps": true}).ID)
+}
+
+func (n *node) wantNotesInAnyOrder(want ...string) {
+	n.t.Helper()
+	got := slices.Sorted(slices.Values(n.notes()))
+	if !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+		n.t.Errorf("the journal has %q, want %q", got, want)
+	}
+}
+
+func numbered(format string, count int) (all []string) {
+	for n := range count {
+		all = append(all, fmt.Sprintf(format, n))
+	}
+	return all
+}
+
+func TestAFailedStepRepeatsNoOtherStep(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+
+	const charges = `
+async def check(k):
+    await asyncio.sleep(k / 200)
+    if k == 2 and not flag("up"):
+        raise ConnectionError if n else Fail("the card has expired")
+async def charge(k):
+    note(f"charged {k}")
+    await asyncio.sleep(0.1)
+async def one(k, gate):
+    async with gate:
+        await aio.step(f"check {k}", check, k)
+        await aio.step(f"charge {k}", charge, k)
+`
+	for name, body := range map[string]string{
+		"gather": inTasks(charges + `
+async def main():
+    gate = asyncio.Semaphore(12)
+    await asyncio.gather(*(one(k, gate) for k in range(12)))`),
+		"a semaphore": inTasks(charges + `
+async def main():
+    gate = asyncio.Semaphore(3)
+    await asyncio.gather(*(one(k, gate) for k in range(12)))`),
+		"threads": inTasks(charges + `
+async def main():
+    def in_thread(k):
+        valstorm.step(f"check {k}", check, k)
+        valstorm.step(f"charge {k}", charge, k)
+    await asyncio.gather(*(asyncio.to_thread(in_thread, k) for k in range(12)))`),
+	} {
+		for _, isRetried := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s, retried %t", name, isRetried), func(t *testing.T) {
+				t.Parallel()
+				n := startNode(t)
+				n.function("bill", body, fields{"retry": fields{"max_attempts": 3, "backoff": "10ms"}})
+
+				failed := n.awaitEnd(n.item("bill", isRetried))
+				if failed.Error == nil || failed.Error.Type != "StepFailed" {
+					t.Fatalf("the run is %s with %+v, want StepFailed", failed.Status, failed.Error)
+				}
+
+				n.setFlag("up")
+				if rerun := n.rerunWithSteps(failed); rerun.Status != api.Completed {
+					t.Errorf("the rerun is %s with %+v", rerun.Status, rerun.Error)
+				}
+				n.wantNotesInAnyOrder(numbered("charged %d", 12)...)
+			})
+		}
+	}
+}
+
+func TestEachOfManyFailedStepsHasItsOwnTries(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startNode(t)
+	n.function("bill", inTasks(`
+async def charge(k):
+    note(f"charged {k}")
+    await asyncio.sleep(0.01)
+    raise ConnectionError if k else Fail("the card has expired")
+async def main():
+    return len(await asyncio.gather(*(aio.step(f"charge {k}", charge, k) for k in range(50)), return_exceptions=True))`),
+		fields{"retry": fields{"max_attempts": 2, "backoff": "10ms"}})
+
+	run := n.awaitEnd(n.item("bill", nil))
+	if string(run.Result) != "50" || len(run.Steps) != 50 {
+		t.Errorf("the run has the result %s, %d steps and the error %+v", run.Result, len(run.Steps), run.Error)
+	}
+
+	all := numbered("charged %d", 50)
+	n.wantNotesInAnyOrder(append(all, all[1:]...)...)
+}
+
+func TestARerunKeepsACanceledStepOnlyIfTheCodeHasHandledIt(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startNode(t)
+	n.function("buy", inTasks(`
+async def quote():
+    note(f"{n}: asked")
+    await asyncio.sleep(0 if flag("up") else 600)
+    return 19
+def ship():
+    assert flag("up")
+async def main():
+    try:
+        price = await asyncio.wait_for(aio.step("quote", quote), 600 if flag("up") else 0.01)
+    except asyncio.TimeoutError:
+        if n == "unhandled":
+            raise
+        price = 50
+    await aio.step("order", note, f"{n}: ordered at {price}")
+    await aio.step("ship", ship)
+    return price`), fields{"retry": fields{"max_attempts": 2, "backoff": "10ms"}})
+
+	handled := n.awaitEnd(n.item("buy", "handled"))
+	unhandled := n.awaitEnd(n.item("buy", "unhandled"))
+	if len(handled.Steps) != 3 || handled.Steps[0].Status != api.Canceled {
+		t.Errorf("the steps are %+v, want a canceled one and two more", handled.Steps)
+	}
+
+	n.setFlag("up")
+	if got := string(n.rerunWithSteps(handled).Result) + " " + string(n.rerunWithSteps(unhandled).Result); got != "50 19" {
+		t.Errorf("the reruns return %s", got)
+	}
+	n.wantNotesInAnyOrder("handled: asked", "handled: ordered at 50", "unhandled: asked", "unhandled: asked", "unhandled: ordered at 19")
+}
+
+func TestChoicesLeaveARunAllItsSteps(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startNode(t)
+	n.function("many", `
+from concurrent.futures import ThreadPoolExecutor
+with ThreadPoolExecutor() as pool:
+    size = sum(len(pool.submit(valstorm.step, f"s{k}", "x".__mul__, 250).result(600)) for k in range(999))
+valstorm.step("last", lambda: 1 / flag("up"))
+return size`)
+
+	failed := n.awaitEnd(n.item("many", nil))
+	n.setFlag("up")
+	if run := n.rerunWithSteps(failed); string(run.Result) != "249750" || len(run.Steps) != api.RunStepsMax {
+		t.Errorf("the rerun has the result %s, %d steps and the error %+v", run.Result, len(run.Steps), run.Error)
+	}
+}
