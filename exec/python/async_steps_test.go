@@ -2,6 +2,7 @@ package python_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -24,7 +25,12 @@ func asyncExecute(body string) string { return asyncHead + "async " + execute(bo
 
 func TestAsyncStepsShareALoopAndSeeTheContext(t *testing.T) {
 	t.Parallel()
-	const body, want = "who.set('ann')\nreturn [step('a', where), step('b', where)]", `completed [["ann",true],["ann",true]]`
+	const body = "who.set('ann')\nreturn [step('a', where), step('b', where)]"
+	const warning = "WARNING belfry: the next run starts cold, because this run changed %s, and also a global: " +
+		"undo that, move it to the top level, or set keep_worker | "
+	want := fmt.Sprintf(warning, "the context variable 'who'") + `completed [["ann",true],["ann",true]]`
+	leftTask := fmt.Sprintf(warning, "the event loop (task)")
+
 	tellSteps(t, map[string]stepStory{
 		"in a plain execute":  {asyncHead + execute(body), want},
 		"in an async execute": {asyncExecute(body), want},
@@ -32,10 +38,10 @@ func TestAsyncStepsShareALoopAndSeeTheContext(t *testing.T) {
 			asyncExecute("who.set('ann')\nawait where()\nreturn [await aio.step('a', where), await aio.step('a', where)]"), want},
 		"a task of a step lasts until the attempt ends": {
 			asyncHead + "async def idle():\n    try: await asyncio.sleep(60)\n    finally: print('ended')\nasync def begin(): loops.append(asyncio.create_task(idle()))\n" +
-				execute("step('a', begin)\nstep('b', print, 'b')"), "b | ended | completed null"},
+				execute("step('a', begin)\nstep('b', print, 'b')"), "b | ended | " + leftTask + "completed null"},
 		"also across asyncio.run": {
 			asyncHead + "async def begin(): loops.append(asyncio.create_task(asyncio.sleep(600)))\n" +
-				execute("step('a', begin)\nasyncio.run(asyncio.sleep(0))\nreturn loops[0].done()"), "completed false"},
+				execute("step('a', begin)\nasyncio.run(asyncio.sleep(0))\nreturn loops[0].done()"), leftTask + "completed false"},
 		"threads await at the same time": {
 			asyncHead + "import threading, concurrent.futures\nboth = threading.Barrier(2)\nasync def meet(): both.wait()\n" +
 				execute("with concurrent.futures.ThreadPoolExecutor(2) as pool: return list(pool.map(lambda n: step(n, meet), 'ab'))"), "completed [null,null]"},

@@ -1,6 +1,7 @@
 package python_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/exec/wire"
@@ -66,6 +67,13 @@ func TestWhereCodeMayRememberItsSetup(t *testing.T) {
 		"an object":            {"class S: n = 0\ns = S()\ndef first():\n s.n += 1\n return s.n == 1", wire.ColdSetup},
 		"a default argument":   {"def first(new=[True]): return new and new.pop()", wire.ColdSetup},
 		"a closure":            {"def make():\n new = [True]\n return lambda: new and new.pop()\nfirst = make()", wire.ColdSetup},
+		"a thread's local":     {"import threading\ns = threading.local()\ndef first(): return not vars(s) and vars(s).setdefault('a', [1])", wire.ColdSetup},
+		"a library's object":   {"import argparse\ns = argparse.Namespace(cert=None)\ndef first():\n old, s.cert = s.cert, 'key'\n return not old", wire.ColdSetup},
+		"a flag on a logger":   {"log = logging.getLogger('a')\ndef first(): return not hasattr(log, 'set') and not setattr(log, 'set', True)", wire.ColdSetup},
+		"a level is no flag":   {"log = logging.getLogger('a')\ndef first(): return not log.setLevel(10)", ""},
+		"vars is no change":    {"class S:\n def __init__(self): self.n = 1\ns = S()\ndef first(): return vars(s)", ""},
+		"a container's cache":  {"import collections\ns = collections.Counter()\ndef first(): return vars(s).setdefault('memo', [1])", ""},
+		"combined flags":       {"import enum\nclass P(enum.Flag): A = 1; B = 2\ndef first(): return P.A | P.B", ""},
 		"nowhere":              {"table = list(range(999))\nclass S: pass\ns = S()\ndef first(): return s and table", ""},
 		"only in the file":     {"def first(): return not os.path.exists('key')", ""},
 		"a logger is no state": {"log = logging.getLogger('a')\ndef first(): return not log.debug('x')", ""},
@@ -78,6 +86,55 @@ func TestWhereCodeMayRememberItsSetup(t *testing.T) {
 			for _, j := range []*testRun{job(t, setupImports+c.first+"\n"+execute(body)), inFile} {
 				wantRun(t, r, j, "true", wire.ColdFirst)
 				wantRun(t, r, j, "true", c.cold)
+			}
+		})
+	}
+}
+
+func TestImportingAModuleOfAPackageChangesNoGlobal(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	code := "import shop\n" + execute("from shop import prices\nopen('report', 'x').close()")
+	j := withFiles(t, code, map[string]string{"shop/__init__.py": "", "shop/prices.py": ""})
+
+	wantRun(t, r, j, "null", wire.ColdFirst)
+	wantRun(t, r, j, "null", "")
+}
+
+func TestSetupsThatKeepTheirWorker(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	for name, body := range map[string]string{
+		"a log level and a global":  "if not seen: log.setLevel(10)\nseen.add(1)\nreturn log.level == 10",
+		"a lazy log file":           "if not log.handlers: log.addHandler(logging.FileHandler('log'))\nlog.error('x')\nreturn os.path.getsize('log') == 2",
+		"a variable with its value": "os.environ['PATH'] = os.environ['PATH']\nreturn True",
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := job(t, setupImports+"seen = set()\nlog = logging.getLogger('a')\n"+execute(body))
+			for _, cold := range []wire.ColdReason{wire.ColdFirst, "", ""} {
+				wantRun(t, r, j, "true", cold)
+			}
+		})
+	}
+}
+
+func TestARunNamesTheChangeThatEndsItsWorker(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	for change, want := range map[string]string{
+		"os.environ['MODE'] = 'a'":                  "the variable 'MODE':",
+		"open('report.csv', 'w').close()":           "the file 'report.csv', and also a global:",
+		"os.mkdir(tempfile.gettempdir() + '/a')":    "the temporary file 'a':",
+		"v.set(1); logging.root.setLevel(50)":       "the context variable 'v', the logger 'root', and also a global:",
+		"sys.setrecursionlimit(999); sys.stdin = 0": "sys.stdin, the result of sys.getrecursionlimit():",
+		"socket.setdefaulttimeout(1)":               "the default timeout of sockets:",
+		"for name in 'abcde': os.mkdir(name)":       "the file 'a', the file 'b', the file 'c' and 2 more,",
+	} {
+		t.Run(change, func(t *testing.T) {
+			j := job(t, setupImports+"seen = set()\n"+execute("seen.add(1)\n"+change))
+			output := wantRun(t, r, j, "null", wire.ColdFirst)
+			if !strings.Contains(output, "this run changed "+want) || strings.Count(output, "\n") != 1 {
+				t.Errorf("got the output %q, want one line with %q", output, want)
 			}
 		})
 	}

@@ -56,6 +56,7 @@ func (w *worker) requestFor(c *call, further []*wire.RunSpec) request {
 type response struct {
 	Hello     *string         `json:"hello"`  // why the worker could not enter its sandbox, or ""
 	Loaded    int64           `json:"loaded"` // when the code of the function was loaded, in Unix nanoseconds
+	Alone     bool            `json:"alone"`  // with Loaded: the function's setup would change other shared functions
 	Log       string          `json:"log"`    // text that was printed on Stream
 	Stream    string          `json:"stream"`
 	Schedule  *wire.Item      `json:"schedule"` // an item that the code wants to schedule; the worker waits for the answer

@@ -28,7 +28,9 @@ func (w *worker) exit() {
 }
 
 // hasRoom says whether a shared worker may load another function. All that it loads counts for the memory limit of each run.
-func (w *worker) hasRoom() bool { return w.key.memory == 0 || w.bytes < w.key.memory/2 }
+func (w *worker) hasRoom() bool {
+	return !w.alone && (w.key.memory == 0 || w.bytes < w.key.memory/2)
+}
 
 // grown says whether the worker has kept so much memory since it loaded its code that a later run might reach the limit.
 // It measures after each load, after every grownEvery runs, and after runs that were long enough to use much.

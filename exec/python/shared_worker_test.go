@@ -12,7 +12,7 @@ import (
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-const sharedApp = `import functools, logging, os, valstorm
+const sharedApp = `import decimal, functools, logging, os, valstorm
 runs = []
 valstorm.before_run(lambda: runs.append(1))
 names = set()
@@ -20,6 +20,10 @@ os.environ['APP'] = 'imported'
 def set_level(level): logging.getLogger('app').setLevel(level)
 @functools.cache
 def set_level_once(): set_level(30)
+@functools.cache
+def add_handler_once(): logging.getLogger('app').addHandler(logging.StreamHandler())
+@functools.cache
+def round_once(): decimal.getcontext().prec = 2
 `
 
 // sharedJob returns an attempt of a shared function. All of them have the module app.
@@ -97,6 +101,48 @@ func TestTheSetupOfAModuleAppliesToAllSharedFunctions(t *testing.T) {
 	for _, name := range []string{"a", "b"} {
 		wantRun(t, r, sharedJob(t, name, "ann", code), `["imported",30]`, wire.ColdFirst)
 	}
+}
+
+// The worker cannot tell who has set the rounding, nor which later function relies on it.
+func TestRoundingThatAFileRemembersGetsAWorkerOfItsOwn(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	third := execute("return str(decimal.Decimal(1) / 3)[:5]")
+	plain := sharedJob(t, "plain", "ann", "import app, decimal\n"+third)
+	a := sharedJob(t, "a", "ann", "import app, decimal\napp.round_once()\n"+third)
+	b := sharedJob(t, "b", "ann", a.Code)
+	results := map[*testRun]string{plain: `"0.333"`, a: `"0.33"`, b: `"0.33"`}
+
+	for round := range 3 {
+		for _, j := range []*testRun{plain, a, b} {
+			o, _ := run(t, r, j)
+			if string(o.Result) != results[j] || round == 2 && o.ColdStart != nil {
+				t.Errorf("%s, round %d: got %s and the cold start %q: %+v", j.FunctionName, round, o.Result, coldReason(o), o.Error)
+			}
+		}
+	}
+}
+
+// Each run changes a global of app, through its hook.
+func TestSetupsOfKnownOriginShareAWorker(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	code := "import app, decimal\ndecimal.getcontext().prec = 2\n" + getpid
+	first := pidOf(t, r, sharedJob(t, "a", "ann", "import app\napp.add_handler_once()\n"+getpid))
+
+	if pidOf(t, r, sharedJob(t, "b", "ann", code)) != first {
+		t.Error("the functions have different workers")
+	}
+}
+
+// app will not set the level again for the second function.
+func TestALevelThatAFileRemembersEndsASharedWorker(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	code := "import app, logging\n" + execute("app.set_level_once()\nreturn logging.getLogger('app').level")
+
+	wantRun(t, r, sharedJob(t, "a", "ann", code), "30", wire.ColdFirst)
+	wantRun(t, r, sharedJob(t, "b", "ann", code), "30", wire.ColdSetup)
 }
 
 func TestWhatKeepsSharedFunctionsApart(t *testing.T) {

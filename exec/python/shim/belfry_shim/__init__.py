@@ -27,6 +27,7 @@ settings         reads and writes variables, logging, rounding and other setting
 calls            notes calls that change the process
 directories      the files that a run has left
 own_globals      notices when the function's globals change
+cold_warning     names the file or setting that ends a worker
 library_setup    keeps what imports have changed
 importing        notices imports
 origin           whose code is this: the function's, a library's or Python's?

@@ -69,7 +69,7 @@ class Calls:
         self.setters = False  # a setter was called
         self.attributing = False  # whether to fill the next two; off during imports, whose changes stay anyway
         self.by_library: set[object] = set()  # subjects of the settings that libraries have set
-        self.by_file: dict[object, set[str]] = {}  # the same for the function's files, with the names of their modules
+        self.by_file: dict[object, set[str]] = {}  # the same for the function's code, with its files that set them
 
         for functions, notes in ((_RESET, self.reset), (_LASTING, self.lasting)):
             for module, names in functions:
@@ -107,8 +107,11 @@ class Calls:
         frame = origin.caller()
         if origin.is_library(frame):
             self.by_library.add(subject)
-        elif frame is not None and origin.is_imported(frame):
-            self.by_file.setdefault(subject, set()).add(frame.f_globals["__name__"])
+            return
+
+        files = self.by_file.setdefault(subject, set())
+        if frame is not None and origin.is_imported(frame):
+            files.add(frame.f_globals["__name__"])
 
 
 def _replace(module: object, names: tuple[str, ...], note: Callable[[Any], None]) -> None:

@@ -49,9 +49,10 @@ class Keeping:
     def before_load(self, shared: bool) -> None:
         pass
 
-    def after_load(self, function: Function, shared: bool) -> None:
+    def after_load(self, function: Function, shared: bool) -> bool:
         self.loop.keep()
         self._room.mark()
+        return False
 
     def begin_run(self, function: Function) -> None:
         self.threads.begin_run()

@@ -66,8 +66,9 @@ class LibrarySetup:
         self._task_context = copy_context()
         return result
 
-    def end_run(self, context: Context) -> bool:
-        """Returns False if the worker must end. Call it outside of the run's context, before Process.restore."""
+    def end_run(self, context: Context) -> str:
+        """Returns the change for which the worker must end, or "". Call it outside of the run's context, before
+        Process.restore."""
         self._watch(False)
         for variable, value in self._context.items():
             variable.set(value)
@@ -79,7 +80,10 @@ class LibrarySetup:
         if self._task_context is not None:
             self._note_variables(self._task_context)
             self._task_context = None
-        return self._separable and len(registered) <= self._hooks
+
+        if len(registered) > self._hooks:
+            return "the hooks (before_run, after_run)"
+        return "" if self._separable else "a setting that one of its imports also changes"
 
     def _watch(self, on: bool) -> None:
         self._watching = on

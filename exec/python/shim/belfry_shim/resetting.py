@@ -13,7 +13,7 @@ from contextlib import suppress
 from contextvars import Context, copy_context
 from typing import Any, Awaitable
 
-from belfry_shim import heap
+from belfry_shim import cold_warning, heap
 from belfry_shim.capture import Capture
 from belfry_shim.channel import Channel
 from belfry_shim.enclosed import enclosed
@@ -28,7 +28,7 @@ class Resetting:
     def __init__(self, channel: Channel, process_limit: int) -> None:
         self.threads = Threads(process_limit)
         self.capture = Capture(channel, self.threads.in_background)
-        self._process = Process()
+        self._process = Process(self.capture.warn)
         self.loop = EventLoop(self._process.note_lost)
         self._setup = LibrarySetup(self._process)
 
@@ -48,11 +48,13 @@ class Resetting:
         if shared:
             self._setup.begin_shared_load()
 
-    def after_load(self, function: Function, shared: bool) -> None:
+    def after_load(self, function: Function, shared: bool) -> bool:
+        """Returns whether the function needs the worker for itself."""
         function.seed = self._process.seed()
         self.loop.keep()
         self.threads.keep()
         self._process.keep(shared)
+        return self._process.alone
 
     def begin_run(self, function: Function) -> None:
         """Call it in the context of the run."""
@@ -83,7 +85,10 @@ class Resetting:
     def check_leftovers(self, context: Context) -> str:
         if _children_left() or not self.threads.end_run():
             return "leftovers"
-        return "" if self._setup.end_run(context) else "setup"
+        if change := self._setup.end_run(context):
+            self.capture.warn(cold_warning.because(change))
+            return "setup"
+        return ""
 
     def end_run(self, sources: Sources, waits: bool) -> str:
         """Prepares the process for the next run, and flushes the output."""

@@ -6,6 +6,7 @@ Undoing a change is wrong if a global remembers it, as in `if not ready: set_up(
     made by an import                                            stays: see library_setup.py
     a file in the working directory, or a kind in _UNDONE        is undone, unless a library has made it or
                                                                  a global of the function has changed
+    only log levels, together with a global                      they stay, for that function
     anything else, such as a variable or a temporary file        the worker ends
 
 In a shared worker, the settings that a function's top level makes apply only to the runs of that function.
@@ -18,9 +19,11 @@ import os
 import random
 import signal
 import sys
-from typing import Any
+from typing import Any, Callable
 
-from belfry_shim import directories, origin, settings
+from valstorm._hooks import FUNCTION_MODULE
+
+from belfry_shim import cold_warning, directories, origin, settings
 from belfry_shim.calls import Calls
 from belfry_shim.descriptors import Descriptors
 from belfry_shim.own_globals import OwnGlobals
@@ -38,13 +41,15 @@ HARMLESS_MAX = 1024
 
 
 class Process:
-    def __init__(self) -> None:
+    def __init__(self, warn: Callable[[str], None]) -> None:
         self.calls = Calls()
         self.globals = OwnGlobals()
         self.directories: list[directories.Directory] = []
         self.descriptors = Descriptors()
         self.restorable = False  # set by keep
+        self.alone = False  # set by keep: the shared function has a setting that must reach no other function
 
+        self._warn = warn
         self._home = os.getcwd()
         self._temporary = os.environ["TMPDIR"]
         self._common: Settings = {}  # of all functions
@@ -75,6 +80,7 @@ class Process:
     def begin_shared_load(self) -> None:
         self._common = settings.read()
         self.calls.forget_setters()
+        self.globals.keep_files()
 
     def seed(self) -> Any:
         """Returns the state of `random` if the module that has just loaded has seeded it, or None."""
@@ -99,7 +105,11 @@ class Process:
 
     def _keep_settings(self, shared: bool) -> None:
         found = settings.read()
-        private = filter(self._is_private, settings.differences(self._common, found)) if shared else ()
+        private = list(filter(self._is_private, settings.differences(self._common, found))) if shared else []
+
+        # No wrapper sees who sets the rounding, for example. Any file may have done it, and skip it next time.
+        if any(kind != "handler" and subject not in self.calls.by_file for kind, subject in private):
+            self.alone = self.globals.changed(self.globals.files())
 
         for key in private:
             self._own[key] = found.get(key)
@@ -180,6 +190,9 @@ class Process:
         found = settings.read()
         changed = settings.differences(expected, found)
 
+        # The change of its logger covers a new handler. A further reference would keep the handler's file open.
+        changed = {key for key in changed if key[0] != "handler" or expected.get(key) is not None}
+
         # Sentry installs its hook once, however often it is initialized.
         if EXCEPTHOOK in changed and _package_of(found[EXCEPTHOOK]) not in ("", _package_of(expected[EXCEPTHOOK])):
             self.adopt(found, {EXCEPTHOOK})
@@ -187,15 +200,20 @@ class Process:
         return changed
 
     def _undo(self, changed: set[Key], files: list[str]) -> bool:
-        """Undoes all changes. It returns False, and undoes none, if a global may remember one."""
+        """Undoes all changes. If a global may remember one, it undoes none, and returns whether they can stay."""
         changes = changed | self._lost | {(self._kind_of(path), path) for path in files}
-        if any(kind not in _UNDONE or subject in self.calls.by_library for kind, subject in changes):
+        if lasting := {key for key in changes if key[0] not in _UNDONE or key[1] in self.calls.by_library}:
+            self._warn(cold_warning.text(lasting, globals_changed=False))
             return False
 
         # A setup happens in the first run that makes its change, so later runs save the search.
         new = {(self._module, change) for change in changes} - self._harmless
         if new and self.globals.changed((self._module, *self.globals.files())):
+            if self._keep_levels(changes):
+                return True
+            self._warn(cold_warning.text(changes, globals_changed=True))
             return False
+
         if len(self._harmless) > HARMLESS_MAX:
             self._harmless.clear()
         self._harmless |= new
@@ -204,6 +222,19 @@ class Process:
         for path in files:
             directories.remove(path)
         self._lost.clear()
+        return True
+
+    def _keep_levels(self, changes: set[Key]) -> bool:
+        """Log levels may stay: setting one twice is harmless, and they carry no data of a run. But a file that
+        remembers its setup would skip it for another shared function."""
+        if any(kind != "level" for kind, _ in changes):
+            return False
+        if self._module != FUNCTION_MODULE and self.globals.changed(self.globals.files()):
+            return False
+
+        found = settings.read()
+        for key in changes:
+            self._own[key] = found.get(key)
         return True
 
     def _kind_of(self, path: str) -> str:
