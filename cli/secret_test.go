@@ -41,3 +41,15 @@ func TestTheValueOfASecretComesFromStandardInput(t *testing.T) {
 		}
 	}
 }
+
+func TestADashTakesTheValueOfAVariableFromStandardInput(t *testing.T) {
+	b := startBelfry(t)
+	for args, sent := range map[string]string{"A -": "piped", "A=-": "-"} {
+		var output bytes.Buffer
+		mainOnTestDay(t, strings.Fields("variable set "+args), strings.NewReader("piped\n"), &output, &output)
+
+		if requests := b.takeRequests(); !slices.Contains(requests, `admin variable.set {"name":"A","value":"`+sent+`"}`) {
+			t.Errorf("%s: got the requests %q and the output %q, want the value %s", args, requests, &output, sent)
+		}
+	}
+}

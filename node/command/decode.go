@@ -90,7 +90,15 @@ func wrongKind(field, want string, got jsontext.Kind) error {
 	if strings.Contains(want, got.String()) { // a number, but one that does not fit
 		return api.Errorf(api.Invalid, field, "%s must be %s", nameOf(field), want)
 	}
-	return api.Errorf(api.Invalid, field, "%s must be %s, not %s", nameOf(field), want, got)
+
+	given := got.String()
+	switch given {
+	case "{":
+		given = "an object"
+	case "[":
+		given = "a list"
+	}
+	return api.Errorf(api.Invalid, field, "%s must be %s, not %s", nameOf(field), want, given)
 }
 
 func nameOf(field string) string {

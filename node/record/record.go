@@ -168,7 +168,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	if job.FirstClaimed != 0 {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
 		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)
-		r.ColdStart = coldStart(l.Run)
+		r.ColdStart = coldStart(l.Run, names.FunctionOf(job))
 	}
 	r.CanceledBy, r.CancelReason = canceled(job)
 	return r
@@ -220,12 +220,15 @@ func finished(job *projection.Job) eventlog.Time {
 }
 
 // coldStart is that of the last attempt. It is nil while an attempt is open, as Ended is then about the one before.
-func coldStart(r *projection.Execution) *api.ColdStart {
+// f is nil if the run has no function.
+func coldStart(r *projection.Execution, f *projection.Function) *api.ColdStart {
 	cold := r.Ended.ColdStart
 	if cold == nil || r.Open {
 		return nil
 	}
-	return &api.ColdStart{ColdStart: *cold, Words: coldstart.Words(cold.Reason)}
+
+	keeps := f != nil && f.KeepWorker
+	return &api.ColdStart{ColdStart: *cold, Words: coldstart.Words(cold.Reason, keeps)}
 }
 
 // SourceOf says what caused a run: an item, a trigger or a call.
@@ -255,7 +258,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
 		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasSteps(),
-		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped, ColdStart: coldStart(run),
+		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped, ColdStart: coldStart(run, names.FunctionOf(job)),
 	}
 	if l.Draft != nil {
 		r.Draft = true

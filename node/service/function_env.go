@@ -145,9 +145,9 @@ func withSecretRemedy(problem, name string) string {
 		return problem + ": correct the pattern, or store values with belfry secret set or belfry variable set"
 	}
 	if capitals := strings.ToUpper(name); capitals != name {
-		return problem + ": write it in capitals, in env and in the code, and store it with belfry secret set " + capitals
+		return problem + ": write it in capitals, in env and in the code, and store it with belfry secret set " + capitals + " or belfry variable set " + capitals + " VALUE"
 	}
-	return problem + ": store it under Secrets in the web UI, or with belfry secret set " + name
+	return problem + ": store it under Secrets in the web UI, or with belfry secret set " + name + ", or belfry variable set " + name + " VALUE if it is not confidential"
 }
 
 // refusePastedKeys keeps a key out of env, and so out of the event log. A string that looks like a key is a name all the

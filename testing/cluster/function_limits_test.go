@@ -37,7 +37,7 @@ func TestTheLimitsOfAFunction(t *testing.T) {
 	defaults := api.Function{FunctionSpec: eventlog.FunctionSpec{Isolation: "warm", ProcessLimit: 64, FileLimit: 256, OutputLimit: 1 << 20, Env: []string{}}}
 	check("created without limits", create(t, c, "plain", code), nil, defaults)
 	want := api.Function{FunctionSpec: eventlog.FunctionSpec{Isolation: "fresh", Sandbox: "none", CPULimit: 90e9, ProcessLimit: 8, FileLimit: 64, OutputLimit: 64 << 10, Env: []string{"API_KEY"}}}
-	want.Note = "API_KEY has no value in pool default, so runs fail: store it under Secrets in the web UI, or with belfry secret set API_KEY"
+	want.Note = "API_KEY has no value in pool default, so runs fail: store it under Secrets in the web UI, or with belfry secret set API_KEY, or belfry variable set API_KEY VALUE if it is not confidential"
 	for _, when := range []string{"created", "created again"} {
 		got, err := c.Functions().Create(t.Context(), in)
 		check(when, got, err, want)

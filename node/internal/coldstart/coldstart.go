@@ -2,6 +2,7 @@
 package coldstart
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -26,16 +27,27 @@ var words = map[wire.ColdReason]string{
 	wire.ColdRecycled:    "the last worker had served its number of runs, or had kept too much memory or too many threads, processes or open files: look for a leak if this is frequent",
 }
 
+// keptWords replaces the words that suggest keep_worker, for a function that has it.
+var keptWords = map[wire.ColdReason]string{
+	wire.ColdFailure:   "a timeout, a cancel, a crash, a limit or an exception at the top level retired the last worker: see the failed runs",
+	wire.ColdWait:      "the last worker ended at a wait inside with or try, in a thread, or beside other tasks: wait after these have ended",
+	wire.ColdLeftovers: "an earlier run left a thread or a task behind that may be within a step: let it end before execute returns",
+	wire.ColdSetup:     "a run without keep_worker left files or changed settings: later runs reuse this worker",
+}
+
 // Reasons lists the reasons that this release knows.
 func Reasons() []wire.ColdReason { return slices.Sorted(maps.Keys(words)) }
 
 // Known reports whether a reason is one of Reasons. Executors of later releases may report others.
 func Known(reason string) bool { return words[wire.ColdReason(reason)] != "" }
 
-// Words explains a reason to people.
-func Words(reason string) string {
+// Words explains a reason to people. keeps says that the function has keep_worker.
+func Words(reason string, keeps bool) string {
 	if !Known(reason) {
 		return "this node does not know the executor's reason: run the same release on both"
+	}
+	if keeps {
+		return cmp.Or(keptWords[wire.ColdReason(reason)], words[wire.ColdReason(reason)])
 	}
 	return words[wire.ColdReason(reason)]
 }

@@ -3,6 +3,7 @@ package coldstart_test
 import (
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/internal/coldstart"
@@ -18,6 +19,14 @@ func TestEachReasonOfExecutorsHasWords(t *testing.T) {
 	for _, reason := range declared {
 		if !coldstart.Known(reason[1]) {
 			t.Errorf("the reason %s has no words: add them, and list it in node/api/README.md", reason[1])
+		}
+	}
+}
+
+func TestAFunctionWithKeepWorkerIsNotToldToSetIt(t *testing.T) {
+	for _, reason := range coldstart.Reasons() {
+		if words := coldstart.Words(string(reason), true); words == "" || strings.Contains(words, "keep_worker = true") {
+			t.Errorf("%s has the words %q", reason, words)
 		}
 	}
 }

@@ -24,11 +24,12 @@ func setVariable() cmdkit.Command {
 	return cmdkit.Command{
 		Name: "set", Usage: "store a variable, or replace its value", Argument: "NAME VALUE", SeveralArguments: true,
 		Notes: `The next run has the new value. NAME=VALUE works too, also for a value that begins with a dash.
+With - as VALUE, the value comes from standard input, as in belfry secret set.
 Belfry neither encrypts nor masks a variable, and the audit log keeps each value. Store keys and passwords with belfry secret set.`,
 		Example: "belfry variable set SHOP_URL https://shop.example.com\nbelfry function update invoice --env 'SHOP_*'",
 		Flags:   bind.Flags{bind.Bool(&request.Force, "force", "store it even if a secret has this name; the secret wins until you delete it")},
 		Run: func(ctx context.Context, s *cmdkit.Session) (err error) {
-			request.Name, request.Value, err = readAssignment(s.Args)
+			request.Name, request.Value, err = readAssignment(ctx, s)
 			if err != nil {
 				return err
 			}
@@ -47,7 +48,18 @@ Belfry neither encrypts nor masks a variable, and the audit log keeps each value
 	}
 }
 
-func readAssignment(args []string) (name, value string, _ error) {
+func readAssignment(ctx context.Context, s *cmdkit.Session) (name, value string, _ error) {
+	args := s.Args
+	if len(args) == 2 && args[1] == "-" && !strings.Contains(args[0], "=") {
+		input, err := readInput(ctx, s)
+		if err != nil {
+			return "", "", err
+		}
+
+		value, err = new(setOptions).valueOf(input)
+		return args[0], value, err
+	}
+
 	if len(args) == 1 && strings.Contains(args[0], "=") {
 		args = strings.SplitN(args[0], "=", 2)
 	}

@@ -50,6 +50,14 @@ func TestTheLaterOfTwoLinesWinsWithAWarning(t *testing.T) {
 	}
 }
 
+func TestAReservedNameGetsAWarning(t *testing.T) {
+	var log strings.Builder
+	_, err := parseEnv("env-file", "f", "A=1\nTZ=Europe/Berlin", slog.New(slog.NewTextHandler(&log, nil)))
+	if err != nil || !strings.Contains(log.String(), ": TZ in line 2") {
+		t.Errorf("got %v, and the log %q", err, &log)
+	}
+}
+
 func TestTheLogOfAServerFoldsNoLineAway(t *testing.T) {
 	var written strings.Builder
 	log := slog.New(logging.Fold(slog.NewTextHandler(&written, nil)))

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/internal/envlist"
 )
 
 var envName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
@@ -20,7 +21,7 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 	env := map[string]string{}
 	rest := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
 
-	var repeated []string
+	var repeated, reserved []string
 	differing := map[string][]string{} // by remedy
 
 	for n := 1; rest != ""; {
@@ -57,6 +58,9 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 		if _, twice := env[name]; twice {
 			repeated = append(repeated, place)
 		}
+		if envlist.Reserved(name) {
+			reserved = append(reserved, place)
+		}
 		if remedy := dotenvDifference(written, value); remedy != "" {
 			differing[remedy] = append(differing[remedy], place)
 		}
@@ -69,6 +73,9 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 	// The log folds lines with the same message, unless they differ in the attribute do.
 	if repeated != nil {
 		log.Warn("a file has a variable twice, and the later line wins", "file", path, "do", "remove one of the lines: "+strings.Join(repeated, ", "))
+	}
+	if reserved != nil {
+		log.Warn("a file has variables that Belfry reserves, so functions do not get them", "file", path, "do", "remove the lines, and set what you need in the code: "+strings.Join(reserved, ", "))
 	}
 	for _, remedy := range slices.Sorted(maps.Keys(differing)) {
 		log.Warn("python-dotenv reads other values from this file than Belfry does", "file", path, "do", remedy+": "+strings.Join(differing[remedy], ", "))
