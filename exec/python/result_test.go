@@ -61,6 +61,7 @@ func TestResultsAreConvertedWithAWarning(t *testing.T) {
 		{`{"x": float("-inf"), "y": (float("inf"),)}`, `{"x":null,"y":[null]}`, "result.x: -inf is not JSON"},
 		{`{"days": {date(2026, 12, 31): date(2027, 1, 1)}}`, `{"days":{"2026-12-31":"2027-01-01"}}`, "result.days: a key is a date"},
 		{`{2: 0, 1.5: 0, None: 0, True: 0, Decimal("0.10"): 0}`, `{"2":0,"1.5":0,"null":0,"true":0,"0.10":0}`, "result: a key is an int"},
+		{`{"a": {(1, 2): "x"}}`, `{"a":{"(1, 2)":"x"}}`, "result.a: a key is a tuple"},
 		{`{"day": date(2026, 12, 31)}`, `{"day":"2026-12-31"}`, ""},
 	} {
 		outcome, lines := run(t, r, jobFor("from datetime import date\nfrom decimal import Decimal\nreturn "+c.value))
@@ -83,7 +84,6 @@ func TestResultsThatAreNotJSON(t *testing.T) {
 		"a complex number":         {`return {"when at": 1j}`, `result["when at"]: a complex is not JSON`},
 		"a set":                    {`return {1, 2}`, "result: a set is not JSON"},
 		"bytes":                    {`return b"x"`, "result: a bytes is not JSON"},
-		"a tuple key":              {`return {"a": {(1, 2): "x"}}`, "result.a: a key is a tuple, not a string"},
 		"keys that collide":        {`return {1: "x", "1": "y"}`, `two keys would both become "1"`},
 		"a set after NaN":          {`return [float("nan"), {1}]`, "result[1]: a set is not JSON"},
 		"a list that holds itself": {"a = []\na.append(a)\nreturn a", "nested deeper than 500 levels, or contains itself"},

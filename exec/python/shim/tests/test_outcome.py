@@ -41,10 +41,10 @@ class Encode(unittest.TestCase):
         self.assertIsInstance(error, _json.ResultNotJSON)
         self.assertIn('result.a[0]["b c"]: an object is not JSON', str(error))
 
-    def test_keys_without_a_plain_form_are_refused(self):
-        for key in ((1,), b"a", frozenset()):
-            with self.assertRaises(_json.ResultNotJSON):
-                _json.encode({key: 1})
+    def test_keys_without_a_plain_form_become_their_str_unless_they_collide(self):
+        self.assertEqual(_json.encode({("a", 1): 1, frozenset(): 2}), b"""{"('a', 1)":1,"frozenset()":2}""")
+        with self.assertRaises(_json.ResultNotJSON):
+            _json.encode({(1,): 1, "(1,)": 2})
 
     def test_data_is_not_converted(self):
         for value in ({1: 1}, {None: 1}, [float("nan")]):

@@ -1,4 +1,4 @@
-"""Tests that need numpy, pydantic and Django. testing/internal/libraries runs them."""
+"""Tests that need numpy, pandas, pydantic and Django. testing/internal/libraries runs them."""
 
 import tempfile
 import unittest
@@ -8,11 +8,12 @@ from pathlib import Path
 from uuid import UUID
 
 import numpy
+import pandas
 import pydantic
 from django.utils.text import format_lazy
 
 from tests.test_json_forms import ID, assert_form
-from valstorm._json import ResultNotJSON, encode
+from valstorm._json import DATA, ResultNotJSON, encode
 from valstorm.testing import play
 
 try:
@@ -30,6 +31,17 @@ class LibraryForms(unittest.TestCase):
 
     def test_numpy_numbers_and_keys_that_json_lacks_are_converted_in_a_result(self) -> None:
         self.assertEqual(encode({numpy.int64(1): numpy.array([numpy.nan])}), b'{"1":[null]}')
+
+    def test_missing_values_become_null_in_a_result(self) -> None:
+        days = numpy.array([["2030-01-02", "NaT"]], "datetime64[D]")
+        self.assertEqual(encode([pandas.NA, pandas.NaT, numpy.timedelta64("NaT", "s"), days]), b'[null,null,null,[["2030-01-02",null]]]')
+
+    def test_data_keeps_the_form_of_nat_and_refuses_na(self) -> None:
+        self.assertEqual(encode([pandas.NaT, numpy.datetime64("NaT", "s")], DATA), b'["NaT","NaT"]')
+        self.assertRaises(TypeError, encode, [pandas.NA], DATA)
+
+    def test_keys_of_pandas_become_strings(self) -> None:
+        self.assertEqual(encode({pandas.Period("2030-01"): 1, pandas.Interval(0, 1): 2, pandas.NaT: 3}), b'{"2030-01":1,"(0, 1]":2,"NaT":3}')
 
     def test_numpy_values_that_would_lose_something_are_refused(self) -> None:
         for value in (numpy.timedelta64(1, "ns"), numpy.complex64(1), numpy.longdouble(1)):

@@ -7,7 +7,7 @@ import sys
 import types
 from math import isfinite
 
-from valstorm._forms import json_form
+from valstorm._forms import is_missing, json_form, result_form
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -61,7 +61,7 @@ class Value:
         self.not_json = not_json
         self.too_large = too_large
         self.less = less
-        # If it is set, NaN, infinity and keys that are not strings are converted, and it gets a warning of that.
+        # If it is set, NaN, infinity, NA, NaT and keys that are not strings are converted, and it gets a warning.
         self.warn: Callable[[str], None] | None = None
 
 
@@ -74,19 +74,20 @@ DATA = Value("data", 256 << 10, TypeError, ValueError, "store it elsewhere and p
 def encode(value: object, of: Value = RESULT) -> bytes:
     """Returns a value as JSON, in bytes. Parts such as a UUID get the forms of valstorm._forms.
 
-    NaN, infinity and keys that are not strings are converted in a result, whose work is done. Other
-    values reject them. Unlike json.dumps, it always rejects text that is not Unicode, and keys that
-    would become the same.
+    NaN, infinity, NA, NaT and keys that are not strings are converted in a result, whose work is done.
+    Other values reject them, but write "NaT". Unlike json.dumps, it always rejects text that is not
+    Unicode, and keys that would become the same.
     """
+    form_of = result_form if of.warn else json_form
     changed = None
     try:
         try:
-            value = _plain(value)
+            value = _plain(value, form_of)
         except _Convertible as flaw:
             if of.warn is None:
                 raise
             changed = flaw.text(of)
-            value = _plain(_converted(_with_forms(value, 0)))
+            value = _plain(_converted(_with_forms(value, 0, form_of)), form_of)
         data = compact(value).encode()
     except _Flaw as flaw:
         raise of.not_json("%s; %s" % (flaw.text(of), _ALLOWED)) from None
@@ -101,16 +102,16 @@ def encode(value: object, of: Value = RESULT) -> bytes:
         raise of.too_large("the %s is %s: %s" % (of.name, size, of.less))
 
     if changed and of.warn:
-        of.warn("%s; Belfry stores NaN and infinity as null, and keys as strings" % changed)
+        of.warn("%s; Belfry stores NaN, infinity and missing values as null, and keys as strings" % changed)
     return data
 
 
-def _plain(value: object) -> object:
+def _plain(value: object, form_of: Callable[[Any], Any]) -> object:
     """Returns a value that has only the types of JSON."""
     try:
         _check(value, 0)
     except _OtherType:  # only then, so that plain values are not copied
-        value = _with_forms(value, 0)
+        value = _with_forms(value, 0, form_of)
         _check(value, 0)
     return value
 
@@ -133,9 +134,13 @@ class _Convertible(_Flaw):
     """A number that JSON lacks, or a key that is not a string."""
 
 
+class _Missing(_OtherType, _Convertible):
+    """NA or NaT. Outside of a result, NaT has a form."""
+
+
 def _converted(value: object) -> object:
-    """Returns a copy with None for NaN and infinity, and with strings for the keys that have a form."""
-    if isinstance(value, float) and not isfinite(value):
+    """Returns a copy with None for NaN, infinity and missing values, and with strings as keys."""
+    if isinstance(value, float) and not isfinite(value) or is_missing(value):
         return None
     if isinstance(value, list):
         return [_converted(item) for item in value]
@@ -151,27 +156,27 @@ def _converted(value: object) -> object:
     return converted
 
 
-def _key_text(key: object) -> object:
-    """Writes numbers, booleans and None as json.dumps does. A key without a plain form stays, and is rejected."""
-    form = _with_forms(key, 0)
+def _key_text(key: object) -> str:
+    """Writes numbers, booleans and None as json.dumps does, and a key without a plain form as str does."""
+    form = _with_forms(key, 0, json_form)
     if isinstance(form, str):
         return form
-    return json.dumps(form) if form is None or isinstance(form, (int, float)) else key
+    return json.dumps(form) if form is None or isinstance(form, (int, float)) else str(key)
 
 
-def _with_forms(value: object, depth: int) -> object:
+def _with_forms(value: object, depth: int, form_of: Callable[[Any], Any]) -> object:
     """Returns a copy in which each part that has a JSON form is replaced by it."""
     if value is None or isinstance(value, (str, int, float)):
         return value
     if depth > DEPTH_MAX:
         raise RecursionError
     if isinstance(value, dict):
-        return {key: _with_forms(item, depth + 1) for key, item in value.items()}
+        return {key: _with_forms(item, depth + 1, form_of) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_with_forms(item, depth + 1) for item in value]
+        return [_with_forms(item, depth + 1, form_of) for item in value]
 
-    form = json_form(value)
-    return value if form is value else _with_forms(form, depth + 1)
+    form = form_of(value)
+    return value if form is value else _with_forms(form, depth + 1, form_of)
 
 
 def _check(value: object, depth: int) -> None:
@@ -201,6 +206,8 @@ def _check(value: object, depth: int) -> None:
             raise _Convertible("%r is not JSON" % float(value))
     elif isinstance(value, (types.GeneratorType, types.AsyncGeneratorType)):
         raise _Flaw("a generator is not JSON, and its body did not run: return a list of what it would yield")
+    elif is_missing(value):
+        raise _Missing("%s is not JSON" % value)
     elif not isinstance(value, (str, int)):
         raise _OtherType("%s is not JSON" % _a(value))
 
