@@ -53,6 +53,42 @@ Another thread (most recent call last):
 	}
 }
 
+func TestATimeoutShowsWhereTheCodeWasWhenItGotTheException(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	const top = `import asyncio, time, valstorm
+async def fetch():
+    await asyncio.sleep(1000)
+def query():
+    time.sleep(1000)
+def execute(current_user, hang=False):
+    if not hang: return
+    `
+	for name, c := range map[string]struct{ body, want string }{
+		"an async execute":   {"return fetch()", "line 3, in fetch"},
+		"asyncio.run":        {"asyncio.run(fetch())", "line 3, in fetch"},
+		"an async step":      {"valstorm.step('a', fetch)", "line 3, in fetch"},
+		"a step in a thread": {"return valstorm.aio.step('a', query)", "line 5, in query"},
+		"code that catches":  {"try: query()\n    except valstorm.TimedOut: return 1", "line 5, in query"},
+		"cleanup that hangs": {"try: query()\n    finally: time.sleep(1000)", "line 5, in query"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := newLasting(t, borrow(t), "")
+			l.Code = top + c.body
+			l.attempt(t.Context()) // starts the worker, so that the timeout counts for the code alone
+
+			l.Data = jsontext.Value(`{"hang":true}`)
+			l.TimeoutMS = 1000
+			outcome, _ := l.attempt(t.Context())
+
+			if outcome.Kind != wire.TimedOut || !strings.Contains(outcome.Error.Traceback, c.want) {
+				t.Errorf("got %s and %+v, want a timeout in %s", outcome.Kind, outcome.Error, c.want)
+			}
+		})
+	}
+}
+
 // cancelOnceBegun runs a body inside a try with this finally. It cancels the run when that has begun.
 func cancelOnceBegun(t *testing.T, finally string, do exec.Callbacks) (outcome wire.Outcome, output []string) {
 	t.Helper()

@@ -115,6 +115,83 @@ job = pool.submit(late)`)
 	}
 }
 
+// Otherwise they would continue in the next async run.
+func TestAKeptWorkerEndsTheTasksThatARunGivesUp(t *testing.T) {
+	t.Parallel()
+	do := keptJobs(t)
+	do(`ended = []
+async def work():
+    try:
+        await asyncio.sleep(1000)
+    finally:
+        await asyncio.sleep(0.01)
+        ended.append(1)
+async def start(then):
+    global task
+    task = asyncio.create_task(work())
+    await asyncio.sleep(0)
+    then()
+async def serve():
+    await go.wait()
+    await asyncio.create_task(work())
+async def first():
+    global go, server
+    go, server = asyncio.Event(), asyncio.create_task(serve())
+result = first()`)
+
+	do("async def fail():\n    go.set()\n    await start(lambda: 1 / 0)\nresult = fail()")
+	o, _ := do("result = [ended, task.cancelled(), server.done()]")
+	wantWarm(t, o, "[[1],true,false]")
+
+	do("result = start(lambda: task.cancel())")
+	o, _ = do("result = task.cancelled() or sys.version_info < (3, 11)")
+	wantWarm(t, o, "true")
+}
+
+func TestThreadsOfTheTopLevelServeEachKeptRunButNotTwoUsersAtOnce(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	j := job(t, `import queue, threading, time, valstorm
+from multiprocessing.pool import ThreadPool
+pool, jobs, go = ThreadPool(1), queue.Queue(), threading.Event()
+def work(text):
+    print(text)
+    valstorm.schedule("f", after=1, name=text)
+def serve():
+    while True:
+        jobs.get()()
+        jobs.task_done()
+threading.Thread(target=serve, daemon=True).start()
+def execute(current_user, do):
+    if do == "leave":
+        return jobs.put(lambda: (go.wait(), print("late")))
+    if do == "release":
+        go.set()
+    else:
+        pool.apply(work, ["pool"])
+        jobs.put(lambda: work("queue"))
+    jobs.join()
+    while not jobs.not_empty._waiters:
+        time.sleep(0.001)
+`)
+	j.KeepWorker = true
+	j.Shared = true
+	j.MemoryLimit += 2 // so that no other test has left a worker with this key
+	j.Schedule = (&fakeLeader{}).schedule
+
+	for n, c := range []struct{ user, do string }{{"ann", "work"}, {"ann", "work"}, {"bob", "work"}, {"bob", "leave"}, {"ann", "release"}, {"ann", "work"}} {
+		j.User = fmt.Appendf(nil, `{"id":%q}`, c.user)
+		j.Data = fmt.Appendf(nil, `{"do":%q}`, c.do)
+		o, lines := run(t, r, j)
+
+		output := outputText(lines)
+		served := strings.Contains(output, "pool") && strings.Contains(output, "queue")
+		if o.Kind != wire.Completed || n > 0 && o.ColdStart != nil || served != (c.do == "work") || strings.Contains(output, "late") {
+			t.Fatalf("run %d: got %s, %+v, the cold start %+v and the output %q", n, o.Kind, o.Error, o.ColdStart, output)
+		}
+	}
+}
+
 func TestCrashesAndLimitsReplaceAKeptWorker(t *testing.T) {
 	t.Parallel()
 	do := keptJobs(t)

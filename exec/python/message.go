@@ -72,6 +72,7 @@ type response struct {
 	Connected bool            `json:"connected"` // with Warm: it keeps a connection to a server
 	Next      bool            `json:"next"`      // with Warm: it has taken a ticket, and begins the next run of its series
 	Stderr    string          `json:"stderr"`    // with Done: the last line that a failed program wrote to standard error, if the code has captured it
+	Hung      string          `json:"hung"`      // with Done: where the code was when it got TimedOut
 	Outdated  bool            `json:"outdated"`  // with Done: the run has not begun, and needs another worker
 }
 

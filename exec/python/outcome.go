@@ -58,8 +58,8 @@ func stopped(ctx context.Context, spec *wire.RunSpec, answer response, err error
 		return o
 	}
 	o.Stopped = wire.StoppedAsked
-	if o.Error != nil && answer.Done.Error != nil {
-		o.Error.Traceback = cut(answer.Done.Error.Traceback, wire.TracebackBytesMax)
+	if o.Error != nil {
+		o.Error.Traceback = cut(timeoutTraceback(answer), wire.TracebackBytesMax)
 	}
 	return o
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 const (
@@ -78,11 +80,39 @@ func (p *pipes) collectStacks() {
 	p.out.stacks = []byte{}
 }
 
-// traceback returns where the code hung. It is "" unless the worker has written its stacks.
+// traceback returns where the code hung. It is "" unless the worker has written its stacks. If the code has got its
+// exception before, the worker adds a zero byte and where that was.
 func (p *pipes) traceback() string {
 	p.raw[rawBackground].drain()
 
 	p.out.mu.Lock()
 	defer p.out.mu.Unlock()
-	return tracebackOf(string(p.out.stacks))
+
+	dump, hung, _ := strings.Cut(string(p.out.stacks), "\x00")
+	return withLater(hung, "Belfry then killed the code here:", tracebackOf(dump))
+}
+
+// timeoutTraceback returns where code hung that has ended by itself after its timeout.
+func timeoutTraceback(answer response) string {
+	raised := answer.Done.Error
+	switch {
+	case raised == nil:
+		return answer.Hung
+	case raised.Type == "TimedOut" && answer.Hung != "":
+		return answer.Hung + "\n" + raised.Traceback[strings.LastIndex(raised.Traceback, "\n")+1:] // the line that names it
+	}
+
+	both := withLater(answer.Hung, "The code then raised an exception:", raised.Traceback)
+	if len(both) > wire.TracebackBytesMax { // a further cut could split a secret before it is masked
+		return raised.Traceback
+	}
+	return both
+}
+
+// withLater joins two tracebacks, of which each may be missing.
+func withLater(first, title, later string) string {
+	if first == "" || later == "" {
+		return first + later
+	}
+	return first + "\n\n" + title + "\n\n" + later
 }

@@ -14,10 +14,11 @@ files            the files of a function: written, imported, the same for each r
 function         the code of a function: loaded once, called for each run
 resetting        how a worker lives by default: the process is reset, and an exception ends it
 keeping          how it lives with keep_worker: nothing is undone
+kept_loop        which tasks of such a worker end with their run
 kept_threads     to which run the threads of such a worker belong
 room             notices when such a worker nears a limit
 cleanup          would a wait skip a finally or a with?
-last_stacks      where the code hangs when it is killed
+last_stacks      where the code hangs at its timeout
 enclosed         would the code notice an exception?
 outcome          an exception as type, message, traceback
 hints            what to do about errors that come from sandboxes

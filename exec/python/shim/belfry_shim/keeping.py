@@ -10,9 +10,9 @@ from belfry_shim import spawned
 from belfry_shim.capture import Capture
 from belfry_shim.channel import Channel
 from belfry_shim.cleanup import skips_cleanup
-from belfry_shim.event_loop import EventLoop
 from belfry_shim.function import Function, Sources
 from belfry_shim.importing import watch_imports
+from belfry_shim.kept_loop import KeptLoop
 from belfry_shim.kept_threads import KeptThreads
 from belfry_shim.room import Room
 
@@ -28,7 +28,7 @@ class Keeping:
     def __init__(self, channel: Channel, process_limit: int) -> None:
         self.threads = KeptThreads()
         self.capture = Capture(channel, self.threads.in_background)
-        self.loop = EventLoop(self._note_lost)
+        self.loop = KeptLoop(self._note_lost)
         self._context = SameContext()
         self._room = Room(process_limit)
         self._lost = False  # the end of the steps has canceled a task, or reset the event loop
@@ -47,9 +47,10 @@ class Keeping:
         pass
 
     def before_load(self, shared: bool) -> None:
-        pass
+        self.threads.loading = True
 
     def after_load(self, function: Function, shared: bool) -> bool:
+        self.threads.loading = False
         self.loop.keep()
         self._room.mark()
         return False
@@ -58,7 +59,7 @@ class Keeping:
         self.threads.begin_run()
 
     def finish(self, value: Awaitable[Any]) -> Any:
-        return self.loop.loops.finish(value)
+        return self.loop.finish(value)
 
     def disarm(self) -> None:
         pass

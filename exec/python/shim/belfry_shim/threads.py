@@ -47,6 +47,9 @@ class Threads:
         """Call it when a function has loaded. Its top level and its first run may start further threads."""
         self._background_max = None
 
+    def serve_user(self, user: object) -> None:
+        """Call it before the runs of a user. Only KeptThreads has threads for which that matters."""
+
     def begin_run(self) -> None:
         """Call it in the context of the run."""
         self._runs += 1
@@ -59,8 +62,11 @@ class Threads:
             return run != self._runs
         return bool(self._background) and threading.current_thread() in self._background
 
+    def may_schedule(self) -> bool:
+        return self.may_use_steps()
+
     def may_use_steps(self) -> bool:
-        """Whether the caller may use steps and schedule items for the current run."""
+        """Whether the caller may use steps for the current run."""
         thread = threading.current_thread()
         if thread in self._of_libraries:
             self._step_users.add(thread)

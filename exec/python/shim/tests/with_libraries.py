@@ -34,14 +34,16 @@ class LibraryForms(unittest.TestCase):
 
     def test_missing_values_become_null_in_a_result(self) -> None:
         days = numpy.array([["2030-01-02", "NaT"]], "datetime64[D]")
-        self.assertEqual(encode([pandas.NA, pandas.NaT, numpy.timedelta64("NaT", "s"), days]), b'[null,null,null,[["2030-01-02",null]]]')
+        missing = [pandas.NA, pandas.NaT, numpy.timedelta64("NaT", "s"), days]
+        self.assertEqual(encode(missing), b'[null,null,null,[["2030-01-02",null]]]')
 
     def test_data_keeps_the_form_of_nat_and_refuses_na(self) -> None:
         self.assertEqual(encode([pandas.NaT, numpy.datetime64("NaT", "s")], DATA), b'["NaT","NaT"]')
         self.assertRaises(TypeError, encode, [pandas.NA], DATA)
 
     def test_keys_of_pandas_become_strings(self) -> None:
-        self.assertEqual(encode({pandas.Period("2030-01"): 1, pandas.Interval(0, 1): 2, pandas.NaT: 3}), b'{"2030-01":1,"(0, 1]":2,"NaT":3}')
+        value = {pandas.Period("2030-01"): 1, pandas.Interval(0, 1): 2, pandas.NaT: 3}
+        self.assertEqual(encode(value), b'{"2030-01":1,"(0, 1]":2,"NaT":3}')
 
     def test_numpy_values_that_would_lose_something_are_refused(self) -> None:
         for value in (numpy.timedelta64(1, "ns"), numpy.complex64(1), numpy.longdouble(1)):
