@@ -105,7 +105,7 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	}
 }
 
-// stepEnded also starts the counts of failures and losses anew.
+// stepEnded also starts the counts of failures and losses again, unless it only stores choices.
 func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	l, r := job.progress(), job.run()
 	l.Version, l.Steps, l.Bytes, l.Last = d.Version, d.Number, l.Bytes+d.Size(), d.Finished
@@ -119,8 +119,10 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	if d.Replaces(l.Partial) {
 		l.Partial = nil
 	}
-	r.Failures, r.Losses, r.Snoozes, r.Error, r.RetryAt, r.Expires = 0, 0, 0, nil, 0, 0
-	r.PlannedLosses = 0
+	if !d.Choices {
+		r.Failures, r.Losses, r.Snoozes, r.Error, r.RetryAt, r.Expires = 0, 0, 0, nil, 0, 0
+		r.PlannedLosses = 0
+	}
 	if job.Status == Queued {
 		job.Live.Due = e.Time
 	} else {

@@ -113,3 +113,15 @@ func TestACanceledStepFailsUnderAnEarlierLeader(t *testing.T) {
 	l.tries = 0
 	l.want("failed CancelledError in a")
 }
+
+func TestAFailedStepKeepsItsErrorIfTheAttemptTimesOut(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	l := newLasting(t, openForSteps(t), asyncExecute("await asyncio.gather(aio.step('hang', asyncio.sleep, 600), aio.step('bad', int, 'x'))"))
+	l.TimeoutMS = 3000
+
+	o, story := l.attempt(t.Context())
+	if len(o.Steps) != 2 || o.Steps[0].Error != nil || o.Steps[1].Error == nil || o.Steps[1].Error.Type != "ValueError" {
+		t.Errorf("got %s with the steps %+v", story, o.Steps)
+	}
+}

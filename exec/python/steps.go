@@ -124,6 +124,21 @@ func (s *steps) begin(step wire.Step) {
 	}
 }
 
+// fail notes the error of a step whose attempt continues. If that attempt times out, the step keeps its own error.
+func (s *steps) fail(name string, e *wire.Error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, step := range s.working {
+		if step.Name == name {
+			step.Error = e
+		}
+	}
+}
+
+func shortError(e *wire.Error, secrets mask) *wire.Error {
+	return &wire.Error{Type: cut(e.Type, errorTypeBytesMax), Message: cut(secrets.errorText(e.Message), errorLineBytesMax)}
+}
+
 // take returns the steps in progress that are chosen, and forgets them.
 func (s *steps) take(chosen func(name string) bool) (taken []wire.Step) {
 	s.mu.Lock()
@@ -155,8 +170,9 @@ func (s *steps) raised(named []wire.Step, secrets mask) (failed []wire.Step) {
 		if len(taken) == 0 {
 			continue
 		}
-		if e := step.Error; n > 0 && e != nil {
-			taken[0].Error = &wire.Error{Type: cut(e.Type, errorTypeBytesMax), Message: cut(secrets.errorText(e.Message), errorLineBytesMax)}
+		taken[0].Error = nil
+		if n > 0 && step.Error != nil {
+			taken[0].Error = shortError(step.Error, secrets)
 		}
 		failed = append(failed, taken[0])
 	}
@@ -170,12 +186,18 @@ type stepAnswer struct {
 	Stopping bool      `json:"stopping,omitzero"` // see exec.Callbacks.Stopping
 }
 
-// beginStep notes a step in progress, and tells the worker whether the executor stops.
+// beginStep notes a step in progress, or its error. It tells the worker whether the executor stops.
 func (w *worker) beginStep(s *steps, step *wire.Step) error {
 	for name, text := range step.Inputs {
 		step.Inputs[name] = w.mask.errorText(text)
 	}
-	s.begin(*step)
+
+	if step.Error == nil {
+		s.begin(*step)
+	} else {
+		s.fail(step.Name, shortError(step.Error, w.mask))
+	}
+
 	select {
 	case <-s.do.Stopping:
 		s.toldToStop = true
@@ -200,11 +222,8 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	step.Number, step.Result = s.stored+1, done.Result
 	step.Unmasked = done.Unmasked
 	if e := done.Error; e != nil {
-		step.Error = &wire.Error{
-			Type:      cut(e.Type, errorTypeBytesMax),
-			Message:   cut(w.mask.errorText(e.Message), errorLineBytesMax),
-			Traceback: cut(w.mask.errorText(e.Traceback), wire.TracebackBytesMax),
-		}
+		step.Error = shortError(e, w.mask)
+		step.Error.Traceback = cut(w.mask.errorText(e.Traceback), wire.TracebackBytesMax)
 	}
 
 	var answer wire.CallbackResult

@@ -3,11 +3,7 @@ package command
 import (
 	"bytes"
 	"cmp"
-	"maps"
 	"slices"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
@@ -41,16 +37,18 @@ func KeptSteps(of eventlog.Journal) (kept eventlog.Journal) { return keptSteps(o
 
 // keptSteps keeps all failures unless the last step of the journal is atEnd of the run.
 func keptSteps(of eventlog.Journal, atEnd bool) (kept eventlog.Journal) {
+	choices := mergeChoices(of.Steps)
+
 	for n := len(of.Steps) - 1; n >= 0; n-- {
 		step := of.Steps[n]
-		if step.Choices {
+		if step.Choices || choices.isUncaught(step) || step.Canceled() && followsFailure(of.Steps, n) {
 			continue
 		}
 		if step.Logs = nil; step.Error != nil { // all steps must fit one event; the old run has their output and tracebacks
 			step.Error = &eventlog.Error{Type: step.Error.Type, Message: step.Error.Message}
 		}
 		switch {
-		case atEnd && step.Canceled() && isHandled(of.Steps, n):
+		case step.Canceled(): // the code has continued without it
 			kept.Steps = append(kept.Steps, step)
 		case step.Error == nil || !atEnd:
 			atEnd = atEnd && step.Thread // threads end in any order
@@ -65,50 +63,25 @@ func keptSteps(of eventlog.Journal, atEnd bool) (kept eventlog.Journal) {
 		}
 	}
 	slices.Reverse(kept.Steps)
-	kept.Steps = append(kept.Steps, mergedChoices(of.Steps)...)
+	kept.Steps = append(kept.Steps, choices.forRerun()...)
 	kept.Partial = cmp.Or(kept.Partial, of.Partial)
 	return kept
 }
 
-// isHandled reports whether a step has succeeded after the canceled step n, with no failure before it among the last threads.
-// That step may depend on the cancellation. After a failure, a rerun would not cancel step n again.
-func isHandled(steps []eventlog.RunStep, n int) bool {
+// followsFailure reports whether the canceled step n comes after a failure, and only canceled steps come after it. A TaskGroup
+// does that. Its rerun would not cancel the step again.
+func followsFailure(steps []eventlog.RunStep, n int) bool {
+	isOfCode := func(step eventlog.RunStep) bool { return !step.Choices && !step.Canceled() }
+	if slices.ContainsFunc(steps[n:], isOfCode) {
+		return false
+	}
+
 	for _, earlier := range slices.Backward(steps[:n]) {
-		if earlier.Error != nil && !earlier.Canceled() && earlier.Thread {
-			return false
-		}
-		if !earlier.Thread {
-			break
+		if isOfCode(earlier) {
+			return earlier.Error != nil
 		}
 	}
-	return slices.ContainsFunc(steps[n+1:], func(later eventlog.RunStep) bool { return later.Error == nil && !later.Choices })
-}
-
-// mergedChoices returns all choices as one step under the last one's name, so that a thousand steps still fit one event.
-// Their results have topics with fields, and a later field replaces an earlier one.
-func mergedChoices(steps []eventlog.RunStep) []eventlog.RunStep {
-	name := ""
-	merged := map[string]map[string]jsontext.Value{}
-	for _, step := range steps {
-		var topics map[string]map[string]jsontext.Value
-		if !step.Choices || json.Unmarshal(step.Result, &topics) != nil { // code may forge them
-			continue
-		}
-
-		name = step.Name
-		for topic, fields := range topics {
-			if merged[topic] == nil {
-				merged[topic] = map[string]jsontext.Value{}
-			}
-			maps.Copy(merged[topic], fields)
-		}
-	}
-	if name == "" {
-		return nil
-	}
-
-	result, _ := json.Marshal(merged, json.Deterministic(true)) // it was read from JSON
-	return []eventlog.RunStep{{Name: name, Kind: eventlog.StepWork, Thread: true, Choices: true, Result: result}}
+	return false
 }
 
 // countSteps leaves out the choices.

@@ -30,7 +30,8 @@ type secondPlay struct {
 func (p secondPlay) play(ctx context.Context, r *run) error {
 	steps := r.spec.Steps
 	for n := 1; n < len(steps) || n == len(steps) && r.result != nil; n++ {
-		if n < len(steps) && steps[n].HasChoices() { // the next stop has them, and so repeats the same races
+		next := slices.IndexFunc(steps[n:], func(s wire.Step) bool { return s.HasChoices() || !s.Thread })
+		if next >= 0 && steps[n+next].HasChoices() { // before they are stored, a race may end otherwise
 			continue
 		}
 

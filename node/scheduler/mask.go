@@ -96,7 +96,9 @@ func (t *attempts) unmaskSteps(e *executor, job *projection.Job, spec *wire.RunS
 
 		step.Result = result
 		for _, secret := range secrets {
-			if !sent[secret] {
+			plain := t.decider.state.Variable(secret.Name) // the remedy for SecretInData
+			isPlain := plain != nil && strings.Contains(plain.Spec.Value, secret.Value)
+			if !sent[secret] && !isPlain {
 				sent[secret] = true
 				step.Secrets = append(step.Secrets, secret)
 			}

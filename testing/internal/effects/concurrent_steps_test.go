@@ -129,8 +129,7 @@ async def main():
         if n == "unhandled":
             raise
         price = 50
-    await aio.step("order", note, f"{n}: ordered at {price}")
-    await aio.step("ship", ship)
+    await asyncio.gather(aio.step("order", note, f"{n}: ordered at {price}"), aio.step("ship", ship))
     return price`), fields{"retry": fields{"max_attempts": 2, "backoff": "10ms"}})
 
 	handled := n.awaitEnd(n.item("buy", "handled"))
@@ -143,7 +142,64 @@ async def main():
 	if got := string(n.rerunWithSteps(handled).Result) + " " + string(n.rerunWithSteps(unhandled).Result); got != "50 19" {
 		t.Errorf("the reruns return %s", got)
 	}
-	n.wantNotesInAnyOrder("handled: asked", "handled: ordered at 50", "unhandled: asked", "unhandled: asked", "unhandled: ordered at 19")
+	n.wantNotesInAnyOrder("handled: asked", "handled: ordered at 50", "unhandled: asked", "unhandled: asked", "unhandled: asked", "unhandled: ordered at 19")
+}
+
+func TestTheStepsOfOtherThreadsGiveAFailingStepNoFurtherTries(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startNode(t)
+	n.function("bill", `
+from concurrent.futures import ThreadPoolExecutor
+def charge(k):
+    note(f"charged {k}")
+    time.sleep(0.02)
+    assert k != 1
+with ThreadPoolExecutor(3) as pool:
+    list(pool.map(lambda k: valstorm.step(f"charge {k}", charge, k), range(20)))`, fields{"retry": fields{"max_attempts": 3, "backoff": "10ms"}})
+
+	n.awaitEnd(n.item("bill", nil))
+	if tries := len(slices.DeleteFunc(n.notes(), func(note string) bool { return note != "charged 1" })); tries != 3 {
+		t.Errorf("the step had %d tries", tries)
+	}
+}
+
+func TestARerunRepeatsAFailureAmongFuturesUnlessTheCodeHasCaughtIt(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startNode(t)
+	n.function("bill", `
+from concurrent.futures import ThreadPoolExecutor
+def charge(k):
+    assert k == 0 or flag("up")
+with ThreadPoolExecutor(1) as pool:
+    charges = [pool.submit(valstorm.step, f"charge {k}", charge, k) for k in range(2)]
+errors = []
+for k, future in enumerate(charges):
+    try:
+        valstorm.step(f"save {k}", str, future.result())
+    except valstorm.StepFailed if n else () as error:
+        errors.append(error)
+        if n == "reraised":
+            valstorm.step("refund", note, n)
+            raise
+if errors:
+    valstorm.step("refund", note, n)
+    raise errors[0]`)
+
+	want := map[string]api.Status{"": api.Completed, "reraised": api.Failed, "collected": api.Failed}
+	failed := map[string]api.Run{}
+	for how := range want {
+		failed[how] = n.awaitEnd(n.item("bill", how))
+	}
+
+	n.setFlag("up")
+	for how, run := range failed {
+		rerun := n.rerunWithSteps(run)
+		if rerun.Status != want[how] || rerun.Error != nil && rerun.Error.Type != "StepFailed" {
+			t.Errorf("%q: the rerun is %s with %+v", how, rerun.Status, rerun.Error)
+		}
+	}
 }
 
 func TestChoicesLeaveARunAllItsSteps(t *testing.T) {

@@ -9,6 +9,7 @@ import unittest
 from concurrent import futures
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor
 from contextlib import redirect_stderr, suppress
+from dataclasses import dataclass
 from functools import partial
 from unittest.mock import patch
 
@@ -124,6 +125,13 @@ class Threads(OnANode):
 
         self.assertTrue(self.beside_a_slow_step(decide))
 
+    def test_a_library_may_iterate_over_as_completed(self):
+        def decide(_, slow):
+            return timed_out(progress_bar, futures.as_completed([slow], timeout=0.05))
+
+        progress_bar = eval(compile("lambda futures: [f for f in futures]", "/site-packages/tqdm.py", "eval"))
+        self.assertTrue(self.beside_a_slow_step(decide))
+
     def test_futures_that_start_in_another_order(self):
         def decide(pool):
             over = threading.Event()
@@ -205,6 +213,14 @@ class Tasks(OnANode):
         asked = []
         self.assertEqual(self.same(decide), ["late", 0])
         self.assertEqual(asked, [1])
+
+    def test_a_timeout_without_steps_applies_in_each_replay(self):
+        async def execute(_):
+            await asyncio.wait_for(asyncio.sleep(0 if first_attempt() else HOUR), HOUR if first_attempt() else 0.01)
+            await aio.step("a", int)
+            await aio.sleep(1)
+
+        self.assertIsInstance(play(execute).error, asyncio.TimeoutError)
 
     def test_wait_for_a_shielded_step(self):
         async def decide():
@@ -377,6 +393,17 @@ class Arguments(OnANode):
             step("order", lambda *_: None, object(), dict.fromkeys("ab" if attempt == 1 else "ba"), {1, 2})
 
         self.assertEqual(self.warnings(code), "")
+
+    def test_the_fields_of_a_database_row_are_not_read(self):
+        @dataclass
+        class Row:
+            id: int
+
+        row = Row(1)
+        Row.id = property(lambda _: reads.append(1))
+        reads = []
+        self.warnings(lambda _: step("order", lambda _: None, row))
+        self.assertEqual(reads, [])
 
     def test_a_loop_causes_few_warnings(self):
         self.assertEqual(self.warnings(lambda n: [step("s", str, n) for _ in range(50)]).count("WARNING"), 3)

@@ -4,6 +4,7 @@ import asyncio
 import threading
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 from tests.test_choices import HOUR, OnANode
 from valstorm import Fail, StepFailed, aio, sleep, step
@@ -103,15 +104,23 @@ class Siblings(OnANode):
             self.assertIsInstance(play(execute).steps["fail"].error, ConnectionError)
         self.assertEqual(self.began, {"fail": 1})
 
-    def test_a_step_that_the_code_cancels_is_not_retried(self):
-        async def slow():
-            self.began["slow"] += 1
-            await asyncio.sleep(HOUR)
+    async def slow(self):
+        self.began["slow"] += 1
+        await asyncio.sleep(HOUR)
 
+    def test_a_step_that_the_code_cancels_is_not_retried(self):
         async def execute(_):
-            await asyncio.wait_for(aio.step("slow", slow), 0.01)
+            with suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(aio.step("slow", self.slow), 0.01)
+            await aio.step("charge", self.charge, "charge", ConnectionError())
 
         played = play(execute, max_attempts=3)
-        self.assertIsInstance(played.error, asyncio.TimeoutError)
         self.assertIsInstance(played.steps["slow"].error, asyncio.CancelledError)
-        self.assertEqual(self.began, {"slow": 1})
+        self.assertEqual(self.began, {"slow": 1, "charge": 3})
+
+    def test_unless_its_timeout_ends_the_attempt(self):
+        async def execute(_):
+            await asyncio.wait_for(aio.step("slow", self.slow), 0.01)
+
+        self.assertIn('step "slow"', str(play(execute, max_attempts=3).error))
+        self.assertEqual(self.began, {"slow": 3})

@@ -24,6 +24,7 @@ class Worker(Protocol):
 
     spec: Message  # of the attempt: a RunSpec of exec/wire
     stop: type[BaseException] | None  # the exception for a run that was told to end
+    errors: list[BaseException]  # those of `failure`
     calling: bool  # a signal may raise that exception now
 
     def check_steps(self) -> None:
@@ -63,7 +64,6 @@ class Attempt:
         self.warnings: list[str] = []  # they wait while it is muted
 
         self.working: set[Any] = set()
-        self.failures = Failures(spec)
         self.ending: Message | None = None
 
         self.order = Order(main)
@@ -73,6 +73,7 @@ class Attempt:
 
         self.jobs = Jobs(main)
         self.choices = choices.Choices([s for s in journal if s["name"].startswith(choices.PREFIX)], self.jobs)
+        self.failures = Failures(spec.get("step_tries", 0), self.choices, self.jobs.main)
         self.questions: dict[Job, choices.Questions] = {}  # of each job, since its last step
         self.journaled = {key_of("step", "")}  # the keys of the stored steps, and of no step
         self.expired = 0  # timeouts of asyncio in the whole run
@@ -135,18 +136,18 @@ class Attempt:
             for text in self.warnings:
                 self._worker.warn(text)
 
-    def stored_timeout(self, topic: str) -> Message | None:
+    def stored_timeout(self, topic: str) -> Message:
         """The choice of a timeout of asyncio. It is void if a rerun has not kept the steps that it names."""
         choice = self.choices.stored.get(topic, {})
         is_valid = choice.get("last") in self.journaled and choice.get("after", choice["last"]) in self.journaled
-        return choice if is_valid else None
+        return choice if is_valid else {}
 
     def _read(self, steps: list[Message]) -> None:
         """Gives each step its turn, and each expired timeout one after the step that it has followed."""
         self.journaled.update(key_of("step", step["name"]) for step in steps)
         timeouts: dict[str, list[str]] = {}
         for topic, choice in sorted(self.choices.stored.items(), key=lambda pair: pair[1].get("expired", 0)):
-            if "expired" in choice and self.stored_timeout(topic):
+            if choice.get("expired") and self.stored_timeout(topic):
                 timeouts.setdefault(choice["after"], []).append(topic)
                 self.expired = choice["expired"]
 

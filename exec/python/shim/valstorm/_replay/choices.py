@@ -48,9 +48,11 @@ class Choices:
             self._new.setdefault(topic, {}).update(fields)
             self._askers.update(asker.lineage())
 
-    def store_before(self, job: Job, store: Callable[[str, Topics], bool]) -> bool:
+    def store_before(self, job: Job, store: Callable[[str, Topics], bool], only: tuple[str, ...]) -> bool:
         """Stores the new choices if the next step of a job may depend on them. Returns False if some had no room."""
         with self._lock:
+            if only:  # at the end of an attempt: no step depends on the others
+                self._new = {topic: fields for topic, fields in self._new.items() if topic in only}
             if not self._new or job not in self._askers and job.number <= self._jobs_before:
                 return True
 

@@ -90,12 +90,15 @@ def wait(fs: Iterable[Any], timeout: float | None = None, return_when: str = ALL
 
 
 def as_completed(fs: Iterable[Any], timeout: float | None = None) -> Iterator[Any]:
+    return _completed(fs, timeout, _is_recorded())  # a library such as tqdm may be what iterates
+
+
+def _completed(fs: Iterable[Any], timeout: float | None, record: bool) -> Iterator[Any]:
     attempt = starts.replayed_attempt()
     if attempt is None:
         yield from _as_completed(fs, timeout)
         return
 
-    record = _is_recorded()
     with closing(Watch(attempt, fs, timeout, Pause())) as watch:
         del fs  # as Python's own, it keeps no future that it has given
         count = len(watch.left) + len(watch.taken)

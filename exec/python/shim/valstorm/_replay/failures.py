@@ -1,12 +1,23 @@
-"""The steps that have failed in an attempt. The leader gives all that an ending names the same further tries."""
+"""The steps that have failed in an attempt, and those that the code has canceled."""
 
 from __future__ import annotations
 
+import sys
+from opcode import opmap
 from typing import Any, Callable
+
+from valstorm._frames import is_own_file
+from valstorm._replay.choices import Choices
+from valstorm._replay.jobs import Job, key_of
+from valstorm._steps import StepFailed
 
 Message = dict[str, Any]
 
-CANCELED = {"type": "StepCanceled", "message": "the code has canceled it"}  # the node knows this type
+# The node knows this type and these topics of choices.
+CANCELED = {"type": "StepCanceled", "message": "the code has canceled it"}
+TRIES = "tries"
+UNCAUGHT = "uncaught"
+
 NAMED_MAX = 8  # of the steps that an ending names, the leader stores this many
 
 
@@ -20,44 +31,73 @@ def mismatch(stored: Message, now: str) -> str:
 
 
 class Failures:
-    def __init__(self, spec: Message) -> None:
-        self._tries: int = spec.get("step_tries", 0)
-        self.can_store = self._tries > 0  # a leader of 0.5.0 would store a failed step as a success
-        self.were_replayed = False  # the code has got the failure of a step in a thread or a task
-        self._is_last_try: bool = spec.get("attempt", 1) >= spec.get("max_attempts", 0)
-        self._failed: list[tuple[Message, Message]] = []  # each step, and the outcome for its exception
+    def __init__(self, tries: int, choices: Choices, main: Job) -> None:
+        self.can_store = tries > 0  # a leader of 0.5.0 would store a failed step as a success
+        self.replayed: set[str] = set()  # the steps of threads and tasks whose failures the code has got
+        self.failed: list[tuple[Message, Message]] = []  # each step, and the outcome for its exception
+        self.canceled: list[tuple[Job, Message]] = []  # each step with its job, until the code continues without it
 
-    def add(self, step: Message, outcome: Message) -> None:
-        self._failed.append((step, outcome))
+        self._tries = tries
+        self._choices = choices
+        self._main = main
+        self._caught: set[str] = set()  # the main thread has come to a step while it handled their failures
 
-    def note_stored_step(self) -> None:
-        """The leader then counts the tries from the start."""
-        self._is_last_try = self._tries == 1
+    def take_canceled(self, job: Job | None) -> list[Message]:
+        """Returns the canceled steps on which a step of a job may depend, or all. If the cancellation ends the attempt
+        instead, it is never stored, so a retry or a rerun runs the step again."""
+        taken = [pair for pair in self.canceled if not job or pair[0] in job.lineage() or job in pair[0].lineage()]
+        for pair in taken:
+            self.canceled.remove(pair)
+        return [{**step, "error": CANCELED} for _, step in taken]
 
-    def conclude(self, store: Callable[[Message, Message], object]) -> Message | None:
-        """Returns the ending, if a step has failed. Stores the steps that must not run again, unless it names them."""
-        failed, self._failed = self._failed, []
-        snoozed = [pair for pair in failed if pair[1]["snooze"]]
-        failed = [pair for pair in failed if not pair[1]["snooze"]]
+    def note_main_step(self) -> None:
+        error = sys.exc_info()[1]
+        while error:
+            if isinstance(error, StepFailed):
+                self._caught.add(error.step)
+            error = error.__context__
 
-        is_last_try = self.can_store and self._is_last_try
-        final = [pair for pair in failed if is_last_try or pair[1]["final"]]
-        retried = [pair for pair in failed if not is_last_try and not pair[1]["final"]]
+    def note_exception(self, error: BaseException | None) -> None:
+        """Call it if execute has raised. It tells a rerun that a failure was never caught, even if the main thread has
+        stored steps for other futures after it."""
+        self.canceled = []
+        if not (self.can_store and isinstance(error, StepFailed) and error.step in self.replayed - self._caught):
+            return
 
-        # A failure goes before the snooze of another step, or else it would use none of its tries.
-        named = retried or final[:NAMED_MAX] or snoozed
-        if not named:
-            return None
+        trace = error.__traceback__
+        while trace:
+            code = trace.tb_frame.f_code
+            if is_own_file(code.co_filename) and code.co_code[trace.tb_lasti] == opmap["RAISE_VARARGS"]:
+                return  # the code has collected it
+            trace = trace.tb_next
+        self._choices.note(self._main, UNCAUGHT, {error.step: True})
 
-        others = final if retried else final[NAMED_MAX:]
+    def conclude(self, parallel: bool, store: Callable[[Message], object]) -> Message | None:
+        """Returns the ending, if a step has failed. The leader gives the steps that it names the same further tries,
+        so this stores the others that must not run again."""
+        snoozed = [pair for pair in self.failed if pair[1]["snooze"]]
+        failed = [pair for pair in self.failed if not pair[1]["snooze"]]
+        self.failed = []
+        if parallel and self.can_store:
+            for step, outcome in failed:
+                self._count_try(step, outcome)
+
+        final = [pair for pair in failed if pair[1]["final"]]
+        retried = [pair for pair in failed if not pair[1]["final"]]
+        named = retried or final[:NAMED_MAX] or snoozed  # a failure would use none of its tries behind a snooze
         if self.can_store:
-            for step, outcome in others:
-                store(step, outcome["error"])
-        elif retried and final:
+            for step, outcome in final if retried else final[NAMED_MAX:]:
+                store({**step, "error": outcome["error"]})
+        elif final:
             named = final
 
         steps = [{**step, "error": {**outcome["error"], "traceback": ""}} for step, outcome in named]
-        ending: Message = {**named[0][1], "steps": steps}
-        if others and not retried:
-            ending["final"] = True  # storing the others has reset the count of tries
-        return ending
+        return {**named[0][1], "steps": steps} if named else None
+
+    def _count_try(self, step: Message, outcome: Message) -> None:
+        """The leader counts for the whole run, and starts again with each step that another thread stores."""
+        key = key_of("step", step["name"])
+        tries = self._choices.stored.get(TRIES, {}).get(key, 0) + 1
+        outcome["final"] = outcome["final"] or tries >= self._tries
+        if not outcome["final"]:
+            self._choices.note(self._main, TRIES, {key: tries})

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from functools import partial
+from inspect import getattr_static, isdatadescriptor, ismemberdescriptor
 from itertools import islice
 from types import CodeType, FunctionType, ModuleType
 from typing import Any, Callable
@@ -15,7 +16,8 @@ from valstorm._frames import is_own_file
 INPUTS_MAX = 50
 TEXT_MAX = 2000  # characters
 DEPTH_MAX = 10
-PARTS_MAX = 1000  # of each argument in a fingerprint; that takes about a millisecond
+PARTS_MAX = 200  # of each argument in a fingerprint; a loop may give the same long list to each step
+SAMPLE = 8  # the first parts of a longer collection
 
 PRIME = 65521
 FINGERPRINT = 1 << 32  # marks them; 0.5.0 ignores these, and its own are larger
@@ -129,15 +131,22 @@ def _text(value: Any, within: tuple[int, ...], parts: int) -> str:
     if len(within) == DEPTH_MAX or id(value) in within:
         return "<%s>" % kind.__name__
     within += (id(value),)
-    if hasattr(kind, "__dataclass_fields__"):
+    if hasattr(kind, "__dataclass_fields__") and not any(_is_lazy(kind, name) for name in kind.__dataclass_fields__):
         return _text({name: getattr(value, name) for name in value.__dataclass_fields__}, within, parts)
     if not issubclass(kind, (list, tuple, set, frozenset, dict)):
         return "<%s>" % kind.__name__
 
-    show = partial(_text, within=within, parts=parts // (len(value) or 1))
-    rest = ", … %d in all" % len(value) if len(value) > parts else ""
+    shown = len(value) if len(value) <= parts // 2 else min(SAMPLE, parts, len(value))
+    show = partial(_text, within=within, parts=parts // (shown or 1))
+    rest = ", … %d in all" % len(value) if len(value) > shown else ""
     if issubclass(kind, dict):
-        return "{%s%s}" % (", ".join(sorted(show(k) + ": " + show(v) for k, v in islice(value.items(), parts))), rest)
+        return "{%s%s}" % (", ".join(sorted(show(k) + ": " + show(v) for k, v in islice(value.items(), shown))), rest)
     if issubclass(kind, (list, tuple)):
-        return "[%s%s]" % (", ".join(map(show, islice(value, parts))), rest)
+        return "[%s%s]" % (", ".join(map(show, islice(value, shown))), rest)
     return "{%s}" % (rest or ", ".join(sorted(map(show, value))))
+
+
+def _is_lazy(kind: type, field: str) -> bool:
+    """Reading the field of a database row may send a query."""
+    attribute = getattr_static(kind, field, None)
+    return isdatadescriptor(attribute) and not ismemberdescriptor(attribute)

@@ -10,7 +10,8 @@ from typing import Any, Awaitable, Callable, NoReturn
 from valstorm._json import Value, decode, encode
 from valstorm._replay import inputs, starts, timeouts
 from valstorm._replay.attempt import Attempt, Worker, within
-from valstorm._replay.failures import CANCELED, Message, final_failure, mismatch
+from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_failure, mismatch
+from valstorm._replay.jobs import Job
 from valstorm._replay.loops import Loops
 from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
 from valstorm._stop import Canceled, exits_well
@@ -83,7 +84,7 @@ class Steps:
             await self._end_tasks()
             raise
 
-        if self.attempt and self.attempt.failures.were_replayed:
+        if self.attempt and self.attempt.failures.replayed:
             await self._end_tasks()
         return result
 
@@ -173,7 +174,7 @@ class Steps:
             stored = work.stored
             self._check(work, {"its data": wait["calls"]} if "calls" in wait else {})
             if not stored:
-                self._store_choices(work)
+                self._store_before(work)
                 wait.update(name=work.name, fingerprint=work.fields["fingerprint"])
                 self._end(attempt, {"wait": decode(encode(wait, CALLS).decode())})  # as it is now
 
@@ -207,11 +208,13 @@ class Steps:
 
         self.loops.close()
         with self.lock:
-            if not self.worker.stop and (not returned or attempt.failures.were_replayed):
+            if not self.worker.stop and (not returned or attempt.failures.replayed):
                 attempt.jobs.main.is_over = True
                 while any(not work.ended and work.thread != threading.get_ident() for work in attempt.working):
                     self.lock.wait()
 
+            if not returned and attempt.ending is None:
+                attempt.failures.note_exception(self.worker.errors[-1] if self.worker.errors else None)
             self._conclude(attempt)
             self.attempt = None
             self.task = None
@@ -261,6 +264,7 @@ class Steps:
             if main:
                 attempt.main_steps += 1
                 attempt.timed_waits = 0
+                attempt.failures.note_main_step()
             else:
                 attempt.order.parallel = True
             if not (is_known and attempt.stored):
@@ -303,7 +307,7 @@ class Steps:
             attempt.working.add(work)
 
         try:
-            self._store_choices(work)
+            self._store_before(work)
             if self.worker.question(begin=begin).get("stopping") and not attempt.outer():
                 self._end(attempt, dict(HANDED_BACK))
         except BaseException:
@@ -331,20 +335,24 @@ class Steps:
                 raise error
             return False  # an outer step waits for this one, and fails in its place
 
-        if work.ended and attempt.failures.can_store and _is_cancellation(error):
-            self._send(attempt, {**work.fields, "error": CANCELED})
-            return False
+        is_canceled = work.ended and attempt.failures.can_store and _is_cancellation(error)
+        failure = {"error": CANCELED} if is_canceled else self.worker.failure(error, final=done)
+        if attempt.order.parallel and not self.worker.stop or is_canceled:  # the attempt may yet time out
+            self.worker.question(begin={**work.fields, "error": failure["error"]})
 
-        failure = self.worker.failure(error, final=done)
         with self.lock:
-            attempt.failures.add(work.fields, failure)
+            if is_canceled:
+                attempt.failures.canceled.append((work.jobs[0], work.fields))
+                return False
+
+            attempt.failures.failed.append((work.fields, failure))
             attempt.ending = attempt.ending or dict(HANDED_BACK)  # until _conclude
         raise Leave
 
     def _store(self, work: Work, result: bytes) -> None:
         attempt = work.attempt
         with attempt.storing:
-            answer = self._send(attempt, work.fields, result)
+            answer = self._send(work.fields, result)
             if "error" in answer:
                 self._fail(attempt, "StepRefused", answer["error"]["message"])
 
@@ -356,21 +364,30 @@ class Steps:
         if not work.fields["thread"]:
             attempt.now = work.stored["finished"]
 
-    def _store_choices(self, work: Work) -> None:
-        """Stores the choices on which a step may depend, before it begins."""
-        def store(name: str, topics: Message) -> bool:
+    def _store_choices(self, attempt: Attempt, job: Job, topics: tuple[str, ...] = ()) -> None:
+        """Stores the choices on which the next step of a job may depend, or else those of some topics."""
+        def store(name: str, entry: Message) -> bool:
             self.worker.question(begin={"name": name, "thread": True})
-            return "error" not in self._send(work.attempt, {"name": name, "thread": True}, encode(topics))
+            return "error" not in self._send({"name": name, "thread": True}, encode(entry))
 
-        if work.jobs and not work.attempt.choices.store_before(work.jobs[0], store):
-            work.attempt.warn(NO_ROOM)
+        if not attempt.choices.store_before(job, store, topics):
+            attempt.warn(NO_ROOM)
 
-    def _send(self, attempt: Attempt, step: Message, result: bytes | None = None) -> Message:
-        """Has the leader store a step with its result or its error. That starts the timeout and the tries again."""
+    def _store_before(self, work: Work) -> None:
+        """Stores what timing has decided for the code that has come to a new step."""
+        if not work.jobs:
+            return
+
+        with self.lock:
+            for step in work.attempt.failures.take_canceled(work.jobs[0]):
+                self._send(step)
+        self._store_choices(work.attempt, work.jobs[0])
+
+    def _send(self, step: Message, result: bytes | None = None) -> Message:
+        """Has the leader store a step with its result or its error. That starts the timeout again."""
         flush()
         answer = self.worker.question(step=step, raw=result and (b"result", result))
         self.worker.spec["deadline"] = answer.get("deadline")
-        attempt.failures.note_stored_step()
         return answer
 
     def _take_turn(self, work: Work) -> Message:
@@ -396,7 +413,7 @@ class Steps:
         yield from attempt.order.turn(attempt.turns[work.name], pause)
         attempt.latest = work.name
         if "error" in work.stored and work.fields["thread"]:
-            attempt.failures.were_replayed = True
+            attempt.failures.replayed.add(work.name)
 
     async def _end_tasks(self) -> None:
         attempt = self.attempt
@@ -425,7 +442,14 @@ class Steps:
         if attempt.warnings:
             attempt.unmute()
 
-        failure = attempt.failures.conclude(lambda step, error: self._send(attempt, {**step, "error": error}))
+        if self.worker.stop:  # the runtime stores nothing more
+            return
+
+        for step in attempt.failures.take_canceled(None):
+            self._send(step)
+
+        failure = attempt.failures.conclude(attempt.order.parallel, self._send)
+        self._store_choices(attempt, attempt.jobs.main, (TRIES, UNCAUGHT))
         if failure and "error" not in (attempt.ending or {}):
             attempt.ending = failure
 

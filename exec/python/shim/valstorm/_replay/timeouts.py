@@ -34,7 +34,7 @@ class Timeout:
 
         self._asker = attempt.jobs.current()
         self._topic = ""
-        self._stored: dict[str, Any] | None = None
+        self._stored: dict[str, Any] = {}  # its choice
         self._last = ""  # the name of the last step within it
 
     def when(self) -> float | None:
@@ -70,9 +70,9 @@ class Timeout:
         if self._expired:
             cancels = self._task.uncancel() if hasattr(self._task, "uncancel") else 0
             if cancels <= self._cancels and isinstance(error, asyncio.CancelledError):
-                raise asyncio.TimeoutError from error
-        elif error is None or isinstance(error, Exception):
-            self._note({})
+                raise asyncio.TimeoutError(self._last and 'step "%s" has not ended in time' % self._last) from error
+        elif self._last and (error is None or isinstance(error, Exception)):
+            self._note({"expired": 0})  # without steps, a replay needs the real timeout
 
     async def meet(self, step: str, depth: int, is_new: bool) -> None:
         if is_new:  # an earlier attempt may have ended here
@@ -99,13 +99,13 @@ class Timeout:
 
         if self._ended.is_set():
             return
-        if self._stored is None and self._when is not None:
+        if not self._stored and self._when is not None:
             self._timer = self._loop.call_at(self._when, self._expire)
-        elif self._stored and "expired" in self._stored and (now or self._stored["last"] == key_of("step", self._last)):
+        elif self._stored.get("expired") and (now or self._stored["last"] == key_of("step", self._last)):
             self._timer = asyncio.Task(self._expire_in_turn())
 
     async def _expire_as_stored(self) -> None:
-        if self._ended.is_set() or "expired" not in (self._stored or ()):
+        if self._ended.is_set() or not self._stored.get("expired"):
             return
 
         if self._timer is None:
@@ -129,6 +129,6 @@ class Timeout:
         self._note({"expired": self._attempt.expired, "after": key_of("step", self._attempt.latest)})
 
     def _note(self, fields: dict[str, Any]) -> None:
-        if self._stored is None:
+        if not self._stored:
             fields["last"] = key_of("step", self._last)
             self._attempt.choices.note(self._asker, self._topic, fields)

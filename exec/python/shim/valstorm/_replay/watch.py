@@ -88,7 +88,7 @@ class Watch:
                 return
 
         known = len(self.taken)
-        if follow_journal and self._has_stored_steps():
+        if not record or follow_journal and self._has_stored_steps():
             yield from self._follow_journal(until)
         else:
             yield from self._wait(lambda: self._may_end(until))
@@ -148,8 +148,8 @@ class Watch:
         return bool(self._attempt.stored or self._attempt.old_timeouts or stored and any(were_replayed))
 
     def _follow_journal(self, until: str) -> Pauses:
-        """Takes one future after the other, in the order of their last steps. Releases up to 0.5.0 stored no choices,
-        and an attempt that fails may end before it has stored one."""
+        """Takes one future after the other, in the order of their last steps. No choice is stored for a library, by
+        releases up to 0.5.0, or by an attempt that has failed before its next step."""
         attempt = self._attempt
         while not self._is_over(until) or self._collect():
             if self._deadline is not None and self._cutoff == math.inf and self._asker is attempt.jobs.main:
@@ -176,7 +176,7 @@ class Watch:
         number = min([self._cutoff + 1, *(job.last for job in done.values())])
         is_missing = self._attempt.order.misses_step_before(number)
         pending = (job for future, job in self.left.items() if future not in done and not job.new_steps)
-        return number < math.inf and any(job.last < number and (job.last or is_missing) for job in pending)
+        return 0 < number < math.inf and any(job.last < number and (job.last or is_missing) for job in pending)
 
     def _future_of(self, key: str) -> Any:
         """The future in `left` that a key names, or None."""

@@ -42,6 +42,7 @@ class Worker:
         self.spec: Message = {}
         self.steps = Steps(self, loops)
         self.loaded = self.worked = self.calling = False
+        self.errors: list[BaseException] = []
         self.stop: type[BaseException] | None = None
 
     def play(self) -> Played:
@@ -162,7 +163,7 @@ class Worker:
             if "step" in message:
                 return {"step": self._store({**message["step"], "kind": "step"}, message.get("raw"))}
             begin = message["begin"]
-            if begin["thread"]:  # its thread may wait for the step of another one
+            if begin["thread"] or "error" in begin:  # its thread may wait for the step of another one
                 return {}
             point = {"the code": 'comes to step "%s"' % begin["name"]}
             for name, value in begin["inputs"].items():
@@ -171,6 +172,7 @@ class Worker:
             return {"stopping": self._stops(point)}
 
     def failure(self, error: Any, final: bool) -> Message:
+        self.errors = [error]
         ours = (Exception, SystemExit, asyncio.CancelledError, Stopped, Leave)
         if isinstance(error, KeyboardInterrupt) or not isinstance(error, ours) and not self._over():
             self.fatal = error  # such as pytest.fail
