@@ -177,6 +177,7 @@ class Threads(OnANode):
             with ThreadPoolExecutor(2) as pool:
                 jobs = [pool.submit(step, name, over.wait) for name in "ab"]
                 queued = pool.submit(step, "queued", ran.append, 1)
+                time.sleep(0 if first_attempt() else 0.05)  # the stored steps would free the threads meanwhile
                 futures.wait(jobs, timeout=0.05)
                 queued.cancel()
                 over.set()

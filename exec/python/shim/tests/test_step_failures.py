@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
 from tests.test_choices import HOUR, OnANode
-from valstorm import Fail, StepFailed, aio, sleep, step
+from valstorm import Fail, StepFailed, aio, run, sleep, step
 from valstorm.testing import play
 
 
@@ -69,6 +69,17 @@ class Siblings(OnANode):
 
         played = play(execute)
         self.assertEqual(self.began, dict.fromkeys(played.steps.keys() - {"alert"}, 1))
+
+    def test_no_step_begins_before_a_replayed_failure_has_reached_the_code(self):
+        async def later():
+            await asyncio.sleep(HOUR if run.attempt == 1 else 0)
+            await aio.step("later", self.charge, "later")
+
+        async def execute(_):
+            await asyncio.gather(later(), aio.step("a", int), aio.step("bad", self.charge, "bad", ConnectionError()))
+
+        play(execute)
+        self.assertEqual(self.began, {"bad": 1})
 
     def test_a_final_failure_is_not_repeated_for_the_retries_of_another_step(self):
         async def execute(_):

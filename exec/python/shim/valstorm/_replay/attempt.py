@@ -76,7 +76,7 @@ class Attempt:
         self.failures = Failures(spec.get("step_tries", 0), self.choices, self.jobs.main)
         self.questions: dict[Job, choices.Questions] = {}  # of each job, since its last step
         self.journaled = {key_of("step", "")}  # the keys of the stored steps, and of no step
-        self.expired = 0  # timeouts of asyncio in the whole run
+        self._expired = 0  # timeouts in the whole run
 
         # For waits whose choices are not stored:
         self.old_timeouts: dict[str, float] = {}  # by name: the turn before each
@@ -136,10 +136,15 @@ class Attempt:
             for text in self.warnings:
                 self._worker.warn(text)
 
+    def expiry(self) -> Message:
+        """The choice of a timeout that expires now. In a replay, the steps that end later wait for it."""
+        self._expired += 1
+        return {"expired": self._expired, "after": key_of("step", self.latest)}
+
     def stored_timeout(self, topic: str) -> Message:
-        """The choice of a timeout of asyncio. It is void if a rerun has not kept the steps that it names."""
+        """The choice of a timeout. It is void if a rerun has not kept the steps that it names."""
         choice = self.choices.stored.get(topic, {})
-        is_valid = choice.get("last") in self.journaled and choice.get("after", choice["last"]) in self.journaled
+        is_valid = all(choice[field] in self.journaled for field in choice.keys() & {"last", "after"})
         return choice if is_valid else {}
 
     def _read(self, steps: list[Message]) -> None:
@@ -149,7 +154,7 @@ class Attempt:
         for topic, choice in sorted(self.choices.stored.items(), key=lambda pair: pair[1].get("expired", 0)):
             if choice.get("expired") and self.stored_timeout(topic):
                 timeouts.setdefault(choice["after"], []).append(topic)
-                self.expired = choice["expired"]
+                self._expired = choice["expired"]
 
         for step in [{"name": ""}, *steps]:
             name = step["name"]

@@ -90,6 +90,7 @@ class Questions:
         self._choices = choices
         self._asker = asker
         self._topic = key_of("questions", asker.position)
+        self.expiry_topic = key_of("expiry", asker.position)  # of the last question that has timed out
         self.number = 0
 
         self.reported = dict(choices.stored.get(self._topic, {}))  # by the keys of jobs

@@ -124,9 +124,7 @@ class Timeout:
         self._expired = True
         self._ended.set()
         self._task.cancel()
-
-        self._attempt.expired += 1
-        self._note({"expired": self._attempt.expired, "after": key_of("step", self._attempt.latest)})
+        self._note(self._attempt.expiry())
 
     def _note(self, fields: dict[str, Any]) -> None:
         if not self._stored:

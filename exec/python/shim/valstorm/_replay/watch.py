@@ -34,6 +34,7 @@ class Watch:
         self.taken: deque[Any] = deque()
 
         self._asker = attempt.jobs.current()
+        self._has_timeout = bool(timeout)  # a mere look has none
         jobs = [(future, attempt.jobs.of(future)) for future in futures]
         self.left = dict(sorted(jobs, key=lambda pair: pair[1].number))
         self._futures = {job: future for future, job in jobs}
@@ -98,6 +99,9 @@ class Watch:
 
         if questions:
             questions.note([self._attempt.jobs.of(future) for future in islice(self.taken, known, None)])
+        if questions and self._has_timeout and not self._is_over(until):  # only the last one before a step stays
+            expiry = {**self._attempt.expiry(), "number": questions.number}
+            self._attempt.choices.note(self._asker, questions.expiry_topic, expiry)
 
     def _wait(self, may_end: Callable[[], bool]) -> Pauses:
         """Waits for a condition, or until the timeout."""
@@ -129,6 +133,9 @@ class Watch:
             ended = yield from self._attempt.order.until(lambda: self._has_ended(key))
             if not ended:
                 _steps._running().give_up(self._attempt)
+
+        if self._attempt.stored_timeout(questions.expiry_topic).get("number") == questions.number:
+            yield from self._attempt.order.turn(self._attempt.turns["\t" + questions.expiry_topic], self.pause)
 
         found = [future for future in map(self._future_of, keys or ()) if future]
         self._take(set(found))
