@@ -131,6 +131,9 @@ async def start(then):
     task = asyncio.create_task(work())
     await asyncio.sleep(0)
     then()
+async def bad():
+    await asyncio.sleep(0)
+    1 / 0
 async def serve():
     await go.wait()
     await asyncio.create_task(work())
@@ -139,13 +142,43 @@ async def first():
     go, server = asyncio.Event(), asyncio.create_task(serve())
 result = first()`)
 
-	do("async def fail():\n    go.set()\n    await start(lambda: 1 / 0)\nresult = fail()")
-	o, _ := do("result = [ended, task.cancelled(), server.done()]")
-	wantWarm(t, o, "[[1],true,false]")
+	do("async def fail():\n    go.set()\n    tasks = [asyncio.create_task(work()), asyncio.wait_for(work(), 1000), bad()]\n" +
+		"    await asyncio.sleep(0)\n    await asyncio.gather(*tasks)\nresult = fail()")
+	o, _ := do("result = [ended, server.done()]")
+	wantWarm(t, o, "[[1,1],false]")
 
 	do("result = start(lambda: task.cancel())")
 	o, _ = do("result = task.cancelled() or sys.version_info < (3, 11)")
 	wantWarm(t, o, "true")
+}
+
+// The code would not start that task again.
+func TestAKeptWorkerEndsIfALaterRunMayMissACanceledTask(t *testing.T) {
+	t.Parallel()
+	do := keptJobs(t)
+	const code = `async def work(): await asyncio.sleep(1000)
+async def use(): await kept
+async def bad():
+    await asyncio.sleep(0)
+    1 / 0
+async def fail():
+    global kept
+    %s
+result = fail()`
+
+	for _, body := range []string{
+		"kept = asyncio.create_task(work()); await bad()",
+		"asyncio.create_task(work()); await bad()",
+		"asyncio.gather(work(), work()); await bad()",
+		"kept = asyncio.create_task(work()); await asyncio.gather(kept, bad())",
+		"kept = asyncio.create_task(work()); await asyncio.gather(use(), bad())",
+		"kept = asyncio.Future(); await asyncio.gather(use(), bad())",
+	} {
+		do(fmt.Sprintf(code, body))
+		if o, _ := do(""); coldReason(o) != wire.ColdLeftovers {
+			t.Errorf("%s: the next run has the cold start %+v, want leftovers", body, o.ColdStart)
+		}
+	}
 }
 
 func TestThreadsOfTheTopLevelServeEachKeptRunButNotTwoUsersAtOnce(t *testing.T) {

@@ -77,6 +77,8 @@ class Keeping:
         return "" if self.threads.may_stay() and not self._lost else "leftovers"
 
     def end_run(self, sources: Sources, waits: bool) -> str:
+        if not self.loop.is_intact():
+            return "leftovers"
         if self.loop.loops.all:
             self.loop.keep()  # so that a later asyncio.run leaves these tasks alone
         if not self._room.is_left():
