@@ -68,6 +68,7 @@ def execute(current_user, hang=False):
 		"an async execute":   {"return fetch()", "line 3, in fetch"},
 		"asyncio.run":        {"asyncio.run(fetch())", "line 3, in fetch"},
 		"an async step":      {"valstorm.step('a', fetch)", "line 3, in fetch"},
+		"an async generator": {"async def pages(): yield await fetch()\n    async def read(): return [p async for p in pages()]\n    return read()", "line 3, in fetch"},
 		"a step in a thread": {"return valstorm.aio.step('a', query)", "line 5, in query"},
 		"code that catches":  {"try: query()\n    except valstorm.TimedOut: return 1", "line 5, in query"},
 		"cleanup that hangs": {"try: query()\n    finally: time.sleep(1000)", "line 5, in query"},

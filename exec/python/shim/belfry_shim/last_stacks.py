@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import faulthandler
+import gc
 import os
 import signal
 import threading
 from contextlib import suppress
 from traceback import StackSummary
-from types import FrameType
+from types import AsyncGeneratorType, FrameType
 from typing import Any, Iterable, Iterator
 
 from valstorm._frames import current_frames, stack
@@ -59,9 +60,14 @@ def _describe(frame: FrameType | None, loops: list[asyncio.AbstractEventLoop]) -
 
 def _awaits(coroutine: Any) -> Iterator[FrameType]:
     """Yields the frames of a suspended coroutine, the outermost first. A running one is on the stack of its thread."""
-    while getattr(coroutine, "cr_frame", None) and not coroutine.cr_running:
+    if getattr(coroutine, "cr_frame", None) and not coroutine.cr_running:
         yield coroutine.cr_frame
-        coroutine = coroutine.cr_await
+        yield from _awaits(coroutine.cr_await)
+    elif isinstance(coroutine, AsyncGeneratorType) and coroutine.ag_frame:
+        yield coroutine.ag_frame
+        yield from _awaits(coroutine.ag_await)
+    elif type(coroutine).__name__ in ("async_generator_asend", "async_generator_athrow"):
+        yield from _awaits(gc.get_referents(coroutine)[0])  # no attribute names its generator
 
 
 def _format(title: str, frames: Iterable[FrameType]) -> str:
