@@ -106,6 +106,11 @@ func (p *pool) admit(w *worker) wire.ColdReason {
 	for p.connected > p.connectedMax {
 		p.retireIdle(p.oldestConnected(), wire.ColdConnections)
 	}
+
+	refuses := func(idle *worker) bool { return idle.alone && idle.key == w.key }
+	if reason == wire.ColdBusy && slices.ContainsFunc(p.idle, refuses) {
+		return wire.ColdSetup
+	}
 	return reason
 }
 

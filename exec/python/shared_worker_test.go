@@ -115,11 +115,28 @@ func TestRoundingThatAFileRemembersGetsAWorkerOfItsOwn(t *testing.T) {
 
 	for round := range 3 {
 		for _, j := range []*testRun{plain, a, b} {
-			o, _ := run(t, r, j)
+			o, lines := run(t, r, j)
+			if reason := coldReason(o); reason == wire.ColdBusy || reason == wire.ColdFailure {
+				t.Errorf("%s, round %d: got the cold start %q", j.FunctionName, round, reason)
+			}
+			if output := outputText(lines); strings.Contains(output, "changed the decimal context") != (round == 0 && j != plain) {
+				t.Errorf("%s, round %d: got the output %q", j.FunctionName, round, output)
+			}
 			if string(o.Result) != results[j] || round == 2 && o.ColdStart != nil {
 				t.Errorf("%s, round %d: got %s and the cold start %q: %+v", j.FunctionName, round, o.Result, coldReason(o), o.Error)
 			}
 		}
+	}
+}
+
+func TestWarningFiltersKeepNoSharedFunctionsApart(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	code := "import app, warnings\napp.names.add(__name__)\nwarnings.filterwarnings('ignore')\n" + getpid
+	first := pidOf(t, r, sharedJob(t, "a", "ann", code))
+
+	if pidOf(t, r, sharedJob(t, "b", "ann", code)) != first {
+		t.Error("the functions have different workers")
 	}
 }
 

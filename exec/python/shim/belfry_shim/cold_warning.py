@@ -28,12 +28,21 @@ _NAMES = {
 
 
 def text(changes: Iterable[Key], globals_changed: bool) -> str:
+    return because(_list(changes) + (", and also a global" if globals_changed else ""))
+
+
+def alone(changes: Iterable[Key]) -> str:
+    cause = "its top level changed %s, and also a global of an imported file" % _list(changes)
+    remedy = "to share a worker, make that setting when the file is imported"
+    return "this function gets a worker of its own, because %s: %s" % (cause, remedy)
+
+
+def _list(changes: Iterable[Key]) -> str:
     names = sorted({_name(kind, subject) for kind, subject in changes})
     listed = ", ".join(names[:NAMES_MAX])
     if len(names) > NAMES_MAX:
         listed += " and %d more" % (len(names) - NAMES_MAX)
-
-    return because(listed + (", and also a global" if globals_changed else ""))
+    return listed
 
 
 def because(change: str) -> str:

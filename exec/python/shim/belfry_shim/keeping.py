@@ -49,11 +49,11 @@ class Keeping:
     def before_load(self, shared: bool) -> None:
         self.threads.loading = True
 
-    def after_load(self, function: Function, shared: bool) -> bool:
+    def after_load(self, function: Function, shared: bool) -> str:
         self.threads.loading = False
         self.loop.keep()
         self._room.mark()
-        return False
+        return ""
 
     def begin_run(self, function: Function) -> None:
         self.threads.begin_run()

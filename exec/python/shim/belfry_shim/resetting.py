@@ -48,13 +48,13 @@ class Resetting:
         if shared:
             self._setup.begin_shared_load()
 
-    def after_load(self, function: Function, shared: bool) -> bool:
-        """Returns whether the function needs the worker for itself."""
+    def after_load(self, function: Function, shared: bool) -> str:
+        """Returns why the function needs the worker for itself, as a warning, or ""."""
         function.seed = self._process.seed()
         self.loop.keep()
         self.threads.keep()
         self._process.keep(shared)
-        return self._process.alone
+        return cold_warning.alone(self._process.alone) if self._process.alone else ""
 
     def begin_run(self, function: Function) -> None:
         """Call it in the context of the run."""

@@ -47,7 +47,7 @@ class Process:
         self.directories: list[directories.Directory] = []
         self.descriptors = Descriptors()
         self.restorable = False  # set by keep
-        self.alone = False  # set by keep: the shared function has a setting that must reach no other function
+        self.alone: list[Key] = []  # set by keep: settings of a shared function that must reach no other function
 
         self._warn = warn
         self._home = os.getcwd()
@@ -108,8 +108,10 @@ class Process:
         private = list(filter(self._is_private, settings.differences(self._common, found))) if shared else []
 
         # No wrapper sees who sets the rounding, for example. Any file may have done it, and skip it next time.
-        if any(kind != "handler" and subject not in self.calls.by_file for kind, subject in private):
-            self.alone = self.globals.changed(self.globals.files())
+        # That does not matter for warning filters, which change no value.
+        unseen = [key for key in private if key[0] not in ("handler", "warnings") and key[1] not in self.calls.by_file]
+        if unseen and self.globals.changed(self.globals.files()):
+            self.alone = unseen
 
         for key in private:
             self._own[key] = found.get(key)
