@@ -79,7 +79,7 @@ def _cancel(loop: AbstractEventLoop, tasks: list[asyncio.Task[Any]]) -> None:
 def _is_in_failed_gather(task: asyncio.Task[Any]) -> bool:
     """Only the callback of gather tells that. If Python changes it, the price is a cold start."""
     for callback, _ in getattr(task, "_callbacks", None) or ():
-        if getattr(callback, "__qualname__", "") == "gather.<locals>._done_callback":
+        if getattr(callback, "__qualname__", "").endswith("gather.<locals>._done_callback"):  # _gather in Python 3.9
             outer = inspect.getclosurevars(callback).nonlocals.get("outer")
             return outer is not None and bool(outer.done())
     return False
