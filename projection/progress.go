@@ -105,12 +105,20 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	}
 }
 
-// stepEnded also starts the counts of failures and losses again, unless it only stores choices.
+// stepEnded also ties the run to its code, and starts the counts of failures and losses again. Choices do neither.
 func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	l, r := job.progress(), job.run()
-	l.Version, l.Steps, l.Bytes, l.Last = d.Version, d.Number, l.Bytes+d.Size(), d.Finished
+	l.Steps = d.Number
+	l.Bytes += d.Size()
 	l.MaskBytes += d.Masks.StoredSize()
-	l.countChoices(&d.RunStep)
+	if d.Choices {
+		l.countChoices(&d.RunStep)
+		l.LastError = nil
+		return
+	}
+
+	l.Version = d.Version
+	l.Last = d.Finished
 	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal && (l.Wait == nil || l.Wait.Admits(s.User)) }); n >= 0 {
 		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
 	}
@@ -119,10 +127,8 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	if d.Replaces(l.Partial) {
 		l.Partial = nil
 	}
-	if !d.Choices {
-		r.Failures, r.Losses, r.Snoozes, r.Error, r.RetryAt, r.Expires = 0, 0, 0, nil, 0, 0
-		r.PlannedLosses = 0
-	}
+	r.Failures, r.Losses, r.Snoozes, r.Error, r.RetryAt, r.Expires = 0, 0, 0, nil, 0, 0
+	r.PlannedLosses = 0
 	if job.Status == Queued {
 		job.Live.Due = e.Time
 	} else {

@@ -137,6 +137,7 @@ type Facts struct {
 	Number    int             `json:"number"` // of a step
 	Kind      string          `json:"kind"`
 	Signal    string          `json:"signal"`
+	Choices   bool            `json:"choices"`
 	Skipped   bool            `json:"skipped"`
 	Result    json.RawMessage `json:"result"`
 	Masks     []mask          `json:"masks"`

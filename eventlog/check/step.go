@@ -97,7 +97,9 @@ func (s *steps) ended(l *Job, e *Event) {
 		return
 	}
 	c := &l.Claims[n-1]
-	s.pin(l, c, e, d.version())
+	if !d.Choices {
+		s.pin(l, c, e, d.version())
+	}
 	switch {
 	case p.wait != nil && d.Kind != kindStep:
 		s.endWait(l, e)

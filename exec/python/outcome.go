@@ -106,7 +106,7 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 	switch {
 	case answer.Error != nil:
 		o = wire.Outcome{
-			Kind: wire.Failed, Final: answer.Final, RetryAfterMS: min(max(answer.RetryAfterMS, 0), retryAfterMax.Milliseconds()),
+			Kind: wire.Failed, Final: answer.Final, Tries: answer.Tries, RetryAfterMS: min(max(answer.RetryAfterMS, 0), retryAfterMax.Milliseconds()),
 			Error: &wire.Error{
 				Type:      cut(answer.Error.Type, errorTypeBytesMax),
 				Message:   cut(answer.Error.Message, wire.MessageBytesMax),

@@ -54,8 +54,11 @@ async def both(a, b): await asyncio.gather(valstorm.aio.step("a", after, 1, a), 
 		{"after a failure it is no try", `return both(broken, busy)`, "failed KeyError in a"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := newLasting(t, r, code+c.line).want(c.want)
-			if snoozed := strings.Contains(c.want, "Snooze"); (o.Snooze == wire.SnoozeGroup) != snoozed || (o.RetryAfterMS == 5000) != snoozed || len(o.Steps) != 1 {
+			l := newLasting(t, r, code+c.line)
+			l.tries = 2
+
+			o := l.want(c.want)
+			if snoozed := strings.Contains(c.want, "Snooze"); (o.Snooze == wire.SnoozeGroup) != snoozed || o.RetryAfterMS != 5000 || len(o.Steps) != 1 {
 				t.Errorf("got %+v", o)
 			}
 		})

@@ -106,6 +106,9 @@ type Outcome struct {
 	// Final says that a failed attempt must not be retried, whatever `retry` says. Either the code
 	// did its work and only its result cannot be stored, or the code asked for it.
 	Final bool `json:"final,omitzero"`
+	// Tries is how often the Steps have failed, if the worker counts that for concurrent steps. It then decides on the retry and
+	// its backoff, in place of the failures of the run.
+	Tries int `json:"tries,omitzero"`
 	// RetryAfterMS is the delay before the next attempt that the code asked for. With 0, `retry`
 	// decides.
 	RetryAfterMS int64 `json:"retry_after_ms,omitzero"`

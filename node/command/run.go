@@ -84,6 +84,8 @@ type Reported struct {
 	// Final rules out a retry: the code asked for that, or it did its work and only the result
 	// cannot be stored.
 	Final bool
+	// Tries is how often the steps in Trying have failed; 0 leaves the count to the run.
+	Tries int
 	// RetryAfterMS is how long the code wants to wait for the next attempt; 0 leaves that to the
 	// function's retry.
 	RetryAfterMS int64
@@ -284,7 +286,12 @@ func (c FinishAttempt) failure(job *projection.Job, state *projection.State, noR
 	head, ended := attemptOf(job), c.ended(job)
 	failed = bounded(failed)
 	retry := retryOf(job, state)
-	if failures := job.Live.Run.Failures + 1; !noRetry && failures < retry.MaxAttempts {
+
+	failures := job.Live.Run.Failures + 1
+	if c.Tries > 0 && failures <= job.Progress().Choices { // each such failure stores its count, so the run has an end
+		failures = c.Tries
+	}
+	if !noRetry && failures < retry.MaxAttempts {
 		return &eventlog.RetryScheduled{RunAttempt: head, Ended: ended, Error: failed, RetryAt: c.nextTry(retry, failures)}
 	}
 	return &eventlog.Failed{RunAttempt: head, Ended: ended, Error: failed}

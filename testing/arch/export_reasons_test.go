@@ -6,6 +6,9 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 // A key looks like "exec.New" or "exec.Config.Slots". Each release begins with an empty list.
 func exportReasons() map[string]string {
 	return map[string]string{
+		"eventlog/check.Facts.Choices":           "the log verifier decodes it from JSON",
+		"exec/wire.Outcome.Tries":                "executors send it to the leader as JSON",
+		"node/command.Reported.Tries":            "the scheduler passes it on from the report",
 		"exec/wire.Heartbeat.Choices":            "executors send it to the leader as JSON",
 		"exec/wire.RunSpec.StepTries":            "the leader sends it to executors as JSON",
 		"exec/wire.Step.HasChoices":              "the scheduler and the rehearsal tell choices from steps",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // inTasks returns the body of a function that runs an async main, which may use aio and Fail.
@@ -164,6 +165,32 @@ with ThreadPoolExecutor(3) as pool:
 	}
 }
 
+func TestAConcurrentStepHasItsOwnTriesAndGetsNewCode(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startNode(t)
+
+	// The step a fails in the first two attempts, and b in the third.
+	const body = `
+async def charge(name):
+    assert note(name) == "fixed"
+async def main():
+    name = "a" if valstorm.run.attempt < 3 else "b"
+    if valstorm.run.attempt == 3:
+        note("deploy")
+        await_flag("deployed")
+    await asyncio.gather(aio.step(name, charge, %s))`
+	n.function("bill", inTasks(fmt.Sprintf(body, "name")), fields{"retry": fields{"max_attempts": 3, "backoff": "10ms"}})
+	id := n.item("bill", nil)
+
+	wait.Until(t, "the third attempt", func() bool { return slices.Contains(n.notes(), "deploy") })
+	n.do("function.update", fields{"id": "bill", "code": n.code(inTasks(fmt.Sprintf(body, `"fixed"`)))})
+	n.setFlag("deployed")
+
+	n.wantResult(id, "null")
+	n.wantNotes("a", "a", "deploy", "b", "fixed")
+}
+
 func TestARerunRepeatsAFailureAmongFuturesUnlessTheCodeHasCaughtIt(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
@@ -180,6 +207,8 @@ for k, future in enumerate(charges):
         valstorm.step(f"save {k}", str, future.result())
     except valstorm.StepFailed if n else () as error:
         errors.append(error)
+        if n == "wrapped":
+            raise RuntimeError from error
         if n == "reraised":
             valstorm.step("refund", note, n)
             raise
@@ -187,7 +216,7 @@ if errors:
     valstorm.step("refund", note, n)
     raise errors[0]`)
 
-	want := map[string]api.Status{"": api.Completed, "reraised": api.Failed, "collected": api.Failed}
+	want := map[string]api.Status{"": api.Completed, "wrapped": api.Completed, "reraised": api.Failed, "collected": api.Failed}
 	failed := map[string]api.Run{}
 	for how := range want {
 		failed[how] = n.awaitEnd(n.item("bill", how))

@@ -19,6 +19,13 @@ func exceptions() map[string][]exception {
 			new:         `[]string{}`,
 			wrongResult: "A guess about races failed these runs, and harmless ones that had run on 0.4.0. They now get a warning.",
 		}},
+		"libraries": {{
+			test:        "TestTheSDKWorksWithNumpyPydanticAndDjango",
+			file:        "exec/python/shim/tests/with_libraries.py",
+			old:         "numpy.array([numpy.nan]), ",
+			new:         "",
+			wrongResult: "A result with NaN failed a run whose work was done. It now completes with null and a warning.",
+		}},
 		"guides": {{
 			test:        "TestTheManualOfTheWheel/mypy_finds_the_mistakes_and_no_others",
 			file:        "testing/cluster/testdata/typed_client.py",

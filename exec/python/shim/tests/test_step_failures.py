@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
 from tests.test_choices import HOUR, OnANode
-from valstorm import Fail, StepFailed, aio, run, sleep, step
+from valstorm import Fail, Snooze, StepFailed, aio, run, sleep, step
 from valstorm.testing import play
 
 
@@ -89,6 +89,15 @@ class Siblings(OnANode):
 
         play(execute, max_attempts=3)
         self.assertEqual(self.began, {"down": 3, "declined": 1})
+
+    def test_a_snooze_lasts_although_another_step_has_failed(self):
+        async def execute(_):
+            errors = {"other": other, "busy": Snooze(after="1h")} if run.attempt == 1 else {}
+            await asyncio.gather(*(aio.step(name, self.charge, name, error) for name, error in errors.items()))
+
+        for other in (ConnectionError(), Fail("declined"), Snooze(after="1s")):
+            with self.subTest(other):
+                self.assertEqual(play(execute, max_attempts=2).elapsed.total_seconds(), HOUR)
 
     def test_an_ending_names_few_steps_and_the_others_are_stored(self):
         async def execute(_):

@@ -14,6 +14,7 @@ from valstorm._replay.order import Order
 # 0.5.0 stored a timeout as a step. Its name has the number of the next main step, and counts the futures that waits
 # with a timeout have asked for since the last one.
 OLD_TIMEOUT = "timeout of futures "
+OLD_TIMEOUTS_MAX = 20  # they count as steps
 WARNINGS_MAX = 3  # of one attempt; each step of a loop may have the same cause
 
 within: ContextVar[Any] = ContextVar("within", default=None)  # the Work of the step within which code runs
@@ -60,7 +61,6 @@ class Attempt:
         self.canceled: set[str] = set()  # the names of stored steps that the code has canceled
         self.names: dict[str, int] = {}  # see next_name
         self.now: str = spec["scheduled_for"]
-        self._muted = bool(journal)
         self.warnings: list[str] = []  # they wait while it is muted
 
         self.working: set[Any] = set()
@@ -83,8 +83,11 @@ class Attempt:
         self.main_steps = 0  # that the code has come to
         self.timed_waits = 0  # since the last of these
 
-        self._read([step for step in journal if not step["name"].startswith(choices.PREFIX)])
+        steps = [step for step in journal if not step["name"].startswith(choices.PREFIX)]
+        self._muted = bool(steps)
+        self._read(steps)
         self.count = len(self.stored) + len(self.canceled)  # with the steps of this attempt
+        self._old_timeouts_left = OLD_TIMEOUTS_MAX - len(self.old_timeouts)
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
@@ -135,6 +138,12 @@ class Attempt:
             self._muted = False
             for text in self.warnings:
                 self._worker.warn(text)
+
+    def needs_old_timeout(self) -> bool:
+        """While a node of 0.5.0 remains, the next attempt may run there."""
+        self._old_timeouts_left -= 1
+        is_new = self.order.parallel and not self.next_stored() and self.ending is None
+        return not self.failures.can_store and is_new and self._old_timeouts_left >= 0
 
     def expiry(self) -> Message:
         """The choice of a timeout that expires now. In a replay, the steps that end later wait for it."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from opcode import opmap
-from typing import Any, Callable
+from typing import Any, Callable, Iterator
 
 from valstorm._frames import is_own_file
 from valstorm._replay.choices import Choices
@@ -51,26 +51,15 @@ class Failures:
         return [{**step, "error": CANCELED} for _, step in taken]
 
     def note_main_step(self) -> None:
-        error = sys.exc_info()[1]
-        while error:
-            if isinstance(error, StepFailed):
-                self._caught.add(error.step)
-            error = error.__context__
+        self._caught.update(failure.step for failure in _step_failures(sys.exc_info()[1]))
 
     def note_exception(self, error: BaseException | None) -> None:
         """Call it if execute has raised. It tells a rerun that a failure was never caught, even if the main thread has
         stored steps for other futures after it."""
         self.canceled = []
-        if not (self.can_store and isinstance(error, StepFailed) and error.step in self.replayed - self._caught):
-            return
-
-        trace = error.__traceback__
-        while trace:
-            code = trace.tb_frame.f_code
-            if is_own_file(code.co_filename) and code.co_code[trace.tb_lasti] == opmap["RAISE_VARARGS"]:
-                return  # the code has collected it
-            trace = trace.tb_next
-        self._choices.note(self._main, UNCAUGHT, {error.step: True})
+        for failure in _step_failures(error):
+            if self.can_store and failure.step in self.replayed - self._caught and not _is_raised_again(failure):
+                self._choices.note(self._main, UNCAUGHT, {failure.step: True})
 
     def conclude(self, parallel: bool, store: Callable[[Message], object]) -> Message | None:
         """Returns the ending, if a step has failed. The leader gives the steps that it names the same further tries,
@@ -84,15 +73,20 @@ class Failures:
 
         final = [pair for pair in failed if pair[1]["final"]]
         retried = [pair for pair in failed if not pair[1]["final"]]
-        named = retried or final[:NAMED_MAX] or snoozed  # a failure would use none of its tries behind a snooze
+        named = retried or snoozed or final[:NAMED_MAX]  # a failure would use none of its tries behind a snooze
         if self.can_store:
-            for step, outcome in final if retried else final[NAMED_MAX:]:
+            for step, outcome in final if retried or snoozed else final[NAMED_MAX:]:
                 store({**step, "error": outcome["error"]})
         elif final:
             named = final
+        if not named:
+            return None
 
         steps = [{**step, "error": {**outcome["error"], "traceback": ""}} for step, outcome in named]
-        return {**named[0][1], "steps": steps} if named else None
+        _, first = max(named, key=lambda pair: pair[1]["retry_after_ms"]) if named is snoozed else named[0]
+        delay = max(outcome["retry_after_ms"] for _, outcome in named + snoozed)
+        tries = max(outcome.get("tries", 0) for _, outcome in named)
+        return {**first, "steps": steps, "retry_after_ms": delay, "tries": tries}
 
     def _count_try(self, step: Message, outcome: Message) -> None:
         """The leader counts for the whole run, and starts again with each step that another thread stores."""
@@ -100,4 +94,24 @@ class Failures:
         tries = self._choices.stored.get(TRIES, {}).get(key, 0) + 1
         outcome["final"] = outcome["final"] or tries >= self._tries
         if not outcome["final"]:
+            outcome["tries"] = tries
             self._choices.note(self._main, TRIES, {key: tries})
+
+
+def _step_failures(error: BaseException | None) -> Iterator[StepFailed]:
+    """An exception, and those that the code was handling when it raised that."""
+    while error:
+        if isinstance(error, StepFailed):
+            yield error
+        error = error.__context__
+
+
+def _is_raised_again(error: BaseException) -> bool:
+    """Whether the code has kept an exception in a variable, and raised it later."""
+    trace = error.__traceback__
+    while trace:
+        code = trace.tb_frame.f_code
+        if is_own_file(code.co_filename) and code.co_code[trace.tb_lasti] == opmap["RAISE_VARARGS"]:
+            return True
+        trace = trace.tb_next
+    return False

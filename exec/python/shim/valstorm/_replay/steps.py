@@ -364,14 +364,17 @@ class Steps:
         if not work.fields["thread"]:
             attempt.now = work.stored["finished"]
 
-    def _store_choices(self, attempt: Attempt, job: Job, topics: tuple[str, ...] = ()) -> None:
+    def _store_choices(self, attempt: Attempt, job: Job, topics: tuple[str, ...] = ()) -> bool:
         """Stores the choices on which the next step of a job may depend, or else those of some topics."""
-        def store(name: str, entry: Message) -> bool:
-            self.worker.question(begin={"name": name, "thread": True})
-            return "error" not in self._send({"name": name, "thread": True}, encode(entry))
-
-        if not attempt.choices.store_before(job, store, topics):
+        has_room = attempt.choices.store_before(job, self.store_entry, topics)
+        if not has_room:
             attempt.warn(NO_ROOM)
+        return has_room
+
+    def store_entry(self, name: str, entry: Any) -> bool:
+        """Adds something to the journal that is no step of the code. Returns False if the leader refuses it."""
+        self.worker.question(begin={"name": name, "thread": True})
+        return "error" not in self._send({"name": name, "thread": True}, encode(entry))
 
     def _store_before(self, work: Work) -> None:
         """Stores what timing has decided for the code that has come to a new step."""
@@ -449,7 +452,8 @@ class Steps:
             self._send(step)
 
         failure = attempt.failures.conclude(attempt.order.parallel, self._send)
-        self._store_choices(attempt, attempt.jobs.main, (TRIES, UNCAUGHT))
+        if not self._store_choices(attempt, attempt.jobs.main, (TRIES, UNCAUGHT)) and failure:
+            failure["tries"] = 0  # so the leader counts them
         if failure and "error" not in (attempt.ending or {}):
             attempt.ending = failure
 

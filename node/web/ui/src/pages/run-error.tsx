@@ -6,8 +6,8 @@ import { ErrorTypeLink } from "../manual"
 const ownTypes = [
   "AutomationDeleted", "CallsFailed", "CPULimitExceeded", "ExecuteMissing", "ExecutorLost", "FunctionDeleted", "Internal", "InvalidStep",
   "MemoryLimitExceeded", "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RuleFailed",
-  "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepFailed",
-  "StepRefused", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing", "WorkerCrashed", "WorkerStartFailed",
+  "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepCanceled",
+  "StepFailed", "StepRefused", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing", "WorkerCrashed", "WorkerStartFailed",
 ]
 
 /** Libraries such as requests have a class Timeout, too. Only then does the traceback contain the error's own line. */

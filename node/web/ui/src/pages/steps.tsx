@@ -29,7 +29,7 @@ export function Steps({ run }: { run: Run }) {
   if (hides(run, "steps")) return <p>Its steps are <Hidden />.</p>
   const lost = run.finished_date && run.history_since && run.has_steps && <p class="bad later">Retention has pruned its earliest steps, which {run.status === "Canceled" ? "may be" : "are"} missing here.</p>
   if (!steps.length) return lost || null
-  const words = query.toLowerCase().split(/\s+/), axis = axisOf(run), failed = steps.filter(step => step.error).length
+  const words = query.toLowerCase().split(/\s+/), axis = axisOf(run), failed = steps.filter(step => step.status === "Failed").length
   const found = steps.map((step, n) => ({ step, number: n + 1 })).filter(({ step }) => words.every(word => `${step.name} ${step.status}`.toLowerCase().includes(word)))
   const shown = found.map(({ step }, n) => n < first || n >= found.length - lastShown || !!step.error)
   const rows = found.map(({ step, number }, n) => {
@@ -83,7 +83,7 @@ function axisOf({ steps = [] }: Run): Axis {
 function Bar({ step, axis: { from, length } }: { step: RunStep; axis: Axis }) {
   const [began, ended] = timesOf(step), share = (ms: number) => `${100 * ms / length}%`
   if (!began || !ended) return null
-  const colour = step.error ? "bad" : step.status === "Completed" ? "ok" : step.status === "Waiting" ? "busy" : "mute"
+  const colour = step.status === "Failed" ? "bad" : step.status === "Completed" ? "ok" : step.status === "Waiting" ? "busy" : "mute"
   return <div><i class={colour + (step.kind === "sleep" || step.kind === "wait_for" ? " idle" : "")} style={{ left: share(began - from), width: share(ended - began) }} /></div>
 }
 
@@ -109,6 +109,7 @@ function Row({ run, step, number, axis, called }: { run: Run; step: RunStep; num
 
 /** How a step has ended, in one line. */
 function Says({ step }: { step: RunStep }) {
+  if (step.error && step.status === "Canceled") return <span class="soft">{step.error.message}</span>
   if (step.error) return <span class="bad">{step.error.type}: {step.error.message}</span>
   if (step.condition) return <span class="soft condition">{step.condition}</span>
   if (step.signal) return <span class="soft outcome">got “{step.signal}” from {signalOf(step)?.user}{step.in_place_of && `, in place of ${step.in_place_of.join(" or ")}`}</span>
