@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-XENXOTOK.js";import"./chunk-7TSYWBO3.js";import"./chunk-L6XAPHKD.js";import"./chunk-IYXYZD4R.js";import"./chunk-5N3ZOLVC.js";import"./chunk-HSGQMAIB.js";import"./chunk-GIMRJWZY.js";import"./chunk-SFRBRGXI.js";import"./chunk-KCYB3WH6.js";export{r as Items,m as Says};

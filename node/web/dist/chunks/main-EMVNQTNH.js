@@ -1,1 +1,0 @@
-import"./chunk-KCYB3WH6.js";

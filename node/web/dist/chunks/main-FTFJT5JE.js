@@ -1,0 +1,1 @@
+import"./chunk-MARRB5DK.js";

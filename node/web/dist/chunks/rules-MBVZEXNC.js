@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-FESYSQ4K.js";import"./chunk-WIJ6TLAE.js";import"./chunk-B2LXJEQ4.js";import"./chunk-YRCIWVC3.js";import"./chunk-HSGQMAIB.js";import"./chunk-GIMRJWZY.js";import"./chunk-SFRBRGXI.js";import"./chunk-KCYB3WH6.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-NEFTWFMB.js";import"./chunk-L6XAPHKD.js";import"./chunk-IYXYZD4R.js";import"./chunk-GIMRJWZY.js";import"./chunk-SFRBRGXI.js";import"./chunk-KCYB3WH6.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-NCFIKLCU.js";import"./chunk-IYXYZD4R.js";import"./chunk-W3PKZESD.js";import"./chunk-DABZAKKC.js";import"./chunk-FEVVOUSL.js";import"./chunk-HSGQMAIB.js";import"./chunk-32YLWX7A.js";import"./chunk-GIMRJWZY.js";import"./chunk-SFRBRGXI.js";import"./chunk-KCYB3WH6.js";export{r as Schedules,m as Words};
