@@ -73,8 +73,8 @@ func (l line) code() (string, error) {
 			env = append(env, strconv.Quote(p.variable))
 		}
 	}
-	if len(env) > api.EnvMax {
-		return "", fmt.Errorf("the command would get %d likely passwords, more than %d: move some into a script", len(env), api.EnvMax)
+	if len(env) > api.EnvEntriesMax {
+		return "", fmt.Errorf("the command would get %d likely passwords, more than %d: move some into a script", len(env), api.EnvEntriesMax)
 	}
 	b.WriteString("# /// script\n# [tool.belfry]\n")
 	if l.description != "" {

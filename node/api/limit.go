@@ -229,8 +229,10 @@ const (
 	OutputLimitMin = eventlog.Size(1 << 10)
 	// OutputLimitMax is what an executor keeps of any attempt's output.
 	OutputLimitMax = eventlog.Size(1 << 20)
-	// EnvMax bounds the entries in the env of a function. A pattern is one entry, however many variables it matches.
-	EnvMax = 1000
+	// EnvEntriesMax bounds the entries in the env of a function. A pattern is one entry, however many variables it matches.
+	EnvEntriesMax = 1000
+	// EnvMax is how many names every release accepts there.
+	EnvMax = 64
 	// EnvNameMax bounds their names, so that all of them fit an event with the code.
 	EnvNameMax = 128
 )

@@ -16,8 +16,8 @@ var envEntry = regexp.MustCompile(`^(?:[A-Za-z_][A-Za-z0-9_]*[*?]?|\*)$`)
 // checkEnv refuses invalid entries, names that the runtime sets itself, and names that change how Python or the dynamic
 // loader starts.
 func checkEnv(entries []string) error {
-	if len(entries) > api.EnvMax {
-		return api.Errorf(api.Invalid, "env", "env has %d entries, more than %d: use a pattern such as SHOP_*", len(entries), api.EnvMax)
+	if len(entries) > api.EnvEntriesMax {
+		return api.Errorf(api.Invalid, "env", "env has %d entries, more than %d: use a pattern such as SHOP_*", len(entries), api.EnvEntriesMax)
 	}
 
 	seen := map[string]bool{}

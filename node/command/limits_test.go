@@ -64,12 +64,12 @@ func TestBoundsOfFunctionLimits(t *testing.T) {
 			[]api.FunctionInput{{OutputLimit: new("1023B")}, {OutputLimit: new("1048577B")}, {OutputLimit: new("lots")}},
 		},
 		"env": {
-			[]api.FunctionInput{{Env: list()}, {Env: list("A", "a", "_", "API_KEY2", "PATHS", "MYPYTHON")}, {Env: names(api.EnvMax)}, {Env: list("*", "A", "A*", "B?", "PATH*", "BELFRY_URL?")}, {Env: list(strings.Repeat("N", 128))}},
+			[]api.FunctionInput{{Env: list()}, {Env: list("A", "a", "_", "API_KEY2", "PATHS", "MYPYTHON")}, {Env: names(api.EnvEntriesMax)}, {Env: list("*", "A", "A*", "B?", "PATH*", "BELFRY_URL?")}, {Env: list(strings.Repeat("N", 128))}},
 			[]api.FunctionInput{
 				{Env: list("")}, {Env: list("1A")}, {Env: list("A=b")}, {Env: list("A B")}, {Env: list("É")}, {Env: list("A\n")}, {Env: list("A", "B", "A")},
 				{Env: list("?")}, {Env: list("*_URL")}, {Env: list("A*?")}, {Env: list("A", "A?")}, {Env: list("A*", "A*")},
 				{Env: list("PATH?")}, {Env: list("LD_*")}, {Env: list("BELFRY_*")},
-				{Env: names(api.EnvMax + 1)}, {Env: list(strings.Repeat("N", 129))},
+				{Env: names(api.EnvEntriesMax + 1)}, {Env: list(strings.Repeat("N", 129))},
 				{Env: list("PATH")}, {Env: list("HOME")}, {Env: list("TMPDIR")}, {Env: list("LANG")}, {Env: list("TZ")},
 				{Env: list("PYTHONPATH")}, {Env: list("PYTHON")}, {Env: list("LD_PRELOAD")},
 			},

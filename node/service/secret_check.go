@@ -67,8 +67,8 @@ func validateSecretCheck(in api.SecretCheck) error {
 	switch {
 	case in.ID != "" && in.Names != nil:
 		return api.Errorf(api.Invalid, "names", "id and names exclude each other: give one of them")
-	case len(in.Names) > api.EnvMax:
-		return api.Errorf(api.Invalid, "names", "names has more than %d entries: check fewer at once", api.EnvMax)
+	case len(in.Names) > api.EnvEntriesMax:
+		return api.Errorf(api.Invalid, "names", "names has more than %d entries: check fewer at once", api.EnvEntriesMax)
 	}
 
 	for n, entry := range in.Names {
