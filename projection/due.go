@@ -24,6 +24,7 @@ type Due struct {
 	// StartsCalls says that the job is due for its calls to be created, and not for an attempt.
 	StartsCalls bool
 	NeedsSteps  bool // its own, or kept ones
+	HasChoices  bool // see Progress.Choices
 	OfTrigger   bool
 	Draft       bool // see LiveJob.Draft
 	// Stale says that the job has had an event since. If it is still queued, the index has a new entry for it.
@@ -47,7 +48,7 @@ func dueOf(job *Job) *Due {
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), rule: job.holdingRule(), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
-		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil,
+		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0,
 	}
 }
 
@@ -73,7 +74,7 @@ func (d *Due) rank() uint64       { return d.arrival }
 func (d *Due) key() string { return timeKey(prefixDue, d.At, numberKey(d.arrival)) + d.ID }
 
 func (d *Due) row() indexRow {
-	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft)}, eventlog.Time(0)
+	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft, d.HasChoices)}, eventlog.Time(0)
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
@@ -97,6 +98,7 @@ func parseDue(key, value []byte) *Due {
 	d.Request = uint32(number())
 	d.mayQueue = bit(flags, 4)
 	d.Draft = bit(flags, 5)
+	d.HasChoices = bit(flags, 6)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.hold = uint32(number())
 	d.Target, d.rule, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts

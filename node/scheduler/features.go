@@ -16,19 +16,15 @@ func needsOf(state *projection.State, due *projection.Due) features {
 	}
 
 	files, lock := f.Files, f.Lock
-	hasChoices := false
-	if due.NeedsSteps {
-		if job := state.Job(due.ID); job != nil {
-			hasChoices = job.Progress().Choices > 0
-			if f.HadFiles && job.HasSteps() { // it goes on with its own version
-				pinned := state.Version(f.ID, job.Pinned())
-				files, lock = pinned.Files, pinned.Lock
-			}
+	if due.NeedsSteps && f.HadFiles {
+		if job := state.Job(due.ID); job != nil && job.HasSteps() { // it goes on with its own version
+			pinned := state.Version(f.ID, job.Pinned())
+			files, lock = pinned.Files, pinned.Lock
 		}
 	}
 	return features{
 		steps: f.UsesSteps || due.NeedsSteps, approvers: f.NamesApprovers, files: len(files) > 0 || lock != "",
-		secrets: usesSecrets(state, f), variables: usesVariables(state, f), choices: hasChoices,
+		secrets: usesSecrets(state, f), variables: usesVariables(state, f), choices: due.HasChoices,
 	}
 }
 

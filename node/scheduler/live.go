@@ -29,7 +29,10 @@ func (l Live) Serves(pool string) bool {
 
 // TooOld says that all live executors of a pool are of an earlier release than a job needs.
 func (l Live) TooOld(pool string, job *projection.Job, state *projection.State) bool {
-	needs := needsOf(state, &projection.Due{ID: job.ID, Target: job.Target, Draft: job.Live.Draft != nil, NeedsSteps: job.HasSteps() || job.Progress().Steps > 0})
+	needs := needsOf(state, &projection.Due{
+		ID: job.ID, Target: job.Target, Draft: job.Live.Draft != nil,
+		NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, HasChoices: job.Progress().Choices > 0,
+	})
 	for _, e := range l.dispatcher.executors.byName {
 		if e.pool == pool && !e.draining && time.Since(e.seen) < l.dispatcher.cfg.lostAfter() && e.knows.cover(needs) {
 			return false

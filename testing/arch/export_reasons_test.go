@@ -6,6 +6,7 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 // A key looks like "exec.New" or "exec.Config.Slots". Each release begins with an empty list.
 func exportReasons() map[string]string {
 	return map[string]string{
+		"projection.Due.HasChoices":              "the scheduler chooses an executor without reading the job",
 		"eventlog/check.Facts.Choices":           "the log verifier decodes it from JSON",
 		"exec/wire.Outcome.Tries":                "executors send it to the leader as JSON",
 		"node/command.Reported.Tries":            "the scheduler passes it on from the report",
