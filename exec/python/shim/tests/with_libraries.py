@@ -32,13 +32,8 @@ class LibraryForms(unittest.TestCase):
     def test_numpy_numbers_and_keys_that_json_lacks_are_converted_in_a_result(self) -> None:
         self.assertEqual(encode({numpy.int64(1): numpy.array([numpy.nan])}), b'{"1":[null]}')
 
-    def test_missing_values_become_null_in_a_result(self) -> None:
-        days = numpy.array([["2030-01-02", "NaT"]], "datetime64[D]")
-        missing = [pandas.NA, pandas.NaT, numpy.timedelta64("NaT", "s"), days]
-        self.assertEqual(encode(missing), b'[null,null,null,[["2030-01-02",null]]]')
-
-    def test_data_keeps_the_form_of_nat_and_refuses_na(self) -> None:
-        self.assertEqual(encode([pandas.NaT, numpy.datetime64("NaT", "s")], DATA), b'["NaT","NaT"]')
+    def test_na_becomes_null_only_in_a_result(self) -> None:
+        self.assertEqual(encode([pandas.NA, pandas.NaT]), b'[null,"NaT"]')
         self.assertRaises(TypeError, encode, [pandas.NA], DATA)
 
     def test_keys_of_pandas_become_strings(self) -> None:

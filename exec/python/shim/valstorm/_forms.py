@@ -8,8 +8,6 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable
 
-_TIMES = ("datetime64", "timedelta64", "ndarray")  # the classes of numpy that can have times
-
 
 def json_form(value: Any) -> Any:
     """Returns the form of a value that is not JSON, or the value itself if it has none. The parts of a form may need
@@ -26,25 +24,9 @@ def json_form(value: Any) -> Any:
     return value
 
 
-def result_form(value: Any) -> Any:
-    """Like json_form, but NaT does not become a string."""
-    if is_missing(value):
-        return value
-    if _has_times(value) and (value != value).any():
-        return list(value)
-    return json_form(value)
-
-
 def is_missing(value: Any) -> bool:
-    """Whether the value is NA or NaT, of pandas or numpy."""
-    kind = type(value)
-    if kind.__name__ in ("NAType", "NaTType"):
-        return str(kind.__module__).startswith("pandas")
-    return _has_times(value) and value.ndim == 0 and bool(value != value)
-
-
-def _has_times(value: Any) -> bool:
-    return type(value).__module__ == "numpy" and type(value).__name__ in _TIMES and value.dtype.kind in "Mm"
+    """Whether the value is pandas.NA, which has no form."""
+    return type(value).__name__ == "NAType" and str(type(value).__module__).startswith("pandas")
 
 
 def _duration(value: Any) -> str:

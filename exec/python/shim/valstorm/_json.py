@@ -7,7 +7,7 @@ import sys
 import types
 from math import isfinite
 
-from valstorm._forms import is_missing, json_form, result_form
+from valstorm._forms import is_missing, json_form
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -61,7 +61,7 @@ class Value:
         self.not_json = not_json
         self.too_large = too_large
         self.less = less
-        # If it is set, NaN, infinity, NA, NaT and keys that are not strings are converted, and it gets a warning.
+        # If it is set, NaN, infinity, NA and keys that are not strings are converted, and it gets a warning.
         self.warn: Callable[[str], None] | None = None
 
 
@@ -74,20 +74,19 @@ DATA = Value("data", 256 << 10, TypeError, ValueError, "store it elsewhere and p
 def encode(value: object, of: Value = RESULT) -> bytes:
     """Returns a value as JSON, in bytes. Parts such as a UUID get the forms of valstorm._forms.
 
-    NaN, infinity, NA, NaT and keys that are not strings are converted in a result, whose work is done.
-    Other values reject them, but write "NaT". Unlike json.dumps, it always rejects text that is not
+    NaN, infinity, NA and keys that are not strings are converted in a result, whose work is done.
+    Other values reject them. Unlike json.dumps, it always rejects text that is not
     Unicode, and keys that would become the same.
     """
-    form_of = result_form if of.warn else json_form
     changed = None
     try:
         try:
-            value = _plain(value, form_of)
+            value = _plain(value)
         except _Convertible as flaw:
             if of.warn is None:
                 raise
             changed = flaw.text(of)
-            value = _plain(_converted(_with_forms(value, 0, form_of)), form_of)
+            value = _plain(_converted(_with_forms(value, 0)))
         data = compact(value).encode()
     except _Flaw as flaw:
         raise of.not_json("%s; %s" % (flaw.text(of), _ALLOWED)) from None
@@ -106,12 +105,12 @@ def encode(value: object, of: Value = RESULT) -> bytes:
     return data
 
 
-def _plain(value: object, form_of: Callable[[Any], Any]) -> object:
+def _plain(value: object) -> object:
     """Returns a value that has only the types of JSON."""
     try:
         _check(value, 0)
     except _OtherType:  # only then, so that plain values are not copied
-        value = _with_forms(value, 0, form_of)
+        value = _with_forms(value, 0)
         _check(value, 0)
     return value
 
@@ -134,10 +133,6 @@ class _Convertible(_Flaw):
     """A number that JSON lacks, or a key that is not a string."""
 
 
-class _Missing(_OtherType, _Convertible):
-    """NA or NaT. Outside of a result, NaT has a form."""
-
-
 def _converted(value: object) -> object:
     """Returns a copy with None for NaN, infinity and missing values, and with strings as keys."""
     if isinstance(value, float) and not isfinite(value) or is_missing(value):
@@ -158,25 +153,25 @@ def _converted(value: object) -> object:
 
 def _key_text(key: object) -> str:
     """Writes numbers, booleans and None as json.dumps does, and a key without a plain form as str does."""
-    form = _with_forms(key, 0, json_form)
+    form = _with_forms(key, 0)
     if isinstance(form, str):
         return form
     return json.dumps(form) if form is None or isinstance(form, (int, float)) else str(key)
 
 
-def _with_forms(value: object, depth: int, form_of: Callable[[Any], Any]) -> object:
+def _with_forms(value: object, depth: int) -> object:
     """Returns a copy in which each part that has a JSON form is replaced by it."""
     if value is None or isinstance(value, (str, int, float)):
         return value
     if depth > DEPTH_MAX:
         raise RecursionError
     if isinstance(value, dict):
-        return {key: _with_forms(item, depth + 1, form_of) for key, item in value.items()}
+        return {key: _with_forms(item, depth + 1) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_with_forms(item, depth + 1, form_of) for item in value]
+        return [_with_forms(item, depth + 1) for item in value]
 
-    form = form_of(value)
-    return value if form is value else _with_forms(form, depth + 1, form_of)
+    form = json_form(value)
+    return value if form is value else _with_forms(form, depth + 1)
 
 
 def _check(value: object, depth: int) -> None:
@@ -207,7 +202,7 @@ def _check(value: object, depth: int) -> None:
     elif isinstance(value, (types.GeneratorType, types.AsyncGeneratorType)):
         raise _Flaw("a generator is not JSON, and its body did not run: return a list of what it would yield")
     elif is_missing(value):
-        raise _Missing("%s is not JSON" % value)
+        raise _Convertible("%s is not JSON" % value)
     elif not isinstance(value, (str, int)):
         raise _OtherType("%s is not JSON" % _a(value))
 
