@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"testing/cryptotest"
@@ -150,7 +151,9 @@ type panickingLog struct{ eventlog.Log }
 // Get implements eventlog.Log.
 func (l panickingLog) Get(ctx context.Context, seq uint64) (eventlog.Message, error) {
 	m, err := l.Log.Get(ctx, seq)
-	if _, ofRequest := ctx.Deadline(); ofRequest && bytes.Contains(m.Body, []byte(`"belfry.trigger.fired"`)) { // a start reads messages, too
+	_, hasDeadline := ctx.Deadline()
+	ofRequest := hasDeadline && !bytes.Contains(debug.Stack(), []byte("(*loader)")) // a start reads messages, too
+	if ofRequest && bytes.Contains(m.Body, []byte(`"belfry.trigger.fired"`)) {
 		panic("planted by the test")
 	}
 	return m, err
