@@ -32,6 +32,8 @@ func announces(uv bool, preparing ...wire.Preparing) func(*executor) {
 		e.changeHeartbeat = func(beat *wire.Heartbeat) {
 			beat.Steps, beat.Approvers, beat.Files, beat.Packages, beat.Preparing = true, true, true, uv, preparing
 			beat.Secrets = true
+			beat.Patterns = true
+			beat.Choices = true
 		}
 	}
 }
