@@ -11,4 +11,13 @@ type Draft struct {
 	Code  string            `json:"code"`
 	Files map[string]string `json:"files,omitzero"`
 	Lock  string            `json:"lock,omitzero"`
+	// Settings replace those of the function, if the draft has its own. They have no code, files or lock.
+	Settings *FunctionSpec `json:"settings,omitzero" cbor:"settings,omitempty"`
+}
+
+func (d *Draft) level() int {
+	if d.Settings != nil { // an earlier leader would use the saved ones
+		return levelKeptWorkers
+	}
+	return levelDrafts
 }

@@ -15,6 +15,8 @@ type HandedOver struct {
 	Approval bool `json:"approval,omitzero"`
 	// CurrentUser is set for a run that has begun. Its code keeps this user, since a replay must take the same steps.
 	CurrentUser *FormerUser `json:"current_user,omitzero"`
+	// InheritedUser is as in RunCreated. Unlike CurrentUser, it also applies to a run that has not begun.
+	InheritedUser *FormerUser `json:"inherited_user,omitzero"`
 }
 
 // FormerUser is the record of a user at their hand-over, as far as code sees it.

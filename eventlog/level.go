@@ -85,7 +85,7 @@ func (e *Event) Level() int {
 		return LevelMasks
 	}
 	if d, ok := e.Data.(*RunCreated); ok && d.Draft != nil {
-		return levelDrafts
+		return d.Draft.level()
 	}
 	if d, ok := e.Data.(*Interrupted); ok && d.Unstarted {
 		return LevelRuns

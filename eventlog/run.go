@@ -45,6 +45,9 @@ type RunCreated struct {
 	// CallerKey is the key of the topmost caller. Called runs and their reruns have it, since that caller may be pruned.
 	CallerKey *RuleKey `json:"caller_key,omitzero"`
 
+	// InheritedUser is the current_user of a run that continues the work of a departed user.
+	InheritedUser *FormerUser `json:"inherited_user,omitzero"`
+
 	// Draft is set if the run tests unsaved code. Such a run is a Try, too.
 	Draft *Draft `json:"draft,omitzero"`
 }

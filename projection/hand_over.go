@@ -22,14 +22,56 @@ func (job *Job) handedOver(e *eventlog.Event, d *eventlog.HandedOver) {
 	if d.CurrentUser != nil {
 		job.run().FormerUser = d.CurrentUser
 	}
+	if d.InheritedUser != nil {
+		job.Live.InheritedUser = d.InheritedUser
+	}
 }
 
 // CurrentUser returns the user that the code of an open job gets, or nil. After a hand-over, that may be a deleted one.
 func (s *State) CurrentUser(job *Job) *User {
-	if r := job.Live.Run; r != nil && r.FormerUser != nil {
-		return &User{Meta: r.FormerUser.Meta, Fields: r.FormerUser.Fields}
+	if u := job.keptUser(); u != nil {
+		return &User{Meta: u.Meta, Fields: u.Fields}
 	}
 	return s.UserByRef(job.Live.Runner(), true)
+}
+
+func (job *Job) keptUser() *eventlog.FormerUser {
+	if r := job.Live.Run; r != nil && r.FormerUser != nil {
+		return r.FormerUser
+	}
+	return job.Live.InheritedUser
+}
+
+// DepartedUser returns the current_user of a job, open or ended, if that user has left with a hand-over. Otherwise it is nil.
+// Each run that continues the job's work inherits this user. UserOrSuccessor says who is responsible for such a run.
+func (s *State) DepartedUser(job *Job) *eventlog.FormerUser {
+	if u := job.keptUser(); u != nil {
+		return u
+	}
+	if u := s.UserByRef(job.Runner, true); u != nil {
+		return u.asDeparted()
+	}
+
+	deletion := s.Deletion(eventlog.EntityUser, job.Runner)
+	return s.versions.get(departedKey(job.Runner, deletion.Revision)).User
+}
+
+// asDeparted is nil unless the user's hand-over has begun.
+func (u *User) asDeparted() *eventlog.FormerUser {
+	if u.Successor == "" {
+		return nil
+	}
+	return &eventlog.FormerUser{Meta: u.Meta, Fields: u.Fields}
+}
+
+// keepDeparted keeps the last version of a user for reruns. Unlike the Deletion, that row is pruned with the event. So it
+// outlives the user's ended runs, and an erasure still removes the personal data.
+func (s *State) keepDeparted(u *User, deleted *eventlog.Event) {
+	s.versions.put(departedKey(u.ID, deleted.Revision), Version{Version: int(deleted.Revision), User: u.asDeparted()})
+}
+
+func departedKey(user string, revision uint64) string {
+	return numberedKey(entityKey(eventlog.EntityUser, user), int(revision))
 }
 
 // IsActiveUser says that a user exists, and that no hand-over of their work has begun.

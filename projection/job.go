@@ -139,6 +139,8 @@ type LiveJob struct {
 	Continues   string            `json:"continues,omitzero" cbor:"continues,omitempty"`
 	FirstCaller string            `json:"first_caller,omitzero" cbor:"first_caller,omitempty"`
 	CallerKey   *eventlog.RuleKey `json:"caller_key,omitzero" cbor:"caller_key,omitempty"`
+	// InheritedUser is the current_user of a run that continues the work of a departed user, or nil.
+	InheritedUser *eventlog.FormerUser `json:"inherited_user,omitzero" cbor:"inherited_user,omitempty"`
 	// Draft is the unsaved code that the run tests, or nil.
 	Draft *eventlog.Draft `json:"draft,omitzero" cbor:"draft,omitempty"`
 	// Stopping is the reason of a CancelRequested; "" if there was none.
@@ -373,6 +375,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.FirstTrigger = d.FirstTrigger
 	l.Priority = d.Priority
 	l.Draft = d.Draft
+	l.InheritedUser = d.InheritedUser
 	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner, job.NamedByKey = d.RetryOf, d.Try, l.Runner(), namedByKey(d.Name, l.Key)
 	if l.CalledBy, l.Timeout = d.CalledBy, d.Timeout; d.CalledBy != nil {

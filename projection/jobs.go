@@ -65,6 +65,7 @@ func (s *State) noteClaim(job *Job, beginsKey bool) {
 	r.Version = versionOf(target).Version
 	r.Timeout = 0
 	if f, ok := target.(*Function); ok {
+		f = withDraft(f, job.Live.Draft)
 		r.Timeout = f.Timeout
 		r.KillAfter = f.KillAfter
 	}

@@ -32,6 +32,8 @@ type Function struct {
 	// HadFiles says that this version or an earlier one has files or a lock. Without it, a turn need not read the versions of
 	// waiting runs: rows that it reads lead to a checkpoint, and that to the next turn.
 	HadFiles bool `json:"had_files" cbor:"had_files,omitempty"`
+	// HadOtherEnv says that an earlier version may have entries in env that this one lacks. It saves the same reads.
+	HadOtherEnv bool `json:"had_other_env,omitzero" cbor:"had_other_env,omitempty"`
 }
 
 // Definition is a record with a unique name that has only the fields of S, and no logic of its own.
@@ -89,6 +91,9 @@ func (f *Function) apply(e *eventlog.Event) {
 	}
 	if f.Version != before.Version {
 		f.VersionDate, f.VersionBy = e.Time, e.Actor
+	}
+	if len(before.Env) > 0 && !slices.Equal(f.Env, before.Env) {
+		f.HadOtherEnv = true
 	}
 	if !f.SameVersion(before) {
 		f.HadFiles = f.HadFiles || len(f.Files) > 0 || f.Lock != ""

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/envlist"
 )
 
 // Secret is the encrypted value of an environment variable.
@@ -41,10 +42,11 @@ type SecretUsers struct{ Functions, Hooks []eventlog.Ref }
 // variables that it matches.
 func (s *State) SecretUsers() map[string]SecretUsers {
 	byName := map[string]SecretUsers{}
+	earlier := s.EarlierEnv()
 
 	for _, r := range s.Records(eventlog.EntityFunction) {
 		f := r.(*Function)
-		for _, name := range s.EnvNames(f.Env) {
+		for _, name := range s.EnvNames(envlist.WithOptional(f.Env, earlier[f.ID])) {
 			users := byName[name]
 			users.Functions = append(users.Functions, eventlog.Ref{ID: f.ID, Name: f.Name})
 			byName[name] = users

@@ -204,6 +204,7 @@ func (s *State) noteDeletion(e *eventlog.Event, seq uint64) {
 		if r.Successor != "" {
 			d.Successor = r.Successor
 			d.Identities = strings.Join(r.Identities, " ")
+			s.keepDeparted(r, e)
 		}
 	}
 	s.putDeletion(key, d)

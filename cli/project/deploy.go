@@ -204,7 +204,7 @@ func (d *deploy) takeDryRun(changes []*Change, response api.Deployed) error {
 		}
 	}
 
-	for _, impact := range response.Impacts {
+	for _, impact := range d.withPlannedCode(changes, response.Impacts) {
 		c := withID(d.all, impact.ID)
 		c.addImpact(impact)
 

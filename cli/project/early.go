@@ -48,11 +48,16 @@ func neededEarly(changes []*Change) (limits map[*Change][]string, automations []
 	return limits, automations
 }
 
-func (c *Change) mentionsAny(names []string) bool {
+// literals returns the strings in the code that the change stores.
+func (c *Change) literals() map[string]bool {
 	var files map[string]string
 	_ = json.Unmarshal(c.request["files"], &files) // most have none
 
-	literals := script.Literals(textOf(c.request["code"]), files)
+	return script.Literals(textOf(c.request["code"]), files)
+}
+
+func (c *Change) mentionsAny(names []string) bool {
+	literals := c.literals()
 	return slices.ContainsFunc(names, func(name string) bool { return literals[name] })
 }
 

@@ -15,6 +15,8 @@ func (j *jobs) judgeContext(property string, l, parent *Job, e *Event) {
 		return
 	}
 
+	j.judgeKeptUser(l, parent, e)
+
 	first := parent.first
 	if r := j.runs[parent.ID]; first.IsZero() && r != nil {
 		first = r.ScheduledFor

@@ -23,6 +23,7 @@ func handOverControls() (all []control) {
 		{"U3", "the hand-over of an approval without a wait", func(g *ruleLog) {
 			g.moveAfter(g.put("approval", "item.handed_over", "sci_h1", fields{"from": "ann", "to": "admin", "approval": true}), g.named["handed over"])
 		}},
+		{"U3", "work that keeps another user than its own", func(g *ruleLog) { g.named["handed over"].data["inherited_user"] = fields{"id": "bob"} }},
 		{"U3", "a token during a hand-over", func(g *ruleLog) { g.moveAfter(g.named["token"], g.named["started"]) }},
 	} {
 		all = append(all, control{c.property, c.name, func(g *validLog) { c.plant(g.addHandOver()) }})

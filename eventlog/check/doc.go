@@ -142,6 +142,7 @@
 //	U2  A token is narrowed in the commit that creates it, and then gives no session.
 //	U3  A hand-over takes a job or an approval only from the user who has it. From its start, that user
 //	    gets no token, and their deletion leaves no open job. For L2, the successor counts as the same user.
+//	    A run keeps a departed user only from itself, its caller or its original.
 //
 // Of secrets, judged by Commit:
 //

@@ -64,6 +64,8 @@ type Facts struct {
 	ScheduledIn       string    `json:"scheduled_in"`
 	Try               bool      `json:"try"`
 	Draft             Given     `json:"draft"`
+	CurrentUser       keptUser  `json:"current_user"`
+	InheritedUser     keptUser  `json:"inherited_user"`
 	RetryOf           string    `json:"retry_of"`
 	FirstScheduledFor time.Time `json:"first_scheduled_for"`
 	Priority          *int      `json:"priority"`

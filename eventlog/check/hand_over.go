@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 )
@@ -12,6 +13,7 @@ func (j *jobs) handedOver(l *Job, e *Event) {
 		if l.runner != d.From {
 			j.findings.fail("U3", e.place(), "%s %s is handed over from %s at %d, and runs as %s", l.Kind, l.ID, d.From, e.Seq, l.runner)
 		}
+		j.judgeKeptUser(l, l, e)
 		l.runner = d.To
 		return
 	}
@@ -67,4 +69,23 @@ func (j *jobs) userOrSuccessor(user string) string {
 		user = j.successors[user]
 	}
 	return user
+}
+
+// keptUser is the record of a departed user that a run keeps.
+type keptUser struct {
+	ID string `json:"id"`
+}
+
+// judgeKeptUser judges U3 of a job that keeps a departed user: the work that it continues had that user. Earlier releases
+// pass no user on, so a missing one is no violation.
+func (j *jobs) judgeKeptUser(l, continued *Job, e *Event) {
+	user := cmp.Or(e.Data.InheritedUser.ID, e.Data.CurrentUser.ID)
+	if user == "" {
+		return
+	}
+
+	if user != continued.keptUser && user != continued.runner {
+		j.findings.fail("U3", e.place(), "%s %s keeps the user %s at %d, who has not begun the work of %s", l.Kind, l.ID, user, e.Seq, continued.ID)
+	}
+	l.keptUser = user
 }

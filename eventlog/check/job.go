@@ -32,6 +32,7 @@ type Job struct {
 	stated      uint64    // the sequence of its creation or its last restatement
 	target, run string    // the function or automation, and the id of its run after the first claim
 	runner      string    // the user it runs as
+	keptUser    string    // the departed user that its code sees, or ""
 	scheduledBy string    // the run whose code has scheduled it
 	keptItems   []string  // that the run before it had scheduled or kept
 	open        bool      // it has an open claim

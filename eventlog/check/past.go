@@ -164,6 +164,7 @@ func (p *past) adoptJob(e *Event, id string, r *restatement) {
 	job.run = "run_" + suffix
 	job.unstarted = r.Live.Run.Unstarted
 	job.draft = bool(r.Live.Draft)
+	job.keptUser = cmp.Or(r.Live.Run.FormerUser.ID, r.Live.InheritedUser.ID)
 	for n := range job.Claims { // only the time of the first one and the executor of the last one are read
 		job.Claims[n] = Claim{Run: job.run, Executor: r.Live.Run.Executor, Incarnation: r.Live.Run.Incarnation, Attempt: n + 1, At: r.FirstClaimed}
 		job.Claims[n].unstarted = n < job.unstarted

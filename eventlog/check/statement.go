@@ -39,13 +39,15 @@ type restatement struct {
 	RunDateTime  time.Time `json:"run_date_time"`
 	FirstClaimed time.Time `json:"first_claimed"`
 	Live         struct {
-		Draft Given `json:"draft"`
-		Run   struct {
-			Attempt     int    `json:"attempt"`
-			Unstarted   int    `json:"unstarted_claims"`
-			Executor    string `json:"executor"`
-			Incarnation string `json:"incarnation"`
-			Open        bool   `json:"open"`
+		Draft         Given    `json:"draft"`
+		InheritedUser keptUser `json:"inherited_user"`
+		Run           struct {
+			FormerUser  keptUser `json:"former_user"`
+			Attempt     int      `json:"attempt"`
+			Unstarted   int      `json:"unstarted_claims"`
+			Executor    string   `json:"executor"`
+			Incarnation string   `json:"incarnation"`
+			Open        bool     `json:"open"`
 		} `json:"run"`
 		Progress struct {
 			Steps   int `json:"steps"`

@@ -38,6 +38,21 @@ func Name(entry string) string {
 	return entry[:len(entry)-1]
 }
 
+// WithOptional returns a copy of a list with further entries, whose names become optional.
+func WithOptional(entries, further []string) []string {
+	all := slices.Clone(entries)
+	for _, entry := range further {
+		if IsRequired(entry) {
+			entry += "?"
+		}
+
+		if !slices.Contains(all, entry) && !slices.Contains(all, strings.TrimSuffix(entry, "?")) {
+			all = append(all, entry)
+		}
+	}
+	return all
+}
+
 // Reserved reports whether the executor sets a variable itself, or whether it would change how Python starts.
 func Reserved(name string) bool {
 	switch name {

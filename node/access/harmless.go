@@ -31,6 +31,9 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[eventlog.Step]():     "name function automation continue_on_error retry timeout wait",
 		reflect.TypeFor[eventlog.StepWait](): "for timeout",
 
+		reflect.TypeFor[api.FunctionCallers](): "callers more",
+		reflect.TypeFor[api.FunctionCaller]():  "function target in_code in_unfinished_runs last_call",
+
 		reflect.TypeFor[api.Trigger](): job + owned + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
 			paused_until backfill`,

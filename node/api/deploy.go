@@ -59,6 +59,7 @@ type Impact struct {
 	ID      string `json:"id"`              // the id of the record whose change causes it
 	Message string `json:"message"`         // the effect, for people
 	Hazard  Hazard `json:"hazard,omitzero"` // set if the deploy needs this value in its field allow
+	Caller  string `json:"caller,omitzero"` // the id of the function whose stored code names the pruned record
 }
 
 // Hazard is a kind of impact that a deploy has only if its caller allows it.

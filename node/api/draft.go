@@ -11,9 +11,19 @@ type DraftRun struct {
 	// Lock names the packages for this run. Defaults to the lock that saving the code would give.
 	Lock *string        `json:"lock,omitzero"`
 	Data jsontext.Value `json:"data,omitzero"` // the arguments
+	// Settings changes fields such as env and timeout for this run, as function.update would. Defaults to the saved ones.
+	Settings Fields `json:"settings,omitzero"`
 	// WithRetries applies the function's retry. By default, the first failure ends the run.
 	WithRetries bool   `json:"with_retries,omitzero"`
 	Wait        string `json:"wait,omitzero"` // how long the response may wait for the end of the run, such as 30s
+}
+
+// DraftSettings lists the fields that DraftRun.Settings may have. A draft queues with its function, and gets a new worker.
+func DraftSettings() []string {
+	return []string{
+		"env", "timeout", "kill_after", "retry", "on_executor_loss", "sandbox",
+		"memory_limit", "cpu_limit", "process_limit", "file_limit", "file_size_limit", "output_limit",
+	}
 }
 
 // ParametersInput is the request of function.parameters.

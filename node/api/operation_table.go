@@ -45,6 +45,8 @@ var operations = []Operation{
 		notNull("name", "code"),
 	row[plannedDelete, Deleted]("function.delete", editor, byName|planned,
 		"Deletes a function that is not in use."),
+	row[CallersInput, FunctionCallers]("function.callers", viewer, read,
+		"Returns the functions whose code may call or schedule a function or an automation."),
 	row[VersionsInput, FunctionVersions]("function.versions", editor, list|byName,
 		"Returns a page of the versions of a function's code, oldest first."),
 	row[Call, Run]("function.run", editor, byName|waits|trait.LateName,

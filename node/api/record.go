@@ -24,8 +24,9 @@ func (s Status) Final() bool { return s == Completed || s == Failed || s == Canc
 
 // Deleted is the response of every delete.
 type Deleted struct {
-	ID      string `json:"id"`      // the id of the record
-	Deleted bool   `json:"deleted"` // true if it was deleted
+	ID      string `json:"id"`            // the id of the record
+	Deleted bool   `json:"deleted"`       // true if it was deleted
+	Note    string `json:"note,omitzero"` // warnings, one in each line, such as of code that calls a deleted function
 }
 
 // Page is one page of a list. Next is "" on the last page.

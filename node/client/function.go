@@ -52,3 +52,8 @@ func (c *Client) RunAutomation(ctx context.Context, in api.Call) (api.Run, error
 func (c *Client) ResumeFunction(ctx context.Context, in api.Pause) (api.Function, error) {
 	return call[api.Function](ctx, c, "function", "resume", in)
 }
+
+// FunctionCallers returns the functions whose code may call or schedule a function or an automation.
+func (c *Client) FunctionCallers(ctx context.Context, in api.CallersInput) (api.FunctionCallers, error) {
+	return call[api.FunctionCallers](ctx, c, "function", "callers", in)
+}

@@ -114,7 +114,6 @@ func (c Call) asks(*projection.State) access.Request {
 }
 
 func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
-	user := c.caller(state)
 	if of := state.Run(c.New.RetryOf); c.Once && of != nil && of.Repeated {
 		return nil, nil
 	}
@@ -135,11 +134,8 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, api.Errorf(api.IllegalTransition, "keep_steps",
 			"there is nothing to do: the run has completed in the newest code, and would keep all its steps; to do them again, leave keep_steps out")
 	}
-	created.RunningUser = cmp.Or(state.UserOrSuccessor(created.RunningUser), created.RunningUser)
-	if created.RunningUser == "" || !access.OperatesFor(user, created.RunningUser) {
-		created.RunningUser = user.ID
-	} else if state.UserByRef(created.RunningUser, true) == nil {
-		return nil, api.Errorf(api.NotFound, "id", "the run ran as %s, who was deleted: use function.run to run the function as yourself", created.RunningUser)
+	if err := c.chooseUser(state, &created); err != nil {
+		return nil, err
 	}
 	if state.Job(c.Run) != nil || state.Job(eventlog.ItemOfRun(c.Run)) != nil {
 		return nil, api.Errorf(api.Unavailable, "", "the generated id is taken: try again; nothing was stored")

@@ -18,7 +18,7 @@ import (
 // resolveCalls checks the calls of a step, and finds their function or automation.
 func resolveCalls(state *projection.State, caller *projection.Job, in WaitRequest) (*eventlog.Calls, error) {
 	calls, name := in.Calls, in.Calls.Function.Name
-	target := callee(state, name)
+	target := calleeOf(state, caller, name)
 	switch {
 	case target == nil:
 		return nil, fmt.Errorf("there is no function or automation %s", show(name))
@@ -80,6 +80,7 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 	have := caller.Progress()
 	asked, size := &have.Calls.Asked, 0
 	top := state.TopKey(caller)
+	departed := state.DepartedUser(caller)
 	for n := have.Calls.Next; n < len(asked.List) && len(events) < startsMax && size < startBytesMax; n++ {
 		if asked.List[n].Result != nil {
 			continue
@@ -95,7 +96,9 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 			call.CallerKey = &top
 		}
 		runcontext.Inherit(call, caller)
+		call.InheritedUser = departed
 
+		size += inheritedBytes(departed)
 		size += continueCall(state, call, state.Run(asked.List[n].Run))
 		if len(events) > 0 && size >= startBytesMax { // kept work may need a whole commit
 			break

@@ -26,8 +26,10 @@ type Deploy struct {
 // Mention says that the code of a function may call or schedule a function or an automation.
 type Mention struct {
 	Caller, Target string // ids
-	// Open says that an open run continues in that code. Otherwise it is the newest code of a function that the deploy prunes.
+	// Open says that an open run continues in that code. Otherwise it is the newest code.
 	Open bool
+	// Computed says that the code does not have the name, but has made such a call recently.
+	Computed bool
 	// UsesClient says that the code may pass the name to the API, which knows no former names.
 	UsesClient bool
 }
@@ -204,7 +206,12 @@ func (d *deployment) refuse(c *deployChange, err error) {
 
 // write decides a create or an update.
 func (d *deployment) write(c *deployChange) error {
-	if err := d.decide(c.command); err != nil || !c.Pause {
+	command, err := d.withSuccessor(c)
+	if err != nil {
+		return err
+	}
+
+	if err := d.decide(command); err != nil || !c.Pause {
 		return err
 	}
 	return d.decide(PauseTrigger{By: d.by, ID: c.id})

@@ -218,8 +218,11 @@ func (d *deployment) impactOfName(kind eventlog.Entity, id string) {
 	}
 
 	for _, m := range d.deploy.Mentions {
-		if !pruned && m.Target == id && (m.Open || d.retained[m.Caller] != "") {
+		if !pruned && m.Target == id && !m.Computed && (m.Open || d.retained[m.Caller] != "") {
 			d.impactOnCaller(m, name)
+		}
+		if next == nil && m.Target == id {
+			d.impactOfDeletion(m, name)
 		}
 	}
 
@@ -229,6 +232,19 @@ func (d *deployment) impactOfName(kind eventlog.Entity, id string) {
 			d.impact(id, "", "%s refers to %s, and no longer matches its events: update that rule", describeRecord(eventlog.EntityRule, r), describeRecord(kind, old))
 		}
 	}
+}
+
+// impactOfDeletion reports a function that stays, and may call a deleted record.
+func (d *deployment) impactOfDeletion(m Mention, name string) {
+	if d.isPruned(m.Caller) || callee(d.after, name) != nil {
+		return
+	}
+
+	impact := api.Impact{ID: m.Target, Message: d.describeCaller(m) + " may still call it: such a call fails after the deletion"}
+	if !m.Computed {
+		impact.Caller = m.Caller
+	}
+	addImpact(&d.outcome.Impacts, impact)
 }
 
 // impactOnCaller reports open runs whose code has the old name of a record.

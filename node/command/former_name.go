@@ -22,16 +22,41 @@ func callee(state *projection.State, name string) projection.Record {
 	return formerlyNamed(state, name, eventlog.EntityFunction, eventlog.EntityAutomation)
 }
 
+// calleeOf is callee for the code of a run.
+func calleeOf(state *projection.State, job *projection.Job, name string) projection.Record {
+	return reservedFor(state, job, name, callee(state, name), eventlog.EntityFunction, eventlog.EntityAutomation)
+}
+
+// reservedFor returns the record that a name means to a run. holder has the name now, and may be nil. A former name stays
+// reserved for the runs that began before its new holder existed.
+func reservedFor(state *projection.State, job *projection.Job, name string, holder projection.Record, kinds ...eventlog.Entity) projection.Record {
+	if holder == nil || holder.Header().ID == name || holder.Header().CreatedDate <= job.FirstClaimed {
+		return holder
+	}
+
+	code := state.Version(job.Target, cmp.Or(job.Pinned(), job.Live.Run.Version))
+	if code.Date >= holder.Header().CreatedDate { // a retry has taken newer code
+		return holder
+	}
+	return cmp.Or(formerlyNamed(state, name, kinds...), holder)
+}
+
 // scheduledFunction replaces a former name by the function's id.
-func scheduledFunction(state *projection.State, ref eventlog.Ref) eventlog.Ref {
-	if ref.ID != "" || state.FunctionByRef(ref.Name, false) != nil {
+func scheduledFunction(state *projection.State, job *projection.Job, ref eventlog.Ref) eventlog.Ref {
+	if ref.ID != "" {
 		return ref
 	}
 
-	if f := formerlyNamed(state, ref.Name, eventlog.EntityFunction); f != nil {
-		return eventlog.Ref{ID: f.Header().ID}
+	holder := state.Record(eventlog.EntityFunction, ref.Name, false)
+	meant := reservedFor(state, job, ref.Name, holder, eventlog.EntityFunction)
+	if holder == nil {
+		meant = formerlyNamed(state, ref.Name, eventlog.EntityFunction)
 	}
-	return ref
+
+	if meant == holder {
+		return ref
+	}
+	return eventlog.Ref{ID: meant.Header().ID}
 }
 
 // formerlyNamed returns nil unless exactly one record has had the name.

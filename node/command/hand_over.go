@@ -137,8 +137,11 @@ func (c HandOver) job(state *projection.State) []eventlog.Event {
 
 	handed := &eventlog.HandedOver{From: c.From, To: c.To, Approval: c.Approval}
 	hasBegun := job.FirstClaimed != 0
-	if u := state.CurrentUser(job); hasBegun && !c.Approval && u != nil {
-		handed.CurrentUser = &eventlog.FormerUser{Meta: u.Meta, Fields: u.Fields}
+	if hasBegun && !c.Approval {
+		handed.CurrentUser = state.DepartedUser(job)
+	}
+	if continuesWork(job) && !c.Approval {
+		handed.InheritedUser = state.DepartedUser(job)
 	}
 	return []eventlog.Event{c.jobEvent(job, handed)}
 }

@@ -178,7 +178,7 @@ func keepCalls(state *projection.State, caller *projection.Job, step string, cal
 			calls.List[n].Run = ""
 		case job.Status == projection.Completed:
 			return fmt.Errorf("call %d has completed as %s, and the results are too large to keep: retry that run by itself with a smaller result, or its caller without keep_steps", n, job.ID)
-		case len(call.Data)+keptBytes(job) > keptBytesMax || !state.HasJournal(job) || hasLostCallRerun(state, job):
+		case len(call.Data)+keptBytes(job)+inheritedBytes(state.DepartedUser(job)) > keptBytesMax || !state.HasJournal(job) || hasLostCallRerun(state, job):
 			return fmt.Errorf("the finished steps of call %d are too large or too old to keep: retry %s by itself, then retry its caller", n, job.ID)
 		}
 	}

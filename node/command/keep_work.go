@@ -130,7 +130,7 @@ func continueCall(state *projection.State, created *eventlog.RunCreated, of *pro
 	for n, kept := range created.KeptCalls {
 		calls, err := updateCalls(state, kept.List)
 		grown := size + resultBytes(calls) + maskBytes(calls) - resultBytes(kept.List) - maskBytes(kept.List)
-		if err == nil && len(created.Data)+grown <= keptBytesMax {
+		if err == nil && len(created.Data)+inheritedBytes(created.InheritedUser)+grown <= keptBytesMax {
 			created.KeptCalls[n].List = calls
 			size = grown
 		}

@@ -265,7 +265,7 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 // it or too many were lost.
 func (c FinishAttempt) lost(job *projection.Job, state *projection.State, noRetry bool) eventlog.Payload {
 	head, ended := attemptOf(job), c.ended(job)
-	f := state.FunctionOf(job)
+	f := state.EffectiveFunction(job)
 	losses := job.Live.Run.Losses - job.Live.Run.PlannedLosses
 
 	mayRetry := !noRetry && (f == nil || f.OnExecutorLoss != eventlog.LossFail)

@@ -1,6 +1,11 @@
 package command
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
@@ -15,6 +20,7 @@ type RunDraft struct {
 
 	function string
 	call     Call
+	settings Update
 }
 
 // NewRunDraft makes the command of a request that names its function by id.
@@ -34,7 +40,25 @@ func NewRunDraft(by By, in api.DraftRun, run string) (RunDraft, error) {
 		once.MaxAttempts = 1
 		call.New.Retry = &once
 	}
-	return RunDraft{By: by, Run: run, function: in.ID, call: call}, nil
+
+	settings, err := readDraftSettings(by, in.Settings)
+	return RunDraft{By: by, Run: run, function: in.ID, call: call, settings: settings}, inSettings(err)
+}
+
+func readDraftSettings(by By, fields api.Fields) (Update, error) {
+	for _, field := range slices.Sorted(maps.Keys(fields)) {
+		if !slices.Contains(api.DraftSettings(), field) {
+			return Update{}, api.Errorf(api.Invalid, "", "a draft cannot change %s: use %s", show(field), strings.Join(api.DraftSettings(), ", "))
+		}
+	}
+	return NewUpdate(by, eventlog.EntityFunction, ReadBody(api.JSON(fields)), "")
+}
+
+func inSettings(err error) error {
+	if err == nil {
+		return nil
+	}
+	return api.InField(err, strings.TrimSuffix("settings."+api.FieldOf(err), "."))
 }
 
 // Target implements Command.
@@ -48,8 +72,38 @@ func (c RunDraft) asks(state *projection.State) access.Request {
 }
 
 func (c RunDraft) decide(state *projection.State) ([]eventlog.Event, error) {
+	settings, err := c.ownSettings(state)
+	if err != nil {
+		return nil, inSettings(err)
+	}
+
 	call := c.call
 	call.By = c.By
 	call.New.Draft = &c.Draft
+	if settings != nil {
+		call.New.Draft.Settings = settings
+		call.New.Retry = cmp.Or(call.New.Retry, &settings.Retry)
+	}
 	return call.decide(state)
+}
+
+// ownSettings returns nil if the draft has the saved ones.
+func (c RunDraft) ownSettings(state *projection.State) (*eventlog.FunctionSpec, error) {
+	f := state.FunctionByRef(c.function, true)
+	if f == nil {
+		return nil, nil // the call returns the error
+	}
+
+	saved := &functionDraft{FunctionSpec: f.FunctionSpec}
+	saved.Description = ""
+	saved.Code = ""
+	saved.Files = nil
+	saved.Lock = ""
+	saved.Applied = nil
+
+	next, changed, err := c.settings.revise(saved, runner{}, state)
+	if err != nil || changed == nil {
+		return nil, err
+	}
+	return &next.(*functionDraft).FunctionSpec, nil
 }

@@ -115,7 +115,7 @@ func (c ScheduleItem) create(state *projection.State, job *projection.Job) ([]ev
 	}
 	c.item.User = job.Live.Runner()
 	item := c.item.record.copy().(*itemDraft)
-	item.Function = scheduledFunction(state, item.Function)
+	item.Function = scheduledFunction(state, job, item.Function)
 	item.ScheduledBy, item.LedBy, c.item.record = c.Run, job.Live.LedBy, item
 	// A rule has stopped the run, so its successor ends as it is created: at the run's end it might have begun.
 	// It does not compete for the key, which a new item of that rule may have.

@@ -88,7 +88,7 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	if f != nil && p.live.TooOld(f.Pool, job, p.state) {
 		return &api.Held{Reason: api.HeldOldExecutor}
 	}
-	if held := p.live.HeldBySecrets(f); held != nil {
+	if held := p.live.HeldBySecrets(p.state.EffectiveFunction(job)); held != nil {
 		return held
 	}
 	if held := p.live.HeldByPackages(f, job); held != nil {

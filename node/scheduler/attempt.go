@@ -62,7 +62,7 @@ func (a *attempt) resolve(state *projection.State) bool {
 		return true
 	}
 	job := state.Job(a.job)
-	f := state.FunctionOf(job)
+	f := state.EffectiveFunction(job)
 	u := state.CurrentUser(job)
 	if f == nil || u == nil || f.Seq >= a.claimSeq || u.Seq >= a.claimSeq {
 		return false
@@ -105,7 +105,7 @@ type attempts struct {
 // begin begins an attempt with the claim of a job. It is sent when the claim is stored.
 func (t *attempts) begin(job *projection.Job) {
 	a := newAttempt(job)
-	a.function = t.decider.state.FunctionOf(job)
+	a.function = t.decider.state.EffectiveFunction(job)
 	a.user = t.decider.state.CurrentUser(job)
 	a.takeAutomation(t.decider.state, job)
 	t.open[a.run] = a

@@ -36,18 +36,14 @@ type readiness struct {
 
 // readinessFor finds the executors that lack the packages of a version. One that has failed for long gets the runs, and fails
 // them, only if all others have failed, too.
-func (x *executors) readinessFor(f *projection.Function, version int) (r readiness) {
-	lock := f.Lock
-	if version != f.Version {
-		lock = x.decider.state.Version(f.ID, version).Lock
-	}
-	if lock == "" {
+func (x *executors) readinessFor(f *projection.Function) (r readiness) {
+	if f.Lock == "" {
 		return readiness{served: true}
 	}
 	var failing []*executor
 	for _, e := range x.byName {
 		all := e.preparing[f.ID]
-		n := slices.IndexFunc(all, func(p wire.Preparing) bool { return p.Version == version })
+		n := slices.IndexFunc(all, func(p wire.Preparing) bool { return p.Version == f.Version })
 		switch {
 		case e.pool != f.Pool:
 		case !e.packages:
@@ -68,29 +64,13 @@ func (x *executors) readinessFor(f *projection.Function, version int) (r readine
 	return r
 }
 
-// readinessOfJob is readinessFor the code that a job runs next.
-func (x *executors) readinessOfJob(f *projection.Function, job *projection.Job) readiness {
-	f = withDraft(f, job)
-	if isDraft(f) {
-		return x.readinessFor(f, f.Version)
-	}
-	return x.readinessFor(f, cmp.Or(job.Pinned(), f.Version))
-}
-
 // unprepared returns the executors that lack the packages of a due job.
 func (x *executors) unprepared(due *projection.Due) []*executor {
-	f := x.decider.state.FunctionByRef(due.Target, true)
-	if f != nil && due.Draft {
-		return x.readinessOfJob(f, x.decider.state.Job(due.ID)).lacking
-	}
-	if f == nil || !f.HadFiles || f.Lock == "" && !due.NeedsSteps {
+	f := functionOfDue(x.decider.state, due)
+	if f == nil {
 		return nil
 	}
-	version := f.Version
-	if due.NeedsSteps { // reading the job may take a read of the store
-		version = cmp.Or(x.decider.state.Job(due.ID).Pinned(), version)
-	}
-	return x.readinessFor(f, version).lacking
+	return x.readinessFor(f).lacking
 }
 
 // HeldByPackages says why a due job waits if no executor has its packages. Otherwise it is nil. f may be nil.
@@ -98,7 +78,7 @@ func (l Live) HeldByPackages(f *projection.Function, job *projection.Job) *api.H
 	if f == nil {
 		return nil
 	}
-	r := l.dispatcher.executors.readinessOfJob(f, job)
+	r := l.dispatcher.executors.readinessFor(cmp.Or(l.dispatcher.decider.state.EffectiveFunction(job), f))
 	switch {
 	case r.served:
 		return nil

@@ -17,7 +17,7 @@ func (d *dispatcher) limitPrefetch(next fair.Choice) fair.Choice {
 	}
 
 	f := d.decider.state.FunctionByRef(next.Target, true)
-	if next.Expires() || f != nil && f.OnExecutorLoss == eventlog.LossFail {
+	if next.Expires() || next.Draft || f != nil && f.OnExecutorLoss == eventlog.LossFail {
 		next.Known = false // only runs of a known duration are prefetched
 	}
 	return next

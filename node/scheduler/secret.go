@@ -74,7 +74,9 @@ func (t *attempts) hasOutdatedSecrets(a *attempt) bool {
 
 	f := a.function
 	if f == nil { // a former leader has made the claim
-		f = state.FunctionByRef(a.target, true)
+		if job := state.Job(a.job); job != nil {
+			f = state.EffectiveFunction(job)
+		}
 	}
 	if f == nil || a.claimSeq == 0 {
 		return false
@@ -100,8 +102,24 @@ func usesSecrets(state *projection.State, f *projection.Function) bool {
 	return slices.ContainsFunc(state.EnvNames(f.Env), func(name string) bool { return state.Secret(name) != nil })
 }
 
-// usesVariables says that an earlier executor would miss a value of the function, or mask a plain one.
+// usesVariables says that the function gets a plain stored value.
 func usesVariables(state *projection.State, f *projection.Function) bool {
 	isPlain := func(name string) bool { return state.Variable(name) != nil && state.Secret(name) == nil }
-	return !envlist.AllRequired(f.Env) || slices.ContainsFunc(f.Env, isPlain)
+	return slices.ContainsFunc(state.EnvNames(f.Env), isPlain)
+}
+
+// requiredEnv is an env for an executor that knows only required names. Of the other entries, it has the names with a value.
+func (e *executor) requiredEnv(entries []string, secrets []wire.Secret) []string {
+	if envlist.AllRequired(entries) {
+		return entries
+	}
+
+	available := slices.Clone(e.variables)
+	for _, secret := range secrets {
+		available = append(available, secret.Name)
+	}
+
+	return slices.DeleteFunc(envlist.Expand(entries, slices.Values(available)), func(name string) bool {
+		return !slices.Contains(entries, name) && !slices.Contains(available, name)
+	})
 }

@@ -51,7 +51,7 @@ func (x *executors) unreadableSecret(e *executor, f *projection.Function) string
 
 // withoutSecrets returns the executors at which a due job would miss a stored secret.
 func (x *executors) withoutSecrets(due *projection.Due) (without []*executor) {
-	f := x.decider.state.FunctionByRef(due.Target, true)
+	f := functionOfDue(x.decider.state, due)
 	for _, e := range x.byName {
 		if f != nil && x.unreadableSecret(e, f) != "" {
 			without = append(without, e)

@@ -67,13 +67,6 @@ func (t *attempts) sendable(e *executor, a *attempt, again bool) bool {
 // before it packs an attempt of another commit.
 func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	job := t.decider.state.Job(a.job)
-	if job.Live.Draft != nil {
-		a.function = withDraft(a.function, job)
-	} else if job.HasSteps() && job.Pinned() != a.function.Version {
-		pinned, old := *a.function, t.decider.state.Version(job.Target, job.Pinned()) // the settings are those of today
-		pinned.Version, pinned.Code, pinned.Files, pinned.Lock = old.Version, old.Code, old.Files, old.Lock
-		a.function = &pinned
-	}
 	a.sent = time.Now()
 	a.sends++
 	user, err := t.lastUser.json(a.user)
@@ -102,6 +95,9 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	if e.knows.secrets && !spec.Recalled {
 		spec.Secrets = t.secretsFor(a.function)
 		a.envNames = t.decider.state.EnvNames(a.function.Env)
+	}
+	if !e.knows.variables {
+		spec.Env = e.requiredEnv(spec.Env, spec.Secrets)
 	}
 	if e.lacksCode(a.function) || withCode {
 		spec.Code, spec.Files, spec.Lock = a.function.Code, wire.FilesOf(a.function.Files), a.function.Lock

@@ -3,14 +3,10 @@ package service
 import (
 	"cmp"
 	"context"
-	"maps"
-	"regexp"
-	"slices"
 
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/script"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
@@ -124,54 +120,21 @@ func (h *deploys) noteMissingData(rec record.Record) {
 	}
 }
 
-// mentions searches the code of open runs, and of pruned functions, for the names that a deploy takes away. It holds the lock
-// of the state for one version at a time, since each may have hundreds of KiB.
-func (h *deploys) mentions(ctx context.Context, in api.Deploy, ids []string) (found []command.Mention, err error) {
+// mentions finds the callers of the records that a deploy prunes or renames.
+func (h *deploys) mentions(ctx context.Context, in api.Deploy, ids []string) (found []command.Mention, _ error) {
 	var names map[string][]string
-	var open map[string][]int
-	pruned := map[string][]int{}
-
-	err = h.scheduler.Read(ctx, func(st *projection.State) {
-		names = vanishingNames(st, in, ids)
-		open = st.VersionsInUse()
-
-		for _, id := range ids {
-			if f := st.FunctionByRef(id, true); f != nil {
-				pruned[id] = []int{f.Version}
-			}
-		}
-	})
-	if err != nil || len(names) == 0 {
+	err := h.scheduler.Read(ctx, func(st *projection.State) { names = vanishingNames(st, in, ids) })
+	if err != nil {
 		return nil, err
 	}
 
-	targets := slices.Sorted(maps.Keys(names))
-	search := func(versions map[string][]int, isOpen bool) {
-		for _, caller := range slices.Sorted(maps.Keys(versions)) {
-			for _, version := range versions[caller] {
-				var v projection.Version
-				err = cmp.Or(err, h.scheduler.Look(func(st *projection.State) { v = st.Version(caller, version) }))
-
-				literals := script.Literals(v.Code, v.Files)
-				for _, target := range targets {
-					if slices.ContainsFunc(names[target], func(name string) bool { return literals[name] }) {
-						found = append(found, command.Mention{Caller: caller, Target: target, Open: isOpen, UsesClient: usesClient(v)})
-					}
-				}
-			}
-		}
+	callers, err := findCallers(ctx, h.scheduler, names)
+	for _, c := range callers {
+		found = append(found, command.Mention{
+			Caller: c.Function.ID, Target: c.Target, Open: c.InUnfinishedRuns, UsesClient: c.usesClient, Computed: !c.InCode && !c.InUnfinishedRuns,
+		})
 	}
-
-	search(open, true)
-	search(pruned, false)
 	return found, err
-}
-
-// importsClient finds an import of valstorm.client.
-var importsClient = regexp.MustCompile(`valstorm(\.| import .*)client`)
-
-func usesClient(v projection.Version) bool {
-	return slices.ContainsFunc(append(slices.Collect(maps.Values(v.Files)), v.Code), importsClient.MatchString)
 }
 
 // vanishingNames returns the names of the functions and automations that a deploy prunes or renames, by id.
@@ -185,7 +148,7 @@ func vanishingNames(st *projection.State, in api.Deploy, ids []string) map[strin
 
 		names[id] = []string{r.Header().Name}
 		if nextName == "" {
-			names[id] = append(names[id], command.FormerNames(r)...)
+			names[id] = namesInCode(r)
 		}
 	}
 

@@ -41,6 +41,11 @@ func (h *functions) runDraft(ctx context.Context, r *request, in api.DraftRun) (
 		return nil, api.Errorf(api.NotFound, "id", "there is no function with the id %q: see function.list", in.ID)
 	}
 
+	err = refusePastedKeys(ctx, h.scheduler, command.ReadBody(api.JSON(in.Settings)), saved.Env)
+	if err != nil {
+		return nil, api.InField(err, "settings.env")
+	}
+
 	c.Draft, err = h.checkDraft(ctx, saved, in)
 	if err != nil {
 		return nil, err

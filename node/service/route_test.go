@@ -163,6 +163,7 @@ var exampleRequests = []exampleRequest{
 	{"", "trigger.backfill", "bf", `{"id":"$t","from":"1997-01-01"}`},
 	{"", "trigger.backfill", "", `{"id":"$t","cancel":true}`},
 	{"", "function.lock", "", `{"code":"x"}`},
+	{"", "function.callers", "", `{}`},
 	{"", "function.parameters", "", `{"code":"x"}`},
 	{"", "function.templates", "", `{}`},
 	{"", "function.delete", "", `{"id":"$f"}`},

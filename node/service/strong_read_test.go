@@ -21,7 +21,8 @@ import (
 func reads() map[string]string {
 	fields := map[string]string{
 		"function.get": `"name":"hello"`, "function.list": ``, "function.count": ``, "function.versions": `"name":"hello"`, "function.templates": ``, "function.parameters": ``, "function.lock": `"code":"x"`,
-		"user.get": `"id":"admin"`, "user.list": ``, "user.count": ``, "user.token_list": ``, "user.roles": ``,
+		"function.callers": ``,
+		"user.get":         `"id":"admin"`, "user.list": ``, "user.count": ``, "user.token_list": ``, "user.roles": ``,
 		"automation.get": `"name":"welcome"`, "automation.list": ``, "automation.count": ``,
 		"rule.get": `"name":"follow up"`, "rule.list": ``, "rule.count": ``, "rule.messages": `"id":"rul_1234567890123456"`, "message.unmatched": ``,
 		"hook.get": `"name":"shop"`, "hook.list": ``, "hook.count": ``, "hook.deliveries": `"id":"hok_1234567890123456"`,

@@ -50,6 +50,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 		if kind.Definition {
 			verbs := of[kind.Entity].verbs()
 			maps.Copy(verbs, special[kind.Entity])
+			changer.addCallerWarnings(kind.Entity, verbs)
 			add(kind.Entity, verbs)
 		}
 	}

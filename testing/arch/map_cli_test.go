@@ -29,7 +29,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/cmd/calendarcmd", imports: commandKit + " cli/internal/crud cli/internal/icalendar", sentence: "implements belfry calendar"},
 		{path: "cli/internal/cmd/clustercmd", imports: commandKit, sentence: "implements belfry cluster and history"},
 		{path: "cli/internal/cmd/docscmd", imports: commandKit + " node/manual", sentence: "implements belfry docs"},
-		{path: "cli/internal/cmd/functioncmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry function"},
+		{path: "cli/internal/cmd/functioncmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait cli/project", sentence: "implements belfry function"},
 		{path: "cli/internal/cmd/hookcmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry hook"},
 		{path: "cli/internal/cmd/secretcmd", imports: commandKit, sentence: "implements belfry secret and belfry variable"},
 		{path: "cli/internal/cmd/itemcmd", imports: commandKit + " cli/internal/batchfile cli/internal/bulk cli/internal/crud cli/internal/runwait node/command node/zone", sentence: "implements belfry item"},

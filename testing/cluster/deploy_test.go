@@ -376,3 +376,24 @@ def execute(current_user, busy=False, **kwargs):
 		wait.Until(t, "the item "+change.name+" completes", func() bool { return r.field("item", change.name, "status") == `"Completed"` })
 	}
 }
+
+func TestPruneNamesTheCallersThatStay(t *testing.T) {
+	const warning = `the function "order" may still call it`
+	r := shop(t)
+	r.manifest()
+	r.write("order.py", withBody("valstorm.call('bill')"))
+	r.write("tidy.py", withBody("valstorm.call('bill')"))
+	r.run(0, "apply .")
+	r.run(0, "function run tidy --wait")
+	r.run(0, "function callers bill", "order", "tidy")
+
+	r.removeFile("bill.py")
+	r.write("tidy.py", inBlock(""))
+	r.write("late.py", withBody("valstorm.call('bill')"))
+	for _, flags := range []string{" --dry-run", ""} {
+		out := r.run(0, "apply . --prune"+flags, warning, `the function "late" may still call it`)
+		if strings.Contains(out, `"tidy" may`) {
+			t.Errorf("a call that the deploy removes has a warning: %s", out)
+		}
+	}
+}

@@ -87,3 +87,26 @@ func TestADraftHasItsOwnPackages(t *testing.T) {
 	r.run(0, "function run-draft job --file "+filepath.Join(r.dir, "job.py"), "helped")
 	r.run(1, "function run job --wait", "No module named 'greet'")
 }
+
+func TestADraftGetsWhatApplyWouldStore(t *testing.T) {
+	r := shop(t)
+	draft := "function run-draft bill --file " + filepath.Join(r.dir, "bill.py")
+	r.run(0, "variable set OLD old")
+	r.run(0, "variable set NEW new")
+
+	r.manifest("[defaults]", "include = ['lib.py']", "env = ['OLD']")
+	r.write("lib.py", "V = 1")
+	r.write("bill.py", withBody("import lib, os", "return '%s %s %s' % (lib.V, os.getenv('OLD'), os.getenv('NEW'))"))
+	r.run(0, "apply .")
+
+	r.write("lib.py", "V = 2")
+	r.edit("belfry.toml", "OLD", "NEW")
+	r.run(0, draft, "2 None new")
+
+	r.manifest("[defaults]", "include = ['lib.py']", "pool = 'other'")
+	r.run(0, draft, "2 None None", "saved pool")
+
+	r.manifest()
+	r.run(1, draft, "No module named 'lib'")
+	r.run(0, "function run bill --wait", "1 old None")
+}

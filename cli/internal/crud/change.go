@@ -127,7 +127,10 @@ func (n Entity[R]) Delete() cmdkit.Command {
 		if err != nil {
 			return err
 		}
-		return cmdkit.AskAndPrint(ctx, s, n.Name, "delete", in, func(api.Deleted) error { return s.Term.Print("deleted ", in.ID, "\n") })
+		return cmdkit.AskAndPrint(ctx, s, n.Name, "delete", in, func(deleted api.Deleted) error {
+			cmdkit.NoteWarnings(s, deleted.Note)
+			return s.Term.Print("deleted ", in.ID, "\n")
+		})
 	}
 	return cmd
 }

@@ -29,6 +29,7 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 
 	return n.Group(create,
 		functionVersions(n.Argument, n.Example("versions")),
+		functionCallers(n),
 		runFunction(n),
 		runDraft(n),
 		rehearse,

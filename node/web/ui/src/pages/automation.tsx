@@ -5,6 +5,7 @@ import { Owner } from "../owner"
 import { Action, askFirst, askToDelete, Change, Empty, ErrorNote, type Fields, Hidden, InputField, readData, RefLink, useHeading } from "../parts"
 import { go, place } from "../route"
 import { AutomationForm } from "./automation-form"
+import { CallersWarning } from "./callers"
 import { CodeNote } from "./code-note"
 import { History } from "./history"
 import { RunTable } from "./runs"
@@ -18,7 +19,7 @@ const runsShown = 20
 export function AutomationPage({ id }: { id: string }) {
   const answer = useAnswer<Automation>("automation.get", { id }, [id, "function", "automation"]) // its steps name others
   const a = answer.value, form = place.value.query.has("edit")
-  const runs = useAnswer<Page<Run>>("run.list", form ? undefined : { function: id, limit: runsShown }, ["run", "item"]), referrers = useReferrers()
+  const runs = useAnswer<Page<Run>>("run.list", form ? undefined : { function: id, limit: runsShown }, ["run", "item"]), referrers = useReferrers(id)
   useHeading(form ? undefined : a?.name)
   if (!a) return <Empty answer={answer} what="such automation" />
   if (form) return <AutomationForm automation={a} />
@@ -28,7 +29,7 @@ export function AutomationPage({ id }: { id: string }) {
       <h1>{a.name}</h1><span class="grow" />
       <Action needs="automation.run" main shortcut="r" act={() => askRun(a)}>Run…</Action>
       <Change entity="automation" />
-      <Action needs="automation.delete" danger act={() => askToDelete("automation", a, "Its runs stay in the lists. This works only if nothing uses it and all its runs have ended.")}>Delete…</Action>
+      <Action needs="automation.delete" danger act={() => askToDelete("automation", a, <><CallersWarning id={a.id} />Its runs stay in the lists. This works only if nothing uses it and all its runs have ended.</>)}>Delete…</Action>
     </div>
     <Owner of={a} />
     <CodeNote f={{ ...a, version: a.revision }} />

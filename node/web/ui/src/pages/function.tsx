@@ -36,7 +36,7 @@ export function FunctionPage({ id }: { id: string }) {
 
 /** For users who may not change the code. */
 function About({ f }: { f: Func }) {
-  const referrers = useReferrers()
+  const referrers = useReferrers(f.id)
   return <>
     <div class="head">
       <h1>{f.name}</h1><span class="soft">version {f.version}</span><span class="grow" />
@@ -60,7 +60,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const [error, setError] = useState<ApiError>()
   const [problem, setProblem] = useState<Problem>()
   const [compared, setCompared] = useState(false)
-  const templates = useTemplates(), referrers = useReferrers()
+  const templates = useTemplates(), referrers = useReferrers(f.id)
   const text = useRef("")
   text.current = draft?.code ?? f.code
   const conflict = draft && draft.version !== f.version

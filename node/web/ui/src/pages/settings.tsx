@@ -3,6 +3,7 @@ import { useRef, useState } from "preact/hooks"
 import type { ApiError, Func } from "../api"
 import { useUpdate } from "../fields"
 import { Action, askToDelete, count, Field, type Fields, Form, InputField, say } from "../parts"
+import { CallersWarning } from "./callers"
 import { EnvField, offerToStore, readEnv } from "./settings-env"
 
 /** The settings as text, as the form has them. */
@@ -57,7 +58,7 @@ export function Settings({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     <details open={open} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary>Settings <small>{f.timeout} at most, {f.memory_limit}, {count(f.retry.max_attempts, "attempt")}, pool {f.pool}, {f.env?.length ? count(f.env.length, "variable") : "no variables"}</small></summary>
       {open && <SettingsForm f={f} saved={saved} />}
-      <p class="buttons"><Action danger act={() => askToDelete("function", f, "Its versions and runs stay in the audit log. This works only if no active schedule and no unfinished item uses it.")}>Delete {f.name}…</Action></p>
+      <p class="buttons"><Action danger act={() => askToDelete("function", f, <><CallersWarning id={f.id} />Its versions and runs stay in the audit log. This works only if no active schedule and no unfinished item uses it.</>)}>Delete {f.name}…</Action></p>
     </details>
   </div>
 }

@@ -1,10 +1,12 @@
-// What uses a function or an automation: schedules, rules, automations and queued items.
+// What uses a function or an automation: schedules, rules, automations, calling functions and queued items.
 import { useState } from "preact/hooks"
 import { ApiError, ask, askAll, type Automation, each, type Meta, type Page, type Rule, type Trigger } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, addressOf, count, Dialog, Empty, Field, type Fields, Form, InputField, say, When } from "../parts"
+import type { FunctionCaller } from "../records"
 import { actsFor, may } from "../session"
+import { CallerLines, useCallers } from "./callers"
 import { untilDone } from "./items-many"
 import { resume } from "./schedule-actions"
 
@@ -15,33 +17,37 @@ function useCounts(id: string, watched: string[]) {
   }
 }
 
-interface Referrers { rules: Rule[]; automations: Automation[] }
+interface Referrers { rules: Rule[]; automations: Automation[]; callers: FunctionCaller[]; /** Some callers are unknown. */ partial?: boolean }
 
-/** All rules and automations; undefined while they load. A page asks once for all of its functions. */
-export function useReferrers(): Referrers | undefined {
+/** All rules and automations, and the callers of one record or of all; undefined while they load. A page asks once for all of its functions. */
+export function useReferrers(id?: string): Referrers | undefined {
   const rules = useAnswer<Page<Rule>>("rule.list", {}, ["rule"], askAll).value?.records
   const automations = useAnswer<Page<Automation>>("automation.list", {}, ["automation"], askAll).value?.records
-  return rules && automations && { rules, automations }
+  const { value, error } = useCallers(id)
+  if (!rules || !automations || !(value || error)) return undefined
+  return { rules, automations, callers: value?.callers ?? [], partial: !value || !!value.more }
 }
 
 /** Those that run a function or an automation. */
 function running(id: string, all?: Referrers): Referrers {
   const runs = (of: Rule | Automation["steps"][number]) => (of.function ?? of.automation)?.id === id
-  return { rules: all?.rules.filter(runs) ?? [], automations: all?.automations.filter(a => a.steps.some(runs)) ?? [] }
+  const callers = all?.callers.filter(c => c.target === id) ?? []
+  return { callers, rules: all?.rules.filter(runs) ?? [], automations: all?.automations.filter(a => a.steps.some(runs)) ?? [] }
 }
 
 /** "2 schedules and 1,204 queued items". */
 export function Uses({ id, referrers, live }: { id: string; referrers?: Referrers; live?: boolean }) {
   const { schedules, items } = useCounts(id, live ? ["item"] : [])
   if (schedules === undefined || items === undefined || !referrers) return <span class="soft">…</span>
-  const { rules: own, automations } = running(id, referrers)
+  const { rules: own, automations, callers } = running(id, referrers)
   const uses = [
     schedules > 0 && <a href={"/schedules?function=" + id}>{count(schedules, "schedule")}</a>,
     own.length > 0 && <a href={"/rules?function=" + id}>{count(own.length, "rule")}</a>,
     automations.length > 0 && <a href={automations.length > 1 ? addressOf(id) : addressOf(automations[0]!.id)}>{count(automations.length, "automation")}</a>,
+    callers.length > 0 && <a href={addressOf(callers.length > 1 ? id : callers[0]!.function.id)}>{count(callers.length, "function")}</a>,
     items > 0 && <a href={`/items?function=${id}&status=Queued`}>{count(items, "queued item")}</a>,
   ].filter(Boolean)
-  if (!uses.length) return <span class="soft">nothing</span>
+  if (!uses.length) return <span class="soft">{referrers.partial ? "unknown" : "nothing"}</span>
   return <span>{uses.map((use, n) => <>{n > 0 && (n < uses.length - 1 ? ", " : " and ")}{use}</>)}</span>
 }
 
@@ -49,7 +55,7 @@ export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
   const triggers = useAnswer<Page<Trigger>>("trigger.list", { function: f.id, limit: 100 }, ["trigger"])
   const { schedules = 0, items: counted } = useCounts(f.id, ["item"]), items = counted ?? 0
   const [open, setOpen] = useState<"" | "pause" | "resume">("")
-  const records = triggers.value?.records ?? [], { rules: own, automations } = running(f.id, referrers)
+  const records = triggers.value?.records ?? [], { rules: own, automations, callers } = running(f.id, referrers)
   return <div class="sheet pad later">
     <h2>What uses it</h2>
     {records.map(t => <div class="line" key={t.id}>
@@ -60,6 +66,7 @@ export function UsedBy({ f, referrers }: { f: Meta; referrers?: Referrers }) {
     {schedules > records.length && <p><a class="text" href={"/schedules?function=" + f.id}>All {count(schedules, "schedule")}</a></p>}
     {own.map(rule => <div class="line" key={rule.id}><a href={"/rules/" + rule.id} data-row>{rule.name}</a><small>{rule.active ? "rule" : "paused rule"}</small></div>)}
     {automations.map(a => <div class="line" key={a.id}><a href={"/automations/" + a.id} data-row>{a.name}</a><small>automation</small></div>)}
+    <CallerLines callers={callers} />
     <div class="line"><a href={`/items?function=${f.id}&status=Queued`} data-row>{items ? count(items, "queued item") : counted === 0 ? "No queued items" : "Queued items"}</a></div>
     <div class="line"><a href={"/runs?function=" + f.id} data-row>Its runs</a></div>
     {may("audit.events") && <div class="line"><a href={"/audit?id=" + f.id} data-row>Its history</a></div>}

@@ -1,0 +1,106 @@
+package command
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// After a hand-over, the successor is responsible for all work. Work that has begun still keeps its current_user, also in its
+// calls and in the reruns that continue it. Otherwise it would book for one person and refund another, or repeat a step that
+// has the user in its name.
+
+// chooseUser sets as whom a new run runs, and which user its code sees. created must have its kept work.
+func (c Call) chooseUser(state *projection.State, created *eventlog.RunCreated) error {
+	caller := c.caller(state)
+	user := cmp.Or(state.UserOrSuccessor(created.RunningUser), created.RunningUser)
+
+	if user == "" || !access.OperatesFor(caller, user) {
+		created.RunningUser = caller.ID
+		return nil
+	}
+	if state.UserByRef(user, true) == nil {
+		return api.Errorf(api.NotFound, "id", "the run ran as %s, who was deleted: use function.run to run the function as yourself", user)
+	}
+
+	created.RunningUser = user
+
+	of := state.Run(created.RetryOf)
+	keepsWork := len(created.Steps)+len(created.KeptCalls)+len(created.Answers) > 0 || created.Partial != nil
+	if of == nil || !keepsWork && !worksForCaller(of) {
+		return nil
+	}
+
+	// A hand-over gives no right to choose data in the name of the departed user.
+	departed := state.DepartedUser(of)
+	if departed != nil && (c.edit == nil || access.ActsFor(caller, departed.ID)) {
+		created.InheritedUser = departed
+	}
+	return nil
+}
+
+// worksForCaller reports whether a job is a call, or a rerun of one.
+func worksForCaller(job *projection.Job) bool { return job.Caller != "" || job.Live.FirstCaller != "" }
+
+// continuesWork reports whether a job is a part of work that another run has begun.
+func continuesWork(job *projection.Job) bool {
+	have := job.Progress()
+	hasWork := have.Steps+len(keptCallsOf(have))+len(job.Live.Answers) > 0
+	return worksForCaller(job) || job.RetryOf != "" && hasWork
+}
+
+// inheritedBytes is what a user, who may be nil, adds to an event.
+func inheritedBytes(u *eventlog.FormerUser) int {
+	if u == nil {
+		return 0
+	}
+	return len(api.JSON(u))
+}
+
+// withSuccessor returns the command of a change, with the successor in place of a departed running_user. A rollback brings
+// back files from before the hand-over.
+func (d *deployment) withSuccessor(c *deployChange) (Command, error) {
+	changed := *c
+	fields := &changed.Update
+	if c.Create != nil {
+		fields = &changed.Create
+	}
+
+	var ref api.RefInput
+	_ = json.Unmarshal((*fields)["running_user"], &ref) // most have none, and the command has checked the others
+
+	user := idOfUser(d.before, ref.IDOrName)
+	successor := d.before.UserOrSuccessor(user)
+	if successor == "" || successor == user {
+		return c.command, nil
+	}
+
+	d.impact(c.id, "", "%s has left, so it runs as their successor: set running_user to %q", user, successor)
+
+	*fields = maps.Clone(*fields)
+	(*fields)["running_user"] = api.JSON(successor)
+	return changed.read(d.by)
+}
+
+// idOfUser finds a present or a departed user by id or by name. It returns ref if that is not the name of exactly one.
+func idOfUser(state *projection.State, ref string) string {
+	if u := state.UserByRef(ref, false); u != nil {
+		return u.ID
+	}
+	if ref == "" || state.Deletion(eventlog.EntityUser, ref).Seq != 0 {
+		return ref
+	}
+
+	named := slices.DeleteFunc(state.UsersWithSuccessors(), func(id string) bool { return state.Deletion(eventlog.EntityUser, id).Name != ref })
+	if len(named) != 1 {
+		return ref
+	}
+	return named[0]
+}
