@@ -14,3 +14,12 @@ func TestADraftWaitsForTheUpgradeOfAllMembers(t *testing.T) {
 		t.Errorf("got the level %d, want one above %d and up to %d", level, before, eventlog.Schema())
 	}
 }
+
+func TestTheSettingsOfADraftWaitForTheUpgradeOfAllMembers(t *testing.T) {
+	before := eventlog.Type("belfry.run.handed_over").Level() // the last level without them
+	e := eventlog.Event{Entity: eventlog.EntityRun, Data: &eventlog.RunCreated{Draft: &eventlog.Draft{Settings: new(eventlog.FunctionSpec)}}}
+
+	if level := e.Level(); level <= before || level > eventlog.Schema() {
+		t.Errorf("got the level %d, want one above %d and up to %d", level, before, eventlog.Schema())
+	}
+}

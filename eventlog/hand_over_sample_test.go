@@ -24,3 +24,10 @@ func formerUserSamples() []payloadOf {
 	handed := &eventlog.HandedOver{From: "ada", To: "bob", CurrentUser: former}
 	return []payloadOf{{eventlog.EntityItem, handed}, {eventlog.EntityRun, handed}}
 }
+
+func inheritedUserSamples() []payloadOf {
+	former := &eventlog.FormerUser{Meta: eventlog.Meta{ID: "ada", Name: "Ada"}, Fields: eventlog.UserFields{"team": []byte(`"sales"`)}}
+	handed := &eventlog.HandedOver{From: "ada", To: "bob", InheritedUser: former}
+	created := &eventlog.RunCreated{Run: "run_11", RunningUser: "bob", InheritedUser: former}
+	return []payloadOf{{eventlog.EntityItem, handed}, {eventlog.EntityRun, handed}, {eventlog.EntityRun, created}}
+}

@@ -182,6 +182,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityVariable, &eventlog.Deleted{Name: "SHOP_URL"}})
 	payloads = append(payloads, maskSamples(head)...)
 	payloads = append(payloads, choiceSamples(head)...)
+	payloads = append(payloads, inheritedUserSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -140,7 +140,7 @@ func markedReads() []markedRead {
 		{"function.count", `{}`, `"count":2`, plain},
 		{"function.versions", `{"name":"marked"}`, forbidden, marked},
 		{"function.lock", `{"code":"x"}`, forbidden, plain},
-		{"function.callers", `{}`, plain, plain},
+		{"function.callers", `{}`, `"callers":[`, plain},
 		{"function.parameters", `{"code":"x"}`, forbidden, plain},
 		{"function.templates", `{}`, forbidden, plain},
 		{"automation.get", `{"name":"flow"}`, `"name":"second"`, marked},
