@@ -25,6 +25,8 @@ type ClusterResumed struct {
 	Triggers int `json:"overdue_triggers,omitzero"`
 	// HoldSince is the time of the restore. A skip leaves out the work that has arrived during that hold. It is 0 before LevelRuns.
 	HoldSince Time `json:"hold_since,omitzero"`
+	// Waiting counts those of Runs that would continue after a step or a wait. Without it, a skip lets such runs continue.
+	Waiting int `json:"overdue_waiting,omitzero"`
 }
 
 // Overdue says what happens to the work that is due when recovery mode ends.

@@ -61,7 +61,7 @@ func (c *Cluster) evolve(e *eventlog.Event, at At) {
 	case *eventlog.ClusterResumed:
 		c.Hold = Hold{}
 		if d.Overdue == eventlog.OverdueSkip {
-			c.Cutoff = Cutoff{Time: e.Time, Seq: at.Seq, HoldSince: d.HoldSince}
+			c.Cutoff = Cutoff{Time: e.Time, Seq: at.Seq, HoldSince: d.HoldSince, Waits: d.Waiting > 0}
 		}
 	case *eventlog.ClusterBackedUp:
 		c.LastBackup = e.Time

@@ -22,6 +22,8 @@ type Cutoff struct {
 	Seq  uint64        `json:"seq" cbor:"2,keyasint"` // Invariant: the resume is the last event of its commit
 	// HoldSince names the hold that the resume has ended: see LiveJob.ArrivedInHold.
 	HoldSince eventlog.Time `json:"hold_since" cbor:"50,keyasint,omitempty"`
+	// Waits says that the skip also covers the runs whose wait is over.
+	Waits bool `json:"waits,omitzero" cbor:"80,keyasint,omitempty"`
 }
 
 // SkipsJob says that a job, which may be nil, must be canceled instead of claimed.
@@ -32,7 +34,17 @@ func (c Cutoff) SkipsJob(job *Job) bool {
 // covers says that a queued job is overdue, and may have run before the restore.
 func (c Cutoff) covers(d *Due) bool {
 	isNew := d.hold != 0 && d.hold == uint32(c.HoldSince)
-	return d.At <= c.Time && d.skippable && !isNew
+
+	switch {
+	case isNew:
+		return false
+	case d.skippable:
+		return d.At <= c.Time
+	}
+
+	// Each call that the skip cancels may move its caller's due time to Time or later. A caller with further calls to
+	// start was due before that.
+	return c.Waits && (d.At < c.Time || d.StartsCalls)
 }
 
 // noteArrival follows an event of a job. It marks work that the backup of a restore cannot contain.
@@ -44,6 +56,10 @@ func (s *State) noteArrival(job *Job, e *eventlog.Event) {
 	switch d := e.Data.(type) {
 	case *eventlog.ItemCreated, *eventlog.RunCreated, *eventlog.TriggerFired:
 		job.Live.ArrivedInHold = s.cluster.Hold.Since
+	case *eventlog.StepEnded:
+		if d.Signal != "" || d.Skipped { // a user has asked the run to continue
+			job.Live.ArrivedInHold = s.cluster.Hold.Since
+		}
 	case *eventlog.Updated:
 		if d.Has("count") { // the item stands for a new message, too
 			job.Live.ArrivedInHold = s.cluster.Hold.Since
@@ -62,32 +78,48 @@ func (t *Trigger) overdue(at eventlog.Time) bool {
 	return next != 0 && next <= at
 }
 
-// skippable says that a queued job counts as overdue after its time. A run that waits in a step never does, nor does one
-// that has just ended a step.
+// skippable says that a queued job counts as overdue after its time, even without Cutoff.Waits. That leaves out a run
+// that waits in a step, or has just ended one.
 func (job *Job) skippable() bool {
 	return job.WaitsForRetry() || job.Waiting() == nil && !job.HasSteps()
 }
 
 // CountOverdue counts the jobs and the triggers that a resume at this time would skip.
 func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
-	cutoff := Cutoff{Time: at, HoldSince: s.cluster.Hold.Since}
-	for _, d := range s.due.byID {
-		if cutoff.covers(d) {
-			jobs++
+	jobs, triggers, _ = s.Overdue(at)
+	return jobs, triggers
+}
+
+// Overdue is CountOverdue. It also returns the ids of those jobs that would continue after a step or a wait, in no order.
+func (s *State) Overdue(at eventlog.Time) (jobs, triggers int, waiting []string) {
+	cutoff := Cutoff{Time: at, HoldSince: s.cluster.Hold.Since, Waits: true}
+	count := func(d *Due) {
+		if d.At > at || !cutoff.covers(d) {
+			return
 		}
+
+		jobs++
+		if !d.skippable {
+			waiting = append(waiting, d.ID)
+		}
+	}
+
+	for _, d := range s.due.byID {
+		count(d)
 	}
 	for d, missing := range s.storedDue() {
 		if d.At > at {
 			break
 		}
-		if missing && cutoff.covers(d) {
-			jobs++
+		if missing {
+			count(d)
 		}
 	}
+
 	for _, t := range s.triggersByAge {
 		if t.overdue(at) {
 			triggers++
 		}
 	}
-	return jobs, triggers
+	return jobs, triggers, waiting
 }

@@ -1,6 +1,9 @@
 package check
 
-import "strings"
+import (
+	"maps"
+	"strings"
+)
 
 var heldItem = nthID("sci_", false, 5)
 
@@ -28,6 +31,25 @@ func (g *validLog) runDuringDrain(drain fields) {
 	g.runHeldItem()
 }
 
+func (g *validLog) wakeAfterSkip() {
+	run := strings.Replace(heldItem, "sci_", "run_", 1)
+	attempt := func(more fields) fields {
+		all := attemptOf(run, 20, 1)
+		maps.Copy(all, more)
+		return all
+	}
+
+	g.addHold()
+	g.addResume("run")
+	g.add("A", "item.claimed", heldItem, 24, claimOf(run, 20, 1))
+	g.add("A", "item.suspended", heldItem, 25, attempt(fields{"function_version": 1, "waiting": fields{"step": "nap", "kind": "sleep", "until": iso(26)}}))
+
+	g.add("R", "cluster.restored", "three", 27, fields{"stream": "U", "reason": "backup"})
+	g.add("A", "node.elected", "A", 28, fields{"process": "A9", "stream": "U", "version": "v2"})
+	g.add("A", "cluster.resumed", "four", 29, fields{"overdue": "skip", "overdue_waiting": 1})
+	g.add("A", "item.step_ended", heldItem, 30, attempt(fields{"name": "nap", "kind": "sleep", "number": 1, "version": 1}))
+}
+
 // holdControls are errors after a restore, or during a drain.
 func holdControls() []control {
 	// restoreBefore puts a restore and an election before an entry of node B.
@@ -45,6 +67,7 @@ func holdControls() []control {
 			g.add("A", "cluster.resumed", "two", 23, fields{"overdue": "skip", "hold_since": iso(21)})
 			g.runHeldItem()
 		}},
+		{"B2", "a run that continues after a sleep which a resume has skipped", (*validLog).wakeAfterSkip},
 		{"B2", "a resume without a restore", func(g *validLog) { g.addResume("run") }},
 		{"B2", "an occurrence that is skipped for a restore that never was", func(g *validLog) {
 			g.moveAfter(g.add("B", "trigger.skipped", "sts_1", 8, fields{"from": iso(8), "to": iso(8), "count": 1, "reason": "restored", "next_run": iso(9)}), g.find("run.completed", 4))

@@ -157,6 +157,7 @@ type Facts struct {
 	Stream     string          `json:"stream"`
 	Overdue    string          `json:"overdue"`
 	HoldSince  time.Time       `json:"hold_since"`
+	WaitsOver  int             `json:"overdue_waiting"`
 	Process    string          `json:"process"`
 	Version    json.RawMessage `json:"version"` // of a function a number, of a node a name
 	Code       Given           `json:"code"`

@@ -9,6 +9,8 @@ type hold struct {
 	// skipSeq and skipTime are those of the last resume that skips what is overdue.
 	skipSeq  uint64
 	skipTime time.Time
+	// skipWaits says that the skip covers the runs whose wait was over.
+	skipWaits bool
 	// arrived has the ids of the work that is new since the last restore. spared has those that the last skip leaves out.
 	arrived, spared map[string]bool
 }
@@ -27,6 +29,7 @@ func (h *hold) judge(e *Event, l *Job) {
 		}
 		if h.since = 0; e.Data.Overdue == "skip" {
 			h.skipSeq, h.skipTime = e.Seq, e.Time
+			h.skipWaits = e.Data.WaitsOver > 0
 			h.spared = h.arrived
 			if e.Data.HoldSince.IsZero() { // earlier releases skip new work, too
 				h.spared = nil
@@ -36,6 +39,8 @@ func (h *hold) judge(e *Event, l *Job) {
 		h.findings.fail("B2", e.place(), "%s of %s at %d, during the hold that began at %d", e.Type, e.Subject, e.Seq, h.since)
 	case e.verb == "claimed" && h.isOverdue(l) && !l.lasts():
 		h.findings.fail("B2", e.place(), "%s %s is claimed at %d, and the resume at %d has skipped it", l.Kind, l.ID, e.Seq, h.skipSeq)
+	case e.verb == "step_ended" && own && e.Data.Signal == "" && h.skipsWait(l):
+		h.findings.fail("B2", e.place(), "%s %s continues after its wait at %d, and the resume at %d has skipped it", l.Kind, l.ID, e.Seq, h.skipSeq)
 	case e.verb == "skipped" && e.Data.Reason == "restored" && h.since == 0 && parseTime(e.Data.To).After(h.skipTime):
 		h.findings.fail("B2", e.place(), "trigger %s skips %s at %d for a restore, and no resume has asked for that", e.Subject, e.Data.To, e.Seq)
 	}
@@ -59,3 +64,13 @@ func (h *hold) skips(l *Job) bool {
 
 // isOverdue says that a resume may skip an item or a run, and that it was due by then.
 func (h *hold) isOverdue(l *Job) bool { return h.skips(l) && !later(l.Due, l.retry).After(h.skipTime) }
+
+// skipsWait says that a resume has skipped an item or a run, as the time of its wait had passed.
+func (h *hold) skipsWait(l *Job) bool {
+	if !h.skipWaits || !h.skips(l) {
+		return false
+	}
+
+	w := l.made().wait
+	return w != nil && !w.Until.IsZero() && w.Until.Before(h.skipTime)
+}

@@ -68,8 +68,8 @@ func (s *schedules) judgeOutcome(t *Trigger, o outcome, expected []time.Time, pl
 	return place
 }
 
-// AllDecided judges C2: each occurrence of an active trigger up to a moment has an outcome, unless it waits for a run. A
-// zero until is the time of the last event.
+// AllDecided judges C2: each occurrence of an active trigger up to a moment has an outcome, unless it waits for a run
+// or a drain. A zero until is the time of the last event.
 func (v *Verdict) AllDecided(until time.Time) {
 	if until.IsZero() {
 		until = v.Last
@@ -79,7 +79,7 @@ func (v *Verdict) AllDecided(until time.Time) {
 		if t.Status == paused && !t.until.IsZero() && t.until.Before(until) {
 			v.fail("C2", t.place(end), "trigger %s is still paused after %s", t.ID, timeText(t.until))
 		}
-		if t.waits() || t.freed.After(until) {
+		if t.waits() || t.freed.After(until) || len(v.drains.since) > 0 {
 			v.schedules.judgeOccurrences(t, t.decided, end)
 		} else {
 			v.schedules.judgeOccurrences(t, until, end)

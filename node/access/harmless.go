@@ -36,7 +36,8 @@ func harmless() map[reflect.Type]string {
 
 		reflect.TypeFor[api.Trigger](): job + owned + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
-			paused_until backfill`,
+			paused_until backfill seam`,
+		reflect.TypeFor[api.Seam]():       "last next warning",
 		reflect.TypeFor[api.Backfill]():   "count first last note started ended failed canceled skipped next run finished_date",
 		reflect.TypeFor[api.Backfilled](): "count first last note",
 		reflect.TypeFor[api.Calendar]():   meta + owned + "description closed dates note",
@@ -120,7 +121,8 @@ func harmlessInStatus() map[reflect.Type]string {
 		reflect.TypeFor[api.StreamStatus]():  "messages bytes last_seq replicas leader current_replicas meta_leader",
 		reflect.TypeFor[api.HistoryStatus](): "first_seq since bytes disk_bytes keep keep_bytes limited_by disk_full erasure",
 		reflect.TypeFor[api.Erasure]():       "seq cut_at done pending unchecked",
-		reflect.TypeFor[api.Hold]():          "since reason runs triggers",
+		reflect.TypeFor[api.Hold]():          "since reason runs triggers waiting",
+		reflect.TypeFor[api.OverdueWaits]():  "count runs",
 		reflect.TypeFor[api.Limits](): `request_bytes data_bytes code_bytes result_bytes output_bytes create_many page_records
 			page_bytes trigger_open_runs`,
 	}

@@ -19,7 +19,7 @@ type AttentionKind string
 const (
 	AttentionOverdue       AttentionKind = "overdue"        // due runs are blocked
 	AttentionBehind        AttentionKind = "behind"         // due times of a schedule wait
-	AttentionSkipping      AttentionKind = "skipping"       // a schedule keeps skipping due times
+	AttentionSkipping      AttentionKind = "skipping"       // a schedule keeps skipping due times, or has skipped a day
 	AttentionExpired       AttentionKind = "expired"        // runs or due times were dropped for being late
 	AttentionBackfillEnded AttentionKind = "backfill_ended" // a change has ended a backfill early
 	AttentionRefused       AttentionKind = "refused"        // a webhook has refused deliveries

@@ -19,7 +19,7 @@ type TriggerBackfill struct {
 	To     string `json:"to,omitzero"`      // the last time or day, inclusive; default: now
 	DryRun bool   `json:"dry_run,omitzero"` // counts the due times, and starts nothing
 	Cancel bool   `json:"cancel,omitzero"`  // ends the backfill that is in progress, in place of From and To
-	// IfMissed refuses the request unless From and To are those of a current remedy in run.failures. So a duplicate runs nothing twice.
+	// IfMissed refuses the request unless From and To name exactly the latest expired times, or the rest of a backfill that a change has ended. So a duplicate runs nothing twice.
 	IfMissed bool `json:"if_missed,omitzero"`
 	// Missing runs only the rows of trigger.ledger that have neither a success nor an unfinished run. If there is none, the count is 0.
 	Missing bool `json:"missing,omitzero"`

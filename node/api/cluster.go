@@ -47,6 +47,14 @@ type Hold struct {
 	Reason   string        `json:"reason"`   // where the data came from: backup, adopted or copy
 	Runs     int           `json:"runs"`     // how many items and runs are overdue
 	Triggers int           `json:"triggers"` // how many schedules have overdue due times
+	// Waiting describes those of Runs whose wait is over. It is absent if there are none.
+	Waiting *OverdueWaits `json:"waiting,omitzero"`
+}
+
+// OverdueWaits are the runs that would continue with their next step when recovery mode ends.
+type OverdueWaits struct {
+	Count int      `json:"count"` // how many there are
+	Runs  []string `json:"runs"`  // the ids of at most 100 of them
 }
 
 // ClusterResume is the request of cluster.resume. Overdue is required.
@@ -59,6 +67,8 @@ type Resumed struct {
 	Overdue  eventlog.Overdue `json:"overdue"`  // whether the overdue work runs or is skipped
 	Runs     int              `json:"runs"`     // how many items and runs were overdue
 	Triggers int              `json:"triggers"` // how many schedules had overdue due times
+	// Waiting counts those of Runs whose wait was over.
+	Waiting int `json:"waiting,omitzero"`
 }
 
 // NodeStatus is one member of the cluster.

@@ -22,8 +22,18 @@ type Trigger struct {
 	Backfill    *Backfill     `json:"backfill,omitzero"`
 	// DecidedUpTo is the time up to which no due time is left to decide.
 	DecidedUpTo eventlog.Time `json:"decided_up_to,omitzero"`
+	// Seam is set only in the response to an update that changes the due times.
+	Seam *Seam `json:"seam,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
+}
+
+// Seam shows where the old due times of a changed schedule end, and where the new ones begin.
+type Seam struct {
+	Last eventlog.Time `json:"last,omitzero"` // the last due time that got a run before the change
+	Next eventlog.Time `json:"next,omitzero"` // the first due time after the change; during a pause without an end, as if it ended now
+	// Warning is set if a schedule that is due at most daily now runs twice on a day, or not at all.
+	Warning string `json:"warning,omitzero"`
 }
 
 // LastRun is a schedule's newest run.
@@ -146,6 +156,7 @@ func triggerKind() Kind {
 		Field{Name: "paused_until", Means: "when Belfry resumes it"},
 		Field{Name: "backfill", Means: "the progress of its last backfill"},
 		Field{Name: "decided_up_to", Means: "all due times up to this time have run or were skipped"},
+		Field{Name: "seam", Means: "the last due time before a change of its times, and the first one after it; only in the response to that update"},
 	)
 	return Kind{
 		Entity: eventlog.EntityTrigger, About: "cron schedules, which run a function at recurring times",

@@ -52,8 +52,9 @@ func (c ResumeCluster) decide(state *projection.State) ([]eventlog.Event, error)
 	if !state.Cluster().Held() {
 		return nil, api.Errorf(api.IllegalTransition, "", "Belfry is not in recovery mode, so there is nothing to resume: see cluster.status")
 	}
-	resumed := &eventlog.ClusterResumed{Overdue: c.Overdue, HoldSince: state.Cluster().Hold.Since}
-	resumed.Runs, resumed.Triggers = state.CountOverdue(c.Now)
+
+	runs, triggers, waiting := state.Overdue(c.Now)
+	resumed := &eventlog.ClusterResumed{Overdue: c.Overdue, HoldSince: state.Cluster().Hold.Since, Runs: runs, Triggers: triggers, Waiting: len(waiting)}
 	return []eventlog.Event{c.event(eventlog.EntityCluster, c.ID, 1, resumed)}, nil
 }
 
@@ -68,6 +69,8 @@ func (c SkipOverdue) Target() (eventlog.Entity, string) { return eventlog.Entity
 
 func (c SkipOverdue) decide(state *projection.State) ([]eventlog.Event, error) {
 	cutoff := state.Cluster().Cutoff
+	c.Now = max(c.Now, cutoff.Time) // after a failover, the clock may be a little behind that of the resume
+
 	if job := state.JobOf(c.ID); cutoff.SkipsJob(job) {
 		return CancelJob{By: c.By, ID: job.ID, Reason: "it was overdue after a restore, and the operator chose to skip it"}.decide(state)
 	}
@@ -75,7 +78,6 @@ func (c SkipOverdue) decide(state *projection.State) ([]eventlog.Event, error) {
 	if !cutoff.SkipsTrigger(t) {
 		return nil, nil
 	}
-	c.Now = max(c.Now, cutoff.Time) // after a failover, the clock may be a little behind that of the resume
 	s, p := newSeries(c.By, t), planOf(t, c.Zones)
 	s.endPause(obstacle(t, state, c.Zones))
 	first, last, count := p.due(s.t, cutoff.Time)

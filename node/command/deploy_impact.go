@@ -29,6 +29,7 @@ func (d *deployment) findImpacts() {
 		case eventlog.EntityTrigger:
 			d.impactOnBackfill(c.id, d.before.Trigger(c.id))
 			d.impactOnOccurrences(d.before.Trigger(c.id))
+			d.impactOfSeam(c.id)
 		case eventlog.EntityCalendar:
 			for _, t := range d.before.TriggersOn(c.id) {
 				d.impactOnBackfill(c.id, t)

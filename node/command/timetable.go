@@ -63,6 +63,9 @@ func (t Timetable) movedTo(closed eventlog.Time) eventlog.Time {
 // Moves says that the times of closed days move to open ones.
 func (t Timetable) Moves() bool { return t.plan.days != nil && t.plan.days.named != nil }
 
+// AtMostDaily says that the expression names at most one time a day.
+func (t Timetable) AtMostDaily() bool { return t.plan.isAtMostDaily() }
+
 // CountNamed counts the times that the expression names from one moment up to and including another. It ignores the
 // trigger's bounds and its calendar.
 func (t Timetable) CountNamed(from, to eventlog.Time) int {

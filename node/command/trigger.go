@@ -148,8 +148,9 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	next := revised.(*triggerDraft)
 	active := next.Active
 	next.Active = t.Active // a pause and a resume are events of their own
-	s, held, same := newSeries(c.By, t), state.Cluster().Held(), next.hasTimesOf(old)
-	waits := held || state.Waits(t) || t.CatchUp == eventlog.CatchUpAll
+	s, held, same := newSeries(c.By, t), state.Cluster().Held(), sameTimes(&next.TriggerSpec, &old.TriggerSpec)
+	deferred := same && len(state.Cluster().Drains) > 0 // only the scheduler knows whether a drain concerns this trigger
+	waits := held || deferred || state.Waits(t) || t.CatchUp == eventlog.CatchUpAll
 	changed, err := c.reschedule(state, s.t, old, next, bool(t.Active && active), waits && same)
 	if err != nil || changed == nil && active == t.Active {
 		return nil, err
@@ -188,8 +189,8 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	return s.events, nil
 }
 
-// hasTimesOf says that two drafts have the same occurrences.
-func (t *triggerDraft) hasTimesOf(other *triggerDraft) bool {
+// sameTimes says that two triggers have the same occurrences.
+func sameTimes(t, other *eventlog.TriggerSpec) bool {
 	return t.CronSchedule == other.CronSchedule && t.TimeZone == other.TimeZone && t.StartsAt == other.StartsAt && t.EndsAt == other.EndsAt &&
 		t.Calendar.ID == other.Calendar.ID && t.OnClosed == other.OnClosed
 }

@@ -29,6 +29,7 @@ type decider struct {
 	checkpoints  checkpoints
 	ready        *fair.Queue   // jobs that are due: the state has handed them over
 	lastDue      eventlog.Time // of the last one of them
+	deferred     deferredTriggers
 	watchers     runWatchers
 	clock        clockWatch
 	leadership   *leadership
@@ -52,7 +53,7 @@ func newDecider(cfg *Config, stats *Stats, ids *idSource) *decider {
 	return &decider{
 		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site},
 		state: state, checkpoints: checkpoints{changed: make(chan struct{})}, ready: fair.New(state), watchers: runWatchers{},
-		clock: clockWatch{cfg: cfg, stats: stats}, leadership: newLeadership(cfg),
+		clock: clockWatch{cfg: cfg, stats: stats}, leadership: newLeadership(cfg), deferred: deferredTriggers{},
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 // drained says that an executor must get no new runs: an operator has drained it, or the cluster is shutting down.
-// Triggers and rules continue, and their runs wait in the queue.
+// Rules continue, and their runs wait in the queue. For triggers, see deferredTriggers.
 func (d *decider) drained(executor string) bool {
 	_, drained := drainOf(d.state.Cluster().Drains, executor)
 	return drained || d.shuttingDown

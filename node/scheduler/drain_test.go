@@ -152,3 +152,45 @@ func TestAPlannedStopIsNoLoss(t *testing.T) {
 		})
 	}
 }
+
+func TestADrainCountsAsDowntimeForCatchUp(t *testing.T) {
+	for name, test := range map[string]struct {
+		drained, catchUp string
+		want             string // the minutes that get a run
+	}{
+		"the latest time runs":     {"", "latest", "[3]"},
+		"all times run":            {"", "all", "[1 2 3]"},
+		"no time runs":             {"", "none", "[]"},
+		"the pool's only executor": {"x1", "latest", "[3]"},
+		"another executor":         {"x2", "latest", "[1 2 3]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withScheduler(t, func(t *testing.T, h *harness) {
+				x := h.startExecutor("x1", "i1", 1, succeed(time.Second))
+				defer x.kill()
+				h.createFunction("hello", "code")
+				h.do(h.newTrigger("tick", "* * * * *", "hello"))
+				h.do(h.edit(eventlog.EntityTrigger, `{"id":"sts_tick","catch_up":"`+test.catchUp+`"}`))
+
+				h.drain(api.ClusterDrain{Name: test.drained})
+				time.Sleep(90 * time.Second)
+				h.do(h.edit(eventlog.EntityTrigger, `{"id":"sts_tick","name":"renamed"}`))
+				h.restart(time.Second)
+				defer h.Stop()
+
+				time.Sleep(2 * time.Minute)
+				h.drain(api.ClusterDrain{Name: test.drained, Undo: true})
+				time.Sleep(10 * time.Second)
+
+				var minutes []int
+				for _, fired := range h.triggerEvents("sts_tick").fired {
+					minutes = append(minutes, fired.ScheduledFor.Std().Minute())
+				}
+				if got := fmt.Sprint(minutes); got != test.want {
+					t.Errorf("the minutes %s have a run, want %s", got, test.want)
+				}
+				h.judge()
+			})
+		})
+	}
+}

@@ -17,16 +17,15 @@ func (d *decider) advanceQueue() eventlog.Time {
 
 // takeDue fires the triggers that are due, and moves jobs that are due to the queue. It returns true if it has left some of
 // these jobs for the next turn.
-func (d *decider) takeDue() (left bool) {
+func (d *decider) takeDue(live Live) (left bool) {
 	at := d.advanceQueue()
+	d.releaseDeferred(live, at)
 	for !d.overloaded() {
 		t := d.state.TakeOccurrence(at)
 		if t == nil {
 			break
 		}
-		if !d.skipOverdue(t.ID) {
-			d.fire(t, at)
-		}
+		d.fireOrDefer(live, t, at)
 	}
 	for range takePortion {
 		due := d.state.TakeDue(at)
@@ -35,7 +34,7 @@ func (d *decider) takeDue() (left bool) {
 		}
 		d.lastDue = due.At
 		switch cutoff := d.state.Cluster().Cutoff; {
-		case cutoff.Seq == 0 || due.At > cutoff.Time || !cutoff.SkipsJob(d.state.Job(due.ID)):
+		case cutoff.Seq == 0 || due.At > cutoff.Time && !due.StartsCalls || !cutoff.SkipsJob(d.state.Job(due.ID)):
 			d.ready.Add(due)
 		case d.overloaded():
 			d.state.PutBack(due)

@@ -134,7 +134,7 @@ func TestASkipEndsOnlyWhatIsOverdue(t *testing.T) {
 		h.do(h.endHold(eventlog.OverdueSkip), h.newItem("afterwards", "quick", -time.Hour), h.edit(eventlog.EntityTrigger, `{"id":"sts_tick","name":"renamed"}`))
 		time.Sleep(11 * time.Minute)
 		done, canceled := projection.Completed, projection.Canceled
-		h.wantStatuses(map[string]projection.Status{"running": canceled, "late": canceled, "asleep": done, "asking": done, "afterwards": done, "future": projection.Queued})
+		h.wantStatuses(map[string]projection.Status{"running": canceled, "late": canceled, "asleep": canceled, "asking": done, "afterwards": done, "future": projection.Queued})
 		ticks := h.triggerEvents("sts_tick")
 		if len(ticks.skipped) != 1 || ticks.skipped[0].Reason != eventlog.SkipRestored || ticks.skipped[0].Count != 6 || len(ticks.fired) != 1 || ticks.fired[0].Missed != nil {
 			t.Errorf("the trigger has skipped %+v and fired %+v, want 6 skipped for the restore, and then one in time", ticks.skipped, ticks.fired)
@@ -171,7 +171,7 @@ func TestASkipCancelsOverdueCalls(t *testing.T) {
 	})
 }
 
-func TestASkipLeavesAWaitThatFollowsALoss(t *testing.T) {
+func TestASkipLeavesAWaitThatIsNotOver(t *testing.T) {
 	withPlayer(t, func(h *harness, p *player, former *executor) {
 		h.begin("10s\nvalstorm.sleep 10m")
 		time.Sleep(5 * time.Second)
@@ -179,7 +179,7 @@ func TestASkipLeavesAWaitThatFollowsALoss(t *testing.T) {
 		next := p.start("other", "i2")
 		h.after(time.Minute, "Queued: wait 2 Waiting")
 		next.kill()
-		h.restore(time.Hour)
+		h.restore(time.Minute)
 		h.do(h.endHold(eventlog.OverdueSkip))
 		h.after(time.Second, "Queued: wait 2 Waiting")
 	})

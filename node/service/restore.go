@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -12,6 +13,9 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
+
+// overdueWaitsListed bounds api.OverdueWaits.Runs, so that a status fits one message.
+const overdueWaitsListed = 100
 
 // restores carries out the verbs that the log keeps of backups and restores.
 type restores struct {
@@ -38,7 +42,7 @@ func (h *restores) resume(ctx context.Context, r *request, in api.ClusterResume)
 	if !ok {
 		return nil, idReused(pastEvent{event: *e})
 	}
-	return api.Resumed{Overdue: resumed.Overdue, Runs: resumed.Runs, Triggers: resumed.Triggers}, nil
+	return api.Resumed{Overdue: resumed.Overdue, Runs: resumed.Runs, Triggers: resumed.Triggers, Waiting: resumed.Waiting}, nil
 }
 
 // do decides a command, and returns its event. For a repeated request that is the event of the first time.
@@ -58,9 +62,24 @@ func addRestores(st *projection.State, status *api.ClusterStatus) {
 	c := st.Cluster()
 	status.LastBackup = c.LastBackup
 	if c.Held() {
-		status.Hold = &api.Hold{Since: c.Hold.Since, Reason: c.Hold.Reason}
-		status.Hold.Runs, status.Hold.Triggers = st.CountOverdue(eventlog.TimeOf(time.Now()))
+		runs, triggers, waiting := st.Overdue(eventlog.TimeOf(time.Now()))
+		status.Hold = &api.Hold{Since: c.Hold.Since, Reason: c.Hold.Reason, Runs: runs, Triggers: triggers, Waiting: overdueWaits(st, waiting)}
 	}
+}
+
+// overdueWaits describes jobs by their ids. It returns nil for none.
+func overdueWaits(st *projection.State, ids []string) *api.OverdueWaits {
+	if len(ids) == 0 {
+		return nil
+	}
+
+	slices.Sort(ids)
+
+	waits := &api.OverdueWaits{Count: len(ids)}
+	for _, id := range ids[:min(len(ids), overdueWaitsListed)] {
+		waits.Runs = append(waits.Runs, st.Job(id).RunID())
+	}
+	return waits
 }
 
 // refuseHeld refuses to wait for an open run during a hold. run is "" for one that the request would make.

@@ -94,3 +94,22 @@ func TestTheStatusTellsTheLastBackup(t *testing.T) {
 		c.checkLog()
 	})
 }
+
+func TestAWaitThatIsOverCountsAsOverdue(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "automation.create", "", `{"name":"ask","steps":[{"name":"w","wait":{"signal":["go"],"timeout":"10s"}}]}`)
+		ids := storyIDs{"$run": c.must("a", "automation.run", "", `{"id":"ask"}`)}
+		shortPause()
+
+		c.restore(time.Now())
+		c.tellLine(`cluster.status {} => {"hold":{"runs":0,"waiting":null}}`, ids)
+
+		time.Sleep(15 * time.Second)
+		c.tellLine(`cluster.status {} => {"hold":{"runs":1,"waiting":{"count":1,"runs":["$run"]}}}`, ids)
+		c.tellLine(`cluster.resume {"overdue":"skip"} => {"runs":1,"waiting":1}`, ids)
+
+		shortPause()
+		c.tellLine(`run.get {"id":"$run"} => {"status":"Canceled"}`, ids)
+		c.checkLog()
+	})
+}

@@ -37,7 +37,24 @@ func (h *triggers) update(ctx context.Context, r *request) (any, error) {
 		return nil, err
 	}
 	c.Run = h.changer.newRunID(c.ID)
-	return h.changer.change(ctx, r, c)
+
+	var seam *api.Seam
+	var revision uint64 // that the seam follows
+	err = h.changer.scheduler.Look(func(st *projection.State) {
+		if t := st.Trigger(c.ID); t != nil {
+			seam = c.Seam(st.Assuming(r.assume))
+			revision = t.Revision
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	response, err := h.changer.change(ctx, r, c)
+	if t, ok := response.(*api.Trigger); ok && t.Revision > revision { // else the request is a duplicate
+		t.Seam = seam
+	}
+	return response, err
 }
 
 // run starts a run of a trigger now.

@@ -36,7 +36,12 @@ func resumedText(r api.Resumed) string {
 	if r.Overdue == eventlog.OverdueSkip {
 		runs, triggers = "are canceled", "skip what they missed"
 	}
-	return fmt.Sprintf("Belfry has resumed\noverdue items and runs %s: %d\noverdue triggers %s: %d\n", runs, r.Runs, triggers, r.Triggers)
+
+	waiting := ""
+	if r.Waiting > 0 {
+		waiting = fmt.Sprintf("  of these, runs whose wait was over: %d\n", r.Waiting)
+	}
+	return fmt.Sprintf("Belfry has resumed\noverdue items and runs %s: %d\n%soverdue triggers %s: %d\n", runs, r.Runs, waiting, triggers, r.Triggers)
 }
 
 // restoreRows are the rows of cluster status about the last backup and the hold.
@@ -48,6 +53,22 @@ func restoreRows(status api.ClusterStatus, now time.Time) [][]string {
 	rows := [][]string{{"backup", "last", last}}
 	if hold := status.Hold; hold != nil {
 		rows = append(rows, []string{"overdue", "items and runs", fmt.Sprint(hold.Runs)}, []string{"", "triggers", fmt.Sprint(hold.Triggers)})
+		rows = append(rows, overdueWaitRows(hold.Waiting)...)
+	}
+	return rows
+}
+
+func overdueWaitRows(waits *api.OverdueWaits) [][]string {
+	if waits == nil {
+		return nil
+	}
+
+	rows := [][]string{{"", "runs whose wait is over", fmt.Sprint(waits.Count)}}
+	for _, run := range waits.Runs {
+		rows = append(rows, []string{"", "", run})
+	}
+	if more := waits.Count - len(waits.Runs); more > 0 {
+		rows = append(rows, []string{"", "", fmt.Sprintf("and %d more: see belfry run list --status Queued", more)})
 	}
 	return rows
 }

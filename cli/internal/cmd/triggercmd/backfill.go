@@ -39,7 +39,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 			bind.Bool(&in.Missing, "missing", "only the due times that trigger ledger shows as missing: those without a successful or unfinished run"),
 			bind.Bool(&in.IgnoreOtherRuns, "ignore-other-runs", "with --missing: start although other runs may have done the work; --dry-run names them"),
 			bind.Bool(&in.DryRun, "dry-run", "only count the due times"),
-			bind.Bool(&in.IfMissed, "if-missed", "start only if run failures still suggests this --from and --to"),
+			bind.Bool(&in.IfMissed, "if-missed", "start only if --from and --to still name the expired times, or the rest of an ended backfill"),
 			bind.Bool(&in.Cancel, "cancel", "cancel the backfill that is in progress"),
 			bind.Bool(&opts.wait, "wait", "show the progress until the backfill has ended; without other flags, wait for the backfill in progress"),
 		},

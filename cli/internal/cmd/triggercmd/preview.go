@@ -1,6 +1,7 @@
 package triggercmd
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 	"strings"
@@ -42,6 +43,20 @@ func explainSchedule(ctx context.Context, s *cmdkit.Session, t api.Trigger) {
 		s.Term.Note("once it is resumed, it runs at %s", strings.Join(times, ", "))
 	default:
 		s.Term.Note("it runs next at %s", strings.Join(times, ", "))
+	}
+}
+
+// noteSeam prints where the old times end and the new ones begin. seam may be nil.
+func noteSeam(term *terminal.Terminal, seam *api.Seam) {
+	if seam == nil {
+		return
+	}
+
+	if seam.Last != 0 {
+		term.Note("last run before the change: %s; first after it: %s", render.Time(seam.Last), cmp.Or(render.Time(seam.Next), "none"))
+	}
+	if seam.Warning != "" {
+		term.Note("warning: %s", seam.Warning)
 	}
 }
 

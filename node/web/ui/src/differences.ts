@@ -9,7 +9,7 @@ type Values = Record<string, unknown>
 const derived = [
   "id", "created_date", "created_by", "modified_date", "modified_by", "revision", "seq", "version", "words", "next_run", "last_run", "anchor", "decided_up_to",
   "matched", "created", "canceled", "failed", "open", "last_matched_date", "last_error", "last_error_date", "led_by",
-  "held", "use", "paused", "paused_groups", "backfill", "note", "applied", "changed_by_hand",
+  "held", "use", "paused", "paused_groups", "backfill", "note", "seam", "applied", "changed_by_hand",
   "status", "run", "started_date", "attempt", // of an item that starts in the commit of its change
 ]
 const names: Record<string, string> = { cron_schedule: "schedule", run_date_time: "due", running_user: "runs as", on_executor_loss: "if its executor is lost", env: "variables", lock: "packages", when: "condition", concurrency: "runs at once", group_concurrency: "runs at once in a group" }

@@ -9,6 +9,7 @@ import { goBack, place, replace, setQuery } from "../route"
 import { fromInput, momentIn, relative, stepOf, toInput, utc } from "../time"
 import { cronOf } from "../times-in-words"
 import { changeBetween, cityOf, shownZone, showsUTC, zone, zoneNamed } from "../zones"
+import { SeamNote } from "./schedule-seam"
 import { WhenField } from "./schedule-when"
 import type { Previewed } from "../records"
 
@@ -48,6 +49,11 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
   const [of, setOf] = useState(from?.time_zone ?? shownZone())
   const [starts, setStarts] = useState(toInput(from?.starts_at, of)), [ends, setEnds] = useState(toInput(from?.ends_at, of))
   const [days, setDays] = useState<Days>({ calendar: from?.calendar?.id ?? "", on_closed: from?.on_closed ?? "skip" })
+  const times = {
+    cron_schedule: cron, time_zone: of, starts_at: fromInput(starts, of), ends_at: fromInput(ends, of),
+    calendar: days.calendar ? { id: days.calendar } : null, on_closed: days.calendar ? days.on_closed : null,
+  }
+  const [storedTimes] = useState(times)
   const title = t ? `Change ${t.name}` : from ? `Copy ${from.name}` : "New schedule"
   useHeading(title)
   const close = () => from ? setQuery({ edit: "", copy: "" }) : goBack("/schedules")
@@ -70,6 +76,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
         <ZoneField chosen={of} choose={setOf} error={error} />
         <CalendarFields stored={from?.calendar} days={days} set={change => setDays(last => ({ ...last, ...change }))} error={error} />
         <Explained cron={cron} of={of} days={days} starts={fromInput(starts, of)} ends={fromInput(ends, of)} choose={setCron} />
+        {t && <SeamNote trigger={t} change={changed(storedTimes, times)} zone={of} />}
         <FunctionField of={from} error={error} />
         <DataField data={from?.data} target={from ? from.function?.id : place.value.query.get("function")} error={error} />
         <More error={error} names={rare}>

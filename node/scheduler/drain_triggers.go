@@ -1,0 +1,73 @@
+package scheduler
+
+import (
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// deferredTriggers has the ids of the due triggers that wait for the end of a drain, by function or automation. Their
+// occurrences stay undecided, so catch_up applies as after downtime. A run for the first one would block the later ones.
+//
+// A new leader finds the same triggers due. An id may be stale or repeated, since firing decides only what is due.
+type deferredTriggers map[string][]string
+
+// fireOrDefer takes a trigger that has left the index of schedules.
+func (d *decider) fireOrDefer(live Live, t *projection.Trigger, at eventlog.Time) {
+	if d.skipOverdue(t.ID) {
+		return
+	}
+
+	hasOccurrence := t.NextRun != 0 && t.NextRun <= at
+	if hasOccurrence && live.isDownForDrain(t.Target()) {
+		d.deferred[t.Target()] = append(d.deferred[t.Target()], t.ID)
+		return
+	}
+	d.fire(t, at)
+}
+
+// releaseDeferred fires the deferred triggers whose runs can start again.
+func (d *decider) releaseDeferred(live Live, at eventlog.Time) {
+	for target, ids := range d.deferred {
+		if live.isDownForDrain(target) {
+			continue
+		}
+
+		delete(d.deferred, target)
+		for n, id := range ids {
+			if d.overloaded() {
+				d.deferred[target] = append(ids[n:], d.deferred[target]...)
+				return
+			}
+			if t := d.state.Trigger(id); t != nil {
+				d.fireOrDefer(live, t, at)
+			}
+		}
+	}
+}
+
+// isDownForDrain says that there is a drain, and that no executor is left for a function or an automation. Unlike Drain,
+// it stays true while the drained executor restarts.
+func (l Live) isDownForDrain(target string) bool {
+	state := l.dispatcher.decider.state
+	drains := state.Cluster().Drains
+	if len(drains) == 0 || drains.All() {
+		return drains.All()
+	}
+
+	f := state.FunctionByRef(target, true)
+	if f == nil {
+		return false
+	}
+
+	for _, e := range l.dispatcher.executors.byName {
+		if e.pool != f.Pool || e.draining || time.Since(e.seen) >= l.dispatcher.cfg.lostAfter() {
+			continue
+		}
+		if _, drained := drainOf(drains, e.id.name); !drained {
+			return false
+		}
+	}
+	return true
+}
