@@ -36,11 +36,15 @@ type survey struct {
 	incomplete bool
 	// hung has the oldest open attempt of each capacity whose attempts all seem hung.
 	hung map[capacity]openAttempt
+	// usual has the durations of the functions and automations whose runs keep other work waiting.
+	usual map[string]durations
+	// afterRestore caches recoveryRemedy.
+	afterRestore string
 }
 
 // run asks all sources. A new kind of entry needs a source here, and its name in api.AttentionKinds.
 func (s *survey) run(ctx context.Context) error {
-	for _, source := range []func(context.Context) error{s.findHung, s.findOverdue, s.findExpired, s.findTriggers, s.findStranded, s.findUnreadableSecrets} {
+	for _, source := range []func(context.Context) error{s.findHung, s.findOverdue, s.findExpired, s.findTriggers, s.findMissing, s.findStranded, s.findUnreadableSecrets} {
 		if err := source(ctx); err != nil {
 			return err
 		}
@@ -132,7 +136,7 @@ func (rd *Reader) attention(ctx context.Context, in api.Failures, since eventlog
 	}
 
 	now := time.Now()
-	s := &survey{reader: rd, now: eventlog.TimeOf(now), overdue: eventlog.TimeOf(now.Add(-after)), since: since, found: []api.Attention{}}
+	s := &survey{reader: rd, now: eventlog.TimeOf(now), overdue: eventlog.TimeOf(now.Add(-after)), since: since, found: []api.Attention{}, usual: map[string]durations{}}
 	if err := s.run(ctx); err != nil {
 		return nil, err
 	}

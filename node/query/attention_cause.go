@@ -9,9 +9,8 @@ import (
 )
 
 const (
-	inRecoveryMode  = "Belfry is in recovery mode after a restore; --overdue run starts the overdue work, and --overdue skip cancels it"
-	endRecoveryMode = "belfry cluster resume --overdue run"
-	orCancel        = ", or cancel the run with this command, which drops its remaining work"
+	inRecoveryMode = "Belfry is in recovery mode after a restore; check which overdue work has run since the backup, then use belfry cluster resume with --overdue run or skip"
+	orCancel       = ", or cancel the run with this command, which drops its remaining work"
 	// startExecutor gives a name, since another executor on that machine may have the default one.
 	startExecutor = "belfry exec --name executor-$$ --pool "
 	// detailMax bounds the Detail of an entry in bytes, so that a response fits one message.
@@ -30,7 +29,7 @@ func (s *survey) causeOf(p *present, job *projection.Job) *api.Attention {
 	case held == nil && job.HasCallsToStart() && p.state.Cluster().Held():
 		return s.explainHeld(p, job, &api.Held{Reason: api.HeldRestored})
 	case held != nil && held.Reason == api.HeldOneAtATime:
-		return s.causeAtKey(p, job, p.state.JobOf(held.Behind))
+		return s.causeAtKey(p, job, headOfKey(p, held))
 	}
 	return s.explainHeld(p, job, held)
 }
@@ -55,9 +54,10 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 		return nil
 	case api.HeldRestored:
 		a.Message = inRecoveryMode
-		a.Remedy = endRecoveryMode
+		a.Remedy = s.recoveryRemedy(p)
 	case api.HeldDrained:
-		explainDrain(p, job, a)
+		name, _ := p.drainOf(job)
+		explainDrain(name, p.state.FunctionOf(job), a)
 	case api.HeldNoExecutor, api.HeldOldExecutor:
 		pool := p.state.FunctionOf(job).Pool
 		a.Message = fmt.Sprintf("the pool %q has no executor", pool)
@@ -80,15 +80,36 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 	return a
 }
 
-func explainDrain(p *present, job *projection.Job, a *api.Attention) {
-	name, _ := p.drainOf(job)
+// recoveryRemedy resumes only if the backup has no overdue work. Running that work may repeat it, and skipping may lose it.
+func (s *survey) recoveryRemedy(p *present) string {
+	if s.afterRestore != "" {
+		return s.afterRestore
+	}
+
+	s.afterRestore = "belfry cluster status"
+	if runs, triggers := p.state.CountOverdue(p.now); runs+triggers == 0 && !hasBackfill(p.state) {
+		s.afterRestore = "belfry cluster resume --overdue run"
+	}
+	return s.afterRestore
+}
+
+func hasBackfill(st *projection.State) (found bool) {
+	st.Triggers(func(t *projection.Trigger) bool {
+		found = t.Backfill.UnderWay()
+		return !found
+	})
+	return found
+}
+
+// explainDrain describes the drain with a name. f may be nil for that of the cluster.
+func explainDrain(name string, f *projection.Function, a *api.Attention) {
 	if name == "" {
 		a.Message = "the cluster is drained"
 		a.Remedy = "belfry cluster drain --undo"
 		return
 	}
 
-	a.Message = fmt.Sprintf("all executors of the pool %q are drained", p.state.FunctionOf(job).Pool)
+	a.Message = fmt.Sprintf("all executors of the pool %q are drained", f.Pool)
 	a.Remedy = "belfry cluster drain " + name + " --undo"
 }
 
@@ -125,22 +146,45 @@ func retryNow(job *projection.Job) string { return "belfry run skip " + job.RunI
 
 func detail(text string) string { return strings.ToValidUTF8(text[:min(len(text), detailMax)], "") }
 
-// causeAtKey is causeOf for a job that waits for its key. The queue of a key drains unless its head is blocked, began long
-// ago, or is not due yet.
-func (s *survey) causeAtKey(p *present, job, head *projection.Job) *api.Attention {
+// headOfKey returns the job for which another waits in the queue of its key, or nil. held may be nil.
+func headOfKey(p *present, held *api.Held) *projection.Job {
+	if held == nil || held.Reason != api.HeldOneAtATime {
+		return nil
+	}
+
+	head := p.state.JobOf(held.Behind)
 	if head == nil {
 		return nil
 	}
 	if calls := p.state.OpenRuns(head.RunID()); head.Status.Final() && len(calls) > 0 { // these have outlasted it
-		head = p.state.Job(calls[0])
+		return p.state.Job(calls[0])
+	}
+	return head
+}
+
+// stallsKey says that the queue of a key makes less progress than usual, because of its head.
+func (s *survey) stallsKey(head *projection.Job) bool {
+	usual := s.usual[head.Target]
+
+	switch {
+	case head.FirstClaimed == 0:
+		return head.Live.Due > s.now
+	case head.Status == projection.Processing:
+		return s.seemsHung(head)
+	case head.WaitsForRetry(), usual.totalMS == 0:
+		return head.FirstClaimed <= s.overdue
+	}
+	return s.exceeds(head.FirstClaimed, usual.totalMS)
+}
+
+// causeAtKey is causeOf for a job that waits for its key.
+func (s *survey) causeAtKey(p *present, job, head *projection.Job) *api.Attention {
+	if head == nil {
+		return nil
 	}
 
 	a, blocked := s.waitingFor(p, head)
-	stuck := head.FirstClaimed <= s.overdue
-	if head.FirstClaimed == 0 {
-		stuck = head.Live.Due > p.now
-	}
-	if !blocked && !stuck {
+	if !blocked && !s.stallsKey(head) {
 		return nil
 	}
 
@@ -161,21 +205,26 @@ func (s *survey) waitingFor(p *present, job *projection.Job) (a api.Attention, b
 		return a, true
 	}
 
-	a.Remedy = "belfry run cancel " + job.RunID()
+	a.Remedy = "belfry run get " + job.RunID()
+	otherwise := ""
+	if s.seemsHung(job) {
+		a.Remedy = "belfry run cancel " + job.RunID()
+		otherwise = orCancel
+	}
 
 	switch w := job.Waiting(); {
 	case w != nil && len(w.Signals) > 0:
-		a.Message = job.RunID() + " waits for a signal; send it" + orCancel
+		a.Message = job.RunID() + " waits for a signal; send it" + otherwise
 		a.Detail = detail("signals: " + strings.Join(w.Signals, ", "))
 	case w != nil:
-		a.Message = job.RunID() + " waits in a step; let it finish" + orCancel
+		a.Message = job.RunID() + " waits in a step; let it finish" + otherwise
 	case job.Live.Due <= p.now:
-		a.Message = job.RunID() + " has not ended; let it finish" + orCancel
+		a.Message = job.RunID() + " has not ended; let it finish" + otherwise
 	case job.WaitsForRetry():
 		a.Message = job.RunID() + " waits for its retry until " + job.Live.Due.String()
 		a.Remedy = retryNow(job)
 	default:
-		a.Message = job.RunID() + " is not due until " + job.Live.Due.String() + "; wait" + orCancel
+		a.Message = job.RunID() + " is not due until " + job.Live.Due.String()
 	}
 	return a, false
 }

@@ -15,6 +15,7 @@ import (
 const (
 	idExpiredRuns        = api.AttentionPrefix + "expired_"  // of a function or an automation
 	idExpiredOccurrences = api.AttentionPrefix + "skipped_"  // of a trigger
+	idSkippedDays        = api.AttentionPrefix + "missing_"  // of a trigger
 	idEndedBackfill      = api.AttentionPrefix + "backfill_" // of a trigger
 )
 
@@ -47,6 +48,9 @@ func subjectOf(st *projection.State, id string) (target, about string) {
 	}
 	if t := st.Trigger(strings.TrimPrefix(id, idExpiredOccurrences)); t != nil {
 		return t.Target(), "expired due times"
+	}
+	if t := st.Trigger(strings.TrimPrefix(id, idSkippedDays)); t != nil {
+		return t.Target(), "skipped due times"
 	}
 	if t := st.Trigger(strings.TrimPrefix(id, idEndedBackfill)); t != nil {
 		return t.Target(), "a backfill that ended early"

@@ -9,22 +9,6 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-const (
-	// comparedRuns is how many of a function's newest completed runs show how long its attempts may take.
-	comparedRuns = 100
-	// firstRunPatience is how many times overdue_after a run may take if no run has completed before: an hour by default.
-	firstRunPatience = 12
-)
-
-// seemsHung tells a hung run from a slow one. longestMS is the duration of the slowest comparable run, or 0 if there is none.
-func (s *survey) seemsHung(began eventlog.Time, longestMS int64) bool {
-	patience := s.now - s.overdue
-	if longestMS == 0 {
-		patience *= firstRunPatience
-	}
-	return s.now-began >= max(patience, 2*eventlog.Time(longestMS))
-}
-
 // capacity names what open attempts can fill: the concurrency of a limit or of a group, a pool's slots, or a function's share.
 type capacity struct {
 	reason         api.HeldReason
@@ -46,21 +30,20 @@ func (s *survey) findHung(ctx context.Context) error {
 		return err
 	}
 
-	longest := map[string]int64{} // by function
-	err := s.scan(ctx, func(v *snapshot) {
-		for _, a := range attempts {
-			if _, known := longest[a.target]; !known && a.claimed <= s.overdue {
-				longest[a.target] = v.longestRunMS(a.target)
-			}
+	var targets []string
+	for _, a := range attempts {
+		if a.claimed <= s.overdue {
+			targets = append(targets, a.target)
 		}
-	})
+	}
+	err := s.readDurations(ctx, targets)
 
 	s.hung = map[capacity]openAttempt{}
 	var draining []capacity
 	for _, a := range attempts {
 		for _, c := range a.uses {
 			switch oldest, known := s.hung[c]; {
-			case !s.seemsHung(a.claimed, longest[a.target]):
+			case !s.exceeds(a.claimed, s.usual[a.target].codeMS):
 				draining = append(draining, c)
 			case !known, a.claimed < oldest.claimed, a.claimed == oldest.claimed && a.job < oldest.job:
 				s.hung[c] = a
@@ -96,20 +79,6 @@ func slotsOf(st *projection.State, job *projection.Job) []capacity {
 		return nil
 	}
 	return []capacity{{reason: api.HeldSlots, function: f.ID}, {reason: api.HeldSlots, pool: f.Pool}}
-}
-
-// longestRunMS is how long the code of a function has recently taken at most; 0 if history has no completed run.
-func (v *snapshot) longestRunMS(function string) (longest int64) {
-	read := 0
-	for _, e := range v.newestFirst(selection{runs: true, target: function}.only(projection.Completed), projection.Cursor{}) {
-		longest = max(longest, int64(e.Took))
-
-		read++
-		if read == comparedRuns {
-			break
-		}
-	}
-	return longest
 }
 
 // explainConcurrency is explainHeld for a concurrency. It returns nil while the backlog drains.

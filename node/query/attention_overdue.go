@@ -32,6 +32,7 @@ type sample struct {
 	since       eventlog.Time
 	count       int
 	mixed       bool // the runs may wait for different reasons
+	keyed       bool // they may wait in the queue of a key
 }
 
 // isEstimate says that some of the runs may wait for another reason than the one that is examined.
@@ -76,7 +77,7 @@ func (s *sampler) add(c class, id string, since eventlog.Time) {
 
 	if of.newest == nil || s.isFull(of) {
 		// Runs with steps keep their version, and so their packages.
-		of.newest = &sample{first: id, since: since, mixed: c.steps || c.snoozed || s.grouped[c.target] || c.keyed && s.queues}
+		of.newest = &sample{first: id, since: since, keyed: c.keyed, mixed: c.steps || c.snoozed || s.grouped[c.target] || c.keyed && s.queues}
 		s.samples = append(s.samples, of.newest)
 	}
 
@@ -106,6 +107,10 @@ func (s *survey) findOverdue(ctx context.Context) error {
 
 	s.incomplete = s.incomplete || slices.ContainsFunc(runs.samples, (*sample).isEstimate)
 
+	if err := s.readDurationsOfHeads(ctx, runs.samples); err != nil {
+		return err
+	}
+
 	entries := map[overdueKey]*api.Attention{}
 	err := inPortions(ctx, s, runs.samples, func(p *present, of *sample) { s.countBlocked(p, of, entries) })
 
@@ -117,6 +122,23 @@ func (s *survey) findOverdue(ctx context.Context) error {
 		s.found = append(s.found, *a)
 	}
 	return err
+}
+
+// readDurationsOfHeads is readDurations for the runs at the heads of the samples' keys.
+func (s *survey) readDurationsOfHeads(ctx context.Context, samples []*sample) error {
+	var targets []string
+	err := inPortions(ctx, s, samples, func(p *present, of *sample) {
+		if !of.keyed {
+			return
+		}
+		if head := headOfKey(p, p.held(of.first, api.Queued)); head != nil {
+			targets = append(targets, head.Target)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return s.readDurations(ctx, targets)
 }
 
 func (s *survey) sampleOverdue(v *snapshot, runs *sampler) {

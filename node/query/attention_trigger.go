@@ -3,7 +3,6 @@ package query
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -18,25 +17,29 @@ const skipsMin = 3
 // suspect is a copy of a trigger that may need attention. Counting its occurrences is slow, and so happens without the lock.
 type suspect struct {
 	projection.Trigger
-	said *projection.Resolutions // nil if its function is deleted
 	// about has the references of all its entries. waiting adds why its occurrences wait, and has no Remedy if they do not.
 	about, waiting api.Attention
 	// stuck says why its backfill does not advance, and has no Remedy if it does.
 	stuck api.Attention
+	// openSince is when the run was created for which its occurrences wait.
+	openSince eventlog.Time
 }
 
-// findTriggers lists the triggers that fall behind, keep skipping, or have left occurrences without a run.
+// findTriggers lists the triggers that fall behind or keep skipping.
 func (s *survey) findTriggers(ctx context.Context) error {
 	var ids []string
 	err := s.reader.scheduler.Look(func(st *projection.State) {
 		st.Triggers(func(t *projection.Trigger) bool {
-			if s.isBehind(t) || t.Skips.Count > 0 || t.Expired.Count > 0 || t.Backfill.UnderWay() || t.Backfill.Started+t.Backfill.Skipped < t.Backfill.Count {
+			if s.isBehind(t) || t.Skips.Count > 0 || t.Backfill.UnderWay() {
 				ids = append(ids, t.ID)
 			}
 			return true
 		})
 	})
 	if err != nil {
+		return err
+	}
+	if err := s.readDurationsOfOpenRuns(ctx, ids); err != nil {
 		return err
 	}
 
@@ -58,25 +61,39 @@ func (s *survey) findTriggers(ctx context.Context) error {
 		}
 
 		s.checkSchedule(t)
-		if t.said != nil {
-			s.checkExpired(t)
-			s.checkBackfill(t)
-		}
+		s.checkBackfill(t)
 	}
 	return err
 }
 
+// readDurationsOfOpenRuns is readDurations for the oldest open run of each trigger.
+func (s *survey) readDurationsOfOpenRuns(ctx context.Context, triggers []string) error {
+	var targets []string
+	err := inPortions(ctx, s, triggers, func(p *present, id string) {
+		if open := p.state.OpenRuns(id); len(open) > 0 {
+			targets = append(targets, p.state.Job(open[0]).Target)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return s.readDurations(ctx, targets)
+}
+
 func (s *survey) newSuspect(p *present, of *projection.Trigger) *suspect {
 	t := &suspect{Trigger: of.Copy(), stuck: s.causeOfBackfill(p, of)}
-	if target := findTarget(p.state, t.Target()); target != nil {
-		t.said = projection.ResolutionsOf(target)
-	}
+
+	drain := causeOfDeferral(p, of)
 
 	switch open := p.state.OpenRuns(t.ID); {
 	case p.state.Cluster().Held():
-		t.waiting = api.Attention{Reason: string(api.HeldRestored), Message: inRecoveryMode, Remedy: endRecoveryMode}
+		t.waiting = api.Attention{Reason: string(api.HeldRestored), Message: inRecoveryMode, Remedy: s.recoveryRemedy(p)}
+	case drain.Remedy != "":
+		t.waiting = drain
 	case len(open) > 0:
-		t.waiting, _ = s.waitingFor(p, p.state.Job(open[0]))
+		job := p.state.Job(open[0])
+		t.openSince = job.Created
+		t.waiting, _ = s.waitingFor(p, job)
 		t.waiting.Reason = string(eventlog.SkipOverlap)
 	}
 
@@ -87,6 +104,31 @@ func (s *survey) newSuspect(p *present, of *projection.Trigger) *suspect {
 	return t
 }
 
+// causeOfDeferral returns the part of an entry that says why occurrences wait during a drain, or the zero value.
+func causeOfDeferral(p *present, t *projection.Trigger) (a api.Attention) {
+	drains := p.state.Cluster().Drains
+	f := p.state.FunctionByRef(t.Target(), true)
+	if len(drains) == 0 || f == nil && !drains.All() {
+		return a
+	}
+
+	var pool string
+	if f != nil {
+		pool = f.Pool
+	}
+
+	switch name, drained := p.live.Drain(pool); {
+	case drained:
+		a.Reason = string(api.HeldDrained)
+		explainDrain(name, f, &a)
+	case !p.live.Serves(pool):
+		a.Reason = string(api.HeldNoExecutor)
+		a.Message = fmt.Sprintf("the pool %q has no executor", pool)
+		a.Remedy = startExecutor + pool
+	}
+	return a
+}
+
 // causeOfBackfill returns the part of an entry that says why a backfill is stuck, or the zero value. A run that cannot
 // begin has its own entry.
 func (s *survey) causeOfBackfill(p *present, t *projection.Trigger) (a api.Attention) {
@@ -95,7 +137,7 @@ func (s *survey) causeOfBackfill(p *present, t *projection.Trigger) (a api.Atten
 		return a
 	}
 	if c := p.state.Cluster(); c.Held() && c.Hold.Since <= s.overdue {
-		return api.Attention{Reason: string(api.HeldRestored), Since: c.Hold.Since, Message: inRecoveryMode, Remedy: endRecoveryMode}
+		return api.Attention{Reason: string(api.HeldRestored), Since: c.Hold.Since, Message: inRecoveryMode, Remedy: s.recoveryRemedy(p)}
 	}
 
 	open := []string{b.Run}
@@ -107,11 +149,13 @@ func (s *survey) causeOfBackfill(p *present, t *projection.Trigger) (a api.Atten
 	}
 
 	job := p.state.Job(open[0])
-	if job == nil || job.FirstClaimed == 0 || !s.seemsHung(job.FirstClaimed, b.LongestMS) {
+	if job == nil || job.FirstClaimed == 0 {
 		return a
 	}
+
 	// A backfill has no due time. So its first run may take as long as its timeout allows.
-	if b.LongestMS == 0 && s.now.Std().Sub(job.FirstClaimed.Std()) < time.Duration(job.Live.Run.Timeout) && job.Status == projection.Processing {
+	firstWaitsLong := b.LongestMS == 0 && job.Status != projection.Processing && s.outlastsPatience(job)
+	if !firstWaitsLong && !s.exceeds(job.FirstClaimed, b.LongestMS) {
 		return a
 	}
 
@@ -145,9 +189,11 @@ func (s *survey) checkSchedule(t *suspect) {
 		a.Message = "its runs take longer than its interval; choose a longer interval, or let them overlap"
 		a.Remedy = "belfry trigger update " + t.ID + " --overlap allow"
 		if t.Overlap == eventlog.OverlapAllow {
-			a.Message = "it has too many unfinished runs; choose a longer interval, add executors, or cancel its queued runs with this command"
-			a.Remedy = "belfry run cancel-many --trigger " + t.ID + " --status Queued --until " + s.now.String()
+			a.Message = "it has too many unfinished runs; choose a longer interval, or add executors"
+			a.Remedy = "belfry run list --trigger " + t.ID + " --status Queued"
 		}
+	case t.openSince > max(t.DecidedUpTo, t.Expired.Date): // this run, such as a backfill's, has not caused the skips
+		return
 	case a.BlockedBy != "" && (skips.InARow >= skipsMin || skips.InARow > 0 && skips.Since <= s.overdue):
 	default:
 		return
@@ -161,28 +207,12 @@ func (s *survey) checkSchedule(t *suspect) {
 	s.found = append(s.found, a)
 }
 
-func (s *survey) checkExpired(t *suspect) {
-	a := t.about
-	a.ID = idExpiredOccurrences + t.ID
-	if t.Expired.Date < s.shownFrom(t.said, a.ID) {
-		return
-	}
-
-	a.Kind = api.AttentionExpired
-	a.Reason = "catch_up_window"
-	a.Count = t.Expired.Count
-	a.Since = t.Expired.From
-	a.Message = fmt.Sprintf("%s of the schedule %q missed catch_up_window and never ran", plural(a.Count, "due time"), t.Name)
-	a.Remedy = s.backfillRemedy(t, a.ID, t.FirstToBackfill().String(), t.Expired.To.String())
-	s.found = append(s.found, a)
-}
-
 func (s *survey) checkBackfill(t *suspect) {
 	b := &t.Backfill
 	a := t.about
 	a.Count = b.Count - b.Started - b.Skipped
 
-	switch id := idEndedBackfill + t.ID; {
+	switch {
 	case t.stuck.Remedy != "":
 		a = t.stuck
 		a.Kind = api.AttentionBehind
@@ -198,32 +228,9 @@ func (s *survey) checkBackfill(t *suspect) {
 		a.Detail = detail(t.PauseReason)
 		a.Message = fmt.Sprintf("the backfill of %q has %s left: the schedule is paused", t.Name, plural(a.Count, "due time"))
 		a.Remedy = "belfry trigger resume " + t.ID
-	case command.EndedByChange(b) && b.Finished >= s.shownFrom(t.said, id):
-		from, to := command.RestOfBackfill(&t.Trigger, s.reader.scheduler.Zone)
-		a.ID = id
-		a.Kind = api.AttentionBackfillEnded
-		a.Reason = string(eventlog.SkipChanged)
-		a.Since = b.Finished
-		a.Message = fmt.Sprintf("the backfill of %q ended after %d of %d due times", t.Name, b.Started, b.Count)
-		a.Detail = b.Reason
-		a.Remedy = s.backfillRemedy(t, id, from, to)
 	default:
 		return
 	}
 
 	s.found = append(s.found, a)
-}
-
-// backfillRemedy is the command that backfills a time. If no backfill would accept that time, it dismisses the entry.
-func (s *survey) backfillRemedy(t *suspect, id, from, to string) string {
-	c := command.BackfillTrigger{By: command.By{Now: s.now, Zones: s.reader.scheduler.Zone}, Request: api.TriggerBackfill{From: from, To: to}}
-	if span, err := c.Occurrences(&t.Trigger); err != nil || span.Count == 0 {
-		return "belfry run resolve " + id
-	}
-
-	remedy := fmt.Sprintf("belfry trigger backfill %s --from %s --to %s --if-missed", t.ID, from, to)
-	if !t.Active {
-		return "belfry trigger resume " + t.ID + " && " + remedy
-	}
-	return remedy
 }

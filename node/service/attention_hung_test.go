@@ -34,18 +34,15 @@ func TestALimitNeedsAttentionWhenHungRunsFillIt(t *testing.T) {
 		usual, quiet time.Duration // how long a completed run took, and how long the limit raises no alarm
 		want         string        // entries, with ", " between them
 	}{
-		"quick runs":       {`"concurrency":1`, time.Second, 10 * time.Second, "overdue concurrency 2"},
-		"slow runs":        {`"concurrency":1`, 20 * time.Second, 40 * time.Second, "overdue concurrency 2"},
-		"no completed run": {`"concurrency":1`, 0, 2 * time.Minute, "overdue concurrency 2"},
-		"all groups":       {grouped + `"concurrency":1`, time.Second, 10 * time.Second, "overdue concurrency 2"},
-		"one group":        {grouped + `"group_concurrency":1`, time.Second, 10 * time.Second, "overdue group_concurrency 1, overdue slots 1"},
+		"quick runs": {`"concurrency":1`, time.Second, 10 * time.Second, "overdue concurrency 2"},
+		"slow runs":  {`"concurrency":1`, 20 * time.Second, 40 * time.Second, "overdue concurrency 2"},
+		"all groups": {grouped + `"concurrency":1`, time.Second, 10 * time.Second, "overdue concurrency 2"},
+		"one group":  {grouped + `"group_concurrency":1`, time.Second, 10 * time.Second, "overdue group_concurrency 1, overdue slots 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withAStandby(t, func(c *testCluster) {
 				c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],`+test.bounds+`}`)
-				if test.usual != 0 {
-					c.completeIn(test.usual)
-				}
+				c.completeIn(test.usual)
 
 				hung := c.dueItem()
 				c.begin(hung)
@@ -114,4 +111,45 @@ func TestRunsNeedAttentionWhenHungRunsFillTheSlots(t *testing.T) {
 		c.begin(next)
 		c.wantAttention(overdueSoon, "overdue slots 1")
 	})
+}
+
+func TestTheFirstRunOfAFunctionMayUseItsTimeout(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"concurrency":1}`)
+		c.begin(c.dueItem())
+		c.dueItem()
+
+		time.Sleep(4 * time.Minute)
+		c.wantAttention(overdueSoon)
+	})
+}
+
+func TestAKeyNeedsAttentionOnlyIfItsHeadRunsLongerThanUsual(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "rule.create", "", `{"name":"r","subject":"order","function":"hello","key":"k","again":"add","one_at_a_time":true}`)
+		c.must("a", "message.send", "", `{"subject":"order"}`)
+		head := c.listItems("a")[0].ID
+		c.must("a", "message.send", "", `{"subject":"order"}`)
+		c.completeIn(20 * time.Second)
+		c.begin(head)
+
+		time.Sleep(30 * time.Second)
+		c.wantAttention(overdueSoon)
+
+		time.Sleep(15 * time.Second)
+		c.wantAttention(overdueSoon, "overdue one_at_a_time 1")
+	})
+}
+
+func TestARemedyCancelsOnlyARunThatWaitsLongerThanUsual(t *testing.T) {
+	tell(t, map[string]story{"approvals take 20 seconds": `
+		automation.create {"name":"ask","steps":[{"name":"w","wait":{"signal":["go"]}}]}
+		automation.run {"id":"ask"} => {"id":"$run"}
+		wait 20s
+		run.signal {"id":"$run","name":"go"}
+		trigger.create {"name":"t","automation":"ask","cron_schedule":"@every 5s"}
+		wait 30s
+		run.failures {"overdue_after":"1s"} => {"attention":[{"kind":"skipping","remedy":"belfry run get …"}]}
+		wait 20s
+		run.failures {"overdue_after":"1s"} => {"attention":[{"kind":"skipping","remedy":"belfry run cancel …"}]}`})
 }
