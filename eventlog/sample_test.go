@@ -183,6 +183,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, maskSamples(head)...)
 	payloads = append(payloads, choiceSamples(head)...)
 	payloads = append(payloads, inheritedUserSamples()...)
+	payloads = append(payloads, payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip, Runs: 1, Waiting: 1}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
