@@ -105,5 +105,10 @@ func (c RunDraft) ownSettings(state *projection.State) (*eventlog.FunctionSpec, 
 	if err != nil || changed == nil {
 		return nil, err
 	}
-	return &next.(*functionDraft).FunctionSpec, nil
+
+	settings := &next.(*functionDraft).FunctionSpec
+	if settings.Env == nil {
+		settings.Env = []string{} // as other nodes read it from the event: their states must be equal
+	}
+	return settings, nil
 }
