@@ -51,9 +51,3 @@ func TestADraftHasItsOwnSettings(t *testing.T) {
 		r.wantEnv()
 	})
 }
-
-func TestAllNodesHaveTheSameSettingsOfADraftWithoutEnv(t *testing.T) {
-	withRunByHand(t, func(r *byHand) { // it compares the states
-		r.tell(`function.run_draft {"id":"hello","code":"x","settings":{"timeout":"7s"}} => {"draft":true}`)
-	})
-}

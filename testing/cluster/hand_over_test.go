@@ -60,3 +60,21 @@ def execute(current_user, **kwargs):
 	r.run(0, "run get later", "mail cleo@example.com")
 	r.run(0, "audit verify")
 }
+
+func TestARerunAfterAHandOverRepeatsNoStep(t *testing.T) {
+	const book = "booked = valstorm.step('book ' + current_user.id, lambda: current_user.id)"
+	r := shop(t)
+	r.manifest()
+	r.write("bill.py", withBody("return current_user.id"))
+	r.write("expense.py", withBody(book, "raise KeyError"))
+	r.run(0, "apply .")
+	r.run(0, "user create --id ada")
+	r.run(0, "user create --id bob")
+
+	r.run(1, "--user ada function run expense --wait")
+	r.run(0, "user delete ada --hand-over-to bob")
+	r.write("expense.py", withBody(book, "return booked + ' and ' + valstorm.call('bill')"))
+	r.run(0, "apply .")
+
+	r.run(0, "run retry expense --keep-steps --wait", "ada and ada")
+}
