@@ -63,6 +63,9 @@ const (
 
 	RestatedMessage      = "message"       // the id of a message with an open item
 	RestatedMessageItems = "message_items" // likewise
+
+	RestatedMissedMessage = "missed_message" // the rules that have missed a message
+	RestatedKeyCanceled   = "key_canceled"   // the position of a key's last cancel
 )
 
 // HistoryErasureRequested asks for a cut of all history so far, and for its removal from all files.

@@ -102,6 +102,9 @@ func (e *Event) Level() int {
 	if d, ok := e.Data.(*RulePaused); ok && d.KeepMessages {
 		return LevelRuns
 	}
+	if d, ok := e.Data.(*MessageSent); ok && d.Original != "" {
+		return LevelResends
+	}
 	if d, ok := e.Data.(*MessageSent); ok && d.Rule != "" {
 		return LevelRuns
 	}

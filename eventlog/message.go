@@ -20,6 +20,10 @@ type MessageSent struct {
 	Data    jsontext.Value `json:"data,omitzero"`
 	Event   string         `json:"event,omitzero"`
 	Effects []Effect       `json:"effects"`
+	// Dropped has the ids of the paused rules that would have taken the message.
+	Dropped []string `json:"dropped,omitzero"`
+	// Original is the id of the stored message that this one resends or replays, to rules that had missed it.
+	Original string `json:"original,omitzero"`
 }
 
 func (*MessageSent) verb() string { return "sent" }

@@ -49,3 +49,11 @@ func TestOnlyAPatternThatNamesTheKindMatchesRulesAndLaterKinds(t *testing.T) {
 		}
 	}
 }
+
+func resendSamples() []payloadOf {
+	created := func(rule string) []eventlog.Effect { return []eventlog.Effect{{Rule: rule, Did: eventlog.DidCreate}} }
+	return []payloadOf{
+		{eventlog.EntityMessage, &eventlog.MessageSent{Subject: "order", ID: "7", Effects: created("rul_01"), Dropped: []string{"rul_02"}}},
+		{eventlog.EntityMessage, &eventlog.MessageSent{Subject: "order", Effects: created("rul_02"), Original: "msg_01"}},
+	}
+}

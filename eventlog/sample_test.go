@@ -184,6 +184,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, choiceSamples(head)...)
 	payloads = append(payloads, inheritedUserSamples()...)
 	payloads = append(payloads, payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip, Runs: 1, Waiting: 1}})
+	payloads = append(payloads, resendSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -15,6 +15,8 @@ type arrivals struct {
 	last uint64
 	// message is the request of the last message. The items of a message follow it, and their events name no request.
 	message uint32
+	// lastMessage numbers messages as last numbers jobs.
+	lastMessage uint64
 }
 
 // stamp sets Arrival and Request of the job that an event creates.
@@ -32,12 +34,13 @@ func (a *arrivals) stamp(job *Job, e *eventlog.Event, seq uint64) {
 func (a *arrivals) noteMessage(e *eventlog.Event, seq uint64) {
 	a.enter(seq)
 	a.message = requestOf(e)
+	a.lastMessage++
 }
 
 // enter forgets the earlier commits.
 func (a *arrivals) enter(seq uint64) {
 	if first := seq << arrivalBits; a.last < first {
-		*a = arrivals{last: first}
+		*a = arrivals{last: first, lastMessage: first}
 	}
 }
 

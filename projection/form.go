@@ -23,7 +23,7 @@ var form = sync.OnceValue(hashForm)
 func hashForm() string {
 	h := sha256.New()
 	_, _ = fmt.Fprintln(h, rowsVersion) // a hash never refuses
-	for _, row := range []any{head{}, Job{}, Step{}, Trigger{}, Deletion{}, ruleTally{}, family{}, gateRow{}, Version{}, Scheduled{}, keyBegan{}, RecordChange{}, SkippedSpan{}, Secret{}, Variable{}} {
+	for _, row := range []any{head{}, Job{}, Step{}, Trigger{}, Deletion{}, ruleTally{}, MissedMessage{}, family{}, gateRow{}, Version{}, Scheduled{}, keyBegan{}, RecordChange{}, SkippedSpan{}, Secret{}, Variable{}} {
 		describe(h, reflect.TypeOf(row), map[reflect.Type]bool{})
 	}
 	for _, kind := range eventlog.Kinds() {

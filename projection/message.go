@@ -40,6 +40,7 @@ func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {
 		return
 	}
 	s.arrivals.noteMessage(e, seq)
+	s.evolveMissed(e, sent)
 	if sent.ID != "" {
 		s.messages.put(e.Subject, seq)
 		s.keepMessageItems(e.Subject, sent.Effects)
@@ -66,17 +67,20 @@ func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {
 
 // keepMessageItems notes the items of a message. While one of them is open, pruning keeps the id of the message.
 func (s *State) keepMessageItems(id string, effects []eventlog.Effect) {
-	var items []string
+	s.messageItems.delete(id) // a cut that has freed the id may not have reached this row, and would forget it
+	if items := itemsOfEffects(effects); len(items) > 0 {
+		s.messageItems.put(id, items)
+	}
+}
+
+// itemsOfEffects lists the items that a message has made, or is counted in.
+func itemsOfEffects(effects []eventlog.Effect) (items []string) {
 	for _, effect := range effects {
 		if effect.Did == eventlog.DidCreate || effect.Did == eventlog.DidKeep {
 			items = append(items, effect.Item)
 		}
 	}
-
-	s.messageItems.delete(id) // a cut that has freed the id may not have reached this row, and would forget it
-	if len(items) > 0 {
-		s.messageItems.put(id, items)
-	}
+	return items
 }
 
 func (s *State) anyOpen(jobs []string) bool {
@@ -117,3 +121,6 @@ func (s *State) CanceledEarly(rule, key string, now eventlog.Time) bool {
 
 // Message finds the commit of a message by the id that its sender gave it. It returns 0 for an unknown id.
 func (s *State) Message(id string) uint64 { return s.messages.get(id) }
+
+// MessageItems lists the items that such a message has made, or is counted in. The list is read-only.
+func (s *State) MessageItems(id string) []string { return s.messageItems.get(id) }

@@ -69,6 +69,7 @@ func (s *State) reads(e *eventlog.Event, need func(statedTable, string)) {
 		need(s.gates, gateKey(d.Holds, d.Group))
 		need(s.tableOf(eventlog.EntityLimit), d.Holds)
 	case *eventlog.MessageSent:
+		s.readsOfResend(d, need)
 		for _, effect := range d.Effects {
 			if need(s.tallies, effect.Rule); effect.Did == eventlog.DidRemember {
 				need(s.earlyCancels, effect.Rule+"/"+effect.Key)

@@ -64,6 +64,8 @@ const (
 	prefixMessage     = "m" // id
 	prefixMessageItem = "n" // message
 	prefixEarlyCancel = "e" // rule, "/", key
+	prefixMissed      = "y" // message
+	prefixKeyCanceled = "t" // key
 	prefixRequest     = "q" // generation, hash of the id
 	prefixMove        = "v" // sequence, item
 	prefixGate        = "g" // see gateKey

@@ -41,6 +41,10 @@ type State struct {
 	scheduled    table[Scheduled]
 	keysBegan    table[keyBegan] // by family
 
+	// Tables that only resends and replays read.
+	missedMessages table[*MissedMessage]
+	keysCanceled   table[uint64] // by family: the position of its last cancel, as in MissedMessage
+
 	// Tables that only ledgers read.
 	recordChanges table[RecordChange]
 	skippedSpans  table[SkippedSpan]

@@ -43,6 +43,10 @@ func (s *State) addTables() {
 	s.skippedSpans = newTable(b, prefixSkipped, tableOptions[SkippedSpan]{}, lifeOptions[SkippedSpan]{kind: "skip", alive: never[SkippedSpan]})
 	s.definitions[eventlog.EntitySecret] = newDefinitions(b, eventlog.EntitySecret, s.adoptDefinition)
 	s.definitions[eventlog.EntityVariable] = newDefinitions(b, eventlog.EntityVariable, s.adoptDefinition)
+	s.missedMessages = newTable(b, prefixMissed, tableOptions[*MissedMessage]{}, lifeOptions[*MissedMessage]{
+		kind: eventlog.RestatedMissedMessage, alive: never[*MissedMessage],
+	})
+	s.keysCanceled = newTable(b, prefixKeyCanceled, tableOptions[uint64]{}, lifeOptions[uint64]{kind: eventlog.RestatedKeyCanceled, alive: never[uint64]})
 
 	// These follow from other rows, or end by themselves.
 	s.counts = newTable(b, prefixCount, tableOptions[int]{resident: true}, lifeOptions[int]{})

@@ -104,6 +104,8 @@
 //	M5  With "keep" and "replace", the items of a key start at_most_every apart, unless a
 //	    caller has moved the later one.
 //	M6  No item has its first claim while its rule is paused. For M2 and M3, a pause with keep_messages counts as active.
+//	M7  A resend or a replay reaches only rules that dropped its original or failed on it, and each once.
+//	    It makes no item for a key that cancel_on has named after the original.
 //
 // Of steps, judged by Commit unless another function is named:
 //
@@ -205,7 +207,7 @@
 // # A log without its beginning
 //
 // The judge begins at the first mark, and takes its seal and its leader on trust. It adopts older records from their
-// restatements. Newer records get all properties but those of rules, M1 to M6 and Q6: the log restates a rule only long
+// restatements. Newer records get all properties but those of rules, M1 to M7 and Q6: the log restates a rule only long
 // after the rule has acted. These get fewer, besides L3, L6, L7, R1 and H1 to H3:
 //
 //	an older job, and one that it has scheduled, called or given its steps   C1, R2, R3, R4, R8, K1

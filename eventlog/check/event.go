@@ -136,6 +136,9 @@ type Facts struct {
 	Hook    string   `json:"hook"`  // at which a message arrived
 	Effects []Effect `json:"effects"`
 
+	Dropped  []string `json:"dropped"`  // the paused rules that have missed a message
+	Original string   `json:"original"` // of a resend or a replay
+
 	Number    int             `json:"number"` // of a step
 	Kind      string          `json:"kind"`
 	Signal    string          `json:"signal"`

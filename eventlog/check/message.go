@@ -45,6 +45,8 @@ type heard struct {
 	only     *rule   // that reads a trigger, or that a message names; nil if all rules hear it
 	must     []*rule // those that have to act on it, and have not yet
 	answered bool    // a message.sent stands for it
+
+	original *missedMessage // of a resend or a replay
 }
 
 // feedKey identifies an event for rules. A rule.read stands for several, with a subject each.
@@ -56,6 +58,7 @@ type messages struct {
 	findings *Findings
 	rules    *rules
 	effects  *effects
+	resends  *resends
 	seed     maphash.Seed
 	past     *past
 	named    map[uint64]uint64 // the sequences of messages, by a hash of the subject and the id that the sender gave
@@ -140,6 +143,14 @@ func (m *messages) event(e *Event) {
 	if h == nil {
 		return
 	}
+
+	h.original = m.resends.event(e)
+	for _, id := range d.Dropped {
+		if r := m.rules.byID[id]; r == nil || r.makesItems() || !r.subject.match(h.subject) {
+			m.findings.fail("M2", e.place(), "rule %s drops %s at %d; its current revision does not allow that", id, h.what, e.Seq)
+		}
+	}
+
 	var asked []*rule // for an item
 	for _, x := range d.Effects {
 		r := m.rules.byID[x.Rule]
@@ -191,7 +202,9 @@ func (m *messages) heardIn(e *Event) *heard {
 		m.named[id] = e.Seq
 	}
 	h.only = m.rules.byID[d.Rule]
-	m.expect(h)
+	if d.Original == "" {
+		m.expect(h)
+	}
 	return h
 }
 
@@ -205,6 +218,12 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 	until, remembered := r.early[familyOf(x.Key)]
 	// Nodes may forget an early cancel at the first message after its end, also if the clock goes back afterwards.
 	withholds := remembered && !own && !m.latest.After(until)
+
+	arrived := e.Time
+	if h.original != nil {
+		arrived = h.original.time
+	}
+
 	allowed := false
 	switch x.Did {
 	case didCreate:
@@ -214,17 +233,17 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 	case didReplace:
 		allowed = matches && r.again == againReplace
 	case didWithhold:
-		allowed = matches && remembered && !own && !e.Time.After(until)
+		allowed = matches && (remembered && !own && !arrived.After(until) || m.resends.canceledAfter(x.Key, h.original))
 	case didCancel:
 		allowed = cancels
 	case didStop:
 		allowed = cancels || matches && r.again == againReplace
 	case didRemember:
-		end := e.Time.Add(defaultHolds)
+		end := arrived.Add(defaultHolds)
 		if allowed = !own; !x.Until.IsZero() {
-			end, allowed = x.Until, allowed && x.Until.After(e.Time) && (!m.effects.keys.ran[x.Key] || m.effects.keys.ended[x.Key] < m.past.cut)
+			end, allowed = x.Until, allowed && x.Until.After(arrived) && (!m.effects.keys.ran[x.Key] || m.effects.keys.ended[x.Key] < m.past.cut)
 		}
-		allowed = allowed && r.mayHold(h.subject, end.Sub(e.Time))
+		allowed = allowed && r.mayHold(h.subject, end.Sub(arrived))
 		r.remember(x.Key, end)
 	case didNothing:
 		allowed = !own && (cancels && m.effects.hasRun(x) || x.Item == "" && r.mayHold(h.subject, 0))

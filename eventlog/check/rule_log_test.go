@@ -77,6 +77,7 @@ func (g *validLog) addRules() *ruleLog {
 	r.addLeads()
 	r.addAlarms()
 	r.addReading()
+	r.addResends()
 	r.addHolds()
 	return r
 }

@@ -85,6 +85,7 @@ func New() *Verdict {
 	messages := &messages{
 		findings: findings, rules: rules, effects: effects, past: past, seed: maphash.MakeSeed(),
 		named: map[uint64]uint64{}, feed: map[feedKey]*heard{}, noRoom: map[*rule]int{},
+		resends: &resends{findings: findings, missed: map[string]*missedMessage{}, canceled: map[string]int{}},
 	}
 	return &Verdict{
 		Settings: settings, Findings: findings, Items: jobs.items, Triggers: schedules.triggers, Runs: jobs.runs,

@@ -47,7 +47,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Rule](): job + owned + `description subject after cancel_on again at_most_every active matched created canceled
 			withheld failed open last_matched_date last_error_date one_at_a_time start_within keep_messages note`,
 		reflect.TypeFor[eventlog.CancelOn](): "subject holds",
-		reflect.TypeFor[api.Sent]():          "id repeated created canceled other error names",
+		reflect.TypeFor[api.Sent]():          "id repeated created canceled other dropped original error names",
 		reflect.TypeFor[api.SentMany]():      "results partial names",
 		reflect.TypeFor[eventlog.Effect]():   "rule did item run_date_time until times",
 		reflect.TypeFor[api.Error]():         "code message field line file", // about the sender's own message

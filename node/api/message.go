@@ -13,7 +13,8 @@ type Message struct {
 	Subject string         `json:"subject"`       // words with dots between them, such as crm.lead.created
 	Data    jsontext.Value `json:"data,omitzero"` // an object, which rules read as event
 	// ID is the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any
-	// age: it gets the first response again, and does nothing. In JSON it may be a number.
+	// age: it gets the first response again, and does nothing, unless a rule that missed the first one acts now.
+	// In JSON it may be a number.
 	ID string `json:"id,omitzero"`
 	// Rule is the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the
 	// message or would drop it, the message is refused.
@@ -29,6 +30,10 @@ type Sent struct {
 	Canceled []eventlog.Effect `json:"canceled"`          // the items that rules have canceled, through cancel_on or for a new item
 	// Other has the effects that neither created nor canceled an item.
 	Other []eventlog.Effect `json:"other,omitzero"`
+	// Dropped has the ids of the paused rules that have dropped a stored message.
+	Dropped []string `json:"dropped,omitzero"`
+	// Original is the id of the first message, if this one has reached only rules that had missed it.
+	Original string `json:"original,omitzero"`
 	// Error is set in the results of send_many, for a message that was refused.
 	Error *Error `json:"error,omitzero"`
 	// Names are the names of the rules in the effects, by id. In message.send_many, they stand beside the results.

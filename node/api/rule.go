@@ -15,7 +15,8 @@ type Rule struct {
 	PauseReason string       `json:"pause_reason,omitzero"`
 	// KeepMessages says that the rule is paused, and still makes items.
 	KeepMessages bool `json:"keep_messages,omitzero"`
-	// Note says what a pause does with messages, one sentence to a line. After a change, it also warns of missing data.
+	// Note says what a pause does with messages, one sentence to a line. After a change, it also warns of missing data,
+	// and of items that cancel_on no longer finds.
 	Note string `json:"note,omitzero"`
 
 	// The counts are those of now, also in audit.at.
@@ -172,7 +173,7 @@ func ruleFields() []Field {
 		{Name: "active", Means: "`false` while it is paused", Help: "activate the rule; --active=false pauses it"},
 		{Name: "pause_reason", Means: "why it is paused"},
 		{Name: "keep_messages", Means: "`true` during a pause that keeps messages as queued items; set by `rule.pause`"},
-		{Name: "note", Means: "warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing"},
+		{Name: "note", Means: "warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds"},
 		{Name: "matched", Means: "how many messages asked for an item"},
 		{Name: "created", Means: "how many items it has created"},
 		{Name: "canceled", Means: "how many items `cancel_on` has canceled"},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/rulekey"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -160,9 +161,15 @@ func (d *deployment) runsAt(target string, at eventlog.Time) bool {
 func (d *deployment) impactOfRule(old *projection.Rule) {
 	next := d.after.Rule(old.ID)
 	open := d.before.CountItemsOf(old.ID)
+	if next == nil || open == 0 {
+		return
+	}
+
+	if warning := rulekey.Warning(&old.RuleSpec, &next.RuleSpec, open); warning != "" {
+		d.impact(old.ID, "", "%s", warning)
+	}
 
 	switch {
-	case next == nil || open == 0:
 	case !bool(next.Active) && d.isPruned(old.ID):
 		d.impact(old.ID, "", "it is paused, so its items wait for belfry rule resume %s", old.ID)
 	case d.isPruned(old.ID) && old.After > 0 && old.Key != "" && old.Again == eventlog.AgainReplace:

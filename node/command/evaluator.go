@@ -37,6 +37,7 @@ type evaluator struct {
 
 	// paused are the paused rules that the last decision has skipped, and failed are the rules that failed in it.
 	paused, failed []*projection.Rule
+	refusal        error // of the last decision: see SendMessage.Refusal
 }
 
 // source is the text of a condition, a key or data.

@@ -24,6 +24,8 @@ type SendMessage struct {
 	Book    *Rulebook
 	// Overtaken says that a later message of the same request is stored. So this one was decided before, and stored nothing.
 	Overtaken bool
+	// Resends lets a duplicate reach the rules that have missed the first message. It needs eventlog.LevelResends.
+	Resends bool
 	// Hook is the hook at which the message arrived, as it was when the delivery was checked. It is nil for other messages.
 	Hook   *projection.Hook
 	values *evaluator
@@ -106,8 +108,8 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 		}
 		sent.Hook = c.Hook.ID
 	}
-	if seq := state.Message(c.ID); seq != 0 {
-		return nil, &ExistingError{ID: c.ID, Seq: seq}
+	if state.Message(c.ID) != 0 {
+		return c.resend(state, sent)
 	}
 
 	rules, err := c.audience(state)
@@ -118,15 +120,35 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 		sent.Rule = rules[0].ID
 	}
 
-	m := ruleMatch{message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data}, state: state, book: c.Book, by: BySystem(c.Now), values: c.values, full: c.full}
+	original, err := c.replayed(state, sent)
+	if err != nil {
+		return nil, err
+	}
+	if original != nil {
+		sent.Original = sent.Replayed()
+	}
+
+	m := c.match(state, original)
 	m.apply(rules)
 	if c.Overtaken && len(m.effects) > 0 { // a cancel would now hit the item of a later message
 		return nil, api.Errorf(api.Conflict, "", "this message was not stored the first time, and a later one was: if it still applies, send it in a new request")
 	}
-	if err := cmp.Or(c.checkDelivery(&m), c.checkReplay(&m)); err != nil {
+	if err := cmp.Or(c.checkDelivery(m), c.checkReplay(m)); err != nil {
 		return nil, err
 	}
+
+	if len(m.effects) > 0 {
+		sent.Dropped = m.dropped()
+	}
 	return m.decided(c.By, sent), nil
+}
+
+// match begins the decision. original is nil unless the message is a resend or a replay.
+func (c SendMessage) match(state *projection.State, original *projection.MissedMessage) *ruleMatch {
+	return &ruleMatch{
+		message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data, original: original},
+		state:   state, book: c.Book, by: BySystem(c.Now), values: c.values, full: c.full,
+	}
 }
 
 // asArguments returns the data of a message as that of an item. The function's first argument is current_user, and a vendor

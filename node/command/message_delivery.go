@@ -27,19 +27,51 @@ func NewDeliveredMessage(by By, book *Rulebook, request jsontext.Value, id strin
 // isLarge says that rules can read the message, but the log cannot store it.
 func (m message) isLarge() bool { return !m.own && len(m.data) > api.MessageBytesMax }
 
+// omittedData is what the log has in place of the data of a large message.
+const omittedData = `{"omitted_bytes":%d}`
+
+func isOmitted(data jsontext.Value) bool {
+	var size int
+	_, err := fmt.Sscanf(string(data), omittedData, &size)
+	return err == nil && size > api.MessageBytesMax
+}
+
 // storedData returns what the log keeps of the message's data.
 func (c SendMessage) storedData() jsontext.Value {
 	if len(c.Message.Data) > api.MessageBytesMax {
-		return fmt.Appendf(nil, `{"omitted_bytes":%d}`, len(c.Message.Data))
+		return fmt.Appendf(nil, omittedData, len(c.Message.Data))
 	}
 	return c.Message.Data
 }
 
-// checkDelivery refuses a hook's message if the vendor must keep it: a retry can succeed, or the log would have no data for a replay.
+// checkDelivery returns an error if a hook's message must not be stored. A rule that cannot take the message does not keep it
+// from the others, as long as that rule can get it later.
 func (c SendMessage) checkDelivery(m *ruleMatch) error {
 	if c.Hook == nil {
 		return nil
 	}
+
+	c.values.refusal = nil
+	refusal := m.refusal()
+
+	switch {
+	case refusal == nil || !m.hasActed() || !c.Resends:
+		return refusal
+	case c.Message.ID != "": // the vendor's retry reaches only the rules that have missed it
+		c.values.refusal = refusal
+		return nil
+	case m.isLarge(): // neither a retry nor a replay could reach that rule alone
+		return refusal
+	default: // a retry would run the other rules again, so the message waits for a replay
+		return nil
+	}
+}
+
+// Refusal is the error that the vendor gets although the decided message is stored, so that it sends the message again.
+func (c SendMessage) Refusal() error { return c.values.refusal }
+
+// refusal says why the vendor should keep a message: a retry can succeed, or the log has no data for a replay.
+func (m *ruleMatch) refusal() error {
 	if m.fullRule != nil {
 		return errFullKey(m.fullRule)
 	}
@@ -56,8 +88,15 @@ func errFullKey(r *projection.Rule) error {
 	return api.Errorf(api.Unavailable, "", "the rule %s has %d unfinished items with one key: send this again when some have ended", r.ID, api.RuleCancelsMax)
 }
 
+func isFailure(e eventlog.Effect) bool { return e.Did == eventlog.DidFail }
+
+// hasActed says that a rule has done more than fail.
+func (m *ruleMatch) hasActed() bool {
+	return slices.ContainsFunc(m.effects, func(e eventlog.Effect) bool { return !isFailure(e) })
+}
+
 func (m *ruleMatch) firstFailure() (failure eventlog.Effect, failed bool) {
-	n := slices.IndexFunc(m.effects, func(e eventlog.Effect) bool { return e.Did == eventlog.DidFail })
+	n := slices.IndexFunc(m.effects, isFailure)
 	if n < 0 {
 		return failure, false
 	}

@@ -1,6 +1,8 @@
 package command
 
 import (
+	"slices"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
@@ -24,6 +26,26 @@ func (c SendMessage) audience(state *projection.State) ([]*projection.Rule, erro
 		return nil, api.Errorf(api.Conflict, "rule", "the rule %s is paused and would drop the message: resume it, or pause it with keep_messages", show(r.Name))
 	}
 	return []*projection.Rule{r}, nil
+}
+
+// replayed returns the stored message that a replay names, and nil for other messages. If the rule has got that message
+// meanwhile, the replay is a duplicate.
+func (c SendMessage) replayed(state *projection.State, sent *eventlog.MessageSent) (*projection.MissedMessage, error) {
+	id := sent.Replayed()
+	if id == "" || !c.Resends {
+		return nil, nil
+	}
+
+	original := state.MissedMessage(id)
+	switch {
+	case original == nil || sent.ID != eventlog.ReplayID(sent.Rule, id, original.Time):
+		return nil, nil
+	case !slices.Contains(original.Rules, sent.Rule):
+		return nil, &ExistingError{ID: id, Seq: original.Seq()}
+	case isOmitted(sent.Data):
+		return nil, api.Errorf(api.Invalid, "data", "the event was too large for the log, so it cannot be replayed: resend it from the vendor")
+	}
+	return original, nil
 }
 
 // checkReplay refuses a message on which its only rule fails. So its id stays free for the next attempt.

@@ -39,6 +39,8 @@ type message struct {
 	own         bool           // an event of Belfry
 	ledBy       []string       // the rules that led to it
 	masks       eventlog.Masks // of the result in an event of Belfry
+
+	original *projection.MissedMessage // of a resend or a replay
 }
 
 // ruleMatch is the decision about one message: what all rules do with it.
@@ -58,6 +60,8 @@ type ruleMatch struct {
 	// fullRule is a rule that has failed because its key has too many open items.
 	fullRule *projection.Rule
 	full     FullKeys // may be nil
+	// taken has the keys that other rules have used for the original of a resend. Their items must not be replaced.
+	taken []string
 }
 
 // apply decides what rules do with a message. All cancels come first, so that one rule can free a key for another.
@@ -157,7 +161,7 @@ func (m *ruleMatch) miss(r *projection.Rule, c eventlog.CancelOn, key string) ev
 	if last := m.state.ByKey(key, projection.Queued); last != nil && last.FirstClaimed != 0 {
 		effect.Item = last.ID
 	} else if holds := *cmp.Or(c.Holds, new(eventlog.DefaultHolds)); holds > 0 {
-		effect.Did, effect.Until = eventlog.DidRemember, later(m.by.Now, holds)
+		effect.Did, effect.Until = eventlog.DidRemember, later(m.arrived(), holds)
 	}
 	return effect
 }
@@ -194,7 +198,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	if err != nil {
 		return err
 	}
-	if !m.own && m.state.CanceledEarly(r.ID, key, m.by.Now) {
+	if m.isCanceled(r, key) {
 		m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidWithhold, Key: key})
 		return nil
 	}
@@ -242,6 +246,9 @@ func (m *ruleMatch) keyOf(r *projection.Rule) (key string, err error) {
 		key, err = m.key(r.Key)
 	case r.AtMostEvery > 0 || r.OneAtATime || r.Again == eventlog.AgainKeep:
 		key = r.ID
+	}
+	if slices.Contains(m.taken, key) {
+		return "", fmt.Errorf("another rule has the key %s for this message, too: give each rule keys of its own", show(key))
 	}
 	for _, earlier := range m.effects {
 		if key != "" && projection.FamilyOf(earlier.Key) == key && (earlier.Did == eventlog.DidCreate || earlier.Did == eventlog.DidKeep) {

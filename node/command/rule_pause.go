@@ -81,13 +81,28 @@ func (c ResumeRule) decide(state *projection.State) ([]eventlog.Event, error) {
 	return s.events, nil
 }
 
-// DroppedBy lists the paused rules that have dropped a decided message. It evaluates their conditions
-// only now, and with a small budget: pausing a costly rule must relieve the leader. A condition with an error counts as true.
-func (c SendMessage) DroppedBy() (rules []*projection.Rule) {
-	c.values.spent = max(c.values.spent, sharedSteps)
+// DroppedBy lists the paused rules that have dropped a decided message.
+func (c SendMessage) DroppedBy() (rules []*projection.Rule) { return c.values.droppedBy() }
 
-	for _, r := range c.values.paused {
-		matches, err := c.values.condition(r.When)
+// dropped returns the ids of the paused rules that drop the message.
+func (m *ruleMatch) dropped() (ids []string) {
+	before := m.values.spent
+	for _, r := range m.values.droppedBy() {
+		ids = append(ids, r.ID)
+	}
+
+	m.book.steps.Add(int64(m.values.spent - before))
+	return ids
+}
+
+// droppedBy evaluates the conditions of the paused rules only now, and with a small budget: pausing a costly rule must relieve
+// the leader. A condition with an error counts as true.
+func (e *evaluator) droppedBy() (rules []*projection.Rule) {
+	e.spent += sharedSteps
+	defer func() { e.spent -= sharedSteps }()
+
+	for _, r := range e.paused {
+		matches, err := e.condition(r.When)
 		_, missing := errors.AsType[*expression.MissingError](err)
 		if matches || err != nil && !missing {
 			rules = append(rules, r)

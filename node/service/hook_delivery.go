@@ -176,12 +176,14 @@ func (h *hooks) sendAsSender(ctx context.Context, r request, to *projection.Hook
 	return results, h.retryLater(err)
 }
 
-// noteSent adds the outcome of a message to its delivery, or returns why the message was refused.
-func noteSent(d *api.HookDelivery, sent api.Sent) error {
+// noteSent adds the outcome of a message to its delivery, and returns why the message was refused.
+func noteSent(d *api.HookDelivery, sent api.Sent) (refusal error) {
 	switch {
 	case sent.Error == nil && sent.ID == "": // no rule has acted
 		return nil
 	case sent.Error == nil:
+	case sent.ID != "": // it is stored, and one rule needs the vendor's retry
+		refusal = sent.Error
 	case sent.Error.Code == api.AlreadyExists: // vendors change details, such as a count of attempts, when they repeat
 		sent.Repeated = true
 	case sent.Error.Code == api.Forbidden:
@@ -195,7 +197,7 @@ func noteSent(d *api.HookDelivery, sent api.Sent) error {
 
 	effects := slices.Concat(sent.Canceled, sent.Created, sent.Other)
 	d.Effects = append(d.Effects, effects[:min(len(effects), api.HookEffectsMax-len(d.Effects))]...)
-	return nil
+	return refusal
 }
 
 func (h *hooks) listDeliveries(ctx context.Context, r *request, in api.HookDeliveriesInput) (any, error) {

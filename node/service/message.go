@@ -68,8 +68,13 @@ func (h *messages) sendMany(ctx context.Context, r *request, in api.Messages) (a
 func (h *messages) ruleNames(results []api.Sent) (names map[string]string) {
 	_ = h.scheduler.Look(func(st *projection.State) { // after a defect, callers see ids
 		for _, sent := range results {
+			rules := slices.Clone(sent.Dropped)
 			for _, effect := range slices.Concat(sent.Created, sent.Canceled, sent.Other) {
-				if r := st.Rule(effect.Rule); r != nil && names == nil {
+				rules = append(rules, effect.Rule)
+			}
+
+			for _, id := range rules {
+				if r := st.Rule(id); r != nil && names == nil {
 					names = map[string]string{r.ID: r.Name}
 				} else if r != nil {
 					names[r.ID] = r.Name
@@ -85,6 +90,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 	results, settled := make([]api.Sent, len(requests)), make([]bool, len(requests))
 	var known []uint64 // the commits that hold what the request did before
 	lastStored := 0    // the place of the last message in them
+	resends := h.scheduler.CheckLevel(eventlog.LevelResends) == nil
 	for {
 		var commands, overtaken []command.Command
 		for place, request := range requests {
@@ -93,6 +99,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 			}
 			c, err := h.newCommand(r, place, request)
 			c.Overtaken = place < lastStored
+			c.Resends = resends
 			if results[place].Error = api.AsError(err); err == nil && c.Overtaken {
 				overtaken = append(overtaken, c)
 			} else if err == nil {
@@ -168,6 +175,7 @@ func (h *messages) settle(ctx context.Context, commands []command.Command, answe
 			result.Error = api.AsError(outcome.Err)
 		case outcome.First != nil:
 			*result = sentOf(outcome.First)
+			result.Error = api.AsError(c.Refusal())
 		case !c.Overtaken:
 			h.unmatched.count(c.Message.Subject, c.Now)
 		}
@@ -182,8 +190,9 @@ func (h *messages) settle(ctx context.Context, commands []command.Command, answe
 
 // sentOf is the answer to a stored message.
 func sentOf(e *eventlog.Event) api.Sent {
-	sent := api.Sent{ID: e.Subject}
-	for _, effect := range e.Data.(*eventlog.MessageSent).Effects {
+	stored := e.Data.(*eventlog.MessageSent)
+	sent := api.Sent{ID: e.Subject, Dropped: stored.Dropped, Original: stored.Original}
+	for _, effect := range stored.Effects {
 		switch effect.Did {
 		case eventlog.DidCreate:
 			sent.Created = append(sent.Created, effect)

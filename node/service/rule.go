@@ -2,14 +2,18 @@ package service
 
 import (
 	"context"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/rulekey"
+	"github.com/belfryhq/belfry/projection"
 )
 
-// ruleVerbs returns the verbs that rules have besides those of all definitions.
-func ruleVerbs(changer *changer) map[string]verb {
+// ruleVerbs returns the verbs in which rules differ from other definitions.
+func ruleVerbs(h *records) map[string]verb {
+	changer := h.changer
 	reader := changer.reader
 	newPause := func(by command.By, in api.Pause) (command.PauseRule, error) {
 		c, err := command.NewPauseRule(by, in)
@@ -21,9 +25,31 @@ func ruleVerbs(changer *changer) map[string]verb {
 
 	return map[string]verb{
 		"pause": changes(changer, newPause), "resume": changes(changer, command.NewResumeRule),
+		"update":   h.updateRule,
 		"messages": queries(reader, reader.RuleMessages),
 		"test": decoded(reader, func(ctx context.Context, r *request, in api.RuleTest) (any, error) {
 			return reader.TestRule(ctx, r.caller(), changer.by(r), in)
 		}),
 	}
+}
+
+// updateRule updates a rule, and warns if its new key hides items from cancel_on.
+func (h *records) updateRule(ctx context.Context, r *request) (any, error) {
+	c, err := command.NewUpdate(h.changer.by(r), eventlog.EntityRule, r.body, "")
+	if err != nil {
+		return nil, err
+	}
+
+	var old *projection.Rule
+	var open int
+	_ = h.scheduler.Look(func(st *projection.State) { // the change meets a defect again, and reports it
+		old = st.Rule(c.ID)
+		open = st.CountItemsOf(c.ID)
+	})
+
+	answer, err := h.changer.change(ctx, r, c)
+	if next, ok := answer.(*api.Rule); ok && old != nil {
+		next.Note = strings.TrimSpace(next.Note + "\n" + rulekey.Warning(&old.RuleSpec, &next.RuleSpec, open))
+	}
+	return answer, err
 }

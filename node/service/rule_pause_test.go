@@ -39,6 +39,9 @@ func TestAPauseCanKeepMessages(t *testing.T) {
 			message.send {"subject":"order"}
 			message.send {"subject":"order"} => {"created":[{}],"canceled":[{"did":"replaced"}]}
 			message.send {"subject":"refund"} => {"canceled":[{"did":"canceled"}]}`,
+		"it says when messages share an item": orders + `,"key":"k"}
+			` + keepOrders + ` => {"note":"messages are kept: their items start when the rule is resumed\neach key keeps only its last message…"}
+			rule.update {"id":"orders","key":"","again":"keep"} => {"note":"messages are kept: their items start when the rule is resumed\nthe rule keeps only its first message…"}`,
 		"an expired item needs attention": orders + `,"start_within":"1s"}
 			` + keepOrders + `
 			message.send {"subject":"order"}

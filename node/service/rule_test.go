@@ -172,3 +172,13 @@ func TestATrialStoresNothing(t *testing.T) {
 			rule.test {"id":"follow up","run":"$1","event":{}} => invalid event`,
 	})
 }
+
+func TestANewKeyWarnsOfItemsThatCancelOnLoses(t *testing.T) {
+	tell(t, map[string]story{"and the remedy finds them again": followUp + `} => {"id":"$rule"}
+		message.send ` + leadCreated + `
+		project.deploy {"dry_run":true,"changes":[{"kind":"rule","update":{"id":"$rule","key":"new"}}]} => ={"impacts":[{"message":"cancel_on…"}]}
+		rule.update {"id":"follow up","key":"new/{{ event.id }}","dry_run":true} => ={"note":"cancel_on…"}
+		rule.update {"id":"follow up","key":"new/{{ event.id }}"} => {"note":"cancel_on no longer finds the items with the former key (1 unfinished)…"}
+		rule.update {"id":"follow up","cancel_on":[{"subject":"crm.lead.closed"},{"subject":"crm.lead.closed","key":"lead/{{ event.id }}"}]} => {"note":null}
+		message.send ` + leadClosed + ` => {"canceled":[{}]}`})
+}

@@ -41,7 +41,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	special := map[eventlog.Entity]map[string]verb{ // what differs from other definitions
 		eventlog.EntityFunction:   (&functions{records: of[eventlog.EntityFunction], checker: checker, scheduler: sched, reader: reader, changer: changer}).verbs(),
 		eventlog.EntityAutomation: automationVerbs(of[eventlog.EntityAutomation]),
-		eventlog.EntityRule:       ruleVerbs(changer),
+		eventlog.EntityRule:       ruleVerbs(of[eventlog.EntityRule]),
 		eventlog.EntityLimit:      limitVerbs(of[eventlog.EntityLimit]),
 		eventlog.EntityHook:       hooks.verbs(),
 		eventlog.EntityUser:       userVerbs(changer),

@@ -30,7 +30,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -66,6 +66,7 @@ func packages() []entry {
 		{path: "node/internal/ledger", imports: "node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
 		{path: "node/internal/signature", imports: "node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
 		{path: "node/internal/samework", imports: "projection", pure: true, sentence: "which runs do the same work"},
+		{path: "node/internal/rulekey", imports: "eventlog", pure: true, sentence: "what a new key of a rule does to its items"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
 		// A package of its own, since the node, its data directory and cli all need it.
 		{path: "node/clusterkey", sentence: "the key that closes a Belfry, and the certificates that follow from it"},
@@ -112,7 +113,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/internal/samework node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{

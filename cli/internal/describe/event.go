@@ -31,6 +31,9 @@ func Message(m eventlog.MessageSent) string {
 	for _, e := range m.Effects {
 		did = append(did, string(e.Did)+" "+cmp.Or(e.Error, e.Key, e.Item))
 	}
+	for _, rule := range m.Dropped {
+		did = append(did, "dropped by "+rule)
+	}
 	subject := m.Subject
 	if words := strings.Split(subject, "."); m.Event != "" && len(words) == 5 { // the event has a line of its own, with the id
 		subject = words[2] + "." + words[4]

@@ -119,10 +119,10 @@ func explainDropped(a *api.Attention, r *projection.Rule) {
 		a.Message = fmt.Sprintf("the rule %q made no item of %s because of an error: fix the rule, then use belfry rule replay", r.Name, messages)
 		a.Remedy = fmt.Sprintf("belfry rule replay %s --since %s --dry-run", r.ID, a.Since-decisionMillisMax)
 	case r.MakesItems():
-		a.Message = fmt.Sprintf("the rule %q dropped %s during a pause: resend what is still needed", r.Name, messages)
-		a.Remedy = "belfry audit events --id " + r.ID
+		a.Message = fmt.Sprintf("the rule %q dropped %s during a pause: replay those that other rules took, and resend the rest if still needed", r.Name, messages)
+		a.Remedy = fmt.Sprintf("belfry audit events --id %s; belfry rule replay %[1]s --dropped --since %s --dry-run", r.ID, a.Since-decisionMillisMax)
 	default:
-		a.Message = fmt.Sprintf("the rule %q is paused and has dropped %s: resume it or keep its messages, then resend what is still needed", r.Name, messages)
+		a.Message = fmt.Sprintf("the rule %q is paused and has dropped %s: resume it or keep its messages, then replay those that other rules took, and resend the rest", r.Name, messages)
 		a.Remedy = fmt.Sprintf("belfry rule pause %s --keep-messages --if-revision %d", r.ID, r.Revision) // a late paste must not pause it again
 	}
 }

@@ -27,7 +27,7 @@ belfry message send shop.order.paid --data @order.json --id delivery-4711`,
 		Notes: "The exit status is 0 even if no rule matches or a rule fails, because Belfry has accepted the message.",
 		Flags: bind.Flags{
 			bind.JSON(&in.Data, "data", "the payload of the message, a `JSON` object; @FILE reads a file", api.MessageBytesMax, `{"id": 42}`),
-			bind.String(&in.ID, "id", "your own `ID` for the message: Belfry ignores a duplicate with the same subject and id, as long as the first is in history or its item is unfinished"),
+			bind.String(&in.ID, "id", "your own `ID` for the message: a duplicate with the same subject and id reaches only the rules that missed the first, as long as the first is in history or its item is unfinished"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			in.Subject = s.Arg()
@@ -44,6 +44,11 @@ func printEffects(s *cmdkit.Session, sent api.Sent) error {
 	}
 	if sent.Repeated {
 		s.Term.Note("this message is a duplicate and was ignored: the output shows what the first one did")
+	} else if sent.Original != "" {
+		s.Term.Note("this message is a duplicate: only the rules that had missed it have acted")
+	}
+	for _, rule := range sent.Dropped {
+		s.Term.Note("the rule %q was paused, and dropped the message", cmp.Or(sent.Names[rule], rule))
 	}
 
 	columns := []render.Column[eventlog.Effect]{

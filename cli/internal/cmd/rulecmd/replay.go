@@ -16,7 +16,7 @@ import (
 	"github.com/belfryhq/belfry/node/client"
 )
 
-// failedMessage is a stored message on which a rule has failed.
+// failedMessage is a stored message on which a rule has failed, or which it has dropped.
 type failedMessage struct {
 	Time    eventlog.Time `json:"time"`
 	Place   string        `json:"place"`
@@ -25,17 +25,20 @@ type failedMessage struct {
 }
 
 type replayOptions struct {
-	since  string
-	dryRun bool
+	since   string
+	dropped bool
+	dryRun  bool
 }
 
 func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
 	var opts replayOptions
 	return cmdkit.Command{
 		Name: "replay", Usage: "replay the messages on which a rule has failed, to that rule only", Argument: n.Argument, Example: n.Example("replay"),
-		Notes: "Other rules do not see them. The rule acts on each message once, also if you run the command again.",
+		Notes: "Other rules do not see them. The rule acts on each message once, also if you run the command again or the sender resends it. " +
+			"A message creates no item if cancel_on has canceled its key since.",
 		Flags: bind.Flags{
 			bind.Time(&opts.since, "since", "only the messages since `TIME`, or a duration ago such as 2h").Required(),
+			bind.Bool(&opts.dropped, "dropped", "also the messages that the rule dropped during a pause, if another rule took them"),
 			bind.Bool(&opts.dryRun, "dry-run", "only list them; -o json has their whole data"),
 		},
 		ChangesMany: true,
@@ -53,7 +56,7 @@ func (o *replayOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	failed, err := findFailedMessages(ctx, s, rule, o.since)
+	failed, err := o.findMessages(ctx, s, rule)
 	if err != nil {
 		return err
 	}
@@ -64,25 +67,34 @@ func (o *replayOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	return replayMessages(ctx, s, failed)
 }
 
-// findFailedMessages searches the log, and leaves out the messages that have been replayed.
-func findFailedMessages(ctx context.Context, s *cmdkit.Session, rule, since string) (failed []failedMessage, _ error) {
-	replayed := map[string]bool{}
-	err := eachStoredMessage(ctx, s, since, func(e api.Event, sent eventlog.MessageSent) {
+// findMessages searches the log, and leaves out the messages that a replay or a resend has given to the rule.
+func (o *replayOptions) findMessages(ctx context.Context, s *cmdkit.Session, rule string) (failed []failedMessage, _ error) {
+	replayIDs := map[string]string{} // by message
+	reached := map[string]bool{}     // by the id of the replay
+
+	err := eachStoredMessage(ctx, s, o.since, func(e api.Event, sent eventlog.MessageSent) {
 		if sent.Rule == rule {
-			replayed[sent.ID] = true
+			reached[sent.ID] = true
+		}
+		if sent.Original != "" && sent.Acted(rule) {
+			reached[replayIDs[sent.Original]] = true
 		}
 
-		own := slices.DeleteFunc(sent.Effects, func(effect eventlog.Effect) bool { return effect.Rule != rule })
-		hasActed := slices.ContainsFunc(own, func(effect eventlog.Effect) bool { return effect.Did != eventlog.DidFail })
-		if len(own) == 0 || hasActed || sent.Event != "" {
+		failure := slices.IndexFunc(sent.Effects, func(effect eventlog.Effect) bool { return effect.Rule == rule })
+		if !slices.Contains(sent.Missed(), rule) || failure < 0 && !o.dropped {
 			return
 		}
 
-		id := rule + "/" + e.Subject + "/" + e.Time.String() // pruning frees the id of a message for a later one
-		replay := api.Message{Subject: sent.Subject, Data: sent.Data, ID: id, Rule: rule}
-		failed = append(failed, failedMessage{Time: e.Time, Place: e.Place, Error: own[0].Error, Message: replay})
+		cause := "the rule was paused"
+		if failure >= 0 {
+			cause = sent.Effects[failure].Error
+		}
+
+		replay := api.Message{Subject: sent.Subject, Data: sent.Data, ID: eventlog.ReplayID(rule, e.Subject, e.Time), Rule: rule}
+		replayIDs[e.Subject] = replay.ID
+		failed = append(failed, failedMessage{Time: e.Time, Place: e.Place, Error: cause, Message: replay})
 	})
-	return slices.DeleteFunc(failed, func(m failedMessage) bool { return replayed[m.Message.ID] }), err
+	return slices.DeleteFunc(failed, func(m failedMessage) bool { return reached[m.Message.ID] }), err
 }
 
 // eachStoredMessage visits the messages from a time on, the oldest first.
@@ -131,6 +143,7 @@ func replayMessages(ctx context.Context, s *cmdkit.Session, failed []failedMessa
 		Replayed  int `json:"replayed"`
 		Unmatched int `json:"unmatched"`
 		Failed    int `json:"failed"`
+		Withheld  int `json:"withheld,omitzero"` // among the replayed ones
 	}
 
 	for n, m := range failed {
@@ -148,6 +161,14 @@ func replayMessages(ctx context.Context, s *cmdkit.Session, failed []failedMessa
 		default:
 			counts.Replayed++
 		}
+
+		if !sent.Repeated && slices.ContainsFunc(sent.Other, func(e eventlog.Effect) bool { return e.Did == eventlog.DidWithhold }) {
+			counts.Withheld++
+		}
+	}
+
+	if counts.Withheld > 0 {
+		s.Term.Note("%s created no item, because cancel_on has canceled the key", render.Count(counts.Withheld, "message"))
 	}
 
 	var err error

@@ -88,9 +88,11 @@ function Deliveries({ id }: { id: string }) {
 }
 
 function Outcome({ of: d }: { of: HookDelivery }) {
-  if (d.error) return <span class="bad">{d.error.message}</span>
+  const effects = d.effects?.map(e => <div class={e.did === "failed" ? "bad" : ""}><a class="text" href={"/rules/" + e.rule}>{d.names?.[e.rule] ?? e.rule}</a> <Does effect={e} /></div>)
+
+  if (d.error) return <><span class="bad">{d.error.message}</span>{effects}</>
   if (d.handshake) return <>A handshake, which no rule sees</>
   if (d.repeated) return <>A duplicate, which was ignored</>
   if (!d.matched) return <>No rule has acted, so nothing is stored</>
-  return <>{d.effects?.map(e => <div class={e.did === "failed" ? "bad" : ""}><a class="text" href={"/rules/" + e.rule}>{d.names?.[e.rule] ?? e.rule}</a> <Does effect={e} /></div>)}</>
+  return <>{effects}</>
 }

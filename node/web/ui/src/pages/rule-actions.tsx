@@ -4,8 +4,16 @@ import { askFirst, askToDelete, count, type Fields, reasonField, say } from "../
 
 const queued = async (rule: Rule, filters?: object) => (await ask<{ count: number }>("item.count", { rule: rule.id, status: "Queued", ...filters })).count
 
+/** Which message stays, if the messages of a pause share an item. */
+function onlyKept(rule: Rule): "first" | "last" | undefined {
+  if (rule.again === "keep") return "first"
+
+  return rule.again === "replace" && (rule.key || rule.at_most_every) ? "last" : undefined
+}
+
 export async function askPause(rule: Rule): Promise<void> {
   const n = await queued(rule)
+  const kept = onlyKept(rule)
   const pause = async ({ reason, keep_messages }: Fields) => {
     await ask("rule.pause", { id: rule.id, reason, ...(keep_messages && { keep_messages: true }) })
     say(`${rule.name} is paused, and ${keep_messages ? "keeps" : "drops"} its messages`)
@@ -14,6 +22,7 @@ export async function askPause(rule: Rule): Promise<void> {
     {reasonField(error)}
     <p><label><input type="checkbox" name="keep_messages" defaultChecked /> Keep messages</label></p>
     <p class="soft">Kept messages become items that wait for the resume. Otherwise they are dropped.</p>
+    {kept && <p>{rule.key ? "Each key" : "This rule"} keeps only its {kept} message. To run every message, change the rule so that it adds another item.</p>}
   </>
   askFirst({
     manual: "rules#pause-a-rule",

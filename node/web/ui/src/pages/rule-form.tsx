@@ -20,10 +20,15 @@ export const starters: Record<string, { title: string; fields: Fields }> = {
   late: { title: "Tell us when a schedule has not succeeded for 26 hours", fields: { name: "A schedule is late", happens: "late", after: "26h" } },
 }
 
-/** Asks before a rule gets the key of another one. */
-async function checkKey(key: string, id?: string): Promise<void> {
-  const other = key && (await askAll<Rule>("rule.list", {})).records.find(rule => rule.key === key && rule.id !== id)
-  if (other) throw new Question(`The rule “${other.name}” has this key, too. Each would replace, count in or cancel the items of the other. Choose another key.`, "Share the key", "key")
+/** Asks before a rule gets the key of another one, or a key under which cancel_on misses its items. */
+async function checkKey({ key, cancel_on }: ReturnType<typeof readRule>, rule?: Rule): Promise<void> {
+  const planned = rule?.open ? await ask<Rule>("rule.update", { id: rule.id, key, cancel_on, dry_run: true }) : undefined
+  const lost = planned?.note?.split("\n").find(line => line.startsWith("cancel_on"))
+  const warning = lost ? `With this key, ${lost}.` : ""
+
+  const other = key && (await askAll<Rule>("rule.list", {})).records.find(r => r.key === key && r.id !== rule?.id)
+  if (other) throw new Question(`The rule “${other.name}” has this key, too. Each would replace, count in or cancel the items of the other. Choose another key. ${warning}`.trim(), "Share the key", "key")
+  if (warning) throw new Question(warning, "Change the key", "key")
 }
 
 export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?: string }) {
@@ -43,7 +48,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
   const close = () => rule ? setQuery({ edit: "" }) : goBack("/rules")
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const input = read(fields)
-    if (!sure && input.key !== rule?.key) await checkKey(input.key, rule?.id)
+    if (!sure && input.key !== rule?.key) await checkKey(input, latest)
     if (rule) {
       await update(changed(read(before), input))
       say("Saved")

@@ -47,7 +47,7 @@ function SendDialog({ rule, close }: { rule: Rule; close: () => void }) {
       <Field label="Data" name="data" error={error} hint={<>JSON, which rules read as <code>event</code>.</>}>
         <textarea name="data" class="mono" rows={4} spellcheck={false} placeholder={'{"id": 42}'} />
       </Field>
-      <InputField label="Id" name="id" error={error} hint="Optional. A second message with the same subject and id does nothing." class="mono" autocomplete="off" />
+      <InputField label="Id" name="id" error={error} hint="Optional. A second message with the same subject and id reaches only the rules that missed the first." class="mono" autocomplete="off" />
       {may("rule.update")
         ? <Field label="Send it to" name="rule" error={error}><select name="rule"><Options of={{ [rule.id]: "only this rule", "": "all rules with this subject" }} chosen={rule.id} /></select></Field>
         : <p>All rules with this subject get the message.</p>}
@@ -70,11 +70,13 @@ function Outcome({ sent, close }: { sent: Sent; close: () => void }) {
 
   return <div role="status">
     {sent.repeated && <p>It changed nothing. {shown.length > 0 && "The first message with this subject and id had these effects:"}</p>}
+    {sent.original && !sent.repeated && <p>It is a duplicate, so only the rules that had missed it have acted.</p>}
     {!shown.length && !sent.repeated && <p>Check the subject, the rule’s condition, and whether the rule is paused.</p>}
     {shown.map(effect => <p class={effect.did === "failed" ? "bad" : ""}>
       <RefLink to={{ id: effect.rule, name: sent.names?.[effect.rule] }} /> <Does effect={effect} />
     </p>)}
     {more}
+    {sent.dropped?.map(id => <p key={id}><RefLink to={{ id, name: sent.names?.[id] }} /> was paused, and dropped the message</p>)}
     <p class="buttons"><button ref={done} type="button" class="main" onClick={close}>Done</button></p>
   </div>
 }
