@@ -10,6 +10,8 @@ type BackfillStarted struct {
 // MissingTimes are the times that had neither a success nor an open run when a backfill started. They never change.
 type MissingTimes struct {
 	Times []MissingTime `json:"times"` // by ScheduledFor
+	// Seq is the last commit that the request has seen. Without it, each time runs from its beginning, as up to 0.5.0.
+	Seq uint64 `json:"seq,omitzero"`
 }
 
 // MissingTime has the times of a TriggerFired.
@@ -18,6 +20,10 @@ type MissingTime struct {
 	MovedFrom    Time `json:"moved_from,omitzero"`
 	// Also are other times of its day, at which backfills have tried the same work under a changed schedule.
 	Also []Time `json:"also,omitzero"`
+	// TimeZone is the zone that the time had then; absent: the schedule's.
+	TimeZone string `json:"time_zone,omitzero"`
+	// Restart says that the user has confirmed a run from the beginning, because the finished steps cannot be kept.
+	Restart bool `json:"restart,omitzero"`
 }
 
 // Span is zero without times. m may be nil.
@@ -31,7 +37,7 @@ func (m *MissingTimes) Span() Span {
 // BackfillSkipped says that one of the MissingTimes gets no run from the backfill.
 type BackfillSkipped struct {
 	ScheduledFor Time `json:"scheduled_for"`
-	// Run is for that time, and has completed or is open. It is absent if retention has pruned that time.
+	// Run is for that time, and has completed or is open. It is absent if the time was pruned, was settled, or needs a new confirmation.
 	Run string `json:"run,omitzero"`
 	BackfillStep
 }

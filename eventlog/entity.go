@@ -241,6 +241,7 @@ var eventTypes = []struct {
 	{"belfry.variable.created", empty[VariableCreated]},
 	{"belfry.variable.updated", empty[Updated]},
 	{"belfry.variable.deleted", empty[Deleted]},
+	{"belfry.trigger.settled", empty[TriggerSettled]},
 }
 
 func empty[P any, T interface {

@@ -27,6 +27,8 @@ func JournalOf(life []Event) (j Journal) {
 		switch d := life[n].Data.(type) {
 		case *RunCreated:
 			j.Steps, j.Partial = append(j.Steps, d.Steps...), d.Partial
+		case *TriggerFired:
+			j.Steps = append(j.Steps, d.Steps...)
 		case *Suspended:
 			if d.Calls != nil {
 				asked = d.Calls

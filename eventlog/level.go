@@ -96,6 +96,9 @@ func (e *Event) Level() int {
 	if d, ok := e.Data.(*ClusterResumed); ok && d.Overdue == OverdueSkip && d.Waiting > 0 {
 		return levelKeptWorkers
 	}
+	if d, ok := e.Data.(*BackfillStarted); ok && d.Missing != nil && d.Missing.Seq != 0 {
+		return LevelWork()
+	}
 	if d, ok := e.Data.(*BackfillStarted); ok && d.Missing != nil {
 		return Type("belfry.trigger.backfill_skipped").Level()
 	}

@@ -119,6 +119,13 @@ type TriggerFired struct {
 	// Backfill is set for a run of a backfill. Such a run is Manual, and Due is the event's time.
 	Backfill *BackfillStep `json:"backfill,omitzero"`
 	NextRun  Time          `json:"next_run,omitzero"`
+
+	// Continues is the run whose finished work the run of a missing time keeps. The fields below are as in RunCreated.
+	Continues     string           `json:"continues,omitzero"`
+	Steps         []RunStep        `json:"steps,omitzero"`
+	KeptCalls     []KeptCalls      `json:"kept_calls,omitzero"`
+	Answers       []ScheduleAnswer `json:"answers,omitzero"`
+	InheritedUser *FormerUser      `json:"inherited_user,omitzero"`
 }
 
 // TriggerSkipped says why occurrences got no run.

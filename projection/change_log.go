@@ -142,6 +142,23 @@ func (v *Snapshot) Trigger(id string) *Trigger {
 	return nil
 }
 
+// DeletedTriggers visits the triggers that are deleted now, by id.
+func (v *Snapshot) DeletedTriggers() iter.Seq2[string, Deletion] {
+	prefix := prefixDeletion + entityKey(eventlog.EntityTrigger, "")
+
+	return func(yield func(string, Deletion) bool) {
+		for key, stored := range scan(v.rows, prefix, after(prefix)) {
+			var deletion Deletion
+			_, encoded := splitStated(stored)
+			check(decoding.Unmarshal(encoded, &deletion))
+
+			if !yield(string(key[len(prefix):]), deletion) {
+				return
+			}
+		}
+	}
+}
+
 // scanStated visits the values in a range of a statedTable.
 func scanStated[V any](rows Reader, from, to string) iter.Seq[V] {
 	return func(yield func(V) bool) {

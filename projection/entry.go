@@ -14,6 +14,16 @@ type Entry struct {
 	Waits    bool          // in a step
 	Pinned   int           // see Job.Pinned
 	Expired  bool          // see Job.Expired
+	// DueTime is the time of the schedule for a scheduled or backfilled run, before a calendar moved it. Other jobs have 0.
+	DueTime eventlog.Time
+}
+
+// Entry returns the job as an index has it, together with its Live.
+func (job *Job) Entry() *Entry {
+	return &Entry{
+		Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned(), Expired: job.Expired(),
+		DueTime: job.dueTime(),
+	}
 }
 
 // encodeEntry writes the fields one after the other. Decoding them as CBOR would make a scan ten times slower.
@@ -22,7 +32,7 @@ func encodeEntry(job *Job) string {
 	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil, job.Backfill, job.CatchUpAll, job.Expired()))
 	for _, n := range [...]int64{
 		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
-		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()),
+		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()), int64(job.dueTime()),
 	} {
 		b = binary.AppendVarint(b, n)
 	}
@@ -56,6 +66,7 @@ func (e *Entry) decode(b []byte) {
 	e.Created, e.RunDateTime, e.FirstClaimed = eventlog.Time(number()), eventlog.Time(number()), eventlog.Time(number())
 	e.Due, e.Seq, e.Fired, e.Batch = e.RunDateTime+eventlog.Time(number()), uint64(number()), uint64(number()), uint64(number())
 	e.Revision, e.Failure, e.Took, e.Pinned = uint32(number()), uint32(number()), uint32(number()), int(number())
+	e.DueTime = eventlog.Time(number())
 	e.Modified = 0
 	if e.Status.Final() {
 		e.Modified = e.RunSince() + eventlog.Time(number())

@@ -9,10 +9,11 @@ import (
 	"sync"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 )
 
 // rowsVersion must grow when Evolve, a key or an index row changes, and the fields of the rows stay the same.
-const rowsVersion = 16
+const rowsVersion = 17
 
 // Form identifies the format of this release's rows: a hash of their fields and of rowsVersion. Do not compare or open
 // stores of another form; fold the log instead.
@@ -23,7 +24,7 @@ var form = sync.OnceValue(hashForm)
 func hashForm() string {
 	h := sha256.New()
 	_, _ = fmt.Fprintln(h, rowsVersion) // a hash never refuses
-	for _, row := range []any{head{}, Job{}, Step{}, Trigger{}, Deletion{}, ruleTally{}, MissedMessage{}, family{}, gateRow{}, Version{}, Scheduled{}, keyBegan{}, RecordChange{}, SkippedSpan{}, Secret{}, Variable{}} {
+	for _, row := range []any{head{}, Job{}, Step{}, Trigger{}, Deletion{}, ruleTally{}, MissedMessage{}, family{}, gateRow{}, Version{}, Scheduled{}, keyBegan{}, RecordChange{}, SkippedSpan{}, Secret{}, Variable{}, work.Row{}} {
 		describe(h, reflect.TypeOf(row), map[reflect.Type]bool{})
 	}
 	for _, kind := range eventlog.Kinds() {

@@ -77,6 +77,8 @@ type local struct {
 	Incomplete bool   `cbor:"3,keyasint"`
 	Parts      []byte `cbor:"4,keyasint"` // of a restatement
 	Doubt      uint64 `cbor:"5,keyasint"` // see State.Doubt
+	// Restored is not part of the marks of earlier releases: see Snapshot.Restored.
+	Restored eventlog.Time `cbor:"6,keyasint,omitempty"`
 }
 
 // History is read-only.

@@ -49,6 +49,9 @@ func OfCaller(run string) Scope { return Scope{'c', run} }
 // OfRetry selects the runs whose Job.Original is a run.
 func OfRetry(run string) Scope { return Scope{'a', run} }
 
+// OfManualStart selects the runs of a function or an automation that requests have started directly.
+func OfManualStart(target string) Scope { return Scope{'m', target} }
+
 // OfBatch selects the runs that one request has repeated: see BatchOf.
 func OfBatch(batch uint64) Scope { return Scope{'b', strconv.FormatUint(batch, 36)} }
 
@@ -82,6 +85,7 @@ func indexOf(job *Job) []indexRow {
 	list(RunsByStart, OfTrigger(job.Trigger), job.Trigger != "")
 	list(RunsByStart, OfCaller(job.Caller), job.Caller != "")
 	list(RunsByStart, OfRetry(job.Original()), job.Original() != "")
+	list(RunsByStart, OfManualStart(job.Target), job.Kind == KindCall && job.Caller == "" && job.RetryOf == "")
 	list(RunsByStart, OfBatch(job.Batch), job.Batch != 0)
 	for class, duration := range longRuns() {
 		list(RunsByStart, ofLongRuns(class), run && job.End().Time-job.RunSince() > duration)

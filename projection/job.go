@@ -141,6 +141,11 @@ type LiveJob struct {
 	CallerKey   *eventlog.RuleKey `json:"caller_key,omitzero" cbor:"caller_key,omitempty"`
 	// InheritedUser is the current_user of a run that continues the work of a departed user, or nil.
 	InheritedUser *eventlog.FormerUser `json:"inherited_user,omitzero" cbor:"inherited_user,omitempty"`
+	// Work and OtherUser are those of the run's eventlog.RunCreated. State.Work knows the work of every job.
+	Work      string `json:"work,omitzero" cbor:"work,omitempty"`
+	OtherUser bool   `json:"other_user,omitzero" cbor:"other_user,omitempty"`
+	// KeepsSteps says that the run began with steps or calls of its Original.
+	KeepsSteps bool `json:"keeps_steps,omitzero" cbor:"keeps_steps,omitempty"`
 	// Draft is the unsaved code that the run tests, or nil.
 	Draft *eventlog.Draft `json:"draft,omitzero" cbor:"draft,omitempty"`
 	// Stopping is the reason of a CancelRequested; "" if there was none.
@@ -198,7 +203,7 @@ func (job *Job) RunID() string {
 	return job.ID
 }
 
-// Original is the run that the job reruns, or that it continues as a call; else "". Live must be set.
+// Original is the run that the job reruns, or that it continues as a call or in a backfill; else "". Live must be set.
 func (job *Job) Original() string { return cmp.Or(job.RetryOf, job.Live.Continues) }
 
 // RunSince is when the job's run was created. For an item that is its first claim, 0 before it.
@@ -361,8 +366,10 @@ func (job *Job) fired(e *eventlog.Event, d *eventlog.TriggerFired, seq uint64) {
 			ItemSpec: eventlog.ItemSpec{Data: d.Data, RunningUser: eventlog.UserID(d.RunningUser), Retry: d.Retry, Priority: d.Priority, StartWithin: d.StartWithin},
 			Name:     d.Name, CreatedBy: e.Actor, ModifiedBy: e.Actor, Modified: e.Time,
 			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, FirstDue: d.MovedFrom, Manual: d.Manual, FiredBy: e.Revision,
+			Continues: d.Continues, Answers: d.Answers, InheritedUser: d.InheritedUser,
 		},
 	}
+	job.countKeptSteps(d.Steps, nil, d.KeptCalls)
 }
 
 // called makes the run of a call.
@@ -389,7 +396,9 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 		l.Key = ""
 	}
 
-	job.countKeptSteps(d)
+	l.Work = d.Work
+	l.OtherUser = d.OtherUser
+	job.countKeptSteps(d.Steps, d.Partial, d.KeptCalls)
 	if d.RetryOf != "" {
 		job.Batch = BatchOf(e.Cause, e.Actor)
 	}

@@ -19,11 +19,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		job.apply(e, seq)
 		s.arrivals.stamp(job, e, seq)
 		s.addJob(job)
-		if of := s.Run(job.Original()); of != nil {
-			of = s.jobs.edit(of.ID)
-			of.Live.Forked = of.Repeated
-			of.Repeated = true
-		}
+		s.noteOriginal(job)
 	} else {
 		job = s.jobs.edit(job.ID)
 		was, due, pinned := groupOf(job), job.RunDateTime, job.pin()
@@ -52,8 +48,20 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 	s.countFailure(job)
 	s.tellCaller(job, e)
 	s.noteCallRerun(job)
+	if job.Status.Final() {
+		s.updateWork(job)
+	}
 	s.keepJob(job)
 	s.wakeTrigger(job)
+}
+
+// noteOriginal tells a run that a new job reruns or continues it.
+func (s *State) noteOriginal(job *Job) {
+	if of := s.Run(job.Original()); of != nil {
+		of = s.jobs.edit(of.ID)
+		of.Live.Forked = of.Repeated
+		of.Repeated = true
+	}
 }
 
 // noteClaim keeps what holds for an attempt, also if its function changes meanwhile.
@@ -86,6 +94,7 @@ func (s *State) adoptJob(id string, job *Job) {
 func (s *State) forgetJob(job *Job) {
 	s.count(groupOf(job), -1)
 	s.forgetKey(job)
+	s.leaveWork(job)
 }
 
 // addJob takes a new job. keepJob must follow.
@@ -97,6 +106,7 @@ func (s *State) addJob(job *Job) {
 		s.jobs.put(job.ID, job)
 	}
 	s.count(groupOf(job), 1)
+	s.joinWork(job)
 }
 
 // keepJob notes a job after an event, in the indexes that decisions read.
@@ -117,6 +127,7 @@ func (s *State) noteMove(id string, from eventlog.Time, seq uint64) {
 // releaseJob lets a saved job leave memory, unless it runs.
 func (s *State) releaseJob(job *Job) bool {
 	s.due.release(job.ID)
+	s.work.noteSaved(job)
 	return job.Status != Processing
 }
 

@@ -3,7 +3,6 @@ package projection
 import (
 	"cmp"
 	"iter"
-	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -13,6 +12,14 @@ func (job *Job) occurrence() eventlog.Time { return cmp.Or(job.Live.FirstDue, jo
 
 // outsideSchedule says that a user has started the run of a trigger for no occurrence.
 func (job *Job) outsideSchedule() bool { return job.Live.Manual && !job.Backfill }
+
+// dueTime is the occurrence of a scheduled or backfilled run, and 0 for all other jobs.
+func (job *Job) dueTime() eventlog.Time {
+	if job.Trigger == "" || job.outsideSchedule() {
+		return 0
+	}
+	return job.occurrence()
+}
 
 // firedPrefix begins the index rows of a trigger's runs. The occurrence and the id follow.
 func firedPrefix(trigger string, outsideSchedule bool) string {
@@ -46,41 +53,15 @@ func scanFired(rows Reader, prefix string, from Cursor, to eventlog.Time) iter.S
 	}
 }
 
-// CoveringRun returns a run for one of some occurrences of a trigger that has completed or is open, or else "". Reruns
-// count, and so do their reruns.
+// CoveringRun returns a run for one of some occurrences of a trigger that has done its work or is open, or else "".
 func (s *State) CoveringRun(trigger string, occurrences []eventlog.Time) string {
-	var stored []string
 	for _, at := range occurrences {
-		for _, e := range scanFired(s.backing.rows, firedPrefix(trigger, false), Cursor{Time: at}, at) {
-			stored = append(stored, e.ID)
-		}
-	}
-
-	runs := s.jobsAmong(stored, func(job *Job) bool {
-		return job.Trigger == trigger && !job.outsideSchedule() && slices.Contains(occurrences, job.occurrence())
-	})
-	for n := 0; n < len(runs); n++ {
-		job := runs[n]
-		if job.Status != Failed && job.Status != Canceled {
-			return job.ID
-		}
-		if job.Repeated {
-			runs = append(runs, s.directReruns(job.ID)...)
+		row := s.DueWork(trigger, at)
+		if run := cmp.Or(row.Success().ID, row.Open().ID); run != "" {
+			return run
 		}
 	}
 	return ""
-}
-
-// directReruns lists the runs whose RetryOf is a run.
-func (s *State) directReruns(run string) []*Job {
-	var stored []string
-	for status := range Status(statuses) {
-		prefix := listPrefix(RunsByStart, OfRetry(run), status)
-		for key := range scan(s.backing.rows, prefix, after(prefix)) {
-			stored = append(stored, parseTimeKey(key[len(prefix):]).ID)
-		}
-	}
-	return s.jobsAmong(stored, func(job *Job) bool { return job.RetryOf == run })
 }
 
 // MayHavePruned says that runs for an occurrence of a trigger may have ended before history begins at the mark. t is nil

@@ -145,17 +145,20 @@ func (job *Job) signaled(e *eventlog.Event, d *eventlog.Signaled) {
 }
 
 // countKeptSteps counts the steps that a new run keeps of the one that it repeats.
-func (job *Job) countKeptSteps(d *eventlog.RunCreated) {
-	if len(d.Steps) == 0 && d.Partial == nil && len(d.KeptCalls) == 0 {
+func (job *Job) countKeptSteps(steps []eventlog.RunStep, partial *eventlog.Partial, calls []eventlog.KeptCalls) {
+	if len(steps) == 0 && partial == nil && len(calls) == 0 {
 		return
 	}
+	job.Live.KeepsSteps = true
+
 	l := job.progress()
-	l.Partial = d.Partial
-	l.KeptCalls = d.KeptCalls
-	for n := range d.Steps {
-		l.Steps, l.Bytes = l.Steps+1, l.Bytes+d.Steps[n].Size()
-		l.MaskBytes += d.Steps[n].Masks.StoredSize()
-		l.countChoices(&d.Steps[n])
+	l.Partial = partial
+	l.KeptCalls = calls
+	for n := range steps {
+		l.Steps++
+		l.Bytes += steps[n].Size()
+		l.MaskBytes += steps[n].Masks.StoredSize()
+		l.countChoices(&steps[n])
 	}
 }
 

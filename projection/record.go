@@ -198,7 +198,8 @@ func fold(r Record, e *eventlog.Event, seq uint64) {
 	}
 	switch e.Data.(type) {
 	case *eventlog.TriggerFired, *eventlog.TriggerSkipped, *eventlog.RuleRead, *eventlog.TokenCreated, *eventlog.TokenDeleted,
-		*eventlog.TokenNarrowed, *eventlog.TriggerRescheduled, *eventlog.BackfillStarted, *eventlog.BackfillSkipped, *eventlog.BackfillEnded:
+		*eventlog.TokenNarrowed, *eventlog.TriggerRescheduled, *eventlog.BackfillStarted, *eventlog.BackfillSkipped, *eventlog.BackfillEnded,
+		*eventlog.TriggerSettled:
 	default:
 		m.ModifiedDate, m.ModifiedBy = e.Time, e.Actor
 	}

@@ -75,6 +75,10 @@ const (
 	prefixChange      = "h" // see changeKey
 	prefixSkipped     = "p" // trigger, 0, the span's last time, revision
 
+	prefixWork       = "uw" // the id of a piece of work
+	prefixSettlement = "us" // likewise
+	prefixWorkID     = "ui" // run
+
 	prefixFired = "o" // index: see firedPrefix
 	prefixDue   = "d" // index: due time, arrival and id of a queued job
 	prefixRetry = "w" // index: see retryTime

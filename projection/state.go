@@ -40,6 +40,7 @@ type State struct {
 	versions     table[Version] // those that were replaced
 	scheduled    table[Scheduled]
 	keysBegan    table[keyBegan] // by family
+	work         workTables
 
 	// Tables that only resends and replays read.
 	missedMessages table[*MissedMessage]
@@ -91,6 +92,7 @@ func NewState() *State {
 		totals: totals{byTarget: map[string]map[string]int{}, byRule: map[string]int{}},
 		rules:  ruleIndex{held: map[string][]*Due{}, oneAtATime: map[string]bool{}},
 		queues: keyQueues{blocked: map[string]*blockedJobs{}, draining: map[string]map[string]string{}, drains: map[string]string{}},
+		work:   workTables{unsaved: map[dueTime][]string{}},
 		open:   openRuns{byOwner: map[string]map[string]struct{}{}, orphans: map[string]struct{}{}},
 	}
 	s.addTables()
@@ -154,6 +156,7 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 	switch e.Entity {
 	case eventlog.EntityNode, eventlog.EntityCluster, eventlog.EntityPartitions:
 		s.cluster.evolve(e, at)
+		s.local.Restored = max(s.local.Restored, s.cluster.Hold.Since)
 	case eventlog.EntityHistory:
 		s.evolveHistory(e, at.Seq)
 	case eventlog.EntityItem, eventlog.EntityRun:

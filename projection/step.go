@@ -61,11 +61,15 @@ func (s *State) HasJournal(job *Job) bool {
 func (s *State) keepSteps(job *Job, e *eventlog.Event) {
 	switch d := e.Data.(type) {
 	case *eventlog.RunCreated:
-		for n, kept := range d.Steps {
-			s.steps.insert(numberedKey(job.ID, n+1), Step{RunStep: kept})
-		}
+		s.insertKeptSteps(job, d.Steps)
 	case *eventlog.StepEnded:
 		s.steps.insert(numberedKey(job.ID, d.Number), Step{d.Attempts(), d.RunStep})
+	}
+}
+
+func (s *State) insertKeptSteps(job *Job, steps []eventlog.RunStep) {
+	for n, kept := range steps {
+		s.steps.insert(numberedKey(job.ID, n+1), Step{RunStep: kept})
 	}
 }
 

@@ -1,6 +1,9 @@
 package projection
 
-import "github.com/belfryhq/belfry/eventlog"
+import (
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
+)
 
 // addTables makes all tables. A cut forgets their rows in this order: a job goes after its steps, since its id is free again.
 func (s *State) addTables() {
@@ -47,10 +50,13 @@ func (s *State) addTables() {
 		kind: eventlog.RestatedMissedMessage, alive: never[*MissedMessage],
 	})
 	s.keysCanceled = newTable(b, prefixKeyCanceled, tableOptions[uint64]{}, lifeOptions[uint64]{kind: eventlog.RestatedKeyCanceled, alive: never[uint64]})
+	s.work.settlements = newTable(b, prefixSettlement, tableOptions[*work.Settlement]{}, lifeOptions[*work.Settlement]{kind: "settlement", alive: never[*work.Settlement]})
 
 	// These follow from other rows, or end by themselves.
 	s.counts = newTable(b, prefixCount, tableOptions[int]{resident: true}, lifeOptions[int]{})
 	s.pins = newTable(b, prefixPin, tableOptions[int]{resident: true}, lifeOptions[int]{})
 	s.families = newTable(b, prefixFamily, tableOptions[family]{}, lifeOptions[family]{})
+	s.work.runs = newTable(b, prefixWork, tableOptions[[]work.Run]{unhashed: true}, lifeOptions[[]work.Run]{})
+	s.work.ids = newTable(b, prefixWorkID, tableOptions[string]{unhashed: true}, lifeOptions[string]{})
 	s.requests = newTable(b, prefixRequest, tableOptions[[]uint64]{unhashed: true}, lifeOptions[[]uint64]{}) // they are deleted by range
 }

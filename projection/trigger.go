@@ -100,6 +100,8 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		t.Backfill.Rest = t.Backfill.Next
 		t.Backfill.Next, t.Backfill.Finished, t.Backfill.Reason = 0, e.Time, d.Reason
 		return
+	case *eventlog.TriggerSettled:
+		return
 	case *eventlog.TriggerRescheduled:
 		t.NextRun, t.RescheduleAfter = d.NextRun, 0
 		return
@@ -188,7 +190,12 @@ func (s *State) evolveTrigger(e *eventlog.Event, seq uint64) {
 		s.noteArrival(job, e)
 		job.CatchUpAll = t.CatchUp == eventlog.CatchUpAll && !d.Manual
 		s.addJob(job)
+		s.noteOriginal(job)
+		s.insertKeptSteps(job, d.Steps)
 		s.keepJob(job)
+	}
+	if d, settled := e.Data.(*eventlog.TriggerSettled); settled {
+		s.work.settle(e, d, seq)
 	}
 	s.schedule(t)
 }

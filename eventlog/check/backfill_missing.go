@@ -14,6 +14,7 @@ type missingTime struct {
 	ScheduledFor time.Time   `json:"scheduled_for"`
 	MovedFrom    time.Time   `json:"moved_from"`
 	Also         []time.Time `json:"also"`
+	TimeZone     string      `json:"time_zone"`
 }
 
 // occurrenceKey names a time of a trigger's schedule, as it was before a calendar moved it.
@@ -35,6 +36,11 @@ func (m *missingTimes) matches(o outcome) bool {
 	return n > 0 && n == o.count && m.Times[0].ScheduledFor.Equal(o.from) && m.Times[n-1].ScheduledFor.Equal(o.to)
 }
 
+// listsZone says that the next missing time had a zone then.
+func (b *backfill) listsZone(zone string) bool {
+	return zone != "" && len(b.missing) > 0 && b.missing[0].TimeZone == zone
+}
+
 // noteOccurrence remembers the run that a trigger has fired for a time of its schedule.
 func (s *schedules) noteOccurrence(r *Run) {
 	if s.occurrences == nil {
@@ -47,7 +53,7 @@ func (s *schedules) noteOccurrence(r *Run) {
 
 // covers says that the run or one of its reruns has completed or is open.
 func (r *Run) covers() bool {
-	return !r.ended() || r.Status == completed || slices.ContainsFunc(r.reruns, (*Run).covers)
+	return !r.ended() || r.Status == completed && !r.otherUser || slices.ContainsFunc(r.reruns, (*Run).covers)
 }
 
 // missingStep judges C8 of an event that fires or skips a listed time. The times come in order, and exactly those
@@ -71,7 +77,28 @@ func (s *schedules) missingStep(t *Trigger, e *Event) {
 	switch named := s.jobs.runs[e.Data.Run]; {
 	case e.verb == "fired" && slices.ContainsFunc(runs, (*Run).covers):
 		s.findings.fail("C8", e.place(), "trigger %s fires %s as missing at %d, and that time has a success or an open run", t.ID, timeText(at), e.Seq)
+	case e.verb == "fired" && s.settled[occurrenceOf(t.ID, at, listed.MovedFrom)]:
+		s.findings.fail("C8", e.place(), "trigger %s fires %s as missing at %d, and a user has settled that time", t.ID, timeText(at), e.Seq)
 	case e.verb != "fired" && named != nil && !named.covers():
 		s.findings.fail("C8", e.place(), "trigger %s skips the missing time %s at %d for %s, which has no success", t.ID, timeText(at), e.Seq, named.ID)
 	}
+}
+
+// settle judges C8: a user assigns only a completed run, and settles only a time without a success or an open run.
+func (s *schedules) settle(t *Trigger, e *Event) {
+	at := e.Data.ScheduledFor
+	key := occurrenceOf(t.ID, at, time.Time{})
+
+	switch assigned := s.jobs.get(e.Data.Run); {
+	case e.Data.Undone:
+	case slices.ContainsFunc(s.occurrences[key], (*Run).covers):
+		s.findings.fail("C8", e.place(), "trigger %s settles %s at %d, and that time has a success or an open run", t.ID, timeText(at), e.Seq)
+	case assigned != nil && assigned.Status != completed:
+		s.findings.fail("C8", e.place(), "trigger %s assigns %s at %d, which has not completed", t.ID, assigned.ID, e.Seq)
+	}
+
+	if s.settled == nil {
+		s.settled = map[occurrenceKey]bool{}
+	}
+	s.settled[key] = !e.Data.Undone
 }

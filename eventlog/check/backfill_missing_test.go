@@ -16,10 +16,16 @@ func TestTheJudgeOfMissingTimes(t *testing.T) {
 	skipped := func() *logBuilder {
 		return listed().write("trigger.backfill_skipped", triggerID, 3, with("scheduled_for", at(-7200), "next", at(-100)))
 	}
+	waived := func(due float64) *logBuilder {
+		return skipped().write("trigger.settled", triggerID, 3, with("scheduled_for", at(due), "reason", "holiday"))
+	}
 
 	for name, c := range map[string]triggerCase{
 		"it skips the success, and runs the rest": {skipped().backfill(1, -100, 4, with()).write("trigger.backfill_ended", triggerID, 5, with()), ""},
 		"it runs the success again":               {listed().backfill(1, -7200, 4, with("next", at(-100))), "C8"},
+		"it runs a waived time":                   {waived(-100).backfill(1, -100, 4, with()), "C8"},
+		"a user waives a missing time":            {waived(-100), ""},
+		"a user waives a success":                 {waived(-7200), "C8"},
 		"it leaves a time out":                    {listed().backfill(1, -100, 4, with()), "C8"},
 		"it ends early without a reason":          {skipped().write("trigger.backfill_ended", triggerID, 5, with()), "C8"},
 	} {

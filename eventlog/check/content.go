@@ -50,7 +50,7 @@ func (s *schedules) judgeContent(t *Trigger, e *Event) {
 	if d.TimeZone != nil {
 		zone = *d.TimeZone
 	}
-	if zone != t.plan.zone {
+	if zone != t.plan.zone && (d.Backfill == nil || !t.backfill.listsZone(zone)) {
 		differs("time_zone", zone, t.plan.zone)
 	}
 	if !bytes.Equal(d.Retry, c.retry) {

@@ -26,6 +26,10 @@ func (s *schedules) fired(t *Trigger, e *Event) {
 		s.findings.fail("R3", e.place(), "run %s is fired at %d with attempt %d", r.ID, e.Seq, d.Attempt)
 	}
 	s.judgeContent(t, e)
+	s.jobs.judgeKept(&r.Job, e)
+	if continued := s.jobs.get(d.Continues); continued != nil {
+		s.jobs.judgeKeptUser(&r.Job, continued, e)
+	}
 	if d.Backfill != nil {
 		s.backfillFired(t, e, r)
 	} else if d.Manual {

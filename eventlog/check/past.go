@@ -93,6 +93,9 @@ func (p *past) meet(e *Event) {
 	if e.Entity == "trigger" {
 		p.meetCalendar(e.Subject, d)
 	}
+	if e.verb == "fired" && d.Continues != "" && (p.jobs.get(d.Continues) == nil || p.precedes(d.Continues)) {
+		p.judged[d.Run] = ofOldJobs()
+	}
 	if e.verb != "created" || d.parent() == "" {
 		return
 	}

@@ -12,10 +12,11 @@ type Run struct {
 	ScheduledFor time.Time
 	Manual       bool
 
-	try      bool      // rules do not see it
-	released time.Time // when its occurrence was fired, if that may have waited for another run
-	life     *Trigger  // its trigger, before any deletion; nil for a call
-	reruns   []*Run
+	try       bool      // rules do not see it
+	released  time.Time // when its occurrence was fired, if that may have waited for another run
+	life      *Trigger  // its trigger, before any deletion; nil for a call
+	reruns    []*Run
+	otherUser bool // its success does not settle a due time
 }
 
 func (j *jobs) run(e *Event) {
@@ -29,9 +30,9 @@ func (j *jobs) run(e *Event) {
 			Kind: "run", ID: e.Subject, Due: at, Status: queued,
 			partition: e.Partition, born: e.Seq, target: e.Data.target(), run: e.Subject, runner: runner(e),
 			first: e.Data.FirstScheduledFor, priority: e.Data.priorityOr(0), draft: bool(e.Data.Draft),
-		}, ScheduledFor: at, try: e.Data.Try}
+		}, ScheduledFor: at, try: e.Data.Try, otherUser: e.Data.OtherUser}
 		j.judgeRetry(&r.Job, e)
-		if of := j.runs[e.Data.RetryOf]; of != nil {
+		if of := j.runs[e.Data.RetryOf]; of != nil && e.Data.Work != r.ID {
 			of.reruns = append(of.reruns, r)
 		}
 		j.judgeKept(&r.Job, e)

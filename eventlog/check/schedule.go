@@ -15,6 +15,7 @@ type schedules struct {
 	touched  []*Trigger             // in this commit
 
 	occurrences map[occurrenceKey][]*Run // without their reruns
+	settled     map[occurrenceKey]bool
 }
 
 // event judges and applies an event of a trigger. It returns whether the trigger counts occurrences again, because
@@ -95,6 +96,8 @@ func (s *schedules) apply(t *Trigger, e *Event) (rewound bool) {
 		s.backfillStarted(t, e)
 	case "backfill_skipped":
 		s.missingStep(t, e)
+	case "settled":
+		s.settle(t, e)
 	case "backfill_ended":
 		s.backfillEnded(t, e)
 	case "fired":

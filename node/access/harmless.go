@@ -38,8 +38,8 @@ func harmless() map[reflect.Type]string {
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
 			paused_until backfill seam`,
 		reflect.TypeFor[api.Seam]():       "last next warning",
-		reflect.TypeFor[api.Backfill]():   "count first last note started ended failed canceled skipped next run finished_date",
-		reflect.TypeFor[api.Backfilled](): "count first last note",
+		reflect.TypeFor[api.Backfill]():   "count first last note doubts continued started ended failed canceled skipped next run finished_date",
+		reflect.TypeFor[api.Backfilled](): "count first last note doubts continued",
 		reflect.TypeFor[api.Calendar]():   meta + owned + "description closed dates note",
 		reflect.TypeFor[api.LastRun]():    "id status scheduled_for",
 		reflect.TypeFor[api.Previewed]():  "times words note",
@@ -101,12 +101,14 @@ func harmlessInStatistics() map[reflect.Type]string {
 // harmlessInLedger is the part of harmless for trigger.ledger. Its changes and its seal are for readers of the audit log.
 func harmlessInLedger() map[reflect.Type]string {
 	return map[reflect.Type]string{
-		reflect.TypeFor[api.Ledger]():       "trigger time_zone from to unknown totals rows manual names next",
+		reflect.TypeFor[api.Ledger]():       "trigger time_zone from to unknown totals rows manual namesakes names next",
 		reflect.TypeFor[api.LedgerPeriod](): "from to",
-		reflect.TypeFor[api.LedgerRow]():    "time outcome reason by moved_to unplanned missing run function_version seq runs more_runs",
-		reflect.TypeFor[api.LedgerRun]():    "id kind status function automation function_version by created_date finished_date seq",
+		reflect.TypeFor[api.LedgerRow]():    "time outcome state doubt settlement time_zone reason by moved_to unplanned missing run function_version seq runs more_runs",
+		reflect.TypeFor[api.LedgerRun]():    "id kind status function automation function_version by created_date started_date finished_date seq continues other_user",
+		reflect.TypeFor[api.Doubt]():        "time run reason",
+		reflect.TypeFor[api.Settlement]():   "run by date",
 		reflect.TypeFor[api.LedgerTotals](): `rows completed rerun backfilled failed canceled open skipped paused closed unknown
-			succeeded missing duplicated until`,
+			assigned waived succeeded missing duplicated until`,
 	}
 }
 

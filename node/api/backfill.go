@@ -21,9 +21,10 @@ type TriggerBackfill struct {
 	Cancel bool   `json:"cancel,omitzero"`  // ends the backfill that is in progress, in place of From and To
 	// IfMissed refuses the request unless From and To name exactly the latest expired times, or the rest of a backfill that a change has ended. So a duplicate runs nothing twice.
 	IfMissed bool `json:"if_missed,omitzero"`
-	// Missing runs only the rows of trigger.ledger that have neither a success nor an unfinished run. If there is none, the count is 0.
+	// Missing runs only the rows of trigger.ledger that are neither done, open nor waived, and keeps their finished steps. If
+	// there is none, the count is 0.
 	Missing bool `json:"missing,omitzero"`
-	// IgnoreOtherRuns lets Missing start although other runs, such as manual ones, may have done the work. A dry run names them.
+	// IgnoreOtherRuns lets Missing start although runs, such as manual or timed-out ones, may have done the work. A dry run names them.
 	IgnoreOtherRuns bool `json:"ignore_other_runs,omitzero"`
 }
 
@@ -32,8 +33,12 @@ type Backfilled struct {
 	Count int           `json:"count"`          // how many due times there are
 	First eventlog.Time `json:"first,omitzero"` // the first due time
 	Last  eventlog.Time `json:"last,omitzero"`  // the last due time
-	// Note names other runs that may have done the work of missing times. Only the response to a dry run has it.
+	// Note warns of times that are done already, or that other runs may have done.
 	Note string `json:"note,omitzero"`
+	// Doubts say why missing times may have been done. It lists at most DoubtsMax.
+	Doubts *[]Doubt `json:"doubts,omitzero"`
+	// Continued counts the missing times that continue after the finished steps of an earlier run.
+	Continued int `json:"continued,omitzero"`
 }
 
 // Backfill is the progress of a schedule's last backfill.
@@ -48,6 +53,6 @@ type Backfill struct {
 	// Finished is when it has ended. Reason is set if that was before the last due time.
 	Finished eventlog.Time `json:"finished_date,omitzero"`
 	Reason   string        `json:"reason,omitzero"`
-	// Skipped counts the times of a backfill with missing that got another run before their turn.
+	// Skipped counts the times of a backfill with missing that got another run or were settled before their turn.
 	Skipped int `json:"skipped,omitzero"`
 }

@@ -35,6 +35,8 @@ type Ledger struct {
 	Manual []LedgerRun `json:"manual"`
 	// Changes are the changes of the schedule in the period, and of its function, automation and calendar while it used them.
 	Changes []LedgerChange `json:"changes"`
+	// Namesakes are the ids of the schedules with the same name that were deleted since From. Each has a ledger of its own.
+	Namesakes []string `json:"namesakes,omitzero"`
 	// Names are the names of the users on this page, by id. Deleted users have their last name.
 	Names map[string]string `json:"names"`
 	// Seal is the log checksum of the events from which this page follows. audit.verify checks it.
@@ -49,11 +51,13 @@ type LedgerPeriod struct {
 	To   eventlog.Time `json:"to"`   // the end of the period
 }
 
-// The outcomes of a LedgerRow. The first three are successes.
+// The outcomes of a LedgerRow. The first four are successes.
 const (
 	LedgerCompleted  = "completed"  // the schedule's own run has completed
 	LedgerRerun      = "rerun"      // a rerun has completed
 	LedgerBackfilled = "backfilled" // the run of a backfill has completed
+	LedgerAssigned   = "assigned"   // By has said that Run did the work
+	LedgerWaived     = "waived"     // By has said that it needs no run
 	LedgerFailed     = "failed"     // its last run has failed
 	LedgerCanceled   = "canceled"   // its last run was canceled
 	LedgerOpen       = "open"       // a run has not ended, or the schedule has yet to start one
@@ -66,13 +70,21 @@ const (
 // LedgerRow is one time of the schedule as it was then.
 type LedgerRow struct {
 	Time eventlog.Time `json:"time"` // the due time
-	// Outcome is completed, rerun, backfilled, failed, canceled, open, skipped, paused, closed or unknown.
+	// Outcome is completed, rerun, backfilled, assigned, waived, failed, canceled, open, skipped, paused, closed or unknown.
 	Outcome string `json:"outcome"`
+	// State is that of its work: open, done, failed, never_begun, possibly_begun or waived. It is absent on a closed day.
+	State string `json:"state,omitzero"`
+	// Doubt says why the state is possibly_begun.
+	Doubt *Doubt `json:"doubt,omitzero"`
+	// Settlement is set if a user has assigned a run to this time, or waived it.
+	Settlement *Settlement `json:"settlement,omitzero"`
+	// TimeZone is the zone that this time had then. It is absent if that is the schedule's current zone.
+	TimeZone string `json:"time_zone,omitzero"`
 	// Reason is why the schedule started no run: paused, closed, or the reason of a skip, such as overlap. It stays after a backfill.
 	Reason string `json:"reason,omitzero"`
-	// By is the user who paused the schedule, canceled the run, or asked for the rerun or the backfill.
+	// By is the user who paused the schedule, canceled the run, settled the time, or asked for the rerun or the backfill.
 	By   string `json:"by,omitzero"`
-	Note string `json:"note,omitzero"` // the reason given for the pause or the cancellation, or the run's error
+	Note string `json:"note,omitzero"` // the reason given for the pause, the cancellation or the settlement, or the run's error
 	// MovedTo is the time to which the calendar has moved it. A closed row with MovedTo shares the run of another row.
 	MovedTo eventlog.Time `json:"moved_to,omitzero"`
 	// Unplanned marks a time that only a backfill has made due, such as one before the schedule's creation.
@@ -109,23 +121,30 @@ type LedgerRun struct {
 	Created         eventlog.Time `json:"created_date"`              // when it was created
 	Finished        eventlog.Time `json:"finished_date,omitzero"`    // when it ended
 	Seq             uint64        `json:"seq"`                       // the commit with its last event
+	Started         eventlog.Time `json:"started_date,omitzero"`     // when its first attempt began
+	// Continues is the run whose finished steps it has kept.
+	Continues string `json:"continues,omitzero"`
+	// OtherUser is set for a rerun that did not run as the schedule's user: the id of its user. It does not settle the time.
+	OtherUser string `json:"other_user,omitzero"`
 }
 
-// LedgerTotals count rows by their outcome. The ten outcomes add up to Rows.
+// LedgerTotals count rows by their outcome. The outcomes add up to Rows.
 type LedgerTotals struct {
-	Rows       int `json:"rows"`       // how many rows the period has
-	Completed  int `json:"completed"`  // the rows whose scheduled run has completed
-	Rerun      int `json:"rerun"`      // the rows of which a rerun has completed
-	Backfilled int `json:"backfilled"` // the rows of which a backfill's run has completed
-	Failed     int `json:"failed"`     // the rows whose last run has failed
-	Canceled   int `json:"canceled"`   // the rows whose last run was canceled
-	Open       int `json:"open"`       // the rows whose run is unfinished, or yet to start
-	Skipped    int `json:"skipped"`    // the rows that were skipped
-	Paused     int `json:"paused"`     // the rows within a pause
-	Closed     int `json:"closed"`     // the rows on a closed day
-	Unknown    int `json:"unknown"`    // the rows for which no event accounts
+	Rows       int `json:"rows"`              // how many rows the period has
+	Completed  int `json:"completed"`         // the rows whose scheduled run has completed
+	Rerun      int `json:"rerun"`             // the rows of which a rerun has completed
+	Backfilled int `json:"backfilled"`        // the rows of which a backfill's run has completed
+	Failed     int `json:"failed"`            // the rows whose last run has failed
+	Canceled   int `json:"canceled"`          // the rows whose last run was canceled
+	Open       int `json:"open"`              // the rows whose run is unfinished, or yet to start
+	Skipped    int `json:"skipped"`           // the rows that were skipped
+	Paused     int `json:"paused"`            // the rows within a pause
+	Closed     int `json:"closed"`            // the rows on a closed day
+	Unknown    int `json:"unknown"`           // the rows for which no event accounts
+	Assigned   int `json:"assigned,omitzero"` // the rows to which a user has assigned a run
+	Waived     int `json:"waived,omitzero"`   // the rows that a user has waived
 
-	Succeeded  int `json:"succeeded"`  // Completed, Rerun and Backfilled together
+	Succeeded  int `json:"succeeded"`  // Completed, Rerun, Backfilled and Assigned together
 	Missing    int `json:"missing"`    // the rows with Missing
 	Duplicated int `json:"duplicated"` // the rows with more than one completed run
 	// Until is set if the period has too many rows to count at once. The totals then end with this time. The pages continue.
@@ -140,7 +159,7 @@ type LedgerChange struct {
 	Entity eventlog.Entity `json:"entity"` // trigger, function, automation or calendar
 	ID     string          `json:"id"`     // the id of the record
 	Name   string          `json:"name"`   // the record's name at that time
-	// Verb is created, updated, deleted, paused, resumed, backfill_started or backfill_ended.
+	// Verb is created, updated, deleted, paused, resumed, settled, backfill_started or backfill_ended.
 	Verb   string        `json:"verb"`
 	Fields []LedgerField `json:"fields,omitzero"` // the fields that changed
 }

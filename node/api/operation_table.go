@@ -95,6 +95,9 @@ var operations = []Operation{
 		"Lists what became of each due time of a schedule in a period, with totals and all changes."),
 	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun|operates,
 		"Runs a schedule for its due times in a past period, or cancels such a backfill."),
+	row[TriggerSettle, LedgerRow]("trigger.settle", editor, byName|operates,
+		"Assigns a completed run to a due time of a schedule, or waives that time with a reason.").
+		requires("time"),
 
 	row[ItemInput, Item]("item.create", editor, waits,
 		"Schedules one run of a function or an automation.").

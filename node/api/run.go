@@ -56,6 +56,8 @@ type Run struct {
 	LogsTruncated   bool               `json:"logs_truncated,omitzero"` // run.logs has more
 	Sandbox         eventlog.Sandbox   `json:"sandbox,omitzero"`        // level in which the last attempt ran
 	Stopped         eventlog.Stop      `json:"stopped,omitzero"`        // of a run that was stopped or ran out of time
+	// Note says what a rerun does again, one sentence to a line. Only the response to run.retry has it.
+	Note string `json:"note,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 	// HistorySince is when history begins. It is set if pruning has removed the first Steps, or may have removed Logs.
@@ -82,7 +84,7 @@ type Call struct {
 	Wait string         `json:"wait,omitzero"` // how long the response may wait for the end of the run, such as 30s
 	// Try marks a test run: run.failures leaves out its failure.
 	Try bool `json:"try,omitzero"`
-	// Once makes run.retry refuse a run that already has a rerun. The error names that rerun.
+	// Once makes run.retry refuse a run that already has a rerun, or whose work another run or a user has taken care of.
 	Once bool `json:"once,omitzero"`
 	// Key is the idempotency key of the new run. In run.retry, it selects the old run in place of ID.
 	Key string `json:"key,omitzero"`
@@ -110,9 +112,9 @@ type RunList struct {
 	DueBefore    string    `json:"due_before,omitzero"`    // selects the runs whose scheduled_for is before this time
 	EndedSince   string    `json:"ended_since,omitzero"`   // selects the runs that ended at or after this time
 	EndedUntil   string    `json:"ended_until,omitzero"`   // selects the runs that ended before this time
-	ExpiredSince string    `json:"expired_since,omitzero"` // selects the runs that missed their start_within since this time, and have no rerun
-	// Unresolved selects failed runs that still need attention: no rerun has completed, and no run of the same schedule
-	// that began after the failure.
+	ExpiredSince string    `json:"expired_since,omitzero"` // selects the runs that missed their start_within since this time, and have no rerun or backfill
+	// Unresolved selects failed runs that still need attention: their work is neither done nor waived, and no run of the
+	// same schedule that began after the failure has completed.
 	Unresolved bool `json:"unresolved,omitzero"`
 	// Failure is the id of a failed run. It selects the unresolved runs that failed with the same function and the same
 	// error. Without Since and EndedSince, it selects those that failed within FailuresDefault.
@@ -160,11 +162,14 @@ type RetryMany struct {
 	// Seq comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out
 	// those that another request has rerun meanwhile.
 	Seq uint64 `json:"seq,omitzero"`
+	// SkipDoubtful leaves out the runs whose work may have been done, such as after a timeout. The response names them.
+	SkipDoubtful bool `json:"skip_doubtful,omitzero"`
 }
 
 // HasFilter reports whether a field is set that selects runs.
 func (r RetryMany) HasFilter() bool {
 	r.List, r.Data, r.DryRun, r.KeepSteps, r.Seq = List{}, false, false, false, 0
+	r.SkipDoubtful = false
 	return !reflect.ValueOf(r).IsZero()
 }
 
@@ -192,6 +197,12 @@ type RetriedMany struct {
 	Batch string `json:"batch,omitzero"`
 	// Seq is set in a dry run: the last commit that it looked at. Pass it to the real request.
 	Seq uint64 `json:"seq,omitzero"`
+	// Doubtful counts the runs that SkipDoubtful leaves out.
+	Doubtful int `json:"doubtful,omitzero"`
+	// Doubts say why work may have been done. Without SkipDoubtful, only a dry run has them, for its first DoubtsMax runs.
+	Doubts *[]Doubt `json:"doubts,omitzero"`
+	// Note has warnings, one to a line.
+	Note string `json:"note,omitzero"`
 }
 
 func runKind() Kind {
@@ -223,6 +234,7 @@ func runKind() Kind {
 			{Name: "executor", Means: "the executor of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began, in milliseconds"}, {Name: "retry_at", Means: "when the next attempt begins"},
 			{Name: "logs", Means: "the first 4 KiB of its output"}, {Name: "logs_truncated", Means: "`true` if `run.logs` has more output"},
 			{Name: "sandbox", Means: "the sandbox level in which the last attempt ran"}, {Name: "stopped", Means: "how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`"},
+			{Name: "note", Means: "what a rerun does again, one sentence to a line; only in the response to `run.retry`"},
 			{Name: "history_since", Means: "when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs`"},
 		}, endFields()...),
 		Examples: []string{

@@ -15,3 +15,8 @@ func (c *Client) Calendars() Records[api.CalendarInput, api.NamedList, api.Calen
 func (c *Client) BackfillTrigger(ctx context.Context, in api.TriggerBackfill) (api.Backfilled, error) {
 	return call[api.Backfilled](ctx, c, "trigger", "backfill", in)
 }
+
+// SettleTrigger assigns a completed run to a due time of a schedule, or waives that time. It returns the row of the ledger.
+func (c *Client) SettleTrigger(ctx context.Context, in api.TriggerSettle) (api.LedgerRow, error) {
+	return call[api.LedgerRow](ctx, c, "trigger", "settle", in)
+}

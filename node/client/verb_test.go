@@ -66,6 +66,9 @@ func verbs() map[string]struct {
 		"trigger.backfill": {func(x ctx, c c) error {
 			return errorOf(c.BackfillTrigger(x, api.TriggerBackfill{ID: "sts_1", From: "2026-01-01"}))
 		}, `{"id":"sts_1","from":"2026-01-01"}`, true},
+		"trigger.settle": {func(x ctx, c c) error {
+			return errorOf(c.SettleTrigger(x, api.TriggerSettle{ID: "sts_1", Time: "2026-01-01", Undo: true}))
+		}, `{"id":"sts_1","time":"2026-01-01","undo":true}`, true},
 
 		"rule.create": {func(x ctx, c c) error {
 			return errorOf(c.Rules().Create(x, api.RuleInput{Name: &name, Subject: []string{"a.b"}}))

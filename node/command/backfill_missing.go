@@ -2,9 +2,15 @@ package command
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/samework"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -19,7 +25,7 @@ func (c BackfillTrigger) startMissing(s series) ([]eventlog.Event, error) {
 		return nil, nil
 	}
 	if c.OtherRuns != "" && !c.Request.IgnoreOtherRuns {
-		return nil, api.Errorf(api.Conflict, "ignore_other_runs", "%s; choose only times that still need a run, and set ignore_other_runs", c.OtherRuns)
+		return nil, api.Errorf(api.Conflict, "ignore_other_runs", "%s; check them, settle the times that are done, and for the rest set ignore_other_runs", c.OtherRuns)
 	}
 
 	s.add(&eventlog.BackfillStarted{Span: span, Missing: c.Missing})
@@ -43,14 +49,88 @@ func (s *series) backfillMissing(state *projection.State, run string) {
 	}
 
 	missing := left[0]
-	occurrence := cmp.Or(missing.MovedFrom, missing.ScheduledFor)
-	covering := state.CoveringRun(s.t.ID, append([]eventlog.Time{occurrence}, missing.Also...))
-	if covering != "" || state.History().First.MayHavePruned(s.t, occurrence) {
-		s.add(&eventlog.BackfillSkipped{ScheduledFor: missing.ScheduledFor, Run: covering, BackfillStep: step})
-		return
-	}
-
 	fired := fire(s.t, run, missing.ScheduledFor)
 	fired.MovedFrom = missing.MovedFrom
+	if missing.TimeZone != "" && missing.TimeZone != cmp.Or(fired.TimeZone, record.UTC) {
+		fired.TimeZone = missing.TimeZone
+	}
+
+	occurrence := cmp.Or(missing.MovedFrom, missing.ScheduledFor)
+	row := withSameDay(state, state.DueWork(s.t.ID, occurrence), missing.Also)
+	runs := row.NeedsRun() && !state.History().First.MayHavePruned(s.t, occurrence)
+	if runs && b.Missing.Seq != 0 {
+		runs = continueWork(state, fired, row, b.Missing.Seq, missing.Restart)
+	}
+
+	if !runs {
+		s.add(&eventlog.BackfillSkipped{ScheduledFor: missing.ScheduledFor, Run: cmp.Or(row.Success(), row.Open()).ID, BackfillStep: step})
+		return
+	}
 	s.fireBackfill(fired, step)
+}
+
+// continueWork gives the run of a missing time the finished steps of that time. It returns false if the run would need another
+// confirmation than that of its request, which has seen the log up to the commit seen.
+func continueWork(state *projection.State, fired *eventlog.TriggerFired, row work.Row, seen uint64, mayRestart bool) bool {
+	runs := samework.In(state)
+	kept := runs.ToContinue(row)
+
+	isNew := func(d api.Doubt) bool { return state.Run(d.Run).Seq > seen }
+	if slices.ContainsFunc(runs.Doubts(row, kept), isNew) {
+		return false
+	}
+	if kept == nil {
+		return true
+	}
+
+	err := continueRun(state, fired, kept)
+	return err == nil || mayRestart && errors.Is(err, ErrStepsLost)
+}
+
+// ErrStepsLost says that a backfill cannot keep the finished steps of a run.
+var ErrStepsLost = errors.New("its finished steps would run again")
+
+// CheckContinue fails with ErrStepsLost, or with an error for the caller, unless a backfill can continue a run now.
+func CheckContinue(state *projection.State, trigger, run string) error {
+	t := state.Trigger(trigger)
+	of := state.Run(run)
+	if t == nil || of == nil { // the backfill refuses the former, and skips the latter
+		return nil
+	}
+	return continueRun(state, fire(t, "", 0), of)
+}
+
+// continueRun keeps what a rerun with keep_steps does.
+func continueRun(state *projection.State, fired *eventlog.TriggerFired, of *projection.Job) error {
+	if open := state.StoppingCall(of.ID); open != "" {
+		return api.Errorf(api.Unavailable, "", "%s has called %s, which was told to stop and has not ended yet: try again", of.ID, open)
+	}
+	if of.Target != fired.Function.ID+fired.Automation.ID {
+		return fmt.Errorf("%w, as the schedule has another function now", ErrStepsLost)
+	}
+
+	rerun := Call{New: eventlog.RunCreated{Data: fired.Data}}
+	err := rerun.KeepWork(state, of, state.Journal(of))
+	if api.Is(err, api.NotFound) || !state.HasJournal(of) {
+		return fmt.Errorf("%w, as retention has pruned some", ErrStepsLost)
+	}
+	if err != nil {
+		return api.InField(err, "missing")
+	}
+
+	continued := *fired
+	continued.Continues = of.ID
+	continued.Steps = rerun.New.Steps
+	continued.KeptCalls = rerun.New.KeptCalls
+	continued.Answers = rerun.New.Answers
+	if state.UserOrSuccessor(of.Runner) == fired.RunningUser && editOfData(fired.Data, of.Live.Data) == nil { // see chooseUser
+		continued.InheritedUser = state.DepartedUser(of)
+	}
+
+	if len(api.JSON(continued)) > keptBytesMax {
+		return fmt.Errorf("%w, as they are too large to keep", ErrStepsLost)
+	}
+
+	*fired = continued
+	return nil
 }

@@ -21,7 +21,7 @@ type Call struct {
 	By
 	Run string
 	New eventlog.RunCreated // with the references that the caller wrote
-	// Once says that nothing happens if another run repeats New.RetryOf already.
+	// Once says that nothing happens if another run repeats New.RetryOf already. It refuses work that is otherwise taken care of.
 	Once bool
 	// Again says what happens while a job with New.Key is open.
 	Again eventlog.Again
@@ -29,6 +29,8 @@ type Call struct {
 	DoneIn int
 	// OnlyLatest refuses the rerun as CheckLatest does.
 	OnlyLatest bool
+	// SameDay are further due times whose runs count for Once and OnlyLatest: see eventlog.MissingTime.Also.
+	SameDay []eventlog.Time
 
 	edit *access.Edit // set if a rerun gets other data
 }
@@ -114,13 +116,12 @@ func (c Call) asks(*projection.State) access.Request {
 }
 
 func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
-	if of := state.Run(c.New.RetryOf); c.Once && of != nil && of.Repeated {
+	of := state.Run(c.New.RetryOf)
+	if c.Once && of != nil && of.Repeated {
 		return nil, nil
 	}
-	if c.OnlyLatest {
-		if err := CheckLatest(state, c.New.RetryOf); err != nil {
-			return nil, err
-		}
+	if err := c.checkWork(state, of); err != nil {
+		return nil, err
 	}
 
 	created := c.New
@@ -144,6 +145,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	created.Name = cmp.Or(created.Name, created.Function.Name+created.Automation.Name)
 	if created.RetryOf != "" {
 		inheritCaller(state, &created)
+		c.inheritWork(state, &created)
 
 		key, err := keyOfRerun(state, &created)
 		if err != nil {

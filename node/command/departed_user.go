@@ -53,7 +53,7 @@ func worksForCaller(job *projection.Job) bool { return job.Caller != "" || job.L
 func continuesWork(job *projection.Job) bool {
 	have := job.Progress()
 	hasWork := have.Steps+len(keptCallsOf(have))+len(job.Live.Answers) > 0
-	return worksForCaller(job) || job.RetryOf != "" && hasWork
+	return worksForCaller(job) || job.Original() != "" && hasWork
 }
 
 // inheritedBytes is what a user, who may be nil, adds to an event.

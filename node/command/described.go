@@ -115,8 +115,8 @@ func (d *described) job(state *projection.State, job *projection.Job) {
 		d.Recovered = t.RecoveredBy == job.ID
 	}
 	first := job
-	for first.RetryOf != "" && state.Run(first.RetryOf) != nil { // a backup has succeeded also if somebody had to repeat it
-		first = state.Run(first.RetryOf)
+	if job.RetryOf != "" { // a backup has succeeded also if somebody had to repeat it
+		first = cmp.Or(state.Run(state.Work(job).Runs[0].ID), job)
 	}
 	if trigger := cmp.Or(first.Trigger, job.Live.FirstTrigger); trigger != "" {
 		d.trigger(state, trigger, job.Name)
@@ -197,6 +197,9 @@ func (d *described) payload(data eventlog.Payload) {
 		d.Reason = p.Reason
 	case *eventlog.BackfillSkipped:
 		d.ScheduledFor = &p.ScheduledFor
+	case *eventlog.TriggerSettled:
+		d.ScheduledFor = &p.ScheduledFor
+		d.Reason = p.Reason
 	case *eventlog.BackfillEnded:
 		d.Reason = p.Reason
 	case *eventlog.HistorySealed:

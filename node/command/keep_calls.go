@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,7 +9,9 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -67,7 +70,6 @@ func callsOfRuns(state *projection.State, caller *projection.Job, step string, s
 // may rerun it by itself. The result of such a run counts as that of the call.
 func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Call, error) {
 	calls = slices.Clone(calls)
-	reruns := state.Reruns()
 	size := resultBytes(calls)
 
 	for n, call := range calls {
@@ -75,7 +77,7 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 			continue
 		}
 
-		job := runOfCall(state, reruns, call.Run)
+		job := runOfCall(state, call.Run)
 		switch {
 		case job == nil: // history has lost it
 		case !job.Status.Final():
@@ -91,58 +93,24 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 	return calls, nil
 }
 
-// runOfCall is lastRunOf with the runs that did the same call for other callers. A user may have rerun any of them.
-func runOfCall(state *projection.State, reruns func(string) []*projection.Job, run string) *projection.Job {
-	best := lastRunOf(state, reruns, run)
-
-	first := firstFork(state, run)
-	if first == run {
-		return best
+// workOfCall returns the work of a called run. If that run is pruned, only its reruns know the work.
+func workOfCall(state *projection.State, run string) work.Row {
+	if job := state.Run(run); job != nil {
+		return state.Work(job)
 	}
-
-	other := lastRunOf(state, reruns, first)
-	if rankOfRun(other) > rankOfRun(best) ||
-		rankOfRun(other) == rankOfRun(best) && other.Seq > best.Seq && other.Progress().Steps >= best.Progress().Steps {
-		return other
+	if reruns := state.Reruns()(run); len(reruns) > 0 {
+		return state.Work(reruns[0])
 	}
-	return best
+	return work.Row{}
 }
 
-// firstFork returns the earliest original of a run that may have other reruns, or else the run. Searching the reruns of each
-// original would take too long for a thousand calls.
-func firstFork(state *projection.State, run string) string {
-	for job := state.Run(run); job != nil && job.Original() != ""; {
-		original := state.Run(job.Original())
-		if original == nil || original.Live.Forked || job.RetryOf != "" { // a rerun may be of an earlier release
-			run = job.Original()
-		}
-		job = original
+// runOfCall chooses among the runs of a call: the last completed one, else an open one, else the one to continue.
+func runOfCall(state *projection.State, run string) *projection.Job {
+	row := workOfCall(state, run)
+	if row.NeedsRun() {
+		return cmp.Or(samework.In(state).ToContinue(row), state.Run(row.Deciding().ID))
 	}
-	return run
-}
-
-func rankOfRun(job *projection.Job) int {
-	switch {
-	case job == nil:
-		return 0
-	case job.Status == projection.Completed:
-		return 3
-	case !job.Status.Final():
-		return 2
-	}
-	return 1
-}
-
-// lastRunOf chooses among a run and all its reruns: the last completed one, else an open one, else the last one.
-func lastRunOf(state *projection.State, reruns func(string) []*projection.Job, run string) *projection.Job {
-	last := state.Run(run)
-	for _, rerun := range reruns(run) {
-		job := lastRunOf(state, reruns, rerun.ID)
-		if rankOfRun(job) > rankOfRun(last) || rankOfRun(job) == rankOfRun(last) && job.Seq >= last.Seq {
-			last = job
-		}
-	}
-	return last
+	return state.Run(cmp.Or(row.LastSuccess(), row.Open()).ID)
 }
 
 // keepCalls gives the calls of a step the results that they had in the run that the caller repeats. The other calls get the

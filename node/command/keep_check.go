@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
@@ -15,14 +16,21 @@ func CheckLatest(state *projection.State, run string) error {
 	if of == nil {
 		return nil
 	}
+	return checkLatest(state, samework.In(state).Work(of), of)
+}
 
+func checkLatest(state *projection.State, row work.Row, of *projection.Job) error {
 	var ahead *projection.Job
-	for _, job := range samework.In(state).Others(run) {
-		switch {
+	for _, run := range row.Runs {
+		if run.Status != work.Unfinished && run.Seq <= of.Seq {
+			continue
+		}
+
+		switch job := state.Run(run.ID); {
 		case !job.Status.Final():
 			return api.Errorf(api.IllegalTransition, "keep_steps",
 				"the rerun %s does the same work and is %s: wait until it has ended, and retry that run if it fails", job.ID, job.Status)
-		case job.Seq > of.Seq && (ahead == nil || job.Seq > ahead.Seq) && (hasFinishedWork(state, job) || hasNewCalls(state, job)):
+		case (ahead == nil || job.Seq > ahead.Seq) && (hasFinishedWork(state, job) || hasNewCalls(state, job)):
 			ahead = job
 		}
 	}
@@ -76,7 +84,6 @@ func NeedsKeepWork(state *projection.State, of *projection.Job) bool {
 		return true
 	}
 
-	reruns := state.Reruns()
 	for _, calls := range all.KeptCalls {
 		results := 0
 		if kept.Partial != nil && kept.Partial.Name == calls.Step {
@@ -85,7 +92,7 @@ func NeedsKeepWork(state *projection.State, of *projection.Job) bool {
 
 		finished := countResults(calls.List)
 		for _, call := range calls.List {
-			if call.Run != "" && callHasWork(state, reruns, call.Run, calls.Target) {
+			if call.Run != "" && callHasWork(state, call.Run, calls.Target) {
 				finished++
 			}
 		}
@@ -98,12 +105,11 @@ func NeedsKeepWork(state *projection.State, of *projection.Job) bool {
 }
 
 // callHasWork is hasFinishedWork for a called run and its reruns. A pruned run may have finished steps.
-func callHasWork(state *projection.State, reruns func(string) []*projection.Job, run, target string) bool {
-	job := state.Run(run)
-	if job == nil && state.UsesSteps(target) || job != nil && hasFinishedWork(state, job) {
+func callHasWork(state *projection.State, run, target string) bool {
+	if state.Run(run) == nil && state.UsesSteps(target) {
 		return true
 	}
-	return slices.ContainsFunc(reruns(run), func(rerun *projection.Job) bool { return callHasWork(state, reruns, rerun.ID, target) })
+	return slices.ContainsFunc(workOfCall(state, run).Runs, func(r work.Run) bool { return hasFinishedWork(state, state.Run(r.ID)) })
 }
 
 // schedulesAgain reports whether a run has scheduled an item outside of the steps that its rerun keeps.

@@ -118,6 +118,7 @@ func continueCall(state *projection.State, created *eventlog.RunCreated, of *pro
 	}
 
 	created.Continues = of.ID
+	created.Work = state.Work(of).ID
 	_ = keepWork(state, created, of, state.Journal(of)) // calls that history has lost run again, as does a lost run
 
 	for n := range created.Steps { // only people read these, and keptBytes does not count them

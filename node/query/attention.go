@@ -74,6 +74,7 @@ func (s *survey) scan(ctx context.Context, f func(*snapshot)) error {
 		defer cancel()
 
 		v := &snapshot{Snapshot: of, begins: beginning{of.History().First}, done: share.Done(), readMax: surveyRowsMax}
+		v.works = lazyWorks(share, of, s.reader.scheduler.Zone)
 		f(v)
 
 		s.rows += v.read

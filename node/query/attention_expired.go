@@ -47,7 +47,7 @@ func (v *snapshot) expiredRuns(target string, since eventlog.Time) (runs expired
 		if v.isLate() {
 			break
 		}
-		if v.begins.Ended(&e.Job) {
+		if v.begins.Ended(&e.Job) || !v.needsRun(e) {
 			continue
 		}
 

@@ -212,7 +212,7 @@ func (m *missingSearch) checkBackfill(ctx context.Context, v *snapshot) {
 	case !complete, a.Count == 0:
 	case a.Count == missing.count:
 		m.addWithBackfill(a, missing.flags())
-	case missing.rows == 0 && !isPruned && err == nil && span.Count > 0:
+	case missing.rows == 0 && !isPruned && err == nil && span.Count > 0 && b.Finished > v.Restored():
 		// None of these times has had a run, so --missing would not find them. --if-missed refuses after any other backfill.
 		m.addWithBackfill(a, fmt.Sprintf("--from %s --to %s --if-missed", from, to))
 	default:

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -27,21 +26,15 @@ type Selected struct {
 	Created, Due eventlog.Time // Due is its run_date_time
 	Revision     uint64
 
-	isRerunOrCall bool
-
-	// A bulk rerun sorts by these: see sortByOriginal.
-	retryOf string
-	since   eventlog.Time // see Job.RunSince
-	seq     uint64        // of its last event
+	// A bulk rerun sorts by these. They are of the first run of the work.
+	since eventlog.Time // see Job.RunSince
+	seq   uint64        // of its last event
 }
 
 // Add counts a job, and lists it unless the list is full.
 func (f *Found) Add(job *projection.Job) {
 	if f.Count++; len(f.First) < foundMax {
-		f.First = append(f.First, Selected{
-			ID: job.ID, Created: job.Created, Due: job.RunDateTime, Revision: uint64(job.Revision),
-			retryOf: job.RetryOf, since: job.RunSince(), seq: job.Seq, isRerunOrCall: job.RetryOf != "" || job.Caller != "",
-		})
+		f.First = append(f.First, Selected{ID: job.ID, Created: job.Created, Due: job.RunDateTime, Revision: uint64(job.Revision)})
 	}
 }
 
@@ -156,102 +149,4 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, co
 	slices.SortFunc(found.First, func(a, b Selected) int { return cmp.Or(cmp.Compare(a.Created, b.Created), cmp.Compare(a.ID, b.ID)) })
 	found.First = found.First[:min(len(found.First), foundMax)]
 	return found, running, err
-}
-
-// Repeatable finds the runs that a run.retry_many repeats, in the order of their originals, as of the commit until. left counts those that
-// it leaves out, except the runs that its own batch repeats. A run must still need attention, unless the request
-// names a status or the run itself. No filter selects a run that its caller may call again.
-func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, until, batch uint64) (found Found, left api.RetriedMany, _ error) {
-	exact := in.Status != "" || in.IDs != nil
-	in.Status = cmp.Or(in.Status, api.Failed)
-	f, err := rd.selectRuns(ctx, by, in.RunList)
-	if err == nil {
-		f.all, err = f.all.withIDs(in.IDs, eventlog.PrefixRun)
-	}
-	if err != nil {
-		return found, left, err
-	}
-	var exists func(*projection.Entry) bool
-	if err := rd.Read(ctx, by, func(st *projection.State) { exists, f.resolutions = references(st, by.User), resolutions(st) }); err != nil {
-		return found, left, err
-	}
-	err = rd.query(ctx, by, func(v *snapshot) {
-		f.upTo, f.repeatedLater = until, map[string]bool{}
-		for e := range v.all(selection{runs: true}.ofBatch(batch)) {
-			f.repeatedLater[e.RetryOf] = true
-		}
-		needed, lastRepeated := map[string]bool{}, ""
-		if !exact {
-			v.unresolved(f, func(e *projection.Entry) { needed[e.ID] = true })
-		}
-		selected := f.in(v)
-		callers := &callers{v: v, selected: selected, until: until, known: map[string]bool{}}
-		others := v.successors()
-		for _, e := range v.oldestFirst(selected) {
-			switch {
-			case e.Seq > until, f.repeatedLater[e.RunID()]:
-			case e.Repeated:
-				left.Repeated, lastRepeated = left.Repeated+1, e.RunID()
-			case e.Caller == "" && len(others.of(e)) > 0:
-				left.Repeated++
-			case !exists(e):
-				left.Deleted++
-			case !exact && !needed[e.ID], e.Try && v.Job(e.ID).Live.Draft != nil:
-				left.Settled++
-			case callers.own(&e.Job):
-				left.Called++
-			default:
-				found.Add(&e.Job)
-			}
-		}
-
-		v.sortByOriginal(found.First)
-
-		left.HistorySince = v.historySince(selected)
-		if latest := v.latestRetry(lastRepeated); latest != nil && latest.Batch != 0 {
-			left.RepeatedBatch = FormatBatch(latest.Batch)
-		}
-	})
-	return found, left, err
-}
-
-// sortByOriginal gives a rerun the place of its first original. Runs with the same time go by their ends, which tell their order
-// in the queue of a key.
-func (v *snapshot) sortByOriginal(runs []Selected) {
-	for n := range runs {
-		for run := &runs[n]; run.retryOf != ""; {
-			original := v.keptRun(run.retryOf)
-			if original == nil { // it has ended before all runs that history has
-				run.since = 0
-				break
-			}
-
-			run.retryOf = original.RetryOf
-			run.since = original.RunSince()
-			run.seq = original.Seq
-		}
-	}
-
-	slices.SortStableFunc(runs, func(a, b Selected) int { return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.seq, b.seq)) })
-}
-
-func (v *snapshot) latestRetry(of string) *projection.Entry {
-	return first(v.newestFirst(selection{runs: true, scope: new(projection.OfRetry(of))}, projection.Cursor{}))
-}
-
-// references returns a function that reports whether the function and the user of a run still exist. A caller who may
-// not act for that user repeats the run as themselves, so the user does not matter.
-func references(st *projection.State, user string) func(*projection.Entry) bool {
-	caller, known := st.UserByRef(user, true), map[string]bool{}
-	for _, entity := range []eventlog.Entity{eventlog.EntityFunction, eventlog.EntityAutomation, eventlog.EntityUser} {
-		for _, found := range st.Records(entity) {
-			known[found.Header().ID] = true
-		}
-	}
-	for _, id := range st.UsersWithSuccessors() {
-		known[id] = true
-	}
-	return func(e *projection.Entry) bool {
-		return known[e.Target] && (known[e.Runner] || !access.OperatesFor(caller, e.Runner))
-	}
 }

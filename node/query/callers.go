@@ -14,7 +14,7 @@ type callers struct {
 func (c *callers) own(job *projection.Job) bool {
 	caller := job.Caller
 	if job.RetryOf != "" {
-		caller = c.v.sameWork().Caller(c.v.keptRun(job.ID)) // an entry has no Live
+		caller = c.v.works().Caller(c.v.Job(job.ID)) // an entry has no Live
 	}
 	if caller == "" {
 		return false
@@ -22,7 +22,7 @@ func (c *callers) own(job *projection.Job) bool {
 
 	owns, known := c.known[caller]
 	if !known {
-		owns = c.mayCallAgain(c.v.keptRun(caller))
+		owns = c.mayCallAgain(c.v.works().Get(caller))
 		c.known[caller] = owns
 	}
 	return owns
@@ -34,13 +34,7 @@ func (c *callers) mayCallAgain(caller *projection.Job) bool {
 	if caller == nil || caller.Status != projection.Completed || caller.Seq > c.until {
 		return true
 	}
-	return caller.Repeated || c.selected.has(entryOf(caller)) || c.own(caller)
-}
 
-// keptRun returns nil for a pruned run.
-func (v *snapshot) keptRun(run string) *projection.Job {
-	for e := range v.withIDs([]string{run}) {
-		return v.begins.kept(&e.Job)
-	}
-	return nil
+	e := caller.Entry()
+	return caller.Repeated || c.v.works().of(e).Successor(e.RunID()).ID != "" || c.selected.has(e) || c.own(caller)
 }

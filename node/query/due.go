@@ -100,7 +100,7 @@ func (d *dueOrder) soonestFirst(r projection.Range) entries {
 		slices.SortFunc(moved, projection.Cursor.Compare)
 		movedBefore := func(end projection.Cursor) bool {
 			for ; len(moved) > 0 && moved[0].Compare(end) < 0; moved = moved[1:] {
-				if !yield(entryOf(d.v.Job(moved[0].ID))) {
+				if !yield(d.v.Job(moved[0].ID).Entry()) {
 					return false
 				}
 			}

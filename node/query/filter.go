@@ -112,6 +112,7 @@ type runFilter struct {
 	all selection
 	// unresolved selects only failed runs that need attention. A snapshot finds them.
 	unresolved  bool
+	expired     bool // selects only runs whose work still needs a run
 	resolutions map[string]*projection.Resolutions
 	// A bulk change must find the same runs until it is done. So unresolved ignores what ended after the commit upTo,
 	// unless that is 0, and does not look for repetitions of the runs that the change itself has repeated.
@@ -121,6 +122,9 @@ type runFilter struct {
 
 // in returns the selection in a snapshot.
 func (f *runFilter) in(v *snapshot) selection {
+	if f.expired && !f.unresolved {
+		return f.all.that(v.needsRun)
+	}
 	if !f.unresolved {
 		return f.all
 	}
@@ -172,7 +176,7 @@ func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*r
 	if err != nil {
 		return nil, err
 	}
-	f := &runFilter{all: s.endedIn(end), unresolved: in.Unresolved}
+	f := &runFilter{expired: in.ExpiredSince != "", all: s.endedIn(end), unresolved: in.Unresolved}
 	if f.unresolved {
 		err = rd.Read(ctx, by, func(st *projection.State) { f.resolutions = resolutions(st) })
 	}

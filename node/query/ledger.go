@@ -6,7 +6,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/ledger"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -30,17 +29,16 @@ func (rd *Reader) Ledger(ctx context.Context, by Caller, in api.TriggerLedger) (
 	return page, rd.Read(ctx, by, func(st *projection.State) { nameLedger(page, st) })
 }
 
-// FindMissing completes the command of a backfill with missing, from the trigger's ledger.
-func (rd *Reader) FindMissing(ctx context.Context, by Caller, c *command.BackfillTrigger) error {
-	in := c.Request
-	return rd.withLedger(ctx, by, in.ID, c.Now, func(l *ledger.Ledger, v *projection.Snapshot) (err error) {
-		if t := v.Trigger(in.ID); t != nil {
-			c.LastBackfillRun = t.Backfill.Run
-		}
-
-		c.Missing, c.OtherRuns, err = l.Missing(ctx, in.From, in.To)
+// LedgerRow returns the row of a trigger's ledger at a time, or the only one of a day.
+func (rd *Reader) LedgerRow(ctx context.Context, by Caller, trigger, at string) (row api.LedgerRow, _ error) {
+	err := rd.withLedger(ctx, by, trigger, eventlog.TimeOf(time.Now()), func(l *ledger.Ledger, _ *projection.Snapshot) (err error) {
+		row, err = l.Row(ctx, at)
 		return err
 	})
+	if err != nil {
+		return row, err
+	}
+	return row, rd.Read(ctx, by, func(st *projection.State) { nameLedger(&api.Ledger{Rows: []api.LedgerRow{row}}, st) })
 }
 
 func (rd *Reader) withLedger(ctx context.Context, by Caller, id string, now eventlog.Time, read func(*ledger.Ledger, *projection.Snapshot) error) error {
@@ -78,6 +76,7 @@ func nameLedger(page *api.Ledger, st *projection.State) {
 			r.Function.Name = lastName(eventlog.EntityFunction, r.Function.ID)
 			r.Automation.Name = lastName(eventlog.EntityAutomation, r.Automation.ID)
 			nameUser(r.By)
+			nameUser(r.OtherUser)
 		}
 	}
 

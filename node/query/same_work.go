@@ -3,86 +3,119 @@ package query
 import (
 	"context"
 	"slices"
+	"sync"
+	"time"
 
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/ledger"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// successorSearchesMax bounds the runs whose successors one query looks for. A search reads several rows, and an overview
-// must stay quick after 100,000 reruns have failed. Further runs stay listed, and run.retry_many checks each before its rerun.
-const successorSearchesMax = 500
-
-// successors finds the runs that count in place of others, for one query.
-type successors struct {
-	runs     samework.Runs
-	searches int
+// works answers for one query whether the work of runs is done.
+type works struct {
+	samework.Runs
+	store *projection.Snapshot
+	// ledgerOf returns nil if history has nothing of a trigger, or if the query is out of time.
+	ledgerOf     func(trigger string) *ledger.Ledger
+	hasBackfills map[string]bool // by trigger
 }
 
-func (v *snapshot) successors() *successors { return &successors{runs: v.sameWork()} }
+// lazyWorks costs nothing in the queries that ask about no work.
+func lazyWorks(ctx context.Context, store *projection.Snapshot, zones command.Zones) func() *works {
+	return sync.OnceValue(func() *works { return newWorks(ctx, store, zones) })
+}
 
-// of is samework.Runs.Successors for reruns and calls. Job.Repeated tells of the successors of other runs.
-func (s *successors) of(e *projection.Entry) []*projection.Job {
-	if e.RetryOf == "" && e.Caller == "" || s.searches == successorSearchesMax {
+// needsRun says that the work of a run is neither done, open nor waived.
+func (v *snapshot) needsRun(e *projection.Entry) bool { return v.works().of(e).NeedsRun() }
+
+func newWorks(ctx context.Context, store *projection.Snapshot, zones command.Zones) *works {
+	ledgers := map[string]*ledger.Ledger{}
+	ledgerOf := func(trigger string) *ledger.Ledger {
+		if l, known := ledgers[trigger]; known {
+			return l
+		}
+
+		l, err := ledger.Open(ctx, store, trigger, zones, eventlog.TimeOf(time.Now()))
+		if err != nil {
+			l = nil
+		}
+
+		ledgers[trigger] = l
+		return l
+	}
+
+	return &works{Runs: samework.InSnapshot(store), store: store, ledgerOf: ledgerOf, hasBackfills: map[string]bool{}}
+}
+
+// of returns the work of a run.
+func (w *works) of(e *projection.Entry) work.Row {
+	row := w.store.Work(e)
+	trigger, _ := work.DueTime(row.ID)
+	for _, at := range w.sameDay(row) {
+		row = row.Merge(w.store.DueWork(trigger, at))
+	}
+
+	mayBeOfCall := trigger == "" && e.RetryOf != "" && !e.Repeated
+	if !mayBeOfCall {
+		return row
+	}
+
+	job := w.Get(e.ID)
+	if w.Caller(job) == "" {
+		return row
+	}
+	return w.Work(job)
+}
+
+// sameDay is ledger.Ledger.SameDay. Only a schedule with backfills needs its ledger for that.
+func (w *works) sameDay(row work.Row) []eventlog.Time {
+	trigger, at := work.DueTime(row.ID)
+	if trigger == "" {
 		return nil
 	}
 
-	s.searches++
-	job := s.runs.Get(e.RunID())
-	if job == nil {
+	if _, known := w.hasBackfills[trigger]; !known {
+		t := w.store.Trigger(trigger)
+		w.hasBackfills[trigger] = t == nil || t.Born > 1 || t.Backfill.Count > 0
+	}
+	if !w.hasBackfills[trigger] || w.ledgerOf(trigger) == nil {
 		return nil
 	}
-	return s.runs.Successors(job)
+	return w.ledgerOf(trigger).SameDay(at)
 }
 
-// resolve reports whether a successor has failed in place of a run, or began after its failure and has completed.
-func (s *successors) resolve(failed *projection.Entry) bool {
-	return slices.ContainsFunc(s.of(failed), func(job *projection.Job) bool {
-		return job.Status == projection.Failed || job.Status == projection.Completed && job.BeganAfter(failed.End())
-	})
-}
-
-// Superseded returns the ids of the selected runs that have a successor now. Give at most 500.
-func (rd *Reader) Superseded(ctx context.Context, by Caller, selected []Selected) (map[string]bool, error) {
-	var ids []string
-	for _, run := range selected {
-		if run.isRerunOrCall {
-			ids = append(ids, run.ID)
-		}
+// doubts says why the rerun of a job may do work again. schedules are those of the job's function.
+func (w *works) doubts(ctx context.Context, job *projection.Job, keepSteps bool, schedules []*projection.Trigger) []api.Doubt {
+	var kept *projection.Job
+	if keepSteps {
+		kept = job
 	}
 
-	superseded := map[string]bool{}
-	if len(ids) == 0 {
-		return superseded, nil
+	row := w.Work(job)
+	if trigger, at := work.DueTime(row.ID); trigger != "" && w.ledgerOf(trigger) != nil {
+		return w.ledgerOf(trigger).Doubts(ctx, at, kept)
 	}
 
-	err := rd.query(ctx, by, func(v *snapshot) {
-		others := v.successors()
-		for e := range v.withIDs(ids) {
-			superseded[e.ID] = len(others.of(e)) > 0
-		}
-	})
-	return superseded, err
-}
-
-// sameWork caches lists, which the calls of a step and the reruns of a run share.
-func (v *snapshot) sameWork() samework.Runs {
-	lists := map[projection.Scope][]*projection.Job{}
-	list := func(scope projection.Scope) []*projection.Job {
-		jobs, known := lists[scope]
-		if !known {
-			for e := range v.all(selection{runs: true, scope: &scope}) {
-				jobs = append(jobs, v.Job(e.ID))
-			}
-			if len(jobs) != 1 { // a chain of single reruns is not shared, and its data would fill the memory
-				lists[scope] = jobs
-			}
-		}
-		return jobs
+	doubts := w.Doubts(row, kept)
+	first := w.Get(row.ID)
+	if first == nil {
+		first = job
 	}
 
-	return samework.Runs{
-		Get:    v.keptRun,
-		Reruns: func(run string) []*projection.Job { return list(projection.OfRetry(run)) },
-		Calls:  func(run string) []*projection.Job { return list(projection.OfCaller(run)) },
+	if restored := w.store.Restored(); first.Created <= restored && first.RunDateTime <= restored {
+		doubt := samework.Restored(restored)
+		doubt.Run = job.RunID()
+		doubts = append(doubts, doubt)
 	}
+
+	isDirect := first.Kind == projection.KindCall && first.Caller == "" && first.RetryOf == ""
+	standsFor := func(t *projection.Trigger) bool { return ledger.MayStandFor(first, t) }
+	if first.Trigger != "" || isDirect && slices.ContainsFunc(schedules, standsFor) {
+		doubts = append(doubts, api.Doubt{Run: job.RunID(), Reason: "started manually, so a run of its schedule may do the same work"})
+	}
+	return doubts
 }

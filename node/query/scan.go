@@ -33,6 +33,7 @@ type snapshot struct {
 	*projection.Snapshot
 	counts   map[projection.Group]int // nil until groups has read them
 	begins   beginning
+	works    func() *works
 	clearing bool // the store still has jobs that have ended before history
 	done     <-chan struct{}
 	read     int  // entries
@@ -48,6 +49,7 @@ func (rd *Reader) query(ctx context.Context, by Caller, f func(*snapshot)) error
 		}
 		h := of.History()
 		v := &snapshot{Snapshot: of, begins: beginning{h.First}, clearing: h.Cleared != h.First.Seq, done: ctx.Done()}
+		v.works = lazyWorks(ctx, of, rd.scheduler.Zone)
 		if f(v); !v.expired {
 			return nil
 		}
@@ -166,16 +168,12 @@ func (v *snapshot) withIDs(ids []string) entries {
 	return func(yield func(*projection.Entry) bool) {
 		for _, id := range ids {
 			for _, prefix := range []string{eventlog.PrefixItem, eventlog.PrefixRun} {
-				if job := v.Job(prefix + eventlog.Suffix(id)); job != nil && !yield(entryOf(job)) {
+				if job := v.Job(prefix + eventlog.Suffix(id)); job != nil && !yield(job.Entry()) {
 					return
 				}
 			}
 		}
 	}
-}
-
-func entryOf(job *projection.Job) *projection.Entry {
-	return &projection.Entry{Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned(), Expired: job.Expired()}
 }
 
 // withKey finds the jobs whose keys may fit a pattern. For lead/1 it skips lead/10 and all keys that follow it.

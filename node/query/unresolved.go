@@ -3,16 +3,15 @@ package query
 import (
 	"math"
 
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/projection"
 )
 
 // unresolved finds the failed runs in the time of a filter that still need attention: see is called for each, the newest
 // first. A failure is resolved
-//   - when its rerun has completed;
+//   - when its work is done or settled, or a later failure of that work stands in its place: see work.Row.Resolves;
 //   - when a later run of its trigger began after the failure, and that run or its rerun has completed. This does not apply
 //     to a backfill or under catch_up all, where each occurrence is its own work;
-//   - when its rerun has failed, because that one needs attention in its place;
-//   - when another run of the same work does so in place of a rerun: see successors.resolve;
 //   - by run.resolve.
 //
 // Tries and runs of deleted functions need no attention. Nor does a run that a step has called: its caller handles the
@@ -22,19 +21,19 @@ func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
 	completed := &successes{v: v, runs: runs.only(projection.Completed), byTrigger: map[string]*triggerSuccesses{}}
 	runs = runs.startedIn(period{from: f.all.started.from}).endedIn(period{from: f.all.ended.from})
 
-	redone := map[string]bool{} // a rerun of their rerun has completed
-	failedAgain := map[string]bool{}
-	others := v.successors()
+	workOf := func(e *projection.Entry) work.Row {
+		return v.works().of(e).Without(func(r work.Run) bool { return f.upTo != 0 && r.Seq > f.upTo })
+	}
+
 	for _, e := range v.newestFirst(runs.only(projection.Failed, projection.Canceled), projection.Cursor{}) {
+		said := f.resolutions[e.Target]
+
 		switch run := e.RunID(); {
-		case redone[run], e.Repeated && !f.repeatedLater[run] && completed.hasRerunOf(run):
-			redone[e.RetryOf] = true
+		case e.Trigger != "" && e.Repeated && !f.repeatedLater[run] && workOf(e).SuccessFor(run).Rerun:
 			completed.add(e)
-		case e.Status == projection.Failed && !e.Try && e.Caller == "" && !completed.supersede(e):
-			failedAgain[e.RetryOf] = true
-			if of := f.resolutions[e.Target]; of != nil && !failedAgain[run] && e.Seq > of.Of(e.Failure).UntilSeq && !others.resolve(e) {
-				see(e)
-			}
+		case e.Status != projection.Failed, e.Try, e.Caller != "", completed.supersede(e):
+		case said != nil && e.Seq > said.Of(e.Failure).UntilSeq && !workOf(e).Resolves(run):
+			see(e)
 		}
 	}
 }
@@ -55,13 +54,6 @@ type triggerSuccesses struct {
 
 func (s *successes) scan(scope projection.Scope, before projection.Cursor) entries {
 	return s.v.matching(s.runs, s.v.Scan(projection.Range{Order: projection.RunsByStart, Scope: scope, Statuses: s.runs.statuses, To: before}))
-}
-
-func (s *successes) hasRerunOf(run string) bool {
-	for range s.scan(projection.OfRetry(run), projection.Cursor{}) {
-		return true
-	}
-	return false
 }
 
 func (s *successes) of(trigger string) *triggerSuccesses {

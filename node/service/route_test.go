@@ -162,6 +162,7 @@ var exampleRequests = []exampleRequest{
 	{"", "trigger.backfill", "bf", `{"id":"$t","from":"1997-01-01"}`},
 	{"", "trigger.backfill", "bf", `{"id":"$t","from":"1997-01-01"}`},
 	{"", "trigger.backfill", "", `{"id":"$t","cancel":true}`},
+	{"", "trigger.settle", "", `{"id":"$t","time":"1997-01-01","undo":true}`},
 	{"", "function.lock", "", `{"code":"x"}`},
 	{"", "function.callers", "", `{}`},
 	{"", "function.parameters", "", `{"code":"x"}`},

@@ -1,14 +1,12 @@
 package service
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
@@ -70,33 +68,30 @@ func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) 
 	if err == nil && in.KeepSteps {
 		err = h.keepSteps(ctx, &c, &job)
 	}
-	if err == nil && in.Once {
-		err = h.checkOnce(&job)
-	}
 	if err != nil {
 		return nil, err
 	}
-	return h.changer.startRun(ctx, r, c, c.Run)
-}
 
-// checkOnce refuses a rerun if another run counts in place of a rerun or a call. The command looks for the job's own reruns.
-func (h *runs) checkOnce(of *projection.Job) error {
-	if of.RetryOf == "" && of.Caller == "" {
-		return nil
+	warnings, err := h.reader.CompleteRerun(ctx, r.caller(), &c, &job)
+	if err != nil {
+		return nil, err
 	}
 
-	var refusal error
-	err := h.scheduler.Look(func(st *projection.State) {
-		if job := st.Job(of.ID); job == nil || job.Repeated { // a duplicate of this request may have rerun it
-			return
-		}
+	answer, err := h.changer.startRun(ctx, r, c, c.Run)
+	if rerun, ok := answer.(*api.Run); ok && err == nil {
+		rerun.Note = strings.Join(append(warnings, h.warnOfOtherUser(rerun.ID)...), "\n")
+	}
+	return answer, err
+}
 
-		if others := samework.In(st).Successors(of); len(others) > 0 {
-			last := others[len(others)-1]
-			refusal = api.Errorf(api.Conflict, "once", "%s does the same work and is %s: to run it once more all the same, leave once out", last.RunID(), last.Status)
+func (h *runs) warnOfOtherUser(rerun string) (warnings []string) {
+	_ = h.scheduler.Look(func(st *projection.State) { // the rerun is stored, with or without a warning
+		if job := st.Run(rerun); job != nil && job.Live.OtherUser && st.Work(job).Success().ID == "" {
+			warnings = []string{"this rerun runs as " + job.Runner + " and not as the schedule's user, so its due time stays missing: " +
+				"if it does the work, an operator can assign it with trigger.settle"}
 		}
 	})
-	return cmp.Or(err, refusal)
+	return warnings
 }
 
 // errRepeated is the error if a run is to be repeated once, and another run repeats it already. It names the latest one.

@@ -21,8 +21,8 @@ const (
 	retryBytes = 4 << 20
 )
 
-// retryMany is a bulkChange that repeats the runs that match a filter. A run that another one repeats already is left out:
-// that one counts in its place. So two requests never repeat the same run.
+// retryMany is a bulkChange that repeats the runs that match a filter. Each command has Once, so a piece of work
+// gets one run, also from two requests at the same moment.
 type retryMany struct {
 	runs  *runs
 	r     *request
@@ -167,10 +167,6 @@ func (m *retryMany) lacksSteps(ctx context.Context, id string) (bool, error) {
 // the log, and each repetition of the request would otherwise read the same runs and run out of time again.
 func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]command.Command, error) {
 	chunk = chunk[:min(len(chunk), retryChunk)]
-	superseded, err := m.runs.reader.Superseded(ctx, m.r.caller(), chunk)
-	if err != nil {
-		return nil, err
-	}
 
 	var commands []command.Command
 	size := 0
@@ -192,9 +188,6 @@ func (m *retryMany) commands(ctx context.Context, chunk []query.Selected) ([]com
 		by := m.runs.changer.by(m.r)
 		by.CauseIndex = indexOf(job.ID)
 		c, err := command.NewRetry(by, api.Call{Once: true}, &job, m.runs.changer.newRunID(job.ID))
-		if superseded[job.ID] {
-			err = api.Errorf(api.IllegalTransition, "", "another run does the work of %s", job.ID)
-		}
 		if err == nil && m.in.KeepSteps {
 			err = m.keepSteps(ctx, &c, &job)
 		}

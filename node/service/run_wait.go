@@ -71,9 +71,27 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		}
 		get, _ := json.Marshal(api.Get{ID: id}) // strings only
 		show.body = command.ReadBody(get)
-		answer, err = s.verbs[show.verb](ctx, &show)
-		return answer, r.callerError(err)
+		ended, err := s.verbs[show.verb](ctx, &show)
+		if run, ok := ended.(*api.Run); ok && err == nil {
+			run.Note = noteOf(answer)
+		}
+		return ended, r.callerError(err)
 	}
+}
+
+// noteOf returns the note of a run, which may be the JSON of another node.
+func noteOf(answer any) string {
+	var run struct {
+		Note string `json:"note"`
+	}
+
+	switch answer := answer.(type) {
+	case *api.Run:
+		return answer.Note
+	case jsontext.Value:
+		_ = json.Unmarshal(answer, &run) // idOf has read it
+	}
+	return run.Note
 }
 
 // waitsForRun reports whether the field wait of an operation is that of untilEnd. Other handlers wait by themselves.

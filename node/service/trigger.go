@@ -8,7 +8,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
-	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -26,6 +25,7 @@ func (h *triggers) verbs() map[string]verb {
 		"pause": changes(h.changer, command.NewPauseTrigger), "resume": changes(h.changer, command.NewResumeTrigger),
 		"run": decoded(h.reader, h.run), "preview": decoded(h.reader, h.preview),
 		"backfill": refusing(emptyBackfillEnd, h.changer.warningOfNull("to", decoded(h.reader, h.backfill))),
+		"settle":   decoded(h.reader, h.settle),
 		"ledger":   queries(h.reader, h.reader.Ledger),
 	}
 }
@@ -96,10 +96,10 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 	if err != nil {
 		return nil, err
 	}
-	if in.Missing {
-		if err := h.findMissing(ctx, r, &c); err != nil {
-			return nil, err
-		}
+
+	plan, err := h.planBackfill(ctx, r, &c)
+	if err != nil {
+		return nil, err
 	}
 
 	var t *projection.Trigger
@@ -113,9 +113,7 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 			return nil, err
 		}
 		span, err := c.Occurrences(t)
-		preview := record.Backfilled(span)
-		preview.Note = c.OtherRuns
-		return preview, err
+		return withSpan(plan, span), err
 	}
 	answer, past, err := h.changer.do(ctx, r, see, c)
 	switch {
@@ -126,18 +124,31 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 	case answer.Results[0].Err != nil:
 		return nil, answer.Results[0].Err
 	case in.Missing:
-		return record.Backfilled(c.Missing.Span()), nil
+		return withSpan(plan, c.Missing.Span()), nil
 	}
-	return record.Backfilled(t.Backfill.Span), nil
+	return withSpan(plan, t.Backfill.Span), nil
 }
 
-// findMissing reads the ledger outside of the scheduler's loop. A duplicate request gets its first response without that.
-func (h *triggers) findMissing(ctx context.Context, r *request, c *command.BackfillTrigger) error {
-	past, err := h.changer.past(ctx, r)
-	if err != nil || len(past) > 0 && !c.Request.DryRun {
-		return err
+// planBackfill reads the ledger outside of the scheduler's loop. A duplicate request gets its first response without that.
+func (h *triggers) planBackfill(ctx context.Context, r *request, c *command.BackfillTrigger) (plan api.Backfilled, _ error) {
+	if c.Request.Cancel {
+		return plan, nil
 	}
-	return h.reader.FindMissing(ctx, r.caller(), c)
+
+	if !c.Request.DryRun {
+		past, err := h.changer.past(ctx, r)
+		if err != nil || len(past) > 0 {
+			return plan, err
+		}
+	}
+	return h.reader.PlanBackfill(ctx, r.caller(), c)
+}
+
+func withSpan(plan api.Backfilled, span eventlog.Span) api.Backfilled {
+	plan.Count = span.Count
+	plan.First = span.From
+	plan.Last = span.To
+	return plan
 }
 
 // backfilledBy answers a repeated trigger.backfill as the first one was answered.

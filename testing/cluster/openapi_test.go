@@ -139,6 +139,10 @@ func (c *schemaCaller) startRuns() {
 	c.call("trigger.run", `{"id":"t","wait":"1m"}`)
 	c.call("trigger.ledger", `{"id":"t"}`)
 	c.call("trigger.backfill", `{"id":"t","from":"2020-01-01","to":"2020-01-02"}`)
+	wait.Until(c.t, "the backfill has a run", func() bool {
+		return strings.Contains(fmt.Sprint(c.call("trigger.ledger", `{"id":"t","from":"2020-01-01","to":"2020-01-01"}`)["rows"]), "run_")
+	})
+	c.call("trigger.settle", `{"id":"t","time":"2020-01-01","undo":true}`)
 	c.call("run.recent", `{"triggers":[%q]}`, c.ids["trigger"])
 	c.call("item.create", `{"name":"now","run_date_time":"2020-01-01 10:00","function":"f","wait":"1m"}`)
 

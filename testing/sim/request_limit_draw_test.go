@@ -53,6 +53,10 @@ func (d *drawer) ofCalendars(verb string) (in body) {
 		in = pick(d.random, []body{{"from": fromNow(-2 * time.Minute)}, {"from": fromNow(-time.Hour), "dry_run": true}, {"cancel": true}})
 		in["id"] = d.id("trigger")
 		in["missing"] = in["cancel"] == nil && d.random.oneIn(2)
+	case "trigger.settle":
+		in = pick(d.random, []body{{"reason": "by hand"}, {"run": d.id("run")}, {"undo": true}})
+		in["id"] = d.id("trigger")
+		in["time"] = time.Now().UTC().Truncate(time.Minute).Format(time.RFC3339)
 	case "trigger.ledger":
 		in = body{"id": d.id("trigger"), "from": fromNow(-time.Hour)}
 	case "trigger.pause":

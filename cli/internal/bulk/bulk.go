@@ -14,10 +14,12 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
 
@@ -62,6 +64,9 @@ type bulkResponse struct {
 	RepeatedBatch string        `json:"repeated_batch"`
 	Batch         string        `json:"batch"`
 	Seq           uint64        `json:"seq"` // of a dry run
+	Doubtful      int           `json:"doubtful"`
+	Doubts        *[]api.Doubt  `json:"doubts"`
+	Note          string        `json:"note"`
 	raw           jsontext.Value
 }
 
@@ -83,11 +88,11 @@ func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 		if a.RepeatedBatch != "" {
 			see = ", see belfry run list --batch " + a.RepeatedBatch
 		}
-		term.Note("%s left out: already rerun%s", render.Count(a.Repeated, "run"), see)
-		term.Note("if a rerun was canceled, the failure still needs attention: rerun it with belfry run retry, or resolve it with belfry run resolve")
+		term.Note("%s left out: already rerun or backfilled%s", render.Count(a.Repeated, "run"), see)
+		term.Note("a failure stays listed if its rerun was canceled or ran as another user: continue a canceled one with belfry run retry RUN --once --keep-steps, or see belfry trigger ledger")
 	}
 	if a.Settled > 0 {
-		term.Note("%s left out, see --status: a later run has completed, the failure was resolved, or it was a test run or was called by a step", render.Count(a.Settled, "run"))
+		term.Note("%s left out, see --status: a later run has completed, the failure was resolved or settled, or it was a test run or was called by a step", render.Count(a.Settled, "run"))
 		term.Note("to rerun the failed calls of a step, rerun their caller with --keep-steps")
 	}
 	if a.Called > 0 {
@@ -96,6 +101,14 @@ func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 	if a.Deleted > 0 {
 		term.Note("%s left out: their function or user was deleted", render.Count(a.Deleted, "run"))
 	}
+
+	for line := range strings.Lines(describe.Doubts(a.Doubts) + a.Note) {
+		term.Note("%s", line)
+	}
+	if a.Doubtful > 0 {
+		term.Note("%s left out: check whether the work was done; to rerun it all the same, leave out --skip-doubtful", render.Count(a.Doubtful, "run"))
+	}
+
 	term.NoteHistory(a.HistorySince)
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -20,6 +21,11 @@ type Ledger struct {
 	current *projection.Trigger // nil if it is deleted
 	past    *past
 	zone    *time.Location // the latest
+
+	runs     samework.Runs
+	restored eventlog.Time
+	days     map[eventlog.Time]day // those that dayAt has read
+	manual   *manualSearch         // of the last call of Doubts
 }
 
 // Open reads the past of a trigger, which may be deleted.
@@ -28,7 +34,10 @@ func Open(ctx context.Context, store *projection.Snapshot, id string, zones comm
 		return nil, api.Errorf(api.Invalid, "id", "id is missing: give the id or the name of a schedule")
 	}
 
-	l := &Ledger{store: store, zones: zones, now: now, id: id, begins: store.History().First, current: store.Trigger(id)}
+	l := &Ledger{
+		store: store, zones: zones, now: now, id: id, begins: store.History().First, current: store.Trigger(id),
+		runs: samework.InSnapshot(store), restored: store.Restored(), days: map[eventlog.Time]day{},
+	}
 
 	var err error
 	l.past, err = l.readPast(ctx)
@@ -50,6 +59,25 @@ func (l *Ledger) unknown(p api.LedgerPeriod) *api.LedgerPeriod {
 	}
 	return &api.LedgerPeriod{From: p.From, To: min(p.To, l.begins.Time)}
 }
+
+// namesakes lists the schedules that had the same name when they were deleted, since a time.
+func (l *Ledger) namesakes(since eventlog.Time) (ids []string) {
+	for id, deletion := range l.store.DeletedTriggers() {
+		if id == l.id || deletion.Name != l.past.name {
+			continue
+		}
+
+		for change := range l.store.Changes(id, max(deletion.Seq, l.begins.Seq)) {
+			if change.Verb == verbDeleted && change.Time >= since {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids[max(0, len(ids)-namesakesMax):]
+}
+
+// namesakesMax bounds a page for a script that deletes and creates its schedule at each deploy.
+const namesakesMax = 100
 
 // checkDeadline fails if a walk may have ended early.
 func checkDeadline(ctx context.Context) error {

@@ -5,122 +5,144 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/node/internal/samework"
 )
 
-// otherRunsNamed is how many runs a warning names. It counts the rest.
-const otherRunsNamed = 5
+// Missing is what a backfill with missing would run.
+type Missing struct {
+	eventlog.MissingTimes
+	// Continues has the run whose steps a time keeps, by its ScheduledFor.
+	Continues map[eventlog.Time]string
+	Doubts    []api.Doubt
+	// HasOtherZone says that a time had another zone than the schedule has now.
+	HasOtherZone bool
 
-// Missing returns the times of a period that have neither a success nor an open run.
-// otherRuns names the runs that may have done their work, or is "".
-func (l *Ledger) Missing(ctx context.Context, from, to string) (_ *eventlog.MissingTimes, otherRuns string, _ error) {
+	zone *time.Location
+}
+
+// Warning names the doubts, or is "".
+func (m *Missing) Warning() string {
+	if len(m.Doubts) == 0 {
+		return ""
+	}
+	return "other runs may have done this work already: " + samework.Describe(m.Doubts, m.zone)
+}
+
+// Missing returns the times of a period that are neither done, open nor waived.
+func (l *Ledger) Missing(ctx context.Context, from, to string) (*Missing, error) {
 	period, err := l.zones.PastPeriod(l.past.timeZone, from, to, l.now)
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	if l.unknown(period) != nil {
-		return nil, "", api.Errorf(api.InvalidTime, "from", "history begins at %v, so earlier successes are unknown: choose a later from", l.begins.Time)
+		return nil, api.Errorf(api.InvalidTime, "from", "history begins at %v, so earlier successes are unknown: choose a later from", l.begins.Time)
 	}
 
-	var times []eventlog.MissingTime
+	slots, err := l.missingSlots(ctx, period)
+	if err != nil {
+		return nil, err
+	}
+
+	m := &Missing{MissingTimes: eventlog.MissingTimes{Seq: l.store.Seq()}, Continues: map[eventlog.Time]string{}, zone: l.zone}
+	for _, s := range slots {
+		missing := s.missingTime()
+		missing.TimeZone = l.zoneOf(s)
+		m.Times = append(m.Times, missing)
+		m.HasOtherZone = m.HasOtherZone || missing.TimeZone != l.past.zoneName()
+
+		kept := l.runs.ToContinue(s.work)
+		if kept != nil {
+			m.Continues[s.due] = kept.ID
+		}
+		m.Doubts = append(m.Doubts, l.doubtsOfTime(s.time, s.work, kept)...)
+	}
+
+	m.Doubts = append(m.Doubts, l.doubtsAround(ctx, slots, period)...)
+	slices.SortStableFunc(m.Times, func(a, b eventlog.MissingTime) int { return cmp.Compare(a.ScheduledFor, b.ScheduledFor) })
+	return m, checkDeadline(ctx)
+}
+
+func (l *Ledger) missingSlots(ctx context.Context, period api.LedgerPeriod) (missing []*slot, _ error) {
 	var reached eventlog.Time
-	search := otherRunSearch{ledger: l, period: period}
 	rows := 0
+
 	for s := range l.slots(ctx, period) {
 		rows++
 		if s.isMissing(l.now) {
-			times = append(times, s.missingTime())
-			search.include(s)
+			missing = append(missing, s)
 		}
-		if len(times) > api.BackfillMissingMax || rows > api.LedgerTotalsMax {
-			return nil, "", api.Errorf(api.Invalid, "to", "a backfill takes at most %d missing times among %d: set to to %v, and continue from there afterwards",
+		if len(missing) > api.BackfillMissingMax || rows > api.LedgerTotalsMax {
+			return nil, api.Errorf(api.Invalid, "to", "a backfill takes at most %d missing times among %d: set to to %v, and continue from there afterwards",
 				api.BackfillMissingMax, api.LedgerTotalsMax, reached)
 		}
 		reached = s.time
 	}
-
-	if len(times) > 0 {
-		otherRuns = search.describe(ctx)
-	}
-
-	slices.SortStableFunc(times, func(a, b eventlog.MissingTime) int { return cmp.Compare(a.ScheduledFor, b.ScheduledFor) })
-	return &eventlog.MissingTimes{Times: times}, otherRuns, checkDeadline(ctx)
+	return missing, nil
 }
 
-// otherRunSearch finds runs that may have done the work of missing times. Only a user can tell whether they have.
-type otherRunSearch struct {
-	ledger     *Ledger
-	period     api.LedgerPeriod
-	hasPlanned bool // the schedule itself had one of the missing times
-	found      int
-	named      []string
-}
-
-// include widens the period to one interval around a missing time. After a monthly job has moved from the 1st to the
-// 5th, a request for the 1st alone must find the backfill of the 5th.
-func (o *otherRunSearch) include(s *slot) {
-	if s.phase == nil {
-		return
+// doubtsAround names the runs that may stand for any of the missing times. It widens the period to one interval around each.
+// After a monthly job has moved from the 1st to the 5th, a request for the 1st alone must find the backfill of the 5th.
+func (l *Ledger) doubtsAround(ctx context.Context, missing []*slot, period api.LedgerPeriod) []api.Doubt {
+	if len(missing) == 0 {
+		return nil
 	}
 
-	next, _ := s.phase.timetable.Next(s.due)
-	interval := cmp.Or(next, s.due+oneDay) - s.time
+	hasPlanned := false
+	for _, s := range missing {
+		if s.phase != nil {
+			interval := s.due + l.intervalAfter(s.due) - s.time
+			period.From = min(period.From, max(s.time-interval, 1))
+			period.To = max(period.To, min(s.time+interval, l.now))
+			hasPlanned = true
+		}
+	}
 
-	o.hasPlanned = true
-	o.period.From = min(o.period.From, max(s.time-interval, 1))
-	o.period.To = max(o.period.To, min(s.time+interval, o.ledger.now))
+	doubts := l.searchManual(ctx, period.From, missing[0].time).doubts
+	if hasPlanned {
+		doubts = append(doubts, l.doubtsOfUnplanned(ctx, period)...)
+	}
+	return doubts
 }
 
-// describe returns a sentence about the runs, or "" if there are none.
-func (o *otherRunSearch) describe(ctx context.Context) string {
-	o.findManual()
-	if o.hasPlanned && len(o.ledger.past.backfills) > 0 {
-		o.findUnplanned(ctx)
+// Repeats returns a warning about the work that a plain backfill of some due times does again, or "".
+func (l *Ledger) Repeats(ctx context.Context, span eventlog.Span) string {
+	var doubts []api.Doubt
+	for s := range l.slots(ctx, l.rowsOf(span)) {
+		switch state := s.work.State(); state {
+		case work.StateDone, work.StateOpen, work.StateWaived:
+			doubts = append(doubts, api.Doubt{Time: s.time, Run: s.evidence(), Reason: string(state)})
+		default:
+			own := l.doubtsOfRuns(s.time, s.work, nil)
+			doubts = append(doubts, own[:min(len(own), 1)]...)
+		}
 	}
-	if o.found == 0 {
+
+	if len(doubts) == 0 {
 		return ""
 	}
-
-	text := "other runs may have done this work already: " + strings.Join(o.named, ", ")
-	if o.found > len(o.named) {
-		text += fmt.Sprintf(" and %d more", o.found-len(o.named))
-	}
-	return text
+	return fmt.Sprintf("this backfill does work again: %s; with missing, it would run only what is left", samework.Describe(doubts, l.zone))
 }
 
-// findManual looks past the end of the period, since users make up for a time after it.
-func (o *otherRunSearch) findManual() {
-	l := o.ledger
-	for _, e := range l.store.ManualRuns(l.id, projection.Cursor{Time: o.period.From}, l.now+oneDay) { // the leader's clock may be ahead
-		if l.begins.Ended(&e.Job) {
-			continue
+// rowsOf returns the period of the rows for which some due times of the current schedule count.
+func (l *Ledger) rowsOf(span eventlog.Span) api.LedgerPeriod {
+	current := &l.past.phases[len(l.past.phases)-1]
+	timesOfRows := func(due eventlog.Time) []eventlog.Time {
+		_, movedFrom := current.timetable.Next(due - 1)
+		at := cmp.Or(movedFrom, due)
+		if current.deleted || !l.past.retimed {
+			return []eventlog.Time{at}
 		}
 
-		for _, r := range l.withReruns(e) {
-			if r.status != projection.Failed && r.status != projection.Canceled {
-				o.add(r, "manually at", r.created)
-			}
+		d := l.dayAt(current.dateOf(at))
+		if times := slices.Concat(d.planned, d.backfilled); len(times) > 0 && current.timetable.CountNamed(current.bounds(current.dateOf(at))) == 1 {
+			return times
 		}
+		return []eventlog.Time{at}
 	}
-}
-
-// findUnplanned also names failed runs: their times are missing, too, so both would run.
-func (o *otherRunSearch) findUnplanned(ctx context.Context) {
-	for s := range o.ledger.slots(ctx, o.period) {
-		if s.isUnplanned() && s.time > o.ledger.past.phases[0].after {
-			o.add(s.decidingRun(), "backfill for", s.time)
-		}
-	}
-}
-
-func (o *otherRunSearch) add(r run, origin string, at eventlog.Time) {
-	o.found++
-	if len(o.named) < otherRunsNamed {
-		o.named = append(o.named, fmt.Sprintf("%s (%s %s)", r.id, origin, at.Std().In(o.ledger.zone).Format(time.DateTime+" MST")))
-	}
+	return api.LedgerPeriod{From: slices.Min(timesOfRows(span.From)), To: slices.Max(timesOfRows(span.To))}
 }

@@ -12,7 +12,10 @@ import (
 // otherRuns returns the warning of a backfill of the missing times of one day.
 func (w *world) otherRuns(day string) (warning string) {
 	w.must(w.read(func(l *ledger.Ledger) (err error) {
-		_, warning, err = l.Missing(w.t.Context(), day, day)
+		missing, err := l.Missing(w.t.Context(), day, day)
+		if err == nil {
+			warning = missing.Warning()
+		}
 		return err
 	}))
 	return warning

@@ -61,11 +61,12 @@ func (l *Ledger) Page(ctx context.Context, in api.TriggerLedger, limit int) (*ap
 	}
 
 	page := &api.Ledger{
-		Trigger: eventlog.Ref{ID: l.id, Name: l.past.name}, TimeZone: cmp.Or(l.past.timeZone, "UTC"),
+		Trigger: eventlog.Ref{ID: l.id, Name: l.past.name}, TimeZone: l.past.zoneName(),
 		From: at.Period.From, To: at.Period.To, Unknown: l.unknown(at.Period), Seal: l.store.History().Seal.String(),
 	}
 	if in.Cursor == "" {
 		page.Totals = new(api.LedgerTotals)
+		page.Namesakes = l.namesakes(at.Period.From)
 	}
 
 	rows := l.readRows(ctx, &at, limit, page.Totals)
@@ -140,14 +141,12 @@ func (l *Ledger) readManual(at *cursor, limit int) *list[api.LedgerRun] {
 			continue
 		}
 
-		family := l.withReruns(e)
-		family[0].kind = api.LedgerRunManual
-		for n, r := range family {
+		for n, r := range l.withReruns(e) {
 			if e.ID == at.Manual.ID && n < at.Reruns {
 				continue
 			}
 
-			runs.add(l.describe(l.store.Job(r.id), r.kind))
+			runs.add(l.describe(l.store.Job(r.ID)))
 			if runs.full {
 				at.Manual = projection.Cursor{Time: started, ID: e.ID}
 				at.Reruns = n

@@ -3,6 +3,7 @@ package ledger
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math"
 	"sort"
 	"time"
@@ -13,17 +14,20 @@ import (
 )
 
 const (
-	forever = eventlog.Time(math.MaxInt64)
-	oneDay  = eventlog.Time(24 * time.Hour / time.Millisecond)
+	forever   = eventlog.Time(math.MaxInt64)
+	oneSecond = eventlog.Time(time.Second / time.Millisecond)
+	oneDay    = eventlog.Time(24 * time.Hour / time.Millisecond)
 )
 
 // phase is a time during which a trigger had one timetable, and was either active or paused.
 type phase struct {
 	after, until eventlog.Time     // after is exclusive
 	timetable    command.Timetable // zero while the trigger is deleted
-	calendarSeq  uint64            // of the calendar's last change
-	pause        *pause            // nil while the trigger is active
-	seq          uint64            // of the change that began it
+	zone         *time.Location    // nil while the trigger is deleted
+	zoneName     string
+	calendarSeq  uint64 // of the calendar's last change
+	pause        *pause // nil while the trigger is active
+	seq          uint64 // of the change that began it
 	deleted      bool
 }
 
@@ -35,9 +39,10 @@ type pause struct {
 
 // backfill is the start of one.
 type backfill struct {
-	by        string
-	seq       uint64
-	timetable command.Timetable
+	by      string
+	seq     uint64
+	missing bool
+	phase   phase // in which it has started
 }
 
 // past is what the changes of a trigger say about its times.
@@ -48,7 +53,10 @@ type past struct {
 	pauses    map[uint64]*pause // by commit
 	backfills []backfill        // the oldest first
 	rewinds   []rewind
+	retimed   bool // the phases do not all name the same times
 }
+
+func (p *past) zoneName() string { return cmp.Or(p.timeZone, "UTC") }
 
 // backfillOf returns the backfill that has fired a run in a commit. It is zero if its start is pruned.
 func (p *past) backfillOf(fired uint64) backfill {
@@ -112,6 +120,7 @@ type pastBuilder struct {
 	pause    *pause
 	calendar *projection.Calendar // the last one that was decoded; phases share it
 	seq      uint64               // of the last step
+	times    string               // the fields that name the times of the last phase
 	err      error
 }
 
@@ -164,7 +173,7 @@ func (b *pastBuilder) addOwn(s step) {
 	case verbDeleted:
 		b.past.begin(phase{after: s.After, seq: s.Seq, deleted: true})
 	case verbBackfillStarted:
-		b.past.backfills = append(b.past.backfills, backfill{by: s.By, seq: s.Seq, timetable: b.lastPhase().timetable})
+		b.past.backfills = append(b.past.backfills, backfill{by: s.By, seq: s.Seq, missing: field[bool](s.Fields, "missing"), phase: b.lastPhase()})
 	}
 }
 
@@ -184,7 +193,12 @@ func (b *pastBuilder) beginPhase(after eventlog.Time) {
 	timetable, err := command.NewTimetable(&spec, calendar, b.replay.ledger.zones)
 	b.err = cmp.Or(b.err, err)
 
-	next := phase{after: after, timetable: timetable, pause: b.pause, seq: b.seq}
+	times := fmt.Sprint(spec.CronSchedule, spec.TimeZone, spec.Anchor)
+	b.past.retimed = b.past.retimed || b.times != "" && b.times != times
+	b.times = times
+
+	zone, _ := b.replay.ledger.zones.Find("", spec.TimeZone) // the timetable has reported that
+	next := phase{after: after, timetable: timetable, zone: zone, zoneName: cmp.Or(spec.TimeZone, "UTC"), pause: b.pause, seq: b.seq}
 	if calendar != nil {
 		next.calendarSeq = calendar.Seq
 	}

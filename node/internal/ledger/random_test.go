@@ -28,7 +28,9 @@ func TestRandomWeeksAreAccountedFor(t *testing.T) {
 			before := w.page("", 1).Totals
 
 			w.fired = nil
-			w.do(w.planMissing())
+			backfill, err := w.planMissing()
+			backfill.Request.IgnoreOtherRuns = true // the changes make some days due twice
+			w.do(backfill, err)
 			w.workUntil(w.now)
 			after := w.page("", 1).Totals
 

@@ -2,10 +2,13 @@ package ledger
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -27,7 +30,91 @@ func (l *Ledger) rowOf(s *slot) api.LedgerRow {
 	if len(s.runs) > 0 {
 		l.addRuns(&row, s)
 	}
+	if s.work.Settlement != nil {
+		l.addSettlement(&row, s)
+	}
+	if zone := l.zoneOf(s); zone != l.past.zoneName() {
+		row.TimeZone = zone
+	}
+
+	l.addState(&row, s)
 	return row
+}
+
+// Row returns the row at a time, or the only one of a day.
+func (l *Ledger) Row(ctx context.Context, at string) (row api.LedgerRow, _ error) {
+	if at == "" {
+		return row, api.Errorf(api.Invalid, "time", "time is missing: give the time of a row of trigger.ledger, or its day")
+	}
+
+	period, err := l.zones.PastPeriod(l.past.timeZone, at, at, l.now)
+	if err != nil {
+		return row, api.InField(err, "time")
+	}
+	if period.To == period.From && period.From%oneSecond == 0 { // people see whole seconds, also of an interval's times
+		period.To += oneSecond - 1
+	}
+
+	for s := range l.slots(ctx, period) {
+		if row.Time != 0 {
+			return row, api.Errorf(api.InvalidTime, "time", "that day has several due times: give one of them, such as %v", row.Time)
+		}
+		row = l.rowOf(s)
+	}
+
+	if row.Time == 0 && ctx.Err() == nil {
+		return row, api.Errorf(api.InvalidTime, "time", "the ledger has no row at that time in %s: see trigger.ledger", l.past.zoneName())
+	}
+	return row, checkDeadline(ctx)
+}
+
+// zoneOf returns the zone that the time of a slot had then.
+func (l *Ledger) zoneOf(s *slot) string {
+	if s.phase != nil {
+		return s.phase.zoneName
+	}
+	return cmp.Or(l.store.Job(s.runs[0].ID).Live.TimeZone, "UTC")
+}
+
+func (l *Ledger) addState(row *api.LedgerRow, s *slot) {
+	state := s.work.State()
+
+	switch {
+	case row.Outcome == api.LedgerClosed:
+		return
+	case row.Outcome == api.LedgerOpen:
+		state = work.StateOpen
+	case row.Outcome == api.LedgerUnknown:
+		state = work.StatePossiblyBegun
+	case row.Missing:
+		if doubts := l.doubtsOfTime(s.time, s.work, l.runs.ToContinue(s.work)); len(doubts) > 0 {
+			state = work.StatePossiblyBegun
+			row.Doubt = &doubts[0]
+		}
+	}
+	row.State = string(state)
+}
+
+func (l *Ledger) addSettlement(row *api.LedgerRow, s *slot) {
+	said := s.work.Settlement
+	row.Settlement = &api.Settlement{Run: said.Run, Reason: said.Reason, By: said.By, Date: said.Time}
+	if s.settlement() == nil {
+		return
+	}
+
+	row.By = said.By
+	row.Note = said.Reason
+	row.Seq = said.Seq
+	row.Run = said.Run
+	row.FunctionVersion = 0
+
+	if job := l.runs.Get(said.Run); job != nil {
+		assigned := l.describe(job)
+		row.FunctionVersion = assigned.FunctionVersion
+		if !slices.Contains(row.Runs, assigned) {
+			row.Runs = append(row.Runs, assigned)
+		}
+	}
 }
 
 // addReason says why the schedule has started no run.
@@ -54,13 +141,12 @@ func (l *Ledger) addReason(row *api.LedgerRow, s *slot) {
 
 func (l *Ledger) addRuns(row *api.LedgerRow, s *slot) {
 	for _, r := range s.runs[:min(len(s.runs), rowRunsMax)] {
-		row.Runs = append(row.Runs, l.describe(l.store.Job(r.id), r.kind))
+		row.Runs = append(row.Runs, l.describe(l.store.Job(r.ID)))
 	}
 	row.MoreRuns = len(s.runs) - len(row.Runs)
 
-	deciding := s.decidingRun()
-	job := l.store.Job(deciding.id)
-	described := l.describe(job, deciding.kind)
+	job := l.store.Job(s.work.Deciding().ID)
+	described := l.describe(job)
 
 	row.Run = job.ID
 	row.FunctionVersion = described.FunctionVersion
@@ -79,8 +165,14 @@ func (l *Ledger) addRuns(row *api.LedgerRow, s *slot) {
 }
 
 // describe leaves out the name of the function or automation.
-func (l *Ledger) describe(job *projection.Job, kind string) api.LedgerRun {
-	r := api.LedgerRun{ID: job.ID, Kind: kind, Status: job.Status.String(), Created: job.Created, Seq: job.Seq}
+func (l *Ledger) describe(job *projection.Job) api.LedgerRun {
+	r := api.LedgerRun{ID: job.RunID(), Status: job.Status.String(), Created: job.Created, Started: job.FirstClaimed, Seq: job.Seq}
+	if job.Live.KeepsSteps {
+		r.Continues = job.Original()
+	}
+	if job.Live.OtherUser {
+		r.OtherUser = job.Runner
+	}
 	if job.Status.Final() {
 		r.Finished = job.End().Time
 	}
@@ -92,11 +184,18 @@ func (l *Ledger) describe(job *projection.Job, kind string) api.LedgerRun {
 		r.FunctionVersion = versionOf(job)
 	}
 
-	switch kind {
-	case api.LedgerRunBackfill:
-		r.By = l.past.backfillOf(job.Fired).by
-	case api.LedgerRunRerun, api.LedgerRunManual:
+	switch {
+	case job.RetryOf != "":
+		r.Kind = api.LedgerRunRerun
 		r.By = job.Live.CreatedBy
+	case job.Backfill:
+		r.Kind = api.LedgerRunBackfill
+		r.By = l.past.backfillOf(job.Fired).by
+	case job.Trigger == "" || job.Live.Manual:
+		r.Kind = api.LedgerRunManual
+		r.By = job.Live.CreatedBy
+	default:
+		r.Kind = api.LedgerRunScheduled
 	}
 	return r
 }

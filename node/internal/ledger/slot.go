@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -18,66 +19,58 @@ type slot struct {
 	// planned is the outcome if the slot has no runs.
 	planned string
 	skip    *projection.SkippedSpan
-	runs    []run           // the oldest first
-	also    []eventlog.Time // see joinBackfills
+	runs    []work.Run      // that the ledger lists, the oldest first
+	work    work.Row        // decides the outcome
+	also    []eventlog.Time // see day
 }
 
-// run is what a slot needs of an index entry.
-type run struct {
-	id, kind  string
-	status    projection.Status
-	created   eventlog.Time
-	fired     uint64
-	hasReruns bool
-}
-
-func runOf(e *projection.Entry) run {
-	r := run{id: e.ID, kind: api.LedgerRunScheduled, status: e.Status, created: e.Created, fired: e.Fired, hasReruns: e.Repeated}
-	switch {
-	case e.RetryOf != "":
-		r.kind = api.LedgerRunRerun
-	case e.Backfill:
-		r.kind = api.LedgerRunBackfill
+func (s *slot) add(runs []work.Run) {
+	if s.runs == nil && len(runs) == 1 {
+		s.runs = runs
+		return
 	}
-	return r
-}
 
-func (s *slot) add(runs []run) {
 	s.runs = append(s.runs, runs...)
-	slices.SortStableFunc(s.runs, func(a, b run) int { return cmp.Compare(a.created, b.created) })
+	slices.SortStableFunc(s.runs, func(a, b work.Run) int { return cmp.Compare(a.Created, b.Created) })
 }
 
 func (s *slot) isUnplanned() bool { return s.phase == nil && !s.fired }
 
-// decidingRun is the first success, or else an open run, or else the last one. The slot must have a run.
-func (s *slot) decidingRun() run {
-	deciding := s.runs[len(s.runs)-1]
-	for _, r := range s.runs {
-		if r.status == projection.Completed {
-			return r
-		}
-		if !r.status.Final() {
-			deciding = r
-		}
+// settlement returns the one that decides the outcome, or nil.
+func (s *slot) settlement() *work.Settlement {
+	if s.work.Settlement == nil || s.work.Success().ID != "" || s.work.State() == work.StateOpen {
+		return nil
 	}
-	return deciding
+	return s.work.Settlement
+}
+
+// evidence is the run that decides the outcome, or "".
+func (s *slot) evidence() string {
+	if said := s.settlement(); said != nil {
+		return said.Run
+	}
+	return s.work.Deciding().ID
 }
 
 func (s *slot) outcome() string {
-	if len(s.runs) == 0 {
-		return s.planned
-	}
+	said := s.settlement()
 
-	switch r := s.decidingRun(); {
-	case !r.status.Final():
+	switch r := s.work.Deciding(); {
+	case said != nil && said.Run != "":
+		return api.LedgerAssigned
+	case said != nil:
+		return api.LedgerWaived
+	case r.ID == "":
+		return s.planned
+	case r.Status == work.Unfinished:
 		return api.LedgerOpen
-	case r.status == projection.Failed:
+	case r.Status == work.Failed:
 		return api.LedgerFailed
-	case r.status == projection.Canceled:
+	case r.Status == work.Canceled:
 		return api.LedgerCanceled
-	case r.kind == api.LedgerRunRerun:
+	case r.Rerun:
 		return api.LedgerRerun
-	case r.kind == api.LedgerRunBackfill:
+	case r.Backfill:
 		return api.LedgerBackfilled
 	}
 	return api.LedgerCompleted
@@ -111,11 +104,11 @@ func (s *slot) addTo(totals *api.LedgerTotals, now eventlog.Time) {
 
 	successes := 0
 	for _, r := range s.runs {
-		if r.status == projection.Completed {
+		if r.Status == work.Completed {
 			successes++
 		}
 	}
-	if successes > 0 {
+	if s.work.State() == work.StateDone {
 		totals.Succeeded++
 	}
 	if successes > 1 {
@@ -131,6 +124,10 @@ func counterOf(totals *api.LedgerTotals, outcome string) *int {
 		return &totals.Rerun
 	case api.LedgerBackfilled:
 		return &totals.Backfilled
+	case api.LedgerAssigned:
+		return &totals.Assigned
+	case api.LedgerWaived:
+		return &totals.Waived
 	case api.LedgerFailed:
 		return &totals.Failed
 	case api.LedgerCanceled:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/cron"
 	"github.com/belfryhq/belfry/projection"
@@ -24,7 +25,6 @@ const (
 type window struct {
 	ledger   *Ledger
 	from, to eventlog.Time
-	isDay    bool
 	byTime   map[eventlog.Time]*slot
 }
 
@@ -41,6 +41,7 @@ func (l *Ledger) slots(ctx context.Context, period api.LedgerPeriod) iter.Seq[*s
 			w.addPhases(upcoming)
 			w.addRuns()
 			w.joinBackfills()
+			w.addWork()
 			w.explain()
 
 			for _, at := range slices.Sorted(maps.Keys(w.byTime)) {
@@ -58,14 +59,13 @@ func (l *Ledger) windowAt(at eventlog.Time) *window {
 	year, month, day := at.Std().In(l.zone).Date()
 	start, _ := cron.Moment(l.zone, time.Date(year, month, day, 0, 0, 0, 0, time.UTC))
 	end, _ := cron.Moment(l.zone, time.Date(year, month, day+1, 0, 0, 0, 0, time.UTC))
-	w := &window{ledger: l, from: eventlog.TimeOf(start), to: eventlog.TimeOf(end) - 1, isDay: true, byTime: map[eventlog.Time]*slot{}}
+	w := &window{ledger: l, from: eventlog.TimeOf(start), to: eventlog.TimeOf(end) - 1, byTime: map[eventlog.Time]*slot{}}
 
 	p := l.past.phasesFrom(at)[0]
 	isDense := p.after < at && !p.timetable.Moves() && p.timetable.CountNamed(w.from, w.to) > denseTimes
 	if isDense || w.to < at { // the latter where clocks go back over midnight
 		w.from = at
 		w.to = min(at+denseWindow-1, p.until)
-		w.isDay = false
 	}
 	return w
 }
@@ -150,48 +150,64 @@ func (w *window) addRuns() {
 	}
 }
 
-// withReruns returns a run, its reruns, and theirs.
-func (l *Ledger) withReruns(first *projection.Entry) []run {
-	runs := []run{runOf(first)}
-	for n := 0; n < len(runs); n++ {
-		if !runs[n].hasReruns {
-			continue
-		}
-		for e := range l.store.Scan(projection.Range{Order: projection.RunsByStart, Scope: projection.OfRetry(runs[n].id), Ascending: true}) {
-			runs = append(runs, runOf(e))
+// withReruns lists a run, its reruns, and theirs.
+func (l *Ledger) withReruns(first *projection.Entry) []work.Run {
+	runs := []work.Run{first.WorkRun()}
+	for n := 0; first.Repeated && n < len(runs); n++ {
+		for e := range l.store.Scan(projection.Range{Order: projection.RunsByStart, Scope: projection.OfRetry(runs[n].ID), Ascending: true}) {
+			if e.RetryOf != "" { // else a backfill has continued it
+				runs = append(runs, e.WorkRun())
+			}
 		}
 	}
 	return runs
 }
 
-// joinBackfills gives a day's only slot the backfills at another time of that day. A plain backfill follows the
-// current schedule. After a daily job has moved from 9:00 to 10:00, its backfilled days would else count as missing.
+// joinBackfills gives a day's only slot the backfills at other times of that day.
 func (w *window) joinBackfills() {
-	var planned, unplanned []*slot
+	l := w.ledger
+	if len(l.past.backfills) == 0 {
+		return
+	}
+
+	for _, d := range l.daysAround(w.from, w.to) {
+		times := d.joined()
+		if len(times) < 2 {
+			continue
+		}
+
+		only := w.byTime[times[0]]
+		for _, at := range times[1:] {
+			if s := w.byTime[at]; s != nil && s.isUnplanned() {
+				delete(w.byTime, at)
+			}
+			if only == nil {
+				continue
+			}
+
+			only.also = append(only.also, at)
+			for _, e := range l.store.OccurrenceRuns(l.id, at, at) {
+				only.add(l.withReruns(e))
+			}
+		}
+	}
+}
+
+// addWork gives each slot the row of its work. A single run is its own row.
+func (w *window) addWork() {
+	l := w.ledger
 	for _, s := range w.byTime {
-		if s.isUnplanned() {
-			unplanned = append(unplanned, s)
-		} else {
-			planned = append(planned, s)
+		s.work.Runs = s.runs
+		if len(s.runs) > 1 {
+			s.work = l.Work(s.time)
 		}
 	}
-	if !w.isDay || len(planned) != 1 || len(unplanned) == 0 {
-		return
-	}
 
-	only := planned[0]
-	if only.phase == nil || only.phase.timetable.CountNamed(w.from, w.to) != 1 {
-		return
-	}
-
-	for _, s := range unplanned {
-		if w.ledger.past.backfillOf(s.runs[0].fired).timetable.CountNamed(w.from, w.to) == 1 {
-			only.add(s.runs)
-			only.also = append(only.also, s.time)
-			delete(w.byTime, s.time)
+	for at, said := range l.store.Settlements(l.id, w.from, w.to) {
+		if s := w.byTime[at]; s != nil {
+			s.work.Settlement = said
 		}
 	}
-	slices.Sort(only.also)
 }
 
 // explain finds out why the schedule has started no run for times that were due.

@@ -170,7 +170,11 @@ func (w *world) planMissing() (command.BackfillTrigger, error) {
 	c.LastBackfillRun = w.state.Trigger(triggerID).Backfill.Run
 
 	err := w.read(func(l *ledger.Ledger) (err error) {
-		c.Missing, c.OtherRuns, err = l.Missing(w.t.Context(), "2026-01-01", "")
+		missing, err := l.Missing(w.t.Context(), "2026-01-01", "")
+		if err == nil {
+			c.Missing = &missing.MissingTimes
+			c.OtherRuns = missing.Warning()
+		}
 		return err
 	})
 	return c, err

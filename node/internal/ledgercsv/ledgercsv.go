@@ -70,6 +70,9 @@ func begin(w io.Writer, first api.Ledger) (*file, error) {
 		const note = "before the retained history"
 		lines = append(lines, line{record: "unknown", what: "from", time: u.From, note: note}, line{record: "unknown", what: "to", time: u.To, note: note})
 	}
+	for _, id := range first.Namesakes {
+		lines = append(lines, line{record: "namesake", id: id, name: first.Trigger.Name, note: "a deleted schedule with a ledger of its own"})
+	}
 	return f, f.write(lines, nil)
 }
 
@@ -116,12 +119,14 @@ func seqOf(seal string) uint64 {
 func rowLines(row api.LedgerRow) []line {
 	lines := []line{{
 		record: "due", time: row.Time, what: row.Outcome, reason: row.Reason, missing: row.Missing, by: row.By,
-		id: row.Run, version: row.FunctionVersion, seq: row.Seq, note: rowNote(row),
+		id: row.Run, version: row.FunctionVersion, seq: row.Seq, note: rowNote(row), state: row.State,
 	}}
 	for _, run := range row.Runs {
 		l := runLine("run", run)
 		if run.ID == row.Run {
 			lines[0].name = l.name
+			lines[0].started = l.started
+			lines[0].finished = l.finished
 		}
 		if len(row.Runs) > 1 {
 			lines = append(lines, l)
@@ -137,6 +142,12 @@ func rowNote(row api.LedgerRow) string {
 	}
 	if row.Unplanned {
 		notes = append(notes, "due only by a backfill")
+	}
+	if row.TimeZone != "" {
+		notes = append(notes, "then in "+row.TimeZone)
+	}
+	if row.Doubt != nil {
+		notes = append(notes, "may have been done: "+strings.TrimSpace(row.Doubt.Run+" "+row.Doubt.Reason))
 	}
 	if n := completions(row); n > 1 {
 		notes = append(notes, fmt.Sprintf("completed %d times", n))
@@ -154,7 +165,7 @@ func runLine(record string, run api.LedgerRun) line {
 	target := cmp.Or(run.Function, run.Automation)
 	return line{
 		record: record, time: run.Created, what: strings.ToLower(run.Status), reason: run.Kind, by: run.By,
-		id: run.ID, name: cmp.Or(target.Name, target.ID), version: run.FunctionVersion, seq: run.Seq,
+		id: run.ID, name: cmp.Or(target.Name, target.ID), version: run.FunctionVersion, seq: run.Seq, started: run.Started, finished: run.Finished,
 	}
 }
 

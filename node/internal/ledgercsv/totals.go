@@ -28,13 +28,13 @@ func (t totals) lines() (lines []line) {
 
 	for _, outcome := range []string{
 		api.LedgerCompleted, api.LedgerRerun, api.LedgerBackfilled, api.LedgerFailed, api.LedgerCanceled,
-		api.LedgerOpen, api.LedgerSkipped, api.LedgerPaused, api.LedgerClosed, api.LedgerUnknown,
+		api.LedgerOpen, api.LedgerSkipped, api.LedgerPaused, api.LedgerClosed, api.LedgerUnknown, api.LedgerAssigned, api.LedgerWaived,
 	} {
 		add("total", outcome, t[outcome])
 	}
 
 	add("summary", "rows", t["rows"])
-	add("summary", "succeeded", t[api.LedgerCompleted]+t[api.LedgerRerun]+t[api.LedgerBackfilled])
+	add("summary", "succeeded", t[api.LedgerCompleted]+t[api.LedgerRerun]+t[api.LedgerBackfilled]+t[api.LedgerAssigned])
 	add("summary", "missing", t["missing"])
 	add("summary", "duplicated", t["duplicated"])
 	return lines

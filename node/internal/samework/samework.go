@@ -1,100 +1,134 @@
-// Package samework finds the runs that do the same work: the reruns of one run, and equal calls of those reruns.
+// Package samework completes the row of a piece of work with what only the whole records of its runs tell.
 package samework
 
 import (
 	"bytes"
 	"cmp"
-	"slices"
 
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// Runs reads whole jobs from a state or a snapshot. Each function takes the id of a run, which may be pruned.
+// Runs reads whole jobs from a state or a snapshot.
 type Runs struct {
-	Get    func(run string) *projection.Job
-	Reruns func(run string) []*projection.Job // see projection.Job.Original
-	Calls  func(run string) []*projection.Job
+	Get   func(run string) *projection.Job // nil for a pruned run
+	Calls func(run string) []*projection.Job
+	Row   func(*projection.Job) work.Row
 }
 
-// In reads a state until its next event.
+// In reads a state.
 func In(state *projection.State) Runs {
-	return Runs{Get: state.Run, Reruns: state.Reruns(), Calls: state.CalledBy}
+	return Runs{Get: state.Run, Calls: state.CalledBy, Row: state.Work}
 }
 
-// first follows the originals of a run to the first one, or to a pruned one.
-func (r Runs) first(run string) string {
-	for job := r.Get(run); job != nil && job.Original() != ""; job = r.Get(run) {
-		run = job.Original()
+// InSnapshot reads a snapshot, for one goroutine.
+func InSnapshot(v *projection.Snapshot) Runs {
+	begins := v.History().First
+	get := func(run string) *projection.Job {
+		job := v.Job(run)
+		if job == nil {
+			job = v.Job(eventlog.ItemOfRun(run))
+		}
+		if job == nil || begins.Ended(job) {
+			return nil
+		}
+		return job
 	}
-	return run
+
+	known := map[string][]*projection.Job{} // all calls of a step ask for the same lists
+	calls := func(run string) []*projection.Job {
+		if known[run] == nil {
+			for e := range v.Scan(projection.Range{Order: projection.RunsByStart, Scope: projection.OfCaller(run)}) {
+				known[run] = append(known[run], v.Job(e.ID))
+			}
+		}
+		return known[run]
+	}
+
+	return Runs{Get: get, Calls: calls, Row: func(job *projection.Job) work.Row { return v.Work(job.Entry()) }}
 }
 
 // Caller returns the run that has called a job or its original; "" if there is none. The job may be nil.
 func (r Runs) Caller(job *projection.Job) string {
-	for ; job != nil; job = r.Get(job.RetryOf) { // reruns of earlier releases have no FirstCaller
-		if caller := cmp.Or(job.Caller, job.Live.FirstCaller); caller != "" || job.RetryOf == "" {
-			return caller
+	if job != nil && job.RetryOf != "" && job.Live.FirstCaller == "" && job.Live.Work == "" { // a rerun of an earlier release
+		job = r.Get(r.Row(job).Runs[0].ID)
+	}
+	if job == nil {
+		return ""
+	}
+	return cmp.Or(job.Caller, job.Live.FirstCaller)
+}
+
+// Work returns the row of a job. For a call, it adds the equal calls of the caller's other runs, since a rerun without
+// keep_steps does not name the earlier calls.
+func (r Runs) Work(job *projection.Job) work.Row {
+	row := r.Row(job)
+	id := r.Caller(job)
+	if id == "" {
+		return row
+	}
+
+	caller := r.Get(id)
+	if caller == nil {
+		return row
+	}
+
+	for _, other := range r.Work(caller).Runs {
+		if other.ID == id {
+			continue
+		}
+
+		for _, call := range r.Calls(other.ID) {
+			if call.Target == job.Target && bytes.Equal(call.Live.Data, job.Live.Data) {
+				row = row.Merge(r.Row(call))
+			}
 		}
 	}
-	return ""
+	return row
 }
 
-// Others lists the other runs that do the work of a run. Its own reruns count with any data, the rest only with the same data.
-func (r Runs) Others(run string) []*projection.Job {
-	seen := map[string]bool{run: true}
-	others := r.withReruns(r.Reruns(run), seen)
+// ToContinue returns the last run of the work's own user that has ended with steps, calls or scheduled items; else nil.
+func (r Runs) ToContinue(row work.Row) (latest *projection.Job) {
+	for _, run := range row.Runs {
+		if run.OtherUser || run.Status == work.Unfinished || latest != nil && run.Seq < latest.Seq {
+			continue
+		}
 
-	of := r.Get(run)
-	if of == nil {
-		return others
-	}
-
-	differs := func(job *projection.Job) bool {
-		return job.Target != of.Target || !bytes.Equal(job.Live.Data, of.Live.Data)
-	}
-
-	first := r.first(run)
-	related := slices.Clone(r.Reruns(first))
-	if job := r.Get(first); job != nil {
-		related = append(related, job)
-	}
-
-	if caller := r.Caller(of); caller != "" { // a caller's rerun without keep_steps does not name the earlier calls
-		for _, other := range r.Others(caller) {
-			related = append(related, slices.DeleteFunc(slices.Clone(r.Calls(other.RunID())), differs)...)
+		if job := r.Get(run.ID); job != nil && HasProgress(job) {
+			latest = job
 		}
 	}
-	return append(others, slices.DeleteFunc(r.withReruns(related, seen), differs)...)
+	return latest
 }
 
-// withReruns lists jobs and their reruns at any depth. It skips those in seen, and adds the rest to it.
-func (r Runs) withReruns(jobs []*projection.Job, seen map[string]bool) (all []*projection.Job) {
-	for queue := slices.Clone(jobs); len(queue) > 0; queue = queue[1:] {
-		if run := queue[0].RunID(); !seen[run] {
-			seen[run] = true
-			all = append(all, queue[0])
-			queue = append(queue, r.Reruns(run)...)
-		}
+// HasProgress says that a run has finished steps, made calls or scheduled items, or has kept some.
+func HasProgress(job *projection.Job) bool {
+	return finishedSteps(job) > 0 || len(openCalls(job)) > 0 || len(job.Live.Answers) > 0 || job.Live.KeepsSteps
+}
+
+// finishedSteps counts the steps of a run, without the one in which it has failed.
+func finishedSteps(job *projection.Job) int {
+	have := job.Progress()
+	if have.LastError != nil || have.FailedCalls != nil {
+		return have.Steps - have.Choices - 1
 	}
-	return all
+	return have.Steps - have.Choices
 }
 
-// Successors lists the runs that count in place of an ended run. With one of them, a rerun would do the work twice.
-func (r Runs) Successors(of *projection.Job) []*projection.Job {
-	return slices.DeleteFunc(r.Others(of.RunID()), func(other *projection.Job) bool { return !succeeds(other, of) })
-}
-
-// succeeds is never true in both directions, so one run of the same work stays.
-func succeeds(other, of *projection.Job) bool {
-	endedLater := cmp.Or(cmp.Compare(other.Seq, of.Seq), cmp.Compare(other.ID, of.ID)) > 0
+// openCalls lists the calls of the steps that a run has not finished.
+func openCalls(job *projection.Job) (calls []eventlog.Call) {
+	have := job.Progress()
+	for _, kept := range have.KeptCalls {
+		calls = append(calls, kept.List...)
+	}
 
 	switch {
-	case !other.Status.Final():
-		return true
-	case other.Status == projection.Completed: // a user who reruns completed work wants it again
-		return endedLater || of.Status != projection.Completed && other.End().Time > of.Created
-	case other.Try && !of.Try:
-		return false
+	case have.Calls != nil:
+		unknown := &eventlog.KeptCalls{List: make([]eventlog.Call, len(have.Calls.Results))}
+		calls = append(calls, cmp.Or(have.Calls.Kept(""), unknown).List...)
+	case have.FailedCalls != nil:
+		calls = append(calls, have.FailedCalls.List...)
 	}
-	return endedLater && (other.Status == of.Status || of.Status == projection.Canceled)
+	return calls
 }

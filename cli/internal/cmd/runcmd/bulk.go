@@ -55,10 +55,11 @@ func (o *cancelManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 }
 
 type retryManyOptions struct {
-	filter    filterOptions
-	ids       []string
-	keepSteps bool
-	bulk      bulk.Options
+	filter       filterOptions
+	ids          []string
+	keepSteps    bool
+	skipDoubtful bool
+	bulk         bulk.Options
 }
 
 func retryRuns() cmdkit.Command {
@@ -72,6 +73,7 @@ belfry run retry-many --ids run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE,run_01KAQ3V9M2Z8Y4T6R
 			bind.Status(&opts.filter.request.Status, "status", "all runs with this `STATUS`: Failed, Canceled or Completed; by default, failed ones that need attention"),
 			bind.List(&opts.ids, "ids", "only the runs `ID,ID,…`"),
 			bind.Bool(&opts.keepSteps, "keep-steps", "keep the finished steps of each run, and continue where it failed"),
+			bind.Bool(&opts.skipDoubtful, "skip-doubtful", "leave out and name the runs whose work may have been done, such as after a timeout"),
 		),
 		Run: opts.run,
 	})
@@ -82,7 +84,7 @@ func (o *retryManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	in := api.RetryMany{RunList: o.filter.request, IDs: o.ids, KeepSteps: o.keepSteps}
+	in := api.RetryMany{RunList: o.filter.request, IDs: o.ids, KeepSteps: o.keepSteps, SkipDoubtful: o.skipDoubtful}
 	return o.bulk.Run(ctx, s, bulk.Change{
 		Entity: "run", Name: "retry-many", Verb: "retry", Done: "retried",
 		HasFilter: in.HasFilter(), Filters: "--function or --since", All: "failed run, give --status Failed",

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -30,7 +31,7 @@ func retryRun(argument string) cmdkit.Command {
 		Flags: append(bind.Flags{
 			bind.Parsed(&opts.data, "data", "replace all of its input with this `JSON` object; @FILE reads a file", bind.Value.Data),
 			bind.Bool(&opts.keepSteps, "keep-steps", "keep the finished steps, and continue from there with the newest code"),
-			bind.Bool(&opts.once, "once", "refuse if the run already has a rerun; without this flag, a terminal asks first"),
+			bind.Bool(&opts.once, "once", "refuse if the run already has a rerun, or its work is done; without this flag, a terminal asks first"),
 			bind.Yes(&opts.yes),
 		}, opts.wait.Flags()...),
 		Run: opts.run,
@@ -59,6 +60,10 @@ func (o *retryOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 	if err != nil {
 		return err
+	}
+
+	if rerun, err := lenient.Decode[api.Run](raw); err == nil {
+		cmdkit.NoteWarnings(s, rerun.Note)
 	}
 	return runEntity().PrintOrAwait(ctx, s, raw, o.wait)
 }

@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
@@ -36,7 +38,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 		Flags: bind.Flags{
 			bind.Time(&in.From, "from", "the first `TIME` or date, or a duration ago such as 30d"),
 			bind.Time(&in.To, "to", "the last `TIME`, or a duration ago; a date includes that whole day (default: now)"),
-			bind.Bool(&in.Missing, "missing", "only the due times that trigger ledger shows as missing: those without a successful or unfinished run"),
+			bind.Bool(&in.Missing, "missing", "only the due times that trigger ledger shows as missing; their finished steps are kept"),
 			bind.Bool(&in.IgnoreOtherRuns, "ignore-other-runs", "with --missing: start although other runs may have done the work; --dry-run names them"),
 			bind.Bool(&in.DryRun, "dry-run", "only count the due times"),
 			bind.Bool(&in.IfMissed, "if-missed", "start only if --from and --to still name the expired times, or the rest of an ended backfill"),
@@ -74,27 +76,43 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 	switch {
 	case !o.wait:
 		err := cmdkit.AskAndPrint(ctx, s, "trigger", "backfill", in, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
-		return withFlagName(err)
+		return explainRefusal(ctx, s, in, err)
 	case ranged:
 		raw, err := s.Conn.Ask(ctx, "trigger", "backfill", in)
 		if err != nil {
-			return withFlagName(err)
+			return explainRefusal(ctx, s, in, err)
 		}
 
 		started, err := lenient.Decode[api.Backfilled](raw)
 		if err != nil || started.Count == 0 { // waiting would report an earlier backfill
 			return cmdkit.PrintResponse(s, raw, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
 		}
+
+		noteBackfilled(s, started)
 	}
 	return awaitBackfill(ctx, s, in.ID)
 }
 
-// withFlagName adds the flag to a refusal that names its field in the API.
-func withFlagName(err error) error {
-	if api.Is(err, api.Conflict) && api.FieldOf(err) == "ignore_other_runs" {
-		return fmt.Errorf("%w with --ignore-other-runs", err)
+// explainRefusal lists all the work that a confirmation would cover, and names the flag for it. Other errors stay as they are.
+func explainRefusal(ctx context.Context, s *cmdkit.Session, in api.TriggerBackfill, refusal error) error {
+	if !api.Is(refusal, api.Conflict) || api.FieldOf(refusal) != "ignore_other_runs" {
+		return refusal
 	}
-	return err
+
+	in.DryRun = true
+	raw, _ := s.Conn.Ask(ctx, "trigger", "backfill", in) // the refusal names the first runs itself
+	if plan, err := lenient.Decode[api.Backfilled](raw); err == nil && plan.Doubts != nil && !s.JSON {
+		cmdkit.NoteWarnings(s, describe.Doubts(plan.Doubts))
+		s.Term.Note("if a time is done: belfry trigger settle %s --time TIME, with --run RUN or --waive REASON", render.ShellWord(s.Arg()))
+	}
+	return fmt.Errorf("%w with --ignore-other-runs", refusal)
+}
+
+func noteBackfilled(s *cmdkit.Session, b api.Backfilled) {
+	cmdkit.NoteWarnings(s, cmp.Or(describe.Doubts(b.Doubts), strings.Replace(b.Note, "with missing,", "with --missing,", 1)))
+	if b.Continued > 0 {
+		s.Term.Note("the finished steps of %s are kept", render.Count(b.Continued, "due time"))
+	}
 }
 
 func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled) error {
@@ -106,10 +124,11 @@ func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled
 	case b.Count == 0:
 		return s.Term.Print("no due times in that period\n")
 	case in.DryRun:
-		defer cmdkit.NoteWarnings(s, b.Note)
+		defer noteBackfilled(s, b)
 		return s.Term.Print("would run ", occurrences(b), "\n")
 	}
 	defer s.Term.Note("to see its progress: belfry trigger backfill %s --wait", render.ShellWord(s.Arg()))
+	defer noteBackfilled(s, b)
 	return s.Term.Print("runs ", occurrences(b), "\n")
 }
 
@@ -161,7 +180,7 @@ func backfillCounts(b *api.Backfill) string {
 		counts += fmt.Sprintf(", %d canceled", b.Canceled)
 	}
 	if b.Skipped > 0 {
-		counts += fmt.Sprintf(", %d no longer missing", b.Skipped)
+		counts += fmt.Sprintf(", %d left out for another run or a settlement", b.Skipped)
 	}
 	return counts
 }

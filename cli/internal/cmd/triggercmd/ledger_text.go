@@ -57,6 +57,9 @@ func (l *ledgerText) heading() string {
 	if u := l.first.Unknown; u != nil {
 		text += fmt.Sprintf("unknown from %s to %s: that is before the retained history\n", l.local(u.From), l.local(u.To))
 	}
+	for _, id := range l.first.Namesakes {
+		text += fmt.Sprintf("a deleted schedule had the same name: belfry trigger ledger %s --from %v --to %v\n", id, l.first.From, l.first.To)
+	}
 	return text + "\n"
 }
 
@@ -75,8 +78,18 @@ func (l *ledgerText) note(r api.LedgerRow) string {
 		notes = append(notes, "due only by a backfill")
 	}
 
+	if r.TimeZone != "" {
+		notes = append(notes, "then in "+r.TimeZone)
+	}
+	if r.Doubt != nil {
+		notes = append(notes, "may have been done: "+strings.TrimSpace(r.Doubt.Run+" "+r.Doubt.Reason))
+	}
+
 	var runs []string
 	for _, run := range r.Runs {
+		if run.ID == r.Run && run.Started != 0 {
+			notes = append(notes, "ran "+l.ran(run))
+		}
 		runs = append(runs, strings.ToLower(run.Status))
 	}
 	if len(runs) > 1 {
@@ -87,6 +100,19 @@ func (l *ledgerText) note(r api.LedgerRow) string {
 		notes = append(notes, r.Note)
 	}
 	return strings.Join(notes, "; ")
+}
+
+// ran says when a run began and ended.
+func (l *ledgerText) ran(r api.LedgerRun) string {
+	switch {
+	case r.Started == 0:
+		return ""
+	case r.Finished == 0:
+		return "since " + l.local(r.Started)
+	}
+
+	day := r.Started.Std().In(l.zone).Format(time.DateOnly)
+	return l.local(r.Started) + " to " + strings.TrimPrefix(l.local(r.Finished), day+" ")
 }
 
 // end returns the totals, the runs by hand, the changes and the seal.
@@ -107,6 +133,7 @@ func (l *ledgerText) end() (text string) {
 			{Head: "RUN", Cell: func(r api.LedgerRun) string { return r.ID }},
 			{Head: "VERSION", Cell: func(r api.LedgerRun) string { return unlessZero(uint64(r.FunctionVersion)) }},
 			{Head: "SEQ", Cell: func(r api.LedgerRun) string { return unlessZero(r.Seq) }},
+			{Head: "RAN", Cell: l.ran},
 		}, l.manual, true)
 	}
 	if len(l.changes) > 0 {
@@ -130,7 +157,7 @@ func (l *ledgerText) totals(t api.LedgerTotals) string {
 	}{
 		{api.LedgerCompleted, t.Completed}, {api.LedgerRerun, t.Rerun}, {api.LedgerBackfilled, t.Backfilled}, {api.LedgerFailed, t.Failed},
 		{api.LedgerCanceled, t.Canceled}, {api.LedgerOpen, t.Open}, {api.LedgerSkipped, t.Skipped}, {api.LedgerPaused, t.Paused},
-		{api.LedgerClosed, t.Closed}, {api.LedgerUnknown, t.Unknown},
+		{api.LedgerClosed, t.Closed}, {api.LedgerUnknown, t.Unknown}, {api.LedgerAssigned, t.Assigned}, {api.LedgerWaived, t.Waived},
 	} {
 		if total.count > 0 {
 			parts = append(parts, fmt.Sprint(total.count, " ", total.outcome))

@@ -23,7 +23,7 @@ func Command() cmdkit.Command {
 	g := cmdkit.Group("trigger", n.Kind.About,
 		createTrigger(n), n.Get(), n.List(listFilter()), n.Count(listFilter()), n.Update(), n.Delete(),
 		pauseTrigger(n), resumeTrigger(n), backfillTrigger(n), runTrigger(n),
-		previewTrigger(n.Example("preview")), ledgerOfTrigger(),
+		previewTrigger(n.Example("preview")), ledgerOfTrigger(), settleTrigger(),
 	)
 	g.Aliases = []string{"schedule"}
 	return g

@@ -1,0 +1,152 @@
+package samework
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// doubtsNamed is how many doubts a sentence names. It counts the rest.
+const doubtsNamed = 5
+
+// Doubts lists the runs whose effects a further run of some work may repeat. kept is the run whose steps it keeps, or nil.
+func (r Runs) Doubts(row work.Row, kept *projection.Job) (doubts []api.Doubt) {
+	for _, run := range row.Runs {
+		job := r.Get(run.ID)
+		if job == nil || run.Status == work.Unfinished {
+			continue
+		}
+
+		if reason := r.doubtOf(job, row, kept); reason != "" {
+			doubts = append(doubts, api.Doubt{Run: run.ID, Reason: reason})
+		}
+	}
+
+	if kept != nil {
+		doubts = append(doubts, r.doubtsOfCalls(kept)...)
+	}
+	return doubts
+}
+
+func (r Runs) doubtOf(job *projection.Job, row work.Row, kept *projection.Job) string {
+	switch {
+	case job.Status == projection.Completed && job.Live.OtherUser:
+		return "completed as " + job.Runner + ", who is not the schedule's user"
+	case job.Status == projection.Completed:
+		return "completed"
+	case HasProgress(job) && !r.keepsStepsOf(job, row, kept):
+		return "has finished steps, which would run again"
+	case kept != nil && finishedSteps(kept) > finishedSteps(job): // a later run has finished the step in doubt
+		return ""
+	}
+	return interruption(job)
+}
+
+// keepsStepsOf is false if a run has begun again after the job, unless kept has come at least as far.
+func (r Runs) keepsStepsOf(job *projection.Job, row work.Row, kept *projection.Job) bool {
+	if kept == nil || job.Seq > kept.Seq {
+		return false
+	}
+
+	ahead := finishedSteps(kept) - finishedSteps(job)
+	if job.ID == kept.ID || ahead > 0 || ahead == 0 && len(openCalls(job)) == 0 {
+		return true
+	}
+
+	for range row.Runs {
+		if kept == nil || !kept.Live.KeepsSteps {
+			return false
+		}
+
+		kept = r.Get(kept.Original())
+		if kept != nil && kept.Seq <= job.Seq { // an earlier run continues only if the later ones have finished nothing
+			return !job.Live.OtherUser || kept.ID == job.ID
+		}
+	}
+	return false
+}
+
+// doubtsOfCalls is Doubts for the calls that a continued run makes again.
+func (r Runs) doubtsOfCalls(caller *projection.Job) (doubts []api.Doubt) {
+	for _, call := range openCalls(caller) {
+		if call.Run == "" {
+			continue
+		}
+
+		job := r.Get(call.Run)
+		if job == nil {
+			continue
+		}
+
+		if row := r.Row(job); row.NeedsRun() {
+			doubts = append(doubts, r.Doubts(row, r.ToContinue(row))...)
+		}
+	}
+	return doubts
+}
+
+// interruption says how a run has ended if its code had no say in that; else "". An exception of the code means "not done".
+func interruption(job *projection.Job) string {
+	attempt := job.Live.Run
+	if job.FirstClaimed == 0 || attempt == nil {
+		return ""
+	}
+
+	for _, failure := range []*eventlog.Error{attempt.Error, job.Progress().LastError} {
+		if failure == nil {
+			continue
+		}
+
+		switch failure.Type {
+		case "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData":
+			return "its code had returned when it failed with " + failure.Type
+		case "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded":
+			return "its code was cut off by " + failure.Type
+		}
+	}
+
+	isBetweenAttempts := attempt.Error != nil || attempt.Snoozes > 0 || job.Progress().Wait != nil
+	if job.Status == projection.Canceled && (attempt.Ended.Stopped != "" || !isBetweenAttempts) {
+		return "canceled after its code had begun"
+	}
+	return ""
+}
+
+// Restored returns the doubt about work that was already due at a restore. It may have been done after the backup.
+func Restored(restored eventlog.Time) api.Doubt {
+	return api.Doubt{Reason: "may have run between the backup and the restore of " + restored.Std().UTC().Format(time.DateTime+" MST")}
+}
+
+// Describe names the first doubts, with their times in a zone.
+func Describe(doubts []api.Doubt, zone *time.Location) string {
+	var named []string
+	for _, d := range doubts[:min(len(doubts), doubtsNamed)] {
+		subject := []string{d.Run}
+		if d.Time != 0 {
+			subject = append(subject, d.Time.Std().In(zone).Format(time.DateTime+" MST"))
+		}
+
+		subject = slices.DeleteFunc(subject, func(part string) bool { return part == "" })
+		named = append(named, fmt.Sprintf("%s (%s)", strings.Join(subject, " for "), d.Reason))
+	}
+
+	text := strings.Join(named, ", ")
+	if len(doubts) > len(named) {
+		text += fmt.Sprintf(" and %d more", len(doubts)-len(named))
+	}
+	return text
+}
+
+// Listed returns the doubts for a response.
+func Listed(doubts []api.Doubt) *[]api.Doubt {
+	if len(doubts) == 0 {
+		return nil
+	}
+	return new(doubts[:min(len(doubts), api.DoubtsMax)])
+}
