@@ -5,6 +5,7 @@ export const reads: ReadonlySet<string> = new Set([
   "function.get",
   "function.list",
   "function.count",
+  "function.callers",
   "function.versions",
   "function.parameters",
   "function.templates",

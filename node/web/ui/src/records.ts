@@ -80,6 +80,8 @@ export interface Backfill {
   first?: string
   last?: string
   note?: string
+  doubts?: Doubt[]
+  continued?: number
   started: number
   ended: number
   failed: number
@@ -165,6 +167,12 @@ export interface ColdStart {
   reason: string
   load_ms: number
   words: string
+}
+
+export interface Doubt {
+  time?: string
+  run?: string
+  reason: string
 }
 
 export interface Effect {
@@ -297,6 +305,19 @@ export interface Function extends Meta {
   hidden?: string[]
 }
 
+export interface FunctionCaller {
+  function: Ref
+  target: string
+  in_code: boolean
+  in_unfinished_runs: boolean
+  last_call?: string
+}
+
+export interface FunctionCallers {
+  callers: FunctionCaller[]
+  more?: number
+}
+
 export interface FunctionTemplate {
   name: string
   description: string
@@ -354,6 +375,7 @@ export interface Hold {
   reason: string
   runs: number
   triggers: number
+  waiting?: OverdueWaits
 }
 
 export interface Hook extends Meta {
@@ -490,6 +512,7 @@ export interface Ledger {
   rows: LedgerRow[]
   manual: LedgerRun[]
   changes: LedgerChange[]
+  namesakes?: string[]
   names: Record<string, string>
   seal: string
   next: string
@@ -522,6 +545,10 @@ export interface LedgerPeriod {
 export interface LedgerRow {
   time: string
   outcome: string
+  state?: string
+  doubt?: Doubt
+  settlement?: Settlement
+  time_zone?: string
   reason?: string
   by?: string
   note?: string
@@ -546,6 +573,9 @@ export interface LedgerRun {
   created_date: string
   finished_date?: string
   seq: number
+  started_date?: string
+  continues?: string
+  other_user?: string
 }
 
 export interface LedgerTotals {
@@ -560,6 +590,8 @@ export interface LedgerTotals {
   paused: number
   closed: number
   unknown: number
+  assigned?: number
+  waived?: number
   succeeded: number
   missing: number
   duplicated: number
@@ -689,6 +721,11 @@ export interface NodeStatus {
   clock_offset_ms?: number
 }
 
+export interface OverdueWaits {
+  count: number
+  runs: string[]
+}
+
 export interface Parameter {
   name: string
   required: boolean
@@ -746,6 +783,9 @@ export interface RetriedMany {
   repeated_batch?: string
   batch?: string
   seq?: number
+  doubtful?: number
+  doubts?: Doubt[]
+  note?: string
 }
 
 export interface Retry {
@@ -803,7 +843,7 @@ export interface Rule extends Meta {
   pause_reason?: string
   /** `true` during a pause that keeps messages as queued items; set by `rule.pause` */
   keep_messages?: boolean
-  /** warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing */
+  /** warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds */
   note?: string
   /** how many messages asked for an item */
   matched: number
@@ -930,6 +970,8 @@ export interface Run extends Meta {
   sandbox?: string
   /** how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed` */
   stopped?: string
+  /** what a rerun does again, one sentence to a line; only in the response to `run.retry` */
+  note?: string
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
   /** when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs` */
@@ -975,6 +1017,12 @@ export interface RunStep {
   masks?: Mask[]
 }
 
+export interface Seam {
+  last?: string
+  next?: string
+  warning?: string
+}
+
 export interface Secret {
   name: string
   created_date: string
@@ -997,6 +1045,8 @@ export interface Sent {
   created: Effect[]
   canceled: Effect[]
   other?: Effect[]
+  dropped?: string[]
+  original?: string
   error?: Error
   names?: Record<string, string>
   hidden?: string[]
@@ -1012,6 +1062,13 @@ export interface Session {
   role?: string
   may?: string[]
   ask?: string[]
+}
+
+export interface Settlement {
+  run?: string
+  reason?: string
+  by: string
+  date: string
 }
 
 export interface Source {
@@ -1237,6 +1294,8 @@ export interface Trigger extends Meta {
   backfill?: Backfill
   /** all due times up to this time have run or were skipped */
   decided_up_to?: string
+  /** the last due time before a change of its times, and the first one after it; only in the response to that update */
+  seam?: Seam
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }

@@ -187,6 +187,18 @@ class FunctionOperations:
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
         """
+    def callers(
+        self, *,
+        function: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> FunctionCallers:
+        """Returns the functions whose code may call or schedule a function or an automation.
+
+        Args:
+            function: the id or the name of a function or an automation; absent for all
+            strong: makes the read linearizable, even during a network partition
+        """
     def versions(
         self, id: _String = ..., *,
         name: _String = ...,
@@ -227,6 +239,7 @@ class FunctionOperations:
         files: _Object | None = ...,
         lock: _String | None = ...,
         data: _Object | None = ...,
+        settings: _Object | None = ...,
         with_retries: bool | None = ...,
         wait: _String | None = ...,
         request_id: str | None = ...,
@@ -239,6 +252,7 @@ class FunctionOperations:
             files: replaces the function's files for this run. Defaults to the saved ones
             lock: names the packages for this run. Defaults to the lock that saving the code would give
             data: the arguments
+            settings: changes fields such as env and timeout for this run, as function.update would. Defaults to the saved ones
             with_retries: applies the function's retry. By default, the first failure ends the run
             wait: how long the response may wait for the end of the run, such as 30s
         """
@@ -589,9 +603,26 @@ class TriggerOperations:
             to: the last time or day, inclusive; default: now
             dry_run: counts the due times, and starts nothing
             cancel: ends the backfill that is in progress, in place of `from` and `to`
-            if_missed: refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice
-            missing: runs only the rows of trigger.ledger that have neither a success nor an unfinished run. If there is none, the count is 0
-            ignore_other_runs: lets `missing` start although other runs, such as manual ones, may have done the work. A dry run names them
+            if_missed: refuses the request unless `from` and `to` name exactly the latest expired times, or the rest of a backfill that a change has ended. So a duplicate runs nothing twice
+            missing: runs only the rows of trigger.ledger that are neither done, open nor waived, and keeps their finished steps. If there is none, the count is 0
+            ignore_other_runs: lets `missing` start although runs, such as manual or timed-out ones, may have done the work. A dry run names them
+        """
+    def settle(
+        self, id: _String, *,
+        time: _String,
+        run: _String | None = ...,
+        reason: _String | None = ...,
+        undo: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> LedgerRow:
+        """Assigns a completed run to a due time of a schedule, or waives that time with a reason.
+
+        Args:
+            id: the id or the name of the schedule
+            time: the time of a row of trigger.ledger, or a day with one row; local to the schedule without an offset
+            run: the id of a completed run that has done the work, such as a manual one
+            reason: why the due time needs no run; optional beside `run`
+            undo: takes the settlement back, in place of `run` and `reason`
         """
 
 class ItemOperations:
@@ -2041,8 +2072,8 @@ class RunOperations:
             due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
-            expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
@@ -2109,8 +2140,8 @@ class RunOperations:
             due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
-            expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
@@ -2297,8 +2328,8 @@ class RunOperations:
             due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
-            expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
@@ -2362,7 +2393,7 @@ class RunOperations:
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
-            once: makes run.retry refuse a run that already has a rerun. The error names that rerun
+            once: makes run.retry refuse a run that already has a rerun, or whose work another run or a user has taken care of
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
             keep_steps: lets a rerun keep the steps that the old run has finished
         """
@@ -2398,6 +2429,7 @@ class RunOperations:
         dry_run: bool | None = ...,
         keep_steps: bool | None = ...,
         seq: int | None = ...,
+        skip_doubtful: bool | None = ...,
         request_id: str | None = ...,
     ) -> RetriedMany:
         """Reruns the matching runs: unresolved failures, or all with a given status.
@@ -2418,8 +2450,8 @@ class RunOperations:
             due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
-            expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
@@ -2433,6 +2465,7 @@ class RunOperations:
             dry_run: stores nothing, and shows what the request would do
             keep_steps: each new run keeps the steps that the old one has finished
             seq: comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out those that another request has rerun meanwhile
+            skip_doubtful: leaves out the runs whose work may have been done, such as after a timeout. The response names them
         """
 
 class MessageOperations:
@@ -2448,7 +2481,7 @@ class MessageOperations:
         Args:
             subject: words with dots between them, such as crm.lead.created
             data: an object, which rules read as event
-            id: the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any age: it gets the first response again, and does nothing. In JSON it may be a number
+            id: the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any age: it gets the first response again, and does nothing, unless a rule that missed the first one acts now. In JSON it may be a number
             rule: the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused
         """
     def send_many(
@@ -3098,6 +3131,18 @@ class AsyncFunctionOperations:
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
         """
+    async def callers(
+        self, *,
+        function: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> FunctionCallers:
+        """Returns the functions whose code may call or schedule a function or an automation.
+
+        Args:
+            function: the id or the name of a function or an automation; absent for all
+            strong: makes the read linearizable, even during a network partition
+        """
     async def versions(
         self, id: _String = ..., *,
         name: _String = ...,
@@ -3138,6 +3183,7 @@ class AsyncFunctionOperations:
         files: _Object | None = ...,
         lock: _String | None = ...,
         data: _Object | None = ...,
+        settings: _Object | None = ...,
         with_retries: bool | None = ...,
         wait: _String | None = ...,
         request_id: str | None = ...,
@@ -3150,6 +3196,7 @@ class AsyncFunctionOperations:
             files: replaces the function's files for this run. Defaults to the saved ones
             lock: names the packages for this run. Defaults to the lock that saving the code would give
             data: the arguments
+            settings: changes fields such as env and timeout for this run, as function.update would. Defaults to the saved ones
             with_retries: applies the function's retry. By default, the first failure ends the run
             wait: how long the response may wait for the end of the run, such as 30s
         """
@@ -3500,9 +3547,26 @@ class AsyncTriggerOperations:
             to: the last time or day, inclusive; default: now
             dry_run: counts the due times, and starts nothing
             cancel: ends the backfill that is in progress, in place of `from` and `to`
-            if_missed: refuses the request unless `from` and `to` are those of a current remedy in run.failures. So a duplicate runs nothing twice
-            missing: runs only the rows of trigger.ledger that have neither a success nor an unfinished run. If there is none, the count is 0
-            ignore_other_runs: lets `missing` start although other runs, such as manual ones, may have done the work. A dry run names them
+            if_missed: refuses the request unless `from` and `to` name exactly the latest expired times, or the rest of a backfill that a change has ended. So a duplicate runs nothing twice
+            missing: runs only the rows of trigger.ledger that are neither done, open nor waived, and keeps their finished steps. If there is none, the count is 0
+            ignore_other_runs: lets `missing` start although runs, such as manual or timed-out ones, may have done the work. A dry run names them
+        """
+    async def settle(
+        self, id: _String, *,
+        time: _String,
+        run: _String | None = ...,
+        reason: _String | None = ...,
+        undo: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> LedgerRow:
+        """Assigns a completed run to a due time of a schedule, or waives that time with a reason.
+
+        Args:
+            id: the id or the name of the schedule
+            time: the time of a row of trigger.ledger, or a day with one row; local to the schedule without an offset
+            run: the id of a completed run that has done the work, such as a manual one
+            reason: why the due time needs no run; optional beside `run`
+            undo: takes the settlement back, in place of `run` and `reason`
         """
 
 class AsyncItemOperations:
@@ -4952,8 +5016,8 @@ class AsyncRunOperations:
             due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
-            expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
@@ -5020,8 +5084,8 @@ class AsyncRunOperations:
             due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
-            expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
@@ -5208,8 +5272,8 @@ class AsyncRunOperations:
             due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
-            expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
@@ -5273,7 +5337,7 @@ class AsyncRunOperations:
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
-            once: makes run.retry refuse a run that already has a rerun. The error names that rerun
+            once: makes run.retry refuse a run that already has a rerun, or whose work another run or a user has taken care of
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
             keep_steps: lets a rerun keep the steps that the old run has finished
         """
@@ -5309,6 +5373,7 @@ class AsyncRunOperations:
         dry_run: bool | None = ...,
         keep_steps: bool | None = ...,
         seq: int | None = ...,
+        skip_doubtful: bool | None = ...,
         request_id: str | None = ...,
     ) -> RetriedMany:
         """Reruns the matching runs: unresolved failures, or all with a given status.
@@ -5329,8 +5394,8 @@ class AsyncRunOperations:
             due_before: selects the runs whose scheduled_for is before this time
             ended_since: selects the runs that ended at or after this time
             ended_until: selects the runs that ended before this time
-            expired_since: selects the runs that missed their start_within since this time, and have no rerun
-            unresolved: selects failed runs that still need attention: no rerun has completed, and no run of the same schedule that began after the failure
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
             failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
             called_by: selects the runs that steps of the run with this id have started
             waiting: selects the runs that wait in a step
@@ -5344,6 +5409,7 @@ class AsyncRunOperations:
             dry_run: stores nothing, and shows what the request would do
             keep_steps: each new run keeps the steps that the old one has finished
             seq: comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out those that another request has rerun meanwhile
+            skip_doubtful: leaves out the runs whose work may have been done, such as after a timeout. The response names them
         """
 
 class AsyncMessageOperations:
@@ -5359,7 +5425,7 @@ class AsyncMessageOperations:
         Args:
             subject: words with dots between them, such as crm.lead.created
             data: an object, which rules read as event
-            id: the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any age: it gets the first response again, and does nothing. In JSON it may be a number
+            id: the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any age: it gets the first response again, and does nothing, unless a rule that missed the first one acts now. In JSON it may be a number
             rule: the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused
         """
     async def send_many(

@@ -240,7 +240,11 @@ class Backfill(TypedDict):
     last: NotRequired[str]
     """the last due time"""
     note: NotRequired[str]
-    """names other runs that may have done the work of missing times. Only the response to a dry run has it"""
+    """warns of times that are done already, or that other runs may have done"""
+    doubts: NotRequired[list[Doubt]]
+    """say why missing times may have been done. It lists at most `1000`"""
+    continued: NotRequired[int]
+    """counts the missing times that continue after the finished steps of an earlier run"""
     started: int
     """how many runs it has started"""
     ended: int
@@ -258,7 +262,7 @@ class Backfill(TypedDict):
     reason: NotRequired[str]
     """`finished_date` is when it has ended. `reason` is set if that was before the last due time"""
     skipped: NotRequired[int]
-    """counts the times of a backfill with missing that got another run before their turn"""
+    """counts the times of a backfill with missing that got another run or were settled before their turn"""
 
 class Backfilled(TypedDict):
     """Backfilled describes the due times of a backfill."""
@@ -269,7 +273,11 @@ class Backfilled(TypedDict):
     last: NotRequired[str]
     """the last due time"""
     note: NotRequired[str]
-    """names other runs that may have done the work of missing times. Only the response to a dry run has it"""
+    """warns of times that are done already, or that other runs may have done"""
+    doubts: NotRequired[list[Doubt]]
+    """say why missing times may have been done. It lists at most `1000`"""
+    continued: NotRequired[int]
+    """counts the missing times that continue after the finished steps of an earlier run"""
 
 class Backup(TypedDict):
     """Backup is the request of cluster.backup, and its response. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is JSON with id, settings, closed and error. A node on an external NATS also accepts an empty `to`, since only responses pass between accounts. `to` of the response is then the subject at which the caller requests each chunk. Each request is a random key of 32 bytes. Its response is a nonce of 12 bytes, and the chunk encrypted with AES-GCM. The last response has the header Belfry-Backup-End, and that JSON in plain."""
@@ -509,6 +517,8 @@ class Deleted(TypedDict):
     """the id of the record"""
     deleted: bool
     """true if it was deleted"""
+    note: NotRequired[str]
+    """warnings, one in each line, such as of code that calls a deleted function"""
 
 class DeployChangeInput(TypedDict):
     """DeployChangeInput changes one record. It has one of `create`, `update` and `prune`, which all need an id."""
@@ -538,6 +548,15 @@ class Deployed(TypedDict):
     """one for each change"""
     impacts: NotRequired[list[Impact]]
     """what the deploy does to live work"""
+
+class Doubt(TypedDict):
+    """Doubt says why work may have been done, wholly or in part, although it has no success."""
+    time: NotRequired[str]
+    """the due time; absent for other work, and if `run` may stand for any time"""
+    run: NotRequired[str]
+    """the run to check; absent if Belfry has no record of one"""
+    reason: str
+    """a few words for people"""
 
 class Drain(TypedDict):
     """Drain keeps new runs from a node, an executor or the whole cluster."""
@@ -806,6 +825,26 @@ class Function(TypedDict):
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
+class FunctionCaller(TypedDict):
+    """FunctionCaller is a function whose code may call or schedule another function, or an automation."""
+    function: Ref
+    """the caller"""
+    target: str
+    """the id of the function or the automation that it uses"""
+    in_code: bool
+    """true if its newest code has the target's name or id as a string"""
+    in_unfinished_runs: bool
+    """true if the code of its unfinished runs has that string"""
+    last_call: NotRequired[str]
+    """when it last called or scheduled one of the target's recent runs"""
+
+class FunctionCallers(TypedDict):
+    """FunctionCallers is the response of function.callers."""
+    callers: list[FunctionCaller]
+    """at most 1,000"""
+    more: NotRequired[int]
+    """how many further callers are left out"""
+
 class FunctionPage(TypedDict):
     """FunctionPage is one page of a list. `next` is "" on the last page."""
     records: list[Function]
@@ -947,6 +986,8 @@ class Hold(TypedDict):
     """how many items and runs are overdue"""
     triggers: int
     """how many schedules have overdue due times"""
+    waiting: NotRequired[OverdueWaits]
+    """describes those of `runs` whose wait is over. It is absent if there are none"""
 
 class Hook(TypedDict):
     """Hook is a `url` at which a vendor's requests become messages."""
@@ -1065,6 +1106,8 @@ class Impact(TypedDict):
     """the effect, for people"""
     hazard: NotRequired[Literal["release_paused", "break_waiting"]]
     """set if the deploy needs this value in its field allow"""
+    caller: NotRequired[str]
+    """the id of the function whose stored code names the pruned record"""
 
 class Item(TypedDict):
     """Item is a scheduled item: it asks for one run at one time."""
@@ -1308,6 +1351,8 @@ class Ledger(_LedgerKeywords):
     """the runs that users started outside the schedule, each followed by its reruns. They belong to no row"""
     changes: list[LedgerChange]
     """the changes of the schedule in the period, and of its function, automation and calendar while it used them"""
+    namesakes: NotRequired[list[str]]
+    """the ids of the schedules with the same name that were deleted since `from`. Each has a ledger of its own"""
     names: dict[str, str]
     """the names of the users on this page, by id. Deleted users have their last name"""
     seal: str
@@ -1332,7 +1377,7 @@ class LedgerChange(TypedDict):
     name: str
     """the record's name at that time"""
     verb: str
-    """created, updated, deleted, paused, resumed, backfill_started or backfill_ended"""
+    """created, updated, deleted, paused, resumed, settled, backfill_started or backfill_ended"""
     fields: NotRequired[list[LedgerField]]
     """the fields that changed"""
 
@@ -1359,13 +1404,21 @@ class LedgerRow(TypedDict):
     time: str
     """the due time"""
     outcome: str
-    """completed, rerun, backfilled, failed, canceled, open, skipped, paused, closed or unknown"""
+    """completed, rerun, backfilled, assigned, waived, failed, canceled, open, skipped, paused, closed or unknown"""
+    state: NotRequired[str]
+    """that of its work: open, done, failed, never_begun, possibly_begun or waived. It is absent on a closed day"""
+    doubt: NotRequired[Doubt]
+    """says why the state is possibly_begun"""
+    settlement: NotRequired[Settlement]
+    """set if a user has assigned a run to this time, or waived it"""
+    time_zone: NotRequired[str]
+    """the zone that this time had then. It is absent if that is the schedule's current zone"""
     reason: NotRequired[str]
     """why the schedule started no run: paused, closed, or the reason of a skip, such as overlap. It stays after a backfill"""
     by: NotRequired[str]
-    """the user who paused the schedule, canceled the run, or asked for the rerun or the backfill"""
+    """the user who paused the schedule, canceled the run, settled the time, or asked for the rerun or the backfill"""
     note: NotRequired[str]
-    """the reason given for the pause or the cancellation, or the run's error"""
+    """the reason given for the pause, the cancellation or the settlement, or the run's error"""
     moved_to: NotRequired[str]
     """the time to which the calendar has moved it. A closed row with `moved_to` shares the run of another row"""
     unplanned: NotRequired[bool]
@@ -1405,9 +1458,15 @@ class LedgerRun(TypedDict):
     """when it ended"""
     seq: int
     """the commit with its last event"""
+    started_date: NotRequired[str]
+    """when its first attempt began"""
+    continues: NotRequired[str]
+    """the run whose finished steps it has kept"""
+    other_user: NotRequired[str]
+    """set for a rerun that did not run as the schedule's user: the id of its user. It does not settle the time"""
 
 class LedgerTotals(TypedDict):
-    """LedgerTotals count rows by their outcome. The ten outcomes add up to `rows`."""
+    """LedgerTotals count rows by their outcome. The outcomes add up to `rows`."""
     rows: int
     """how many rows the period has"""
     completed: int
@@ -1430,8 +1489,12 @@ class LedgerTotals(TypedDict):
     """the rows on a closed day"""
     unknown: int
     """the rows for which no event accounts"""
+    assigned: NotRequired[int]
+    """the rows to which a user has assigned a run"""
+    waived: NotRequired[int]
+    """the rows that a user has waived"""
     succeeded: int
-    """`completed`, `rerun` and `backfilled` together"""
+    """`completed`, `rerun`, `backfilled` and `assigned` together"""
     missing: int
     """the rows with `missing`"""
     duplicated: int
@@ -1668,7 +1731,7 @@ class MessageSendRequest(TypedDict):
     data: NotRequired[_Object | None]
     """an object, which rules read as event"""
     id: NotRequired[_String | float | None]
-    """the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any age: it gets the first response again, and does nothing. In JSON it may be a number"""
+    """the sender's own id of the message. A message with the subject and the id of a stored one is a duplicate, at any age: it gets the first response again, and does nothing, unless a rule that missed the first one acts now. In JSON it may be a number"""
     rule: NotRequired[_String | None]
     """the id or the name of the only rule that sees the message. It needs the role editor. If that rule fails on the message or would drop it, the message is refused"""
 
@@ -1739,6 +1802,13 @@ class NodeStatus(TypedDict):
     """the release of its database of time zones, such as 2025b, "built-in" or "unknown". It is absent if the node has not reported it"""
     clock_offset_ms: NotRequired[float]
     """by how many milliseconds its clock is ahead of the other nodes', if it is wrong. It is negative if the clock is behind"""
+
+class OverdueWaits(TypedDict):
+    """OverdueWaits are the runs that would continue with their next step when recovery mode ends."""
+    count: int
+    """how many there are"""
+    runs: list[str]
+    """the ids of at most 100 of them"""
 
 class Parameter(TypedDict):
     """Parameter is a field of the data that a function takes. A required one has no default."""
@@ -1853,6 +1923,8 @@ class Resumed(TypedDict):
     """how many items and runs were overdue"""
     triggers: int
     """how many schedules had overdue due times"""
+    waiting: NotRequired[int]
+    """counts those of `runs` whose wait was over"""
 
 class RetriedMany(TypedDict):
     """RetriedMany counts the runs that were selected, rerun and left out. If some are left, send the request again with the same request id."""
@@ -1880,6 +1952,12 @@ class RetriedMany(TypedDict):
     """selects the new runs in run.list. It is absent in a dry run"""
     seq: NotRequired[int]
     """set in a dry run: the last commit that it looked at. Pass it to the real request"""
+    doubtful: NotRequired[int]
+    """counts the runs that `skip_doubtful` leaves out"""
+    doubts: NotRequired[list[Doubt]]
+    """say why work may have been done. Without `skip_doubtful`, only a dry run has them, for its first `1000` runs"""
+    note: NotRequired[str]
+    """has warnings, one to a line"""
 
 class Retry(TypedDict):
     """Retry says how often, and after which delays, a failed attempt is retried. In a request, each field is optional."""
@@ -1966,7 +2044,7 @@ class Rule(TypedDict):
     keep_messages: NotRequired[bool]
     """`true` during a pause that keeps messages as queued items; set by `rule.pause`"""
     note: NotRequired[str]
-    """warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing"""
+    """warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds"""
     matched: int
     """how many messages asked for an item"""
     created: int
@@ -2224,6 +2302,8 @@ class Run(_RunKeywords):
     """the sandbox level in which the last attempt ran"""
     stopped: NotRequired[Literal["asked", "killed"]]
     """how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`"""
+    note: NotRequired[str]
+    """what a rerun does again, one sentence to a line; only in the response to `run.retry`"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
     history_since: NotRequired[str]
@@ -2329,6 +2409,15 @@ class Seal(TypedDict):
     seal: str
     """the log checksum, as SEQ:HASH"""
 
+class Seam(TypedDict):
+    """Seam shows where the old due times of a changed schedule end, and where the new ones begin."""
+    last: NotRequired[str]
+    """the last due time that got a run before the change"""
+    next: NotRequired[str]
+    """the first due time after the change; during a pause without an end, as if it ended now"""
+    warning: NotRequired[str]
+    """set if a schedule that is due at most daily now runs twice on a day, or not at all"""
+
 class Secret(TypedDict):
     """Secret describes a stored secret. It never has the value."""
     name: str
@@ -2367,6 +2456,10 @@ class Sent(TypedDict):
     """the items that rules have canceled, through cancel_on or for a new item"""
     other: NotRequired[list[Effect]]
     """has the effects that neither created nor canceled an item"""
+    dropped: NotRequired[list[str]]
+    """has the ids of the paused rules that have dropped a stored message"""
+    original: NotRequired[str]
+    """the id of the first message, if this one has reached only rules that had missed it"""
     error: NotRequired[Error]
     """set in the results of send_many, for a message that was refused"""
     names: NotRequired[dict[str, str]]
@@ -2391,6 +2484,17 @@ class SetRole(TypedDict):
     """the new role"""
     note: NotRequired[str]
     """a warning in the response"""
+
+class Settlement(TypedDict):
+    """Settlement is a person's statement that a due time needs no further run."""
+    run: NotRequired[str]
+    """the run that has done the work; absent if the due time is waived"""
+    reason: NotRequired[str]
+    """the reason that the user gave"""
+    by: str
+    """the id of the user"""
+    date: str
+    """when the user settled it"""
 
 class Source(TypedDict):
     """Source says what caused a run: an item, a schedule or a call."""
@@ -2776,6 +2880,8 @@ class Trigger(TypedDict):
     """the progress of its last backfill"""
     decided_up_to: NotRequired[str]
     """all due times up to this time have run or were skipped"""
+    seam: NotRequired[Seam]
+    """the last due time before a change of its times, and the first one after it; only in the response to that update"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
