@@ -112,8 +112,9 @@ function sentence(event: Event): string {
     case "cancel_requested": return `gets no further attempt${reason}`
     case "fired": return d.backfill ? `a run of the backfill began, for ${moment(d.scheduled_for, now.peek())}` : d.manual ? "run manually" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
+    case "settled": return settledWords(d, moment(d.scheduled_for, now.peek()))
     case "backfill_started": return `began a backfill of ${count(d.count, "run")}, for ${moment(d.from, now.peek())} to ${moment(d.to, now.peek())}`
-    case "backfill_skipped": return `the backfill left out ${moment(d.scheduled_for, now.peek())}: ${d.run ? "it has another run" : "its history is pruned"}`
+    case "backfill_skipped": return `the backfill left out ${moment(d.scheduled_for, now.peek())}: ${d.run ? "it has another run" : "it was settled or tried again meanwhile, or its history is pruned"}`
     case "backfill_ended": return d.reason ? `the backfill ended early${reason}` : "the backfill is done"
     case "rescheduled": return `its calendar changed: it runs ${d.next_run ? "next " + moment(d.next_run, now.peek()) : "never again"}`
     case "paused": return `paused${group}${until}${reason}`
@@ -128,6 +129,13 @@ function sentence(event: Event): string {
     case "moved": return d.from ? `${d.partitions.length} moved from ${d.from} to ${d.to}` : `given to ${d.to}, as the event log began`
     default: return verb.replaceAll("_", " ") + reason // deleted
   }
+}
+
+/** What the data of trigger.settled says about a due time. */
+export function settledWords({ run, reason, undone }: Event["data"], time: string): string {
+  if (undone) return `undid the settlement of the due time ${time}`
+
+  return `${run ? "assigned a run to" : "waived"} the due time ${time}${reason ? `: ${reason}` : ""}`
 }
 
 function stepEnded({ name, kind, error, skipped, signal, choices }: RunStep): string {

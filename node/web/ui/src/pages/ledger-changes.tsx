@@ -3,6 +3,7 @@ import { differences, fieldName, inWords, isTime } from "../differences"
 import { entityWord, Hidden } from "../parts"
 import type { Ledger, LedgerChange, LedgerField } from "../records"
 import { may } from "../session"
+import { settledWords } from "./history"
 import { Local, timeWords, userWords } from "./ledger-words"
 
 function fieldWords(ledger: Ledger, { verb }: LedgerChange, { field, old, new: next, omitted }: LedgerField): string[] {
@@ -13,6 +14,16 @@ function fieldWords(ledger: Ledger, { verb }: LedgerChange, { field, old, new: n
 
   const found = differences({ [field]: local(old) }, { [field]: local(next) })
   return found.length ? found : [`${name}: ${inWords(old)} → ${inWords(next)}`] // such as the version
+}
+
+function Happened({ ledger, change }: { ledger: Ledger; change: LedgerChange }) {
+  const fields = change.fields ?? []
+  const data = Object.fromEntries(fields.map(field => [field.field, field.new]))
+  if (change.verb === "settled" && isTime(data.scheduled_for)) {
+    return <>{settledWords(data, timeWords(ledger, data.scheduled_for))}{!!data.run && <>. <a class="text" href={"/runs/" + data.run}>Open the run</a></>}</>
+  }
+
+  return <>{change.verb.replaceAll("_", " ")}{fields.flatMap(field => fieldWords(ledger, change, field)).map(words => <div key={words} class="soft">{words}</div>)}</>
 }
 
 export function LedgerChanges({ ledger, paged }: { ledger: Ledger; paged: boolean }) {
@@ -26,7 +37,7 @@ export function LedgerChanges({ ledger, paged }: { ledger: Ledger; paged: boolea
             <td><Local ledger={ledger} at={change.time} /></td>
             <td class="whole">{userWords(ledger, change.by)}</td>
             <td><a class="text" href={"/audit?id=" + change.id}>{change.name}</a> <small class="whole">{entityWord(change.entity)}</small></td>
-            <td>{change.verb.replaceAll("_", " ")}{change.fields?.flatMap(field => fieldWords(ledger, change, field)).map(words => <div key={words} class="soft">{words}</div>)}</td>
+            <td><Happened ledger={ledger} change={change} /></td>
             <td class="num" data-label="sequence">{change.seq}</td>
           </tr>)}</tbody>
         </table>

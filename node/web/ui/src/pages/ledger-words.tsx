@@ -8,6 +8,8 @@ export const outcomes = {
   completed: { icon: "✓", word: "Completed", colour: "ok" },
   rerun: { icon: "↻", word: "Rerun", colour: "ok" },
   backfilled: { icon: "↩", word: "Backfilled", colour: "ok" },
+  assigned: { icon: "⇥", word: "Assigned", colour: "ok" },
+  waived: { icon: "◇", word: "Waived", colour: "soft" },
   failed: { icon: "✕", word: "Failed", colour: "bad" },
   canceled: { icon: "⊘", word: "Canceled", colour: "differs" },
   open: { icon: "●", word: "Unfinished", colour: "busy" },

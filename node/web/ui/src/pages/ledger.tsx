@@ -50,7 +50,7 @@ export function LedgerPage({ id }: { id: string }) {
     {trigger && backfills(trigger) && <BackfillProgress trigger={trigger} />}
     {ledger && !cursor && <LedgerCalendar ledger={ledger} />}
     {page.value
-      ? <><LedgerRows ledger={page.value} /><ManualRuns ledger={page.value} /><LedgerChanges ledger={page.value} paged={!isLive} /><Pages list={page.value} /><Seal seal={page.value.seal} /></>
+      ? <><LedgerRows ledger={page.value} trigger={trigger} /><ManualRuns ledger={page.value} /><LedgerChanges ledger={page.value} paged={!isLive} /><Pages list={page.value} /><Seal seal={page.value.seal} /></>
       : <Empty answer={page} what="ledger" />}
   </>
 }

@@ -20,11 +20,16 @@ export const starters: Record<string, { title: string; fields: Fields }> = {
   late: { title: "Tell us when a schedule has not succeeded for 26 hours", fields: { name: "A schedule is late", happens: "late", after: "26h" } },
 }
 
-/** Asks before a rule gets the key of another one, or a key under which cancel_on misses its items. */
-async function checkKey({ key, cancel_on }: ReturnType<typeof readRule>, rule?: Rule): Promise<void> {
-  const planned = rule?.open ? await ask<Rule>("rule.update", { id: rule.id, key, cancel_on, dry_run: true }) : undefined
-  const lost = planned?.note?.split("\n").find(line => line.startsWith("cancel_on"))
-  const warning = lost ? `With this key, ${lost}.` : ""
+/** The warnings that a change adds to a rule with open items, such as that cancel_on would miss them. */
+async function newWarnings(rule: Rule, change: object): Promise<string> {
+  const { note } = await ask<Rule>("rule.update", { ...change, id: rule.id, dry_run: true })
+  const added = note?.split("\n").filter(line => line && !rule.note?.includes(line)) ?? []
+  return added.map(line => `After this change, ${line}.`).join(" ")
+}
+
+/** Asks before a rule gets the key of another one, or a key of which the node warns. */
+async function checkKey(key: string, rule: Rule | undefined, change: () => object): Promise<void> {
+  const warning = rule?.open ? await newWarnings(rule, change()) : ""
 
   const other = key && (await askAll<Rule>("rule.list", {})).records.find(r => r.key === key && r.id !== rule?.id)
   if (other) throw new Question(`The rule “${other.name}” has this key, too. Each would replace, count in or cancel the items of the other. Choose another key. ${warning}`.trim(), "Share the key", "key")
@@ -48,7 +53,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
   const close = () => rule ? setQuery({ edit: "" }) : goBack("/rules")
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const input = read(fields)
-    if (!sure && input.key !== rule?.key) await checkKey(input, latest)
+    if (!sure && input.key !== rule?.key) await checkKey(input.key, latest, () => changed(read(before), input))
     if (rule) {
       await update(changed(read(before), input))
       say("Saved")

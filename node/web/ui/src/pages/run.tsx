@@ -1,3 +1,4 @@
+import { signal } from "@preact/signals"
 import { useState } from "preact/hooks"
 import { type ApiError, ask, failure, type Item, type Page, Question, type Run } from "../api"
 import { DataField } from "../data-form"
@@ -9,6 +10,7 @@ import { actsForOthers, changesData, may, me } from "../session"
 import { age, dayAndTime, relative, span } from "../time"
 import { Approvals } from "./approvals"
 import { ColdStart } from "./cold-start"
+import { runId, Warnings } from "./doubts"
 import { useHeld, WhyHeld } from "./held"
 import { cancelReason, History, verbsOfSteps } from "./history"
 import { WhomToAsk } from "./no-access"
@@ -22,6 +24,9 @@ import { Steps } from "./steps"
 import { Waiting } from "./waiting"
 
 const askAgain = 5000 // ms, for an approver whose role has no live changes
+
+/** The response to the last rerun of this tab. Only that response has the note. */
+const lastRerun = signal<Run>()
 
 export function RunPage({ id }: { id: string }) {
   const answer = useAnswer<Run>("run.get", { id }, [id, "run", "item"])
@@ -41,6 +46,7 @@ export function RunPage({ id }: { id: string }) {
       {!open && !run.draft && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Rerun…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
+    {lastRerun.value?.id === run.id && <Warnings note={lastRerun.value.note} />}
     <WhyHeld of={run} />
     <Waiting run={run} />
     {may("run.list") && <Details run={run} open={open} />}
@@ -121,11 +127,15 @@ function Repetitions({ run }: { run: Run }) {
   return runs?.length ? <p class="sheet pad note">Reruns of this run: {runs.map((next, n) => <>{n > 0 && ", "}<a href={"/runs/" + next.id}><StatusMark status={statusOf(next)} /></a> <When at={next.scheduled_for} /></>)}.</p> : null
 }
 
-/** Asks before a run is repeated that somebody has repeated already. */
-async function askOnceMore(id: string, refused: ApiError): Promise<Question> {
-  const latest = (await ask<Page<Run>>("run.list", { retry_of: id, limit: 1 })).records[0]
-  const says = latest ? `${latest.created_by} has already rerun it, ${relative(latest.created_date, now.peek())}: that run is ${latest.status}.` : refused.message
-  return new Question(says, "Rerun anyway")
+/** Says why once has refused a rerun. The refusal has the id of the run that does the same work, if there is one. */
+async function refusalWords(id: string, refused: ApiError): Promise<string> {
+  const otherId = refused.message.split(runId).find((part, n) => n % 2 && part !== id)
+  if (!otherId) return "A user has settled its due time: see the ledger of its schedule."
+
+  const other = await ask<Run>("run.get", { id: otherId })
+  const did = other.retry_of ? `${other.created_by} has already rerun it` : `${other.backfill ? "A backfill" : "Another run"} has already begun the same work`
+  const advice = other.status === "Failed" || other.status === "Canceled" ? " Continue from that run, since a later one may have done the work." : ""
+  return `${did}, ${relative(other.created_date, now.peek())}: that run is ${other.status}.${advice}`
 }
 
 /** As whom a rerun runs, in words. */
@@ -141,7 +151,8 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   const compare = (text: string) => setDiffers(json(tryRead(readData, text)) !== json(answer.value!.data ?? {}))
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const data = fields.data === before.data ? undefined : readData(fields.data!) // without data, the node copies it byte for byte
-    const next = await ask<Run>("run.retry", { id, data, once: !sure, ...(fields.keep_steps && { keep_steps: true }) }).catch(async error => { throw failure(error).field === "once" ? await askOnceMore(id, failure(error)) : error })
+    const next = await ask<Run>("run.retry", { id, data, once: !sure, ...(fields.keep_steps && { keep_steps: true }) }).catch(async error => { throw failure(error).field === "once" ? new Question(await refusalWords(id, failure(error)), "Rerun anyway") : error })
+    lastRerun.value = next
     say("The rerun is queued")
     close()
     go("/runs/" + next.id)
@@ -150,10 +161,10 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
     {answer.value ? <Form manual="failures#rerun-a-run" send={send} submit="Rerun" close={close}>{error => <>
       <DataField data={answer.value!.data} target={answer.value!.function?.id} readOnly={!changesData()} changed={compare} error={error}
         hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`} />
-      {answer.value!.status === "Failed" && answer.value!.steps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
+      {answer.value!.status !== "Completed" && (answer.value!.steps || answer.value!.has_steps) && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
         ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>
         : "You have changed the data, so all steps run again, and people are asked again.")}>
-        <select name="keep_steps" value={keep} onInput={event => setChosen(event.currentTarget.value)}><option value="on">Keep the finished steps, and continue where it failed</option><option value="">Run all steps again</option></select>
+        <select name="keep_steps" value={keep} onInput={event => setChosen(event.currentTarget.value)}><option value="on">Keep the finished steps, and continue where it {answer.value!.status === "Failed" ? "failed" : "was canceled"}</option><option value="">Run all steps again</option></select>
       </Field>}
     </>}</Form>
       : <Empty answer={answer} what="" />}

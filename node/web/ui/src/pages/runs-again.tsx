@@ -1,35 +1,49 @@
 // Runs many runs again, on the server: those that are selected, or all that match the filters.
 import type { ComponentChildren } from "preact"
+import { useState } from "preact/hooks"
 import { ApiError, ask, type Page, requestId, type Run } from "../api"
 import { refresh, useAnswer } from "../live"
-import { askFirst, count, say } from "../parts"
+import { askFirst, count, type Fields, say } from "../parts"
 import { go } from "../route"
 import { actsForOthers, me } from "../session"
 import type { RetriedMany } from "../records"
+import { Doubts, Warnings } from "./doubts"
 
 /** The runs by their status, the failed ones if it is not set; the filters are those of run.list. */
 interface Which { status?: string; ids?: string[]; [filter: string]: unknown }
 
+const rerunAnyway = "Select runs to rerun them anyway. For a settled due time, first undo the settlement in its ledger."
+
+/** latest is a rerun of one of these runs. Backfills or other users may have done the rest. */
+function repeatedWords(repeated: number, latest?: Run): string {
+  if (!latest) return "already rerun or backfilled"
+
+  return `${latest.created_by} has already rerun ${repeated === 1 ? "it" : "them, or other runs have taken over their work"}`
+}
+
 /** What is left out, and who has run it again already. */
-function LeftOut({ of: { repeated, deleted, settled = 0, called = 0, steps_gone: gone = 0, repeated_batch: batch } }: { of: RetriedMany }) {
+function LeftOut({ of: { repeated, deleted, doubtful = 0, settled = 0, called = 0, steps_gone: gone = 0, repeated_batch: batch } }: { of: RetriedMany }) {
   const latest = useAnswer<Page<Run>>("run.list", batch ? { batch, limit: 1 } : undefined).value?.records[0]
   return <>
-    {repeated > 0 && <p class="soft">{count(repeated, "run")} {repeated === 1 ? "is" : "are"} left out: {latest?.created_by ?? "somebody"} has already rerun {repeated === 1 ? "it" : "them"}.</p>}
-    {settled > 0 && <p class="soft">{count(settled, "run")} {settled === 1 ? "is" : "are"} left out: a later run has completed, the failure is resolved, or it was a test run or the call of a step. Select runs to rerun them anyway.</p>}
+    {repeated > 0 && <p class="soft">{count(repeated, "run")} {repeated === 1 ? "is" : "are"} left out: {repeatedWords(repeated, latest)}.</p>}
+    {doubtful > 0 && <p class="soft">{count(doubtful, "run")} {doubtful === 1 ? "is" : "are"} left out: the work may have been done.</p>}
+    {settled > 0 && <p class="soft">{count(settled, "run")} {settled === 1 ? "is" : "are"} left out: a later run has completed, the failure is resolved or settled, or it was a test run or the call of a step. {rerunAnyway}</p>}
     {called > 0 && <p class="soft">{count(called, "called run")} {called === 1 ? "is" : "are"} left out: the caller may make the same call again. Rerun the caller, or rerun one call from its own page.</p>}
     {gone > 0 && <p class="soft">{count(gone, "run")} {gone === 1 ? "is" : "are"} left out: retention has pruned the first steps, so they cannot be kept.</p>}
     {deleted > 0 && <p class="soft">{count(deleted, "run")} {deleted === 1 ? "is" : "are"} left out: the function or the user was deleted.</p>}
   </>
 }
 
-const show = (batch?: string) => () => go("/runs?batch=" + batch)
+/** The buttons of a result. The runs of a backfill have no batch to show. */
+const offerToShow = (batch?: string) => batch ? { yes: "Show the new runs", no: "Close", act: () => go("/runs?batch=" + batch) } : { yes: "Close", no: "", act() {} }
 
 /** Says that others were faster, and offers to show their runs. */
 function sayNone(found: RetriedMany, status: string): void {
+  if (found.doubtful) throw new ApiError("conflict", "No rerun has started, since the work may have been done meanwhile. Open this dialog again to see why.")
   if (!found.repeated && found.called) throw new ApiError("invalid", "Called runs are rerun through their caller. Rerun the caller, or rerun one call from its own page.")
-  if (!found.repeated && found.settled) throw new ApiError("invalid", "No failed run needs attention. Select runs to rerun them anyway.")
+  if (!found.repeated && found.settled) throw new ApiError("invalid", "No failed run needs attention. " + rerunAnyway)
   if (!found.repeated) throw new ApiError("invalid", `There is no ${status} run to rerun${found.deleted ? ": the function or the user was deleted" : found.steps_gone ? ": retention has pruned the first steps, so they cannot be kept" : ""}.`)
-  askFirst({ manual: "failures#rerun-many-runs", title: "Nothing is left to rerun", says: <LeftOut of={found} />, yes: "Show the new runs", no: "Close", act: show(found.repeated_batch) })
+  askFirst({ manual: "failures#rerun-many-runs", title: "Nothing is left to rerun", says: <LeftOut of={found} />, ...offerToShow(found.repeated_batch) })
 }
 
 /**
@@ -38,25 +52,52 @@ function sayNone(found: RetriedMany, status: string): void {
  */
 export async function askRunAgain(which: Which, done?: () => void, what?: ComponentChildren): Promise<void> {
   const status = (which.status ?? "Failed").toLowerCase()
-  const found = await ask<RetriedMany>("run.retry_many", { ...which, dry_run: true, keep_steps: status === "failed" })
-  if (!found.matched) return sayNone(found, status)
+  const isUndone = status !== "completed" // users rerun completed runs to do all their work again
+  const request = { ...which, keep_steps: isUndone }
+  const cautious = { ...request, ...(isUndone && { skip_doubtful: true }) }
+
+  const found = await ask<RetriedMany>("run.retry_many", { ...cautious, dry_run: true })
+  if (!found.matched && !found.doubtful) return sayNone(found, status)
+
+  const all = found.doubtful ? await ask<RetriedMany>("run.retry_many", { ...request, seq: found.seq, dry_run: true }) : found
   const filtered = Object.keys(which).some(name => name !== "status" && name !== "top_level")
-  const act = async () => {
-    const answer = await untilRetried({ ...which, seq: found.seq, keep_steps: status === "failed" })
+  const act = async ({ doubtful }: Fields) => {
+    const answer = await untilRetried({ ...(doubtful ? request : cautious), seq: found.seq })
     done?.()
     refresh()
     if (!answer.retried) return sayNone(answer, status)
-    askFirst({ manual: "failures#rerun-many-runs", title: `${count(answer.retried, "rerun")} started`, says: <LeftOut of={answer} />, yes: "Show the new runs", no: "Close", act: show(answer.batch) })
+    askFirst({ manual: "failures#rerun-many-runs", title: `${count(answer.retried, "rerun")} started`, says: <LeftOut of={answer} />, ...offerToShow(answer.batch) })
   }
   askFirst({
     manual: "failures#rerun-many-runs",
-    title: `Rerun ${count(found.matched, status + " run")}?`, yes: "Rerun", act,
+    title: `Rerun ${found.doubtful && found.matched ? "up to " : ""}${count(all.matched, status + " run")}?`, yes: "Rerun", act,
     says: <>
       <p>{what ?? (which.ids ? "These are selected." : filtered ? "These match the filters." : "No filter is set, so this includes all of them.")}</p>
-      <p>Each gets its own data again, and the newest code runs as {actsForOthers() ? "the same user as before" : `you (${me()})`}.{status === "failed" && " Steps that have finished are kept."}</p>
-      <LeftOut of={found} />
+      <p>Each gets its own data again, and the newest code runs as {actsForOthers() ? "the same user as before" : `you (${me()})`}.{isUndone && " Steps that have finished are kept."}</p>
     </>,
+    fields: () => <Plan cautious={found} all={all} />,
   })
+}
+
+/** What the dry runs say, without and with the runs whose work may have been done. */
+function Plan({ cautious, all }: { cautious: RetriedMany; all: RetriedMany }) {
+  const [includes, setIncludes] = useState(false)
+  const plan = includes ? all : cautious
+
+  return <>
+    {!!cautious.doubtful && <>
+      <div class="warning" role="alert">
+        <p><b>Check first, since the work of {count(cautious.doubtful, "run")} may have been done.</b></p>
+        <Doubts doubts={cautious.doubts ?? []} />
+      </div>
+      <p><label>
+        <input type="checkbox" name="doubtful" required={!cautious.matched} checked={includes} onChange={event => setIncludes(event.currentTarget.checked)} /> Also rerun work that may have been done
+      </label></p>
+      <p role="status"><b>This starts {count(plan.matched, "rerun")}.</b></p>
+    </>}
+    <LeftOut of={plan} />
+    <Warnings note={plan.note} />
+  </>
 }
 
 /** Sends the request until nothing is left: each goes on for some seconds at most. */

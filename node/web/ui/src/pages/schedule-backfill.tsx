@@ -6,8 +6,9 @@ import { Action, askFirst, count, Dialog, ErrorNote, Form, InputField, say, When
 import type { Backfill } from "../records"
 import { momentIn, toInput } from "../time"
 import { cityOf, shownZone, showsUTC } from "../zones"
+import { Doubts, Warnings } from "./doubts"
 
-type Times = Pick<Backfill, "count" | "first" | "last" | "note">
+type Times = Pick<Backfill, "count" | "first" | "last" | "note" | "doubts" | "continued">
 
 /** "12 runs, for Sat 31 Jan, 09:00 to Thu 31 Dec, 09:00", by the clocks of the schedule. */
 function timesWords({ count: n, first, last }: Times, { time_zone: zone }: Trigger): string {
@@ -25,7 +26,8 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
   const typed = from >= "1970" && to >= "1970" // while somebody types the year, it is 0002, 0020 and 0202
   const counted = useAnswer<Times>("trigger.backfill", typed ? { ...input, dry_run: true } : undefined), n = counted.value?.count
   const status = useRef<HTMLParagraphElement>(null), refusal = counted.error && withLabels(counted.error, status.current?.closest("form"))
-  const otherRuns = counted.value?.note
+  const { note, doubts, continued } = counted.value ?? {}
+  const otherRuns = missing && !!note // a leader of an older release sends the note without doubts
   const send = async () => {
     // The form requires the checkbox of OtherRuns. After a refusal, the preview names the runs that have begun since.
     const started = await ask<Times>("trigger.backfill", { ...input, ...(otherRuns && { ignore_other_runs: true }) }).finally(() => counted.reload())
@@ -33,7 +35,7 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
     close()
   }
   return <Dialog title={`Backfill ${t.name}`} close={close}>
-    <p>It runs once for each of its times on these days{missing ? " that has neither a success nor an unfinished run" : ", also for those that have run before"}. The runs go one after the other, and their effects are real.</p>
+    <p>It runs once for each of its times on these days{missing ? " that has no success, unfinished run or settlement" : ", also for those that have run before"}. The runs go one after the other, and their effects are real.</p>
     <Form manual="missed-runs#backfill-a-past-period" send={send} submit={n ? `Start ${count(n, "run")}` : "Start"} close={close}>{error => <>
       <div class="pair">
         <InputField label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`} type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} />
@@ -41,18 +43,20 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
       </div>
       <p class="first"><label><input type="checkbox" name="missing" checked={missing} onChange={event => setMissing(event.currentTarget.checked)} /> Only missing times</label></p>
       <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? `It has no ${missing ? "missing" : "past"} time on these days.` : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
-      {otherRuns && <OtherRuns key={from + to + otherRuns} note={otherRuns} />}
+      {!!continued && <p>{count(continued, "run")} {continued === 1 ? "continues" : "continue"} after the finished steps of an earlier run.</p>}
+      {otherRuns ? <OtherRuns key={JSON.stringify([from, to, note, doubts])} of={counted.value!} zone={t.time_zone} /> : <Warnings note={note} />}
       {refusal?.message !== error?.message && <ErrorNote error={refusal} />}
     </>}</Form>
   </Dialog>
 }
 
-function OtherRuns({ note }: { note: string }) {
-  const parts = note.split(/(run_\w+)/)
-  return <div class="sheet pad note" role="alert">
-    <p class="first words">Check first, since {parts.map((part, n) => n % 2 ? <a key={part} class="text" href={"/runs/" + part} target="_blank" rel="noreferrer">{part}</a> : part)}.</p>
-    <label><input type="checkbox" required /> These times still need their runs</label>
-  </div>
+function OtherRuns({ of: { note, doubts }, zone }: { of: Times; zone: string }) {
+  return <>
+    {doubts
+      ? <div class="warning" role="alert"><p><b>Check first, since other runs may have done this work already.</b> If one has, settle that time in the ledger.</p><Doubts doubts={doubts} zone={zone} /></div>
+      : <Warnings note={note} />}
+    <p><label><input type="checkbox" required /> These times still need their runs</label></p>
+  </>
 }
 
 const shownFor = 7 * 86_400_000 // ms after its end; the history has it for longer
@@ -66,7 +70,7 @@ export function BackfillProgress({ trigger: t, trigger: { backfill: b } }: { tri
     </div>
     <p class="first last words">
       {!b.finished_date && <><progress aria-hidden="true" value={b.ended + (b.skipped ?? 0)} max={b.count} /> </>}
-      {b.ended.toLocaleString("en")} of {count(b.count, "run")} ended{b.failed > 0 && <>, <a class="bad text" href={`/runs?trigger=${t.id}&status=Failed`}>{b.failed.toLocaleString("en")} failed</a></>}{b.canceled > 0 && `, ${b.canceled.toLocaleString("en")} canceled`}{b.skipped && `, ${b.skipped.toLocaleString("en")} no longer missing`}.{" "}
+      {b.ended.toLocaleString("en")} of {count(b.count, "run")} ended{b.failed > 0 && <>, <a class="bad text" href={`/runs?trigger=${t.id}&status=Failed`}>{b.failed.toLocaleString("en")} failed</a></>}{b.canceled > 0 && `, ${b.canceled.toLocaleString("en")} canceled`}{b.skipped && `, ${b.skipped.toLocaleString("en")} left out`}.{" "}
       {b.finished_date ? <>It {b.ended + (b.skipped ?? 0) < b.count ? "stopped" : "finished"} <When at={b.finished_date} />{b.reason && `: ${b.reason}`}. </> : !t.active && "It waits while the schedule is paused. "}
       {b.run && <a class="text" href={"/runs/" + b.run}>Its newest run</a>}
     </p>

@@ -1,5 +1,6 @@
 // The ledger of this month, on the page of its schedule.
 import { useEffect, useState } from "preact/hooks"
+import type { Trigger } from "../api"
 import { onChange, useAnswer } from "../live"
 import { Empty } from "../parts"
 import type { Ledger } from "../records"
@@ -9,7 +10,7 @@ import { Summary } from "./ledger-summary"
 
 const rowsMax = 1000 // a month of an hourly schedule fits
 
-export function ScheduleLedger({ id }: { id: string }) {
+export function ScheduleLedger({ trigger, trigger: { id } }: { trigger: Trigger }) {
   const answer = useAnswer<Ledger>("trigger.ledger", { id, limit: rowsMax })
   const [showsRows, setShowsRows] = useState(false)
   const ledger = answer.value
@@ -23,7 +24,7 @@ export function ScheduleLedger({ id }: { id: string }) {
     {isWhole && ledger.rows.length > 0 && <>
       <LedgerCalendar ledger={ledger} />
       <p><button type="button" aria-expanded={showsRows} onClick={() => setShowsRows(!showsRows)}>Table of due times</button></p>
-      {showsRows && <><LedgerRows ledger={ledger} /><ManualRuns ledger={ledger} /></>}
+      {showsRows && <><LedgerRows ledger={ledger} trigger={trigger} /><ManualRuns ledger={ledger} /></>}
     </>}
   </>
 }

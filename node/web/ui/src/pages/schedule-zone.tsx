@@ -3,13 +3,13 @@ import { useState } from "preact/hooks"
 import { ApiError, ask, each, type Trigger } from "../api"
 import { Options, ZoneField } from "../fields"
 import { now, useAnswer } from "../live"
-import { askFirst, count, Field, type Fields, say, sentenceOf } from "../parts"
+import { askFirst, count, Field, type Fields, say } from "../parts"
 import { shifted } from "../shift"
 import { useShowMore } from "../show-more"
 import { fromInput, moment, toInput } from "../time"
 import { aheadOfUTC, changeBetween, cityOf, zone } from "../zones"
 import { fromStart } from "./schedule-form"
-import { useSeam } from "./schedule-seam"
+import { seamWarning, useSeam } from "./schedule-seam"
 
 const listedMax = 12
 const previewsAtOnce = 50 // each row sends two requests
@@ -90,5 +90,5 @@ function Then({ trigger: t, cron, of, starts }: { trigger: Trigger; cron: string
   const warning = useSeam(t.id, { cron_schedule: cron, time_zone: of, starts_at: starts })?.warning
   if (!answer.value) return <>…</>
 
-  return <><Next at={answer.value.times[0]} cron={cron} of={of} />{warning && <div class="bad">{sentenceOf(warning)}</div>}</>
+  return <><Next at={answer.value.times[0]} cron={cron} of={of} />{warning && <div class="bad">{seamWarning(warning)}</div>}</>
 }

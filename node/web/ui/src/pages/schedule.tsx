@@ -71,10 +71,10 @@ function Schedule({ id }: { id: string }) {
     <div class="head later"><h2>Last runs</h2><a class="text" href={"/runs?trigger=" + id}>All runs</a></div>
     <RunTable of="schedule" list={{ value: runs.value?.records, error: runs.error }} />
     <div class="two">
-      <div class="sheet pad"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted", "backfill_started", "backfill_ended"]} /></div>
+      <div class="sheet pad"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted", "settled", "backfill_started", "backfill_ended"]} /></div>
       <div class="sheet pad"><h2>Runs that were skipped</h2><History id={id} verbs={["skipped"]} none="None." /></div>
     </div>
-    <ScheduleLedger id={id} />
+    <ScheduleLedger trigger={t} />
   </>
 }
 

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-NNWT3RQS.js";import"./chunk-54DEBDRU.js";import"./chunk-IIUMJNX5.js";import"./chunk-2VCUIRUH.js";import"./chunk-Z5I4PXRA.js";import"./chunk-C3GGK6YG.js";import"./chunk-HJZ7YJQL.js";import"./chunk-3SW2RSCY.js";import"./chunk-MARRB5DK.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-MARRB5DK.js";

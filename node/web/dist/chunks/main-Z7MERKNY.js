@@ -1,0 +1,1 @@
+import"./chunk-VKK3D5VA.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-SD6XQLZR.js";import"./chunk-UQ5MUCYJ.js";import"./chunk-UTFB6GBC.js";import"./chunk-7WQGAKBT.js";import"./chunk-C3GGK6YG.js";import"./chunk-HJZ7YJQL.js";import"./chunk-3SW2RSCY.js";import"./chunk-MARRB5DK.js";export{r as Rules,m as counted};

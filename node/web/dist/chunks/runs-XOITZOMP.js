@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-2LR3J2ZL.js";import"./chunk-IIUMJNX5.js";import"./chunk-2VCUIRUH.js";import"./chunk-HJZ7YJQL.js";import"./chunk-3SW2RSCY.js";import"./chunk-MARRB5DK.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-UY2AFZTS.js";import"./chunk-2VCUIRUH.js";import"./chunk-Z4GSHNKM.js";import"./chunk-YLWKXG57.js";import"./chunk-7ECR5A5N.js";import"./chunk-C3GGK6YG.js";import"./chunk-EBLTHRY4.js";import"./chunk-HJZ7YJQL.js";import"./chunk-3SW2RSCY.js";import"./chunk-MARRB5DK.js";export{r as Schedules,m as Words};
