@@ -1,6 +1,6 @@
 # Long campaigns, which the Makefile includes. make check has a short round of each kind.
 
-.PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences grow nats backup faults cuts upgrade
+.PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences remedies grow nats backup faults cuts upgrade
 
 # It skips only the tests that simulate months.
 race: ## run the tests with the race detector, RACE_TIMES (1) times
@@ -72,6 +72,12 @@ SEQUENCE_STEPS ?= 5
 SEQUENCES_AT_ONCE ?= 14
 sequences: ## play SEQUENCES (50) random sequences of changes, restarts, restores and upgrades, from SEQUENCE_SEED (1) on
 	SEQUENCES=$(SEQUENCES) SEQUENCE_SEED=$(SEQUENCE_SEED) SEQUENCE_STEPS=$(SEQUENCE_STEPS) SEQUENCE_UPGRADE=1 $(GO) test -count=1 -v -parallel $(SEQUENCES_AT_ONCE) -timeout 0 ./testing/sequence
+
+REMEDIES_SEEDS ?= 300
+REMEDIES_SEED ?= 1
+REMEDIES_AT_ONCE ?= 16
+remedies: ## follow all printed advice in random order: REMEDIES_SEEDS (300) seeds from REMEDIES_SEED (1) on
+	REMEDIES_SEEDS=$(REMEDIES_SEEDS) REMEDIES_SEED=$(REMEDIES_SEED) $(GO) test -count=1 -exec 'env GOMAXPROCS=1 GOGC=400' -run TestRemedies -parallel $(REMEDIES_AT_ONCE) -timeout 0 ./testing/internal/effects
 
 INIT_ITEMS ?= 100000
 grow: ## kill backup, restore and cluster init at each step, with INIT_ITEMS (100000) items

@@ -29,6 +29,7 @@ type journalLine struct {
 	Count    int    `json:"count"`
 	Due      string `json:"due"`
 	Zone     string `json:"zone"`
+	User     string `json:"user"`
 }
 
 // root is the name of the work that has called the line's work, directly or not.

@@ -23,23 +23,35 @@ const (
 func (m *model) prune() {
 	switch m.pruning {
 	case unmarked:
-		for range 22 { // more than all later events, so that pruning stops at this mark
-			filler := m.node.item("c", strings.Repeat("x", 200_000), fields{"after": "1d"})
-			m.node.do("item.update", fields{"id": eventlog.ItemOfRun(filler), "data": fields{}})
-			m.node.do("run.cancel", fields{"id": filler})
-		}
-		m.do("history.set", fields{"keep_bytes": "1GiB"})
-		m.awaitEvent("begun", "")
+		m.setBoundary("c", 22)
 		m.pruning = marked
 	case marked:
 		m.listJobs(fields{})
 		m.verifyLog()
-		m.do("history.set", fields{"keep_bytes": "4MiB"})
-		m.awaitEvent("cleared", "done:true")
-		m.do("history.set", fields{"keep_bytes": "0"})
+		m.pruneTo("4MiB")
 		m.pruning = pruned
 	case pruned:
 	}
+}
+
+// setBoundary sets a retention boundary behind fillers of 200 KB each. They must outweigh all later events, so that
+// pruning stops at this boundary.
+func (m *model) setBoundary(function string, fillers int) {
+	for range fillers {
+		filler := m.node.item(function, strings.Repeat("x", 200_000), fields{"after": "1d"})
+		m.node.do("item.update", fields{"id": eventlog.ItemOfRun(filler), "data": fields{}})
+		m.node.do("run.cancel", fields{"id": filler})
+	}
+
+	m.do("history.set", fields{"keep_bytes": "1GiB"})
+	m.awaitEvent("begun", "")
+}
+
+// pruneTo prunes once. size must be a little less than the fillers.
+func (m *model) pruneTo(size string) {
+	m.do("history.set", fields{"keep_bytes": size})
+	m.awaitEvent("cleared", "done:true")
+	m.do("history.set", fields{"keep_bytes": "0"})
 }
 
 func (m *model) awaitEvent(verb, containing string) {

@@ -34,17 +34,13 @@ func TestModel(t *testing.T) {
 	setting.Long(t)
 	first := setting.Number[uint64](t, "EFFECTS_SEED", 1)
 	seeds := setting.Number[uint64](t, "EFFECTS_SEEDS", 4)
-
-	program := os.Getenv("BELFRY_PROGRAM")
-	if program == "" {
-		program = cluster.QuickCuts(t)
-	}
+	program := pruningProgram(t)
 
 	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, program, seed)
-			defer m.explain(seed)
+			defer m.explain("effects", seed)
 
 			for range actionsPerSeed {
 				m.act()
@@ -58,6 +54,14 @@ func TestModel(t *testing.T) {
 			m.node.checkLog()
 		})
 	}
+}
+
+// pruningProgram returns a build that prunes within seconds.
+func pruningProgram(t *testing.T) string {
+	if program := os.Getenv("BELFRY_PROGRAM"); program != "" {
+		return program
+	}
+	return cluster.QuickCuts(t)
 }
 
 // model plays an operator, and remembers what Belfry has promised.
@@ -117,16 +121,16 @@ func (m *model) eventually(rule string, problem func() string) bool {
 	}
 }
 
-// explain saves the journal and the events of a seed with findings.
-func (m *model) explain(seed uint64) {
+// explain saves the journal and the events of a seed with findings. target is the test's target of make.
+func (m *model) explain(target string, seed uint64) {
 	if !m.t.Failed() {
 		return
 	}
 
-	file, err := os.CreateTemp("", fmt.Sprintf("belfry-effects-%d-*.txt", seed))
+	file, err := os.CreateTemp("", fmt.Sprintf("belfry-%s-%d-*.txt", target, seed))
 	m.node.must(err)
 	defer file.Close()
-	m.t.Logf("%s has the journal; play it again with: make effects EFFECTS_SEED=%d EFFECTS_SEEDS=1", file.Name(), seed)
+	m.t.Logf("%s has the journal; play it again with: make %s %s_SEED=%d %[3]s_SEEDS=1", file.Name(), target, strings.ToUpper(target), seed)
 
 	var text strings.Builder
 	for _, l := range m.journal() {
