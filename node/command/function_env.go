@@ -55,7 +55,6 @@ func checkUnneeded(state *projection.State, name string) error {
 		return nil
 	}
 
-	earlier := state.EarlierEnv()
 	for _, r := range state.Records(eventlog.EntityFunction) {
 		f := r.(*projection.Function)
 		if slices.Contains(f.Env, name) {
@@ -65,10 +64,6 @@ func checkUnneeded(state *projection.State, name string) error {
 		n := slices.IndexFunc(f.Env, func(entry string) bool { return envlist.Matches(entry, name) })
 		if n >= 0 && !slices.Contains(f.Env, name+"?") {
 			return api.Errorf(api.InUse, "name", "the function %s gets %s through %s in its env: delete with force if its code can do without it", show(f.Name), name, f.Env[n])
-		}
-
-		if slices.ContainsFunc(earlier[f.ID], func(entry string) bool { return entry == name || envlist.Matches(entry, name) }) {
-			return api.Errorf(api.InUse, "name", "unfinished runs of the function %s get %s from an earlier version: let them end, or delete with force", show(f.Name), name)
 		}
 	}
 	return nil

@@ -31,9 +31,10 @@ func TestAWaitingRunKeepsTheEnvOfItsVersion(t *testing.T) {
 		r.elect("c")
 
 		r.wantEnv("UPS", "BOTH", "DHL?", "OLD_*")
-		r.tellAll(`variable.delete {"name":"DHL"} => in_use name
+		r.tellAll(`variable.delete {"name":"DHL"} => {"note":"unfinished runs of the function \"hello\" got DHL from an earlier version: set it again if they still need it"}
+			variable.set {"name":"DHL","value":"x"}
 			run.cancel {"id":"$r"}
-			variable.delete {"name":"DHL"}`)
+			variable.delete {"name":"DHL"} => {"note":null}`)
 	})
 }
 

@@ -135,7 +135,7 @@ func (h *storedSecrets) list(ctx context.Context, r *request, _ api.ReadInput) (
 }
 
 func (h *storedSecrets) delete(ctx context.Context, r *request, in api.SecretDelete) (any, error) {
-	return api.Deleted{ID: in.Name, Deleted: true}, h.changer.store(ctx, r, command.DeleteSecret{By: h.changer.by(r), Request: in})
+	return h.changer.deleteEnvValue(ctx, r, in.Name, command.DeleteSecret{By: h.changer.by(r), Request: in})
 }
 
 func describeSecret(m *eventlog.Meta, users projection.SecretUsers, usersMax int) api.Secret {

@@ -80,7 +80,7 @@ func (h *storedVariables) list(ctx context.Context, r *request, _ api.ReadInput)
 }
 
 func (h *storedVariables) delete(ctx context.Context, r *request, in api.VariableDelete) (any, error) {
-	return api.Deleted{ID: in.Name, Deleted: true}, h.changer.store(ctx, r, command.DeleteVariable{By: h.changer.by(r), Request: in})
+	return h.changer.deleteEnvValue(ctx, r, in.Name, command.DeleteVariable{By: h.changer.by(r), Request: in})
 }
 
 func listVariables(st *projection.State) api.StoredVariables {

@@ -39,7 +39,8 @@ func deleteSecret() cmdkit.Command {
 		Flags: bind.Flags{bind.Bool(&request.Force, "force", "delete it even if functions or webhooks use it")},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			request.Name = s.Arg()
-			return cmdkit.AskAndPrint(ctx, s, "secret", "delete", request, func(api.Deleted) error {
+			return cmdkit.AskAndPrint(ctx, s, "secret", "delete", request, func(deleted api.Deleted) error {
+				cmdkit.NoteWarnings(s, deleted.Note)
 				return s.Term.Print("deleted ", request.Name, "\n")
 			})
 		},
