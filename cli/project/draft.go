@@ -14,9 +14,7 @@ import (
 func FillDraft(draft *api.DraftRun, file string, decode Decode, saved func() (api.Function, error)) (warning string, _ error) {
 	f, found, err := ReadFunction(file, decode)
 	switch {
-	case err != nil && isInProject(file):
-		return "", err
-	case err != nil: // such as a copy without the files that it includes
+	case err != nil: // such as a faulty belfry.toml, or a copy without the files that it includes
 		return fmt.Sprintf("the draft uses the saved files and settings: %v", err), nil
 	case !found:
 		return "", nil

@@ -110,3 +110,22 @@ func TestADraftGetsWhatApplyWouldStore(t *testing.T) {
 	r.run(1, draft, "No module named 'lib'")
 	r.run(0, "function run bill --wait", "1 old None")
 }
+
+func TestADraftRunsBesideAFaultyProjectFile(t *testing.T) {
+	r := shop(t)
+	draft := "function run-draft bill --file " + filepath.Join(r.dir, "bill.py")
+	r.manifest("[defaults]", "include = ['lib.py']")
+	r.write("lib.py", "V = 1")
+	r.write("bill.py", withBody("import lib", "return 'lib %s' % lib.V"))
+	r.run(0, "apply .")
+
+	r.write("lib.py", "V = (")
+	r.run(0, draft, "lib 1", "uses the saved files", "lib.py")
+
+	r.write("lib.py", "V = 2")
+	r.manifest("[defaults]", "include = ['lib.py']", "timeout = '9999h'")
+	r.run(0, draft, "lib 2", "uses the saved settings", "9999h")
+
+	r.manifest("[defaults")
+	r.run(0, draft, "lib 1", "uses the saved files", "belfry.toml")
+}

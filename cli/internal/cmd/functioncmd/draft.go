@@ -2,12 +2,11 @@ package functioncmd
 
 import (
 	"context"
-	"errors"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
@@ -54,9 +53,6 @@ func (o *draftOptions) readProject(ctx context.Context, s *cmdkit.Session) error
 		}
 		return saved, err
 	})
-	if faults, found := errors.AsType[project.Faults](err); found {
-		return cmderr.Usagef("%v", faults)
-	}
 
 	cmdkit.NoteWarnings(s, warning)
 	return err
@@ -73,15 +69,47 @@ func readDraftLock(v bind.Value) (*string, error) {
 
 func (o *draftOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	o.request.ID = s.Arg()
-	if err := o.readProject(ctx, s); err != nil {
-		return err
-	}
-
-	run, err := client.Call[api.Meta](ctx, s.Conn, "function.run_draft", o.request)
+	run, err := o.start(ctx, s)
 	if err != nil {
 		return err
 	}
 
 	o.wait.Wait = true
 	return o.wait.Await(ctx, s, "run", run.ID)
+}
+
+// start starts the draft. It leaves out what Belfry refuses of the project, with a warning: first the settings, then the files.
+func (o *draftOptions) start(ctx context.Context, s *cmdkit.Session) (api.Meta, error) {
+	plain := o.request
+	if err := o.readProject(ctx, s); err != nil {
+		return api.Meta{}, err
+	}
+
+	for {
+		run, err := client.Call[api.Meta](ctx, s.Conn, "function.run_draft", o.request)
+
+		switch {
+		case err == nil:
+			return run, nil
+		case o.request.Settings != nil && refusesSettings(err):
+			cmdkit.NoteWarnings(s, "the draft uses the saved settings: "+err.Error())
+			o.request.Settings = nil
+		case (o.request.Files != nil || o.request.Lock != plain.Lock) && refusesFiles(err):
+			cmdkit.NoteWarnings(s, "the draft uses the saved files and settings: "+err.Error())
+			o.request = plain
+		default:
+			return run, err
+		}
+	}
+}
+
+// refusesSettings is also true for the error of an earlier release, which does not know the field.
+func refusesSettings(err error) bool {
+	field, _, _ := strings.Cut(api.FieldOf(err), ".")
+	return api.Is(err, api.UpgradePending) || api.Is(err, api.Invalid) && (field == "settings" || field == "")
+}
+
+func refusesFiles(err error) bool {
+	field, _, _ := strings.Cut(api.FieldOf(err), ".")
+	return (field == "files" || field == "lock") && api.OutcomeOf(err) == api.Rejected
 }
