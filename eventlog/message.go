@@ -53,8 +53,8 @@ const (
 	DidCancel   Did = "canceled"   // by cancel_on
 	DidStop     Did = "stopping"   // in place of these two, if an attempt is under way: see CancelRequested
 	DidRemember Did = "remembered" // cancel_on found no item: it holds for a while
-	DidNothing  Did = "nothing"    // the same, and it does not hold: Item has run, or else holds is 0
-	DidWithhold Did = "withheld"   // no item was made, as its cancel came first
+	DidNothing  Did = "nothing"    // the same, and it does not hold: Item has run, holds is 0, or a resend finds only newer items
+	DidWithhold Did = "withheld"   // no item was made, as its cancel or its replacement came first
 	DidFail     Did = "failed"
 )
 

@@ -17,9 +17,11 @@ type arrivals struct {
 	message uint32
 	// lastMessage numbers messages as last numbers jobs.
 	lastMessage uint64
+	// position is lastMessage, or after a resend that of its original.
+	position uint64
 }
 
-// stamp sets Arrival and Request of the job that an event creates.
+// stamp sets Arrival, Request and MessagePosition of the job that an event creates.
 func (a *arrivals) stamp(job *Job, e *eventlog.Event, seq uint64) {
 	a.enter(seq)
 	a.last++
@@ -29,12 +31,16 @@ func (a *arrivals) stamp(job *Job, e *eventlog.Event, seq uint64) {
 	if job.Rule != "" {
 		job.Request = a.message
 	}
+	if job.Rule != "" && job.Kind == KindItem {
+		job.Live.MessagePosition = a.position
+	}
 }
 
 func (a *arrivals) noteMessage(e *eventlog.Event, seq uint64) {
 	a.enter(seq)
 	a.message = requestOf(e)
 	a.lastMessage++
+	a.position = a.lastMessage
 }
 
 // enter forgets the earlier commits.

@@ -146,6 +146,9 @@ type LiveJob struct {
 	OtherUser bool   `json:"other_user,omitzero" cbor:"other_user,omitempty"`
 	// KeepsSteps says that the run began with steps or calls of its Original.
 	KeepsSteps bool `json:"keeps_steps,omitzero" cbor:"keeps_steps,omitempty"`
+	// MessagePosition is that of the message from which a rule has made the item, as in MissedMessage. For a resend, it is that
+	// of the original. It is 0 for other jobs, and where Job.Arrival is unknown.
+	MessagePosition uint64 `json:"message_position,omitzero" cbor:"70,keyasint,omitempty"`
 	// Draft is the unsaved code that the run tests, or nil.
 	Draft *eventlog.Draft `json:"draft,omitzero" cbor:"draft,omitempty"`
 	// Stopping is the reason of a CancelRequested; "" if there was none.

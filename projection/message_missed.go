@@ -84,6 +84,7 @@ func (s *State) evolveResend(sent *eventlog.MessageSent) {
 		return
 	}
 
+	s.arrivals.position = m.Position
 	s.noteReached(sent.Original, *m, sent)
 
 	for _, key := range canceledKeys(sent) {

@@ -105,7 +105,7 @@
 //	    caller has moved the later one.
 //	M6  No item has its first claim while its rule is paused. For M2 and M3, a pause with keep_messages counts as active.
 //	M7  A resend or a replay reaches only rules that dropped its original or failed on it, and each once.
-//	    It makes no item for a key that cancel_on has named after the original.
+//	    It makes no item for a key that cancel_on has named after the original, and cancels no item of a newer message.
 //
 // Of steps, judged by Commit unless another function is named:
 //

@@ -80,7 +80,7 @@ func (f *effects) judgeMessage() {
 	}
 	for _, p := range f.canceled {
 		for _, l := range f.keys.open[familyOf(p.Key)] {
-			if l.Status == queued && !slices.Contains(f.created, l) {
+			if l.Status == queued && !slices.Contains(f.created, l) && !p.of.precedes(l) {
 				f.findings.fail("M2", p.of.at, "%s at %d cancels the key %q, and %s %s stays queued", p.of.what, p.of.at.seq, p.Key, l.Kind, l.ID)
 			}
 		}
@@ -184,6 +184,8 @@ func (f *effects) judgePromised(l *Job, was before, e *Event, p *promise, ledBy 
 	if !was.queued && p.Did != didCreate && p.Did != didStop || !was.waits && p.Did == didKeep {
 		f.findings.fail("M2", e.place(), "rule %s has %s %s %s at %d, which had started", p.Rule, p.Did, l.Kind, l.ID, e.Seq)
 	}
+	f.judgeSpared(l, e, p)
+
 	o := l.ensureOrigin()
 	switch p.Did {
 	case didCancel, didStop:
@@ -203,6 +205,7 @@ func (f *effects) judgePromised(l *Job, was before, e *Event, p *promise, ledBy 
 		}
 	case didCreate:
 		o.rule, o.count, o.ledBy = p.rule, 1, ledBy
+		o.position = p.of.position
 		for _, old := range f.replaced {
 			o.count, o.ledBy = o.count+max(old.origin.count, 1), joined(o.ledBy, old.origin.ledBy)
 		}

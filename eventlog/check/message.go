@@ -47,6 +47,7 @@ type heard struct {
 	answered bool    // a message.sent stands for it
 
 	original *missedMessage // of a resend or a replay
+	position int            // among all messages; a resend has that of its original
 }
 
 // feedKey identifies an event for rules. A rule.read stands for several, with a subject each.
@@ -145,6 +146,11 @@ func (m *messages) event(e *Event) {
 	}
 
 	h.original = m.resends.event(e)
+	h.position = m.resends.count
+	if h.original != nil {
+		h.position = h.original.position
+	}
+
 	for _, id := range d.Dropped {
 		if r := m.rules.byID[id]; r == nil || r.makesItems() || !r.subject.match(h.subject) {
 			m.findings.fail("M2", e.place(), "rule %s drops %s at %d; its current revision does not allow that", id, h.what, e.Seq)
@@ -224,6 +230,8 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 		arrived = h.original.time
 	}
 
+	hasNewer := h.original != nil && slices.ContainsFunc(m.effects.keys.open[familyOf(x.Key)], h.precedes)
+
 	allowed := false
 	switch x.Did {
 	case didCreate:
@@ -233,7 +241,7 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 	case didReplace:
 		allowed = matches && r.again == againReplace
 	case didWithhold:
-		allowed = matches && (remembered && !own && !arrived.After(until) || m.resends.canceledAfter(x.Key, h.original))
+		allowed = matches && (remembered && !own && !arrived.After(until) || m.resends.canceledAfter(x.Key, h.original) || hasNewer && r.again == againReplace)
 	case didCancel:
 		allowed = cancels
 	case didStop:
@@ -246,7 +254,7 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 		allowed = allowed && r.mayHold(h.subject, end.Sub(arrived))
 		r.remember(x.Key, end)
 	case didNothing:
-		allowed = !own && (cancels && m.effects.hasRun(x) || x.Item == "" && r.mayHold(h.subject, 0))
+		allowed = !own && (cancels && (m.effects.hasRun(x) || hasNewer) || x.Item == "" && r.mayHold(h.subject, 0))
 	case didFail:
 		allowed = cancels || matches
 	}

@@ -10,6 +10,8 @@ type origin struct {
 	key   string
 	rule  *rule // that has made the item
 	count int   // for how many messages it stands
+	// position is that of the message that has made the item: see heard.
+	position int
 	// repeatsRule is the id of the rule that has made the first item of a repeated run.
 	repeatsRule string
 	// callerKey is that of a called run or its rerun.

@@ -103,3 +103,14 @@ func (s *resends) noteCancels(effects []Effect, position int) {
 func (s *resends) canceledAfter(key string, m *missedMessage) bool {
 	return m != nil && s.canceled[familyOf(key)] > m.position
 }
+
+// precedes says that the original of a resend arrived before the message that has made a job.
+func (h *heard) precedes(l *Job) bool { return h.original != nil && l.from().position > h.position }
+
+// judgeSpared judges that a resend leaves the item of a newer message alone. It skips a restated item, since the restatement
+// of an earlier release loses the position.
+func (f *effects) judgeSpared(l *Job, e *Event, p *promise) {
+	if p.Did != didKeep && p.of.precedes(l) && l.stated <= l.born {
+		f.findings.fail("M7", e.place(), "%s at %d cancels %s, the item of a newer message", p.of.what, e.Seq, l.ID)
+	}
+}

@@ -26,6 +26,16 @@ func resendControls() []ruleControl {
 			g.effect("settled", 0)["key"] = "bill/1"
 			g.drop("replayed")
 		}},
+		{"M7", "a resend that cancels the item of a newer message", func(g *ruleLog) {
+			due := g.now + 1000
+			g.drop("replayed")
+			g.send("newer", "billed", did("rul_dun", didCreate, "sci_newer", "bill/3", due))
+			g.made(g.effect("newer", 0))
+
+			g.send("stale", "settled", did("rul_dun", didCancel, "sci_newer", "bill/3", due))
+			g.named["stale"].data["original"] = "msg_obsolete"
+			g.then("sci_newer canceled", "item.canceled", "sci_newer", fields{})
+		}},
 		{"M2", "a replay that an earlier cancel withholds", func(g *ruleLog) { g.moveAfter(g.named["obsolete"], g.named["settled"]) }},
 		{"M2", "a message that an active rule drops", set("missed", "dropped", []string{"rul_if"})},
 	}

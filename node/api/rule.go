@@ -177,7 +177,7 @@ func ruleFields() []Field {
 		{Name: "matched", Means: "how many messages asked for an item"},
 		{Name: "created", Means: "how many items it has created"},
 		{Name: "canceled", Means: "how many items `cancel_on` has canceled"},
-		{Name: "withheld", Means: "how many items it suppressed, because their cancel arrived first"},
+		{Name: "withheld", Means: "how many items it suppressed, because their cancel or their replacement arrived first"},
 		{Name: "failed", Means: "how many messages it could not act on"},
 		{Name: "open", Means: "how many of its items are unfinished"},
 		{Name: "last_matched_date", Means: "when a message last matched"},

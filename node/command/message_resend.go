@@ -70,3 +70,13 @@ func (m *ruleMatch) isCanceled(r *projection.Rule, key string) bool {
 	}
 	return !m.own && m.state.CanceledEarly(r.ID, key, m.arrived())
 }
+
+// isNewer reports whether a job comes from a message that arrived after this one. A resend or a replay must not cancel it.
+func (m *ruleMatch) isNewer(job projection.KeyedJob) bool {
+	return m.original != nil && m.state.Job(job.ID).Live.MessagePosition > m.original.Position
+}
+
+// isSuperseded reports whether the unfinished item of a newer message would have replaced that of this message.
+func (m *ruleMatch) isSuperseded(r *projection.Rule, key string) bool {
+	return m.original != nil && replacesItems(r) && slices.ContainsFunc(m.open(key), m.isNewer)
+}

@@ -145,8 +145,10 @@ func (m *ruleMatch) cancels(r *projection.Rule) (matches bool) {
 		switch {
 		case err != nil:
 			m.fail(r, err)
-		case len(m.state.KeyedJobs(key)) > 0:
+		case slices.ContainsFunc(m.state.KeyedJobs(key), func(job projection.KeyedJob) bool { return !m.isNewer(job) }):
 			m.cancel(r, key, eventlog.DidCancel, "rule "+show(r.Name)+": "+m.subject)
+		case len(m.state.KeyedJobs(key)) > 0:
+			m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidNothing, Key: key})
 		case !m.own: // events of Belfry are never out of order
 			m.effects = append(m.effects, m.miss(r, c, key))
 		}
@@ -181,6 +183,8 @@ func (m *ruleMatch) cancel(r *projection.Rule, key string, did eventlog.Did, rea
 		job := m.state.Job(open.ID)
 		effect := eventlog.Effect{Rule: r.ID, Did: did, Key: job.Key, Item: job.ID, Due: job.RunDateTime}
 		switch {
+		case m.isNewer(open):
+			continue
 		case job.Status == projection.Queued:
 			m.canceled, m.events = append(m.canceled, job.ID), append(m.events, m.by.cancelEvent(job, reason))
 		case job.Live.Stopping != "" || slices.ContainsFunc(m.effects, func(e eventlog.Effect) bool { return e.Item == job.ID }):
@@ -192,13 +196,18 @@ func (m *ruleMatch) cancel(r *projection.Rule, key string, did eventlog.Did, rea
 	}
 }
 
+// replacesItems says that a new item cancels the others of its key. The key that one_at_a_time adds replaces nothing.
+func replacesItems(r *projection.Rule) bool {
+	return r.Again == eventlog.AgainReplace && (r.Key != "" || r.AtMostEvery > 0)
+}
+
 // makeItem acts on a message that matches a rule. If it fails, it has changed nothing.
 func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	key, err := m.keyOf(r)
 	if err != nil {
 		return err
 	}
-	if m.isCanceled(r, key) {
+	if m.isCanceled(r, key) || m.isSuperseded(r, key) {
 		m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidWithhold, Key: key})
 		return nil
 	}
@@ -222,7 +231,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.Function, item.Automation = record.Target(m.state, r.Target())
 	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(m.ledBy, r.ID)
 	item.StartWithin = r.StartWithin
-	if r.Again == eventlog.AgainReplace && (r.Key != "" || r.AtMostEvery > 0) { // the key that one_at_a_time adds replaces nothing
+	if replacesItems(r) {
 		for _, job := range open {
 			if r.AtMostEvery > 0 && (waits(job) || m.state.Job(job.ID).WaitsForRetry()) { // a limit drops nothing
 				replaced := m.state.Job(job.ID).Live

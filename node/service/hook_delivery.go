@@ -50,6 +50,11 @@ func (h *hooks) deliver(ctx context.Context, r *request) (any, error) {
 		}
 	}
 
+	// A full key needs the vendor's retry, although other rules have acted. A retry by route would find the message, and accept it.
+	if api.Is(err, api.Unavailable) && api.AsError(err).Owner == "" {
+		*r.stored = false
+	}
+
 	h.record(to, d, err)
 	return hookvendor.Accepted{HookAnswer: d.HookAnswer, Challenge: challenge, Vendor: to.Spec.Vendor}, err
 }

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -46,12 +47,24 @@ func lossesVerb(ledger *losses.Ledger) verb {
 // active rule in the response, but a vendor sees only its 200.
 func countDropped(ledger *losses.Ledger, c command.SendMessage) {
 	for _, r := range c.DroppedBy() {
-		ledger.Add(losses.Key{Record: r.ID, Reason: losses.Paused})
+		ledger.AddMessage(losses.Key{Record: r.ID, Reason: losses.Paused}, c.ID)
 	}
 
 	for _, r := range c.FailedRules() {
 		if c.Hook != nil || r.KeepMessages {
-			ledger.Add(losses.Key{Record: r.ID, Reason: losses.Failed})
+			ledger.AddMessage(losses.Key{Record: r.ID, Reason: losses.Failed}, c.ID)
+		}
+	}
+}
+
+// countRecovered takes back the earlier losses of a stored message, for each rule that has acted on it now.
+func countRecovered(ledger *losses.Ledger, e *eventlog.Event) {
+	sent := e.Data.(*eventlog.MessageSent)
+	id := cmp.Or(sent.Original, sent.Replayed(), e.Subject)
+
+	for _, effect := range sent.Effects {
+		if effect.Did != eventlog.DidFail {
+			ledger.Recover(effect.Rule, id)
 		}
 	}
 }

@@ -147,6 +147,9 @@ func (h *messages) newCommand(r *request, place int, message jsontext.Value) (co
 func (h *messages) settle(ctx context.Context, commands []command.Command, answer scheduler.Answer, results []api.Sent) error {
 	for n, outcome := range answer.Results {
 		c := commands[n].(command.SendMessage)
+		if outcome.Err == nil && outcome.First != nil {
+			countRecovered(h.losses, outcome.First)
+		}
 		if outcome.Err == nil && !c.Overtaken {
 			countDropped(h.losses, c)
 		}

@@ -82,6 +82,58 @@ func TestAResendRespectsCancelOn(t *testing.T) {
 	})
 }
 
+func TestAResendSparesTheItemOfANewerMessage(t *testing.T) {
+	const (
+		complete    = `{"subject":"sent","data":{"n":7,"to":"x"}}`
+		second      = `message.send {"subject":"sent","id":2,"data":{"n":7}}`
+		breakCancel = `rule.update {"id":"dun","again":"add","cancel_on":[{"subject":"paid","key":"{{ event.x }}"}]}`
+		fixCancel   = `rule.update {"id":"dun","cancel_on":[{"subject":"paid"}]}`
+	)
+
+	for name, lines := range map[string][]string{
+		"also in one commit":        {`message.send_many {"messages":[` + invoiceSent + `,` + complete + `]}`, fixDunning, sendInvoice + isWithheld},
+		"resends in their order":    {sendInvoice, second, fixDunning, sendInvoice + reachesDun, second + reachesDun},
+		"resends in reverse order":  {sendInvoice, second, fixDunning, second + reachesDun, sendInvoice + isWithheld},
+		"a cancel before all items": {fixDunning, breakCancel, payInvoice, second, fixCancel, payInvoice + ` => {"other":[{"did":"nothing"}]}`},
+		"a cancel between two items": {
+			fixDunning, breakCancel, sendInvoice, payInvoice, second, fixCancel, payInvoice + ` => {"canceled":[{"key":"k/7"}]}`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := missedInvoice{testCluster: newTestCluster(t, "a", "b"), ids: storyIDs{}}
+				defer c.stop()
+				c.createFunction()
+				c.tells(dunning)
+
+				c.tells(lines...)
+
+				c.tells(`rule.get {"id":"$dun"} => {"open":1}`)
+				c.checkStates("a", "b")
+				c.checkLog()
+			})
+		})
+	}
+}
+
+func TestDroppedMessagesNeedAttentionUntilTheRuleHasThem(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const stored, unstored = `message.send {"subject":"sent","data":{"n":8}}`, `message.send {"subject":"sent","id":9,"data":{"n":9}}`
+		c := newMissedInvoice(t)
+		defer c.stop()
+		c.tells(`rule.pause {"id":"dun"}`, stored, `rule.delete {"id":"$log"}`, unstored, unstored, `rule.resume {"id":"dun"}`)
+
+		c.tells(c.replay + reachesDun) // its sender saw the failure, so it was not counted
+		c.hasDropped("paused 3")
+
+		c.tells(unstored + reachesDun)
+		c.hasDropped("paused 1")
+
+		c.tells(c.replayOfMissed() + reachesDun)
+		c.hasDropped("")
+	})
+}
+
 // missedInvoice is a cluster whose rule "dun" has failed on an invoice, and is fixed.
 type missedInvoice struct {
 	*testCluster
@@ -178,7 +230,24 @@ func TestAFullKeyKeepsADeliveryFromNoOtherRule(t *testing.T) {
 		c.delivers(url, batch, "", `{"matched":true,"elements":2}`)
 		c.ruleHasCreated("all", api.RuleCancelsMax+2)
 		c.ruleHasCreated("ship", 3)
+		c.hasDropped("failed 1")
 		c.checkLog()
+	})
+}
+
+func TestAStoredDeliveryForAFullKeyAsksForARetry(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, url := newBatchCluster(t)
+		defer c.stop()
+		c.must("a", "rule.update", "", `{"id":"all","key":"k","again":"add"}`)
+		c.delivers(url, batchOf(api.RuleCancelsMax, `{"type":"a","id":#}`), "", `{"matched":true,"elements":500}`)
+		c.must("a", "rule.create", "", `{"name":"ship","subject":">","function":"hello","after":"1d"}`)
+		c.must("a", "hook.update", "", `{"id":"shop","each":""}`)
+
+		if answer, err := c.deliver(url, paid, ""); !api.Is(err, api.Unavailable) {
+			t.Errorf("got %s, %v, want unavailable", answer, err)
+		}
+		c.ruleHasCreated("ship", 1)
 	})
 }
 

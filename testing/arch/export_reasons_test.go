@@ -86,6 +86,7 @@ func exportReasons() map[string]string {
 		"projection.MissedMessage.HasData":       "node/command decides resends and replays",
 		"projection.State.MissedMessage":         "node/command decides resends and replays",
 		"projection.State.MessageItems":          "node/command decides resends and replays",
+		"projection.LiveJob.MessagePosition":     "node/command decides resends and replays",
 		"projection.State.CanceledAfter":         "node/command decides resends and replays",
 		"exec.Callbacks.GraceOver":               "exec/python shortens kill_after when the executor stops",
 		"exec/wire.RunSpec.KeepWorker":           "the leader sends it to executors as JSON",

@@ -221,6 +221,7 @@ func readBack(jobs []*projection.Job, log []eventlog.Message) error {
 		}
 		was := projection.JobFromLog(events, seqs)
 		was.Arrival = i.Arrival // these follow from the other events of its commit
+		was.Live.MessagePosition = i.Live.MessagePosition
 		was.Request = i.Request
 		was.Repeated = i.Repeated                             // the event of another run sets it
 		if r := was.Live.Run; r != nil && i.Live.Run != nil { // these come from the events of its function

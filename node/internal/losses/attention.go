@@ -113,13 +113,14 @@ func explainDropped(a *api.Attention, r *projection.Rule) {
 	a.Kind = api.AttentionDropped
 	a.Rule = eventlog.Ref{ID: r.ID, Name: r.Name}
 	messages := counted(a.Count, "message", "messages")
+	resolve := "; if this entry stays, end it with belfry run resolve " + a.ID // see Ledger.Recover
 
 	switch {
 	case Reason(a.Reason) == Failed:
-		a.Message = fmt.Sprintf("the rule %q made no item of %s because of an error: fix the rule, then use belfry rule replay", r.Name, messages)
+		a.Message = fmt.Sprintf("the rule %q made no item of %s because of an error: fix the rule, then use belfry rule replay", r.Name, messages) + resolve
 		a.Remedy = fmt.Sprintf("belfry rule replay %s --since %s --dry-run", r.ID, a.Since-decisionMillisMax)
 	case r.MakesItems():
-		a.Message = fmt.Sprintf("the rule %q dropped %s during a pause: replay those that other rules took, and resend the rest if still needed", r.Name, messages)
+		a.Message = fmt.Sprintf("the rule %q dropped %s during a pause: replay those that other rules took, and resend the rest if still needed", r.Name, messages) + resolve
 		a.Remedy = fmt.Sprintf("belfry audit events --id %s; belfry rule replay %[1]s --dropped --since %s --dry-run", r.ID, a.Since-decisionMillisMax)
 	default:
 		a.Message = fmt.Sprintf("the rule %q is paused and has dropped %s: resume it or keep its messages, then replay those that other rules took, and resend the rest", r.Name, messages)

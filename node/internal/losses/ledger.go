@@ -56,11 +56,12 @@ type Ledger struct {
 
 	mu      sync.Mutex
 	tallies map[Key]Tally
+	missing map[Key]missingMessages // Invariant: they are among the open losses of their tally
 }
 
 // NewLedger returns an empty ledger.
 func NewLedger() *Ledger {
-	return &Ledger{changed: make(chan struct{}, 1), tallies: map[Key]Tally{}}
+	return &Ledger{changed: make(chan struct{}, 1), tallies: map[Key]Tally{}, missing: map[Key]missingMessages{}}
 }
 
 // Add counts a loss of a record that exists.
@@ -109,6 +110,7 @@ func (l *Ledger) Dismiss(key Key, done bool) {
 	case t.Open.Count > 0:
 		t.Dismissed = t.Open
 		t.Open = Span{}
+		delete(l.missing, key)
 	}
 
 	l.tallies[key] = t
@@ -119,9 +121,13 @@ func (l *Ledger) Dismiss(key Key, done bool) {
 func (l *Ledger) Tallies() []Tally {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	return l.recentTallies()
+}
 
+func (l *Ledger) recentTallies() []Tally {
 	oldest := eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
 	maps.DeleteFunc(l.tallies, func(_ Key, t Tally) bool { return max(t.Open.Last, t.Dismissed.Last) < oldest })
+	maps.DeleteFunc(l.missing, func(key Key, _ missingMessages) bool { return l.tallies[key].Open.Count == 0 })
 	return slices.Collect(maps.Values(l.tallies))
 }
 

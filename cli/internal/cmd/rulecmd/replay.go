@@ -168,7 +168,7 @@ func replayMessages(ctx context.Context, s *cmdkit.Session, failed []failedMessa
 	}
 
 	if counts.Withheld > 0 {
-		s.Term.Note("%s created no item, because cancel_on has canceled the key", render.Count(counts.Withheld, "message"))
+		s.Term.Note("%s created no item, because cancel_on has canceled the key, or a newer message has taken it", render.Count(counts.Withheld, "message"))
 	}
 
 	var err error

@@ -851,7 +851,7 @@ export interface Rule extends Meta {
   created: number
   /** how many items `cancel_on` has canceled */
   canceled: number
-  /** how many items it suppressed, because their cancel arrived first */
+  /** how many items it suppressed, because their cancel or their replacement arrived first */
   withheld: number
   /** how many messages it could not act on */
   failed: number

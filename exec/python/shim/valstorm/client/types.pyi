@@ -2052,7 +2052,7 @@ class Rule(TypedDict):
     canceled: int
     """how many items `cancel_on` has canceled"""
     withheld: int
-    """how many items it suppressed, because their cancel arrived first"""
+    """how many items it suppressed, because their cancel or their replacement arrived first"""
     failed: int
     """how many messages it could not act on"""
     open: int
