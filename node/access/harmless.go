@@ -103,7 +103,7 @@ func harmlessInLedger() map[reflect.Type]string {
 	return map[reflect.Type]string{
 		reflect.TypeFor[api.Ledger]():       "trigger time_zone from to unknown totals rows manual namesakes names next",
 		reflect.TypeFor[api.LedgerPeriod](): "from to",
-		reflect.TypeFor[api.LedgerRow]():    "time outcome state doubt settlement time_zone reason by moved_to unplanned missing run function_version seq runs more_runs",
+		reflect.TypeFor[api.LedgerRow]():    "time outcome state settlement time_zone reason by moved_to unplanned missing run function_version seq runs more_runs",
 		reflect.TypeFor[api.LedgerRun]():    "id kind status function automation function_version by created_date started_date finished_date seq continues other_user",
 		reflect.TypeFor[api.Doubt]():        "time run reason",
 		reflect.TypeFor[api.Settlement]():   "run by date",
