@@ -22,7 +22,7 @@ type MissingTime struct {
 	Also []Time `json:"also,omitzero"`
 	// TimeZone is the zone that the time had then; absent: the schedule's.
 	TimeZone string `json:"time_zone,omitzero"`
-	// Restart says that the user has confirmed a run from the beginning, because the finished steps cannot be kept.
+	// Restart says that the user has confirmed a run from the beginning, although the time has finished steps.
 	Restart bool `json:"restart,omitzero"`
 }
 

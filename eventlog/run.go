@@ -47,7 +47,7 @@ type RunCreated struct {
 
 	// InheritedUser is the current_user of a run that continues the work of a departed user.
 	InheritedUser *FormerUser `json:"inherited_user,omitzero"`
-	// Work is the id of the work of RetryOf or Continues, since that run may be pruned. It equals Run if the rerun is new work.
+	// Work is the id of the work of RetryOf or Continues, since that run may be pruned.
 	Work string `json:"work,omitzero"`
 	// OtherUser marks the rerun of a due time that does not run as the schedule's user. It does not settle that time.
 	OtherUser bool `json:"other_user,omitzero"`

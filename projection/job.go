@@ -191,6 +191,10 @@ type Execution struct {
 	// FormerUser is the current_user of a run that had begun before its hand-over. Its value never changes.
 	FormerUser *eventlog.FormerUser `json:"former_user,omitzero" cbor:"43,keyasint,omitempty"`
 
+	// DoubtfulError is the type of the last error after which the code may have had its effect: see work.DoubtOf. It stays
+	// through further attempts, until the main thread has finished a step.
+	DoubtfulError string `json:"doubtful_error,omitzero" cbor:"81,keyasint,omitempty"`
+
 	// Of the last attempt that ended.
 	Ended  eventlog.Ended  `json:"ended" cbor:"12,keyasint,omitempty"`
 	Error  *eventlog.Error `json:"error" cbor:"13,keyasint,omitempty"`
@@ -439,6 +443,7 @@ func (job *Job) interrupted(e *eventlog.Event, d *eventlog.Interrupted) {
 	lost := d.Reason == eventlog.InterruptionLost
 	if lost {
 		r.Losses++
+		r.DoubtfulError = errorExecutorLost
 		r.Expires = 0
 	}
 	if d.Planned {
@@ -453,6 +458,7 @@ func (job *Job) ended(ended eventlog.Ended, failure *eventlog.Error) {
 	r := job.run()
 	r.Open, r.Ended, r.Error, r.RetryAt, r.Expires = false, ended, failure, 0, 0
 	r.Undo = nil
+	r.noteError(failure)
 	if ended.Started != 0 && ended.Finished != 0 {
 		job.Took = uint32(min(eventlog.Time(job.Took)+max(ended.Finished-ended.Started, 1), math.MaxUint32))
 	}

@@ -40,6 +40,8 @@ type Progress struct {
 	// Choices is how many of Steps have choices, and ChoiceBytes their part of Bytes. They have limits of their own.
 	Choices     int `json:"choices,omitzero" cbor:"71,keyasint,omitempty"`
 	ChoiceBytes int `json:"choice_bytes,omitzero" cbor:"72,keyasint,omitempty"`
+	// FailedSteps is how many of Steps have an error.
+	FailedSteps int `json:"failed_steps,omitzero" cbor:"81,keyasint,omitempty"`
 	// MaskBytes is the stored size of the masks of the steps that have ended.
 	MaskBytes int `json:"mask_bytes,omitzero" cbor:"70,keyasint,omitempty"`
 }
@@ -111,8 +113,8 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	l.Steps = d.Number
 	l.Bytes += d.Size()
 	l.MaskBytes += d.Masks.StoredSize()
+	l.countKind(&d.RunStep)
 	if d.Choices {
-		l.countChoices(&d.RunStep)
 		l.LastError = nil
 		return
 	}
@@ -123,6 +125,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])
 	}
 	l.endCalls(&d.RunStep)
+	r.noteStep(&d.RunStep)
 	l.Wait, l.Since, l.Calls, l.LastError = nil, 0, nil, nil
 	if d.Replaces(l.Partial) {
 		l.Partial = nil
@@ -158,13 +161,15 @@ func (job *Job) countKeptSteps(steps []eventlog.RunStep, partial *eventlog.Parti
 		l.Steps++
 		l.Bytes += steps[n].Size()
 		l.MaskBytes += steps[n].Masks.StoredSize()
-		l.countChoices(&steps[n])
+		l.countKind(&steps[n])
 	}
 }
 
-func (l *Progress) countChoices(step *eventlog.RunStep) {
+func (l *Progress) countKind(step *eventlog.RunStep) {
 	if step.Choices {
 		l.Choices++
 		l.ChoiceBytes += step.Size()
+	} else if step.Error != nil {
+		l.FailedSteps++
 	}
 }

@@ -102,7 +102,7 @@ func (s *State) inheritedWork(job *Job) work.Row {
 	switch {
 	case known != "":
 		return s.storedWork(known)
-	case original != nil && l.Work != job.ID:
+	case original != nil:
 		return s.Work(original)
 	case l.Work == "" && l.FirstTrigger != "":
 		return s.DueWork(l.FirstTrigger, l.FirstDue)
@@ -172,5 +172,22 @@ func (t *workTables) settle(e *eventlog.Event, d *eventlog.TriggerSettled, seq u
 
 	if !d.Undone {
 		t.settlements.put(id, &work.Settlement{Run: d.Run, Reason: d.Reason, By: e.Actor, Time: e.Time, Seq: seq})
+	}
+}
+
+// noteError keeps Execution.DoubtfulError. failure may be nil.
+func (r *Execution) noteError(failure *eventlog.Error) {
+	if failure != nil && work.DoubtOf(failure.Type) != "" {
+		r.DoubtfulError = failure.Type
+	}
+}
+
+// noteStep is noteError for the end of a step. A call has a run of its own, which keeps its errors.
+func (r *Execution) noteStep(step *eventlog.RunStep) {
+	switch {
+	case step.Error == nil && !step.Thread:
+		r.DoubtfulError = ""
+	case step.Kind == eventlog.StepWork:
+		r.noteError(step.Error)
 	}
 }

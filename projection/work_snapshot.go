@@ -3,15 +3,18 @@ package projection
 import (
 	"iter"
 
+	"github.com/cespare/xxhash/v2"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/work"
 )
 
-// WorkRun returns what the row of its work keeps of a job. OtherUser needs Live.
+// WorkRun returns what the row of its work keeps of a job. OtherUser and Data need Live.
 func (e *Entry) WorkRun() work.Run {
-	run := work.Run{
-		ID: e.RunID(), Rerun: e.RetryOf != "", Backfill: e.Backfill, Try: e.Try, Created: e.RunSince(),
-		OtherUser: e.Live != nil && e.Live.OtherUser,
+	run := work.Run{ID: e.RunID(), RetryOf: e.RetryOf, Backfill: e.Backfill, Try: e.Try, Created: e.RunSince()}
+	if e.Live != nil {
+		run.OtherUser = e.Live.OtherUser
+		run.Data = xxhash.Sum64(e.Live.Data)
 	}
 	if !e.Status.Final() {
 		return run

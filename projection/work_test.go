@@ -36,7 +36,7 @@ func TestRerunsFindTheirWork(t *testing.T) {
 		"events of 0.5.0, by their originals":  {rerun{RetryOf: "run_2"}, rerun{RetryOf: "run_1"}, true},
 		"events of 0.5.0, by a pruned one":     {rerun{RetryOf: "run_0"}, rerun{RetryOf: "run_0"}, true},
 		"with pruned originals, by their work": {rerun{RetryOf: "run_0a", Work: "run_0"}, rerun{RetryOf: "run_0b", Work: "run_0"}, true},
-		"a rerun that is new work":             {rerun{RetryOf: "run_2"}, rerun{RetryOf: "run_1", Work: "run_4"}, false},
+		"a sibling with other data":            {rerun{RetryOf: "run_2"}, rerun{RetryOf: "run_1", Data: []byte(`{"a":1}`)}, false},
 		"events of 0.5.0, by their due time": {
 			rerun{RetryOf: "run_0a", FirstTrigger: "sts_1", FirstScheduledFor: 9}, rerun{RetryOf: "run_0b", FirstTrigger: "sts_1", FirstScheduledFor: 9}, true,
 		},

@@ -66,7 +66,6 @@ type Facts struct {
 	Draft             Given     `json:"draft"`
 	CurrentUser       keptUser  `json:"current_user"`
 	InheritedUser     keptUser  `json:"inherited_user"`
-	Work              string    `json:"work"`
 	OtherUser         bool      `json:"other_user"`
 	Undone            bool      `json:"undone"`
 	RetryOf           string    `json:"retry_of"`

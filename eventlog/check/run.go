@@ -32,7 +32,7 @@ func (j *jobs) run(e *Event) {
 			first: e.Data.FirstScheduledFor, priority: e.Data.priorityOr(0), draft: bool(e.Data.Draft),
 		}, ScheduledFor: at, try: e.Data.Try, otherUser: e.Data.OtherUser}
 		j.judgeRetry(&r.Job, e)
-		if of := j.runs[e.Data.RetryOf]; of != nil && e.Data.Work != r.ID {
+		if of := j.runs[e.Data.RetryOf]; of != nil {
 			of.reruns = append(of.reruns, r)
 		}
 		j.judgeKept(&r.Job, e)

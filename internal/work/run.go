@@ -21,7 +21,7 @@ const (
 type Run struct {
 	ID       string `cbor:"1,keyasint"`
 	Status   Status `cbor:"2,keyasint,omitempty"`
-	Rerun    bool   `cbor:"3,keyasint,omitempty"`
+	RetryOf  string `cbor:"3,keyasint,omitempty"`
 	Backfill bool   `cbor:"4,keyasint,omitempty"`
 	Try      bool   `cbor:"5,keyasint,omitempty"`
 	// OtherUser marks the rerun of a due time that does not run as the schedule's user. Its success does not count.
@@ -30,6 +30,7 @@ type Run struct {
 	Began     eventlog.Time `cbor:"8,keyasint,omitempty"`
 	Ended     eventlog.Time `cbor:"9,keyasint,omitempty"`
 	Seq       uint64        `cbor:"10,keyasint,omitempty"` // of its end
+	Data      uint64        `cbor:"11,keyasint,omitempty"` // a hash
 }
 
 // Succeeded says that the run has done its work.

@@ -85,16 +85,34 @@ func (w Row) Deciding() Run {
 	return cmp.Or(w.Open(), w.last(func(r Run) bool { return r.Status != Completed }))
 }
 
+// Evidence is the id of the first success, or else of an assigned run, or else of the Deciding one.
+func (w Row) Evidence() string {
+	return cmp.Or(w.Success().ID, cmp.Or(w.Settlement, &Settlement{}).Run, w.Deciding().ID)
+}
+
+// Beside leaves out the runs that do not stand for a run. Users also rerun one run with several sets of data, and then each
+// of those reruns is needed. A run's own reruns count with any data, and so do all corrections of a due time's data.
+func (w Row) Beside(run string) Row {
+	of := w.Run(run)
+	if of.RetryOf == "" || slices.ContainsFunc(w.Runs, func(r Run) bool { return r.RetryOf == run }) {
+		return w
+	}
+	if trigger, _ := DueTime(w.ID); trigger != "" && of.Data == w.Runs[0].Data {
+		return w
+	}
+	return w.Without(func(r Run) bool { return r.RetryOf != "" && r.Data != of.Data })
+}
+
 // Successor is the newest run that counts in place of one that has ended. A rerun of the latter would do the work twice.
 func (w Row) Successor(run string) Run {
 	of := w.Run(run)
-	return w.last(func(r Run) bool { return r.replaces(of) })
+	return w.Beside(run).last(func(r Run) bool { return r.replaces(of) })
 }
 
 // SuccessFor is the Successor that has done the work.
 func (w Row) SuccessFor(run string) Run {
 	of := w.Run(run)
-	return w.last(func(r Run) bool { return r.Succeeded() && r.replaces(of) })
+	return w.Beside(run).last(func(r Run) bool { return r.Succeeded() && r.replaces(of) })
 }
 
 // Settles says that a person has settled the work since a run has ended.
@@ -105,7 +123,7 @@ func (w Row) Settles(run string) bool {
 // Resolves says that a failed run needs no attention: its work is done or settled, or a later failure stands in its place.
 func (w Row) Resolves(run string) bool {
 	of := w.Run(run)
-	return w.Settles(run) || slices.ContainsFunc(w.Runs, func(r Run) bool { return (r.Succeeded() || r.Status == Failed) && r.replaces(of) })
+	return w.Settles(run) || slices.ContainsFunc(w.Beside(run).Runs, func(r Run) bool { return (r.Succeeded() || r.Status == Failed) && r.replaces(of) })
 }
 
 // With adds a run, or replaces the one with its id.

@@ -26,6 +26,8 @@ type TriggerBackfill struct {
 	Missing bool `json:"missing,omitzero"`
 	// IgnoreOtherRuns lets Missing start although runs, such as manual or timed-out ones, may have done the work. A dry run names them.
 	IgnoreOtherRuns bool `json:"ignore_other_runs,omitzero"`
+	// Restart lets Missing run each time from its beginning. If a time has finished steps, it needs IgnoreOtherRuns.
+	Restart bool `json:"restart,omitzero"`
 }
 
 // Backfilled describes the due times of a backfill.

@@ -199,7 +199,7 @@ type RetriedMany struct {
 	Seq uint64 `json:"seq,omitzero"`
 	// Doubtful counts the runs that SkipDoubtful leaves out.
 	Doubtful int `json:"doubtful,omitzero"`
-	// Doubts say why work may have been done. Without SkipDoubtful, only a dry run has them, for its first DoubtsMax runs.
+	// Doubts say why work may have been done. Without SkipDoubtful, they cover the first DoubtsMax runs.
 	Doubts *[]Doubt `json:"doubts,omitzero"`
 	// Note has warnings, one to a line.
 	Note string `json:"note,omitzero"`

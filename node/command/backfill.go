@@ -25,6 +25,7 @@ func NewBackfillTrigger(by By, in api.TriggerBackfill) (BackfillTrigger, error) 
 	return BackfillTrigger{By: by, Request: in}, cmp.Or(
 		must(!in.Missing || !in.Cancel && !in.IfMissed, api.Invalid, "missing", "missing chooses the times of a new backfill: leave cancel and if_missed out"),
 		must(in.Missing || !in.IgnoreOtherRuns, api.Invalid, "ignore_other_runs", "ignore_other_runs needs missing: without it, a backfill runs all due times again"),
+		must(in.Missing || !in.Restart, api.Invalid, "restart", "restart needs missing: without it, a backfill runs all due times from their beginning"),
 		must(!in.Cancel || in.From == "" && in.To == "" && !in.DryRun, api.Invalid, "cancel", "cancel ends the whole backfill: leave from, to and dry_run out"),
 		must(in.Cancel || in.From != "", api.Invalid, "from", "from is missing: give the first day or time, such as 2026-01-01"))
 }

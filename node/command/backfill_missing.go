@@ -71,33 +71,46 @@ func (s *series) backfillMissing(state *projection.State, run string) {
 
 // continueWork gives the run of a missing time the finished steps of that time. It returns false if the run would need another
 // confirmation than that of its request, which has seen the log up to the commit seen.
-func continueWork(state *projection.State, fired *eventlog.TriggerFired, row work.Row, seen uint64, mayRestart bool) bool {
+func continueWork(state *projection.State, fired *eventlog.TriggerFired, row work.Row, seen uint64, restart bool) bool {
 	runs := samework.In(state)
-	kept := runs.ToContinue(row)
+
+	var kept *projection.Job
+	if !restart {
+		kept = runs.ToContinue(row)
+	}
 
 	isNew := func(d api.Doubt) bool { return state.Run(d.Run).Seq > seen }
 	if slices.ContainsFunc(runs.Doubts(row, kept), isNew) {
 		return false
 	}
-	if kept == nil {
-		return true
-	}
-
-	err := continueRun(state, fired, kept)
-	return err == nil || mayRestart && errors.Is(err, ErrStepsLost)
+	return kept == nil || continueRun(state, fired, kept) == nil
 }
 
 // ErrStepsLost says that a backfill cannot keep the finished steps of a run.
 var ErrStepsLost = errors.New("its finished steps would run again")
 
 // CheckContinue fails with ErrStepsLost, or with an error for the caller, unless a backfill can continue a run now.
-func CheckContinue(state *projection.State, trigger, run string) error {
+// doubt is set if the new run would get other inputs than the steps that it keeps.
+func CheckContinue(state *projection.State, trigger, run string) (doubt string, _ error) {
 	t := state.Trigger(trigger)
 	of := state.Run(run)
 	if t == nil || of == nil { // the backfill refuses the former, and skips the latter
-		return nil
+		return "", nil
 	}
-	return continueRun(state, fire(t, "", 0), of)
+
+	fired := fire(t, "", 0)
+	return otherInputs(state, fired, of), continueRun(state, fired, of)
+}
+
+// otherInputs says how a new run differs from the one that it continues, or is "".
+func otherInputs(state *projection.State, fired *eventlog.TriggerFired, of *projection.Job) string {
+	switch {
+	case state.UserOrSuccessor(of.Runner) != fired.RunningUser:
+		return fmt.Sprintf("has finished steps as %s, and the rest would run as %s", of.Runner, fired.RunningUser)
+	case editOfData(fired.Data, of.Live.Data) != nil || editOfData(of.Live.Data, fired.Data) != nil:
+		return "has finished steps with other data, and the rest would get the schedule's"
+	}
+	return ""
 }
 
 // continueRun keeps what a rerun with keep_steps does.
@@ -123,7 +136,7 @@ func continueRun(state *projection.State, fired *eventlog.TriggerFired, of *proj
 	continued.Steps = rerun.New.Steps
 	continued.KeptCalls = rerun.New.KeptCalls
 	continued.Answers = rerun.New.Answers
-	if state.UserOrSuccessor(of.Runner) == fired.RunningUser && editOfData(fired.Data, of.Live.Data) == nil { // see chooseUser
+	if otherInputs(state, fired, of) == "" { // see chooseUser
 		continued.InheritedUser = state.DepartedUser(of)
 	}
 

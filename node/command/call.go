@@ -145,7 +145,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	created.Name = cmp.Or(created.Name, created.Function.Name+created.Automation.Name)
 	if created.RetryOf != "" {
 		inheritCaller(state, &created)
-		c.inheritWork(state, &created)
+		inheritWork(state, &created)
 
 		key, err := keyOfRerun(state, &created)
 		if err != nil {

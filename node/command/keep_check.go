@@ -21,7 +21,7 @@ func CheckLatest(state *projection.State, run string) error {
 
 func checkLatest(state *projection.State, row work.Row, of *projection.Job) error {
 	var ahead *projection.Job
-	for _, run := range row.Runs {
+	for _, run := range row.Beside(of.RunID()).Runs {
 		if run.Status != work.Unfinished && run.Seq <= of.Seq {
 			continue
 		}

@@ -1,8 +1,6 @@
 package command
 
 import (
-	"cmp"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
@@ -50,21 +48,14 @@ func checkOnce(state *projection.State, row work.Row, run string) error {
 	return nil
 }
 
-// inheritWork gives a rerun the work of its original. Call it once the rerun has its user and its caller.
-func (c Call) inheritWork(state *projection.State, rerun *eventlog.RunCreated) {
+// inheritWork gives a rerun the work of its original. Call it once the rerun has its user.
+func inheritWork(state *projection.State, rerun *eventlog.RunCreated) {
 	of := state.Run(rerun.RetryOf)
 	if of == nil {
 		return
 	}
 
-	// Other data corrects a run that is still needed. Else the old run is only a template, and must not hide a new failure.
 	row := state.Work(of)
-	isCovered := row.Run(of.RunID()).Succeeded() || cmp.Or(row.SuccessFor(of.RunID()).ID, row.Open().ID) != ""
-	if c.edit != nil && isCovered && rerun.FirstCaller == "" {
-		rerun.Work = rerun.Run
-		return
-	}
-
 	rerun.Work = row.ID
 	if trigger, _ := work.DueTime(row.ID); trigger != "" {
 		rerun.OtherUser = !isUserOfWork(state, row, state.Trigger(trigger), rerun.RunningUser)

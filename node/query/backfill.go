@@ -74,6 +74,10 @@ func (rd *Reader) planMissing(ctx context.Context, by Caller, c *command.Backfil
 		return plan, err
 	}
 
+	if err := rd.checkContinued(in, missing); err != nil {
+		return plan, err
+	}
+
 	if pending := rd.scheduler.CheckLevel(eventlog.LevelWork()); pending != nil {
 		if len(missing.Continues) > 0 || missing.HasOtherZone {
 			return plan, pending
@@ -81,17 +85,13 @@ func (rd *Reader) planMissing(ctx context.Context, by Caller, c *command.Backfil
 		missing.Seq = 0
 	}
 
-	if err := rd.findRestarts(in.ID, missing); err != nil {
-		return plan, err
-	}
-
 	c.Missing = &missing.MissingTimes
 	c.OtherRuns = missing.Warning()
 	return api.Backfilled{Note: c.OtherRuns, Doubts: samework.Listed(missing.Doubts), Continued: len(missing.Continues)}, nil
 }
 
-// findRestarts adds a doubt for each run whose steps the backfill cannot keep.
-func (rd *Reader) findRestarts(trigger string, missing *ledger.Missing) error {
+// checkContinued adds a doubt for each run whose steps the backfill drops, or continues with other inputs.
+func (rd *Reader) checkContinued(in api.TriggerBackfill, missing *ledger.Missing) error {
 	for n := range missing.Times {
 		due := &missing.Times[n]
 		run := missing.Continues[due.ScheduledFor]
@@ -99,16 +99,26 @@ func (rd *Reader) findRestarts(trigger string, missing *ledger.Missing) error {
 			continue
 		}
 
+		doubt := api.Doubt{Time: cmp.Or(due.MovedFrom, due.ScheduledFor), Run: run}
 		var refusal error
-		err := rd.scheduler.Look(func(st *projection.State) { refusal = command.CheckContinue(st, trigger, run) })
+		if err := rd.scheduler.Look(func(st *projection.State) { doubt.Reason, refusal = command.CheckContinue(st, in.ID, run) }); err != nil {
+			return err
+		}
+		if refusal == nil && in.Restart {
+			refusal = command.ErrStepsLost
+		}
 
 		switch {
 		case errors.Is(refusal, command.ErrStepsLost):
+			doubt.Reason = refusal.Error()
 			due.Restart = true
 			delete(missing.Continues, due.ScheduledFor)
-			missing.Doubts = append(missing.Doubts, api.Doubt{Time: cmp.Or(due.MovedFrom, due.ScheduledFor), Run: run, Reason: refusal.Error()})
-		case err != nil || refusal != nil:
-			return cmp.Or(err, refusal)
+		case refusal != nil:
+			return refusal
+		}
+
+		if doubt.Reason != "" {
+			missing.Doubts = append(missing.Doubts, doubt)
 		}
 	}
 	return nil

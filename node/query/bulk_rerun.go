@@ -3,12 +3,15 @@ package query
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -16,7 +19,7 @@ import (
 // it leaves out, except the runs that its own batch repeats. A run must still need attention, unless the request
 // names a status or the run itself. No filter selects a run that its caller may call again.
 func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, until, batch uint64) (found Found, left api.RetriedMany, _ error) {
-	b := &bulkRerun{exact: in.Status != "" || in.IDs != nil, needed: map[string]bool{}}
+	b := &bulkRerun{in: in, exact: in.Status != "" || in.IDs != nil, needed: map[string]bool{}}
 	in.Status = cmp.Or(in.Status, api.Failed)
 	f, err := rd.selectRuns(ctx, by, in.RunList)
 	if err == nil {
@@ -29,7 +32,7 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 	err = rd.Read(ctx, by, func(st *projection.State) {
 		b.user = st.UserByRef(by.User, true)
 		b.exists = references(st, by.User)
-		b.doubts = newBulkDoubts(st, in)
+		b.schedules = schedulesByTarget(st)
 		f.resolutions = resolutions(st)
 	})
 	if err != nil {
@@ -37,25 +40,28 @@ func (rd *Reader) Repeatable(ctx context.Context, by Caller, in api.RetryMany, u
 	}
 
 	f.upTo = until
-	err = rd.query(ctx, by, func(v *snapshot) { b.selectFrom(ctx, v, f, batch) })
+	err = rd.query(ctx, by, func(v *snapshot) { b.selectFrom(v, f, batch) })
 	return b.found, b.left, err
 }
 
 // bulkRerun is one search of Repeatable.
 type bulkRerun struct {
-	user    *projection.User
-	exact   bool            // the runs may need no attention
-	needed  map[string]bool // else, those that do
-	exists  func(*projection.Entry) bool
-	callers *callers
-	doubts  *bulkDoubts
+	in        api.RetryMany
+	user      *projection.User
+	exact     bool            // the runs may need no attention
+	needed    map[string]bool // else, those that do
+	exists    func(*projection.Entry) bool
+	callers   *callers
+	schedules map[string][]*projection.Trigger
 
 	found        Found
 	left         api.RetriedMany
 	lastRepeated string
+	otherUser    int // selected runs of due times that would not run as the schedule's user
+	succeeded    int // runs that are left out for an earlier success of their due time
 }
 
-func (b *bulkRerun) selectFrom(ctx context.Context, v *snapshot, f *runFilter, batch uint64) {
+func (b *bulkRerun) selectFrom(v *snapshot, f *runFilter, batch uint64) {
 	f.repeatedLater = map[string]bool{}
 	for e := range v.all(selection{runs: true}.ofBatch(batch)) {
 		f.repeatedLater[e.RetryOf] = true
@@ -68,14 +74,15 @@ func (b *bulkRerun) selectFrom(ctx context.Context, v *snapshot, f *runFilter, b
 	b.callers = &callers{v: v, selected: selected, until: f.upTo, known: map[string]bool{}}
 	for _, e := range v.oldestFirst(selected) {
 		if e.Seq <= f.upTo && !f.repeatedLater[e.RunID()] {
-			b.consider(ctx, v, e)
+			b.consider(v, e)
 		}
 	}
 
 	// Runs with the same time go by their ends, which tell their order in the queue of a key.
 	slices.SortStableFunc(b.found.First, func(x, y Selected) int { return cmp.Or(cmp.Compare(x.since, y.since), cmp.Compare(x.seq, y.seq)) })
 
-	b.doubts.addTo(&b.left)
+	b.findDoubts(v)
+	b.left.Note = b.warnings()
 	b.left.HistorySince = v.historySince(selected)
 	if latest := v.latestRetry(b.lastRepeated); latest != nil && latest.Batch != 0 {
 		b.left.RepeatedBatch = FormatBatch(latest.Batch)
@@ -83,7 +90,7 @@ func (b *bulkRerun) selectFrom(ctx context.Context, v *snapshot, f *runFilter, b
 }
 
 // consider selects a run, or counts why it is left out.
-func (b *bulkRerun) consider(ctx context.Context, v *snapshot, e *projection.Entry) {
+func (b *bulkRerun) consider(v *snapshot, e *projection.Entry) {
 	run := e.RunID()
 	if e.Repeated {
 		b.left.Repeated++
@@ -91,7 +98,10 @@ func (b *bulkRerun) consider(ctx context.Context, v *snapshot, e *projection.Ent
 		return
 	}
 
-	switch row := v.works().of(e); {
+	row := v.works().of(e)
+	trigger, _ := work.DueTime(row.ID)
+
+	switch {
 	case e.Caller == "" && row.Successor(run).ID != "":
 		b.left.Repeated++
 	case !b.exists(e):
@@ -100,8 +110,8 @@ func (b *bulkRerun) consider(ctx context.Context, v *snapshot, e *projection.Ent
 		b.left.Settled++
 	case b.callers.own(&e.Job):
 		b.left.Called++
-	case b.doubts.skips(ctx, v.works(), e):
-		b.left.Doubtful++
+	case !b.exact && trigger != "" && !row.NeedsRun():
+		b.succeeded++
 	default:
 		b.add(e, row)
 	}
@@ -109,8 +119,8 @@ func (b *bulkRerun) consider(ctx context.Context, v *snapshot, e *projection.Ent
 
 func (b *bulkRerun) add(e *projection.Entry, row work.Row) {
 	trigger, _ := work.DueTime(row.ID)
-	if trigger != "" && (row.Run(e.ID).OtherUser || !access.OperatesFor(b.user, e.Runner)) {
-		b.doubts.otherUser++
+	if trigger != "" && !access.OperatesFor(b.user, e.Runner) {
+		b.otherUser++
 	}
 
 	b.found.Add(&e.Job)
@@ -121,9 +131,66 @@ func (b *bulkRerun) add(e *projection.Entry, row work.Row) {
 	first := row.Runs[0]
 	added := &b.found.First[b.found.Count-1]
 	added.seq = first.Seq
-	if !first.Rerun || first.ID == row.ID { // else the first run has ended before all runs that history has
+	if first.RetryOf == "" { // else the first run has ended before all runs that history has
 		added.since = first.Created
 	}
+}
+
+// undoubtedMax bounds the runs that one request with skip_doubtful starts, since it reads each. Its duplicate continues.
+const undoubtedMax = 5000
+
+// findDoubts names the selected runs whose work may have been done. With skip_doubtful, it leaves them out.
+func (b *bulkRerun) findDoubts(v *snapshot) {
+	examined := b.found.First
+	if !b.in.SkipDoubtful {
+		examined = examined[:min(len(examined), api.DoubtsMax)]
+	}
+
+	var undoubted []Selected
+	var all []api.Doubt
+	for _, run := range examined {
+		if len(undoubted) == undoubtedMax || v.isLate() {
+			break
+		}
+
+		job := v.works().Get(eventlog.PrefixRun + eventlog.Suffix(run.ID))
+		if job == nil || job.Status == projection.Completed && !b.in.SkipDoubtful { // the request has asked for completed work
+			continue
+		}
+
+		doubts := v.works().doubts(job, b.in.KeepSteps, b.schedules[job.Target])
+		all = append(all, doubts...)
+		if len(doubts) == 0 {
+			undoubted = append(undoubted, run)
+		} else if b.in.SkipDoubtful {
+			b.left.Doubtful++
+		}
+	}
+
+	b.left.Doubts = samework.Listed(all)
+	if b.in.SkipDoubtful {
+		b.found = Found{Count: b.found.Count - b.left.Doubtful, First: undoubted}
+	}
+}
+
+func (b *bulkRerun) warnings() string {
+	var lines []string
+	if b.succeeded > 0 {
+		lines = append(lines, plural(b.succeeded, "run")+" left out: the due time was done or waived before; to run it again, select by ids or by status")
+	}
+	if b.otherUser > 0 {
+		lines = append(lines, fmt.Sprintf("%d of the reruns run as you and not as their schedule's user, so their due times stay missing: "+
+			"an operator can backfill or settle them", b.otherUser))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func schedulesByTarget(st *projection.State) map[string][]*projection.Trigger {
+	schedules := map[string][]*projection.Trigger{}
+	for t := range st.Triggers {
+		schedules[t.Target()] = append(schedules[t.Target()], new(t.Copy()))
+	}
+	return schedules
 }
 
 // Superseded returns the ids of the selected runs that have a successor now.

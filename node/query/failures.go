@@ -10,6 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -112,7 +113,7 @@ func (f *failure) show(st *projection.State) api.Failure {
 	run := record.Run(&f.last, st)
 	one := api.Failure{
 		ID: failureKey{f.last.Target, f.last.Failure}.String(), Run: run.ID, Name: cmp.Or(f.name, run.Function.Name+run.Automation.Name), Function: run.Function, Automation: run.Automation, Count: f.count, First: f.first, Last: run.Finished,
-		HasSteps: run.HasSteps || st.UsesSteps(f.last.Target), Triggers: []eventlog.Ref{}, ResolvedBy: f.resolved.By, ResolvedDate: f.resolved.Date,
+		HasSteps: run.HasSteps || samework.HasProgress(&f.last) || st.UsesSteps(f.last.Target), Triggers: []eventlog.Ref{}, ResolvedBy: f.resolved.By, ResolvedDate: f.resolved.Date,
 	}
 	if run.Error != nil {
 		one.Error = eventlog.Error{Type: run.Error.Type, Message: run.Error.Message}

@@ -2,7 +2,6 @@ package query
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/belfryhq/belfry/internal/work"
@@ -29,7 +28,7 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 	if trigger, _ := work.DueTime(row.ID); trigger != "" { // only its ledger is worth the wait for a snapshot
 		err = rd.query(ctx, by, func(v *snapshot) {
 			row = v.works().of(of.Entry())
-			doubts = v.works().doubts(ctx, of, c.OnlyLatest, nil)
+			doubts = v.works().doubts(of, c.OnlyLatest, nil)
 			c.SameDay = v.works().sameDay(row)
 		})
 	}
@@ -51,47 +50,4 @@ func rerunWarnings(row work.Row, doubts []api.Doubt) (warnings []string) {
 		return append(warnings, "this rerun may do work again: "+samework.Describe(doubts, time.UTC))
 	}
 	return warnings
-}
-
-// bulkDoubts gathers what a bulk rerun must tell about the runs that it selects.
-type bulkDoubts struct {
-	in        api.RetryMany
-	schedules map[string][]*projection.Trigger // by target
-	examined  int
-	doubts    []api.Doubt
-	otherUser int // reruns of due times that do not run as their original did
-}
-
-func newBulkDoubts(st *projection.State, in api.RetryMany) *bulkDoubts {
-	b := &bulkDoubts{in: in, schedules: map[string][]*projection.Trigger{}}
-	for t := range st.Triggers {
-		b.schedules[t.Target()] = append(b.schedules[t.Target()], new(t.Copy()))
-	}
-	return b
-}
-
-// skips notes the doubts about a run, and reports whether the request leaves it out for them.
-func (b *bulkDoubts) skips(ctx context.Context, w *works, e *projection.Entry) bool {
-	b.examined++
-	if !b.in.SkipDoubtful && (!b.in.DryRun || b.examined > api.DoubtsMax || e.Status == projection.Completed) {
-		return false
-	}
-
-	doubts := w.doubts(ctx, w.store.Job(e.ID), b.in.KeepSteps, b.schedules[e.Target])
-	b.add(doubts...)
-	return b.in.SkipDoubtful && len(doubts) > 0
-}
-
-func (b *bulkDoubts) add(doubts ...api.Doubt) {
-	if len(b.doubts) < api.DoubtsMax {
-		b.doubts = append(b.doubts, doubts...)
-	}
-}
-
-func (b *bulkDoubts) addTo(response *api.RetriedMany) {
-	response.Doubts = samework.Listed(b.doubts)
-	if b.otherUser > 0 {
-		response.Note = fmt.Sprintf("%d of the reruns run as you and not as their schedule's user, so their due times stay missing: "+
-			"an operator can rerun them as that user, or settle them with trigger.settle", b.otherUser)
-	}
 }

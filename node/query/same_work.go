@@ -18,7 +18,8 @@ import (
 // works answers for one query whether the work of runs is done.
 type works struct {
 	samework.Runs
-	store *projection.Snapshot
+	store    *projection.Snapshot
+	restored eventlog.Time
 	// ledgerOf returns nil if history has nothing of a trigger, or if the query is out of time.
 	ledgerOf     func(trigger string) *ledger.Ledger
 	hasBackfills map[string]bool // by trigger
@@ -48,7 +49,7 @@ func newWorks(ctx context.Context, store *projection.Snapshot, zones command.Zon
 		return l
 	}
 
-	return &works{Runs: samework.InSnapshot(store), store: store, ledgerOf: ledgerOf, hasBackfills: map[string]bool{}}
+	return &works{Runs: samework.InSnapshot(store), store: store, restored: store.Restored(), ledgerOf: ledgerOf, hasBackfills: map[string]bool{}}
 }
 
 // of returns the work of a run.
@@ -89,15 +90,20 @@ func (w *works) sameDay(row work.Row) []eventlog.Time {
 }
 
 // doubts says why the rerun of a job may do work again. schedules are those of the job's function.
-func (w *works) doubts(ctx context.Context, job *projection.Job, keepSteps bool, schedules []*projection.Trigger) []api.Doubt {
+func (w *works) doubts(job *projection.Job, keepSteps bool, schedules []*projection.Trigger) []api.Doubt {
 	var kept *projection.Job
 	if keepSteps {
 		kept = job
 	}
 
-	row := w.Work(job)
-	if trigger, at := work.DueTime(row.ID); trigger != "" && w.ledgerOf(trigger) != nil {
-		return w.ledgerOf(trigger).Doubts(ctx, at, kept)
+	if job.Live.OtherUser {
+		_, at := work.DueTime(job.Live.Work)
+		return []api.Doubt{{Time: at, Run: job.ID, Reason: "ran as " + job.Runner + "; a backfill of missing times runs as the schedule's user"}}
+	}
+
+	row := w.of(job.Entry()).Beside(job.RunID())
+	if trigger, _ := work.DueTime(row.ID); trigger != "" && w.ledgerOf(trigger) != nil {
+		return w.ledgerOf(trigger).Doubts(row, kept)
 	}
 
 	doubts := w.Doubts(row, kept)
@@ -106,8 +112,8 @@ func (w *works) doubts(ctx context.Context, job *projection.Job, keepSteps bool,
 		first = job
 	}
 
-	if restored := w.store.Restored(); first.Created <= restored && first.RunDateTime <= restored {
-		doubt := samework.Restored(restored)
+	if max(first.Created, first.RunDateTime) <= w.restored {
+		doubt := samework.Restored(w.restored)
 		doubt.Run = job.RunID()
 		doubts = append(doubts, doubt)
 	}

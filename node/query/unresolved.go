@@ -29,7 +29,7 @@ func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
 		said := f.resolutions[e.Target]
 
 		switch run := e.RunID(); {
-		case e.Trigger != "" && e.Repeated && !f.repeatedLater[run] && workOf(e).SuccessFor(run).Rerun:
+		case e.Trigger != "" && e.Repeated && !f.repeatedLater[run] && workOf(e).SuccessFor(run).RetryOf != "":
 			completed.add(e)
 		case e.Status != projection.Failed, e.Try, e.Caller != "", completed.supersede(e):
 		case said != nil && e.Seq > said.Of(e.Failure).UntilSeq && !workOf(e).Resolves(run):

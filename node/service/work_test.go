@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -19,7 +20,7 @@ const (
 func withDueRun(t *testing.T, test func(*byHand)) {
 	withRunByHand(t, func(r *byHand) {
 		r.tell(`run.cancel {"id":"$r"}`)
-		r.tell(`trigger.create {"name":"t","cron_schedule":"10 0 0 * * *","function":"hello","data":{"bank":"a"}}`)
+		r.tell(`trigger.create {"name":"t","cron_schedule":"10 0 0 * * *","function":"hello","data":{"bank":"a","day":"today"}}`)
 		time.Sleep(11 * time.Second)
 
 		test(r.firedRun())
@@ -136,13 +137,30 @@ func TestWorkThatMayHaveBeenDoneNeedsAConfirmation(t *testing.T) {
 	for name, doubtful := range map[string]func(*byHand) *byHand{
 		"its code had returned": failsWith("ResultNotJSON"),
 		"it timed out":          failsWith("Timeout"),
+		"a response timed out":  failsWith("ReadTimeout"),
+		"its step timed out": func(r *byHand) *byHand {
+			r.claim()
+			r.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "Timeout"}, Trying: []eventlog.RunStep{{Name: "1"}}})
+			return failsWith("StepFailed")(r)
+		},
+		"an earlier attempt was lost": func(r *byHand) *byHand {
+			r.claim()
+			r.end(command.EndedLost, command.Reported{})
+			return failsWith("KeyError")(r)
+		},
+		"an item has run its function": func(r *byHand) *byHand {
+			r.raises()
+			item := r.startBy("item.create", `{"name":"again","after":"0s","function":"hello"}`)
+			item.succeed()
+			return &byHand{testCluster: r.testCluster, id: eventlog.RunOfItem(item.id)}
+		},
 		"its call timed out": func(r *byHand) *byHand {
 			return r.failsInACall(func(call *byHand) { failsWith("Timeout")(call) })
 		},
 		"a user has run its function": func(r *byHand) *byHand {
 			r.raises()
 			r.startBy("function.run", `{"id":"hello","data":{"bank":"b"}}`).succeed()
-			manual := r.startBy("function.run", `{"id":"hello","data":{"day":1}}`)
+			manual := r.startBy("function.run", `{"id":"hello","data":{"day":"2000-01-01"}}`)
 			manual.succeed()
 			return manual
 		},
@@ -179,18 +197,74 @@ func TestWorkThatMayHaveBeenDoneNeedsAConfirmation(t *testing.T) {
 	}
 }
 
-func TestMissingAsksBeforeItDropsTheStepsOfAnotherFunction(t *testing.T) {
-	withDueRun(t, func(r *byHand) {
-		r.claim()
-		_ = r.store(1)
-		r.raise(eventlog.Error{Type: "KeyError"})
-		r.heartbeat()
-		r.tell(`function.create {"name":"other","code":"pass"}`)
-		r.tell(`trigger.update {"id":"t","function":"other"}`)
+func TestMissingAsksBeforeItDropsOrMixesSteps(t *testing.T) {
+	for name, c := range map[string]struct{ change, option, steps string }{
+		"another function": {`"function":"other"`, "", "null"},
+		"other data":       {`"data":{"bank":"b"}`, "", `[{"name":"1"}]`},
+		"another user":     {`"running_user":"ed"`, "", `[{"name":"1"}]`},
+		"a restart":        {`"description":"x"`, `,"restart":true`, "null"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withDueRun(t, func(r *byHand) {
+				r.claim()
+				_ = r.store(1)
+				r.raise(eventlog.Error{Type: "KeyError"})
 
-		r.tell(backfillMissing + ` => conflict ignore_other_runs`)
-		r.backfills(backfillConfirmed).wantSteps("null")
+				r.heartbeat()
+				r.tell(`function.create {"name":"other","code":"pass"}`)
+				r.tell(`user.create {"id":"ed"}`)
+				r.tell(`trigger.update {"id":"t",` + c.change + `}`)
+
+				request := `trigger.backfill {"id":"t","from":"2000-01-01","missing":true` + c.option
+				r.tell(request + `} => conflict ignore_other_runs`)
+				r.backfills(request + `,"ignore_other_runs":true}`).wantSteps(c.steps)
+			})
+		})
+	}
+}
+
+func TestABulkRerunTakesADueTimeWithASuccessOnlyIfItIsNamed(t *testing.T) {
+	withDueRun(t, func(r *byHand) {
+		r.returns("1")
+		again := r.backfills(backfillAgain)
+		again.raises()
+
+		again.tell(`run.failures {} => {"failures":[{"run":"$r"}]}`)
+		again.tell(`run.retry_many {"function":"hello"} => ={"matched":0,"note":"1 run left out…"}`)
+		again.tell(`run.retry_many {"ids":["$r"]} => {"retried":1,"doubts":[{"run":"` + r.id + `"}]}`)
 	})
+}
+
+func TestASuccessWithOtherDataHidesNoSibling(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.raises()
+		failed := r.startBy("run.retry", `{"id":"`+r.id+`","data":{"half":1}}`)
+		failed.failForGood()
+		r.startBy("run.retry", `{"id":"`+r.id+`","data":{"half":2}}`).succeed()
+
+		failed.tell(`run.list {"unresolved":true} => {"records":[{"id":"$r"}]}`)
+		failed.tell(`run.retry {"id":"$r","once":true,"keep_steps":true}`)
+	})
+}
+
+func TestTheAdviceLeavesOutWorkThatIsNoLongerTheSchedules(t *testing.T) {
+	for name, then := range map[string]func(*byHand){
+		"the schedule is deleted": func(r *byHand) { r.tell(`trigger.delete {"id":"t"}`) },
+		"the failed rerun is of another user": func(r *byHand) {
+			r.tell(`user.create {"id":"ed"}`)
+			r.tell(`ed:run.retry {"id":"$r"} => {"note":"this rerun runs as ed…"}`)
+			rerun := &byHand{testCluster: r.testCluster, id: r.listRuns("a", `"retry_of":"`+r.id+`"`)[0].ID}
+			rerun.raises()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withDueRun(t, func(r *byHand) {
+				r.raises()
+				then(r)
+				r.tell(rerunAsAdvised + ` => ={"matched":0,"doubtful":1}`)
+			})
+		})
+	}
 }
 
 func TestMissingSkipsATimeThatHasChangedBeforeItsTurn(t *testing.T) {

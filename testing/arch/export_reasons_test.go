@@ -25,7 +25,8 @@ func exportReasons() map[string]string {
 
 		"eventlog/check.Facts.OtherUser":      "the log verifier decodes it from JSON",
 		"eventlog/check.Facts.Undone":         "the log verifier decodes it from JSON",
-		"eventlog/check.Facts.Work":           "the log verifier decodes it from JSON",
+		"projection.Execution.DoubtfulError":  "a field of rows, which the doubts about work read",
+		"projection.Progress.FailedSteps":     "a field of rows, which the doubts about work read",
 		"node/command.Call.SameDay":           "node/query sets it from the ledger",
 		"node/command.CheckContinue":          "node/query asks before a backfill starts",
 		"node/command.ErrStepsLost":           "node/query asks before a backfill starts",

@@ -57,16 +57,36 @@ func (l *Ledger) othersOfDay(at eventlog.Time, timesOf func(day) []eventlog.Time
 	return nil
 }
 
-// daysAround returns the days that may have times in a period, in any zone.
+// daysAround returns the days that may have several times, of which one is in a period, in any zone.
 func (l *Ledger) daysAround(from, to eventlog.Time) (days []day) {
 	if !l.past.retimed {
 		return nil
 	}
 
 	for date := from - from%oneDay - oneDay; date <= to+oneDay; date += oneDay {
-		days = append(days, l.dayAt(date))
+		if l.past.hasSeveralTimetables(date) {
+			days = append(days, l.dayAt(date))
+		}
 	}
 	return days
+}
+
+// hasSeveralTimetables is false for most dates. It saves reading them.
+func (p *past) hasSeveralTimetables(date eventlog.Time) bool {
+	var all []string
+	for _, of := range p.phasesFrom(date - oneDay) {
+		if of.after > date+2*oneDay {
+			break
+		}
+		all = append(all, of.times)
+	}
+
+	for n := range p.backfills {
+		if b := &p.backfills[n]; !b.missing && b.last >= date-oneDay {
+			all = append(all, b.phase.times)
+		}
+	}
+	return len(slices.Compact(all)) > 1
 }
 
 // dayAt takes the date as its midnight in UTC. The day is empty if the schedule was due more often then.

@@ -1,9 +1,11 @@
 package ledger
 
 import (
-	"bytes"
 	"cmp"
 	"context"
+	"fmt"
+	"reflect"
+	"regexp"
 	"slices"
 	"time"
 
@@ -18,12 +20,16 @@ import (
 
 // Doubts says why the work of a due time may have been done. kept is the run whose steps a further run keeps, or nil.
 // Ask for the earliest time first.
-func (l *Ledger) Doubts(ctx context.Context, at eventlog.Time, kept *projection.Job) []api.Doubt {
-	doubts := l.doubtsOfTime(at, l.Work(at), kept)
+func (l *Ledger) Doubts(row work.Row, kept *projection.Job) []api.Doubt {
+	_, at := work.DueTime(row.ID)
+	doubts := l.doubtsOfTime(at, row, kept)
+	if l.current == nil {
+		doubts = append(doubts, api.Doubt{Time: at, Run: row.Deciding().ID, Reason: "its schedule was deleted, and another one may have run this time"})
+	}
 
 	since := at - l.intervalAfter(at)
 	if l.manual == nil || since < l.manual.since {
-		l.manual = l.searchManual(ctx, since, at)
+		l.manual = l.searchManual(since, at)
 	}
 	if l.manual.last.started >= since {
 		doubts = append(doubts, api.Doubt{Time: at, Run: l.manual.last.Run, Reason: l.manual.last.Reason})
@@ -41,7 +47,7 @@ func (l *Ledger) doubtsOfTime(at eventlog.Time, row work.Row, kept *projection.J
 		switch {
 		case other.State() == work.StateWaived:
 		case isDue:
-			doubts = append(doubts, api.Doubt{Time: at, Run: other.Deciding().ID, Reason: "the same day was also due at " + l.local(twin)})
+			doubts = append(doubts, api.Doubt{Time: at, Run: other.Evidence(), Reason: "the same day was also due at " + l.local(twin)})
 		default:
 			doubts = append(doubts, api.Doubt{Time: at, Reason: "the same day is due again at " + l.local(twin)})
 		}
@@ -82,9 +88,9 @@ type manualRun struct {
 	started eventlog.Time
 }
 
-// searchManual looks up to now, since users make up for a time after it. A run of the bare function counts only from the
+// searchManual looks up to now, since users make up for a time after it. A run or an item of the function counts only from the
 // first due time on, and only if its data does not contradict the schedule's.
-func (l *Ledger) searchManual(ctx context.Context, since, firstDue eventlog.Time) *manualSearch {
+func (l *Ledger) searchManual(since, firstDue eventlog.Time) *manualSearch {
 	search := &manualSearch{since: since}
 	until := l.now + oneDay // the leader's clock may be ahead
 
@@ -109,20 +115,30 @@ func (l *Ledger) searchManual(ctx context.Context, since, firstDue eventlog.Time
 	for _, e := range l.store.ManualRuns(l.id, projection.Cursor{Time: since}, until) {
 		add(e)
 	}
-	if l.current == nil {
-		return search
-	}
-
-	direct := projection.Range{Order: projection.RunsByStart, Scope: projection.OfManualStart(l.current.Target()), From: projection.Cursor{Time: firstDue}}
-	for e := range l.store.Scan(direct) {
-		if ctx.Err() != nil || len(search.doubts) > api.DoubtsMax {
-			break
-		}
-		if MayStandFor(l.store.Job(e.ID), l.current) {
-			add(e)
-		}
+	if l.current != nil {
+		from := projection.Cursor{Time: firstDue}
+		l.visitDirect(projection.Range{Order: projection.RunsByStart, Scope: projection.OfManualStart(l.current.Target()), From: from}, add)
+		l.visitDirect(projection.Range{Order: projection.ItemsByCreation, Scope: projection.OfTarget(l.current.Target()), From: from}, add)
 	}
 	return search
+}
+
+// directRunsMax bounds the search among the runs and the items of a function. With more, programs start them and not people.
+const directRunsMax = 1000
+
+// visitDirect visits the newest jobs in a range that a user may have started in place of the schedule.
+func (l *Ledger) visitDirect(jobs projection.Range, visit func(*projection.Entry)) {
+	read := 0
+	for e := range l.store.Scan(jobs) {
+		read++
+		if read > directRunsMax {
+			return
+		}
+
+		if e.Rule == "" && !e.Scheduled && e.RunSince() != 0 && MayStandFor(l.store.Job(e.ID), l.current) {
+			visit(e)
+		}
+	}
 }
 
 // effectiveRun returns a run that has done some of a piece of work, or may have; else a zero Run.
@@ -136,14 +152,17 @@ func (l *Ledger) effectiveRun(row work.Row) work.Run {
 	return work.Run{}
 }
 
-// MayStandFor says that a run of a schedule's function gives no argument another value than the schedule does.
+var startsWithMonth = regexp.MustCompile(`^\d{4}-\d\d`)
+
+// MayStandFor says that a run of a schedule's function gives no argument another value than the schedule does. It may give
+// a date, such as that of the missing time.
 func MayStandFor(job *projection.Job, t *projection.Trigger) bool {
-	var given, scheduled fields
+	var given, scheduled map[string]any
 	_ = json.Unmarshal(job.Live.Data, &given) // absent data has no arguments
 	_ = json.Unmarshal(t.Data, &scheduled)
 
 	for name, value := range given {
-		if other, has := scheduled[name]; has && !bytes.Equal(value, other) {
+		if other, has := scheduled[name]; has && !reflect.DeepEqual(value, other) && !startsWithMonth.MatchString(fmt.Sprint(value)) {
 			return false
 		}
 	}
@@ -158,7 +177,7 @@ func (l *Ledger) doubtsOfUnplanned(ctx context.Context, period api.LedgerPeriod)
 
 	for s := range l.slots(ctx, period) {
 		if s.isUnplanned() && s.time > l.past.phases[0].after && s.work.State() != work.StateWaived {
-			doubts = append(doubts, api.Doubt{Run: s.work.Deciding().ID, Reason: "backfill for " + l.local(s.time)})
+			doubts = append(doubts, api.Doubt{Run: s.work.Evidence(), Reason: "backfill for " + l.local(s.time)})
 		}
 	}
 	return doubts

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -102,30 +103,34 @@ func (l *Ledger) doubtsAround(ctx context.Context, missing []*slot, period api.L
 		}
 	}
 
-	doubts := l.searchManual(ctx, period.From, missing[0].time).doubts
+	doubts := l.searchManual(period.From, missing[0].time).doubts
 	if hasPlanned {
 		doubts = append(doubts, l.doubtsOfUnplanned(ctx, period)...)
 	}
 	return doubts
 }
 
-// Repeats returns a warning about the work that a plain backfill of some due times does again, or "".
+// Repeats returns warnings, one to a line, about the work that a plain backfill of some due times does again, or "".
 func (l *Ledger) Repeats(ctx context.Context, span eventlog.Span) string {
 	var doubts []api.Doubt
 	for s := range l.slots(ctx, l.rowsOf(span)) {
 		switch state := s.work.State(); state {
 		case work.StateDone, work.StateOpen, work.StateWaived:
-			doubts = append(doubts, api.Doubt{Time: s.time, Run: s.evidence(), Reason: string(state)})
+			doubts = append(doubts, api.Doubt{Time: s.time, Run: s.work.Evidence(), Reason: string(state)})
 		default:
 			own := l.doubtsOfRuns(s.time, s.work, nil)
 			doubts = append(doubts, own[:min(len(own), 1)]...)
 		}
 	}
 
-	if len(doubts) == 0 {
-		return ""
+	var warnings []string
+	if len(doubts) > 0 {
+		warnings = append(warnings, fmt.Sprintf("this backfill does work again: %s; with missing, it would run only what is left", samework.Describe(doubts, l.zone)))
 	}
-	return fmt.Sprintf("this backfill does work again: %s; with missing, it would run only what is left", samework.Describe(doubts, l.zone))
+	if deleted := l.namesakes(span.From); len(deleted) > 0 {
+		warnings = append(warnings, "a deleted schedule of the same name may have run these times: see the ledger of "+deleted[len(deleted)-1])
+	}
+	return strings.Join(warnings, "\n")
 }
 
 // rowsOf returns the period of the rows for which some due times of the current schedule count.

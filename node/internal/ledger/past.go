@@ -24,6 +24,7 @@ type phase struct {
 	after, until eventlog.Time     // after is exclusive
 	timetable    command.Timetable // zero while the trigger is deleted
 	zone         *time.Location    // nil while the trigger is deleted
+	times        string            // the fields that name its times
 	zoneName     string
 	calendarSeq  uint64 // of the calendar's last change
 	pause        *pause // nil while the trigger is active
@@ -42,7 +43,8 @@ type backfill struct {
 	by      string
 	seq     uint64
 	missing bool
-	phase   phase // in which it has started
+	last    eventlog.Time // of its due times
+	phase   phase         // in which it has started
 }
 
 // past is what the changes of a trigger say about its times.
@@ -173,7 +175,9 @@ func (b *pastBuilder) addOwn(s step) {
 	case verbDeleted:
 		b.past.begin(phase{after: s.After, seq: s.Seq, deleted: true})
 	case verbBackfillStarted:
-		b.past.backfills = append(b.past.backfills, backfill{by: s.By, seq: s.Seq, missing: field[bool](s.Fields, "missing"), phase: b.lastPhase()})
+		b.past.backfills = append(b.past.backfills, backfill{
+			by: s.By, seq: s.Seq, missing: field[bool](s.Fields, "missing"), last: field[eventlog.Time](s.Fields, "to"), phase: b.lastPhase(),
+		})
 	}
 }
 
@@ -198,7 +202,7 @@ func (b *pastBuilder) beginPhase(after eventlog.Time) {
 	b.times = times
 
 	zone, _ := b.replay.ledger.zones.Find("", spec.TimeZone) // the timetable has reported that
-	next := phase{after: after, timetable: timetable, zone: zone, zoneName: cmp.Or(spec.TimeZone, "UTC"), pause: b.pause, seq: b.seq}
+	next := phase{after: after, timetable: timetable, times: times, zone: zone, zoneName: cmp.Or(spec.TimeZone, "UTC"), pause: b.pause, seq: b.seq}
 	if calendar != nil {
 		next.calendarSeq = calendar.Seq
 	}

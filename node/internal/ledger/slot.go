@@ -44,14 +44,6 @@ func (s *slot) settlement() *work.Settlement {
 	return s.work.Settlement
 }
 
-// evidence is the run that decides the outcome, or "".
-func (s *slot) evidence() string {
-	if said := s.settlement(); said != nil {
-		return said.Run
-	}
-	return s.work.Deciding().ID
-}
-
 func (s *slot) outcome() string {
 	said := s.settlement()
 
@@ -68,7 +60,7 @@ func (s *slot) outcome() string {
 		return api.LedgerFailed
 	case r.Status == work.Canceled:
 		return api.LedgerCanceled
-	case r.Rerun:
+	case r.RetryOf != "":
 		return api.LedgerRerun
 	case r.Backfill:
 		return api.LedgerBackfilled

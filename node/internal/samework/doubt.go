@@ -91,24 +91,15 @@ func (r Runs) doubtsOfCalls(caller *projection.Job) (doubts []api.Doubt) {
 	return doubts
 }
 
-// interruption says how a run has ended if its code had no say in that; else "". An exception of the code means "not done".
+// interruption says why the unfinished part of a run may have had its effect; else "".
 func interruption(job *projection.Job) string {
 	attempt := job.Live.Run
 	if job.FirstClaimed == 0 || attempt == nil {
 		return ""
 	}
 
-	for _, failure := range []*eventlog.Error{attempt.Error, job.Progress().LastError} {
-		if failure == nil {
-			continue
-		}
-
-		switch failure.Type {
-		case "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData":
-			return "its code had returned when it failed with " + failure.Type
-		case "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded":
-			return "its code was cut off by " + failure.Type
-		}
+	if attempt.DoubtfulError != "" {
+		return work.DoubtOf(attempt.DoubtfulError)
 	}
 
 	isBetweenAttempts := attempt.Error != nil || attempt.Snoozes > 0 || job.Progress().Wait != nil

@@ -25,7 +25,13 @@ func In(state *projection.State) Runs {
 // InSnapshot reads a snapshot, for one goroutine.
 func InSnapshot(v *projection.Snapshot) Runs {
 	begins := v.History().First
+
+	var last *projection.Job // the questions about one run read it several times
 	get := func(run string) *projection.Job {
+		if last != nil && last.RunID() == run {
+			return last
+		}
+
 		job := v.Job(run)
 		if job == nil {
 			job = v.Job(eventlog.ItemOfRun(run))
@@ -33,6 +39,8 @@ func InSnapshot(v *projection.Snapshot) Runs {
 		if job == nil || begins.Ended(job) {
 			return nil
 		}
+
+		last = job
 		return job
 	}
 
@@ -107,13 +115,9 @@ func HasProgress(job *projection.Job) bool {
 	return finishedSteps(job) > 0 || len(openCalls(job)) > 0 || len(job.Live.Answers) > 0 || job.Live.KeepsSteps
 }
 
-// finishedSteps counts the steps of a run, without the one in which it has failed.
 func finishedSteps(job *projection.Job) int {
 	have := job.Progress()
-	if have.LastError != nil || have.FailedCalls != nil {
-		return have.Steps - have.Choices - 1
-	}
-	return have.Steps - have.Choices
+	return have.Steps - have.Choices - have.FailedSteps
 }
 
 // openCalls lists the calls of the steps that a run has not finished.

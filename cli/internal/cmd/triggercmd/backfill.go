@@ -40,6 +40,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 			bind.Time(&in.To, "to", "the last `TIME`, or a duration ago; a date includes that whole day (default: now)"),
 			bind.Bool(&in.Missing, "missing", "only the due times that trigger ledger shows as missing; their finished steps are kept"),
 			bind.Bool(&in.IgnoreOtherRuns, "ignore-other-runs", "with --missing: start although other runs may have done the work; --dry-run names them"),
+			bind.Bool(&in.Restart, "restart", "with --missing: run each time from its beginning, without its finished steps"),
 			bind.Bool(&in.DryRun, "dry-run", "only count the due times"),
 			bind.Bool(&in.IfMissed, "if-missed", "start only if --from and --to still name the expired times, or the rest of an ended backfill"),
 			bind.Bool(&in.Cancel, "cancel", "cancel the backfill that is in progress"),
@@ -51,7 +52,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 
 func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error) {
 	in := o.request
-	ranged := in.From != "" || in.To != "" || in.Missing || in.IgnoreOtherRuns
+	ranged := in.From != "" || in.To != "" || in.Missing || in.IgnoreOtherRuns || in.Restart
 	switch {
 	case in.Cancel && (ranged || in.DryRun || o.wait):
 		return cmderr.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
@@ -111,7 +112,7 @@ func explainRefusal(ctx context.Context, s *cmdkit.Session, in api.TriggerBackfi
 func noteBackfilled(s *cmdkit.Session, b api.Backfilled) {
 	cmdkit.NoteWarnings(s, cmp.Or(describe.Doubts(b.Doubts), strings.Replace(b.Note, "with missing,", "with --missing,", 1)))
 	if b.Continued > 0 {
-		s.Term.Note("the finished steps of %s are kept", render.Count(b.Continued, "due time"))
+		s.Term.Note("the finished steps of %s are kept; if their results cause the failure, add --restart", render.Count(b.Continued, "due time"))
 	}
 }
 
