@@ -593,6 +593,7 @@ class TriggerOperations:
         if_missed: bool | None = ...,
         missing: bool | None = ...,
         ignore_other_runs: bool | None = ...,
+        restart: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
         """Runs a schedule for its due times in a past period, or cancels such a backfill.
@@ -606,6 +607,7 @@ class TriggerOperations:
             if_missed: refuses the request unless `from` and `to` name exactly the latest expired times, or the rest of a backfill that a change has ended. So a duplicate runs nothing twice
             missing: runs only the rows of trigger.ledger that are neither done, open nor waived, and keeps their finished steps. If there is none, the count is 0
             ignore_other_runs: lets `missing` start although runs, such as manual or timed-out ones, may have done the work. A dry run names them
+            restart: lets `missing` run each time from its beginning. If a time has finished steps, it needs `ignore_other_runs`
         """
     def settle(
         self, id: _String, *,
@@ -3537,6 +3539,7 @@ class AsyncTriggerOperations:
         if_missed: bool | None = ...,
         missing: bool | None = ...,
         ignore_other_runs: bool | None = ...,
+        restart: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
         """Runs a schedule for its due times in a past period, or cancels such a backfill.
@@ -3550,6 +3553,7 @@ class AsyncTriggerOperations:
             if_missed: refuses the request unless `from` and `to` name exactly the latest expired times, or the rest of a backfill that a change has ended. So a duplicate runs nothing twice
             missing: runs only the rows of trigger.ledger that are neither done, open nor waived, and keeps their finished steps. If there is none, the count is 0
             ignore_other_runs: lets `missing` start although runs, such as manual or timed-out ones, may have done the work. A dry run names them
+            restart: lets `missing` run each time from its beginning. If a time has finished steps, it needs `ignore_other_runs`
         """
     async def settle(
         self, id: _String, *,

@@ -1955,7 +1955,7 @@ class RetriedMany(TypedDict):
     doubtful: NotRequired[int]
     """counts the runs that `skip_doubtful` leaves out"""
     doubts: NotRequired[list[Doubt]]
-    """say why work may have been done. Without `skip_doubtful`, only a dry run has them, for its first `1000` runs"""
+    """say why work may have been done. Without `skip_doubtful`, they cover the first `1000` runs"""
     note: NotRequired[str]
     """has warnings, one to a line"""
 
