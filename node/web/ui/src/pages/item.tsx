@@ -15,7 +15,7 @@ import { DataAndResult, Failed } from "./outcome"
 import { cancelWords, RunAgain } from "./run"
 import { Took } from "./runs"
 import { lengthInWords } from "./rule-words"
-import { retryWords } from "./schedule"
+import { retryWords } from "./retry-words"
 import { Steps } from "./steps"
 import { Waiting } from "./waiting"
 

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks"
-import type { Page, Retry, Run, Trigger } from "../api"
+import type { Page, Run, Trigger } from "../api"
 import { now, useAnswer } from "../live"
 import { onDemand } from "../on-demand"
 import { Owner } from "../owner"
@@ -12,6 +12,7 @@ import { cityOf, shownZone, zone } from "../zones"
 import { useHeld } from "./held"
 import { History, usePause } from "./history"
 import { OthersWork } from "./others-work"
+import { retryWords } from "./retry-words"
 import { lengthInWords } from "./rule-words"
 import { RunTable } from "./runs"
 import { askPause, askResume, askRun, behind, Delete, resumable, RunWith, waits } from "./schedule-actions"
@@ -107,10 +108,4 @@ function Settings({ trigger: t }: { trigger: Trigger }) {
     ["If it fails", t.retry && retryWords(t.retry)],
   ]
   return <dl>{rows.map(([name, value]) => value ? <><dt>{name}</dt><dd>{value as string}</dd></> : null)}</dl>
-}
-
-/** "up to 3 attempts, 10s apart, then longer": how a failed run is repeated. */
-export function retryWords(retry: Retry): string {
-  if (retry.max_attempts <= 1) return "it is not retried"
-  return `up to ${retry.max_attempts} attempts, the second after ${retry.backoff}` + (retry.multiplier > 1 ? `, each later one after ${retry.multiplier} times as long, ${retry.max_backoff} at most` : "")
 }

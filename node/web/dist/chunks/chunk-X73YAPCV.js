@@ -1,0 +1,1 @@
+function c(t){return t.max_attempts<=1?"it is not retried":`up to ${t.max_attempts} attempts, the second after ${t.backoff}`+(t.multiplier>1?`, each later one after ${t.multiplier} times as long, ${t.max_backoff} at most`:"")}export{c as a};

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-HKGCBAPR.js";import"./chunk-4SG2RNVP.js";import"./chunk-W7543CLX.js";import"./chunk-QJNYNYNT.js";import"./chunk-G22FHCET.js";import"./chunk-F6GBAWHY.js";import"./chunk-N5AWD7IG.js";import"./chunk-SENYWW3O.js";import"./chunk-VKK3D5VA.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-VKK3D5VA.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-Z7UPDNDV.js";import"./chunk-O5BZOULM.js";import"./chunk-VPDTNBVH.js";import"./chunk-PEHSKCR6.js";import"./chunk-F6GBAWHY.js";import"./chunk-N5AWD7IG.js";import"./chunk-SENYWW3O.js";import"./chunk-VKK3D5VA.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-NCNK65U2.js";import"./chunk-W7543CLX.js";import"./chunk-QJNYNYNT.js";import"./chunk-DYHMMV5T.js";import"./chunk-N5AWD7IG.js";import"./chunk-SENYWW3O.js";import"./chunk-VKK3D5VA.js";export{m as RunTable,r as Runs,p as Took};

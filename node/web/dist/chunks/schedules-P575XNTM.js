@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-7QVEFADS.js";import"./chunk-QJNYNYNT.js";import"./chunk-HLXWAQ3C.js";import"./chunk-E5TB4UXS.js";import"./chunk-4NL4SRUB.js";import"./chunk-F6GBAWHY.js";import"./chunk-QFTTGJX7.js";import"./chunk-DYHMMV5T.js";import"./chunk-N5AWD7IG.js";import"./chunk-SENYWW3O.js";import"./chunk-VKK3D5VA.js";export{r as Schedules,m as Words};
