@@ -103,12 +103,12 @@ func (rd *Reader) count(ctx context.Context, by Caller, s selection) (n int, err
 	return n, err
 }
 
-// LatestRetry returns the newest run that repeats a run.
+// LatestRetry returns the newest run that repeats a run, or the one that has done its work since.
 func (rd *Reader) LatestRetry(ctx context.Context, by Caller, of string) (*api.Run, error) {
 	latest := ""
 	if err := rd.query(ctx, by, func(v *snapshot) {
 		if e := v.latestRetry(of); e != nil {
-			latest = e.RunID()
+			latest = cmp.Or(v.works().of(e).SuccessFor(of).ID, e.RunID())
 		}
 	}); err != nil {
 		return nil, err

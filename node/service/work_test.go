@@ -1,6 +1,7 @@
 package service
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -401,5 +402,19 @@ func TestAnExpiredRunNeedsNoAttentionOnceItsTimeIsBackfilled(t *testing.T) {
 		r.backfills(backfillMissing).returns("1")
 		r.tell(`run.failures {} => {"attention":[]}`)
 		r.tell(`run.count {"expired_since":"2000-01-01T00:00:00Z"} => {"count":0}`)
+	})
+}
+
+func TestOnceNamesTheBackfillThatHasDoneTheWorkOfAFailedRerun(t *testing.T) {
+	withDueRun(t, func(r *byHand) {
+		r.raises()
+		r.rerun().raises()
+		backfill := r.backfills(backfillMissing)
+		backfill.returns("1")
+
+		_, err := r.ask("a", "run.retry", "", `{"id":"`+r.id+`","once":true}`)
+		if err == nil || !strings.Contains(err.Error(), backfill.id+" is Completed") {
+			t.Errorf("got %v", err)
+		}
 	})
 }

@@ -119,6 +119,9 @@ func sameEntries(entries iter.Seq[*projection.Entry], jobs []*projection.Job) er
 	}
 	for _, job := range jobs {
 		e := projection.Entry{Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned()}
+		if job.Trigger != "" && (job.Backfill || !job.Live.Manual) {
+			e.DueTime = cmp.Or(job.Live.FirstDue, job.RunDateTime)
+		}
 		e.Live, e.Counts = nil, nil
 		e.Arrival = 0
 		e.Request = 0

@@ -22,7 +22,8 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
   const today = toInput(now.peek(), t.time_zone).slice(0, 10)
   const [from, setFrom] = useState(missingIn?.from ?? ""), [to, setTo] = useState(missingIn?.to ?? today)
   const [missing, setMissing] = useState(!!missingIn)
-  const input = { id: t.id, from, ...(to && { to }), ...(missing && { missing }) }
+  const [restart, setRestart] = useState(false)
+  const input = { id: t.id, from, ...(to && { to }), ...(missing && { missing }), ...(missing && restart && { restart }) }
   const typed = from >= "1970" && to >= "1970" // while somebody types the year, it is 0002, 0020 and 0202
   const counted = useAnswer<Times>("trigger.backfill", typed ? { ...input, dry_run: true } : undefined), n = counted.value?.count
   const status = useRef<HTMLParagraphElement>(null), refusal = counted.error && withLabels(counted.error, status.current?.closest("form"))
@@ -44,6 +45,7 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
       <p class="first"><label><input type="checkbox" name="missing" checked={missing} onChange={event => setMissing(event.currentTarget.checked)} /> Only missing times</label></p>
       <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? `It has no ${missing ? "missing" : "past"} time on these days.` : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
       {!!continued && <p>{count(continued, "run")} {continued === 1 ? "continues" : "continue"} after the finished steps of an earlier run.</p>}
+      {missing && (restart || !!continued) && <p><label><input type="checkbox" name="restart" checked={restart} onChange={event => setRestart(event.currentTarget.checked)} /> Run the finished steps again</label></p>}
       {otherRuns ? <OtherRuns key={JSON.stringify([from, to, note, doubts])} of={counted.value!} zone={t.time_zone} /> : <Warnings note={note} />}
       {refusal?.message !== error?.message && <ErrorNote error={refusal} />}
     </>}</Form>

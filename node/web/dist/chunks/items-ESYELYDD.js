@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-NORQ2T5A.js";import"./chunk-CJKJONON.js";import"./chunk-O6IE5L3Y.js";import"./chunk-ENVYXJES.js";import"./chunk-SHAAVLYY.js";import"./chunk-AHBUKFCT.js";import"./chunk-LVMFD46N.js";import"./chunk-YIFWWCYP.js";import"./chunk-M4XXTFEK.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-M4XXTFEK.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-UIVK2ILY.js";import"./chunk-657E424T.js";import"./chunk-WPAV4A5R.js";import"./chunk-NB6PC7JN.js";import"./chunk-AHBUKFCT.js";import"./chunk-LVMFD46N.js";import"./chunk-YIFWWCYP.js";import"./chunk-M4XXTFEK.js";export{r as Rules,m as counted};

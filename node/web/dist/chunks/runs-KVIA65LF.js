@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-T2HLNNIU.js";import"./chunk-O6IE5L3Y.js";import"./chunk-ENVYXJES.js";import"./chunk-AYZTQNME.js";import"./chunk-LVMFD46N.js";import"./chunk-YIFWWCYP.js";import"./chunk-M4XXTFEK.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-XW7IH35X.js";import"./chunk-UGH64QS2.js";import"./chunk-MCVXLNT2.js";import"./chunk-ENVYXJES.js";import"./chunk-NMSAAZC4.js";import"./chunk-ZHMBBSMB.js";import"./chunk-AYZTQNME.js";import"./chunk-AHBUKFCT.js";import"./chunk-LVMFD46N.js";import"./chunk-YIFWWCYP.js";import"./chunk-M4XXTFEK.js";export{r as Schedules,m as Words};
