@@ -22,6 +22,8 @@ type Backfill struct {
 	// Missing is set while a backfill of listed times is under way. Started and Skipped count those that it has decided.
 	Missing *eventlog.MissingTimes `json:"missing"`
 	Skipped int                    `json:"skipped"`
+	// ArrivedInHold is as that of LiveJob.
+	ArrivedInHold eventlog.Time `json:"arrived_in_hold,omitzero"`
 }
 
 // UnderWay says that the backfill has started and not ended.

@@ -2,6 +2,9 @@ package projection
 
 import (
 	"cmp"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -19,10 +22,10 @@ func (c *Cluster) Held() bool { return c.Hold != Hold{} }
 // event takes its job or trigger past Seq. So work that callers add later runs, whatever its time.
 type Cutoff struct {
 	Time eventlog.Time `json:"time" cbor:"1,keyasint"`
-	Seq  uint64        `json:"seq" cbor:"2,keyasint"` // Invariant: the resume is the last event of its commit
+	Seq  uint64        `json:"seq" cbor:"2,keyasint"` // Invariant: the resume is the last command of its commit
 	// HoldSince names the hold that the resume has ended: see LiveJob.ArrivedInHold.
 	HoldSince eventlog.Time `json:"hold_since" cbor:"50,keyasint,omitempty"`
-	// Waits says that the skip also covers the runs whose wait is over.
+	// Waits says that the skip also covers the runs whose wait is over, and the callers of the runs that it cancels.
 	Waits bool `json:"waits,omitzero" cbor:"80,keyasint,omitempty"`
 }
 
@@ -93,6 +96,7 @@ func (s *State) CountOverdue(at eventlog.Time) (jobs, triggers int) {
 // Overdue is CountOverdue. It also returns the ids of those jobs that would continue after a step or a wait, in no order.
 func (s *State) Overdue(at eventlog.Time) (jobs, triggers int, waiting []string) {
 	cutoff := Cutoff{Time: at, HoldSince: s.cluster.Hold.Since, Waits: true}
+	callers := map[string]bool{}
 	count := func(d *Due) {
 		if d.At > at || !cutoff.covers(d) {
 			return
@@ -101,6 +105,12 @@ func (s *State) Overdue(at eventlog.Time) (jobs, triggers int, waiting []string)
 		jobs++
 		if !d.skippable {
 			waiting = append(waiting, d.ID)
+		}
+
+		if !d.OfTrigger && strings.HasPrefix(d.ID, eventlog.PrefixRun) { // a backlog of items needs no reads
+			for _, caller := range s.WaitingCallers(s.Job(d.ID)) {
+				callers[caller.ID] = true
+			}
 		}
 	}
 
@@ -116,10 +126,40 @@ func (s *State) Overdue(at eventlog.Time) (jobs, triggers int, waiting []string)
 		}
 	}
 
+	for _, id := range waiting { // a caller with further calls to start is overdue itself
+		delete(callers, id)
+	}
+	jobs += len(callers)
+	waiting = slices.AppendSeq(waiting, maps.Keys(callers))
+
 	for _, t := range s.triggersByAge {
 		if t.overdue(at) {
 			triggers++
 		}
 	}
 	return jobs, triggers, waiting
+}
+
+// WaitingCallers returns the unfinished runs that wait for a job, directly or through each other. The outermost comes first.
+func (s *State) WaitingCallers(job *Job) []*Job {
+	if hasEnded(job) || job.Live.CalledBy == nil {
+		return nil
+	}
+
+	caller := s.Run(job.Live.CalledBy.Run)
+	if hasEnded(caller) {
+		return nil
+	}
+	return append(s.WaitingCallers(caller), caller)
+}
+
+// OverdueBackfills returns the triggers whose backfill may have started further runs between the backup and the restore.
+// Call it only during a hold.
+func (s *State) OverdueBackfills() (triggers []*Trigger) {
+	for _, t := range s.triggersByAge {
+		if b := &t.Backfill; b.UnderWay() && b.Next != 0 && b.ArrivedInHold != s.cluster.Hold.Since {
+			triggers = append(triggers, t)
+		}
+	}
+	return triggers
 }

@@ -194,6 +194,9 @@ func (s *State) evolveTrigger(e *eventlog.Event, seq uint64) {
 		s.insertKeptSteps(job, d.Steps)
 		s.keepJob(job)
 	}
+	if _, started := e.Data.(*eventlog.BackfillStarted); started {
+		t.Backfill.ArrivedInHold = s.cluster.Hold.Since
+	}
 	if d, settled := e.Data.(*eventlog.TriggerSettled); settled {
 		s.work.settle(e, d, seq)
 	}

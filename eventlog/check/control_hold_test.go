@@ -50,6 +50,32 @@ func (g *validLog) wakeAfterSkip() {
 	g.add("A", "item.step_ended", heldItem, 30, attempt(fields{"name": "nap", "kind": "sleep", "number": 1, "version": 1}))
 }
 
+func (g *validLog) skipCallAlone() {
+	run := strings.Replace(heldItem, "sci_", "run_", 1)
+	call := nthID("run_", false, 9)
+	for n := 10; Partition(call) != Partition(run); n++ {
+		call = nthID("run_", false, n)
+	}
+
+	function := g.find("item.created", 0).data["function"]
+
+	suspended := attemptOf(run, 20, 1)
+	suspended["function_version"] = 1
+	suspended["waiting"] = fields{"step": "ship", "kind": "call"}
+	suspended["calls"] = fields{"function": function, "list": []fields{{}}}
+
+	g.addHold()
+	g.addResume("run")
+	g.add("A", "item.claimed", heldItem, 24, claimOf(run, 20, 1))
+	g.add("A", "item.suspended", heldItem, 25, suspended)
+	g.add("A", "run.created", call, 26, fields{"run": call, "scheduled_for": iso(26), "function": function, "called_by": fields{"run": run, "step": "ship", "depth": 1}})
+
+	g.add("R", "cluster.restored", "three", 27, fields{"stream": "U", "reason": "backup"})
+	g.add("A", "node.elected", "A", 28, fields{"process": "A9", "stream": "U", "version": "v2"})
+	g.add("A", "cluster.resumed", "four", 29, fields{"overdue": "skip", "overdue_waiting": 1})
+	g.add("A", "run.canceled", call, 30, attemptOf(call, 26, 0))
+}
+
 // holdControls are errors after a restore, or during a drain.
 func holdControls() []control {
 	// restoreBefore puts a restore and an election before an entry of node B.
@@ -68,6 +94,7 @@ func holdControls() []control {
 			g.runHeldItem()
 		}},
 		{"B2", "a run that continues after a sleep which a resume has skipped", (*validLog).wakeAfterSkip},
+		{"B2", "a call that a resume skips without its caller", (*validLog).skipCallAlone},
 		{"B2", "a resume without a restore", func(g *validLog) { g.addResume("run") }},
 		{"B2", "an occurrence that is skipped for a restore that never was", func(g *validLog) {
 			g.moveAfter(g.add("B", "trigger.skipped", "sts_1", 8, fields{"from": iso(8), "to": iso(8), "count": 1, "reason": "restored", "next_run": iso(9)}), g.find("run.completed", 4))

@@ -173,7 +173,7 @@
 //	    again after it was restored.
 //	B2  From a restore to its resume nothing is claimed or completed, no occurrence fires, and only a caller's change
 //	    skips one. After "skip", no item or run without steps is claimed that was overdue then, unless it arrived during the hold.
-//	    If the resume counts waits that are over, no run continues whose wait had run out by then.
+//	    If the resume counts waits that are over, no run continues whose wait had run out by then, or whose call is skipped.
 //	B3  A drained executor gets no claim. A drain of the cluster covers all executors. A restore ends all drains.
 //
 // # Parts

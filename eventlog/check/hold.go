@@ -41,6 +41,8 @@ func (h *hold) judge(e *Event, l *Job) {
 		h.findings.fail("B2", e.place(), "%s %s is claimed at %d, and the resume at %d has skipped it", l.Kind, l.ID, e.Seq, h.skipSeq)
 	case e.verb == "step_ended" && own && e.Data.Signal == "" && h.skipsWait(l):
 		h.findings.fail("B2", e.place(), "%s %s continues after its wait at %d, and the resume at %d has skipped it", l.Kind, l.ID, e.Seq, h.skipSeq)
+	case e.verb == "canceled" && own && h.skipWaits && h.skips(l) && l.Called() && !l.made().caller.ended():
+		h.findings.fail("B2", e.place(), "run %s is skipped at %d, and its caller continues after the resume at %d", l.ID, e.Seq, h.skipSeq)
 	case e.verb == "skipped" && e.Data.Reason == "restored" && h.since == 0 && parseTime(e.Data.To).After(h.skipTime):
 		h.findings.fail("B2", e.place(), "trigger %s skips %s at %d for a restore, and no resume has asked for that", e.Subject, e.Data.To, e.Seq)
 	}

@@ -123,8 +123,10 @@ func harmlessInStatus() map[reflect.Type]string {
 		reflect.TypeFor[api.StreamStatus]():  "messages bytes last_seq replicas leader current_replicas meta_leader",
 		reflect.TypeFor[api.HistoryStatus](): "first_seq since bytes disk_bytes keep keep_bytes limited_by disk_full erasure",
 		reflect.TypeFor[api.Erasure]():       "seq cut_at done pending unchecked",
-		reflect.TypeFor[api.Hold]():          "since reason runs triggers waiting",
+		reflect.TypeFor[api.Hold]():          "since reason runs triggers waiting backfills",
 		reflect.TypeFor[api.OverdueWaits]():  "count runs",
+
+		reflect.TypeFor[api.OverdueBackfills](): "count triggers",
 		reflect.TypeFor[api.Limits](): `request_bytes data_bytes code_bytes result_bytes output_bytes create_many page_records
 			page_bytes trigger_open_runs`,
 	}

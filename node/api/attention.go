@@ -21,7 +21,7 @@ const (
 	AttentionBehind        AttentionKind = "behind"         // due times of a schedule wait
 	AttentionSkipping      AttentionKind = "skipping"       // a schedule keeps skipping due times, or has skipped a day
 	AttentionExpired       AttentionKind = "expired"        // runs or due times were dropped for being late
-	AttentionBackfillEnded AttentionKind = "backfill_ended" // a change has ended a backfill early
+	AttentionBackfillEnded AttentionKind = "backfill_ended" // a change or a restore has ended a backfill early
 	AttentionRefused       AttentionKind = "refused"        // a webhook has refused deliveries
 	AttentionDropped       AttentionKind = "dropped"        // a paused rule has dropped messages, or a webhook has not split batches
 	AttentionUnreadable    AttentionKind = "unreadable"     // the node cannot decrypt secrets

@@ -47,8 +47,16 @@ type Hold struct {
 	Reason   string        `json:"reason"`   // where the data came from: backup, adopted or copy
 	Runs     int           `json:"runs"`     // how many items and runs are overdue
 	Triggers int           `json:"triggers"` // how many schedules have overdue due times
-	// Waiting describes those of Runs whose wait is over. It is absent if there are none.
+	// Waiting describes those of Runs whose wait is over, or whose call is overdue. It is absent if there are none.
 	Waiting *OverdueWaits `json:"waiting,omitzero"`
+	// Backfills describes the backfills that were in progress at the backup. It is absent if there are none.
+	Backfills *OverdueBackfills `json:"backfills,omitzero"`
+}
+
+// OverdueBackfills are the backfills that may have continued after the backup. A resume with skip ends them.
+type OverdueBackfills struct {
+	Count    int            `json:"count"`    // how many there are
+	Triggers []eventlog.Ref `json:"triggers"` // the schedules of at most 100 of them
 }
 
 // OverdueWaits are the runs that would continue with their next step when recovery mode ends.
@@ -67,8 +75,10 @@ type Resumed struct {
 	Overdue  eventlog.Overdue `json:"overdue"`  // whether the overdue work runs or is skipped
 	Runs     int              `json:"runs"`     // how many items and runs were overdue
 	Triggers int              `json:"triggers"` // how many schedules had overdue due times
-	// Waiting counts those of Runs whose wait was over.
+	// Waiting counts those of Runs whose wait was over, or whose call was overdue.
 	Waiting int `json:"waiting,omitzero"`
+	// Backfills counts the backfills that a skip has ended.
+	Backfills int `json:"backfills,omitzero"`
 }
 
 // NodeStatus is one member of the cluster.

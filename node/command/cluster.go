@@ -55,8 +55,28 @@ func (c ResumeCluster) decide(state *projection.State) ([]eventlog.Event, error)
 
 	runs, triggers, waiting := state.Overdue(c.Now)
 	resumed := &eventlog.ClusterResumed{Overdue: c.Overdue, HoldSince: state.Cluster().Hold.Since, Runs: runs, Triggers: triggers, Waiting: len(waiting)}
-	return []eventlog.Event{c.event(eventlog.EntityCluster, c.ID, 1, resumed)}, nil
+	events := []eventlog.Event{c.event(eventlog.EntityCluster, c.ID, 1, resumed)}
+	if c.Overdue == eventlog.OverdueRun {
+		return events, nil
+	}
+
+	for _, t := range state.OverdueBackfills() {
+		s := newSeries(c.By, t)
+		s.endBackfill(reasonBackfillSkipped)
+		events = append(events, s.events...)
+	}
+	return events, nil
 }
+
+// Why a resume ends work.
+const (
+	reasonOverdueSkipped  = "it was overdue after a restore, and the operator chose to skip it"
+	reasonCallSkipped     = "a run that it called was overdue after a restore, and the operator chose to skip it"
+	reasonBackfillSkipped = "it may have continued between the backup and the restore, and the operator chose to skip overdue work"
+)
+
+// EndedByRestore reports whether the skip after a restore has ended a backfill.
+func EndedByRestore(b *projection.Backfill) bool { return b.Reason == reasonBackfillSkipped }
 
 // SkipOverdue cancels a job, or skips the occurrences of a trigger, that the cutoff of a resume covers. It ignores other ids.
 type SkipOverdue struct {
@@ -72,7 +92,7 @@ func (c SkipOverdue) decide(state *projection.State) ([]eventlog.Event, error) {
 	c.Now = max(c.Now, cutoff.Time) // after a failover, the clock may be a little behind that of the resume
 
 	if job := state.JobOf(c.ID); cutoff.SkipsJob(job) {
-		return CancelJob{By: c.By, ID: job.ID, Reason: "it was overdue after a restore, and the operator chose to skip it"}.decide(state)
+		return c.cancelWithCallers(state, job), nil
 	}
 	t := state.Trigger(c.ID)
 	if !cutoff.SkipsTrigger(t) {
@@ -88,4 +108,21 @@ func (c SkipOverdue) decide(state *projection.State) ([]eventlog.Event, error) {
 		Span: eventlog.Span{From: first, To: last, Count: count}, Reason: eventlog.SkipRestored, NextRun: p.next(max(cutoff.Time, p.settled(last))),
 	})
 	return s.events, nil
+}
+
+// cancelWithCallers cancels a job and its callers in one commit. The job may have succeeded before the restore, so a caller
+// must not see it fail.
+func (c SkipOverdue) cancelWithCallers(state *projection.State, job *projection.Job) []eventlog.Event {
+	var events []eventlog.Event
+	outermost := job
+
+	if callers := state.WaitingCallers(job); len(callers) > 0 && state.Cluster().Cutoff.Waits {
+		outermost = callers[0]
+		for _, caller := range callers {
+			events = append(events, c.cancelEvent(caller, reasonCallSkipped))
+		}
+	}
+
+	events = append(events, c.cancelEvent(job, reasonOverdueSkipped))
+	return c.passSignalsOn(state, outermost, events)
 }

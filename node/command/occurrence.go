@@ -121,11 +121,24 @@ func (c RunTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 	switch open := state.OpenRuns(t.ID); {
 	case fired.Overlap != eventlog.OverlapAllow && len(open) > 0:
 		return nil, api.Errorf(api.Conflict, "", "%s of this schedule has not ended: wait for it, cancel it, or set overlap to \"allow\" to run beside it", open[0])
+	case fired.Overlap != eventlog.OverlapAllow && c.BlocksDueTime(state):
+		return nil, api.Errorf(api.Conflict, "", "the due time %v of this schedule waits for the end of a drain: wait for its run, or set overlap to \"allow\" to run beside it", t.NextRun)
 	case len(open) >= api.TriggerOpenRunsMax:
 		return nil, api.Errorf(api.Conflict, "", "%d runs of the schedule have not ended: wait for them, or cancel some", api.TriggerOpenRunsMax)
 	}
 	s.add(fired)
 	return s.events, nil
+}
+
+// BlocksDueTime says that a due time waits for the end of a drain, and would then be skipped for its overlap with this run.
+func (c RunTrigger) BlocksDueTime(state *projection.State) bool {
+	t := state.Trigger(c.ID)
+	if t == nil || len(state.Cluster().Drains) == 0 || state.Cluster().Held() {
+		return false
+	}
+
+	skips := t.Overlap == eventlog.OverlapSkip && t.CatchUp != eventlog.CatchUpAll
+	return skips && t.NextRun != 0 && t.NextRun <= c.Now
 }
 
 // fire makes the event that starts a run, with the present fields of the trigger.

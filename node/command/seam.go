@@ -46,12 +46,16 @@ func (by By) seamOf(old, changed *projection.Trigger, state *projection.State) *
 
 	day := before.date(replaced)
 	staysActive := bool(old.Active && changed.Active)
+	losesDay := staysActive && before.date(seam.Last) < day && day < after.date(seam.Next)
 
 	switch {
 	case seam.Last != 0 && after.date(seam.Next) <= before.date(seam.Last):
-		seam.Warning = fmt.Sprintf("the schedule runs twice on %s: to avoid that, set starts_at to the next day", after.date(seam.Next))
-	case staysActive && before.date(seam.Last) < day && day < after.date(seam.Next) && after.hasTimeOn(day):
+		start := after.startAfter(before.date(seam.Last))
+		seam.Warning = fmt.Sprintf("the schedule runs twice on %s: to avoid that, set starts_at to %s", after.date(seam.Next), start)
+	case losesDay && after.hasTimeOn(day):
 		seam.Warning = fmt.Sprintf("the schedule does not run on %s, because its new time has passed: run it manually if that day needs a run", day)
+	case losesDay && day == before.date(by.Now):
+		seam.Warning = fmt.Sprintf("the schedule does not run on %s, although it was still due today: run it manually if that day needs a run", day)
 	}
 	return seam
 }
@@ -69,6 +73,16 @@ func (p plan) afterMove(named eventlog.Time) eventlog.Time {
 
 // date is the local day of a time. Dates compare as strings, also between zones.
 func (p plan) date(at eventlog.Time) string { return at.Std().In(p.zone).Format(time.DateOnly) }
+
+// startAfter is the value of starts_at for the beginning of the day after a date.
+func (p plan) startAfter(date string) string {
+	day, _ := time.Parse(time.DateOnly, date) // plan.date wrote it
+	start := time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, p.zone)
+	if start.Day() == day.Day() { // the clocks skip this midnight
+		_, start = start.ZoneBounds()
+	}
+	return start.Format(time.RFC3339)
+}
 
 // hasTimeOn says that the plan has an occurrence on a date, or would have had one if it had applied then.
 func (p plan) hasTimeOn(date string) bool {

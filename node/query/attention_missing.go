@@ -171,7 +171,7 @@ func (m *missingSearch) awaitsBackfill(due eventlog.Time) bool {
 	return b.UnderWay() && b.Next != 0 && b.Next <= due && due <= b.To
 }
 
-// checkBackfill adds the rest of a backfill that a change has ended.
+// checkBackfill adds the rest of a backfill that a change or a restore has ended.
 func (m *missingSearch) checkBackfill(ctx context.Context, v *snapshot) {
 	t := &m.trigger
 	b := &t.Backfill
@@ -179,7 +179,8 @@ func (m *missingSearch) checkBackfill(ctx context.Context, v *snapshot) {
 
 	a := m.about
 	a.ID = idEndedBackfill + t.ID
-	if left <= 0 || !command.EndedByChange(b) || b.Finished < m.survey.shownFrom(m.said, a.ID) {
+	byRestore := command.EndedByRestore(b)
+	if left <= 0 || !byRestore && !command.EndedByChange(b) || b.Finished < m.survey.shownFrom(m.said, a.ID) {
 		return
 	}
 
@@ -198,6 +199,9 @@ func (m *missingSearch) checkBackfill(ctx context.Context, v *snapshot) {
 	a.Since = b.Finished
 	a.Message = fmt.Sprintf("the backfill of %q ended after %d of %d due times", t.Name, b.Started, b.Count)
 	a.Detail = b.Reason
+	if byRestore {
+		a.Reason = string(eventlog.SkipRestored)
+	}
 
 	// The ledger has no rows for pruned times, nor for those before the trigger's creation that have had no run.
 	isPruned := v.History().First.MayHavePruned(t, period.From)
@@ -212,7 +216,7 @@ func (m *missingSearch) checkBackfill(ctx context.Context, v *snapshot) {
 	case !complete, a.Count == 0:
 	case a.Count == missing.count:
 		m.addWithBackfill(a, missing.flags())
-	case missing.rows == 0 && !isPruned && err == nil && span.Count > 0 && b.Finished > v.Restored():
+	case missing.rows == 0 && !isPruned && err == nil && span.Count > 0 && !byRestore && b.Finished > v.Restored():
 		// None of these times has had a run, so --missing would not find them. --if-missed refuses after any other backfill.
 		m.addWithBackfill(a, fmt.Sprintf("--from %s --to %s --if-missed", from, to))
 	default:

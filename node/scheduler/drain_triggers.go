@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -44,6 +45,19 @@ func (d *decider) releaseDeferred(live Live, at eventlog.Time) {
 				d.fireOrDefer(live, t, at)
 			}
 		}
+	}
+}
+
+// fireBeforeManualRun precedes the command of a caller. A manual run may allow overlap, but a deferred occurrence does not,
+// so that must get its run first.
+func (d *decider) fireBeforeManualRun(c command.Command) {
+	manual, is := c.(command.RunTrigger)
+	if !is || d.held() || !manual.BlocksDueTime(d.state) {
+		return
+	}
+
+	if _, err := d.runCommand(c); err == nil { // a refused request stores nothing
+		d.fire(d.state.Trigger(manual.ID), d.now())
 	}
 }
 

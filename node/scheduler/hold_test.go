@@ -154,7 +154,7 @@ func TestANewScheduleDuringAHoldSkipsTheOldOccurrences(t *testing.T) {
 	})
 }
 
-// The calls may have run before the restore. Their caller waits in a step, so it goes on, and learns that they were canceled.
+// The calls may have run before the restore. Their caller must not handle a failure that never happened.
 func TestASkipCancelsOverdueCalls(t *testing.T) {
 	withPlayer(t, func(h *harness, p *player, former *executor) {
 		h.createFunction("leaf", "1m")
@@ -164,7 +164,7 @@ func TestASkipCancelsOverdueCalls(t *testing.T) {
 		h.restore(time.Hour)
 		p.start("local", "i2")
 		h.do(h.endHold(eventlog.OverdueSkip))
-		h.after(5*time.Second, "Completed: wait 1 Failed")
+		h.after(5*time.Second, "Canceled: wait 1 Canceled")
 		if got := h.calls(); got != "map[Canceled:3]" {
 			t.Errorf("the calls are %s, want all canceled", got)
 		}
@@ -299,6 +299,39 @@ func TestASkipLeavesWhatArrivedAfterTheRestore(t *testing.T) {
 		h.wantStatuses(map[string]projection.Status{"old": projection.Canceled, "between": projection.Canceled, "new": projection.Completed})
 		if got := len(e.runs()); got != 4 {
 			t.Errorf("%d runs have started, want those of the two messages, the item and the trigger", got)
+		}
+	})
+}
+
+func TestASkipCancelsAllCallersAfterACrashAtAnyCommit(t *testing.T) {
+	withPlayer(t, func(h *harness, _ *player, former *executor) {
+		h.createFunction("leaf", "valstorm.sleep 10m")
+		h.createFunction("branch", "valstorm.call_each leaf 2")
+		h.begin("valstorm.call_each branch 2")
+		time.Sleep(5 * time.Second)
+		former.kill()
+		h.restore(time.Hour)
+
+		var overdue int
+		err := h.Read(h.t.Context(), func(s *projection.State) { overdue, _ = s.CountOverdue(eventlog.TimeOf(time.Now())) })
+		if err != nil || overdue != 7 {
+			t.Errorf("%d runs count as overdue, want 4 and their 3 callers; error %v", overdue, err)
+		}
+
+		resumed := int(h.LastSeq()) + 1
+		h.do(h.endHold(eventlog.OverdueSkip))
+		time.Sleep(time.Second)
+
+		for commits := resumed; commits <= int(h.LastSeq()); commits++ {
+			next := h.replay(commits)
+			next.boot()
+			time.Sleep(time.Second)
+
+			next.wantStatuses(map[string]projection.Status{"one": projection.Canceled})
+			if got := next.calls(); got != "map[Canceled:6]" {
+				t.Errorf("after a crash at %d the calls are %s, want all canceled", commits, got)
+			}
+			next.Stop()
 		}
 	})
 }

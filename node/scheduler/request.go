@@ -98,6 +98,7 @@ func (q *requests) decide(r Request) (answer Answer, failed error) {
 			continue
 		}
 		d.skipOverdueOf(c)
+		d.fireBeforeManualRun(c)
 		result := d.result(c)
 		if d.stale { // by a defect: nothing of this request will be stored
 			return answer, result.Err

@@ -14,8 +14,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// overdueWaitsListed bounds api.OverdueWaits.Runs, so that a status fits one message.
-const overdueWaitsListed = 100
+// overdueListed bounds the lists of api.Hold, so that a status fits one message.
+const overdueListed = 100
 
 // restores carries out the verbs that the log keeps of backups and restores.
 type restores struct {
@@ -42,10 +42,20 @@ func (h *restores) resume(ctx context.Context, r *request, in api.ClusterResume)
 	if !ok {
 		return nil, idReused(pastEvent{event: *e})
 	}
-	return api.Resumed{Overdue: resumed.Overdue, Runs: resumed.Runs, Triggers: resumed.Triggers, Waiting: resumed.Waiting}, nil
+
+	response := api.Resumed{Overdue: resumed.Overdue, Runs: resumed.Runs, Triggers: resumed.Triggers, Waiting: resumed.Waiting}
+	_ = h.scheduler.Look(func(st *projection.State) { // the resume is stored, so a missing count must not fail it
+		st.Triggers(func(t *projection.Trigger) bool {
+			if command.EndedByRestore(&t.Backfill) && t.Backfill.Finished == e.Time {
+				response.Backfills++
+			}
+			return true
+		})
+	})
+	return response, nil
 }
 
-// do decides a command, and returns its event. For a repeated request that is the event of the first time.
+// do decides a command, and returns its first event. For a repeated request that is the event of the first time.
 func (h *restores) do(ctx context.Context, r *request, c command.Command) (*eventlog.Event, error) {
 	answer, past, err := h.changer.do(ctx, r, nil, c)
 	switch {
@@ -64,6 +74,7 @@ func addRestores(st *projection.State, status *api.ClusterStatus) {
 	if c.Held() {
 		runs, triggers, waiting := st.Overdue(eventlog.TimeOf(time.Now()))
 		status.Hold = &api.Hold{Since: c.Hold.Since, Reason: c.Hold.Reason, Runs: runs, Triggers: triggers, Waiting: overdueWaits(st, waiting)}
+		status.Hold.Backfills = overdueBackfills(st)
 	}
 }
 
@@ -76,10 +87,24 @@ func overdueWaits(st *projection.State, ids []string) *api.OverdueWaits {
 	slices.Sort(ids)
 
 	waits := &api.OverdueWaits{Count: len(ids)}
-	for _, id := range ids[:min(len(ids), overdueWaitsListed)] {
+	for _, id := range ids[:min(len(ids), overdueListed)] {
 		waits.Runs = append(waits.Runs, st.Job(id).RunID())
 	}
 	return waits
+}
+
+// overdueBackfills returns nil for none.
+func overdueBackfills(st *projection.State) *api.OverdueBackfills {
+	triggers := st.OverdueBackfills()
+	if len(triggers) == 0 {
+		return nil
+	}
+
+	backfills := &api.OverdueBackfills{Count: len(triggers)}
+	for _, t := range triggers[:min(len(triggers), overdueListed)] {
+		backfills.Triggers = append(backfills.Triggers, eventlog.Ref{ID: t.ID, Name: t.Name})
+	}
+	return backfills
 }
 
 // refuseHeld refuses to wait for an open run during a hold. run is "" for one that the request would make.

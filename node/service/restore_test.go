@@ -113,3 +113,29 @@ func TestAWaitThatIsOverCountsAsOverdue(t *testing.T) {
 		c.checkLog()
 	})
 }
+
+func TestASkipEndsTheBackfillsOfTheBackup(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		ids := storyIDs{}
+		backfill := func(name string) {
+			c.must("a", "trigger.create", "", `{"name":"`+name+`","function":"hello","cron_schedule":"0 9 * * *"}`)
+			c.must("a", "trigger.backfill", "", `{"id":"`+name+`","from":"1999-12-29"}`)
+			shortPause()
+		}
+
+		backfill("old")
+		c.restore(time.Now())
+		backfill("new")
+
+		c.tellLine(`cluster.status {} => {"hold":{"backfills":{"count":1,"triggers":[{"name":"old"}]}}}`, ids)
+		for range 2 {
+			c.tellLine(`cluster.resume#once {"overdue":"skip"} => {"backfills":1}`, ids)
+			shortPause()
+		}
+
+		c.tellLine(`trigger.get {"name":"old"} => {"backfill":{"started":1,"reason":"it may have continued…"}}`, ids)
+		c.tellLine(`trigger.get {"name":"new"} => {"backfill":{"started":1,"reason":null}}`, ids)
+		c.tellLine(`run.failures {} => {"attention":[{"kind":"backfill_ended","reason":"restored","count":2,"remedy":"belfry trigger ledger …"}]}`, ids)
+		c.checkLog()
+	})
+}

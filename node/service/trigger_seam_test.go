@@ -26,8 +26,14 @@ func TestAChangeOfAScheduleShowsItsSeam(t *testing.T) {
 			trigger.pause {"id":"t"}
 			trigger.update {"id":"t","starts_at":""} => ` + twice + `
 			trigger.get {"name":"t"} => {"seam":null}`,
+		"the advice has a value": hasRun + `trigger.update {"id":"t","cron_schedule":"0 17 * * *","time_zone":"Europe/Berlin"} => ` +
+			`{"seam":{"warning":"the schedule runs twice on 2000-01-01: to avoid that, set starts_at to 2000-01-02T00:00:00+01:00"}}
+			trigger.update {"id":"t","starts_at":"2000-01-02T00:00:00+01:00"} => {"seam":{"next":"2000-01-02T16:00…","warning":null}}`,
+		"another day of the month": `trigger.create {"name":"t","function":"hello","cron_schedule":"0 23 1 * *"}
+			trigger.update {"id":"t","cron_schedule":"0 23 28 * *"} => ` + never + `
+			trigger.update {"id":"t","cron_schedule":"0 23 29 * *"} => ` + fine,
 		"before the day's run": willRun + `trigger.update {"id":"t","cron_schedule":"0 17 * * *"} => ` + fine + `
-			trigger.update {"id":"t","cron_schedule":"0 0 * * mon","dry_run":true} => ` + fine + `
+			trigger.update {"id":"t","cron_schedule":"0 0 * * mon","dry_run":true} => ` + never + `
 			trigger.update {"id":"t","cron_schedule":"@every 24h","dry_run":true} => ` + never + `
 			trigger.update {"id":"t","cron_schedule":"0 0 * * *"} => ` + never,
 	})

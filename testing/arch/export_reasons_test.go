@@ -23,6 +23,12 @@ func exportReasons() map[string]string {
 		"projection.Cutoff.Waits":            "a field of rows",
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
 
+		"node/command.EndedByRestore":           "node/query lists such backfills",
+		"node/command.RunTrigger.BlocksDueTime": "node/scheduler fires that time first",
+		"projection.Backfill.ArrivedInHold":     "a field of rows",
+		"projection.State.OverdueBackfills":     "node/service lists them, and node/command ends them",
+		"projection.State.WaitingCallers":       "node/command cancels them",
+
 		"eventlog/check.Facts.OtherUser":      "the log verifier decodes it from JSON",
 		"eventlog/check.Facts.Undone":         "the log verifier decodes it from JSON",
 		"projection.Execution.DoubtfulError":  "a field of rows, which the doubts about work read",

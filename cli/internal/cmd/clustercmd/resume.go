@@ -39,9 +39,14 @@ func resumedText(r api.Resumed) string {
 
 	waiting := ""
 	if r.Waiting > 0 {
-		waiting = fmt.Sprintf("  of these, runs whose wait was over: %d\n", r.Waiting)
+		waiting = fmt.Sprintf("  of these, runs whose wait was over or whose call was overdue: %d\n", r.Waiting)
 	}
-	return fmt.Sprintf("Belfry has resumed\noverdue items and runs %s: %d\n%soverdue triggers %s: %d\n", runs, r.Runs, waiting, triggers, r.Triggers)
+
+	text := fmt.Sprintf("Belfry has resumed\noverdue items and runs %s: %d\n%soverdue triggers %s: %d\n", runs, r.Runs, waiting, triggers, r.Triggers)
+	if r.Backfills > 0 {
+		text += fmt.Sprintf("backfills have ended early: %d; see belfry run failures\n", r.Backfills)
+	}
+	return text
 }
 
 // restoreRows are the rows of cluster status about the last backup and the hold.
@@ -54,6 +59,7 @@ func restoreRows(status api.ClusterStatus, now time.Time) [][]string {
 	if hold := status.Hold; hold != nil {
 		rows = append(rows, []string{"overdue", "items and runs", fmt.Sprint(hold.Runs)}, []string{"", "triggers", fmt.Sprint(hold.Triggers)})
 		rows = append(rows, overdueWaitRows(hold.Waiting)...)
+		rows = append(rows, overdueBackfillRows(hold.Backfills)...)
 	}
 	return rows
 }
@@ -63,12 +69,27 @@ func overdueWaitRows(waits *api.OverdueWaits) [][]string {
 		return nil
 	}
 
-	rows := [][]string{{"", "runs whose wait is over", fmt.Sprint(waits.Count)}}
+	rows := [][]string{{"", "runs whose wait or call is overdue", fmt.Sprint(waits.Count)}}
 	for _, run := range waits.Runs {
 		rows = append(rows, []string{"", "", run})
 	}
 	if more := waits.Count - len(waits.Runs); more > 0 {
 		rows = append(rows, []string{"", "", fmt.Sprintf("and %d more: see belfry run list --status Queued", more)})
+	}
+	return rows
+}
+
+func overdueBackfillRows(backfills *api.OverdueBackfills) [][]string {
+	if backfills == nil {
+		return nil
+	}
+
+	rows := [][]string{{"", "backfills that skip would end", fmt.Sprint(backfills.Count)}}
+	for _, t := range backfills.Triggers {
+		rows = append(rows, []string{"", "", t.Name})
+	}
+	if more := backfills.Count - len(backfills.Triggers); more > 0 {
+		rows = append(rows, []string{"", "", fmt.Sprintf("and %d more", more)})
 	}
 	return rows
 }

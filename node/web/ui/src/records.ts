@@ -376,6 +376,7 @@ export interface Hold {
   runs: number
   triggers: number
   waiting?: OverdueWaits
+  backfills?: OverdueBackfills
 }
 
 export interface Hook extends Meta {
@@ -719,6 +720,11 @@ export interface NodeStatus {
   version: string
   tzdata?: string
   clock_offset_ms?: number
+}
+
+export interface OverdueBackfills {
+  count: number
+  triggers: Ref[]
 }
 
 export interface OverdueWaits {

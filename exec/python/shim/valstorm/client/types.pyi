@@ -987,7 +987,9 @@ class Hold(TypedDict):
     triggers: int
     """how many schedules have overdue due times"""
     waiting: NotRequired[OverdueWaits]
-    """describes those of `runs` whose wait is over. It is absent if there are none"""
+    """describes those of `runs` whose wait is over, or whose call is overdue. It is absent if there are none"""
+    backfills: NotRequired[OverdueBackfills]
+    """describes the backfills that were in progress at the backup. It is absent if there are none"""
 
 class Hook(TypedDict):
     """Hook is a `url` at which a vendor's requests become messages."""
@@ -1803,6 +1805,13 @@ class NodeStatus(TypedDict):
     clock_offset_ms: NotRequired[float]
     """by how many milliseconds its clock is ahead of the other nodes', if it is wrong. It is negative if the clock is behind"""
 
+class OverdueBackfills(TypedDict):
+    """OverdueBackfills are the backfills that may have continued after the backup. A resume with skip ends them."""
+    count: int
+    """how many there are"""
+    triggers: list[Ref]
+    """the schedules of at most 100 of them"""
+
 class OverdueWaits(TypedDict):
     """OverdueWaits are the runs that would continue with their next step when recovery mode ends."""
     count: int
@@ -1924,7 +1933,9 @@ class Resumed(TypedDict):
     triggers: int
     """how many schedules had overdue due times"""
     waiting: NotRequired[int]
-    """counts those of `runs` whose wait was over"""
+    """counts those of `runs` whose wait was over, or whose call was overdue"""
+    backfills: NotRequired[int]
+    """counts the backfills that a skip has ended"""
 
 class RetriedMany(TypedDict):
     """RetriedMany counts the runs that were selected, rerun and left out. If some are left, send the request again with the same request id."""
