@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-TM64L6HR.js";import"./chunk-PZL6XOOS.js";import"./chunk-XWB7TL5Q.js";import"./chunk-QBKFEI7K.js";import"./chunk-SVKKYJU5.js";import"./chunk-HNS4BGS7.js";import"./chunk-FLPH7UQX.js";import"./chunk-DGZDQITQ.js";import"./chunk-MAHQNNBC.js";export{r as Items,m as Says};

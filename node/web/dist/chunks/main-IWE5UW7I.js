@@ -1,0 +1,1 @@
+import"./chunk-2SKS7CKL.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-LYK6BKO2.js";import"./chunk-SOPRICYB.js";import"./chunk-QSBRPRUH.js";import"./chunk-3IDD7NSX.js";import"./chunk-HNS4BGS7.js";import"./chunk-FLPH7UQX.js";import"./chunk-DGZDQITQ.js";import"./chunk-MAHQNNBC.js";export{r as Rules,m as counted};

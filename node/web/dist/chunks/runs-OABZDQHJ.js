@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-6LK2QFZ7.js";import"./chunk-XWB7TL5Q.js";import"./chunk-QBKFEI7K.js";import"./chunk-G3R2AIHD.js";import"./chunk-FLPH7UQX.js";import"./chunk-DGZDQITQ.js";import"./chunk-MAHQNNBC.js";export{m as RunTable,r as Runs,p as Took};

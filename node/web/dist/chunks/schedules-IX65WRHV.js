@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-VQ5TBUDW.js";import"./chunk-BV3XBNGI.js";import"./chunk-EDGNB25J.js";import"./chunk-QBKFEI7K.js";import"./chunk-VDHUVYUX.js";import"./chunk-AC4PPGUE.js";import"./chunk-G3R2AIHD.js";import"./chunk-HNS4BGS7.js";import"./chunk-FLPH7UQX.js";import"./chunk-DGZDQITQ.js";import"./chunk-MAHQNNBC.js";export{r as Schedules,m as Words};
