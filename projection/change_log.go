@@ -142,6 +142,15 @@ func (v *Snapshot) Trigger(id string) *Trigger {
 	return nil
 }
 
+// Deletion is zero unless a record is deleted now.
+func (v *Snapshot) Deletion(entity eventlog.Entity, id string) Deletion {
+	key := prefixDeletion + entityKey(entity, id)
+	for deletion := range scanStated[Deletion](v.rows, key, key+"\x00") {
+		return deletion
+	}
+	return Deletion{}
+}
+
 // DeletedTriggers visits the triggers that are deleted now, by id.
 func (v *Snapshot) DeletedTriggers() iter.Seq2[string, Deletion] {
 	prefix := prefixDeletion + entityKey(eventlog.EntityTrigger, "")

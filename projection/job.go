@@ -194,6 +194,8 @@ type Execution struct {
 	// DoubtfulError is the type of the last error after which the code may have had its effect: see work.DoubtOf. It stays
 	// through further attempts, until the main thread has finished a step.
 	DoubtfulError string `json:"doubtful_error,omitzero" cbor:"81,keyasint,omitempty"`
+	// DoubtfulStepError is the DoubtfulError with which a step has failed for good. Later steps do not clear it.
+	DoubtfulStepError string `json:"doubtful_step_error,omitzero" cbor:"82,keyasint,omitempty"`
 
 	// Of the last attempt that ended.
 	Ended  eventlog.Ended  `json:"ended" cbor:"12,keyasint,omitempty"`

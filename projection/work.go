@@ -177,8 +177,8 @@ func (t *workTables) settle(e *eventlog.Event, d *eventlog.TriggerSettled, seq u
 
 // noteError keeps Execution.DoubtfulError. failure may be nil.
 func (r *Execution) noteError(failure *eventlog.Error) {
-	if failure != nil && work.DoubtOf(failure.Type) != "" {
-		r.DoubtfulError = failure.Type
+	if failure != nil {
+		r.DoubtfulError = cmp.Or(work.DoubtfulType(failure), r.DoubtfulError)
 	}
 }
 
@@ -187,7 +187,8 @@ func (r *Execution) noteStep(step *eventlog.RunStep) {
 	switch {
 	case step.Error == nil && !step.Thread:
 		r.DoubtfulError = ""
-	case step.Kind == eventlog.StepWork:
+	case step.Error != nil && step.Kind == eventlog.StepWork:
 		r.noteError(step.Error)
+		r.DoubtfulStepError = cmp.Or(r.DoubtfulError, r.DoubtfulStepError)
 	}
 }

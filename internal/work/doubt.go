@@ -1,21 +1,65 @@
 package work
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
 
 // DoubtOf says why code that has failed with a type of error may have had its effect; else "". An ordinary exception means
 // that the work is not done.
+//
+// For libraries this is a guess by name. It only ever causes a question.
 func DoubtOf(errorType string) string {
 	switch errorType {
 	case "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData":
 		return "its code had returned when it failed with " + errorType
 	case "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded":
 		return "its code was cut off by " + errorType
+	case "RemoteDisconnected", "ServerDisconnectedError", "RemoteProtocolError", "ConnectionResetError", "IncompleteRead":
+		return "it lost a connection before the response: " + errorType
 	}
 
-	// Libraries say ReadTimeout, TimeoutError or timeout. Their request may have arrived, unlike after a ConnectTimeout.
-	name := strings.ToLower(errorType)
-	if strings.Contains(name, "timeout") && !strings.Contains(name, "connect") {
+	if strings.Contains(strings.ToLower(errorType), "timeout") && !isConnectTimeout(errorType) {
 		return "it got no response in time: " + errorType
 	}
 	return ""
 }
+
+// DoubtfulType returns the type of an error, or of one of its causes, for which DoubtOf has a reason; else "".
+func DoubtfulType(failure *eventlog.Error) (found string) {
+	if DoubtOf(failure.Type) != "" {
+		return failure.Type
+	}
+
+	for line := range strings.Lines(failure.Traceback) {
+		switch cause := exceptionOf(line); {
+		case DoubtOf(cause) != "":
+			found = cause
+		case isConnectTimeout(cause) && (found == "TimeoutError" || found == "timeout"): // that was the socket's own error
+			found = ""
+		}
+	}
+	return found
+}
+
+// isConnectTimeout says that no request was sent.
+func isConnectTimeout(errorType string) bool {
+	return strings.HasPrefix(errorType, "ConnectTimeout") || errorType == "ConnectionTimeoutError"
+}
+
+// exceptionOf returns the type that a line of a traceback names, without its module; else "". Lines of code are indented.
+func exceptionOf(line string) string {
+	if member, inGroup := strings.CutPrefix(strings.TrimLeft(line, " "), "| "); inGroup {
+		line = member
+	}
+
+	name, _, _ := strings.Cut(strings.TrimSuffix(line, "\n"), ":")
+	if strings.Contains(name, " ") || len(name) > exceptionBytesMax {
+		return ""
+	}
+	return name[strings.LastIndexByte(name, '.')+1:]
+}
+
+// exceptionBytesMax tells the name of an exception from a long word in its message.
+const exceptionBytesMax = 100

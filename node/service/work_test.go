@@ -144,6 +144,28 @@ func TestWorkThatMayHaveBeenDoneNeedsAConfirmation(t *testing.T) {
 			r.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "Timeout"}, Trying: []eventlog.RunStep{{Name: "1"}}})
 			return failsWith("StepFailed")(r)
 		},
+		"it has handled the timeout of a step": func(r *byHand) *byHand {
+			r.claim()
+			r.steps++
+			r.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "Timeout"}, Trying: []eventlog.RunStep{{Name: "1"}}})
+			r.claim()
+			_ = r.store(1)
+			r.raise(eventlog.Error{Type: "StepFailed"})
+			return r
+		},
+		"the function of its completed calls is deleted": func(r *byHand) *byHand {
+			r.heartbeat()
+			r.tell(`function.create {"name":"wage","code":"pass"}`)
+			r.claim()
+			r.call("wage", 2, "{}")
+
+			calls := r.called()
+			calls[0].returns("1")
+			calls[1].raises()
+			r.raises()
+			r.tell(`function.delete {"id":"wage"}`)
+			return r
+		},
 		"an earlier attempt was lost": func(r *byHand) *byHand {
 			r.claim()
 			r.end(command.EndedLost, command.Reported{})

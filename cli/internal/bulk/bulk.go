@@ -89,7 +89,8 @@ func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 			see = ", see belfry run list --batch " + a.RepeatedBatch
 		}
 		term.Note("%s left out: already rerun or backfilled%s", render.Count(a.Repeated, "run"), see)
-		term.Note("a failure stays listed if its rerun was canceled or ran as another user: continue it with belfry run retry RUN --keep-steps, or see belfry trigger ledger")
+		term.Note("a failure stays listed if its rerun was canceled or ran as another user: for a schedule, backfill its time with --missing")
+		term.Note("to continue a canceled rerun: belfry run retry-many --status Canceled --keep-steps --skip-doubtful --ids RUN")
 	}
 	if a.Settled > 0 {
 		term.Note("%s left out, see --status: a later run has completed, the failure was resolved or settled, or it was a test run or was called by a step", render.Count(a.Settled, "run"))

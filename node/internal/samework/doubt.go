@@ -1,6 +1,7 @@
 package samework
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -74,21 +75,33 @@ func (r Runs) keepsStepsOf(job *projection.Job, row work.Row, kept *projection.J
 
 // doubtsOfCalls is Doubts for the calls that a continued run makes again.
 func (r Runs) doubtsOfCalls(caller *projection.Job) (doubts []api.Doubt) {
-	for _, call := range openCalls(caller) {
-		if call.Run == "" {
-			continue
+	for _, step := range openCalls(caller) {
+		// A call is known by its function. One that replaces a deleted function would get the same calls again.
+		deleted := cmp.Or(r.deletion(eventlog.EntityFunction, step.Target), r.deletion(eventlog.EntityAutomation, step.Target))
+		if deleted.Seq != 0 && slices.ContainsFunc(step.List, func(call eventlog.Call) bool { return call.Result != nil }) {
+			doubts = append(doubts, api.Doubt{Run: caller.RunID(), Reason: fmt.Sprintf("has completed calls of the deleted %q, which may run again", deleted.Name)})
 		}
 
-		job := r.Get(call.Run)
-		if job == nil {
-			continue
-		}
-
-		if row := r.Row(job); row.NeedsRun() {
-			doubts = append(doubts, r.Doubts(row, r.ToContinue(row))...)
+		for _, call := range step.List {
+			if call.Run != "" {
+				doubts = append(doubts, r.doubtsOfCall(call.Run)...)
+			}
 		}
 	}
 	return doubts
+}
+
+func (r Runs) doubtsOfCall(run string) []api.Doubt {
+	job := r.Get(run)
+	if job == nil {
+		return nil
+	}
+
+	row := r.Row(job)
+	if !row.NeedsRun() {
+		return nil
+	}
+	return r.Doubts(row, r.ToContinue(row))
 }
 
 // interruption says why the unfinished part of a run may have had its effect; else "".
@@ -98,8 +111,8 @@ func interruption(job *projection.Job) string {
 		return ""
 	}
 
-	if attempt.DoubtfulError != "" {
-		return work.DoubtOf(attempt.DoubtfulError)
+	if errorType := cmp.Or(attempt.DoubtfulError, attempt.DoubtfulStepError); errorType != "" {
+		return work.DoubtOf(errorType)
 	}
 
 	isBetweenAttempts := attempt.Error != nil || attempt.Snoozes > 0 || job.Progress().Wait != nil

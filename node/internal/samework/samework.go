@@ -4,6 +4,7 @@ package samework
 import (
 	"bytes"
 	"cmp"
+	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/work"
@@ -15,11 +16,13 @@ type Runs struct {
 	Get   func(run string) *projection.Job // nil for a pruned run
 	Calls func(run string) []*projection.Job
 	Row   func(*projection.Job) work.Row
+
+	deletion func(eventlog.Entity, string) projection.Deletion
 }
 
 // In reads a state.
 func In(state *projection.State) Runs {
-	return Runs{Get: state.Run, Calls: state.CalledBy, Row: state.Work}
+	return Runs{Get: state.Run, Calls: state.CalledBy, Row: state.Work, deletion: state.Deletion}
 }
 
 // InSnapshot reads a snapshot, for one goroutine.
@@ -54,7 +57,7 @@ func InSnapshot(v *projection.Snapshot) Runs {
 		return known[run]
 	}
 
-	return Runs{Get: get, Calls: calls, Row: func(job *projection.Job) work.Row { return v.Work(job.Entry()) }}
+	return Runs{Get: get, Calls: calls, Row: func(job *projection.Job) work.Row { return v.Work(job.Entry()) }, deletion: v.Deletion}
 }
 
 // Caller returns the run that has called a job or its original; "" if there is none. The job may be nil.
@@ -121,18 +124,15 @@ func finishedSteps(job *projection.Job) int {
 }
 
 // openCalls lists the calls of the steps that a run has not finished.
-func openCalls(job *projection.Job) (calls []eventlog.Call) {
+func openCalls(job *projection.Job) []eventlog.KeptCalls {
 	have := job.Progress()
-	for _, kept := range have.KeptCalls {
-		calls = append(calls, kept.List...)
-	}
+	kept := slices.Clip(have.KeptCalls)
 
 	switch {
 	case have.Calls != nil:
-		unknown := &eventlog.KeptCalls{List: make([]eventlog.Call, len(have.Calls.Results))}
-		calls = append(calls, cmp.Or(have.Calls.Kept(""), unknown).List...)
+		return append(kept, *cmp.Or(have.Calls.Kept(""), &eventlog.KeptCalls{}))
 	case have.FailedCalls != nil:
-		calls = append(calls, have.FailedCalls.List...)
+		return append(kept, *have.FailedCalls)
 	}
-	return calls
+	return kept
 }
