@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-UWL4KZWJ.js";import"./chunk-76NJY3VS.js";import"./chunk-KY45EYCO.js";import"./chunk-N2PP74K7.js";import"./chunk-MTLRNP2H.js";import"./chunk-TOGK53BI.js";import"./chunk-SSBKHTIT.js";import"./chunk-QXXIUL3O.js";import"./chunk-2SKS7CKL.js";export{r as Items,m as Says};

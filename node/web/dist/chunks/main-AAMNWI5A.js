@@ -1,0 +1,1 @@
+import"./chunk-SQCN5RSN.js";

@@ -1,1 +1,0 @@
-import"./chunk-2SKS7CKL.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-TFV7RKEI.js";import"./chunk-5PRLUYPK.js";import"./chunk-4RTZDCGS.js";import"./chunk-2I4AKAFZ.js";import"./chunk-TOGK53BI.js";import"./chunk-SSBKHTIT.js";import"./chunk-QXXIUL3O.js";import"./chunk-2SKS7CKL.js";export{r as Rules,m as counted};

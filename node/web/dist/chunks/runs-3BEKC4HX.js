@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-QGSHZZCL.js";import"./chunk-KY45EYCO.js";import"./chunk-N2PP74K7.js";import"./chunk-3D7DJ6J2.js";import"./chunk-SSBKHTIT.js";import"./chunk-QXXIUL3O.js";import"./chunk-2SKS7CKL.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-7W45KHZ4.js";import"./chunk-MQ3ICFU3.js";import"./chunk-SITJZ2IQ.js";import"./chunk-N2PP74K7.js";import"./chunk-BUSEVBRL.js";import"./chunk-Q5CU5LLY.js";import"./chunk-3D7DJ6J2.js";import"./chunk-TOGK53BI.js";import"./chunk-SSBKHTIT.js";import"./chunk-QXXIUL3O.js";import"./chunk-2SKS7CKL.js";export{r as Schedules,m as Words};
