@@ -21,13 +21,30 @@ func (c Update) Seam(state *projection.State) *api.Seam {
 	return c.seamOf(state.Trigger(c.ID), changed, state)
 }
 
+// StoredSeam is Seam for a duplicate request. events are the trigger's up to the end of the update, and seqs their commits.
+func (c Update) StoredSeam(events []eventlog.Event, seqs []uint64, state *projection.State) *api.Seam {
+	first := len(events)
+	for first > 1 && events[first-1].Cause == c.Cause {
+		first--
+	}
+	if first == len(events) {
+		return nil
+	}
+
+	old, _ := projection.RecordFromLog(events[:first], seqs[:first]).(*projection.Trigger)
+	changed, _ := projection.RecordFromLog(events, seqs).(*projection.Trigger)
+
+	c.Now = events[first].Time
+	return c.seamOf(old, changed, state)
+}
+
 // seamOf compares a trigger before and after a change. state has the calendar of the latter. Either trigger may be nil.
 func (by By) seamOf(old, changed *projection.Trigger, state *projection.State) *api.Seam {
 	if old == nil || changed == nil || sameTimes(&old.TriggerSpec, &changed.TriggerSpec) {
 		return nil
 	}
 
-	before := planOf(old, by.Zones)
+	before, _ := newPlan(&old.TriggerSpec, cmp.Or(old.Days(), state.Calendar(old.Calendar.ID)), by.Zones)
 	after, _ := newPlan(&changed.TriggerSpec, state.Calendar(changed.Calendar.ID), by.Zones) // the update has checked the fields
 
 	// The old expression may not name the last run's time: users change a schedule twice in a row.

@@ -51,10 +51,31 @@ func (h *triggers) update(ctx context.Context, r *request) (any, error) {
 	}
 
 	response, err := h.changer.change(ctx, r, c)
-	if t, ok := response.(*api.Trigger); ok && t.Revision > revision { // else the request is a duplicate
-		t.Seam = seam
+	t, ok := response.(*api.Trigger)
+	if !ok || err != nil {
+		return response, err
 	}
-	return response, err
+
+	t.Seam = seam
+	if isDuplicate := *r.stored && (revision == 0 || t.Revision <= revision); isDuplicate {
+		t.Seam, err = h.storedSeam(ctx, c, t)
+	}
+	return t, err
+}
+
+// storedSeam gives a duplicate request the seam of the first response.
+func (h *triggers) storedSeam(ctx context.Context, c command.Update, t *api.Trigger) (seam *api.Seam, _ error) {
+	events, seqs, err := h.reader.HistoryUpTo(ctx, t.ID, t.Revision, t.Seq)
+	if err != nil {
+		return nil, err
+	}
+
+	for len(events) > 0 && events[len(events)-1].Revision > t.Revision { // of later requests in the same commit
+		events = events[:len(events)-1]
+	}
+
+	err = h.changer.scheduler.Look(func(st *projection.State) { seam = c.StoredSeam(events, seqs, st) })
+	return seam, err
 }
 
 // run starts a run of a trigger now.

@@ -34,6 +34,7 @@ func exportReasons() map[string]string {
 		"projection.Execution.DoubtfulError":     "a field of rows, which the doubts about work read",
 		"projection.Execution.DoubtfulStepError": "a field of rows, which the doubts about work read",
 		"projection.Snapshot.Deletion":           "the doubts about work ask for a deleted callee",
+		"node/command.Update.StoredSeam":         "node/service calls it for a duplicate request",
 		"projection.Progress.FailedSteps":        "a field of rows, which the doubts about work read",
 		"node/command.Call.SameDay":              "node/query sets it from the ledger",
 		"node/command.CheckContinue":             "node/query asks before a backfill starts",
