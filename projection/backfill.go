@@ -17,6 +17,8 @@ type Backfill struct {
 	Reason   string        `json:"reason"` // why it has ended early
 	Latest   eventlog.Time `json:"latest"` // the occurrence of Run
 	Rest     eventlog.Time `json:"rest"`   // what Next was at the end
+	// TimeZone is the schedule's at the start. A row that an earlier release has restated has "".
+	TimeZone string `json:"time_zone,omitzero"`
 	// LongestMS is how long its slowest completed run took, with its waits.
 	LongestMS int64 `json:"longest_ms"`
 	// Missing is set while a backfill of listed times is under way. Started and Skipped count those that it has decided.

@@ -89,7 +89,7 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		}
 		return
 	case *eventlog.BackfillStarted:
-		t.Backfill = Backfill{Span: d.Span, Next: d.From, Missing: d.Missing}
+		t.Backfill = Backfill{Span: d.Span, Next: d.From, Missing: d.Missing, TimeZone: cmp.Or(t.TimeZone, "UTC")}
 		return
 	case *eventlog.BackfillSkipped:
 		t.Backfill.Next = d.Next

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -47,7 +48,7 @@ func EndedByChange(b *projection.Backfill) bool {
 // RestOfBackfill returns from and to of a backfill that completes one which has ended early. Both are "" if they are unknown.
 func RestOfBackfill(t *projection.Trigger, zones Zones) (from, to string) {
 	b := &t.Backfill
-	zone, err := zones.Find("", t.TimeZone)
+	zone, err := zones.Find("", cmp.Or(b.TimeZone, t.TimeZone)) // a new zone may give its times other dates
 	if b.Rest == 0 || err != nil {
 		return "", ""
 	}

@@ -186,7 +186,7 @@ func (m *missingSearch) checkBackfill(ctx context.Context, v *snapshot) {
 
 	by := command.By{Now: m.survey.now, Zones: m.survey.reader.scheduler.Zone}
 	from, to := command.RestOfBackfill(t, by.Zones)
-	period, err := by.Zones.PastPeriod(t.TimeZone, from, to, by.Now)
+	period, err := by.Zones.PastPeriod(cmp.Or(b.TimeZone, t.TimeZone), from, to, by.Now)
 	if err != nil || from == "" {
 		period = api.LedgerPeriod{From: b.From, To: b.To}
 	}

@@ -440,3 +440,30 @@ func TestOnceNamesTheBackfillThatHasDoneTheWorkOfAFailedRerun(t *testing.T) {
 		}
 	})
 }
+
+func TestTheRestOfABackfillKeepsItsDaysInANewZone(t *testing.T) {
+	withDueRun(t, func(r *byHand) {
+		r.returns("1")
+		first := r.backfills(`trigger.backfill {"id":"t","from":"1999-06-01","to":"1999-06-03"}`)
+		r.tell(`trigger.update {"id":"t","time_zone":"America/New_York"}`)
+		first.returns("1")
+
+		id := r.must("a", "trigger.get", "", `{"name":"t"}`)
+		r.tell(`run.failures {} => {"attention":[{"remedy":"belfry trigger backfill ` + id + ` --from 1999-06-02 --to 1999-06-03 --if-missed"}]}`)
+	})
+}
+
+func TestAWaivedTimeOfTheSameDayIsADoubt(t *testing.T) {
+	withDueRun(t, func(r *byHand) {
+		r.raises()
+		manual := r.startBy("function.run", `{"id":"hello"}`)
+		manual.succeed()
+		r.tell(`trigger.settle {"id":"t","time":"2000-01-01","reason":"paid in cash"}`)
+
+		r.tell(`trigger.update {"id":"t","cron_schedule":"20 0 0 * * *"}`)
+		time.Sleep(10 * time.Second)
+		r.firedRun().raises()
+
+		r.tell(rerunAsAdvised + ` => ={"matched":0,"doubts":[{"run":"$r"},{"run":"` + manual.id + `"}]}`)
+	})
+}

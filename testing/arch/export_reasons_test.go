@@ -35,6 +35,7 @@ func exportReasons() map[string]string {
 		"projection.Execution.DoubtfulStepError": "a field of rows, which the doubts about work read",
 		"projection.Snapshot.Deletion":           "the doubts about work ask for a deleted callee",
 		"node/command.Update.StoredSeam":         "node/service calls it for a duplicate request",
+		"projection.Backfill.TimeZone":           "a field of rows, which node/command and node/query read",
 		"projection.Progress.FailedSteps":        "a field of rows, which the doubts about work read",
 		"node/command.Call.SameDay":              "node/query sets it from the ledger",
 		"node/command.CheckContinue":             "node/query asks before a backfill starts",

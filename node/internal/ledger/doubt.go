@@ -42,15 +42,11 @@ func (l *Ledger) doubtsOfTime(at eventlog.Time, row work.Row, kept *projection.J
 	doubts := l.doubtsOfRuns(at, row, kept)
 
 	for _, twin := range l.twinsOf(at) {
-		other := l.Work(twin)
-		isDue := twin <= l.now || len(other.Runs) > 0
-		switch {
-		case other.State() == work.StateWaived:
-		case isDue:
-			doubts = append(doubts, api.Doubt{Time: at, Run: other.Evidence(), Reason: "the same day was also due at " + l.local(twin)})
-		default:
-			doubts = append(doubts, api.Doubt{Time: at, Reason: "the same day is due again at " + l.local(twin)})
+		reason := "the same day was also due at "
+		if twin > l.now {
+			reason = "the same day is due again at "
 		}
+		doubts = append(doubts, api.Doubt{Time: at, Run: l.Work(twin).Evidence(), Reason: reason + l.local(twin)})
 	}
 
 	if at <= l.restored {
@@ -116,7 +112,7 @@ func (l *Ledger) searchManual(since, firstDue eventlog.Time) *manualSearch {
 		add(e)
 	}
 	if l.current != nil {
-		from := projection.Cursor{Time: firstDue}
+		from := projection.Cursor{Time: slices.Min(append(l.twinsOf(firstDue), firstDue))}
 		l.visitDirect(projection.Range{Order: projection.RunsByStart, Scope: projection.OfManualStart(l.current.Target()), From: from}, add)
 		l.visitDirect(projection.Range{Order: projection.ItemsByCreation, Scope: projection.OfTarget(l.current.Target()), From: from}, add)
 	}

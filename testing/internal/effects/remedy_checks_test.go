@@ -154,7 +154,7 @@ func (o *operator) checkEffect(e *effect, earlier []*effect, isWarned, isDayConf
 // ruleAgainst returns the rule that forbids the second effect of a task, or "".
 func ruleAgainst(first, second *effect, isWarned, isDayConfirmed bool) string {
 	isSameTime := first.dueTime == second.dueTime
-	isOtherUser := first.User == editor && second.User != editor
+	isOtherUser := first.User == editor && (second.User != editor || first.isConfirmed) // the operator has said that it does not count
 	isDone := first.isFinished && isSameTime && !isOtherUser
 	hasSucceeded := first.top.Status == api.Completed
 	isSeam := !isSameTime && !first.isManual && !second.isManual

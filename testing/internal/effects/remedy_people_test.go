@@ -23,7 +23,7 @@ func (o *operator) startOtherWork() {
 		o.do("item.create", fields{"name": "bonus", "function": s.name, "after": "0s", "running_user": o.owner(), "data": data})
 		return
 	}
-	o.do(pick(o.model, "trigger.run", "function.run"), fields{"id": s.name, "data": data})
+	o.do(pick(o.model, "trigger.run", "function.run"), fields{"id": s.name, "data": data}, api.Conflict)
 }
 
 // payManually does the work of a failed time in a manual run, and sometimes assigns that run to the time.
@@ -40,7 +40,11 @@ func (o *operator) payManually() {
 
 	// Belfry takes a run of the function for other work if its data contradicts the schedule's. So "work" stays out.
 	data := fields{"covers": journal[line].Work, "shape": s.shape, "fault": "none"}
-	run, _ := change[api.Run](o.model, pick(o.model, "trigger.run", "function.run"), fields{"id": s.name, "data": data})
+	run, _ := change[api.Run](o.model, pick(o.model, "trigger.run", "function.run"), fields{"id": s.name, "data": data}, api.Conflict)
+	if run.ID == "" { // a due time has just started
+		return
+	}
+
 	o.note(noteDeliberate, run.ID)
 	o.note(noteManual, run.ID)
 	o.awaitIdle()
