@@ -15,7 +15,7 @@ func TestWhyACustomerGotNoMail(t *testing.T) {
 	u := visit(t, p, "/rules")
 	u.sees("Messages that no rule matched", "leads.created", "No rule has this subject")
 	u.click("follow up")
-	u.sees("made no item, because a canceling message came first lead/42/mail", "(suppression window 1h)")
+	u.sees("made no item, because a canceling or a newer message came first lead/42/mail", "(suppression window 1h)")
 	send(t, c, "lead.created", `{"name": "<b>Ann</b>"}`)
 	u.sees("failed: key: the message has no event.id", "<b>Ann</b>")
 	u.screenshot("messages")

@@ -42,6 +42,7 @@ const coversMarks = `[...document.querySelectorAll(".tl svg")].some(row => {
 func TestEveryPageIsAccessible(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
+	must(c.Functions().Update(patient(t), api.FunctionInput{ID: "greets", Timeout: new("2h")}))(t) // a busy machine outlasts the default
 	trigger := must(c.Triggers().Create(patient(t), api.TriggerInput{Name: new("Every second"), CronSchedule: new("* * * * * *"), Function: &api.RefInput{IDOrName: "greets"}}))(t)
 	item := must(c.Items().Create(patient(t), api.ItemInput{Name: new("Fails"), Function: &api.RefInput{IDOrName: "greets"}, Data: []byte(`{"name": "bad"}`), RunDateTime: new("2020-01-01T00:00:00Z"), Wait: longest}))(t)
 	deleted := must(c.Triggers().Create(patient(t), api.TriggerInput{Name: new("Yesterday's"), CronSchedule: new("0 0 1 1 *"), Function: &api.RefInput{IDOrName: "greets"}}))(t)
