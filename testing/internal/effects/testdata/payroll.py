@@ -71,7 +71,8 @@ class Payroll:
 
 
 def execute(
-    current_user: User, work: str = "", covers: str = "", shape: str = "", person: str = "", fault: str = "", **rest: object
+    current_user: User, work: str = "", covers: str = "", shape: str = "", person: str = "",
+    fault: str = "", **rest: object,
 ) -> object:
     # The work of a schedule is a format, which names the local day or the second of its due time.
     work = covers or run.first_scheduled_for.astimezone(ZoneInfo(run.time_zone)).strftime(work)
