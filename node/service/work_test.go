@@ -467,3 +467,16 @@ func TestAWaivedTimeOfTheSameDayIsADoubt(t *testing.T) {
 		r.tell(rerunAsAdvised + ` => ={"matched":0,"doubts":[{"run":"$r"},{"run":"` + manual.id + `"}]}`)
 	})
 }
+
+func TestAPrunedRunLeavesADoubt(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.claim()
+		r.raise(eventlog.Error{Type: "Timeout"})
+		rerun := r.rerun()
+		r.mark()
+		rerun.raises()
+		r.cut()
+
+		rerun.tell(rerunAsAdvised + ` => ={"matched":0,"doubts":[{"run":"$r"}]}`)
+	})
+}

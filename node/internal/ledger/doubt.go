@@ -26,6 +26,9 @@ func (l *Ledger) Doubts(row work.Row, kept *projection.Job) []api.Doubt {
 	if l.current == nil {
 		doubts = append(doubts, api.Doubt{Time: at, Run: row.Deciding().ID, Reason: "its schedule was deleted, and another one may have run this time"})
 	}
+	if l.begins.MayHavePruned(l.current, at) {
+		doubts = append(doubts, api.Doubt{Time: at, Run: row.Deciding().ID, Reason: "retention may have pruned earlier runs of this time"})
+	}
 
 	since := at - l.intervalAfter(at)
 	if l.manual == nil || since < l.manual.since {

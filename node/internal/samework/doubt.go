@@ -43,6 +43,8 @@ func (r Runs) doubtOf(job *projection.Job, row work.Row, kept *projection.Job) s
 		return "completed"
 	case HasProgress(job) && !r.keepsStepsOf(job, row, kept):
 		return "has finished steps, which would run again"
+	case job.Original() != "" && r.Get(job.Original()) == nil:
+		return "follows a run that retention has pruned"
 	case kept != nil && finishedSteps(kept) > finishedSteps(job): // a later run has finished the step in doubt
 		return ""
 	}
