@@ -218,25 +218,3 @@ func (l *Log) ask(ctx context.Context, subject string, req any, resp refusable) 
 	}
 	return fmt.Errorf("read %s: %w", l.stream, err)
 }
-
-// askAgain is how long the first answer of several replicas is awaited before the question is
-// repeated: the server that was asked may have died, and no server answers during an election.
-const askAgain = 250 * time.Millisecond
-
-// request asks and, with several replicas, repeats the question until there is an answer: when another
-// server leads, and after a time that doubles, as a slow machine needs longer.
-func (l *Log) request(ctx context.Context, subject string, body []byte) (*nats.Msg, error) {
-	if l.replicas <= 1 {
-		return l.nc.RequestWithContext(ctx, subject, body)
-	}
-	for wait := askAgain; ; wait *= 2 {
-		limited, cancel := context.WithTimeout(ctx, wait)
-		try, end := l.elections.term(limited)
-		reply, err := l.nc.RequestWithContext(try, subject, body)
-		end()
-		cancel()
-		if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled) {
-			return reply, err
-		}
-	}
-}
