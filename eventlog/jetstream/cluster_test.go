@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
@@ -45,6 +46,12 @@ func startCluster(t *testing.T) ([]*server.Server, *network) {
 	return servers, n
 }
 
+// forLargeCommits returns a config with long timeouts. Under the race detector, a busy machine needs seconds to pass a large
+// commit through three servers, and each timeout sends it once more.
+func forLargeCommits() Config {
+	return Config{AppendTimeout: 20 * time.Second, ReadTimeout: wait.Timeout, Heartbeat: 3 * time.Second}
+}
+
 // createReplicated creates the stream with three replicas. It deletes an existing one.
 func createReplicated(t *testing.T, nc *nats.Conn, cfg Config) *Log {
 	t.Helper()
@@ -83,7 +90,7 @@ func TestCluster(t *testing.T) {
 	servers, _ := startCluster(t)
 	t.Run("conformance", func(t *testing.T) {
 		nc := connect(t, servers[0])
-		conformance.Log(t, func(t *testing.T) eventlog.Log { return createReplicated(t, nc, Config{}) })
+		conformance.Log(t, func(t *testing.T) eventlog.Log { return createReplicated(t, nc, forLargeCommits()) })
 	})
 	t.Run("a commit whose id the server remembers is found", func(t *testing.T) {
 		l := createReplicated(t, connect(t, servers[0]), Config{})

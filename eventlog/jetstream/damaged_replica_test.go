@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/testing/setting"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 const (
@@ -24,7 +25,7 @@ func TestADamagedReplicaOfTheLeader(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	servers, _ := startCluster(t)
-	l := createReplicated(t, connect(t, servers[0]), quick())
+	l := createReplicated(t, connect(t, servers[0]), forLargeCommits())
 	last := put(t, l, "n1", 0, 60)
 	// The server may keep the last block in memory, so there must be another one after the damaged message.
 	for large := make([]byte, 500_000); last < 60+blockBytes/500_000+1; {
@@ -38,13 +39,20 @@ func TestADamagedReplicaOfTheLeader(t *testing.T) {
 		}
 		time.Sleep(cacheExpires) // each read keeps the block in memory for longer
 	}
-	if to, err := l.Scrub(t.Context(), 1); to != last || err != nil {
+
+	var to uint64
+	var err error
+	wait.Until(t, "Scrub finds a leader with a majority", func() bool {
+		to, err = l.Scrub(t.Context(), 1)
+		return !errors.Is(err, ErrNoLeader) && !errors.Is(err, ErrNoMajority)
+	})
+	if to != last || err != nil {
 		t.Errorf("scrub read up to %d, %v, want %d", to, err, last)
 	}
 	if _, stream := roles(servers); stream == damagedServer {
 		t.Error("the server with the damaged replica still leads")
 	}
-	if err := l.Integrity(t.Context(), 30); err != nil {
+	if err := integrity(t, l, 30); err != nil {
 		t.Error(err)
 	}
 }

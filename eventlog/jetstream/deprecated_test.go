@@ -50,7 +50,7 @@ func TestASavedStreamIsCheckedRemovedAndRestored(t *testing.T) {
 	if err := Restore(ctx, l.nc, saved.Marked("for a test"), backup()); err != nil {
 		t.Fatal(err)
 	}
-	restored, err := Open(ctx, l.nc, quick())
+	restored, err := Open(ctx, l.nc, l.cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

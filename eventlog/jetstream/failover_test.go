@@ -47,6 +47,25 @@ func arrange(t *testing.T, servers []*server.Server, l *Log, same bool) (meta, s
 	return meta, stream
 }
 
+// startFollower returns a follower that has received the first message. NATS may lose a delivery. Follow notices that by
+// its heartbeats, so a test without them needs another follower.
+func startFollower(t *testing.T, l *Log) (f *following) {
+	t.Helper()
+	wait.Until(t, "a follower has the first message", func() bool {
+		f = follow(t.Context(), l, 1)
+
+		select {
+		case <-f.seen:
+			return true
+		case err := <-f.done:
+			t.Fatalf("Follow ended before the first message: %v", err)
+		case <-time.After(10 * time.Second):
+		}
+		return false
+	})
+	return f
+}
+
 // When a leader dies, messages still reach the followers. They do not wait for missed heartbeats.
 func TestFollowAfterTheDeathOfALeader(t *testing.T) {
 	setting.Long(t)
@@ -71,11 +90,8 @@ func TestFollowAfterTheDeathOfALeader(t *testing.T) {
 			for i, s := range servers {
 				if i != dead {
 					appender = openReplicated(t, connect(t, s), Config{AppendTimeout: 500 * time.Millisecond, Heartbeat: wait.Timeout, Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
-					followers = append(followers, follow(t.Context(), appender, 1))
+					followers = append(followers, startFollower(t, appender))
 				}
-			}
-			for _, f := range followers {
-				f.until(t, last)
 			}
 			network.kill(dead)
 			died := time.Now()
