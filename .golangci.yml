@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  timeout: 40m # in make check it gets only the processor time that the tests leave
+  timeout: 80m # in make check it gets only the processor time that the tests leave
 
 linters:
   default: none

@@ -34,12 +34,16 @@ UNRACED := ./cli/... ./eventlog/blocks ./eventlog/check/... ./projection \
 	./testing/arch ./testing/compat ./testing/property ./testing/reference \
 	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
 
+# The third list gets little processor time until the others end, so its timeout must cover them too.
+LONG_TIMEOUT := 45m
+$(CHECKS_COMPUTING): LONG_TIMEOUT := 80m
+
 RACE_TIMES ?= 1
 # A program with the race detector sleeps for a second before it exits, and tests wait for each exit.
-LONG := GORACE="atexit_sleep_ms=50 suppressions='$(CURDIR)/.ci/races'" $(GO) test $(TEST_FLAGS) -count=$(RACE_TIMES) -timeout 45m
+LONG = GORACE="atexit_sleep_ms=50 suppressions='$(CURDIR)/.ci/races'" $(GO) test $(TEST_FLAGS) -count=$(RACE_TIMES) -timeout $(LONG_TIMEOUT)
 # Tests that use synctest run on one processor (-cpu 1): the race detector of Go 1.26 crashes when two
 # threads run timers of one bubble at the same moment. It finds races on one processor, too.
-RACE := $(LONG) -race -cpu 1 -p 3 -parallel 3
+RACE = $(LONG) -race -cpu 1 -p 3 -parallel 3
 all-but = $$($(GO) list ./... | grep -vxF "$$($(GO) list $(1))")
 # $(call long-tests,PACKAGES,FLAGS) runs the tests that make test leaves out.
 long-tests = tests=$$($(GO) run ./testing/internal/longtests $$($(GO) list $(1) | sed "s|^$$($(GO) list -m)|.|")) && $(LONG) $(2) $$tests
