@@ -68,3 +68,20 @@ func TestTheRowOfEndlessRerunsIsBoundedAndKeepsItsSuccess(t *testing.T) {
 		t.Errorf("got %+v", row)
 	}
 }
+
+// A replay folds many commits between two checkpoints, so the store may not have the scheduled run yet.
+func TestABackfillJoinsARunThatIsNotSavedYet(t *testing.T) {
+	l := &workLog{State: projection.NewState()}
+	l.fold(eventlog.EntityTrigger, "sts_1", &eventlog.TriggerCreated{})
+	l.fold(eventlog.EntityTrigger, "sts_1", &eventlog.TriggerFired{Run: "run_1", ScheduledFor: 9})
+	l.fold(eventlog.EntityRun, "run_1", &eventlog.Claimed{})
+	l.fold(eventlog.EntityRun, "run_1", &eventlog.Failed{})
+
+	l.fold(eventlog.EntityTrigger, "sts_1", &eventlog.TriggerFired{Run: "run_2", ScheduledFor: 9, Manual: true, Backfill: &eventlog.BackfillStep{}})
+	l.fold(eventlog.EntityRun, "run_2", &eventlog.Claimed{})
+	l.fold(eventlog.EntityRun, "run_2", &eventlog.Completed{})
+
+	if row := l.Work(l.Run("run_1")); !row.Resolves("run_1") {
+		t.Errorf("got %+v, want the backfill to resolve the failure", row)
+	}
+}
