@@ -142,6 +142,15 @@ func (v *Snapshot) Trigger(id string) *Trigger {
 	return nil
 }
 
+// Function returns nil for an unknown or deleted function.
+func (v *Snapshot) Function(id string) *Function {
+	key := prefixDefinition + entityKey(eventlog.EntityFunction, id)
+	for f := range scanStated[*Function](v.rows, key, key+"\x00") {
+		return f
+	}
+	return nil
+}
+
 // Deletion is zero unless a record is deleted now.
 func (v *Snapshot) Deletion(entity eventlog.Entity, id string) Deletion {
 	key := prefixDeletion + entityKey(entity, id)

@@ -55,7 +55,8 @@ func exceptionOf(line string) string {
 	}
 
 	name, _, _ := strings.Cut(strings.TrimSuffix(line, "\n"), ":")
-	if strings.Contains(name, " ") || len(name) > exceptionBytesMax {
+	isLowerCase := name == strings.ToLower(name) && name != "socket.timeout" // such as a field in a message of pydantic
+	if isLowerCase || strings.Contains(name, " ") || len(name) > exceptionBytesMax {
 		return ""
 	}
 	return name[strings.LastIndexByte(name, '.')+1:]

@@ -14,6 +14,8 @@ func TestTheCausesOfAnErrorCountForItsDoubt(t *testing.T) {
 		"a lost connection":       {"http.client.RemoteDisconnected: closed\n", "RemoteDisconnected"},
 		"a timeout of connecting": {"TimeoutError: timed out\nurllib3.exceptions.ConnectTimeoutError: bank\n", ""},
 		"a line of code":          {"    timeout: int = read()\n    |     timeout\n", ""},
+		"a field of pydantic":     {"ValidationError: 1 error\ntimeout_seconds\n  Field required\n", ""},
+		"a socket of Python 3.9":  {"socket.timeout: timed out\n", "timeout"},
 		"a word of the message":   {"KeyError: 'timeout'\n", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -58,6 +59,11 @@ func RestOfBackfill(t *projection.Trigger, zones Zones) (from, to string) {
 	days := int(b.To.Std().Sub(b.From.Std()).Round(oneDay) / oneDay)
 	if days >= b.Count-1 && day(b.Latest) != day(b.Rest) {
 		return day(b.Rest), day(b.To)
+	}
+
+	if b.TimeZone != "" && b.TimeZone != cmp.Or(t.TimeZone, record.UTC) { // its times of day are other instants now
+		local := func(at eventlog.Time) string { return at.Std().In(zone).Format("2006-01-02T15:04:05") }
+		return local(b.Rest), local(b.To)
 	}
 	return b.Rest.String(), b.To.String()
 }

@@ -23,6 +23,7 @@ type byHand struct {
 	*testCluster
 	id             string
 	attempt, steps int
+	version        int // of its code; defaults to 1
 	claimed        time.Time
 	again          string // of the items that it schedules
 }
@@ -61,14 +62,17 @@ func (r *byHand) claim() {
 func (r *byHand) store(bytes int) error {
 	r.steps++
 	return r.do(command.StoreStep{
-		By: bySystem(), RunningAttempt: command.RunningAttempt{Run: r.id, Attempt: r.attempt, Executor: "x1", Incarnation: "i1"}, Version: 1, Number: r.steps,
+		By: bySystem(), RunningAttempt: command.RunningAttempt{Run: r.id, Attempt: r.attempt, Executor: "x1", Incarnation: "i1"}, Version: max(r.version, 1), Number: r.steps,
 		Step: eventlog.RunStep{Name: fmt.Sprint(r.steps), Result: jsontext.Value(`"` + strings.Repeat("x", bytes) + `"`)},
 	})
 }
 
 func (r *byHand) end(how command.Ending, what command.Reported, output ...string) {
 	r.t.Helper()
-	what.FunctionVersion, what.Sandbox, what.Started = 1, eventlog.SandboxRestricted, r.claimed
+	what.FunctionVersion = max(r.version, 1)
+	what.Sandbox = eventlog.SandboxRestricted
+	what.Started = r.claimed
+
 	for _, text := range output {
 		what.Logs = append(what.Logs, eventlog.LogLine{Stream: "stdout", Text: text})
 	}

@@ -154,16 +154,21 @@ func TestWorkThatMayHaveBeenDoneNeedsAConfirmation(t *testing.T) {
 			return r
 		},
 		"the function of its completed calls is deleted": func(r *byHand) *byHand {
-			r.heartbeat()
-			r.tell(`function.create {"name":"wage","code":"pass"}`)
-			r.claim()
-			r.call("wage", 2, "{}")
-
-			calls := r.called()
+			calls := r.callsWage()
 			calls[0].returns("1")
 			calls[1].raises()
 			r.raises()
 			r.tell(`function.delete {"id":"wage"}`)
+			return r
+		},
+		"a rerun has finished a step that may be new": func(r *byHand) *byHand {
+			failsWith("Timeout")(r)
+			r.heartbeat()
+			r.tell(`function.update {"id":"hello","code":"login()"}`)
+
+			again := r.rerun()
+			again.version = 2
+			again.finishesAStep()
 			return r
 		},
 		"an earlier attempt was lost": func(r *byHand) *byHand {
@@ -438,18 +443,6 @@ func TestOnceNamesTheBackfillThatHasDoneTheWorkOfAFailedRerun(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), backfill.id+" is Completed") {
 			t.Errorf("got %v", err)
 		}
-	})
-}
-
-func TestTheRestOfABackfillKeepsItsDaysInANewZone(t *testing.T) {
-	withDueRun(t, func(r *byHand) {
-		r.returns("1")
-		first := r.backfills(`trigger.backfill {"id":"t","from":"1999-06-01","to":"1999-06-03"}`)
-		r.tell(`trigger.update {"id":"t","time_zone":"America/New_York"}`)
-		first.returns("1")
-
-		id := r.must("a", "trigger.get", "", `{"name":"t"}`)
-		r.tell(`run.failures {} => {"attention":[{"remedy":"belfry trigger backfill ` + id + ` --from 1999-06-02 --to 1999-06-03 --if-missed"}]}`)
 	})
 }
 

@@ -33,6 +33,7 @@ func exportReasons() map[string]string {
 		"eventlog/check.Facts.Undone":            "the log verifier decodes it from JSON",
 		"projection.Execution.DoubtfulError":     "a field of rows, which the doubts about work read",
 		"projection.Execution.DoubtfulStepError": "a field of rows, which the doubts about work read",
+		"projection.Snapshot.Function":           "the doubts about work ask for a replaced callee",
 		"projection.Snapshot.Deletion":           "the doubts about work ask for a deleted callee",
 		"node/command.Update.StoredSeam":         "node/service calls it for a duplicate request",
 		"projection.Backfill.TimeZone":           "a field of rows, which node/command and node/query read",

@@ -45,7 +45,7 @@ func (r Runs) doubtOf(job *projection.Job, row work.Row, kept *projection.Job) s
 		return "has finished steps, which would run again"
 	case job.Original() != "" && r.Get(job.Original()) == nil:
 		return "follows a run that retention has pruned"
-	case kept != nil && finishedSteps(kept) > finishedSteps(job): // a later run has finished the step in doubt
+	case hasPassed(kept, job):
 		return ""
 	}
 	return interruption(job)
@@ -75,35 +75,12 @@ func (r Runs) keepsStepsOf(job *projection.Job, row work.Row, kept *projection.J
 	return false
 }
 
-// doubtsOfCalls is Doubts for the calls that a continued run makes again.
-func (r Runs) doubtsOfCalls(caller *projection.Job) (doubts []api.Doubt) {
-	for _, step := range openCalls(caller) {
-		// A call is known by its function. One that replaces a deleted function would get the same calls again.
-		deleted := cmp.Or(r.deletion(eventlog.EntityFunction, step.Target), r.deletion(eventlog.EntityAutomation, step.Target))
-		if deleted.Seq != 0 && slices.ContainsFunc(step.List, func(call eventlog.Call) bool { return call.Result != nil }) {
-			doubts = append(doubts, api.Doubt{Run: caller.RunID(), Reason: fmt.Sprintf("has completed calls of the deleted %q, which may run again", deleted.Name)})
-		}
-
-		for _, call := range step.List {
-			if call.Run != "" {
-				doubts = append(doubts, r.doubtsOfCall(call.Run)...)
-			}
-		}
+// hasPassed says that a later run has finished the step at which a job has stopped. Other code may have other steps.
+func hasPassed(later, job *projection.Job) bool {
+	if later == nil || later.Live.Run == nil || job.Live.Run == nil {
+		return false
 	}
-	return doubts
-}
-
-func (r Runs) doubtsOfCall(run string) []api.Doubt {
-	job := r.Get(run)
-	if job == nil {
-		return nil
-	}
-
-	row := r.Row(job)
-	if !row.NeedsRun() {
-		return nil
-	}
-	return r.Doubts(row, r.ToContinue(row))
+	return later.Live.Run.Version == job.Live.Run.Version && finishedSteps(later) > finishedSteps(job)
 }
 
 // interruption says why the unfinished part of a run may have had its effect; else "".

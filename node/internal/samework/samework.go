@@ -18,11 +18,13 @@ type Runs struct {
 	Row   func(*projection.Job) work.Row
 
 	deletion func(eventlog.Entity, string) projection.Deletion
+	code     func(function string) newestCode
 }
 
 // In reads a state.
 func In(state *projection.State) Runs {
-	return Runs{Get: state.Run, Calls: state.CalledBy, Row: state.Work, deletion: state.Deletion}
+	function := func(id string) *projection.Function { return state.FunctionByRef(id, true) }
+	return Runs{Get: state.Run, Calls: state.CalledBy, Row: state.Work, deletion: state.Deletion, code: cachedCode(function)}
 }
 
 // InSnapshot reads a snapshot, for one goroutine.
@@ -57,7 +59,8 @@ func InSnapshot(v *projection.Snapshot) Runs {
 		return known[run]
 	}
 
-	return Runs{Get: get, Calls: calls, Row: func(job *projection.Job) work.Row { return v.Work(job.Entry()) }, deletion: v.Deletion}
+	row := func(job *projection.Job) work.Row { return v.Work(job.Entry()) }
+	return Runs{Get: get, Calls: calls, Row: row, deletion: v.Deletion, code: cachedCode(v.Function)}
 }
 
 // Caller returns the run that has called a job or its original; "" if there is none. The job may be nil.
