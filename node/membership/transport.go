@@ -12,6 +12,9 @@ import (
 const (
 	// connectionsMax is how many connections Raft keeps open to each other member.
 	connectionsMax = 3
+	// appendsInFlight turns Raft's pipeline off. In hashicorp/raft 1.8.0, its reader ends when a member rejects an append,
+	// and its sender may then block forever. The member would get no more entries, and this node could not stop.
+	appendsInFlight = 1
 	// heartbeatsMissed bounds one message between members, in heartbeat timeouts.
 	heartbeatsMissed = 3
 	// returnPoll is how often a failed attempt checks whether the member is back.
@@ -31,6 +34,7 @@ func (n *raftNode) newTransport() raft.Transport {
 	return &transport{raft: n, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Logger: raftLogger(n.cfg.Logger, n.cfg.Dir), Stream: &layer{network: n.network, closed: make(chan struct{})},
 		ServerAddressProvider: byName{}, MaxPool: connectionsMax, Timeout: heartbeatsMissed * n.cfg.HeartbeatTimeout,
+		MaxRPCsInFlight: appendsInFlight,
 	})}
 }
 

@@ -1,7 +1,9 @@
 package membership
 
 import (
+	"errors"
 	"io"
+	"log/slog"
 	"runtime"
 	"testing"
 	"time"
@@ -30,4 +32,18 @@ func TestATransportClosesAfterTheLastHeartbeat(t *testing.T) {
 	if !handled {
 		t.Error("Close returned while Raft was handling a heartbeat")
 	}
+}
+
+// Raft's pipeline can deadlock: see appendsInFlight.
+func TestATransportHasNoPipeline(t *testing.T) {
+	cfg := Config{Self: Member{Instance: "i1"}, Logger: slog.New(slog.DiscardHandler)}
+	n := &raftNode{cfg: cfg, network: &network{port: &port{}}}
+	sender := n.newTransport()
+
+	_, err := sender.AppendEntriesPipeline("n2", "n2")
+	if !errors.Is(err, raft.ErrPipelineReplicationNotSupported) {
+		t.Errorf("got %v, want ErrPipelineReplicationNotSupported", err)
+	}
+
+	noError(t, closeTransport(sender))
 }
