@@ -80,7 +80,6 @@ func waitLine(t *testing.T, log *logged.Log, parts ...string) {
 // An open cluster is closed, and later gets another key. It keeps its data, and shuts out all who had its former secrets.
 func TestAClusterIsClosedAndItsKeyRenewed(t *testing.T) {
 	setting.Long(t)
-	t.Parallel()
 	m := newThreeNodes(t)
 	m.restartWith(clusterkey.Key{})
 	m.createUsers(1)

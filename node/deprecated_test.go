@@ -81,7 +81,6 @@ func (m *threeNodes) growsWith(bring func(context.Context) error) {
 
 func TestGrowInitTurnsASingleNodeIntoAMember(t *testing.T) {
 	setting.Long(t)
-	t.Parallel()
 	m := newThreeNodes(t)
 	single, _ := singleWithAnn(t, m.cfgs[0].DataDir)
 	noError(t, single.Stop(t.Context()))
@@ -132,7 +131,6 @@ func restoreOnAll(ctx context.Context, founder *node.Founder, saved eventstream.
 
 func TestAFounderBringsASavedStream(t *testing.T) {
 	setting.Long(t)
-	t.Parallel()
 	m := newThreeNodes(t)
 	id, saved, content := savedSingle(t)
 	saved = saved.Marked("restored for a test")

@@ -23,7 +23,8 @@ import (
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// threeNodes are the members of a cluster in this process.
+// threeNodes are the members of a cluster in this process. Their tests are not parallel: under the race detector all nodes
+// share one processor, and on a busy machine several clusters would miss their heartbeats.
 type threeNodes struct {
 	t     *testing.T
 	cfgs  []node.Config
