@@ -13,7 +13,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/membership"
@@ -82,7 +81,7 @@ func TestAnIncompatibleReleaseIsNotARemoval(t *testing.T) {
 	names, addrs, paths := []string{"n1", "n2"}, port.Free(t, 2), []string{t.TempDir(), t.TempDir()}
 	start := func(n, level int) *membership.Cluster {
 		c, err := membership.Start(ctx, membership.Config{
-			Name: names[n], Addr: addrs[n], Dir: paths[n], HeartbeatTimeout: 200 * time.Millisecond, Join: addrs, Expect: 2,
+			Name: names[n], Addr: addrs[n], Dir: paths[n], Join: addrs, Expect: 2,
 			Self: membership.Member{Instance: "instance-of-" + names[n]}, Formats: membership.Formats{Events: membership.Both(level)},
 			Logger: slog.New(slog.DiscardHandler),
 		})

@@ -83,7 +83,7 @@ func TestMembersThatMovedFindEachOther(t *testing.T) {
 		},
 		"one member moves while another is down": func(s *setup) {
 			s.kill("n1")
-			noError(s.t, change(s.t.Context(), s.node("n3"))) // so that n1 cannot lead
+			noError(s.t, change(wait.Context(s.t), s.node("n3"))) // so that n1 cannot lead
 			s.kill("n2")
 			s.newAddresses("n1")
 			s.start("n1")

@@ -76,14 +76,21 @@ func TestABlockedLeaderStartsRaftAgain(t *testing.T) {
 	}
 	t.Cleanup(network.end)
 	first := nodes[0]
-	noError(t, first.WaitLeader(t.Context()))
+	noError(t, first.WaitLeader(wait.Context(t)))
+	var termEnded <-chan struct{}
 	leads := func() bool {
 		if !first.IsLeader() {
 			first.raft.electSelf()
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second) // another node may have won
 		defer cancel()
-		return first.leading.await(ctx) != nil
+		term := first.leading.await(ctx)
+		if term == nil {
+			return false
+		}
+
+		termEnded = term.Done()
+		return true
 	}
 	// On a slow machine n1 may lose the lead at any time. Then it is elected again.
 	asLeader := func(step string, do func() error) {
@@ -95,11 +102,11 @@ func TestABlockedLeaderStartsRaftAgain(t *testing.T) {
 			return first.raft.running.Load().AddVoter(raft.ServerID(node.cfg.Name), raft.ServerAddress(node.Addr()), 0, 0).Error()
 		})
 	}
-	asLeader("the stream is announced", func() error { _, err := first.IntendStream(t.Context(), "a"); return err })
+	asLeader("the stream is announced", func() error { _, err := first.IntendStream(wait.Context(t), "a"); return err })
 
 	// Two transfers to a node that hangs, the second of which lasts when the leader loses its majority.
 	network.hangs.Store(true)
-	asLeader("the stream is created", func() error { return first.StreamCreated(t.Context(), "a") })
+	asLeader("the stream is created", func() error { return first.StreamCreated(wait.Context(t), "a") })
 	asLeader("transfers to n3 hang", func() error {
 		err := first.raft.running.Load().LeadershipTransferToServer("n3", "n3").Error()
 		if errors.Is(err, raft.ErrLeadershipTransferInProgress) {
@@ -107,9 +114,8 @@ func TestABlockedLeaderStartsRaftAgain(t *testing.T) {
 		}
 		return errors.New("the transfer has ended")
 	})
-	term := first.leading.await(t.Context())
 	network.cut.Store(true)
-	<-term.Done()
+	<-termEnded
 	network.cut.Store(false)
 	wait.Until(t, "n1 leads again", leads)
 	wait.Until(t, "a node takes a command", func() bool {

@@ -27,7 +27,7 @@ func (s *setup) setLeader(name string) {
 	s.t.Helper()
 	wait.Until(s.t, name+" leads", func() bool {
 		leader := s.leader()
-		return leader.cfg.Name == name || leader.Transfer(s.t.Context(), name) == nil && s.leader().cfg.Name == name
+		return leader.cfg.Name == name || leader.Transfer(wait.Context(s.t), name) == nil && s.leader().cfg.Name == name
 	})
 }
 
@@ -61,7 +61,7 @@ func TestACopyDoesNotReplaceARunningMember(t *testing.T) {
 			original := s.node("n2")
 			copied.listener = s.listen()
 			copied.Addr = copied.listener.Addr().String()
-			if _, err := Start(t.Context(), copied); !errors.Is(err, ErrCopy) || !strings.Contains(err.Error(), "node n2 runs already, at "+original.Addr()) {
+			if _, err := Start(wait.Context(t), copied); !errors.Is(err, ErrCopy) || !strings.Contains(err.Error(), "node n2 runs already, at "+original.Addr()) {
 				t.Fatalf("got error %v, want ErrCopy with the address of the running member", err)
 			}
 			for _, other := range []string{"n1", "n3"} {
@@ -69,7 +69,7 @@ func TestACopyDoesNotReplaceARunningMember(t *testing.T) {
 					s.start(other)
 				}
 			}
-			noError(t, change(t.Context(), original))
+			noError(t, change(wait.Context(t), original))
 		})
 	}
 }
@@ -102,7 +102,7 @@ func TestAnOlderCopyBecomesCurrent(t *testing.T) {
 	s.kill("n2")
 	older := s.copyOf("n2")
 	s.start("n2")
-	_, err := s.node("n2").PutSecret(t.Context(), "new", Secret("a"))
+	_, err := s.node("n2").PutSecret(wait.Context(t), "new", Secret("a"))
 	noError(t, err)
 	s.kill("n2")
 	s.cfgs["n2"] = older
@@ -126,7 +126,7 @@ func TestMembersAgreeAfterARestoreOfDifferentMoments(t *testing.T) {
 	put := func(value string, names ...string) {
 		t.Helper()
 		s.start(names...)
-		_, err := s.node(names[0]).PutSecret(t.Context(), "new", Secret(value))
+		_, err := s.node(names[0]).PutSecret(wait.Context(t), "new", Secret(value))
 		noError(t, err)
 	}
 	put("only n3 has this one in the end", "n1", "n2", "n3")
@@ -152,7 +152,7 @@ func TestAMemberIsAheadOfOlderCopies(t *testing.T) {
 	older := map[string]Config{"n1": s.copyOf("n1"), "n2": s.copyOf("n2")}
 	s.start("n1", "n2", "n3")
 	for range 100 { // more entries than the others write when they start again
-		noError(t, change(t.Context(), s.leader()))
+		noError(t, change(wait.Context(t), s.leader()))
 	}
 	ahead := s.node("n3").raft.running.Load()
 	wait.Until(t, "n3 has applied them", func() bool { return ahead.AppliedIndex() > 100 })

@@ -71,13 +71,13 @@ func TestTheLevelOfEventsRisesWhenAllMembersReadIt(t *testing.T) {
 	s.kill("n3")
 	s.addNode("n4")
 	s.reading(oldLevel, "n3", "n4")
-	wantTooOld(t, CheckReleases(t.Context(), s.config("n4")))
+	wantTooOld(t, CheckReleases(wait.Context(t), s.config("n4")))
 	old, err := s.tryStart(s.config("n3")) // as if the level had risen after CheckReleases
 	noError(t, err)
-	wantTooOld(t, old.WaitLeader(t.Context()))
+	wantTooOld(t, old.WaitLeader(wait.Context(t)))
 
 	s.kill("n1", "n2", "n3")
-	wantTooOld(t, CheckReleases(t.Context(), s.config("n3")))
+	wantTooOld(t, CheckReleases(wait.Context(t), s.config("n3")))
 	s.reading(newLevel, "n3")
 	s.start("n2", "n3")
 	s.waitLevel(newLevel)

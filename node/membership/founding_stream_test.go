@@ -3,6 +3,8 @@ package membership
 import (
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // withStream is the config of a node that brings an event stream into the cluster.
@@ -27,7 +29,7 @@ func TestAFounderBringsTheStream(t *testing.T) {
 	s.waitMembers("n1", "n2", "n3")
 	want := Stream{ID: "old", Phase: PhaseCreating, From: "n2"}
 	for _, c := range s.running() {
-		if got, err := c.IntendStream(t.Context(), "of-"+c.cfg.Name); err != nil || got != want {
+		if got, err := c.IntendStream(wait.Context(t), "of-"+c.cfg.Name); err != nil || got != want {
 			t.Errorf("%s: got stream %+v and error %v, want %+v", c.cfg.Name, got, err, want)
 		}
 	}

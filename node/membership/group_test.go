@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	testHeartbeat   = 150 * time.Millisecond // short, so that elections are short
-	steadyHeartbeat = 3 * time.Second        // long enough for a busy machine
+	testHeartbeat   = 750 * time.Millisecond // that of a real node; with much less, a busy machine finishes no election
+	steadyHeartbeat = 3 * time.Second        // a busy machine keeps its leader
 	testTimeout     = wait.Timeout           // bounds each wait of a test
 )
 
@@ -135,7 +135,7 @@ func (s *setup) start(names ...string) {
 func (s *setup) startAndWait(cfg Config) {
 	c, err := s.tryStart(cfg)
 	if err == nil {
-		err = c.WaitLeader(s.t.Context())
+		err = c.WaitLeader(wait.Context(s.t))
 	}
 	if err != nil {
 		s.t.Errorf("start %s: %v", cfg.Name, err)
@@ -315,7 +315,7 @@ func TestALeaderCannotTransferToADeadMember(t *testing.T) {
 	leader := s.leader()
 	dead := firstExcept(leader.cfg.Name, "n1", "n2")
 	s.kill(dead)
-	noError(t, change(t.Context(), leader)) // the dead member lacks this
+	noError(t, change(wait.Context(t), leader)) // the dead member lacks this
 	for range 2 {
 		wait.Until(t, "a transfer to the dead member fails", func() bool { // again if a busy machine has cost the leader its lease
 			ctx, cancel := context.WithTimeout(t.Context(), testTimeout/3)
@@ -343,12 +343,12 @@ func TestCommandsWorkOnAnyMember(t *testing.T) {
 	secrets, streams := make(map[string]bool), make(map[string]bool)
 	for i, c := range s.running() {
 		each.Go(func() {
-			secret, err := c.PutSecret(t.Context(), "routes", Secret{byte(i)})
+			secret, err := c.PutSecret(wait.Context(t), "routes", Secret{byte(i)})
 			if err != nil {
 				t.Error(err)
 			}
-			stream, err := c.IntendStream(t.Context(), c.cfg.Name)
-			if err = errors.Join(err, c.StreamCreated(t.Context(), stream.ID), c.RaiseLowWater(t.Context(), stream.ID, uint64(i))); err != nil {
+			stream, err := c.IntendStream(wait.Context(t), c.cfg.Name)
+			if err = errors.Join(err, c.StreamCreated(wait.Context(t), stream.ID), c.RaiseLowWater(wait.Context(t), stream.ID, uint64(i))); err != nil {
 				t.Error(err)
 			}
 			mu.Lock()
@@ -364,7 +364,7 @@ func TestCommandsWorkOnAnyMember(t *testing.T) {
 		if c == leader {
 			continue
 		}
-		err := c.RaiseLowWater(t.Context(), "another", 1)
+		err := c.RaiseLowWater(wait.Context(t), "another", 1)
 		if !errors.Is(err, ErrRefused) || strings.Count(err.Error(), ErrRefused.Error()) != 1 || !strings.Contains(err.Error(), `not "another"`) {
 			t.Fatalf("forwarded command: got %v, want one ErrRefused that names the stream", err)
 		}
@@ -373,7 +373,7 @@ func TestCommandsWorkOnAnyMember(t *testing.T) {
 	// After the leader died, a command on a follower waits for the next leader.
 	s.kill(leader.cfg.Name)
 	follower := s.running()[0]
-	noError(t, change(t.Context(), follower))
+	noError(t, change(wait.Context(t), follower))
 
 	// Without a majority no node can lead, so the command waits until its context ends.
 	for _, other := range s.running() {
@@ -381,7 +381,7 @@ func TestCommandsWorkOnAnyMember(t *testing.T) {
 			s.kill(other.cfg.Name)
 		}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*testHeartbeat)
+	ctx, cancel := context.WithTimeout(t.Context(), testHeartbeat)
 	defer cancel()
 	if err := change(ctx, follower); !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrUnknownOutcome) {
 		t.Fatalf("command without a leader: got %v, want ErrNotLeader or ErrUnknownOutcome", err)
@@ -399,14 +399,14 @@ func TestTransferMakesTheNamedMemberLeader(t *testing.T) {
 			if leader.cfg.Name == to {
 				return true
 			}
-			if err := leader.Transfer(t.Context(), to); err != nil && !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrUnknownOutcome) {
+			if err := leader.Transfer(wait.Context(t), to); err != nil && !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrUnknownOutcome) {
 				t.Fatal(err)
 			}
 			return s.leader().cfg.Name == to
 		})
 	}
 	wait.Until(t, "the leader refuses a transfer to a node that is not a member", func() bool {
-		err := s.leader().Transfer(t.Context(), "n9")
+		err := s.leader().Transfer(wait.Context(t), "n9")
 		if !errors.Is(err, ErrRefused) && !errors.Is(err, ErrNotLeader) {
 			t.Fatalf("got %v, want ErrRefused", err)
 		}

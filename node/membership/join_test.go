@@ -23,7 +23,7 @@ func TestNodesThatJoinGetAVote(t *testing.T) {
 	s.start("n1")
 	s.expect = 0
 	first := s.node("n1")
-	stream, err := first.IntendStream(t.Context(), "a")
+	stream, err := first.IntendStream(wait.Context(t), "a")
 	noError(t, err)
 	want := []string{"n1"}
 	for _, name := range []string{"n2", "n3", "n4", "n5"} {
@@ -49,10 +49,10 @@ func TestANodeThatIsNotReadyHasNoVote(t *testing.T) {
 	s.start("n1", "n2", "n3")
 	s.waitMembers("n1", "n2", "n3")
 	s.addNode("n4")
-	fourth, err := Start(t.Context(), s.config("n4"))
+	fourth, err := Start(wait.Context(t), s.config("n4"))
 	noError(t, err)
 	t.Cleanup(func() { fourth.shut(false) })
-	noError(t, fourth.WaitLeader(t.Context()))
+	noError(t, fourth.WaitLeader(wait.Context(t)))
 	leader := s.leader()
 	wait.Until(t, "n4 has caught up", func() bool {
 		return fourth.raft.running.Load().AppliedIndex() >= leader.raft.running.Load().AppliedIndex()
@@ -60,7 +60,7 @@ func TestANodeThatIsNotReadyHasNoVote(t *testing.T) {
 	if !leader.raft.isServer("n4") {
 		t.Fatal("n4 did not join")
 	}
-	if leader.changes.readyForVote(t.Context())["n4"] || leader.HasVote("n4") {
+	if leader.changes.readyForVote(wait.Context(t))["n4"] || leader.HasVote("n4") {
 		t.Error("n4 has a vote, or is ready for one, before AskForVote")
 	}
 	fourth.AskForVote()
@@ -80,9 +80,11 @@ func TestTheNextLeaderGivesTheVote(t *testing.T) {
 	leader.changes.mu.Lock()
 	m := cfg.Self
 	m.Name, m.Raft = "n4", cfg.Addr
-	_, err := leader.raft.apply(t.Context(), putMember{m})
-	noError(t, errors.Join(err, leader.changes.configure(t.Context(), nil)))
+	_, err := leader.raft.apply(wait.Context(t), putMember{m})
+	configureErr := leader.changes.configure(wait.Context(t), nil)
 	leader.changes.mu.Unlock()
+	noError(t, errors.Join(err, configureErr))
+
 	if slices.Contains(voters(leader), "n4") {
 		t.Fatal("n4 has a vote before it was started")
 	}
@@ -120,7 +122,7 @@ func (s *setup) wantRefused(cfg Config, want string) {
 	s.t.Helper()
 	c, err := s.tryStart(cfg)
 	if err == nil {
-		err = c.WaitLeader(s.t.Context())
+		err = c.WaitLeader(wait.Context(s.t))
 		c.Stop()
 		s.mu.Lock()
 		delete(s.nodes, cfg.Name)
@@ -198,7 +200,7 @@ func TestAnotherClusterAtAMembersAddressStaysSeparate(t *testing.T) {
 	cfg.Logger = logger
 	other, err := s.tryStart(cfg)
 	noError(t, err)
-	noError(t, other.WaitLeader(t.Context()))
+	noError(t, other.WaitLeader(wait.Context(t)))
 	wait.Until(t, "Raft has tried to reach it", func() bool { return strings.Contains(log.String(), "the sender belongs to cluster") })
 	if !other.IsLeader() || len(other.raft.servers()) != 1 {
 		t.Fatalf("the other cluster has the members %+v, want only itself as the leader", other.raft.servers())
@@ -212,14 +214,14 @@ func TestANodeOfAnotherClusterIsRefused(t *testing.T) {
 	s.waitMembers("n1", "n2", "n3")
 	cfg := s.addNode("n4")
 	cfg.Expect = 1
-	c, err := Start(t.Context(), cfg)
+	c, err := Start(wait.Context(t), cfg)
 	noError(t, err)
-	noError(t, c.WaitLeader(t.Context()))
+	noError(t, c.WaitLeader(wait.Context(t)))
 	c.Stop()
 	s.config("n4") // drops the listener, which is closed
 	s.wantRefused(s.config("n4"), "node n4 belongs to another cluster, and two clusters cannot be merged")
 	wait.Until(t, "the leader names the reason", func() bool { // a node that has just lost the lead answers "try again"
-		err := s.leader().changes.admit(t.Context(), Member{Name: "n4", Instance: "instance-of-n4"}, "x")
+		err := s.leader().changes.admit(wait.Context(t), Member{Name: "n4", Instance: "instance-of-n4"}, "x")
 		if err == nil {
 			t.Fatal("a node of another cluster was admitted")
 		}
@@ -235,7 +237,7 @@ func TestASingleNodeCannotBeJoined(t *testing.T) {
 	cfg.Join, cfg.Expect, cfg.Bootstrap, cfg.Self = nil, 0, true, Member{}
 	only, err := s.tryStart(cfg)
 	noError(t, err)
-	noError(t, only.WaitLeader(t.Context()))
+	noError(t, only.WaitLeader(wait.Context(t)))
 	for _, level := range []int{0, 7} {
 		s.cfgs["n2"] = withRelease(s.addNode("n2"), "v1", level)
 		cfg := s.config("n2")
@@ -255,8 +257,8 @@ func TestASingleNodeCannotBeJoined(t *testing.T) {
 func TestASingleNodeRefusesCommandsOfOthers(t *testing.T) {
 	t.Parallel()
 	only := start(t, config(t.TempDir()))
-	noError(t, only.WaitLeader(t.Context()))
-	stream, err := only.IntendStream(t.Context(), "a")
+	noError(t, only.WaitLeader(wait.Context(t)))
+	stream, err := only.IntendStream(wait.Context(t), "a")
 	noError(t, err)
 	command, err := encode(raiseLowWater{ID: stream.ID, Seq: 99})
 	noError(t, err)
@@ -270,7 +272,7 @@ func TestASingleNodeRefusesCommandsOfOthers(t *testing.T) {
 func TestASingleNodeFollowsNoLeader(t *testing.T) {
 	t.Parallel()
 	only := start(t, config(t.TempDir()))
-	noError(t, only.WaitLeader(t.Context()))
+	noError(t, only.WaitLeader(wait.Context(t)))
 	for _, from := range []string{"n1", "n2"} {
 		if err := only.network.admits(greeting{V: wireVersion, From: from, Formats: only.cfg.Formats}); err == nil {
 			t.Errorf("a Raft connection from %s was accepted", from)

@@ -28,14 +28,14 @@ func TestTheFirstNodeLearnsOfItsRemoval(t *testing.T) {
 	first := s.node("n1")
 	wait.Until(t, "another node leads", func() bool {
 		if first.IsLeader() {
-			_ = first.Transfer(t.Context(), "")
+			_ = first.Transfer(wait.Context(t), "")
 		}
 		return s.leader() != first
 	})
 	first.port.close() // others no longer reach it, but it reaches them
 	wait.Until(t, "another node removes n1", func() bool {
 		for _, c := range []*Cluster{s.node("n2"), s.node("n3")} {
-			if c.BeginRemoval(t.Context(), "n1") == nil && c.EndRemoval(t.Context(), "n1") == nil {
+			if c.BeginRemoval(wait.Context(t), "n1") == nil && c.EndRemoval(wait.Context(t), "n1") == nil {
 				return true
 			}
 		}
@@ -66,7 +66,7 @@ func TestASingleNodeThatMovedAsksNobodyToJoin(t *testing.T) {
 	moved.Addr = moved.listener.Addr().String()
 	c, err := s.tryStart(moved)
 	noError(t, err)
-	noError(t, c.WaitLeader(t.Context()))
+	noError(t, c.WaitLeader(wait.Context(t)))
 	c.shut(false)
 	if err := c.Expulsion(); err != nil || asked.Load() > 0 {
 		t.Fatalf("got %d requests to join and the expulsion %v, want none", asked.Load(), err)
@@ -81,19 +81,19 @@ func TestARemovedNodeNeverReturns(t *testing.T) {
 	s.waitMembers("n1", "n2", "n3")
 	leader := s.leader()
 	gone := firstExcept(leader.cfg.Name, "n3", "n2")
-	if err := leader.EndRemoval(t.Context(), gone); !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "is not leaving") {
+	if err := leader.EndRemoval(wait.Context(t), gone); !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "is not leaving") {
 		t.Fatalf("EndRemoval without BeginRemoval: got %v, want ErrRefused", err)
 	}
 	for range 2 {
-		noError(t, leader.BeginRemoval(t.Context(), gone))
+		noError(t, leader.BeginRemoval(wait.Context(t), gone))
 	}
 	if !leader.State().Leaving[gone] || !slices.Contains(voters(leader), gone) {
 		t.Fatal("after BeginRemoval: want a member that is leaving and still has its vote")
 	}
 	for range 2 {
-		noError(t, leader.EndRemoval(t.Context(), gone))
+		noError(t, leader.EndRemoval(wait.Context(t), gone))
 	}
-	noError(t, leader.BeginRemoval(t.Context(), gone))
+	noError(t, leader.BeginRemoval(wait.Context(t), gone))
 	s.kill(gone)
 	left := slices.DeleteFunc([]string{"n1", "n2", "n3"}, func(n string) bool { return n == gone })
 	s.waitMembers(left...)
@@ -102,7 +102,7 @@ func TestARemovedNodeNeverReturns(t *testing.T) {
 	wiped := s.config(gone)
 	wiped.Dir, wiped.Self.Instance = t.TempDir(), "another"
 	s.wantRefused(wiped, "was removed from this cluster, for good")
-	if err := leader.PutMember(t.Context(), Member{Name: gone}); !errors.Is(err, ErrRefused) {
+	if err := leader.PutMember(wait.Context(t), Member{Name: gone}); !errors.Is(err, ErrRefused) {
 		t.Fatalf("PutMember with the name of a removed member: got %v, want ErrRefused", err)
 	}
 	s.waitMembers(left...)
@@ -118,13 +118,14 @@ func TestTheNextLeaderFinishesARemoval(t *testing.T) {
 	s.waitMembers("n1", "n2", "n3", "n4")
 	leader := s.leader()
 	gone := firstExcept(leader.cfg.Name, "n3", "n2")
-	noError(t, leader.BeginRemoval(t.Context(), gone))
+	noError(t, leader.BeginRemoval(wait.Context(t), gone))
 	// The leader dies between the two steps of a removal: it has changed the state, but not the Raft configuration.
 	leader.changes.mu.Lock()
-	_, err := leader.raft.apply(t.Context(), forget{gone})
-	noError(t, err)
-	leader.shut(false)
+	_, err := leader.raft.apply(wait.Context(t), forget{gone})
+	stopErr := leader.raft.shutdown() // only Raft: the node's stop waits for work that needs the lock
 	leader.changes.mu.Unlock()
+	noError(t, errors.Join(err, stopErr))
+
 	s.kill(leader.cfg.Name)
 	wait.Until(t, "the next leader removes the node from the Raft configuration", func() bool {
 		return slices.ContainsFunc(s.running(), func(c *Cluster) bool { return c.cfg.Name != gone && c.IsLeader() && !c.raft.isServer(gone) })
@@ -139,10 +140,10 @@ func TestALeaderHandsOverBeforeItIsRemoved(t *testing.T) {
 	s.start("n1", "n2", "n3")
 	s.waitMembers("n1", "n2", "n3")
 	gone := s.leader().cfg.Name
-	noError(t, s.leader().BeginRemoval(t.Context(), gone))
+	noError(t, s.leader().BeginRemoval(wait.Context(t), gone))
 	wait.Until(t, "the old leader is removed", func() bool {
 		leader := s.leader()
-		err := leader.EndRemoval(t.Context(), gone)
+		err := leader.EndRemoval(wait.Context(t), gone)
 		if err != nil && !errors.Is(err, ErrNotLeader) && !errors.Is(err, ErrUnknownOutcome) {
 			t.Fatal(err)
 		}
@@ -163,18 +164,18 @@ func TestTheLastVoterCannotBeRemoved(t *testing.T) {
 	s.waitMembers("n1", "n2")
 	leader := s.leader()
 	other := firstExcept(leader.cfg.Name, "n1", "n2")
-	noError(t, leader.BeginRemoval(t.Context(), other))
-	if err := leader.BeginRemoval(t.Context(), leader.cfg.Name); !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "the last that has a vote") {
+	noError(t, leader.BeginRemoval(wait.Context(t), other))
+	if err := leader.BeginRemoval(wait.Context(t), leader.cfg.Name); !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "the last that has a vote") {
 		t.Fatalf("removal of the last voter: got %v, want ErrRefused", err)
 	}
-	if err := s.node(other).BeginRemoval(t.Context(), other); !errors.Is(err, ErrNotLeader) {
+	if err := s.node(other).BeginRemoval(wait.Context(t), other); !errors.Is(err, ErrNotLeader) {
 		t.Fatalf("BeginRemoval on a follower: got %v, want ErrNotLeader", err)
 	}
-	noError(t, leader.EndRemoval(t.Context(), other))
+	noError(t, leader.EndRemoval(wait.Context(t), other))
 	if got := voters(leader); !slices.Equal(got, []string{leader.cfg.Name}) {
 		t.Fatalf("got the voters %v, want only %s", got, leader.cfg.Name)
 	}
-	if err := leader.BeginRemoval(t.Context(), leader.cfg.Name); !errors.Is(err, ErrRefused) {
+	if err := leader.BeginRemoval(wait.Context(t), leader.cfg.Name); !errors.Is(err, ErrRefused) {
 		t.Fatalf("removal of the last voter: got %v, want ErrRefused", err)
 	}
 }

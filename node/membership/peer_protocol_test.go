@@ -40,7 +40,7 @@ func TestGarbageAndSilentConnectionsDoNotDisturbRaft(t *testing.T) {
 		defer conn.Close()
 	}
 	for range 20 {
-		noError(t, change(t.Context(), leader))
+		noError(t, change(wait.Context(t), leader))
 	}
 	if s.leader() != leader || leader.raft.running.Load().CurrentTerm() != term {
 		t.Fatalf("got leader %s in term %d, want %s in term %d", s.leader().cfg.Name, leader.raft.running.Load().CurrentTerm(), leader.cfg.Name, term)
@@ -104,7 +104,7 @@ func TestANodeWithoutAClusterLetsMembersRetryTheirCommands(t *testing.T) {
 
 	var a response
 	wait.Until(t, "the empty node answers", func() bool {
-		a, err = member.ask(t.Context(), empty.Addr, request{Ask: askApply, Command: command})
+		a, err = member.ask(wait.Context(t), empty.Addr, request{Ask: askApply, Command: command})
 		return err == nil
 	})
 	if a.Refused != "" || a.Fault != faultNotLeader {

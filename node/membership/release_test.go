@@ -51,7 +51,7 @@ func TestANewReleaseDoesNotStartBesideAnOldOne(t *testing.T) {
 	joining.Join = s.join
 	for _, cfg := range []Config{member, joining} {
 		before, _ := os.ReadFile(filepath.Join(cfg.Dir, raftDir, logFile))
-		wantMixed(t, CheckReleases(t.Context(), cfg))
+		wantMixed(t, CheckReleases(wait.Context(t), cfg))
 		after, _ := os.ReadFile(filepath.Join(cfg.Dir, raftDir, logFile))
 		if string(after) != string(before) {
 			t.Errorf("CheckReleases changed the directory of %s", cfg.Name)
@@ -76,7 +76,7 @@ func TestAnOldReleaseLearnsThatItCannotWorkWithNewOnes(t *testing.T) {
 	s.start("n1", "n2")
 	old, err := s.tryStart(withRelease(s.config("n3"), "old", oldLevel))
 	noError(t, err)
-	wantMixed(t, old.WaitLeader(t.Context()))
+	wantMixed(t, old.WaitLeader(wait.Context(t)))
 	wantMixed(t, old.Expulsion())
 	s.kill("n3")
 	s.start("n3")
