@@ -2,9 +2,10 @@
 # detector, and at most once with it.
 
 # .ci/check makes these three lists side by side. The first two use real processes and real time. The third one gets the
-# processor time that they leave.
-CHECKS_BUSY := programs page effects libraries promises
-CHECKS_WAITING := chaos-short kubernetes race-packages race-programs long-packages python-range
+# processor time that they leave. Keep the race detector out of the second list: beside the many processes of the first,
+# its clusters get too little processor time to meet their own timeouts.
+CHECKS_BUSY := programs page effects libraries promises race-packages race-programs long-packages python-range
+CHECKS_WAITING := chaos-short kubernetes
 CHECKS_COMPUTING := sim-short modules lint race-simulated
 
 # The oldest and the newest version that workers support.
