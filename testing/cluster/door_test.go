@@ -112,13 +112,22 @@ func (d doors) user(id, role string) string {
 	return d.do("user.token_create", `{"id":"`+id+`"}`)["token"]
 }
 
-// unchanged fails the test if the log grows during do.
+// unchanged fails the test if an event is stored during do. It allows the hourly seal, which a node with old data
+// writes soon after its start.
 func (d doors) unchanged(do func()) {
 	d.t.Helper()
 	before := cluster.LastSeq(d.t, d.log)
 	do()
-	if after := cluster.LastSeq(d.t, d.log); after != before {
-		d.t.Errorf("the log has grown from %d to %d, want it unchanged", before, after)
+
+	for _, commit := range cluster.Commits(d.t, d.log)[before:] {
+		var events []struct {
+			Type string `json:"type"`
+		}
+		err := json.Unmarshal(commit.Body, &events)
+
+		if err != nil || len(events) != 1 || events[0].Type != "belfry.history.sealed" {
+			d.t.Errorf("the log has grown by %s, want it unchanged", commit.Body)
+		}
 	}
 }
 
