@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -113,9 +114,15 @@ func (r *manualReader) types(command, want string) {
 	}
 }
 
+// shellTimeout allows for tools such as mypy, whose ten seconds of processor time take minutes on a busy machine.
+const shellTimeout = 5 * wait.Timeout
+
 // shell returns a command that reaches the reader's node.
 func (r *manualReader) shell(command string) *exec.Cmd {
-	cmd := exec.CommandContext(wait.Context(r.t), "bash", "-c", strings.ReplaceAll(command, "127.0.0.1:8420", r.p.HTTP))
+	ctx, cancel := context.WithTimeout(r.t.Context(), shellTimeout)
+	r.t.Cleanup(cancel)
+
+	cmd := exec.CommandContext(ctx, "bash", "-c", strings.ReplaceAll(command, "127.0.0.1:8420", r.p.HTTP))
 	cmd.Dir = r.dir
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(cluster.Binary(r.t))+":"+os.Getenv("PATH"), "BELFRY_NATS="+r.p.URL)
 	return cmd
