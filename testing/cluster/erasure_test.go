@@ -206,8 +206,10 @@ func cutOnFullDisk(t *testing.T, program string) {
 	for noise.Len() < 200_000 {
 		noise.WriteString(rand.Text())
 	}
+
+	// A run that is accepted just before the disk is full does not start, so the wait for its end is short.
 	add := func() error {
-		_, err := c.RunFunction(t.Context(), api.Call{ID: "f", Data: fmt.Appendf(nil, `{"noise": %q}`, noise.String()), Wait: "1m"})
+		_, err := c.RunFunction(t.Context(), api.Call{ID: "f", Data: fmt.Appendf(nil, `{"noise": %q}`, noise.String()), Wait: "5s"})
 		return err
 	}
 	for disk.Usage(p.Dir) < 60<<20 {
