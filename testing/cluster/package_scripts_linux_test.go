@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,10 +24,6 @@ esac
 // The scripts of the Debian package enable the single node alone, restart what runs, and work while a unit is masked.
 func TestTheScriptsOfThePackage(t *testing.T) {
 	t.Parallel()
-	mocks := t.TempDir() // the scripts find no other program, so they cannot change this machine
-	for name, script := range map[string]string{"systemctl": mockSystemctl, "deb-systemd-invoke": mockSystemctl, "getent": "#!/bin/sh\n"} {
-		cluster.WriteProgram(t, filepath.Join(mocks, name), script)
-	}
 	for _, c := range []struct{ name, call, masked, want string }{
 		{"an installation", "postinst configure", "", "enable belfry, start belfry, "},
 		{"an installation for a member", "postinst configure", "belfry", ""},
@@ -36,16 +33,59 @@ func TestTheScriptsOfThePackage(t *testing.T) {
 		{"before an upgrade", "prerm upgrade 0.2", "", ""},
 		{"a removal", "prerm remove", "belfry", "stop belfry-exec, disable belfry-exec, stop belfry-node, disable belfry-node, stop belfry, "},
 	} {
-		call := strings.Fields(c.call)
-		script, err := os.ReadFile("../../node/deploy/" + call[0])
-		if err != nil {
-			t.Fatal(err)
-		}
-		booted := strings.ReplaceAll(string(script), "/run/systemd/system", mocks)
-		cmd := exec.Command("/bin/sh", append([]string{"-c", booted}, call...)...)
-		cmd.Env = []string{"PATH=" + mocks, "MASKED=" + c.masked}
-		if out, err := cmd.CombinedOutput(); err != nil || string(out) != c.want {
-			t.Errorf("%s does %q (%v), want %q", c.name, out, err, c.want)
+		if out := runPackageScript(t, t.TempDir(), c.call, c.masked); out != c.want {
+			t.Errorf("%s does %q, want %q", c.name, out, c.want)
 		}
 	}
+}
+
+func TestOnlyANewInstallationOfThePackageGetsBackups(t *testing.T) {
+	t.Parallel()
+	const dropIn = "/etc/systemd/system/belfry.service.d/backup.conf"
+	for _, c := range []struct {
+		name, call, existing string
+		want                 bool
+	}{
+		{"an installation", "postinst configure", "/other", true},
+		{"an upgrade", "postinst configure 0.1", "/other", false},
+		{"an installation over earlier data", "postinst configure", "/var/lib/belfry/belfry.json", false},
+		{"an installation over the operator's settings", "postinst configure", dropIn, false},
+	} {
+		root := t.TempDir()
+		if err := errors.Join(os.MkdirAll(filepath.Dir(root+c.existing), 0o755), os.WriteFile(root+c.existing, nil, 0o644)); err != nil {
+			t.Fatal(err)
+		}
+
+		runPackageScript(t, root, c.call, "")
+
+		text, _ := os.ReadFile(root + dropIn)
+		dir := root + "/var/backups/belfry"
+		if on := strings.HasSuffix(string(text), "\n[Service]\nEnvironment=BELFRY_BACKUP_DIR="+dir+"\nReadWritePaths=-"+dir+"\n"); on != c.want {
+			t.Errorf("after %s the drop-in is %q, want backups: %t", c.name, text, c.want)
+		}
+	}
+}
+
+// runPackageScript returns the output of a script. It cannot change this machine: its paths are below root, and it finds
+// no real program but mkdir.
+func runPackageScript(t *testing.T, root, line, masked string) string {
+	t.Helper()
+	mocks := t.TempDir()
+	for name, script := range map[string]string{
+		"systemctl": mockSystemctl, "deb-systemd-invoke": mockSystemctl, "getent": "#!/bin/sh\n", "install": "#!/bin/sh\n", "mkdir": "#!/bin/sh\nexec /bin/mkdir \"$@\"\n",
+	} {
+		cluster.WriteProgram(t, filepath.Join(mocks, name), script)
+	}
+
+	call := strings.Fields(line)
+	script := string(readFile(t, "../../node/deploy/"+call[0]))
+	script = strings.NewReplacer("/run/systemd/system", mocks, "/etc/", root+"/etc/", "/var/", root+"/var/").Replace(script)
+
+	cmd := exec.Command("/bin/sh", append([]string{"-c", script}, call...)...)
+	cmd.Env = []string{"PATH=" + mocks, "MASKED=" + masked}
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Errorf("%s: %v: %s", line, err, out)
+	}
+	return string(out)
 }
