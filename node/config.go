@@ -59,6 +59,12 @@ type Config struct {
 	// Restore is the backup with which a new cluster begins. Only one of its nodes has it. For a single node, call the function
 	// Restore. The node closes it. Defaults to none.
 	Restore *backup.File
+	// BackupDir is the directory of scheduled backups, outside DataDir. The node creates it. Defaults to no scheduled backups.
+	BackupDir string
+	// BackupEvery is the interval of those backups. Defaults to 24 hours.
+	BackupEvery time.Duration
+	// BackupKeep is how many of its own backups the node keeps. Defaults to 7.
+	BackupKeep int
 	// Hold has a single node run nothing until cluster.resume, as after a restore. Defaults to false.
 	Hold bool
 	// Prefix is the first token of all subjects and, in capitals, the beginning of the streams' names.
@@ -215,6 +221,8 @@ func (c Config) WithDefaults() Config {
 	c.Python = cmp.Or(c.Python, "python3")
 	c.Version = cmp.Or(c.Version, "0.0.0")
 	c.Idle = cmp.Or(c.Idle, time.Second)
+	c.BackupEvery = cmp.Or(c.BackupEvery, 24*time.Hour)
+	c.BackupKeep = cmp.Or(c.BackupKeep, 7)
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	c.Insecure = c.Insecure || c.Cluster != nil && c.Cluster.Insecure
 	if c.Cluster != nil && c.Cluster.Addr == "" {
@@ -285,7 +293,7 @@ func (c Config) Validate() error {
 	if c.Slots < 0 {
 		return fmt.Errorf("--slots %d: use 1 or more", c.Slots)
 	}
-	return nil
+	return c.validateBackups()
 }
 
 func (c *ClusterConfig) validate(raft string) error {

@@ -22,6 +22,7 @@ import (
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/health"
+	"github.com/belfryhq/belfry/node/internal/autobackup"
 	"github.com/belfryhq/belfry/node/internal/isolation"
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
@@ -69,7 +70,8 @@ type Node struct {
 	keeper     atomic.Pointer[leader.Keeper] // the candidate's
 	erased     atomic.Uint64                 // see reclaim.Config
 	health     *health.Monitor
-	executor   *exec.Executor // nil with Config.NoExec
+	executor   *exec.Executor       // nil with Config.NoExec
+	backups    *autobackup.Schedule // nil without Config.BackupDir
 	service    *service.Service
 
 	foundersStream string // the id of the event stream that a deprecated Founder brings
@@ -207,6 +209,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.adviseFirstLogin()
 	n.members.AskForVote()
 	n.startChecks()
+	n.life.Go(n.runBackups)
 	return nil
 }
 

@@ -99,7 +99,7 @@ func (s *Sender) begin(kind, subject, inbox string) error {
 		defer next.Unsubscribe() //nolint:errcheck // it fails only when the connection is closed
 
 		to := &transfer{ctx: ctx, conn: s.cfg.Callers, next: next, inbox: inbox}
-		saved, err := s.send(ctx, kind, to)
+		saved, err := s.Save(ctx, kind, to)
 		<-s.slots
 
 		var end []byte
@@ -115,7 +115,8 @@ func (s *Sender) begin(kind, subject, inbox string) error {
 	return nil
 }
 
-func (s *Sender) send(ctx context.Context, kind string, caller io.Writer) (saved api.SavedStream, err error) {
+// Save implements Source, for a backup within the node. Pruning waits while it reads the events.
+func (s *Sender) Save(ctx context.Context, kind string, caller io.Writer) (saved api.SavedStream, err error) {
 	if kind == api.BackupEvents {
 		end, err := announce(s.cfg.Node, s.cfg.Prefix)
 		if err != nil {

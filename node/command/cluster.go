@@ -31,6 +31,11 @@ func (c RecordBackup) decide(state *projection.State) ([]eventlog.Event, error) 
 	return []eventlog.Event{c.event(eventlog.EntityCluster, c.ID, 1, new(eventlog.ClusterBackedUp(c.Backup)))}, nil
 }
 
+// RecordScheduledBackup is RecordBackup for a backup that a node has made itself, so it checks no user's access.
+func RecordScheduledBackup(now eventlog.Time, id string, backup api.RecordBackup) Command {
+	return struct{ Command }{RecordBackup{By: BySystem(now), ID: id, Backup: backup}} // the wrapper is not asked
+}
+
 // ResumeCluster ends the hold after a restore.
 type ResumeCluster struct {
 	By

@@ -113,6 +113,7 @@ func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 		verbDeliver:     hooks.deliver,
 		verbBodyPart:    decoded(changer.reader, hooks.bodies.part),
 		"session.begin": decoded(changer.reader, tokens.beginSession),
+		verbBackedUp:    backedUpVerb(changer),
 		verbLosses:      lossesVerb(cfg.Losses),
 		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
 		verbSettings:    func(context.Context, *request) (any, error) { return cfg.ownSettings(), nil },

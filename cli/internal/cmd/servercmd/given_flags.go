@@ -26,7 +26,7 @@ func describeFlags(given []bind.Given) (flags []api.NodeFlag) {
 		isURL := strings.Contains(g.Value, "://")
 
 		switch {
-		case g.Name == "package-cache": // the node makes it
+		case g.Name == "package-cache", g.Name == "backup-dir": // the node makes it
 			flag.Value = absolute(g.Value)
 		case g.Placeholder == "FILE", g.Placeholder == "DIR", g.Name == "package-index" && !isURL, g.Placeholder == "PROGRAM" && strings.Contains(g.Value, "/"):
 			flag.Value = absolute(g.Value)

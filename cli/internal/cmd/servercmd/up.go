@@ -61,6 +61,7 @@ type serverOptions struct {
 	natsAddrGiven bool
 	given         []bind.Given
 
+	backups backupOptions
 	workers workerOptions
 	runtime runtimeOptions
 	oidc    oidcOptions
@@ -96,6 +97,7 @@ func (o *serverOptions) flags() bind.Flags {
 		bind.Flags{bind.Bool(&o.cfg.NoExec, "no-exec", "start no executor in this process; see belfry exec")},
 		o.runtime.variables.flags(),
 		bind.Flags{graceFlag(&o.cfg.Grace), verifyMemoryFlag(&o.cfg.VerifyMemory)},
+		o.backups.flags(&o.cfg),
 		o.log.flags(), o.runtime.paths.flags(), o.runtime.packages.flags(), o.oidc.flags(),
 	)
 }
@@ -104,7 +106,11 @@ func (o *serverOptions) flags() bind.Flags {
 // natsCreds is a further file that functions must not reach.
 func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node.ClusterConfig, natsCreds string) (node.Config, error) {
 	cfg := o.cfg
-	runtime, err := o.runtime.config(log, cfg.DataDir, natsCreds, o.oidc.secretFile.path, cfg.TLSKey, cfg.ClusterKey, cfg.ExecutorsKey, cfg.SecretsKey)
+	if err := o.backups.check(cfg); err != nil {
+		return cfg, err
+	}
+
+	runtime, err := o.runtime.config(log, cfg.DataDir, cfg.BackupDir, natsCreds, o.oidc.secretFile.path, cfg.TLSKey, cfg.ClusterKey, cfg.ExecutorsKey, cfg.SecretsKey)
 	if err != nil {
 		return cfg, err
 	}
