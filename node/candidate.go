@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/health"
+	"github.com/belfryhq/belfry/node/internal/problem"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -49,7 +50,9 @@ func (n *Node) newCandidate(local *health.Local) *candidate {
 		Beat: n.cfg.Idle / heartbeats, ClockOffsetMax: clockOffsetMax, Clock: time.Now,
 		Ready: local.Sound, Condition: func() leader.Condition {
 			condition := local.Condition(stream)
-			condition.Problem = cmp.Or(condition.Problem, n.isolation.Problem(), c.admin.Problem())
+			if condition.Problem == "" {
+				condition.Problem, condition.ProblemKinds = n.clusterProblem(c.admin).Encode()
+			}
 			return condition
 		},
 		HoldClaims: n.scheduler.HoldClaims, Isolated: n.isolation.Isolated, SecretKeys: n.scheduler.SecretKeys, Logger: n.cfg.Logger,
@@ -63,6 +66,17 @@ func (n *Node) newCandidate(local *health.Local) *candidate {
 	}
 	c.admin = admin.New(cfg)
 	return c
+}
+
+// clusterProblem returns the worst problem that this node has with the other members, if any.
+func (n *Node) clusterProblem(changes *admin.Admin) problem.List {
+	if text := n.isolation.Problem(); text != "" {
+		return problem.List{{Kind: problem.Network, Text: text}}
+	}
+	if text := changes.Problem(); text != "" {
+		return problem.List{{Kind: problem.MembershipChange, Text: text}}
+	}
+	return nil
 }
 
 // start sends heartbeats. From now on, this node may lead.

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/clusterkey"
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/internal/problem"
 )
 
 // closed tells whether the node has a cluster key, so that every connection logs in. It is valid from openDirectory on.
@@ -22,9 +23,7 @@ func (n *Node) fillStatus(ctx context.Context, st *api.ClusterStatus) {
 	n.health.Status(ctx, st)
 	n.noteMissingBackup(st)
 	st.Closed, st.Insecure = n.closed(), n.insecure()
-	if problem := n.cert.problem(); problem != "" {
-		st.Problems = append(st.Problems, problem)
-	}
+	problem.Add(st, problem.CertificateExpired, n.cert.problem())
 }
 
 func (c Config) validateAccess() error {

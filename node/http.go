@@ -97,7 +97,7 @@ func (n *Node) memberStatus() []api.NodeStatus {
 }
 
 func (n *Node) newMetrics() *metrics.Metrics {
-	cfg := metrics.Config{Ready: n.ready, Members: n.memberStatus, Losses: n.losses, CertificateExpiry: n.certificateExpiry}
+	cfg := metrics.Config{Ready: n.ready, Members: n.memberStatus, Losses: n.losses, CertificateExpiry: n.certificateExpiry, Status: n.Status}
 	if n.cfg.external() == nil { // with an external NATS, the event stream is on another disk
 		cfg.Room = n.disk.Free
 	}

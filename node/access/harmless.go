@@ -115,7 +115,7 @@ func harmlessInLedger() map[reflect.Type]string {
 // harmlessInStatus is the part of harmless for cluster.status.
 func harmlessInStatus() map[reflect.Type]string {
 	return map[reflect.Type]string{
-		reflect.TypeFor[api.ClusterStatus](): `node partial problems notes leader nodes removed external_nats executors
+		reflect.TypeFor[api.ClusterStatus](): `node partial problems problem_kinds notes leader nodes removed external_nats executors
 			more_executors stream history items limits hold drained last_backup closed insecure without_token`,
 		reflect.TypeFor[api.Tokenless]():     "node door host name last connected",
 		reflect.TypeFor[api.NodeStatus]():    "name role alive partitions nats raft http version tzdata clock_offset_ms",

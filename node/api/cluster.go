@@ -11,6 +11,8 @@ type ClusterStatus struct {
 	Partial bool `json:"partial,omitzero"`
 	// Problems are sentences that say what is wrong and what to do, the worst first. They are absent when all is well.
 	Problems []string `json:"problems,omitzero"`
+	// ProblemKinds names each kind among the problems once, such as disk_low. The metric belfry_problem has the same names.
+	ProblemKinds []string `json:"problem_kinds,omitzero"`
 	// Notes are sentences that say what the cluster is doing, such as which nodes are joining. They need no action.
 	Notes  []string     `json:"notes,omitzero"`
 	Leader string       `json:"leader"` // the name of the node that leads

@@ -53,8 +53,8 @@ type HistoryStatus struct {
 	eventlog.HistoryLimits
 	// LimitedBy is the reason of the last pruning: keep, keep_bytes or erasure. It is absent before the first one.
 	LimitedBy string `json:"limited_by,omitzero"`
-	// DiskFull is when the responding node's disk will be full at today's rate. It is absent if the limits prevent that,
-	// in the first six hours after a start, and with an external NATS.
+	// DiskFull is when the responding node's disk will be full at last week's growth. It is absent if the limits prevent that,
+	// in the first six hours of a node, and with an external NATS.
 	DiskFull eventlog.Time `json:"disk_full,omitzero"`
 	// Erasure is the last erasure that was requested.
 	Erasure *Erasure `json:"erasure,omitzero"`

@@ -1,10 +1,8 @@
 package health
 
 import (
-	"cmp"
-	"strings"
-
 	"github.com/belfryhq/belfry/node/disk"
+	"github.com/belfryhq/belfry/node/internal/problem"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/node/zone"
@@ -29,18 +27,25 @@ func (l *Local) erased() uint64 { return (*l.erasedSeq)() }
 
 // Sound is an error when this node should not lead.
 func (l *Local) Sound() error {
+	_, err := l.fault()
+	return err
+}
+
+func (l *Local) fault() (problem.Kind, error) {
 	if err := l.storage.Err(); err != nil {
-		return err
+		return problem.StorageFailed, err
 	}
 	if l.disk.Full() {
-		return l.disk.Err() // others may have room
+		return problem.DiskLow, l.disk.Err() // others may have room
 	}
-	return l.scheduler.Healthy()
+	return problem.SchedulerFailed, l.scheduler.Healthy()
 }
 
 // Condition is what the other members are told of this node.
 func (l *Local) Condition(stream string) leader.Condition {
-	c := leader.Condition{Problem: strings.Join(l.problems(), "; "), TZData: l.tzdata, Erased: l.erased(), Doubt: l.scheduler.Stats().Doubt.Load()}
+	c := leader.Condition{TZData: l.tzdata, Erased: l.erased(), Doubt: l.scheduler.Stats().Doubt.Load()}
+	c.Problem, c.ProblemKinds = l.problems().Encode()
+
 	if l.storage.streams != nil && l.disk.Full() {
 		held, err := l.storage.streams.Replica(stream)
 		c.Full = err == nil && held.Exists
@@ -49,14 +54,22 @@ func (l *Local) Condition(stream string) leader.Condition {
 }
 
 // problems lists what is wrong, even if the node can go on.
-func (l *Local) problems() (all []string) {
-	for _, err := range []error{
-		cmp.Or(l.Sound(), l.disk.Err(), l.forecast.within(problemWithin)),
-		l.scheduler.CheckClock(), l.scheduler.Unserved(), l.scheduler.CheckStore(), l.scheduler.CheckHistory(),
-	} {
-		if err != nil {
-			all = append(all, err.Error())
-		}
-	}
+func (l *Local) problems() (all problem.List) {
+	all.Add(l.storageProblem())
+	all.Add(problem.ClockBehind, l.scheduler.CheckClock())
+	all.Add(problem.NoExecutor, l.scheduler.Unserved())
+	all.Add(problem.StoreUnwritable, l.scheduler.CheckStore())
+	all.Add(problem.PruningBlocked, l.scheduler.CheckHistory())
 	return all
+}
+
+// storageProblem returns only the worst problem with storing, since one causes the other.
+func (l *Local) storageProblem() (problem.Kind, error) {
+	if kind, err := l.fault(); err != nil {
+		return kind, err
+	}
+	if err := l.disk.Err(); err != nil {
+		return problem.DiskLow, err
+	}
+	return problem.DiskFills, l.forecast.within(problemWithin)
 }

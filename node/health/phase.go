@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/problem"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/retry"
 )
@@ -67,7 +68,7 @@ func (p *Phase) Status() api.ClusterStatus {
 		Nodes: []api.NodeStatus{}, Executors: []api.ExecStatus{}, Items: map[api.Status]int{},
 	}
 	if err := p.Err(); err != nil { // nil if the node has just started
-		st.Problems = []string{err.Error()}
+		problem.Add(&st, problem.NotReady, err.Error())
 	}
 	if peers := p.peers.Load(); peers != nil {
 		for _, peer := range *peers {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/problem"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/replica"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -47,10 +48,10 @@ func (m *Monitor) Status(_ context.Context, st *api.ClusterStatus) {
 			NATS: member.NATS, Raft: member.Raft, HTTP: member.HTTP, Version: member.Version, TZData: tzdata[name], ClockOffsetMS: clocksOff[name],
 		})
 	}
-	st.Problems, st.Notes = m.problems(st.Nodes, st.Stream)
+	m.addProblems(st)
 	m.addHistory(st)
 	if m.cfg.Local.scheduler.Held() {
-		st.Problems = append(st.Problems, scheduler.RecoveryAdvice)
+		problem.Add(st, problem.RecoveryMode, scheduler.RecoveryAdvice)
 	}
 }
 
@@ -63,17 +64,17 @@ func role(vote bool) string {
 
 func (m *Monitor) votes(name string) bool { return m.cfg.Keeper == nil || m.cfg.Members.HasVote(name) }
 
-// problems says what is wrong and what to do, the worst first. notes says what the cluster is doing.
-func (m *Monitor) problems(nodes []api.NodeStatus, stream api.StreamStatus) (all, notes []string) {
+// addProblems says what is wrong and what to do, the worst first. Its notes say what the cluster is doing.
+func (m *Monitor) addProblems(st *api.ClusterStatus) {
 	votes, now := 0, time.Now()
 	var gone, leaving, unready []string
-	for _, n := range nodes {
+	for _, n := range st.Nodes {
 		if !m.votes(n.Name) {
-			text, problem := m.joining().find(n.Name, now).describe(n.Name, n.Alive, now)
-			if problem {
+			text, stalled := m.joining().find(n.Name, now).describe(n.Name, n.Alive, now)
+			if stalled {
 				unready = append(unready, text)
 			} else {
-				notes = append(notes, text)
+				st.Notes = append(st.Notes, text)
 			}
 			continue
 		}
@@ -86,33 +87,49 @@ func (m *Monitor) problems(nodes []api.NodeStatus, stream api.StreamStatus) (all
 			leaving = append(leaving, n.Name)
 		}
 	}
+
+	stream := st.Stream
 	if m.cfg.Servers == nil || m.cfg.Keeper == nil {
 		stream = api.StreamStatus{} // its copies are not on the members of a cluster
 	}
 	switch lost := m.cfg.Members.Lost(); {
 	case lost != "":
-		all = append(all, lost)
+		problem.Add(st, problem.MemberLost, lost)
 	case len(gone) > 0:
-		all = append(all, missingVotes(votes, gone, len(leaving) == len(gone), m.cfg.Local.scheduler.Ready() == nil, stream, m.ifTheyRun()))
+		problem.Add(st, problem.MemberDown, missingVotes(votes, gone, len(leaving) == len(gone), m.cfg.Local.scheduler.Ready() == nil, stream, m.ifTheyRun()))
 	case stream.CurrentReplicas > 0 && stream.CurrentReplicas < replica.Copies(votes):
-		all = append(all, fmt.Sprintf("only %d of %d copies of the event stream are current; %s: wait until the nodes have copied it, or see their logs",
+		problem.Add(st, problem.ReplicasBehind, fmt.Sprintf("only %d of %d copies of the event stream are current; %s: wait until the nodes have copied it, or see their logs",
 			stream.CurrentReplicas, replica.Copies(votes), mayLose(votes, votes, stream)))
 	}
+
+	m.addNodeProblems(st)
+	problem.Add(st, problem.JoinStalled, unready...)
+}
+
+// addNodeProblems adds what each node finds wrong with itself, and the wrong clocks.
+func (m *Monitor) addNodeProblems(st *api.ClusterStatus) {
 	own := m.cfg.Local.problems()
-	if err := m.Ready(); err != nil && !slices.Contains(slices.Concat(all, own), err.Error()) {
-		all = append(all, err.Error())
-	}
-	if m.cfg.Keeper == nil {
-		return append(all, own...), notes
-	}
-	others := m.cfg.Keeper.Status()
-	all = append(all, wrongClocks(m.name(), others)...)
-	for _, node := range others.Nodes {
-		if node.Alive && node.Problem != "" {
-			all = append(all, fmt.Sprintf("node %s: %s", node.Name, node.Problem))
+	if err := m.Ready(); err != nil {
+		isOwn := slices.ContainsFunc(own, func(p problem.Problem) bool { return p.Text == err.Error() })
+		if !isOwn && !slices.Contains(st.Problems, err.Error()) {
+			problem.Add(st, problem.NotReady, err.Error())
 		}
 	}
-	return append(all, unready...), notes
+
+	if m.cfg.Keeper == nil {
+		for _, p := range own {
+			problem.Add(st, p.Kind, p.Text)
+		}
+		return
+	}
+
+	others := m.cfg.Keeper.Status()
+	problem.Add(st, problem.ClockOffset, wrongClocks(m.name(), others)...)
+	for _, node := range others.Nodes {
+		if node.Alive {
+			problem.AddOfMember(st, node.Name, node.Problem, node.ProblemKinds)
+		}
+	}
 }
 
 // mayLose says how many more nodes may end. The cluster needs a majority of the votes, and one of the stream's copies.

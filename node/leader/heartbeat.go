@@ -12,6 +12,8 @@ func (c Config) heartbeatSubject() string { return c.Prefix + ".node.alive" }
 type Condition struct {
 	// Problem says what is wrong with the node and what to do, or is "".
 	Problem string `json:"problem,omitzero"`
+	// ProblemKinds has the kinds of Problem, separated by spaces. Earlier releases do not send it.
+	ProblemKinds string `json:"problem_kinds,omitzero"`
 	// Full says that the node's copy of the event log has no room to grow.
 	Full bool `json:"full,omitzero"`
 	// TZData is the release of the node's database of time zones.

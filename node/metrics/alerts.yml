@@ -90,6 +90,24 @@ groups:
         annotations:
           summary: At today's rate the disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}.
           action: Set a retention with "belfry history set", or free some space.
+      - alert: BelfryStreamPurged
+        expr: max by (job, namespace) (belfry_problem{kind="stream_purged"}) == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: Another program has purged the event stream of {{ $labels.job }}, so no node can start on it.
+          action: Keep the nodes running. "belfry cluster status" says how to repair the stream.
+      - alert: BelfryProblem
+        # It leaves out the kinds that have an alert of their own, so it covers the new kinds of later releases.
+        expr: >
+          max by (job, namespace, kind) (
+          belfry_problem{kind!~"not_ready|member_down|clock_offset|no_executor|recovery_mode|disk_low|disk_fills|stream_purged|certificate_expired"}
+          and on (job, namespace, instance) (belfry_ready == 1)) == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} has a problem: {{ $labels.kind }}."
+          action: Run "belfry cluster status". It says what is wrong and what to do.
       - alert: BelfryBackupOld
         # 26 hours suit a daily backup.
         expr: time() - (max by (job, namespace) (belfry_last_backup_timestamp_seconds) > 0) > 26 * 3600

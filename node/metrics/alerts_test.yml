@@ -364,3 +364,25 @@ tests:
       - expr: *firing
         eval_time: 20m
         exp_samples: []
+
+  - name: the status has problems
+    interval: 1m
+    input_series:
+      - {series: 'belfry_ready{job="belfry-shop",instance="a"}', values: 1x60}
+      - {series: 'belfry_problem{job="belfry-shop",instance="a",kind="secrets_key"}', values: 1x60}
+      - {series: 'belfry_problem{job="belfry-shop",instance="a",kind="stream_purged"}', values: 1x60}
+      - {series: 'belfry_ready{job="belfry-shop",instance="b"}', values: 1x60}
+      - {series: 'belfry_problem{job="belfry-shop",instance="b",kind="secrets_key"}', values: 1x60}
+      - {series: 'belfry_ready{job="belfry-mail",instance="a"}', values: 1x60}
+      - {series: 'belfry_problem{job="belfry-mail",instance="a",kind="secrets_key"}', values: 0x60}
+      - {series: 'belfry_problem{job="belfry-mail",instance="a",kind="drained"}', values: 1x8 0x51}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="BelfryStreamPurged",job="belfry-shop",severity="page"}', value: 1}
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="BelfryStreamPurged",job="belfry-shop",severity="page"}', value: 1}
+          - {labels: '{alertname="BelfryProblem",job="belfry-shop",kind="secrets_key",severity="ticket"}', value: 1}

@@ -16,7 +16,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// Config has the functions that a scrape calls. They must be fast and safe for concurrent use.
+// Config has the functions that a scrape calls. They must be safe for concurrent use, and all but Status must be fast.
 type Config struct {
 	// Ready returns nil while /readyz answers 200.
 	Ready func() error
@@ -29,6 +29,8 @@ type Config struct {
 	CertificateExpiry func() time.Time
 	// Losses has the refused deliveries and the dropped messages. Defaults to none.
 	Losses *losses.Ledger
+	// Status returns the response of cluster.status within seconds. Defaults to no metric of problems.
+	Status func(context.Context) api.ClusterStatus
 }
 
 // Metrics are what /metrics shows.
@@ -67,6 +69,9 @@ func New(cfg Config) *Metrics {
 	}
 	if cfg.CertificateExpiry != nil {
 		m.gauge("certificate_expiry_timestamp_seconds", "When the certificate of --tls-cert expires, in Unix time; +Inf without one.", m.certificateExpiry)
+	}
+	if cfg.Status != nil {
+		m.MustRegister(collectorFunc(m.problems))
 	}
 	m.MustRegister(collectorFunc(m.members))
 	return m

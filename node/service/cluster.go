@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/problem"
 	"github.com/belfryhq/belfry/node/internal/settings"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/query"
@@ -118,13 +119,13 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 		Partial: busy != nil, Nodes: []api.NodeStatus{}, Executors: []api.ExecStatus{}, Items: st.Items,
 		Limits: api.ListLimits(wire.ResultBytesMax, wire.OutputBytesMax),
 	}
-	var problems, notes []string
+	var drained, notes []string
 	if busy == nil { // else the loop may hold the lock
 		_ = h.scheduler.Look(func(st *projection.State) { // a defect is logged
 			addRestores(st, &answer)
 			answer.History = historyStatus(st.History(), h.scheduler.CutGrace())
 			answer.Drained = st.Cluster().Drains.All()
-			problems, notes = drainAdvice(st.Cluster().Drains)
+			drained, notes = drainAdvice(st.Cluster().Drains)
 			notes = append(notes, calendarNotes(st)...)
 		})
 	}
@@ -152,16 +153,16 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 		Replicas: info.Replicas, CurrentReplicas: info.Current, Leader: info.Leader,
 	}
 	h.addStatus(ctx, &answer)
-	answer.Problems = append(answer.Problems, problems...)
+	problem.Add(&answer, problem.Drained, drained...)
 	answer.Notes = append(answer.Notes, notes...)
 	answer.Notes = append(answer.Notes, sandboxNotes(st)...)
 	if known := answer.History.FirstSeq; known != 0 && info.FirstSeq > known && h.lacksCut(ctx, info.FirstSeq) {
-		answer.Problems = slices.Insert(answer.Problems, 0, fmt.Sprintf("another program has purged the event stream up to sequence %d, so no node can start on it: "+
+		problem.AddWorst(&answer, problem.StreamPurged, fmt.Sprintf("another program has purged the event stream up to sequence %d, so no node can start on it: "+
 			"keep the nodes running, and write their state into the log again with belfry history cut --now; or restore a backup", info.FirstSeq-1))
 	}
 	h.compareSettings(ctx, &answer)
 	if busy == nil {
-		answer.Problems = append(answer.Problems, h.keys.problems(ctx, answer.Nodes)...)
+		problem.Add(&answer, problem.SecretsKey, h.keys.problems(ctx, answer.Nodes)...)
 	}
 	if h.logins != nil && !h.logins.Closed() {
 		answer.WithoutToken = h.peers.tokenless(ctx, h.logins.Tokenless(), answer.Nodes)

@@ -9,6 +9,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/problem"
 	"github.com/belfryhq/belfry/node/internal/settings"
 )
 
@@ -47,7 +48,7 @@ func (h *cluster) showSettings(ctx context.Context, r *request, _ api.ReadInput)
 func (h *cluster) compareSettings(ctx context.Context, status *api.ClusterStatus) {
 	members, silent := h.gatherSettings(ctx, status.Nodes)
 
-	status.Problems = append(status.Problems, settings.Problems(members)...)
+	problem.Add(status, problem.SettingsDiffer, settings.Problems(members)...)
 	for _, name := range silent {
 		status.Notes = append(status.Notes, fmt.Sprintf("the settings of node %s were not compared, because it did not answer in time", name))
 	}

@@ -23,6 +23,9 @@ func exportReasons() map[string]string {
 		"projection.Cutoff.Waits":            "a field of rows",
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
 
+		"node/leader.Condition.ProblemKinds": "members send it to each other as JSON",
+		"node/metrics.Config.Status":         "the node sets it",
+
 		"node/command.EndedByRestore":           "node/query lists such backfills",
 		"node/command.RunTrigger.BlocksDueTime": "node/scheduler fires that time first",
 		"projection.Backfill.ArrivedInHold":     "a field of rows",

@@ -55,6 +55,7 @@ func packages() []entry {
 		{path: "node/internal/secretkey", imports: "eventlog exec/atomicfile", sentence: "encrypts the values of secrets"},
 		{path: "node/internal/unmask", imports: "eventlog exec/wire node/internal/secretkey", sentence: "encrypts and restores the true form of masked results"},
 		{path: "node/internal/settings", imports: "node/api", sentence: "finds the members whose settings differ"},
+		{path: "node/internal/problem", imports: "node/api", pure: true, sentence: "the kinds of problems in the status and in the metrics"},
 		{path: "node/internal/keyshape", sentence: "recognizes API keys by their shape"},
 		{path: "node/internal/hookvendor", imports: "eventlog node/api", sentence: "the options, handshakes and responses of the vendors of webhooks"},
 		{path: "node/internal/fileset", pure: true, sentence: "converts the files of functions from and to JSON, with a cache"},
@@ -114,7 +115,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -128,7 +129,7 @@ func packages() []entry {
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
 		{path: "node/reclaim", imports: "eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
 		{path: "node/internal/isolation", imports: "exec/lifecycle exec/logging node/broker node/leader node/retry", sentence: "sends executors and callers away from a node that is cut off"},
-		{path: "node/health", imports: "node/internal/isolation eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
+		{path: "node/health", imports: "node/internal/problem node/internal/isolation eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "node/internal/generation eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
 		{
 			// eventlog/blocks, node/broker, node/datadir and node/membership: it reads the files of a stopped node.
@@ -143,7 +144,7 @@ func packages() []entry {
 		{path: "node/internal/ledgercsv", imports: "eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
 		{path: "node/client", imports: "node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
-		{path: "node/metrics", imports: "node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
+		{path: "node/metrics", imports: "node/internal/problem node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
 		{path: "node/login", imports: "node/internal/grant node/internal/identity eventlog exec/address exec/lifecycle node/access node/api node/command node/scheduler projection", sentence: "whose token a caller has shown"},
 		// A package of its own, so that only one place knows the libraries for Markdown and for word stems.

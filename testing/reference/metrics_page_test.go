@@ -28,13 +28,17 @@ type metricGroup struct {
 	before, after string
 }
 
-func metricGroups() []metricGroup {
+func metricGroups(t *testing.T) []metricGroup {
 	var skips []string
 	for _, reason := range eventlog.Skips() {
 		skips = append(skips, "´"+string(reason)+"´")
 	}
 
 	return []metricGroup{{
+		title: "Problems", names: "problem$",
+		before: "Each node reports the problems of the whole cluster as it sees them, so take the ´max´ over the nodes. ´belfry cluster status´ names the node and the remedy.",
+		after:  problemKinds(t),
+	}, {
 		title: "Runs", names: "runs_total|run_|attempt|cold_start|claims_|occurrences_",
 		before: "Each node counts the runs whose events it has stored since it started. The ´sum´ over all nodes therefore counts each run once.",
 		after: `- ´function´ is the function's name. A node labels up to 100 functions by name. It counts all others, and the runs of automations, as ´other´.
@@ -60,6 +64,21 @@ The forecast uses the growth of the event log and the store during the last day,
 	}, {
 		title: "Event stream and scheduler", names: "append_|events_|commit|access_|refusals_|void_|stream_|slow_turns_|turn_|snapshot_",
 	}}
+}
+
+// problemKinds returns the table of the kinds. It reads their source, since only the packages below node may import them.
+func problemKinds(t *testing.T) string {
+	t.Helper()
+	source, err := os.ReadFile("../../node/internal/problem/kind.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	rows := []string{"| ´kind´ | Meaning |", "|---|---|"}
+	for _, kind := range regexp.MustCompile(`\{"(\w+)", "(.+)"\},`).FindAllStringSubmatch(string(source), -1) {
+		rows = append(rows, fmt.Sprintf("| ´%s´ | %s |", kind[1], kind[2]))
+	}
+	return strings.Join(rows, "\n")
 }
 
 // metric is a metric as its source declares it. A test in testing/cluster compares the page with a real node.
@@ -127,7 +146,7 @@ func TestTheReferenceOfMetricsFollowsTheCode(t *testing.T) {
 	left := declaredMetrics(t)
 	blocks := []string{strings.TrimSpace(metricsHead)}
 
-	for _, group := range metricGroups() {
+	for _, group := range metricGroups(t) {
 		names := regexp.MustCompile("^(" + group.names + ")")
 		belongs := func(m metric) bool { return names.MatchString(m.name) }
 
