@@ -47,6 +47,10 @@ func TestDeployedCommandLines(t *testing.T) {
 		}
 		find("nfpm.yaml", `.*src: node/deploy/(`+file+`), dst: /usr/lib/systemd/system/`+file+`}`)
 
+		// systemd must wait for the start, and must not kill a long replay.
+		find(file, "Type=(notify)")
+		find(file, "TimeoutStartSec=(infinity)")
+
 		// systemd must not kill Belfry while it waits for runs to end.
 		grace, err := time.ParseDuration(find(file, `ExecStart=.* --grace (\S+) .*`))
 		if err != nil {

@@ -40,6 +40,9 @@ func (n *Node) startMembership(ctx context.Context) (_ context.Context, err erro
 		if err := n.dir.Update(func(i *datadir.Identity) { i.Member = true }); err != nil {
 			return ctx, err
 		}
+		if n.cfg.ReachedCluster != nil {
+			n.cfg.ReachedCluster()
+		}
 	}
 	ctx, end := n.members.WhileMember(ctx)
 	n.onStop(end)

@@ -26,6 +26,8 @@ func exportReasons() map[string]string {
 		"node/leader.Condition.ProblemKinds": "members send it to each other as JSON",
 		"node/metrics.Config.Status":         "the node sets it",
 
+		"node.Config.ReachedCluster": "the CLI tells systemd how far the start is",
+
 		"node/command.EndedByRestore":           "node/query lists such backfills",
 		"node/command.RunTrigger.BlocksDueTime": "node/scheduler fires that time first",
 		"projection.Backfill.ArrivedInHold":     "a field of rows",

@@ -69,6 +69,10 @@ func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 	defer closeLog()
 
+	systemd := newNotifier(log)
+	limit := systemd.limitClusterWait()
+	defer limit.Stop()
+
 	cfg, err := o.config(s.Conn.Options, log)
 	if err != nil {
 		return err
@@ -78,7 +82,7 @@ func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if err != nil {
 		return cmderr.Usagef("%v: see belfry exec --help", err)
 	}
-	return serve(ctx, s.Term.Out, log, p, StopTimeout+cfg.Executor.Grace, hangups)
+	return serve(ctx, s.Term.Out, log, p, StopTimeout+cfg.Executor.Grace, hangups, systemd)
 }
 
 func (o *execOptions) config(conn connection.Options, log *slog.Logger) (cfg executor.Config, err error) {

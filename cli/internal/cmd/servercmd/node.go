@@ -62,6 +62,10 @@ func (o *nodeOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 	defer closeLog()
 
+	systemd := newNotifier(log)
+	limit := systemd.limitClusterWait()
+	defer limit.Stop()
+
 	member := o.member.cfg
 	if o.external.URL != "" {
 		member.External = &o.external
@@ -80,7 +84,7 @@ func (o *nodeOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 
 	for {
-		err := runNode(ctx, s.Term.Out, cfg, hangups)
+		err := runNode(ctx, s.Term.Out, cfg, hangups, systemd)
 		if !errors.Is(err, node.ErrRenamed) {
 			return err
 		}
@@ -186,6 +190,10 @@ func (o *initOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 	defer closeLog()
 
+	systemd := newNotifier(log)
+	limit := systemd.limitClusterWait()
+	defer limit.Stop()
+
 	cfg, err := o.server.config(s, log, &o.member.cfg, s.Conn.Options.Creds)
 	if err != nil {
 		return err
@@ -202,5 +210,5 @@ func (o *initOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	return runNode(ctx, s.Term.Out, cfg, hangups)
+	return runNode(ctx, s.Term.Out, cfg, hangups, systemd)
 }

@@ -37,7 +37,8 @@ type server interface {
 const readyMax = time.Second
 
 // runNode runs a node until ctx ends.
-func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan os.Signal) error {
+func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan os.Signal, systemd *notifier) error {
+	cfg.ReachedCluster = systemd.reachedCluster
 	n, err := node.New(cfg)
 	if err != nil {
 		return cmderr.Usagef("%v", err)
@@ -45,12 +46,12 @@ func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go releaseMemory(ctx)
-	return serve(ctx, out, cfg.Logger, n, StopTimeout+cfg.Grace, hangups)
+	return serve(ctx, out, cfg.Logger, n, StopTimeout+cfg.Grace, hangups, systemd)
 }
 
 // serve runs a server until ctx ends or it stops by itself. It prints "ready …" when the
 // server is ready. timeout bounds a clean stop.
-func serve(ctx context.Context, out io.Writer, log *slog.Logger, n server, timeout time.Duration, hangups <-chan os.Signal) error {
+func serve(ctx context.Context, out io.Writer, log *slog.Logger, n server, timeout time.Duration, hangups <-chan os.Signal, systemd *notifier) error {
 	reloading, stopReloading := context.WithCancel(ctx)
 	defer stopReloading()
 	go reloadOn(reloading, hangups, n)
@@ -67,6 +68,7 @@ func serve(ctx context.Context, out io.Writer, log *slog.Logger, n server, timeo
 		return errors.Join(lasting(err), stop())
 	}
 	sayReady(out, log, n)
+	systemd.ready()
 	select {
 	case <-ctx.Done():
 		return stop()

@@ -66,7 +66,7 @@ func TestUp(t *testing.T) {
 			}
 			var out, errs bytes.Buffer
 			term := &terminal.Terminal{Out: &out, Errs: &errs}
-			status := cmdkit.Report(term, serve(ctx, &out, slog.New(slog.DiscardHandler), &test.server, StopTimeout, nil))
+			status := cmdkit.Report(term, serve(ctx, &out, slog.New(slog.DiscardHandler), &test.server, StopTimeout, nil, &notifier{}))
 			if status != test.status || out.String() != test.out || errs.String() != test.errs {
 				t.Errorf("got status %d, output %q, standard error %q, want %d, %q, %q", status, &out, &errs, test.status, test.out, test.errs)
 			}

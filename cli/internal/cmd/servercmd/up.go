@@ -52,7 +52,7 @@ func (o *upOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 
 	cfg.Hold = o.hold
-	return runNode(ctx, s.Term.Out, cfg, hangups)
+	return runNode(ctx, s.Term.Out, cfg, hangups, newNotifier(log))
 }
 
 // serverOptions are what up, node and cluster init share.
