@@ -34,7 +34,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 	cfg := scheduler.Config{
 		Node: n.cfg.name(), Process: n.process, Version: n.cfg.Version,
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.cached, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
-		Feed: publisher.Offer, Stored: n.metrics.Stored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
+		Feed: publisher.Offer, Stored: n.reportStored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
 		Purge: n.events.purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes, Room: n.disk.Spare, SecretsKey: n.secretsKey,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
@@ -107,7 +107,7 @@ func (n *Node) startService(ctx context.Context) error {
 	}
 	n.startReclaimer(outputs)
 	n.keepLosses()
-	n.warnOfUnreadableSecrets()
+	n.watchSecretsKey()
 	callers, err := n.nats.ServiceConn("api")
 	if err != nil {
 		return err

@@ -2,12 +2,17 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
+	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // NewSecretsKey returns the content of a new secrets.key.
@@ -37,16 +42,47 @@ func (c Config) newSecretsRing() *secretkey.Ring {
 	}
 }
 
-// warnOfUnreadableSecrets lists the secrets to set again, such as after a restore without the key.
-func (n *Node) warnOfUnreadableSecrets() {
-	unreadable, _ := n.scheduler.UnreadableSecrets() // the scheduler logs a defect
+// secretsKeyIdles is after how many intervals of Config.Idle the node looks at its secrets.key.
+const secretsKeyIdles = 5
 
-	var names []string
-	for _, secret := range unreadable {
-		names = append(names, secret.Name)
+// watchSecretsKey logs while secrets.key lacks the key of some secrets. A follower decrypts nothing, and would otherwise
+// notice only when it has to lead.
+func (n *Node) watchSecretsKey() {
+	_, _ = n.secretsKey.Read() // for the heartbeats; the next line reports what is missing
+	logged := n.logSecretsWithoutKey("")
+
+	n.life.Go(func(ctx context.Context) {
+		for retry.Sleep(ctx, secretsKeyIdles*n.cfg.Idle) {
+			logged = n.logSecretsWithoutKey(logged)
+		}
+	})
+}
+
+// logSecretsWithoutKey returns the names of the secrets whose key is not in the file, and logs if they have changed.
+func (n *Node) logSecretsWithoutKey(before string) string {
+	var secrets []*projection.Secret
+	if err := n.scheduler.Look(func(st *projection.State) { secrets = st.Secrets() }); err != nil {
+		return before // the scheduler logs a defect
 	}
-	if len(names) > 0 {
-		n.cfg.Logger.Warn("this node cannot decrypt some secrets: copy their secrets.key to it, or set them again with belfry secret set",
-			"file", n.secretsKey.Path, "secrets", strings.Join(names, ", "))
+
+	keys, _ := n.secretsKey.Peek() // without keys, all are unreadable
+	ids := secretkey.IDs(keys)
+
+	var unreadable []string
+	for _, secret := range secrets {
+		if !slices.Contains(ids, secret.Spec.KeyID) {
+			unreadable = append(unreadable, secret.Name)
+		}
 	}
+
+	names := strings.Join(unreadable, ", ")
+	switch names {
+	case before:
+	case "":
+		n.cfg.Logger.InfoContext(logging.State(secretkey.File), "this node can decrypt all secrets again")
+	default:
+		n.cfg.Logger.WarnContext(logging.Alarm(secretkey.File), "this node cannot decrypt some secrets: copy their secrets.key to it, or set them again with belfry secret set",
+			"file", n.secretsKey.Path, "secrets", names)
+	}
+	return names
 }

@@ -9,7 +9,7 @@ import (
 // attribute are not repetitions of each other.
 func identifying(key string) bool {
 	switch key {
-	case "node", "executor", "addr", "step", "verb", "rule", "hook", "fingerprint",
+	case "node", "executor", "addr", "step", "verb", "function", "rule", "hook", "fingerprint",
 		"printed", // by a background thread of a function
 		"reload",  // its number: the log is the only answer to a SIGHUP
 		"do":      // advice: an operator must not act on an outdated one

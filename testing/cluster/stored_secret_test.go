@@ -241,6 +241,12 @@ func TestSecretsGrowIntoACluster(t *testing.T) {
 		vault{t, p}.rotate(vaultSecond + p.Name)
 	}
 
+	follower := v
+	if strings.Contains(v.ask("cluster.status", nil), `"name":"n3","role":"leader"`) {
+		follower.node = m.Nodes[1]
+	}
+	follower.losesKeyFile(vaultSecond + v.node.Name)
+
 	m.Nodes[0].Kill()
 	wait.Until(t, "the other members take a value", func() bool { return strings.HasPrefix(v.set("API_KEY", vaultFirst), "{") })
 	v.wantValue(vaultFirst)

@@ -51,6 +51,9 @@ func (r *Ring) Read() ([]Key, error) {
 	return keys, err
 }
 
+// Peek is Read without an effect on the keys in use. A periodic check must not stop runs that still have their key.
+func (r *Ring) Peek() ([]Key, error) { return read(r.Path) }
+
 func read(path string) ([]Key, error) {
 	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil, ErrMissing
