@@ -92,6 +92,14 @@ func (n *Node) backupsConfig(source backup.Source) autobackup.Config {
 	}
 }
 
+// backupsOnDataDisk is for the forecast, which runs before the start has made the schedule.
+func (n *Node) backupsOnDataDisk() (bytes int64, count int) {
+	if !n.phase.Started() || n.backups == nil {
+		return 0, 0
+	}
+	return n.backups.OnDataDisk()
+}
+
 // runBackups makes the scheduled backups until ctx ends.
 func (n *Node) runBackups(ctx context.Context) {
 	if n.backups == nil {

@@ -258,7 +258,7 @@ func (n *Node) watchHealth() {
 	if n.broker != nil {
 		growing = []string{broker.StreamDir(n.dir.Store(), n.cfg.streams()[0]), n.dir.Join(datadir.StoreDir)}
 	}
-	forecast := health.NewForecast(n.dir.Path, n.disk, growing...)
+	forecast := health.NewForecastWithBackups(n.dir.Path, n.disk, n.backupsOnDataDisk, growing...)
 	n.metrics.ObserveDisk(forecast.Bytes, forecast.Left)
 	n.life.Go(func(ctx context.Context) { forecast.Run(ctx, n.scheduler, measureIdles*n.cfg.Idle) })
 	local := health.NewLocal(n.storage, n.disk, n.scheduler, forecast, n.erased.Load)

@@ -88,7 +88,7 @@ groups:
         for: 1h
         labels: {severity: ticket}
         annotations:
-          summary: At today's rate the disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}.
+          summary: At last week's growth the disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}.
           action: Set a retention with "belfry history set", or free some space.
       - alert: BelfryStreamPurged
         expr: max by (job, namespace) (belfry_problem{kind="stream_purged"}) == 1

@@ -122,7 +122,7 @@ func (m *Metrics) Observe(s *scheduler.Scheduler) {
 // ObserveDisk adds the size of the data directory, and how long the disk lasts. left is 0 without a forecast.
 func (m *Metrics) ObserveDisk(bytes func() int64, left func() time.Duration) {
 	m.gauge("disk_used_bytes", "Size of the data directory.", func() float64 { return float64(bytes()) })
-	m.gauge("disk_full_in_seconds", "How long the disk lasts at today's rate; +Inf without a forecast.", func() float64 {
+	m.gauge("disk_full_in_seconds", "How long the disk lasts at last week's growth; +Inf without a forecast.", func() float64 {
 		return cmp.Or(left().Seconds(), math.Inf(1))
 	})
 }

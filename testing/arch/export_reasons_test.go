@@ -24,6 +24,7 @@ func exportReasons() map[string]string {
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
 
 		"node/leader.Condition.ProblemKinds": "members send it to each other as JSON",
+		"node/health.NewForecastWithBackups": "the node calls it; NewForecast keeps its released signature",
 		"node/metrics.Config.Status":         "the node sets it",
 
 		"node.Config.ReachedCluster": "the CLI tells systemd how far the start is",

@@ -129,7 +129,7 @@ func packages() []entry {
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
 		{path: "node/reclaim", imports: "eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
 		{path: "node/internal/isolation", imports: "exec/lifecycle exec/logging node/broker node/leader node/retry", sentence: "sends executors and callers away from a node that is cut off"},
-		{path: "node/health", imports: "node/internal/problem node/internal/isolation eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
+		{path: "node/health", imports: "exec/atomicfile node/internal/problem node/internal/isolation eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "node/internal/generation eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
 		{
 			// eventlog/blocks, node/broker, node/datadir and node/membership: it reads the files of a stopped node.

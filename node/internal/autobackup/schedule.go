@@ -69,6 +69,8 @@ type Schedule struct {
 	mu      sync.Mutex
 	due     time.Time
 	failure error // of the last attempt
+
+	onDataDisk usage // under mu
 }
 
 // New reads the catalog. It does not touch Config.Dir, whose disk may hang.
@@ -111,6 +113,8 @@ func (s *Schedule) Run(ctx context.Context) {
 		pause := min(killedPause, s.cfg.Every)
 		retry.Sleep(ctx, pause-max(s.now().Sub(killed.Began), 0))
 	}
+
+	s.measureUsage()
 
 	var backoff time.Duration
 	for s.awaitDue(ctx) {
@@ -186,6 +190,7 @@ func (s *Schedule) runOnce(ctx context.Context) error {
 	s.catalog.complete()
 	s.updateDue()
 	s.report(s.rotate())
+	s.measureUsage()
 
 	s.record(ctx, written)
 	s.cfg.Logger.Info("a scheduled backup is complete", "file", path, "seq", written.LastSeq, "bytes", written.Bytes)

@@ -93,7 +93,7 @@ func historyRows(h api.HistoryStatus, now time.Time) [][]string {
 		{"", "keeps", limitsInWords(h.HistoryLimits)},
 	}
 	if h.DiskFull != 0 {
-		rows = append(rows, []string{"", "disk full", fmt.Sprintf("in %s at today's rate, on %s: set a retention with belfry history set",
+		rows = append(rows, []string{"", "disk full", fmt.Sprintf("in %s at last week's growth, on %s: set a retention with belfry history set",
 			render.Span(max(0, h.DiskFull.Std().Sub(now))), h.DiskFull.Std().Format(time.DateOnly))})
 	}
 	if h.Erasure != nil {

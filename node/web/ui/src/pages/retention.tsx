@@ -43,7 +43,7 @@ export function Retention({ history: h }: { history: HistoryStatus }) {
       <dt>History begins</dt><dd><When at={h.since} />{!h.limited_by && ", never pruned"}</dd>
       <dt>Size</dt><dd>{size(h.bytes)}; the data directory has {size(h.disk_bytes)}</dd>
       <dt>Keeps</dt><dd>{limitsInWords(h)}</dd>
-      {h.disk_full && <><dt>Disk full</dt><dd><When at={h.disk_full} />, at today's rate</dd></>}
+      {h.disk_full && <><dt>Disk full</dt><dd><When at={h.disk_full} />, at last week's growth</dd></>}
       {erasure && <><dt>Last erasure</dt><dd>{erasure.cut_at ? <>prunes <When at={erasure.cut_at} /></> : erasure.pending.length ? "waits for " + erasure.pending.join(", ") : "done on all members" + (erasure.unchecked ? "; the files of your NATS servers are not checked" : "")}</dd></>}
     </dl>
     <p><small>To {h.keep || h.keep_bytes ? "change the retention, run a command such as" : "set a retention period, run"} <code>belfry history set --keep 90d</code>.</small></p>
