@@ -7,5 +7,5 @@
 //	scheduler, node ────── present state ────▶ gauges ────────────────┴─▶ /metrics
 //
 // ../manual/reference/metrics.md lists the metrics for operators;
-// alerts.yml has alert rules. A Metrics is safe for concurrent use.
+// alerts.yml has alert rules, and grafana-dashboard.json a dashboard. A Metrics is safe for concurrent use.
 package metrics
