@@ -79,6 +79,8 @@ type local struct {
 	Doubt      uint64 `cbor:"5,keyasint"` // see State.Doubt
 	// Restored is not part of the marks of earlier releases: see Snapshot.Restored.
 	Restored eventlog.Time `cbor:"6,keyasint,omitempty"`
+	// RestatedCode is the size of the functions and automations that the log has restated since its last mark.
+	RestatedCode int64 `cbor:"7,keyasint,omitempty"`
 }
 
 // History is read-only.
@@ -90,6 +92,9 @@ func (s *State) Complete() bool { return !s.local.Incomplete }
 // Doubt is the last commit in which a restatement differed from this state, or a cut met an open record; 0 without one. That
 // is a defect of Belfry. A log that begins at an earlier mark may lack something.
 func (s *State) Doubt() uint64 { return s.local.Doubt }
+
+// RestatedCode is how many bytes of functions and automations the log has restated since its last mark.
+func (s *State) RestatedCode() int64 { return s.local.RestatedCode }
 
 // Digest adds the next commit to the seal. Call it after the events of that commit, and before a later event with a seal.
 func (s *State) Digest(seq uint64, body []byte, events []eventlog.Event) {
@@ -141,6 +146,7 @@ func (s *State) evolveHistory(e *eventlog.Event, seq uint64) {
 	case *eventlog.HistoryBegun:
 		h.Marks = append(slices.Clip(h.Marks), Mark{Seq: seq, Time: e.Time, Bytes: h.Bytes, Erases: d.Erases})
 		h.Uptime, h.Erasing, h.Padded, s.local.Parts = d.Uptime, false, 0, nil
+		s.local.RestatedCode = 0
 		if d.Erases {
 			h.Erasure = h.LastMark()
 			s.eraseResolutions()

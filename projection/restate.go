@@ -140,6 +140,11 @@ func (s *State) evolveRestated(d *eventlog.HistoryRestated, seq uint64) {
 		whole.State, s.local.Parts = s.local.Parts, nil
 		d = &whole
 	}
+
+	if entity := eventlog.Entity(d.Kind); entity == eventlog.EntityFunction || entity == eventlog.EntityAutomation {
+		s.local.RestatedCode += int64(len(d.State))
+	}
+
 	s.logRestatement(d, seq)
 
 	n := slices.IndexFunc(s.backing.stated, func(t statedTable) bool { return t.name() == d.Kind })

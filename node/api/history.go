@@ -19,6 +19,8 @@ type HistoryLimits struct {
 	NextCut *NextCut `json:"next_cut,omitzero"`
 	// Unchanged says that the limits of a DryRun are set already.
 	Unchanged bool `json:"unchanged,omitzero"`
+	// Unlimited says that Belfry has no limit so far, in the response to a DryRun.
+	Unlimited bool `json:"unlimited,omitzero"`
 	// Held says that Belfry is in recovery mode, so it prunes nothing before cluster.resume.
 	Held bool `json:"held,omitzero"`
 }
@@ -34,6 +36,9 @@ type NextCut struct {
 	Soon bool `json:"soon,omitzero"`
 	// All says that all history so far is pruned, since no earlier retention boundary satisfies the limits.
 	All bool `json:"all,omitzero"`
+	// Excess is how many of the Bytes would fit into KeepBytes, and are pruned because no retention boundary divides them
+	// from the rest. It is absent if that is less than a tenth of KeepBytes.
+	Excess int64 `json:"excess,omitzero"`
 }
 
 // HistoryErasing is the response of history.cut. The leader carries the erasure out by itself.

@@ -1,9 +1,6 @@
 package command
 
 import (
-	"slices"
-	"time"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
@@ -94,69 +91,4 @@ func Restating(now eventlog.Time, all []*eventlog.HistoryRestated) (events []eve
 		}
 	}
 	return events
-}
-
-// Retention decides when history is sealed, marked and cut.
-type Retention struct {
-	*projection.History
-	Now eventlog.Time
-	// Uptime is History.Uptime as of now.
-	Uptime eventlog.Duration
-	// Grace is how old a mark must be for a cut, since a repeated request is answered from its commit.
-	Grace time.Duration
-}
-
-// marksPerLimit is how many marks divide a limit. History then has between three and five quarters of it.
-const marksPerLimit = 4
-
-func (r Retention) age(t eventlog.Time) eventlog.Duration {
-	return eventlog.Duration(r.Now.Std().Sub(t.Std()))
-}
-
-// SealDue is true once an hour. Under a short Keep it is true more often, since seals note how marks ripen.
-func (r Retention) SealDue() bool {
-	every := eventlog.Duration(time.Hour)
-	if r.Limits.Keep != 0 {
-		every = min(every, r.Limits.Keep/20)
-	}
-	return r.age(r.Sealed) >= every || r.age(r.Sealed) <= -every // a clock that was ahead must not end the seals
-}
-
-// MarkDue also says whether the mark needs padding: an age or an erasure promises that the bytes go, too.
-func (r Retention) MarkDue() (due, padded bool) {
-	last, limits := r.LastMark(), r.Limits
-	switch age := max(r.age(last.Time), -r.age(last.Time)); {
-	case r.Erasing, limits.Keep != 0 && (last.Seq == 0 || age >= limits.Keep/marksPerLimit):
-		return true, true
-	case limits.KeepBytes == 0:
-		return false, false
-	default: // each mark costs restatements, so they keep a distance
-		return last.Seq == 0 || r.Bytes-last.Bytes >= int64(limits.KeepBytes)/marksPerLimit && age >= eventlog.Duration(r.Grace/10), false
-	}
-}
-
-// NextCut returns the mark at which history should begin now, and why. The reason is "" if no cut is due.
-func (r Retention) NextCut() (at projection.Mark, reason string) {
-	for n, m := range r.Marks {
-		// An erasure must not wait for the time of a clock that was ahead.
-		if age, grace := r.age(m.Time), eventlog.Duration(r.Grace); m.Seq <= r.First.Seq || age < grace && (!m.Erases || age > -grace) {
-			continue
-		}
-		before := r.First // history would begin here without this mark
-		if n > 0 {
-			before = r.Marks[n-1]
-		}
-		switch {
-		case m.Erases:
-			at, reason = m, eventlog.CutByErasure
-		case r.Limits.KeepBytes != 0 && r.Bytes-before.Bytes > int64(r.Limits.KeepBytes):
-			at, reason = m, eventlog.CutByKeepBytes
-		case r.Limits.Keep != 0 && r.age(m.Time) >= r.Limits.Keep && m.Ripe && r.Uptime >= max(m.Due, r.AgeCutDue):
-			at, reason = m, eventlog.CutByKeep
-		}
-	}
-	if slices.ContainsFunc(r.Marks, func(m projection.Mark) bool { return m.Erases && m.Seq > r.First.Seq && m.Seq <= at.Seq }) {
-		reason = eventlog.CutByErasure
-	}
-	return at, reason
 }

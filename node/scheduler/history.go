@@ -111,7 +111,7 @@ func (k *historian) work() bool {
 		k.beginCommit()
 		k.add(&eventlog.HistoryPadded{Bytes: padBytes})
 		k.beginCommit()
-	case markDue:
+	case markDue, k.endsSection(r):
 		k.beginCommit()
 		k.add(d.state.Begun(r.Uptime))
 	case h.Cleared != h.First.Seq:
@@ -120,6 +120,17 @@ func (k *historian) work() bool {
 		return k.sweepOn(r)
 	}
 	return true
+}
+
+// endsSection says that a mark is due although no limit needs it. Such a mark can wait. On a full disk, its restatements would
+// use up the reserve. In an upgrade, a leader of the older release would restate rows without their new fields.
+func (k *historian) endsSection(r command.Retention) bool {
+	d := k.decider
+	level, _ := d.cfg.EventLevel()
+	if d.diskFull != "" || d.clockWrong || d.state.Cluster().Held() || level < eventlog.LevelWork() {
+		return false
+	}
+	return r.SectionEnds(d.state.RestatedCode())
 }
 
 // beginCommit lets the next event begin a commit. The state then has the seal of all commits before that.

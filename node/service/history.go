@@ -32,6 +32,7 @@ func (h *history) set(ctx context.Context, r *request) (any, error) {
 	preview := func(limits eventlog.HistoryLimits) api.HistoryLimits {
 		answer := command.PreviewHistory(seen, limits, c.Now, h.scheduler.CutGrace())
 		answer.Unchanged, answer.Held = in.DryRun && limits == seen.Limits, held
+		answer.Unlimited = in.DryRun && seen.Limits == (eventlog.HistoryLimits{})
 		return answer
 	}
 	if in.DryRun {

@@ -29,6 +29,9 @@ func exportReasons() map[string]string {
 
 		"node.Config.ReachedCluster": "the CLI tells systemd how far the start is",
 
+		"node/command.Retention.SectionEnds": "node/scheduler stores the mark",
+		"projection.State.RestatedCode":      "node/scheduler passes it to Retention.SectionEnds",
+
 		"node/command.EndedByRestore":           "node/query lists such backfills",
 		"node/command.RunTrigger.BlocksDueTime": "node/scheduler fires that time first",
 		"projection.Backfill.ArrivedInHold":     "a field of rows",
