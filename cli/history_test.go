@@ -18,6 +18,8 @@ func TestCommandsThatDeleteHistory(t *testing.T) {
 	const (
 		limits = `"since":"2025-01-01T00:00:00Z","bytes":64424509440,"next_cut":{"before":"2026-11-24T12:00:00Z","bytes":64424509440,"all":true`
 		soon   = `{"keep_bytes":"50GiB",` + limits + `,"at":"2026-11-24T12:10:00Z","soon":true}`
+		byAge  = `{"keep":"90d","bytes":3221225472,"next_cut":{"before":"2026-08-26T00:00:00Z","bytes":1073741824,"soon":true}`
+		excess = `{"keep_bytes":"70GiB",` + limits + `,"excess":64424509440}}`
 		set    = "history set --keep-bytes 50GiB"
 		asked  = `{"seq":9}`
 		down   = `{"error":{"code":"timeout","message":"no answer"}}`
@@ -32,6 +34,12 @@ func TestCommandsThatDeleteHistory(t *testing.T) {
 		{"no keeps the limits", set, "n\n", []string{soon + "}"}, 1, cmdkit.ExitFailed, []string{"within ten minutes, pruning deletes ALL history from before now, about 60 GiB", "[y/N]", "nothing was changed"}},
 		{"yes sets them", set, "y\n", []string{soon + "}"}, 2, 0, []string{"[y/N]", "Belfry keeps at most 50 GiB"}},
 		{"a script needs --yes", set, "", []string{soon + "}"}, 1, cmdkit.ExitUsage, []string{"ALL history", "add --yes"}},
+		{"also for its first limit of size", set, "", []string{soon + `,"unlimited":true}`}, 1, cmdkit.ExitUsage, []string{"add --yes"}},
+		{"and for a shorter age", "history set --keep 90d", "", []string{byAge + "}"}, 1, cmdkit.ExitUsage, []string{"add --yes"}},
+		{"but not for its first age", "history set --keep 90d", "", []string{byAge + `,"unlimited":true}`}, 2, 0, []string{"about 1 GiB", "stays, about 2 GiB"}},
+		{"a terminal asks for the first age", "history set --keep 90d", "n\n", []string{byAge + `,"unlimited":true}`}, 1, cmdkit.ExitFailed, []string{"[y/N]"}},
+		{"a terminal asks before a later loss", set, "n\n", []string{excess}, 1, cmdkit.ExitFailed, []string{"60 GiB of the deleted history would fit", "[y/N]"}},
+		{"a script is warned of it", set, "", []string{excess}, 2, 0, []string{"60 GiB of the deleted history would fit"}},
 		{"a script may repeat the limits", set, "", []string{soon + `,"unchanged":true}`}, 2, 0, nil},
 		{"a hold delays the cut", set + " --dry-run", "", []string{soon + `,"held":true}`}, 1, 0, []string{"nothing is deleted now; after belfry cluster resume, pruning deletes ALL"}},
 		{"a limit that is exceeded later warns", "history set --keep-bytes 2TB", "", []string{`{"keep_bytes":"2TB",` + limits + "}}"}, 2, 0, []string{"when history exceeds 1.8 TiB, pruning deletes ALL history from before now"}},

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/cluster"
@@ -24,7 +23,7 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 	createGreets(t, c)
 	run := must(c.RunFunction(patient(t), api.Call{ID: "greets", Data: []byte(`{"name": "Ann"}`), Wait: "30s"}))(t)
 	u := visit(t, p, "/cluster")
-	u.sees("never pruned", "everything", "belfry history set")
+	u.sees("never pruned", "everything")
 
 	pruneWithinARun(t, p, c)
 
@@ -37,8 +36,8 @@ func TestThePageSaysWhereHistoryBegins(t *testing.T) {
 		u.click(page)
 		u.sees("runs that ended before then, are deleted")
 	}
-	must(c.SetHistory(patient(t), api.HistorySet{Keep: new(90 * 24 * api.KeepMin), KeepBytes: new(eventlog.Size(3 << 39))}))(t)
 	u.click("Cluster")
+	changeRetention(t, u, c)
 	u.sees("90 days, and at most 1.5 TiB", "Last erasure")
 	u.screenshot("cluster")
 
@@ -85,4 +84,26 @@ func pruneWithinARun(t *testing.T, p *cluster.Process, c *client.Client) {
 	if steps := run().Steps; len(steps) != 2 || strings.Contains(u.text(), "missing here") {
 		t.Errorf("the run has the steps %+v, and its page says: %s", steps, u.text())
 	}
+}
+
+// changeRetention sets two limits. The web UI stores nothing before it has shown what they delete.
+func changeRetention(t *testing.T, u *user, c *client.Client) {
+	t.Helper()
+	before := must(c.ClusterStatus(patient(t)))(t).History.HistoryLimits
+
+	u.click("Change the retention…")
+	u.fill("Keep for", "5m")
+	u.click("Show what is deleted")
+	u.sees("use at least 1h")
+
+	u.fill("Keep for", "90d")
+	u.fill("Keep at most", "1.5TiB")
+	u.click("Show what is deleted")
+	u.sees("Keep 90 days, and at most 1.5 TiB?")
+	if limits := must(c.ClusterStatus(patient(t)))(t).History.HistoryLimits; limits != before {
+		t.Errorf("the preview has set the limits %+v", limits)
+	}
+
+	u.click("Set the retention")
+	u.sees("Belfry keeps 90 days")
 }

@@ -41,7 +41,7 @@ func setCommand() cmdkit.Command {
 		Name: "set", Usage: "set the retention of history by age or by size; Belfry prunes the history beyond it",
 		Notes: `By default, Belfry keeps everything. A flag that you leave out keeps its current value.
 Pruning deletes finished runs and old events. Functions, schedules, rules, users, and unfinished items and runs stay.
-Belfry prunes only at retention boundaries, which it starts to record when you set a retention. All earlier history is pruned in one piece.
+Belfry prunes only at retention boundaries, which it records each day. History from before the first one is pruned in one piece.
 In recovery mode, pruning waits for belfry cluster resume.`,
 		Example: "belfry history set --keep 90d --keep-bytes 50GiB --dry-run\nbelfry history set --keep 90d\nbelfry history set --keep all --keep-bytes all",
 		Flags: bind.Flags{
@@ -50,7 +50,7 @@ In recovery mode, pruning waits for belfry cluster resume.`,
 			bind.Parsed(&opts.request.KeepBytes, "keep-bytes", "delete the oldest history beyond this `SIZE` before compression, at least 1MiB; all removes the limit",
 				limitParser(eventlog.ParseSize)),
 			bind.Bool(&opts.request.DryRun, "dry-run", "only show what would be deleted, and when"),
-			bind.Bool(&opts.yes, "yes", "do not ask for confirmation if history is deleted immediately").Alias("y"),
+			bind.Bool(&opts.yes, "yes", "do not ask for confirmation").Alias("y"),
 		},
 		Run: opts.run,
 	}
@@ -150,7 +150,7 @@ func (o *setOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	})
 }
 
-// confirmLimits asks first if new limits delete history at once.
+// confirmLimits asks first if new limits delete history at once, or much more of it than they say.
 func confirmLimits(ctx context.Context, s *cmdkit.Session, in api.HistorySet) error {
 	in.DryRun = true
 	c, err := s.Conn.Client(ctx)
@@ -158,10 +158,25 @@ func confirmLimits(ctx context.Context, s *cmdkit.Session, in api.HistorySet) er
 		return err
 	}
 	preview, err := c.SetHistory(ctx, in) // --request-id belongs to the change, which may be a repetition
-	if err != nil || preview.Unchanged || preview.NextCut == nil || !preview.NextCut.Soon {
+	if err != nil || preview.Unchanged || preview.NextCut == nil {
 		return err
 	}
+
+	if !needsConfirmation(preview, s.Term.IsTerminal(s.Term.In)) {
+		return nil
+	}
 	return confirmLoss(ctx, s.Term, previewLines(preview, true), "delete this history?")
+}
+
+// needsConfirmation asks less of a script. Scripts for earlier releases set the first --keep without --yes, and must still run.
+func needsConfirmation(preview api.HistoryLimits, interactive bool) bool {
+	cut := preview.NextCut
+	if interactive {
+		return cut.Soon || cut.Excess > 0
+	}
+
+	tooLarge := preview.KeepBytes != 0 && preview.Bytes > int64(preview.KeepBytes)
+	return cut.Soon && (tooLarge || !preview.Unlimited)
 }
 
 // confirmLoss needs a yes. Unlike other changes, a script does not get it for free: only a backup brings history back.
@@ -214,6 +229,13 @@ func previewLines(l api.HistoryLimits, dry bool) []string {
 		lines = append(lines, "all of it is deleted, because Belfry prunes only at retention boundaries, and records the next one now; history before an earlier boundary may be deleted immediately")
 	case cut.All:
 		lines = append(lines, "it is deleted in one piece, because Belfry prunes only at retention boundaries, and records the next one now")
+	case cut.Soon:
+		lines = append(lines, fmt.Sprintf("the history since then stays, about %s", render.Bytes(l.Bytes-cut.Bytes)))
+	}
+
+	if cut.Excess > 0 {
+		lines = append(lines, fmt.Sprintf("warning: %s of the deleted history would fit into the limit, but no retention boundary divides it; "+
+			"to save it first, run belfry backup FILE", render.Bytes(cut.Excess)))
 	}
 	return lines
 }

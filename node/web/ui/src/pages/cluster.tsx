@@ -7,6 +7,7 @@ import { useCluster } from "./cluster-status"
 import { DrainAction } from "./drain"
 import { ExecutorsHead } from "./reload"
 import { Retention, size } from "./retention"
+import { ChangeRetention } from "./retention-form"
 
 function Alive({ alive }: { alive: boolean }) {
   return <span class={"st " + (alive ? "ok" : "bad")}><i aria-hidden="true">{alive ? "✓" : "✕"}</i>{alive ? "alive" : "not alive"}</span>
@@ -75,7 +76,7 @@ export function Cluster() {
       : <p class="pad">No executor is connected, so nothing runs. Start one with <code>belfry exec</code>.</p>}</div>
     {!!status.more_executors && <p class="soft">And {count(status.more_executors, "more executor")}.</p>}
     {!!status.without_token?.length && <WithoutToken callers={status.without_token} />}
-    {status.history && <Retention history={status.history} />}
+    {status.history && <Retention history={status.history}><ChangeRetention history={status.history} /></Retention>}
     <div class="two">
       <div class="sheet pad"><h2>Event log</h2><dl>
         <dt>Commits</dt><dd>{status.stream.messages.toLocaleString("en")}</dd>

@@ -1,5 +1,6 @@
 // How much history Belfry keeps, and where it begins.
 import { signal } from "@preact/signals"
+import type { ComponentChildren } from "preact"
 import { now } from "../live"
 import { When } from "../parts"
 import type { HistoryStatus } from "../records"
@@ -36,7 +37,7 @@ export function historyEvent(verb: string, d: { since: string; reason: string; s
   }[verb]
 }
 
-export function Retention({ history: h }: { history: HistoryStatus }) {
+export function Retention({ history: h, children }: { history: HistoryStatus; children: ComponentChildren }) {
   const erasure = h.erasure
   return <div class="sheet pad later"><h2>Retention</h2>
     <dl>
@@ -46,6 +47,6 @@ export function Retention({ history: h }: { history: HistoryStatus }) {
       {h.disk_full && <><dt>Disk full</dt><dd><When at={h.disk_full} />, at last week's growth</dd></>}
       {erasure && <><dt>Last erasure</dt><dd>{erasure.cut_at ? <>prunes <When at={erasure.cut_at} /></> : erasure.pending.length ? "waits for " + erasure.pending.join(", ") : "done on all members" + (erasure.unchecked ? "; the files of your NATS servers are not checked" : "")}</dd></>}
     </dl>
-    <p><small>To {h.keep || h.keep_bytes ? "change the retention, run a command such as" : "set a retention period, run"} <code>belfry history set --keep 90d</code>.</small></p>
+    <p class="last">{children}</p>
   </div>
 }
