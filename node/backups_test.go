@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,4 +61,21 @@ func TestNoBackupIsANoteAndNoProblem(t *testing.T) {
 	if problems := n.Status(t.Context()).Problems; strings.Contains(fmt.Sprint(problems), "backup") {
 		t.Errorf("the status has the problems %q", problems)
 	}
+}
+
+func TestAFailedScheduledBackupIsAProblemOfTheStatus(t *testing.T) {
+	cfg := quietConfig(t)
+	cfg.BackupDir, cfg.BackupEvery = t.TempDir()+"/file", time.Second
+	if err := os.WriteFile(cfg.BackupDir, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	n := startWith(t, cfg)
+	wait.Until(t, "the status has the problem", func() bool { return slices.Contains(n.Status(t.Context()).ProblemKinds, "backup") })
+
+	os.Remove(cfg.BackupDir)
+	wait.Until(t, "the status has the backup instead", func() bool {
+		st := n.Status(t.Context())
+		return st.LastBackup != 0 && !slices.Contains(st.ProblemKinds, "backup")
+	})
 }

@@ -21,7 +21,7 @@ func (n *Node) insecure() bool { return !n.closed() && n.cfg.reachable() != "" }
 // fillStatus fills in the members, their health, and who may connect.
 func (n *Node) fillStatus(ctx context.Context, st *api.ClusterStatus) {
 	n.health.Status(ctx, st)
-	n.noteMissingBackup(st)
+	n.addBackupStatus(st)
 	st.Closed, st.Insecure = n.closed(), n.insecure()
 	problem.Add(st, problem.CertificateExpired, n.cert.problem())
 }

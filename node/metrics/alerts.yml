@@ -123,7 +123,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.job }} has never been backed up."
-          action: Run "belfry backup FILE" each day.
+          action: Start a node with --backup-dir, or run "belfry backup FILE" each day.
       - alert: BelfryCertificateExpires
         expr: belfry_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 10m

@@ -24,6 +24,7 @@ const reachCode = `import os
 def execute(current_user, **kwargs):
     worker = os.path.dirname(os.getcwd())
     data = [(os.path.join(at, name), "r+") for at, _, names in os.walk("/var/lib/belfry") for name in names if not at.startswith(worker)]
+    data.append(("/var/lib/backups/old.tar", "r"))
     reached = []
     for path, mode in *data, ("/var/lib/belfry/new", "w"), ("/var/lib/belfry/belfry.json", "r"), ("/mnt/secrets", "r"), ("/srv/reports/new", "w"):
         try:
@@ -83,7 +84,14 @@ func TestTheUnitsOnAnOlderLandlock(t *testing.T) {
 	if err := errors.Join(executor.Stop(), p.Stop(), os.WriteFile(filepath.Join(p.Dir, datadir.IdentityFile), []byte(identityOf050), 0o600)); err != nil {
 		t.Fatal(err)
 	}
+
+	backups := filepath.Join(p.Dir, "../backups")
+	if err := errors.Join(os.Mkdir(backups, 0o700), os.Chown(backups, nobody, nobody), os.WriteFile(backups+"/old.tar", nil, 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	p.Args = append(p.Args, "--backup-dir", "/var/lib/backups")
 	p.Start()
+	awaitScheduledBackup(t, p)
 	check("upgraded", "default", "/var/lib/belfry/.pgpass /srv/reports/new", "executor local: .*except its data.*add --sandbox restricted")
 
 	shown := string(must[[]byte](t)(exec.Command(p.Program, "exec", "check", "--data", "/srv/reports/data", "--python", python).Output()))

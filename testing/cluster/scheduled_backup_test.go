@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,9 +25,9 @@ func TestScheduledBackupsOfACluster(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	shared, obstacle := t.TempDir(), tempFile(t, "obstacle", "")
-	m := cluster.NewMembers(t, 3, "--no-exec", "--backup-keep", "1")
+	m := cluster.NewMembers(t, 3)
 	for n, dir := range []string{shared, shared, obstacle} {
-		m.Nodes[n].Args = append(m.Nodes[n].Args, "--backup-dir", dir)
+		m.Nodes[n].Args = slices.Concat(m.Nodes[n].Args, []string{"--no-exec", "--backup-keep", "1", "--backup-dir", dir})
 	}
 	m.Start()
 

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-json-experiment/json"
@@ -66,6 +67,8 @@ type Schedule struct {
 	cfg     Config
 	catalog catalog // only Run uses it
 
+	paused atomic.Bool // the last result of Config.Paused, which may wait for a lock
+
 	mu      sync.Mutex
 	due     time.Time
 	failure error // of the last attempt
@@ -98,7 +101,7 @@ func (s *Schedule) Problem() error {
 	due, failure := s.due, s.failure
 	s.mu.Unlock()
 
-	if failure != nil || s.now().Sub(due) <= overdueAfter || s.cfg.Paused() {
+	if failure != nil || s.now().Sub(due) <= overdueAfter || s.paused.Load() {
 		return failure
 	}
 	return fmt.Errorf("the scheduled backup to %s is overdue since %s: check that its disk and the streams respond, and keep the node running until it is complete",
@@ -162,11 +165,12 @@ func (s *Schedule) updateDue() time.Time {
 func (s *Schedule) awaitDue(ctx context.Context) bool {
 	for ctx.Err() == nil {
 		due := s.updateDue()
+		s.paused.Store(s.cfg.Paused())
 
 		switch left := due.Sub(s.now()); {
 		case left > 0:
 			retry.Sleep(ctx, min(left, clockEvery))
-		case s.cfg.Paused() || !s.cfg.Ready(ctx):
+		case s.paused.Load() || !s.cfg.Ready(ctx):
 			retry.Sleep(ctx, blockedPause)
 		default:
 			return true

@@ -28,6 +28,7 @@ const (
 	SettingsDiffer
 	SecretsKey
 	CertificateExpired
+	Backup
 	Other // stays last
 )
 
@@ -58,6 +59,7 @@ func (k Kind) describe() description {
 		SettingsDiffer:     {"settings_differ", "The settings of the members differ."},
 		SecretsKey:         {"secrets_key", "A member cannot decrypt some secrets with its secrets.key."},
 		CertificateExpired: {"certificate_expired", "The node's certificate has expired."},
+		Backup:             {"backup", "A scheduled backup has failed or is overdue, or old ones cannot be deleted."},
 		Other:              {"other", "A member of another release reports a problem whose kind this node does not know."},
 	}[k]
 }
