@@ -2,6 +2,8 @@ package broker
 
 import (
 	"context"
+	"strconv"
+	"strings"
 
 	"github.com/nats-io/nats.go"
 )
@@ -16,6 +18,24 @@ const pendingReportsMax = 256 << 20
 
 // Publish sends a message.
 func (m Messenger) Publish(subject string, body []byte) error { return m.Conn.Publish(subject, body) }
+
+// Track returns a function that publishes messages with ids above 0. Until stop, it calls undelivered for each one that the
+// server has passed to no subscriber and no other server. A message without such a call may still be lost.
+func (m Messenger) Track(undelivered func(id uint64)) (publish func(subject string, body []byte, id uint64) error, stop func(), err error) {
+	const statusNoResponders = "503"
+	inbox := m.Conn.NewInbox() + "." // as for a request, so it needs no further permission
+
+	stop, err = m.Listen(inbox+"*", func(reply *nats.Msg) {
+		id, _ := strconv.ParseUint(strings.TrimPrefix(reply.Subject, inbox), 10, 64)
+		if id > 0 && reply.Header.Get("Status") == statusNoResponders {
+			undelivered(id)
+		}
+	})
+	publish = func(subject string, body []byte, id uint64) error {
+		return m.Conn.PublishRequest(subject, inbox+strconv.FormatUint(id, 10), body)
+	}
+	return publish, stop, err
+}
 
 // Request sends a message and returns the reply.
 func (m Messenger) Request(ctx context.Context, subject string, body []byte) ([]byte, error) {

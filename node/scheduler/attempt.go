@@ -33,6 +33,8 @@ type attempt struct {
 
 	sent       time.Time // when it was last sent, or known to have arrived; zero: never
 	sends      int
+	message    uint64        // the id of the last message that contained it
+	inherited  bool          // a former leader may have sent it
 	items      int           // how many items its code has scheduled
 	since      time.Time     // when this process became responsible for it, or it stored its last step
 	openBefore time.Duration // how long it had been open by then
@@ -100,6 +102,7 @@ type attempts struct {
 	open      map[string]*attempt       // by run
 	cancels   map[string]*cancelRequest // by run
 	lastUser  lastUser
+	publisher runPublisher
 }
 
 // begin begins an attempt with the claim of a job. It is sent when the claim is stored.
@@ -171,6 +174,7 @@ func (t *attempts) drop() {
 func (t *attempts) takeOver() {
 	t.decider.state.OpenClaims(func(job *projection.Job) {
 		a := newAttempt(job)
+		a.inherited = true
 		a.claimSeq = job.Live.Run.ClaimSeq
 		a.openBefore = max(0, t.decider.now().Std().Sub(max(job.Live.Run.Claimed, job.Progress().Last).Std()))
 		t.open[a.run] = a
@@ -183,6 +187,15 @@ func (t *attempts) takeOver() {
 			t.carryOut(a)
 		}
 	}
+}
+
+// lose ends an attempt whose executor is gone. If it was never sent, its claim is undone.
+func (t *attempts) lose(a *attempt) {
+	if a.sends == 0 && !a.inherited {
+		t.end(a, command.EndedHandedBack, command.Reported{Unstarted: true})
+		return
+	}
+	t.end(a, command.EndedLost, command.Reported{})
 }
 
 // end decides the events for the end of an open attempt.

@@ -37,6 +37,7 @@ func (d *dispatcher) claim() {
 	for _, e := range d.executors.byName {
 		e.awaited = false
 	}
+	d.executors.suspectLate(now)
 
 	r := round{passed: map[string]int{}, full: map[string]bool{}}
 	for len(pools) > 0 && !d.decider.overloaded() {
@@ -61,10 +62,17 @@ func (d *dispatcher) first(pool string, r round, now time.Time) (_ fair.Choice, 
 		return fair.Choice{}, false
 	}
 
+	d.setBlockedAside(pool, now)
 	return d.decider.ready.FirstBypass(pool, func(next fair.Choice) bool {
+		d.stats.Examined.Add(1)
 		next = d.limitPrefetch(next)
 		return slices.ContainsFunc(automatic, func(e *executor) bool { return e.room(next, now) > 0 })
 	})
+}
+
+// setBlockedAside passes over the classes of runs that have no free slots, however many functions wait in them.
+func (d *dispatcher) setBlockedAside(pool string, now time.Time) {
+	d.decider.ready.SetClassesAside(pool, func(sample fair.Choice) bool { return d.executors.blocks(pool, sample, now) })
 }
 
 // claimNext deals with the first run of a pool. It returns false if the pool can start nothing more now.
@@ -107,6 +115,7 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 		r.full[pool] = d.executors.await(pool, next)
 		if !r.full[pool] {
 			queue.SetLineAside(next)
+			d.setBlockedAside(pool, now)
 		}
 		return true
 	}

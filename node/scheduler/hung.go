@@ -51,7 +51,7 @@ func (t *attempts) closeOverdue(now time.Time) {
 func (t *attempts) endLost() {
 	for _, a := range t.open {
 		if t.executors.byName[a.executor.name] == nil && a.automation == nil {
-			t.end(a, command.EndedLost, command.Reported{})
+			t.lose(a)
 		}
 	}
 }

@@ -33,6 +33,16 @@ type inbound struct {
 func (i *inbound) subscribe() error {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+
+	// This comes first, since runs may follow the first heartbeat.
+	stop, err := i.attempts.publisher.start(func(message uint64) {
+		i.loop.post(func() { i.attempts.undelivered(message) })
+	})
+	if err != nil {
+		return err
+	}
+	i.stops = append(i.stops, stop)
+
 	i.since = time.Now()
 	handlers := map[string]func(string, []byte){
 		i.cfg.Prefix.HeartbeatAll(): receive(i, "heartbeat", func(from string, h *wire.Heartbeat) {

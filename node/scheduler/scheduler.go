@@ -41,7 +41,7 @@ func New(config Config) *Scheduler {
 	s.executors = &executors{cfg: cfg, decider: s.decider, byName: map[string]*executor{}, avoided: map[string]avoidance{}}
 	s.attempts = &attempts{
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors,
-		open: map[string]*attempt{}, cancels: map[string]*cancelRequest{},
+		open: map[string]*attempt{}, cancels: map[string]*cancelRequest{}, publisher: runPublisher{bus: cfg.Bus},
 	}
 	s.dispatcher = &dispatcher{cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts}
 	hashes := &hashes{cfg: cfg, loop: loop, decider: s.decider, comparisons: map[uint64]*comparison{}}

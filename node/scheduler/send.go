@@ -146,8 +146,9 @@ func (t *attempts) publish(e *executor) {
 			"the code with its files and lock, the data, the steps, the secrets and the user together have %d bytes, and %d can be sent: make them smaller", len(body), wire.RunBytesMax)}})
 		return
 	}
+	var id uint64
 	if err == nil {
-		err = t.cfg.Bus.Publish(t.cfg.Prefix.RunSubject(e.pool, e.id.name), body)
+		id, err = t.publisher.publish(t.cfg.Prefix.RunSubject(e.pool, e.id.name), body)
 	}
 	if err != nil {
 		t.cfg.Logger.Warn("a run could not be sent to its executor: trying again", "run", first.run, "attempt", first.n, "executor", e.id.name, "error", err)
@@ -155,6 +156,7 @@ func (t *attempts) publish(e *executor) {
 	}
 	t.stats.Sent.Add(uint64(len(b.attempts)))
 	for _, a := range b.attempts {
+		a.message = id
 		if t.cancels[a.run] != nil {
 			t.executors.cancel(a)
 		}

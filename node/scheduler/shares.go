@@ -122,3 +122,13 @@ func (s *shares) turnover(next fair.Choice, now time.Time) int {
 	}
 	return s.offer.Base // hundreds of runs that began together also end together, and not one every few milliseconds
 }
+
+// turnsOverFullShare says that turnover may be above 0 for some function with this number of dedicated slots.
+func (s *shares) turnsOverFullShare(slots int, now time.Time) bool {
+	for _, f := range s.byFunction {
+		if f.open >= slots && now.Sub(f.progress) <= wire.LongRun {
+			return true
+		}
+	}
+	return false
+}

@@ -199,6 +199,39 @@ func TestATurnDoesNotVisitEveryFunctionThatWaits(t *testing.T) {
 	})
 }
 
+func TestATurnPassesOverFunctionsThatWaitForTheSameSlots(t *testing.T) {
+	withSlots := func(slots int) func(*harness, string) {
+		return func(h *harness, function string) {
+			h.updateFunction(function, api.FunctionInput{Slots: &slots})
+			h.burst(function, function, 1)
+		}
+	}
+
+	for name, addRun := range map[string]func(*harness, string){
+		"common":    withSlots(2),
+		"dedicated": withSlots(200),
+		"spare":     func(h *harness, function string) { h.do(h.newTrigger(function, "@every 1m", function)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRareCheckpoints(t, func(t *testing.T, h *harness) {
+				h.serveAuto(wire.AutoSlots{Common: 4, Spare: 2, Dedicated: 4}, 4, byName)
+				for n := range 30 {
+					function := fmt.Sprint("long", n)
+					h.createFunction(function, "code")
+					addRun(h, function)
+				}
+				time.Sleep(61500 * time.Millisecond)
+
+				before := h.Stats().Examined.Load()
+				h.burst("long0", "a", 1)
+				if got := h.Stats().Examined.Load() - before; got > 10 {
+					t.Errorf("one request has made the leader examine %d runs", got)
+				}
+			})
+		})
+	}
+}
+
 func TestAScheduleGetsASpareSlot(t *testing.T) {
 	for name, given := range map[string]func(*harness){
 		"within a limit that has room": func(h *harness) {

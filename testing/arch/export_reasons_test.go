@@ -32,6 +32,10 @@ func exportReasons() map[string]string {
 		"node/command.Retention.SectionEnds": "node/scheduler stores the mark",
 		"projection.State.RestatedCode":      "node/scheduler passes it to Retention.SectionEnds",
 
+		"exec.Config.BaseSlots":                     "the CLI sets it from a flag",
+		"node/broker.Messenger.Track":               "the scheduler learns of undelivered runs through it",
+		"node/scheduler/fair.Queue.SetClassesAside": "only the scheduler knows which slots are free",
+
 		"node/command.EndedByRestore":           "node/query lists such backfills",
 		"node/command.RunTrigger.BlocksDueTime": "node/scheduler fires that time first",
 		"projection.Backfill.ArrivedInHold":     "a field of rows",

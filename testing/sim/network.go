@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"strconv"
 	"strings"
@@ -49,6 +50,20 @@ func (n *network) endpoint(c *condition) *endpoint { return &endpoint{n, c} }
 func (e *endpoint) Publish(subject string, body []byte) error {
 	e.publish(&nats.Msg{Subject: subject, Data: body})
 	return nil
+}
+
+// Track does what broker.Messenger.Track does. A report may be late or lost.
+func (e *endpoint) Track(undelivered func(uint64)) (func(string, []byte, uint64) error, func(), error) {
+	inbox := e.net.newInbox()
+	stop := e.subscribe(inbox, func(m *nats.Msg) { undelivered(binary.BigEndian.Uint64(m.Data)) })
+
+	publish := func(subject string, body []byte, id uint64) error {
+		if !e.net.hasSubscriber(subject) {
+			return e.Publish(inbox, binary.BigEndian.AppendUint64(nil, id))
+		}
+		return e.Publish(subject, body)
+	}
+	return publish, stop, nil
 }
 
 // Replace implements exec.Bus.
@@ -190,11 +205,15 @@ func (n *network) hasSubscriber(subject string) bool {
 	return false
 }
 
+func (n *network) newInbox() string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.replies++
+	return "reply." + strconv.Itoa(n.replies)
+}
+
 func (e *endpoint) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
-	e.net.mu.Lock()
-	e.net.replies++
-	reply := "reply." + strconv.Itoa(e.net.replies)
-	e.net.mu.Unlock()
+	reply := e.net.newInbox()
 	answer := make(chan *nats.Msg, 2)
 	stop := e.subscribe(reply, func(m *nats.Msg) {
 		select {

@@ -21,56 +21,66 @@ func (l *line) short() bool {
 	return l.took.duration < shortRun
 }
 
-// noteBypass follows a new run of a line. Executors may have slots for that line alone: spare ones, or dedicated ones.
-func (q *Queue) noteBypass(l *line, d *projection.Due) {
-	if l.ofTrigger || l.slots > 0 {
-		q.bypassing[l] = struct{}{}
-	}
-
+// noteFrequency follows a new run of a line.
+func (q *Queue) noteFrequency(l *line, d *projection.Due) {
 	if l.ofTrigger && l.took.last == 0 && l.waiting == 1 { // reading the job may take a read of the store
 		t := q.state.Trigger(q.state.Job(d.ID).Trigger)
 		l.frequent = t != nil && t.NextRun > d.For && t.NextRun.Std().Sub(d.For.Std()) <= frequentEvery
+		l.classify()
 	}
 }
 
 // FirstBypass is First for a pool whose first run waits for a slot. It returns the first run that fits, among the runs of
-// triggers and of functions that set their slots. Its cost does not depend on the other functions.
+// triggers and of functions that set their slots. Its cost grows with the functions that do not fit, so call SetClassesAside first.
 func (q *Queue) FirstBypass(pool string, fits func(Choice) bool) (first Choice, found bool) {
-	if q.behind {
+	root := q.pools[pool]
+	if root == nil || q.behind {
 		return Choice{}, false
 	}
 
-	root := q.pools[pool]
-	for l := range q.bypassing {
-		if l.waiting == 0 {
-			delete(q.bypassing, l)
-			continue
-		}
-
-		ready := l.place > 0 && l.parent.place > 0 && l.parent.parent == root
-		if !ready || found && !l.precedes(first.leaf.line) {
-			continue
-		}
-
-		// A run must not use up its limit ahead of the run whose turn it is there. A trigger may use the rate, which returns.
-		leaf := l.kids[0]
-		harmless := l.ofTrigger && leaf.gate.hasRoomForTwo() && leaf.gate.flow.whole.hasRoomForTwo()
-		if leaf.gate.flow.limit != nil && !harmless {
-			leaf = firstLeaf(l.parent)
-		}
-
-		if next := q.choice(leaf); leaf.line == l && fits(next) {
-			first = next
-			found = true
+	search := bypassSearch{queue: q, fits: fits}
+	for e := root.entries; e != nil; e = e.sibling {
+		if e.class.mayBypass() && !e.aside {
+			search.visit(e.kids, 0)
 		}
 	}
-	return first, found
+	return search.first, search.line != nil
 }
 
-// precedes says whether a line has its turn before another one of its pool.
-func (l *line) precedes(other *line) bool {
-	if l.parent == other.parent || l.priority != other.priority {
-		return l.before(&other.node)
+// bypassSearch is one call of FirstBypass.
+type bypassSearch struct {
+	queue *Queue
+	fits  func(Choice) bool
+	first Choice // the best run so far
+	line  *entry // of that run; nil before the first
+}
+
+// visit searches a heap from an index downwards. Nothing below an entry precedes it.
+func (s *bypassSearch) visit(heap seatHeap[*entry], index int) {
+	if index >= len(heap) || !heap[index].firstLine().precedes(s.line) {
+		return
 	}
-	return l.parent.before(other.parent)
+
+	if e := heap[index]; e.isLine {
+		s.try(e)
+	} else {
+		s.visit(e.kids, 0)
+	}
+
+	s.visit(heap, 2*index+1)
+	s.visit(heap, 2*index+2)
+}
+
+func (s *bypassSearch) try(line *entry) {
+	// A run must not use up its limit ahead of the run whose turn it is there. A trigger may use the rate, which returns.
+	leaf := line.node.kids[0]
+	harmless := line.class.ofTrigger && leaf.gate.hasRoomForTwo() && leaf.gate.flow.whole.hasRoomForTwo()
+	if line.class.limited && !harmless {
+		leaf = firstLeaf(line.node.parent)
+	}
+
+	if next := s.queue.choice(leaf); leaf.parent == line.node && s.fits(next) {
+		s.first = next
+		s.line = line
+	}
 }

@@ -63,6 +63,7 @@ func (q *Queue) jobChanged(e *eventlog.Event, now eventlog.Time) {
 	if leaf := q.running[e.Subject]; leaf != nil && ended.Started != 0 {
 		took := time.Duration(ended.Finished-ended.Started) * time.Millisecond
 		leaf.line.took.add(took, now)
+		leaf.line.classify()
 		leaf.gate.flow.took.add(took, now)
 	}
 	q.settle(e.Subject)

@@ -76,6 +76,7 @@ func (f *flow) leaf(key lineKey, group string) *node {
 		if function := q.state.FunctionByRef(key.target, true); function != nil {
 			l.slots = function.Slots
 		}
+		l.classify()
 		f.lines[key] = l
 	}
 	g := f.groups[group]
@@ -99,7 +100,7 @@ func (f *flow) place(d *projection.Due, group string) {
 	d.Holder = leaf
 	leaf.keepRun(d, true)
 	leaf.count(1, 0)
-	f.queue.noteBypass(leaf.line, d)
+	f.queue.noteFrequency(leaf.line, d)
 }
 
 // sort places some of the unsorted runs.
@@ -136,11 +137,8 @@ func (f *flow) dissolve() {
 	}
 	q.timers.keep(&f.whole, false)
 	for n := f.whole.nodes; n != nil; n = n.sibling {
-		n.parent.kids.keep(n, false)
+		n.keep(false)
 		n.parent.waiting, n.parent.running = n.parent.waiting-n.waiting, n.parent.running-n.running
-	}
-	for _, l := range f.lines {
-		delete(q.bypassing, l)
 	}
 	delete(q.flows, f.id)
 	delete(q.limits, f.id)

@@ -14,9 +14,10 @@ func (r *run) before(other *run) bool {
 // node is a pool, a flow within a pool, a line or a leaf.
 type node struct {
 	parent  *node
-	gate    *gate // nil for a pool and a line
-	sibling *node // the next node of the same gate
-	line    *line // of a leaf
+	gate    *gate  // nil for a pool and a line
+	sibling *node  // the next node of the same gate
+	line    *line  // of a leaf
+	entries *entry // one for each class of its lines, linked by sibling; nil for a leaf
 
 	kids seatHeap[*node] // those that could start a run now
 	runs seatHeap[*run]  // of a leaf
@@ -44,6 +45,14 @@ func (n *node) ahead(other *node, byTurn bool) bool {
 	return n.turn < other.turn
 }
 
+// keep puts a node and its entries into their places, or takes them out.
+func (n *node) keep(in bool) {
+	n.parent.kids.keep(n, in)
+	for e := n.entries; e != nil; e = e.sibling {
+		e.refresh()
+	}
+}
+
 // refresh puts a node and those above it into their places.
 func (n *node) refresh() {
 	for ; n.parent != nil; n = n.parent {
@@ -53,7 +62,7 @@ func (n *node) refresh() {
 		case len(n.kids) > 0:
 			n.priority = n.kids[0].priority
 		}
-		n.parent.kids.keep(n, len(n.runs)+len(n.kids) > 0 && !n.aside && (n.gate == nil || n.gate.open()) && !n.yields())
+		n.keep(len(n.runs)+len(n.kids) > 0 && !n.aside && (n.gate == nil || n.gate.open()) && !n.yields())
 	}
 }
 
@@ -68,7 +77,7 @@ func (n *node) count(waiting, running int32) {
 		at.waiting, at.running = at.waiting+waiting, at.running+running
 		// A heap can repair only one changed entry at a time, and a gate that opens or closes moves several.
 		if at.place > 0 {
-			at.parent.kids.keep(at, true)
+			at.keep(true)
 		}
 	}
 	n.gate.count(waiting, running)

@@ -23,26 +23,25 @@ const (
 
 // Queue has the jobs that are due and have not started. It is not safe for concurrent use.
 type Queue struct {
-	state      *projection.State
-	pools      map[string]*node
-	flows      map[string]*flow   // by the id of the limit, the function or the automation
-	limits     map[string]*flow   // those of limits
-	running    map[string]*node   // the leaves of the open attempts, by job
-	timers     seatHeap[*gate]    // gates that have runs, and open later
-	bypassing  map[*line]struct{} // the lines of FirstBypass; some may have no runs any more
-	aside      []Choice
-	linesAside []*node
-	turn       uint64
-	now        eventlog.Time
-	stalled    bool // see Advance
-	behind     bool // the clock has gone back a little, and has not reached now again
+	state        *projection.State
+	pools        map[string]*node
+	flows        map[string]*flow // by the id of the limit, the function or the automation
+	limits       map[string]*flow // those of limits
+	running      map[string]*node // the leaves of the open attempts, by job
+	timers       seatHeap[*gate]  // gates that have runs, and open later
+	aside        []Choice
+	linesAside   []*node
+	classesAside []*entry
+	turn         uint64
+	now          eventlog.Time
+	stalled      bool // see Advance
+	behind       bool // the clock has gone back a little, and has not reached now again
 }
 
 // New makes an empty queue for the jobs of a state.
 func New(state *projection.State) *Queue {
 	return &Queue{
 		state: state, pools: map[string]*node{}, flows: map[string]*flow{}, limits: map[string]*flow{}, running: map[string]*node{},
-		bypassing: map[*line]struct{}{},
 	}
 }
 
@@ -206,6 +205,9 @@ func (q *Queue) First(pool string) (_ Choice, any bool) {
 	if root == nil || len(root.kids) == 0 || q.behind {
 		return Choice{}, false
 	}
+	if len(q.classesAside) > 0 {
+		return q.firstOfOtherClasses(root)
+	}
 	return q.choice(firstLeaf(root.kids[0])), true
 }
 
@@ -282,4 +284,9 @@ func (q *Queue) Restore() {
 		line.refresh()
 	}
 	q.aside, q.linesAside = nil, nil
+
+	for _, e := range q.classesAside {
+		e.aside = false
+	}
+	q.classesAside = nil
 }
