@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -49,6 +50,8 @@ type Config struct {
 	// Slots is how many runs can execute at the same time. Defaults to automatic slots: the number of
 	// processors, at least 4, and more while runs are long. WithDefaults sets that base number.
 	Slots int
+	// BaseSlots replaces the base number of automatic slots. It cannot be combined with Slots. Optional.
+	BaseSlots int
 	// Grace is how long Stop lets runs go on before it stops them. Defaults to 5s.
 	Grace time.Duration
 	// NoGrace makes Stop end runs at once.
@@ -92,7 +95,7 @@ func (c Config) WithDefaults() Config {
 		c.Pool = "default"
 	}
 	if c.Slots == 0 {
-		c.Slots = max(4, runtime.NumCPU())
+		c.Slots = cmp.Or(c.BaseSlots, max(4, runtime.NumCPU()))
 		c.defaultSlots = c.Slots
 	}
 	for _, d := range []struct {
@@ -131,6 +134,8 @@ func (c Config) Validate() error {
 		return fmt.Errorf("exec: the prefix %q cannot be used: give 1 to 32 of a-z, 0-9 and -, not beginning with -", c.Prefix)
 	case c.Slots < 1 || c.Slots > wire.WindowMax:
 		return fmt.Errorf("exec: %d slots cannot be used: give 1 to %d, or 0 for the default", c.Slots, wire.WindowMax)
+	case c.BaseSlots != 0 && !c.automatic():
+		return errors.New("exec: fixed slots and base slots cannot be combined: give only one of them")
 	case min(c.Grace, c.FlushMax, c.HeartbeatEvery, c.ReportEvery, c.HandBackAfter, c.LeaderSilence, c.CheckMax) < 0:
 		return errors.New("exec: no duration may be negative: give a positive one, or 0 for the default")
 	}

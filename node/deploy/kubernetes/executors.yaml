@@ -37,12 +37,16 @@ spec:
             - --nats=tls://belfry:4222
             - --credentials=/keys/executors.key
             - --pool=default
-            - --slots=4
+            # The default counts the processors of the whole machine. Long runs add slots while memory is free.
+            - --base-slots=4
             - --grace=60s
             # For the secrets of functions, create the Secret belfry-functions, and add this.
             # - --secrets-file=/secrets/secrets.env
           resources:
-            requests: {cpu: 500m, memory: 512Mi}
+            # 512Mi for each base slot, and 1Gi for the executor, idle workers and its reserve.
+            # The executor reads the limit, and stops its largest run before the kernel kills the container.
+            requests: {cpu: 500m, memory: 3Gi}
+            limits: {memory: 3Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -161,5 +161,24 @@ func TestTheManifestsFitTogether(t *testing.T) {
 	}
 }
 
+func TestTheRunsOfAnExecutorFitItsMemory(t *testing.T) {
+	const defaultMemoryLimit = 512 << 20
+	container := find[*apps.Deployment](t, manifests(t, manifestText(t)), "belfry-exec").Spec.Template.Spec.Containers[0]
+
+	var slots int64
+	_, value, _ := strings.Cut(strings.Join(container.Args, " "), "--base-slots=")
+	if _, err := fmt.Sscan(value, &slots); err != nil {
+		t.Fatalf("the executor needs --base-slots, since long runs would fill fixed slots: %v", err)
+	}
+
+	limit := container.Resources.Limits.Memory().Value()
+	if forRuns := limit * 3 / 4; forRuns < slots*defaultMemoryLimit { // idle workers and the reserve take an eighth each
+		t.Errorf("%d runs do not fit the limit of %d bytes", slots, limit)
+	}
+	if request := container.Resources.Requests.Memory().Value(); request != limit {
+		t.Errorf("the executor counts on %d bytes, but requests %d", limit, request)
+	}
+}
+
 // podSuffix is as long as the longest that a Deployment adds to the names of its pods.
 const podSuffix = "-5d8f7c9b6d-x7k2p"

@@ -40,6 +40,8 @@ func execCommand() cmdkit.Command {
 			bind.Flags{
 				bind.String(&opts.cfg.Executor.Name, "name", "`NAME` of the executor; it must be unique").DefaultText("the host name"),
 				bind.String(&opts.cfg.Executor.Pool, "pool", "`POOL` whose functions it runs").Default("default"),
+				bind.Int(&opts.workers.baseSlots, "base-slots", "begin with `N` slots, and add more while long runs occupy them").
+					DefaultText("one for each processor, at least 4"),
 			},
 			opts.workers.flags(), opts.runtime.pythonFlags(), opts.runtime.variables.flags(),
 			bind.Flags{
@@ -96,6 +98,7 @@ func (o *execOptions) config(conn connection.Options, log *slog.Logger) (cfg exe
 
 	cfg.Executor.Prefix = wire.Prefix(conn.Prefix)
 	cfg.Executor.Slots = o.workers.slots
+	cfg.Executor.BaseSlots = o.workers.baseSlots
 	cfg.Executor.NoGrace = cfg.Executor.Grace == 0
 	cfg.Executor.GraceForReports = true
 

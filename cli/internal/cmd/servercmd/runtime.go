@@ -59,8 +59,9 @@ func (o *runtimeOptions) config(log *slog.Logger, secretPaths ...string) (cfg py
 
 // workerOptions limit the workers of an executor.
 type workerOptions struct {
-	slots int
-	idle  *int
+	slots     int
+	baseSlots int // only belfry exec has this flag
+	idle      *int
 }
 
 func (o *workerOptions) flags() bind.Flags {
@@ -82,8 +83,8 @@ func readIdleWorkers(v bind.Value) (*int, error) {
 
 // idleConnected returns python.Config.IdleConnected. Its own default fits automatic slots.
 func (o *workerOptions) idleConnected() *int {
-	if o.idle == nil && o.slots > 0 {
-		return new(2 * o.slots)
+	if slots := max(o.slots, o.baseSlots); o.idle == nil && slots > 0 {
+		return new(2 * slots)
 	}
 	return o.idle
 }
