@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -40,7 +41,7 @@ func measureAfterDeath(b *testing.B, nc *nats.Conn, executor func(name string, a
 	executor("small", "--slots", "4").Start()
 	large := executor("large", "--slots", "8")
 	large.Start()
-	createFunction(b, nc, "clock", clockCode)
+	mustAsk(b, nc, "function.create", fmt.Sprintf(`{"name":"clock","code":%q}`, clockCode), "clock")
 
 	large.Kill()
 	time.Sleep(time.Second)
