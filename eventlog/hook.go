@@ -39,6 +39,9 @@ type HookSpec struct {
 	Each string `json:"each,omitzero"`
 	// Vendor chooses the response to a delivery. The options that it has set are in the other fields.
 	Vendor string `json:"vendor,omitzero"`
+	// Headers and BodyFields name the parts of a request that rules read as delivery, with commas between the names.
+	Headers    string `json:"headers,omitzero" cbor:"headers,omitempty"`
+	BodyFields string `json:"body_fields,omitzero" cbor:"body_fields,omitempty"`
 }
 
 // HookURL is what the log keeps of a hook's URL.
@@ -57,11 +60,14 @@ type Hook struct {
 // HookCreated holds the whole hook.
 type HookCreated = Created[Hook]
 
-// ofVendors says whether an event gives a hook an option from LevelRuns. An earlier leader would take a batch as one message,
-// or refuse valid deliveries.
-func (e *Event) ofVendors() bool {
+// LevelDeliveries is the Schema that added Headers and BodyFields of hooks, and the variable delivery of rules.
+const LevelDeliveries = levelKeptWorkers
+
+// levelOfHook is the level of the options that an event gives a hook, or 0. An earlier leader would drop the headers, take a
+// batch as one message, or refuse valid deliveries.
+func (e *Event) levelOfHook() int {
 	if e.Entity != EntityHook {
-		return false
+		return 0
 	}
 
 	var h HookSpec
@@ -72,6 +78,13 @@ func (e *Event) ofVendors() bool {
 		_ = json.Unmarshal(d.Changes, &h, lenient()) // a field that cannot be read sets nothing
 	}
 
-	return h.Each != "" || h.Vendor != "" || h.Signature == SignatureSlack || h.Signature == SignatureShopify ||
-		h.IDFrom == HookBody || strings.Contains(h.SubjectFrom+h.IDFrom, HookOr)
+	switch {
+	case h.Headers != "" || h.BodyFields != "":
+		return LevelDeliveries
+	case h.Each != "" || h.Vendor != "" || h.Signature == SignatureSlack || h.Signature == SignatureShopify ||
+		h.IDFrom == HookBody || strings.Contains(h.SubjectFrom+h.IDFrom, HookOr):
+		return LevelRuns
+	default:
+		return 0
+	}
 }

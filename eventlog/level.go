@@ -114,8 +114,8 @@ func (e *Event) Level() int {
 	if e.ofJobRoles() {
 		return Type("belfry.user.token_narrowed").Level()
 	}
-	if e.ofVendors() {
-		return LevelRuns
+	if level := e.levelOfHook(); level != 0 {
+		return level
 	}
 	if level := e.levelOfWorkers(); level != 0 {
 		return level

@@ -14,6 +14,10 @@ type MessageSent struct {
 	ID string `json:"id,omitzero"`
 	// Hook is the id of the hook at which the message arrived.
 	Hook string `json:"hook,omitzero"`
+	// HookSubject is the subject that the hook had, with which Subject begins. Releases up to 0.5.0 did not store it.
+	HookSubject string `json:"hook_subject,omitzero"`
+	// Delivery has the headers and the body fields that the hook names, or only omitted_bytes if they are too large.
+	Delivery jsontext.Value `json:"delivery,omitzero"`
 	// Rule is the id of the only rule that has seen the message, as in a replay.
 	Rule string `json:"rule,omitzero"`
 	// Data is absent for an event of Belfry: that stands earlier in the same commit, and Event is its id.

@@ -186,6 +186,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityCluster, &eventlog.ClusterResumed{Overdue: eventlog.OverdueSkip, Runs: 1, Waiting: 1}})
 	payloads = append(payloads, resendSamples()...)
 	payloads = append(payloads, workSamples()...)
+	payloads = append(payloads, deliverySamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -41,6 +41,7 @@ func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {
 	}
 	s.arrivals.noteMessage(e, seq)
 	s.evolveMissed(e, sent)
+	s.noteHookMatch(sent, seq)
 	if sent.ID != "" {
 		s.messages.put(e.Subject, seq)
 		s.keepMessageItems(e.Subject, sent.Effects)

@@ -79,6 +79,8 @@ const (
 	prefixSettlement = "us" // likewise
 	prefixWorkID     = "ui" // run
 
+	prefixHookMatch = "uh" // see hookMatchKey
+
 	prefixFired = "o" // index: see firedPrefix
 	prefixDue   = "d" // index: due time, arrival and id of a queued job
 	prefixRetry = "w" // index: see retryTime

@@ -46,6 +46,8 @@ type State struct {
 	missedMessages table[*MissedMessage]
 	keysCanceled   table[uint64] // by family: the position of its last cancel, as in MissedMessage
 
+	hookMatches table[uint64] // see LastHookMatch
+
 	// Tables that only ledgers read.
 	recordChanges table[RecordChange]
 	skippedSpans  table[SkippedSpan]

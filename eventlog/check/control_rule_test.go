@@ -55,6 +55,7 @@ func effectControls() []ruleControl {
 		{"L2", "a rerun that works for another key", set("repeated", "caller_key", fields{"key": "other"})},
 		{"M1", "a repeated run that names another rule", set("repeated", "rule", "rul_lead")},
 		{"M1", "a message outside the subject of its hook", set("hook", "subject", "lea")},
+		{"M1", "a header that the hook does not name", set("hook", "headers", "X-Time")},
 		{"M1", "a message of a deleted hook", set("bad", "hook", "hok_1")},
 		{"M1", "a message without effects", set("bad", "effects", []fields{})},
 	}

@@ -138,6 +138,9 @@ type Facts struct {
 	Hook    string   `json:"hook"`  // at which a message arrived
 	Effects []Effect `json:"effects"`
 
+	Headers  *string  `json:"headers"` // that a hook names
+	Delivery delivery `json:"delivery"`
+
 	Dropped  []string `json:"dropped"`  // the paused rules that have missed a message
 	Original string   `json:"original"` // of a resend or a replay
 

@@ -95,9 +95,10 @@ func (g *ruleLog) addLeads() {
 	g.send("closed", "lead.closed", did(rule, didCancel, "sci_b", "1", 30))
 	g.then("canceled", "item.canceled", "sci_b", fields{})
 	g.send("early", "lead.closed", fields{"rule": rule, "did": didRemember, "key": "2"})
-	g.put("hook", "hook.created", "hok_1", fields{"name": "crm", "subject": "lead"})
+	g.put("hook", "hook.created", "hok_1", fields{"name": "crm", "subject": "lead", "headers": "X-Shop, X-Time"})
 	g.send("late", "lead.created", fields{"rule": rule, "did": didWithhold, "key": "2"})
 	g.named["late"].data["hook"] = "hok_1"
+	g.named["late"].data["delivery"] = fields{"headers": fields{"x-shop": "a"}}
 	g.put("hook deleted", "hook.deleted", "hok_1", fields{"name": "crm"})
 	g.send("bad", "lead.created", fields{"rule": rule, "did": didFail})
 

@@ -18,7 +18,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Run":     "data key about signals steps result error cancel_reason logs logs_truncated note",
 		"Failure": "id name error", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
 		"User": "email organization_id organization_name permissions",
-		"Hook": "subject subject_from id_from signature secret each vendor url note",
+		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note",
 		"Held": "group error", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
 		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason",
 	}

@@ -23,7 +23,7 @@ const (
 	AttentionExpired       AttentionKind = "expired"        // runs or due times were dropped for being late
 	AttentionBackfillEnded AttentionKind = "backfill_ended" // a change or a restore has ended a backfill early
 	AttentionRefused       AttentionKind = "refused"        // a webhook has refused deliveries
-	AttentionDropped       AttentionKind = "dropped"        // a paused rule has dropped messages, or a webhook has not split batches
+	AttentionDropped       AttentionKind = "dropped"        // accepted messages did not reach their rule
 	AttentionUnreadable    AttentionKind = "unreadable"     // the node cannot decrypt secrets
 	AttentionStranded      AttentionKind = "stranded"       // no user can answer an approval, or a hand-over was interrupted
 )

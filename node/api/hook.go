@@ -32,6 +32,8 @@ type HookInput struct {
 	Secret      *string `json:"secret,omitzero"`
 	Each        *string `json:"each,omitzero"`
 	Vendor      *string `json:"vendor,omitzero"`
+	Headers     *string `json:"headers,omitzero"`
+	BodyFields  *string `json:"body_fields,omitzero"`
 }
 
 // HookRenew is the request of hook.renew.
@@ -125,6 +127,14 @@ func hookKind() Kind {
 			},
 			{Name: "subject_from", Means: "the path of the rest of the subject: `body.a.b` or `header.NAME`", Help: "the `PATH` of the rest of the subject: body.a.b or header.NAME"},
 			{Name: "id_from", Means: "the path of the vendor's id, by which Belfry recognizes a duplicate; `body` compares the whole body", Help: "the `PATH` of the vendor's id, so that a duplicate does nothing"},
+			{
+				Name: "headers", Means: "the headers that rules read in `delivery.headers`, with commas between their names; never credentials",
+				Help: "let rules read the headers with these `NAMES`, separated by commas, in delivery.headers",
+			},
+			{
+				Name: "body_fields", Means: "the fields around a batch that rules read in `delivery.body`, with commas between their names",
+				Help: "let rules read the fields around a batch with these `NAMES`, separated by commas, in delivery.body",
+			},
 			{Name: "signature", Means: "the kind of signature to check; default: no check", Help: "check the signature of this `KIND`: github, stripe, slack, shopify or standard"},
 			{Name: "secret", Means: "the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes", Help: "the `NAME` of the signing secret; belfry secret set stores its value"},
 			{Name: "sender", Means: "the user who got the URL, and as whom its messages are sent"},

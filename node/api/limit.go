@@ -138,6 +138,10 @@ const (
 	HookBatchBytesMax = 4 << 20
 	// HookElementsMax bounds the elements of a batch, so that a retry gets past the stored ones well within HookWait.
 	HookElementsMax = 50_000
+	// HookNamesMax bounds the names in the headers of a hook, and those in its body_fields.
+	HookNamesMax = 20
+	// HookContextBytesMax bounds the headers and body fields that the log stores with a message, to leave room for its items.
+	HookContextBytesMax = 32 << 10
 	// HookWait is how long a delivery may take, such as during a failover. GitHub gives up after 10 s, and does not retry.
 	HookWait = 9 * time.Second
 	// HookTolerance is how far the timestamp of a signature may be from now, as in Stripe's own libraries. It bounds the time in

@@ -62,6 +62,8 @@ type RuleTest struct {
 	// With ID, Subject is that of the message, and no other field may be set.
 	RuleInput
 	Event jsontext.Value `json:"event,omitzero"` // the data of the message
+	// Delivery is what a webhook would add to Event: an object with headers and body, such as {"headers": {"x-shop": "a"}}.
+	Delivery jsontext.Value `json:"delivery,omitzero"`
 	// EventSubject is the subject of the message. Defaults to the rule's first subject.
 	EventSubject string `json:"event_subject,omitzero"`
 	Place        string `json:"place,omitzero"` // tests with the past event at this position of audit.events, in place of Event
@@ -80,6 +82,8 @@ type RuleTested struct {
 	// Subject and Event are what the rule's expressions saw.
 	Subject string         `json:"subject"`
 	Event   jsontext.Value `json:"event"`
+	// Delivery has the headers and the body fields that they saw, if the message has any.
+	Delivery jsontext.Value `json:"delivery,omitzero"`
 }
 
 // TestedItem is an item that is not stored.
@@ -149,7 +153,7 @@ func ruleFields() []Field {
 			Name: "subject", Means: "the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest",
 			Help: "the `SUBJECT` of messages, such as crm.lead.created or 'belfry.feed.run.*.failed'; repeat it for several",
 		},
-		{Name: "when", Means: "a [condition](../expressions.md) over `event` and `subject`; without it, each message matches", Help: "only if this `CONDITION` is true, such as 'event.amount > 100'"},
+		{Name: "when", Means: "a [condition](../expressions.md) over `event`, `subject` and `delivery`; without it, each message matches", Help: "only if this `CONDITION` is true, such as 'event.amount > 100'"},
 		{Name: "key", Means: "the idempotency key of its items, with `{{ expressions }}`", Help: "the `KEY` of its items, such as 'lead/{{ event.id }}'"},
 		{Name: "after", Means: "how long after the message the item is due", Help: "run this `DURATION` after the message (default: at once)"},
 		job[0], job[1],

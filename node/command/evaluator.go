@@ -31,6 +31,9 @@ type evaluator struct {
 	data     jsontext.Value
 	masks    eventlog.Masks // see message
 
+	delivery    Delivery
+	hasDelivery bool // SetDelivery was called, perhaps with an empty one
+
 	scope *expression.Scope // nil until an expression needs it
 	known map[source]outcome
 	spent int // steps, also on earlier events of the same change
@@ -53,6 +56,7 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 	if !known {
 		if e.scope == nil {
 			e.scope, e.known = expression.NewScope(e.subject, e.data), map[source]outcome{}
+			e.scope.Delivery = e.delivery.value
 			e.scope.Withhold("", e.masks)
 			e.spent += len(e.data) / bytesPerStep
 		}

@@ -17,6 +17,7 @@ import (
 var (
 	deliveryPart = regexp.MustCompile(`^(body(\.[^.\s\[]+)+|header\.[A-Za-z0-9_-]+)$`)
 	listPlace    = regexp.MustCompile(`^(body(\.[^.\s\[*]+)*)?$`)
+	headerName   = regexp.MustCompile(`^[A-Za-z0-9_-]+$`)
 	secretName   = regexp.MustCompile(`^([A-Z_][A-Z0-9_]*)?$`) // capitals, so that a secret given in place of its name is refused
 )
 
@@ -55,6 +56,7 @@ func (h *hookDraft) check(_ By, old draft) []error {
 		checkSubject(h.Subject),
 		must(h.Subject+"." != eventlog.OwnPrefix, api.Invalid, "subject", "subjects that begin with %s are Belfry's own: choose another first word", eventlog.OwnPrefix),
 		checkDeliveryParts("subject_from", h.SubjectFrom), checkDeliveryParts("id_from", h.IDFrom),
+		checkHeaders(h.Headers), checkBodyFields(h.BodyFields),
 		must(slices.Contains(signatures, h.Signature), api.Invalid, "signature", "%s is not a known signature: use github, stripe, slack, shopify or standard", show(string(h.Signature))),
 		must(secretName.MatchString(h.Secret) && len(h.Secret) <= api.EnvNameMax && !isPasted, api.Invalid, "secret",
 			"secret is not a name in capitals, such as STRIPE_SIGNING_SECRET: store the value as a secret, and give its name"),
@@ -78,6 +80,36 @@ func checkDeliveryPart(field, part string) error {
 		must(deliveryPart.MatchString(part), api.Invalid, field, "%s is no part of a delivery: write it like body.data.type, body.items.0.id or header.X-GitHub-Event", show(part)),
 		must(!slices.ContainsFunc(api.HookBlindHeaders(), func(name string) bool { return strings.EqualFold("header."+name, part) }),
 			api.Invalid, field, "a webhook cannot read %s, which contains credentials: choose another part", show(part)),
+	)
+}
+
+// checkHeaders quotes only valid names: a user may have pasted a header with its value.
+func checkHeaders(list string) error {
+	errs := []error{checkNameList("headers", list)}
+	for _, name := range hookvendor.SplitNames(list) {
+		errs = append(errs,
+			must(headerName.MatchString(name), api.Invalid, "headers", "headers is not a list of names: write it like X-Shop-Domain, X-Api-Version"),
+			must(!hookvendor.IsCredential(name), api.Invalid, "headers", "%s contains a credential or a signature, which the audit log would keep: leave it out", show(name)),
+			must(!strings.EqualFold(name, "Host"), api.Invalid, "headers", "a webhook cannot read Host: leave it out, or name the X-Forwarded-Host of your proxy"),
+		)
+	}
+	return cmp.Or(errs...)
+}
+
+func checkBodyFields(list string) error {
+	isPath := func(name string) bool { return strings.HasPrefix(name, eventlog.HookBody+".") }
+	return cmp.Or(
+		checkNameList("body_fields", list),
+		must(!slices.ContainsFunc(hookvendor.SplitNames(list), isPath), api.Invalid, "body_fields", "body_fields takes no paths: name fields at the top of the body, such as validationTokens"),
+	)
+}
+
+func checkNameList(field, list string) error {
+	names := hookvendor.SplitNames(list)
+	return cmp.Or(
+		must(len(names) <= api.HookNamesMax, api.Invalid, field, "%s has %d names: give at most %d", field, len(names), api.HookNamesMax),
+		must(!slices.Contains(names, ""), api.Invalid, field, "%s has an empty name: put one comma between two names", field),
+		checkText(field, list, 0, api.HookNamesMax*api.NameLengthMax),
 	)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command/expression"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -101,12 +102,13 @@ func (c SendMessage) asks(*projection.State) access.Request {
 }
 
 func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
-	sent := &eventlog.MessageSent{ID: c.Message.ID, Data: c.storedData()}
+	sent := &eventlog.MessageSent{ID: c.Message.ID, Data: c.storedData(), Delivery: c.values.delivery.stored}
 	if c.Hook != nil {
 		if err := checkHookUnchanged(state, c.Hook); err != nil {
 			return nil, err
 		}
 		sent.Hook = c.Hook.ID
+		sent.HookSubject = c.Hook.Spec.Subject
 	}
 	if state.Message(c.ID) != 0 {
 		return c.resend(state, sent)
@@ -126,6 +128,9 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	if original != nil {
 		sent.Original = sent.Replayed()
+	}
+	if original != nil && !c.values.hasDelivery && expression.ReadsDelivery(&rules[0].RuleSpec) { // NeedsDeliveryOf saw an older state
+		return nil, api.Errorf(api.Unavailable, "", "the rule or the leader has just changed: send the replay again; nothing was stored")
 	}
 
 	m := c.match(state, original)

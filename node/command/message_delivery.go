@@ -60,7 +60,7 @@ func (c SendMessage) checkDelivery(m *ruleMatch) error {
 	case c.Message.ID != "": // the vendor's retry reaches only the rules that have missed it
 		c.values.refusal = refusal
 		return nil
-	case m.isLarge(): // neither a retry nor a replay could reach that rule alone
+	case m.isLarge() || m.ruleMissingDelivery() != nil: // neither a retry nor a replay could reach that rule alone
 		return refusal
 	default: // a retry would run the other rules again, so the message waits for a replay
 		return nil
@@ -80,6 +80,9 @@ func (m *ruleMatch) refusal() error {
 	if failed && m.isLarge() {
 		return api.Errorf(api.TooLarge, "rule", "the event has more than %d bytes, and the rule %s cannot take it: let the rule's data pick fields that the event has, then send it again",
 			api.MessageBytesMax, failure.Rule)
+	}
+	if r := m.ruleMissingDelivery(); r != nil {
+		return api.Errorf(api.TooLarge, "rule", "the rule %s has failed, and the headers and body fields are too large to keep for a replay: fix the rule, then send it again", r.ID)
 	}
 	return nil
 }

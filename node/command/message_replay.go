@@ -42,7 +42,7 @@ func (c SendMessage) replayed(state *projection.State, sent *eventlog.MessageSen
 		return nil, nil
 	case !slices.Contains(original.Rules, sent.Rule):
 		return nil, &ExistingError{ID: id, Seq: original.Seq()}
-	case isOmitted(sent.Data):
+	case isOmitted(sent.Data) || c.values.delivery.omitted:
 		return nil, api.Errorf(api.Invalid, "data", "the event was too large for the log, so it cannot be replayed: resend it from the vendor")
 	}
 	return original, nil

@@ -18,6 +18,7 @@ import (
 func languageFor(subjects eventlog.Subjects) expression.Language {
 	l := expression.Language{Variables: []string{"event", "subject"}}
 	if slices.ContainsFunc(subjects, func(s string) bool { return !strings.HasPrefix(s, eventlog.OwnPrefix) }) {
+		l.Variables = append(l.Variables, "delivery")
 		return l
 	}
 	l.CheckPath = func(path []string) error {
@@ -42,7 +43,7 @@ func languageFor(subjects eventlog.Subjects) expression.Language {
 }
 
 // singleBrace finds an expression with one brace in place of two, or with none.
-var singleBrace = regexp.MustCompile(`(^|[^{])\{\s*(event|subject)\b|(^|^[^{]*/)event\.\w+$`)
+var singleBrace = regexp.MustCompile(`(^|[^{])\{\s*(event|subject|delivery\.(headers|body))\b|(^|^[^{]*/)event\.\w+$`)
 
 // checkBraces refuses a key that would be the same for all messages by mistake.
 func checkBraces(field, key string) error {

@@ -6,9 +6,11 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command/expression"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -25,12 +27,17 @@ type Trial struct {
 // NewTrial reads a request of rule.test.
 func NewTrial(by By, in api.RuleTest) (t Trial, err error) {
 	t = Trial{by: by, in: in}
-	if in.Place != "" && in.Run != "" || in.Place+in.Run != "" && (in.Event != nil || in.EventSubject != "") {
+	if in.Place != "" && in.Run != "" || in.Place+in.Run != "" && (in.Event != nil || in.Delivery != nil || in.EventSubject != "") {
 		return t, api.Errorf(api.Invalid, "event", "give one of event, place and run")
 	}
 	if t.in.Event, err = parseMessage("event", in.Event); err != nil {
 		return t, err
 	}
+	t.in.Delivery, err = parseTestDelivery(in.Delivery)
+	if err != nil {
+		return t, err
+	}
+
 	fields := in.RuleInput
 	if in.ID != "" {
 		fields.ID, fields.Subject = "", nil
@@ -54,8 +61,13 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 		return api.RuleTested{}, err
 	}
 	m.values = m.book.evaluator(m.subject, m.data)
+	m.values.delivery = NewDelivery(t.delivery(), 1)
+	if t.Past != nil && m.values.delivery.omitted && expression.ReadsDelivery(&rule.RuleSpec) {
+		return api.RuleTested{}, api.Errorf(api.Invalid, "place", "the headers and body fields of this message were too large for the log: give event and delivery instead")
+	}
+
 	m.apply([]*projection.Rule{rule})
-	answer := api.RuleTested{Why: m.why, Subject: m.subject, Event: m.data, Effects: m.effects}
+	answer := api.RuleTested{Why: m.why, Subject: m.subject, Event: m.data, Delivery: t.delivery(), Effects: m.effects}
 	answer.Paused = t.draft == nil && !state.Rule(rule.ID).MakesItems()
 	for n := range m.effects {
 		switch effect := &m.effects[n]; effect.Did {
@@ -72,6 +84,17 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 		}
 	}
 	return answer, nil
+}
+
+// delivery returns that of the past message, or else that of the request.
+func (t Trial) delivery() jsontext.Value {
+	if t.Past == nil {
+		return t.in.Delivery
+	}
+	if sent, ok := t.Past.Data.(*eventlog.MessageSent); ok {
+		return sent.Delivery
+	}
+	return nil
 }
 
 // rule returns the rule as if it were active.

@@ -3,6 +3,7 @@ package hook
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -38,7 +39,7 @@ func Message(spec eventlog.HookSpec, post api.HookPost) (m api.Message, err erro
 	return m, nil
 }
 
-// subjectOf appends the value at SubjectFrom to the hook's subject.
+// subjectOf appends the value at SubjectFrom to the hook's subject. Subjects have no spaces, but GitLab sends "Push Hook".
 func subjectOf(spec eventlog.HookSpec, rest found) (string, error) {
 	switch {
 	case spec.SubjectFrom == "":
@@ -48,7 +49,7 @@ func subjectOf(spec eventlog.HookSpec, rest found) (string, error) {
 	case len(rest.text) > utf8.UTFMax*api.SubjectLengthMax: // each element of a batch would get a copy
 		return spec.Subject, api.Errorf(api.Invalid, "subject", "the string in %s has more than %d characters: change the webhook's subject_from", spec.SubjectFrom, api.SubjectLengthMax)
 	}
-	return spec.Subject + "." + rest.text, nil
+	return spec.Subject + "." + strings.ReplaceAll(rest.text, " ", "_"), nil
 }
 
 // digest makes an id of some content. Stored messages have these ids, so it must never change.

@@ -43,9 +43,10 @@ func TestBodiesBecomeData(t *testing.T) {
 }
 
 func TestSubjectAndIDComeFromTheDelivery(t *testing.T) {
-	delivery := post(`{"data":{"type":"order.paid","n":12345678901234567890},"all":[{"id":7}]}`, "X-GitHub-Event", "push", "svix-id", "msg_1")
+	delivery := post(`{"data":{"type":"order.paid","n":12345678901234567890},"all":[{"id":7}]}`, "X-GitHub-Event", "push", "svix-id", "msg_1", "X-Gitlab-Event", "Tag Push Hook")
 	for _, c := range []struct{ subjectFrom, idFrom, subject, id string }{
 		{"", "", "shop", ""},
+		{"header.X-Gitlab-Event", "header.X-Gitlab-Event", "shop.Tag_Push_Hook", "Tag Push Hook"},
 		{"body.type or body.data.type", "header.webhook-id", "shop.order.paid", "msg_1"},
 		{"", "body.all.0.id", "shop", "7"},
 		{"body.data.type", "body.data.n", "shop.order.paid", "12345678901234567890"},

@@ -6,12 +6,13 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 // withinLevel returns the events, or refuses them if some member cannot read one of their types yet.
 func (d *decider) withinLevel(events []eventlog.Event) ([]eventlog.Event, error) {
 	level, old := d.cfg.EventLevel()
-	tooNew := func(e eventlog.Event) bool { return e.Level() > level }
+	tooNew := func(e eventlog.Event) bool { return command.LevelOf(&e) > level }
 	if level < eventlog.Schema() && slices.ContainsFunc(events, tooNew) { // outside of an upgrade, no event is looked at
 		return nil, errUpgradePending(old)
 	}

@@ -156,6 +156,8 @@ func (w *network) RequestMsgWithContext(ctx context.Context, m *nats.Msg) (*nats
 
 // testCluster is a cluster of nodes that share one event log.
 type testCluster struct {
+	eventLevel atomic.Int64 // unless it is 0, the member b reads only this level
+
 	t   testing.TB
 	log *memlog.Log
 	*network
@@ -194,6 +196,9 @@ func (c *testCluster) startOn(name string, log eventlog.Log) {
 		EventLevel: func() (int, []string) {
 			if c.hasOldMember.Load() {
 				return eventlog.LevelRuns - 1, []string{"b"}
+			}
+			if level := c.eventLevel.Load(); level != 0 {
+				return int(level), []string{"b"}
 			}
 			return eventlog.Schema(), nil
 		},

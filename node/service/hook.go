@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/hookvendor"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
@@ -37,7 +38,7 @@ func (h *hooks) verbs() map[string]verb {
 
 func (h *hooks) create(ctx context.Context, r *request) (any, error) {
 	random := rand.Text()
-	c, err := command.NewCreateHook(h.changer.by(r), withHookDefaults(r.body, eventlog.HookSpec{}), h.scheduler.NewID(eventlog.PrefixHook), api.HashToken(random))
+	c, err := command.NewCreateHook(h.changer.by(r), h.withDefaults(r.body, eventlog.HookSpec{}), h.scheduler.NewID(eventlog.PrefixHook), api.HashToken(random))
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +52,7 @@ func (h *hooks) update(ctx context.Context, r *request) (any, error) {
 		stored = found.Spec.HookSpec
 	}
 
-	c, err := command.NewUpdate(h.changer.by(r), eventlog.EntityHook, withHookDefaults(r.body, stored), "")
+	c, err := command.NewUpdate(h.changer.by(r), eventlog.EntityHook, h.withDefaults(r.body, stored), "")
 	if err != nil {
 		return nil, err
 	}
@@ -84,6 +85,11 @@ func (h *hooks) change(ctx context.Context, r *request, c command.Command, rando
 	if changed.IDFrom == eventlog.HookBody && r.body.Has("each") && !r.body.Has("id_from") {
 		notes = append(notes, "a batch with the same body as an earlier one counts as a retry, and does nothing: if new events can look the same, set id_from to their id, or to an empty string")
 	}
+	if v, _ := hookvendor.Find(changed.Vendor); r.body.Has("vendor") && v.Headers+v.BodyFields != "" && !h.keepsDeliveries() {
+		notes = append(notes, "rules cannot read the vendor's headers and body fields during an upgrade: afterwards, set headers or body_fields")
+	}
+	notes = append(notes, hookvendor.Warnings(changed.HookSpec)...)
+
 	changed.Note = strings.Join(notes, "\n")
 	return changed, nil
 }

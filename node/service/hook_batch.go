@@ -49,9 +49,14 @@ func (h *hooks) sendElements(ctx context.Context, r *request, to *projection.Hoo
 	d.Elements = len(elements)
 	d.Subject = sharedSubject(to, elements)
 
-	full := command.FullKeys{}
+	delivery, err := hook.Delivery(to.Spec.HookSpec, post)
+	if err != nil {
+		return err
+	}
+
+	shared := request{verb: r.verb, election: r.election, fullKeys: command.FullKeys{}, delivery: command.NewDelivery(delivery, len(elements))}
 	for part := range slices.Chunk(elements, api.ManyMax) {
-		err := h.sendPart(ctx, r, to, part, full, d)
+		err := h.sendPart(ctx, shared, to, part, d)
 		if api.Is(err, api.Timeout) || err != nil && d.Matched {
 			return h.retryLater(api.Errorf(api.Timeout, "", "only a part of the batch may be stored: send it again, and it continues"))
 		}
@@ -69,7 +74,7 @@ func (h *hooks) sendElements(ctx context.Context, r *request, to *projection.Hoo
 }
 
 // sendPart sends the messages of some elements, and sets Err of those that are refused.
-func (h *hooks) sendPart(ctx context.Context, r *request, to *projection.Hook, part []hook.Element, full command.FullKeys, d *api.HookDelivery) error {
+func (h *hooks) sendPart(ctx context.Context, r request, to *projection.Hook, part []hook.Element, d *api.HookDelivery) error {
 	var valid []*hook.Element
 	var messages []jsontext.Value
 	for n := range part {
@@ -85,8 +90,10 @@ func (h *hooks) sendPart(ctx context.Context, r *request, to *projection.Hook, p
 	}
 
 	// Each part is a request without an id. The ids of its messages prevent duplicates.
-	own := request{verb: r.verb, cause: h.scheduler.NewCause(), election: r.election, stored: new(bool), fullKeys: full}
-	results, err := h.sendAsSender(ctx, own, to, messages)
+	r.cause = h.scheduler.NewCause()
+	r.stored = new(bool)
+
+	results, err := h.sendAsSender(ctx, r, to, messages)
 	if err != nil {
 		return err
 	}

@@ -118,7 +118,7 @@ func TestBatchesBeyondTheLimitsAreRefusedAndListed(t *testing.T) {
 
 func TestABadElementStopsNoOtherAndIsNotAcknowledged(t *testing.T) {
 	for bad, code := range map[string]api.Code{
-		`{"id":2}`: api.Invalid, `{"type":"a b"}`: api.Invalid, `null`: api.Invalid, `{"type":"a","x":1,"x":2}`: api.Invalid,
+		`{"id":2}`: api.Invalid, `{"type":"a..b"}`: api.Invalid, `null`: api.Invalid, `{"type":"a","x":1,"x":2}`: api.Invalid,
 		`{"type":"a","text":"` + strings.Repeat("x", api.MessageBytesMax) + `"}`: api.TooLarge,
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -10,11 +10,11 @@ import (
 	"github.com/belfryhq/belfry/node/internal/hookvendor"
 )
 
-// withHookDefaults adds the options that follow from vendor and each to a create or an update. The request's own options win.
+// withDefaults adds the options that follow from vendor and each to a create or an update. The request's own options win.
 // stored is the hook before an update.
 //
 // The hook stores these options, so a later release can change a vendor's defaults without changing subjects or ids.
-func withHookDefaults(request command.Body, stored eventlog.HookSpec) command.Body {
+func (h *hooks) withDefaults(request command.Body, stored eventlog.HookSpec) command.Body {
 	defaults := map[string]string{}
 	if each, _ := request.Text("each"); each != "" && stored.Each == "" {
 		defaults["subject_from"] = hookvendor.InElement(each, stored.SubjectFrom)
@@ -35,6 +35,12 @@ func withHookDefaults(request command.Body, stored eventlog.HookSpec) command.Bo
 		if signature != "" {
 			defaults["secret"] = cmp.Or(stored.Secret, strings.ToUpper(name)+"_SIGNING_SECRET")
 		}
+
+		if h.keepsDeliveries() {
+			former, _ := hookvendor.Find(stored.Vendor)
+			defaults["headers"] = ownOr(stored.Headers, former.Headers, v.Headers)
+			defaults["body_fields"] = ownOr(stored.BodyFields, former.BodyFields, v.BodyFields)
+		}
 	}
 
 	maps.DeleteFunc(defaults, func(field, _ string) bool { return request.Has(field) })
@@ -42,4 +48,17 @@ func withHookDefaults(request command.Body, stored eventlog.HookSpec) command.Bo
 		return request
 	}
 	return request.With(defaults)
+}
+
+// ownOr keeps the names that a user has chosen, because rules may read them.
+func ownOr(stored, formerDefault, newDefault string) string {
+	if stored == "" || stored == formerDefault {
+		return newDefault
+	}
+	return stored
+}
+
+// keepsDeliveries is false during an upgrade. A vendor then sets only its older options, so that its request still succeeds.
+func (h *hooks) keepsDeliveries() bool {
+	return h.scheduler.CheckLevel(eventlog.LevelDeliveries) == nil
 }

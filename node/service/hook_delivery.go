@@ -14,6 +14,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/hook"
 	"github.com/belfryhq/belfry/node/internal/hookvendor"
 	"github.com/belfryhq/belfry/node/internal/losses"
@@ -145,7 +146,15 @@ func (h *hooks) sendOne(ctx context.Context, r *request, to *projection.Hook, po
 		return err
 	}
 
-	results, err := h.sendAsSender(ctx, *r, to, []jsontext.Value{message})
+	delivery, err := hook.Delivery(to.Spec.HookSpec, post)
+	if err != nil {
+		return err
+	}
+
+	own := *r
+	own.delivery = command.NewDelivery(delivery, 1)
+
+	results, err := h.sendAsSender(ctx, own, to, []jsontext.Value{message})
 	if err != nil {
 		return err
 	}

@@ -45,8 +45,12 @@ func newHookCluster(t *testing.T) (c *testCluster, url string) {
 
 // deliver posts a body to a hook at the standby, as its HTTP port does.
 func (c *testCluster) deliver(url, body, stripeSignature string) (string, error) {
+	return c.deliverWith(url, body, http.Header{"Stripe-Signature": {stripeSignature}})
+}
+
+func (c *testCluster) deliverWith(url, body string, header http.Header) (string, error) {
 	id, random, _ := api.SplitHookToken(strings.TrimPrefix(url, api.HookPath))
-	post, _ := json.Marshal(api.HookPost{ID: id, TokenHash: api.HashToken(random), Header: http.Header{"Stripe-Signature": {stripeSignature}}, Body: []byte(body)})
+	post, _ := json.Marshal(api.HookPost{ID: id, TokenHash: api.HashToken(random), Header: header, Body: []byte(body)})
 	answer, _, err := c.nodes["b"].Ask(c.t.Context(), "hook.deliver", "", "", post)
 	return string(answer), err
 }
@@ -113,7 +117,7 @@ func TestAHookCannotLeaveItsSubject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, url := newHookCluster(t)
 		defer c.stop()
-		for _, value := range []string{`"*"`, `"a.>"`, `"a b"`, `"a\nb"`, `"a\u0000"`, `""`, `".a"`, `"a..b"`, `"a."`, `7`, `null`, `true`, `["a"]`, `{"a":"b"}`, `"` + strings.Repeat("a", api.SubjectLengthMax) + `"`} {
+		for _, value := range []string{`"*"`, `"a.>"`, `"a\tb"`, `"a\nb"`, `"a\u0000"`, `""`, `".a"`, `"a..b"`, `"a."`, `7`, `null`, `true`, `["a"]`, `{"a":"b"}`, `"` + strings.Repeat("a", api.SubjectLengthMax) + `"`} {
 			c.refuses(url, `{"id":1,"type":`+value+`}`, "", api.Invalid)
 		}
 		c.refuses(url, `{"id":1}`, "", api.Invalid)

@@ -24,11 +24,13 @@ const verbLosses = "node.losses"
 type lossesRequest struct {
 	Dismiss *losses.Key `json:"dismiss,omitzero"`
 	Done    bool        `json:"done,omitzero"`
+	Ignore  []uint64    `json:"ignore,omitzero"` // see losses.Ledger.Ignore
 }
 
 func (in lossesRequest) carryOut(ledger *losses.Ledger) []losses.Tally {
 	if in.Dismiss != nil {
 		ledger.Dismiss(*in.Dismiss, in.Done)
+		ledger.Ignore(*in.Dismiss, in.Ignore)
 	}
 	return ledger.Tallies()
 }
@@ -104,7 +106,10 @@ func (h *lostMessages) dismiss(ctx context.Context, r *request, key losses.Key, 
 		return nil, api.Errorf(api.NotFound, "id", "there is no entry with the id %.80q: see attention in run.failures", entry.ID)
 	}
 
-	h.askAll(ctx, lossesRequest{Dismiss: &key, Done: done})
+	tallies, _ := h.askAll(ctx, lossesRequest{Dismiss: &key, Done: done})
+	if ignored := losses.IgnoredIn(tallies, key); len(ignored) > 0 { // the next leader must know them, too
+		h.askAll(ctx, lossesRequest{Dismiss: &key, Done: done, Ignore: ignored})
+	}
 
 	answer := api.ResolvedFailure{ID: entry.ID, Run: entry.ID, Hook: entry.Hook, Rule: entry.Rule, Error: string(entry.Kind) + ": " + entry.Reason}
 	if done {

@@ -100,6 +100,9 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 			c, err := h.newCommand(r, place, request)
 			c.Overtaken = place < lastStored
 			c.Resends = resends
+			if err == nil {
+				err = h.addDelivery(ctx, r, c)
+			}
 			if results[place].Error = api.AsError(err); err == nil && c.Overtaken {
 				overtaken = append(overtaken, c)
 			} else if err == nil {
@@ -143,8 +146,31 @@ func (h *messages) newCommand(r *request, place int, message jsontext.Value) (co
 	return command.NewSendMessage(by, h.scheduler.Rulebook(), message, id)
 }
 
+// addDelivery gives a message the delivery of its request. A replay gets that of its original from the log, so that only
+// hooks can supply headers.
+func (h *messages) addDelivery(ctx context.Context, r *request, c command.SendMessage) error {
+	if c.Message.Rule == "" {
+		c.SetDelivery(r.delivery)
+		return nil
+	}
+
+	var id string
+	var seq uint64
+	err := h.scheduler.Look(func(st *projection.State) { id, seq = c.NeedsDeliveryOf(st) })
+	if err != nil || seq == 0 {
+		return err
+	}
+
+	original, _, err := h.reader.EventsOf(ctx, seq, id)
+	if len(original) > 0 {
+		c.SetDelivery(command.NewDelivery(original[0].Data.(*eventlog.MessageSent).Delivery, 1))
+	}
+	return err
+}
+
 // settle puts the outcomes of commands at their places.
 func (h *messages) settle(ctx context.Context, commands []command.Command, answer scheduler.Answer, results []api.Sent) error {
+	var unmatched []command.SendMessage
 	for n, outcome := range answer.Results {
 		c := commands[n].(command.SendMessage)
 		if outcome.Err == nil && outcome.First != nil {
@@ -180,9 +206,11 @@ func (h *messages) settle(ctx context.Context, commands []command.Command, answe
 			*result = sentOf(outcome.First)
 			result.Error = api.AsError(c.Refusal())
 		case !c.Overtaken:
-			h.unmatched.count(c.Message.Subject, c.Now)
+			unmatched = append(unmatched, c)
 		}
 	}
+	h.countUnmatched(unmatched)
+
 	for _, left := range commands[len(answer.Results):] {
 		if c := left.(command.SendMessage); !c.Overtaken {
 			results[c.CauseIndex].Error = api.Errorf(api.Unavailable, "", "the rules left no time for this message: send it again; nothing was stored")

@@ -30,6 +30,8 @@ type request struct {
 	machine    string // the actor of a token, in place of user: see onMachine
 	// hook is set if the request sends the message of a delivery.
 	hook *projection.Hook
+	// delivery is what its rules read under that name.
+	delivery command.Delivery
 	// fullKeys is shared by the parts of a batch.
 	fullKeys command.FullKeys
 }

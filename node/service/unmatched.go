@@ -8,6 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -32,6 +33,34 @@ func (u *unmatched) since(oldest eventlog.Time) []api.UnmatchedSubject {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(u.subjects), func(s api.UnmatchedSubject) bool { return s.Last < oldest })
+}
+
+// countUnmatched counts the messages of one request on which no rule has acted.
+func (h *messages) countUnmatched(all []command.SendMessage) {
+	lastMatches := map[string]uint64{} // by subject
+	for _, c := range all {
+		subject := c.Message.Subject
+		h.unmatched.count(subject, c.Now)
+		if c.Hook == nil {
+			continue
+		}
+
+		if _, known := lastMatches[subject]; !known {
+			_ = h.scheduler.Look(func(st *projection.State) { lastMatches[subject] = lostMatch(st, c.Hook, subject) }) // after a defect, the node stops
+		}
+		if seq := lastMatches[subject]; seq != 0 {
+			h.losses.AddUnmatched(c.Hook.ID, subject, seq)
+		}
+	}
+}
+
+// lostMatch returns the commit of the last match of a hook's subject that no rule has any longer, and otherwise 0.
+// A false condition is no loss, and a paused rule counts its own.
+func lostMatch(st *projection.State, hook *projection.Hook, subject string) uint64 {
+	if slices.ContainsFunc(st.Rules(), func(r *projection.Rule) bool { return r.Subscribes(subject) }) {
+		return 0
+	}
+	return st.LastHookMatch(hook, subject)
 }
 
 func (h *messages) listUnmatched(ctx context.Context, r *request, _ api.UnmatchedInput) (any, error) {

@@ -36,6 +36,18 @@ func exportReasons() map[string]string {
 		"node/broker.Messenger.Track":               "the scheduler learns of undelivered runs through it",
 		"node/scheduler/fair.Queue.SetClassesAside": "only the scheduler knows which slots are free",
 
+		"eventlog/check.Facts.Delivery":            "the log verifier decodes it from JSON",
+		"eventlog/check.Facts.Headers":             "the log verifier decodes it from JSON",
+		"node/command.Delivery":                    "node/service shares one among the messages of a batch",
+		"node/command.NewDelivery":                 "node/service shares one among the messages of a batch",
+		"node/command.SendMessage.SetDelivery":     "node/service shares one among the messages of a batch",
+		"node/command.SendMessage.NeedsDeliveryOf": "node/service reads it from the log for a replay",
+		"node/command.LevelOf":                     "the scheduler asks it during an upgrade",
+		"node/command/expression.ReadsDelivery":    "node/command asks it for upgrades and replays",
+		"node/command/expression.Scope.Delivery":   "node/command sets it, and the library reads it",
+		"node/hook.Delivery":                       "node/service calls it for a request",
+		"projection.State.LastHookMatch":           "node/service counts the messages that have lost their rule",
+
 		"node/command.EndedByRestore":           "node/query lists such backfills",
 		"node/command.RunTrigger.BlocksDueTime": "node/scheduler fires that time first",
 		"projection.Backfill.ArrivedInHold":     "a field of rows",

@@ -19,6 +19,11 @@ var errBudget = errors.New("it takes too much work for this message: let the fun
 // spend takes a value, the budget, and optionally how many times to pay. It returns the value.
 func spend(args ...any) (any, error) {
 	left := args[1].(*int)
+	if len(args) > 2 && args[2] == surfaceOnly {
+		_, err := spend(surfaceOf(args[0]), left)
+		return args[0], err
+	}
+
 	before := *left
 	if pay(args[0], left); len(args) > 2 {
 		*left = before - (before-*left)*args[2].(int)
@@ -27,6 +32,18 @@ func spend(args ...any) (any, error) {
 		return nil, errBudget
 	}
 	return args[0], nil
+}
+
+// surfaceOnly, in place of how many times, pays nothing for the contents of a list or an object.
+const surfaceOnly = 0
+
+func surfaceOf(value any) any {
+	switch value.(type) {
+	case []any, map[string]any:
+		return nil
+	default:
+		return value
+	}
 }
 
 // pay stops counting when nothing is left, as lists may hold the same list many times.

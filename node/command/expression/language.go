@@ -15,11 +15,12 @@ type Language struct {
 	// CheckPath may refuse the beginning of a path, such as steps, greet. It is called for each length from 2 on, and may be nil.
 	CheckPath func(path []string) error
 
-	ofWhen bool // it compiles the condition of a rule
+	ofWhen     bool   // it compiles the condition of a rule
+	onDelivery func() // is called for each use of the variable delivery; may be nil
 }
 
 // ofRules is the language of the functions New….
-func ofRules() Language { return Language{Variables: []string{"event", "subject"}} }
+func ofRules() Language { return Language{Variables: []string{"event", "subject", nameDelivery}} }
 
 // ofSteps says that the language is that of automations.
 func (l Language) ofSteps() bool { return !slices.Contains(l.Variables, "event") }

@@ -20,6 +20,8 @@ import (
 type Scope struct {
 	Event   any    `expr:"event"`
 	Subject string `expr:"subject"`
+	// Delivery is nil unless a webhook names headers or body fields. Scopes may share it. See bindDelivery for its name.
+	Delivery any `expr:"$delivery"`
 	// Steps of automations have these.
 	Data  any            `expr:"data"`
 	Steps map[string]any `expr:"steps"`
@@ -49,6 +51,9 @@ func (e *MissingError) Error() string {
 	}
 	if strings.HasPrefix(e.Path, "event") {
 		return "the message has no " + e.Path
+	}
+	if strings.HasPrefix(e.Path, deliveryHeaders) || strings.HasPrefix(e.Path, deliveryBody) {
+		return "the message has no " + e.Path + ": check headers and body_fields of its webhook, or give a default with ??"
 	}
 	return fmt.Sprintf("there is no %s: if it may be missing, write (%s ?? '')", e.Path, lastField.ReplaceAllString(e.Path, "?$0"))
 }
@@ -107,9 +112,12 @@ func newConfig() *conf.Config {
 // compileNode changes the node, which comes from parse.
 func (l Language) compileNode(node ast.Node) (program, error) {
 	r := rewriter{language: l, inLoop: map[ast.Node]bool{}}
+	r.checkDeliveryPaths(node)
 	if ast.Walk(&node, &r); r.refused != nil {
 		return program{}, l.explain(r.refused)
 	}
+	l.bindDelivery(node)
+
 	tree, config := &parser.Tree{Node: node}, newConfig()
 	if _, err := checker.Check(tree, config); err != nil {
 		return program{}, l.explain(err)

@@ -39,6 +39,9 @@ func (r *rewriter) Visit(node *ast.Node) {
 		*node = paid(n)
 	case *ast.BuiltinNode:
 		r.finishPredicates(n)
+		if n.Name == "len" {
+			spareDelivery(n.Arguments...)
+		}
 		*node = paid(builtinCall(n))
 	case *ast.SliceNode:
 		from, to := cmp.Or[ast.Node](n.From, &ast.IntegerNode{}), cmp.Or[ast.Node](n.To, &ast.IntegerNode{Value: math.MaxInt})
@@ -103,6 +106,7 @@ func (r *rewriter) binary(n *ast.BinaryNode) ast.Node {
 			allowMissing(n.Right)
 		}
 		if n.Operator == "==" || n.Operator == "!=" {
+			spareDelivery(n.Left, n.Right)
 			n.Left = unread(n.Left)
 			n.Right = unread(n.Right)
 		}

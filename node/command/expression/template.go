@@ -97,7 +97,7 @@ func (t *Template) text(s *Scope, needed bool) (string, error) {
 // runForText keeps all digits of a fraction that the program only passes on. It rounds them if the program calculates.
 func (p program) runForText(s *Scope) (any, error) {
 	if s.exact != nil {
-		if value, err := p.run(&Scope{Event: s.exact, Subject: s.Subject, Budget: s.Budget}); err == nil {
+		if value, err := p.run(&Scope{Event: s.exact, Subject: s.Subject, Delivery: s.Delivery, Budget: s.Budget}); err == nil {
 			return value, nil
 		}
 	}

@@ -12,6 +12,9 @@ type Vendor struct {
 	Name                      string
 	Each, SubjectFrom, IDFrom string
 	Signature                 eventlog.Signature
+	Headers, BodyFields       string
+	// Advice says how to check the sender of a vendor without a Signature, besides keeping the URL secret.
+	Advice string
 	// OptionalID says that some events have no id, and that two such events can be equal. Each counts as a new message.
 	OptionalID bool
 	// UniqueBodies says that events have their time in the body, so an identical body is a retry.
@@ -26,18 +29,30 @@ const (
 
 func all() []Vendor {
 	return []Vendor{
-		{Name: "github", SubjectFrom: "header.X-GitHub-Event", IDFrom: "header.X-GitHub-Delivery", Signature: eventlog.SignatureGitHub},
+		{
+			Name: "github", SubjectFrom: "header.X-GitHub-Event", IDFrom: "header.X-GitHub-Delivery", Signature: eventlog.SignatureGitHub,
+			Headers: "X-GitHub-Delivery, X-GitHub-Hook-ID, X-GitHub-Hook-Installation-Target-ID, X-GitHub-Hook-Installation-Target-Type",
+		},
 		// The id of an entry is that of a page or an account. Meta signs as GitHub does.
 		{Name: "meta", Each: "body.entry", SubjectFrom: "body.object", IDFrom: eventlog.HookBody, Signature: eventlog.SignatureGitHub, UniqueBodies: true},
-		{Name: "msgraph", Each: "body.value", SubjectFrom: "body.lifecycleEvent or body.changeType", IDFrom: "body.id", OptionalID: true},
+		{
+			Name: "msgraph", Each: "body.value", SubjectFrom: "body.lifecycleEvent or body.changeType", IDFrom: "body.id", OptionalID: true,
+			BodyFields: "validationTokens", Advice: "compare event.clientState in each rule",
+		},
 		{Name: "sendgrid", Each: eventlog.HookBody, SubjectFrom: "body.event", IDFrom: "body.sg_event_id"},
-		{Name: "shopify", SubjectFrom: "header.X-Shopify-Topic", IDFrom: "header.X-Shopify-Webhook-Id", Signature: eventlog.SignatureShopify},
+		{
+			Name: "shopify", SubjectFrom: "header.X-Shopify-Topic", IDFrom: "header.X-Shopify-Webhook-Id", Signature: eventlog.SignatureShopify,
+			Headers: "X-Shopify-Shop-Domain, X-Shopify-API-Version, X-Shopify-Event-Id, X-Shopify-Triggered-At",
+		},
 		{
 			Name: slack, SubjectFrom: "body.event.type or body.type or body.command", IDFrom: "body.event_id or body.trigger_id",
-			Signature: eventlog.SignatureSlack, OptionalID: true,
+			Signature: eventlog.SignatureSlack, OptionalID: true, Headers: "X-Slack-Retry-Num, X-Slack-Retry-Reason",
 		},
 		{Name: "stripe", SubjectFrom: "body.type", IDFrom: "body.id", Signature: eventlog.SignatureStripe},
-		{Name: "svix", SubjectFrom: "body.type or body.event_type or body.eventType", IDFrom: "header.webhook-id", Signature: eventlog.SignatureStandard},
+		{
+			Name: "svix", SubjectFrom: "body.type or body.event_type or body.eventType", IDFrom: "header.webhook-id", Signature: eventlog.SignatureStandard,
+			Headers: "webhook-id, webhook-timestamp",
+		},
 		// All callbacks about a message have its MessageSid, so that is no id of an event.
 		{Name: twilio, IDFrom: "header.I-Twilio-Idempotency-Token", OptionalID: true},
 	}

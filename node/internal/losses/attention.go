@@ -56,6 +56,9 @@ func Entry(st *projection.State, key Key, lost Span) (a api.Attention, ok bool) 
 	if h := st.Hook(key.Record); h != nil && key.Reason == Identical {
 		explainIdentical(&a, h)
 	}
+	if h := st.Hook(key.Record); h != nil && key.Reason == Unmatched {
+		explainUnmatched(&a, h)
+	}
 	if r := st.Rule(key.Record); r != nil && slices.Contains(OfRules(), key.Reason) {
 		explainDropped(&a, r)
 	}
@@ -107,6 +110,14 @@ func explainIdentical(a *api.Attention, h *projection.Hook) {
 	a.Remedy = "belfry hook deliveries " + h.ID
 	a.Message = fmt.Sprintf("the webhook %q skipped %s with no id and the body of an earlier one: unless the vendor has retried, set --id-from to its id or to '', then resend",
 		h.Name, counted(a.Count, "delivery", "deliveries"))
+}
+
+func explainUnmatched(a *api.Attention, h *projection.Hook) {
+	a.Kind = api.AttentionDropped
+	a.Hook = eventlog.Ref{ID: h.ID, Name: h.Name}
+	a.Remedy = "belfry hook deliveries " + h.ID + "; belfry rule list"
+	a.Message = fmt.Sprintf("the webhook %q dropped %s whose subject used to have a rule: correct the subject and resend from the vendor, or resolve this entry if that is intended",
+		h.Name, counted(a.Count, "message", "messages"))
 }
 
 func explainDropped(a *api.Attention, r *projection.Rule) {

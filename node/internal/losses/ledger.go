@@ -48,6 +48,8 @@ type Tally struct {
 	Open      Span `json:"open"`
 	Dismissed Span `json:"dismissed"` // by the last dismissal
 	Total     int  `json:"-"`         // since the node started
+	// Ignored has the dismissed subjects of Unmatched, the oldest first: see AddUnmatched. A change replaces the list.
+	Ignored []uint64 `json:"ignored,omitempty"`
 }
 
 // Ledger has the tallies of one node. It is safe for concurrent use.
@@ -107,9 +109,11 @@ func (l *Ledger) Dismiss(key Key, done bool) {
 	case !done:
 		t.Open = t.Open.Plus(t.Dismissed)
 		t.Dismissed = Span{}
+		l.stopIgnoring(&t)
 	case t.Open.Count > 0:
 		t.Dismissed = t.Open
 		t.Open = Span{}
+		l.ignoreOpen(&t)
 		delete(l.missing, key)
 	}
 
@@ -117,7 +121,8 @@ func (l *Ledger) Dismiss(key Key, done bool) {
 	l.noteChange()
 }
 
-// Tallies returns all tallies, in any order. It first forgets those without a loss in the last api.FailuresDefault.
+// Tallies returns all tallies, in any order. It first forgets those without a loss in the last api.FailuresDefault,
+// unless they ignore subjects.
 func (l *Ledger) Tallies() []Tally {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -126,7 +131,7 @@ func (l *Ledger) Tallies() []Tally {
 
 func (l *Ledger) recentTallies() []Tally {
 	oldest := eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))
-	maps.DeleteFunc(l.tallies, func(_ Key, t Tally) bool { return max(t.Open.Last, t.Dismissed.Last) < oldest })
+	maps.DeleteFunc(l.tallies, func(_ Key, t Tally) bool { return max(t.Open.Last, t.Dismissed.Last) < oldest && len(t.Ignored) == 0 })
 	maps.DeleteFunc(l.missing, func(key Key, _ missingMessages) bool { return l.tallies[key].Open.Count == 0 })
 	return slices.Collect(maps.Values(l.tallies))
 }

@@ -21,6 +21,9 @@ const Unsplit Reason = "unsplit"
 // Identical is a delivery without ids that a hook has taken for a retry, because an earlier one had the same body.
 const Identical Reason = "identical"
 
+// Unmatched is a message of a hook whose subject used to have a rule, and has none now.
+const Unmatched Reason = "unmatched"
+
 // The reasons of rules.
 const (
 	Paused Reason = "paused"

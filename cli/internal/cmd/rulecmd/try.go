@@ -25,6 +25,7 @@ func testRule(n crud.Entity[api.Rule]) cmdkit.Command {
 		Notes: "The exit status is 1 if the rule would fail. Otherwise it is 0, whether or not the rule would create an item.",
 		Flags: bind.Flags{
 			bind.JSON(&in.Event, "event", "the data of a message, a `JSON` object; @FILE reads a file", api.MessageBytesMax, `{"id": 42}`),
+			bind.JSON(&in.Delivery, "delivery", "what a webhook adds to that message, a `JSON` object with headers and body", api.MessageBytesMax, `{"headers": {"x-shop": "a"}}`),
 			bind.String(&in.EventSubject, "subject", "the `SUBJECT` of that message (default: the rule's first)"),
 			bind.String(&in.Run, "run", "instead of a message, use the last event of the run or item `ID`"),
 			bind.String(&in.Place, "place", "instead of a message, use the event at `POSITION`: its field place in belfry audit events -o json"),
@@ -53,14 +54,16 @@ func try(ctx context.Context, s *cmdkit.Session, in api.RuleTest) error {
 // printTested prints what a rule would do, and then what its expressions saw.
 func printTested(term *terminal.Terminal, t api.RuleTested) error {
 	var shown struct {
-		Key     string         `json:"key,omitzero"`
-		Due     eventlog.Time  `json:"run_date_time,omitzero"`
-		Data    jsontext.Value `json:"data,omitzero"`
-		Subject string         `json:"subject"`
-		Event   jsontext.Value `json:"event"`
+		Key      string         `json:"key,omitzero"`
+		Due      eventlog.Time  `json:"run_date_time,omitzero"`
+		Data     jsontext.Value `json:"data,omitzero"`
+		Subject  string         `json:"subject"`
+		Event    jsontext.Value `json:"event"`
+		Delivery jsontext.Value `json:"delivery,omitzero"`
 	}
 	shown.Subject = t.Subject
 	shown.Event = t.Event
+	shown.Delivery = t.Delivery
 
 	text := "it would make no item: " + render.Printable(t.Why) + "\n"
 	switch item := t.Item; {

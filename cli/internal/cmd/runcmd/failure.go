@@ -112,6 +112,9 @@ func resolveFailure(name, usage, argument string, said func(api.ResolvedFailure)
 
 func resolveRun(argument string) cmdkit.Command {
 	return resolveFailure("resolve", "resolve a failure: the runs that failed like this one no longer need attention", argument, func(f api.ResolvedFailure) string {
+		if f.Error == string(api.AttentionDropped)+": unmatched" {
+			return fmt.Sprintf("%s has resolved %q of %s: these subjects stay quiet until they match and lose their rule again", f.ResolvedBy, f.Error, failed(f))
+		}
 		return fmt.Sprintf("%s has resolved %q of %s: it needs attention again if it recurs", f.ResolvedBy, f.Error, failed(f))
 	})
 }

@@ -46,7 +46,7 @@ export function HookForm({ hook }: { hook?: Hook }) {
     lastAnswer.value = value ? await withSecret(saved, value) : saved
     replace("/hooks/" + saved.id)
   }
-  const input = (name: "subject" | "each" | "subject_from" | "id_from" | "secret", example: string) =>
+  const input = (name: "subject" | "each" | "subject_from" | "id_from" | "headers" | "body_fields" | "secret", example: string) =>
     <input name={name} class="mono" autocomplete="off" spellcheck={false} placeholder={example} defaultValue={hook?.[name] ?? ""} />
   return <>
     <div class="head"><h1>{title}</h1></div>
@@ -65,8 +65,13 @@ export function HookForm({ hook }: { hook?: Hook }) {
             <Field label="Rest of the subject from" name="subject_from" error={error} hint="Optional: body.a.b or header.NAME.">{input("subject_from", "body.type")}</Field>
             <Field label="Id from" name="id_from" error={error} hint="Optional. Belfry ignores an event whose id it has seen before.">{input("id_from", "body.id")}</Field>
           </div>
+          <div class="pair">
+            <Field label="Headers for rules" name="headers" error={error} hint="Optional names, separated by commas. Rules read them in delivery.headers.">{input("headers", "X-Shop-Domain")}</Field>
+            <Field label="Fields around a batch" name="body_fields" error={error} hint="Optional names, separated by commas. Rules read them in delivery.body.">{input("body_fields", "account")}</Field>
+          </div>
           <Field label="Signature" name="signature" error={error}><select name="signature"><Options of={signatures} chosen={hook?.signature} /></select></Field>
         </>}
+        {vendorSetsOptions && unsigned.includes(vendor) && <p>Belfry checks no signature of {vendors[vendor]}, so keep the URL secret.</p>}
         {!(vendorSetsOptions && unsigned.includes(vendor)) && <div class="pair">
           <Field label="Name of the secret" name="secret" error={error} hint="Its name, not its value.">{input("secret", vendorSecret || "SHOP_SIGNING_SECRET")}</Field>
           <ValueField label="Value of the secret" error={error} hint={"Leave it empty to keep the value, or to set it later. " + whoCanRead} />

@@ -37,12 +37,14 @@ export function HookPage({ id }: { id: string }) {
       <h2>Give this URL to the vendor</h2><pre>{url}</pre>
       <p class="buttons"><Action main act={async () => { await copy(url); say("The URL is copied") }}>Copy</Action> Keep it secret. Belfry shows it only now.</p>
     </div>}
-    {note && <p class="sheet pad later">Note: {note}.</p>}
+    {note && note.split("\n").map(line => <p key={line} class="sheet pad later">Note: {line}.</p>)}
     <div class="sheet pad later"><dl>
       {h.vendor && <><dt>Vendor</dt><dd>{vendors[h.vendor] ?? h.vendor}</dd></>}
       {h.each && <><dt>Batches</dt><dd>One message for each element of <span class="mono">{h.each}</span></dd></>}
       <dt>Subject</dt><dd>{h.subject ? <span class="mono">{subjectOf(h)}</span> : <Hidden />}</dd>
       {h.id_from && <><dt>Id from</dt><dd class="mono">{h.id_from}</dd></>}
+      {h.headers && <><dt>Headers for rules</dt><dd><span class="mono">{h.headers}</span>, in <code>delivery.headers</code></dd></>}
+      {h.body_fields && <><dt>Fields around a batch</dt><dd><span class="mono">{h.body_fields}</span>, in <code>delivery.body</code></dd></>}
       {h.subject && <><dt>Signature</dt><dd>{signatures[h.signature ?? ""]}{h.secret && <>, with the secret <span class="mono">{h.secret}</span></>}</dd></>}
       {variables && <><dt>Secret</dt><dd><Sources variables={variables} /></dd></>}
       <dt>Sends as</dt><dd><RefLink to={h.sender} /></dd>

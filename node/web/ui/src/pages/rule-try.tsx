@@ -34,12 +34,13 @@ interface TryProps {
 export function TryRule({ rule, happening, subjects }: TryProps) {
   const past = usePast(happening, subjects), example = exampleOf(happening, subjects)
   const [chosen, setChosen] = useState("")
-  const [typed, setTyped] = useState<{ subject?: string; event?: string }>({})
+  const [typed, setTyped] = useState<{ subject?: string; event?: string; delivery?: string }>({})
   const [tested, setTested] = useState<RuleTested>()
   const { subject = example.subject, event = json(example.event) } = typed, on = past[chosen]
   const test = async () => {
     setTested(undefined)
-    setTested(await ask<RuleTested>("rule.test", { ...rule(), ...on?.input ?? { event_subject: subject.trim(), event: readData(event) } }))
+    const delivery = !on && typed.delivery?.trim() ? readData(typed.delivery, "delivery") : undefined
+    setTested(await ask<RuleTested>("rule.test", { ...rule(), ...on?.input ?? { event_subject: subject.trim(), event: readData(event), delivery } }))
   }
   return <div class="sheet pad">
     <h2>Test the rule</h2>
@@ -50,13 +51,18 @@ export function TryRule({ rule, happening, subjects }: TryProps) {
     {!on && <>
       <div class="field"><label>Subject of the message<input class="mono" spellcheck={false} value={subject} onInput={e => setTyped({ ...typed, subject: e.currentTarget.value })} /></label></div>
       <div class="field"><label>Data of the message<textarea class="mono" rows={Math.min(10, event.split("\n").length + 1)} spellcheck={false} value={event} onInput={e => setTyped({ ...typed, event: e.currentTarget.value })} /></label></div>
+      {happening.kind === "message" && <details class="field">
+        <summary>Headers of a webhook</summary>
+        <label>Delivery<textarea class="mono" rows={2} spellcheck={false} placeholder={'{"headers": {"x-shop": "a"}, "body": {"account": 7}}'}
+          value={typed.delivery ?? ""} onInput={e => setTyped({ ...typed, delivery: e.currentTarget.value })} /></label>
+      </details>}
     </>}
     <div class="buttons"><Action shortcut="Ctrl Enter" act={test}>Test</Action><small>Nothing is stored, and nothing runs.</small></div>
     <div role="status">{tested && <Tested answer={tested} />}</div>
   </div>
 }
 
-function Tested({ answer: { item, why, failed, effects, subject, event } }: { answer: RuleTested }) {
+function Tested({ answer: { item, why, failed, effects, subject, event, delivery } }: { answer: RuleTested }) {
   const canceled = effects.filter(effect => effect.did === "canceled" || effect.did === "replaced").length
   return <>
     {item
@@ -64,6 +70,6 @@ function Tested({ answer: { item, why, failed, effects, subject, event } }: { an
       : <p class={failed ? "error" : ""}>{failed ? "The rule would fail" : "It would make no item"}: {why}.</p>}
     {canceled > 0 && <p>It would cancel {count(canceled, "queued item")}.</p>}
     {item && <details><summary>What the function would get</summary><pre>{json(item.data ?? {})}</pre></details>}
-    <details class="later"><summary>What the rule saw</summary><pre>{subject + "\n" + json(event)}</pre></details>
+    <details class="later"><summary>What the rule saw</summary><pre>{subject + "\n" + json(event)}{!!delivery && "\ndelivery: " + json(delivery)}</pre></details>
   </>
 }

@@ -1,0 +1,121 @@
+package expression
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/expr-lang/expr/ast"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+const (
+	nameDelivery    = "delivery"
+	deliveryHeaders = nameDelivery + ".headers"
+	deliveryBody    = nameDelivery + ".body"
+)
+
+// ReadsDelivery reports whether an expression of a valid rule uses the variable delivery.
+func ReadsDelivery(r *eventlog.RuleSpec) (reads bool) {
+	l := ofRules()
+	l.onDelivery = func() { reads = true }
+
+	compileIfMentioned(l.Condition, r.When)
+	compileIfMentioned(l.Template, r.Key)
+	if r.Data != nil {
+		compileIfMentioned(l.Data, string(*r.Data))
+	}
+
+	for _, c := range r.CancelOn {
+		compileIfMentioned(l.Condition, c.When)
+		compileIfMentioned(l.Template, c.Key)
+	}
+	return reads
+}
+
+func compileIfMentioned[T any](compile func(string) (T, error), text string) {
+	if strings.Contains(text, nameDelivery) || strings.Contains(text, `\u`) { // JSON may escape any letter
+		_, _ = compile(text) // the rule is valid
+	}
+}
+
+// usesOfDelivery finds the variable delivery in a tree, except where a let has taken that name.
+func (l Language) usesOfDelivery(tree ast.Node) map[ast.Node]bool {
+	if !slices.Contains(l.Variables, nameDelivery) {
+		return nil
+	}
+
+	uses := map[ast.Node]bool{}
+	ast.Find(tree, func(n ast.Node) bool { // children come first
+		if name, ok := n.(*ast.IdentifierNode); ok && name.Value == nameDelivery {
+			uses[n] = true
+		}
+		if let, ok := n.(*ast.VariableDeclaratorNode); ok && let.Name == nameDelivery {
+			ast.Find(let.Expr, func(within ast.Node) bool { delete(uses, within); return false })
+		}
+		return false
+	})
+	return uses
+}
+
+// bindDelivery points the variable at Scope.Delivery. Under its plain name, the library would refuse stored expressions that
+// have "let delivery = …".
+func (l Language) bindDelivery(tree ast.Node) {
+	for use := range l.usesOfDelivery(tree) {
+		use.(*ast.IdentifierNode).Value = "$" + nameDelivery
+		if l.onDelivery != nil {
+			l.onDelivery()
+		}
+	}
+}
+
+// checkDeliveryPaths refuses unknown fields of delivery, and puts the names of headers in lower case. Either mistake would
+// make a condition false without an error.
+func (r *rewriter) checkDeliveryPaths(tree ast.Node) {
+	uses := r.language.usesOfDelivery(tree)
+	headers := map[ast.Node]bool{}
+
+	ast.Find(tree, func(n ast.Node) bool {
+		if chain, ok := n.(*ast.ChainNode); ok { // around a path with ?.
+			headers[n] = headers[chain.Node]
+		}
+
+		switch of, name := fieldAccess(n); {
+		case name == nil:
+		case headers[of]:
+			name.Value = strings.ToLower(name.Value)
+		case uses[of] && name.Value == "headers":
+			headers[n] = true
+		case uses[of] && name.Value != "body":
+			r.refuse(n, errors.New("delivery has no "+name.Value+": use "+deliveryHeaders+" or "+deliveryBody))
+		}
+		return false
+	})
+}
+
+// fieldAccess takes of.name, of['name'] or 'name' in of apart. name is nil for other nodes.
+func fieldAccess(n ast.Node) (of ast.Node, name *ast.StringNode) {
+	if member, ok := n.(*ast.MemberNode); ok {
+		name, _ = member.Property.(*ast.StringNode)
+		return member.Node, name
+	}
+	if test, ok := n.(*ast.BinaryNode); ok && test.Operator == "in" {
+		name, _ = test.Left.(*ast.StringNode)
+		return test.Right, name
+	}
+	return nil, nil
+}
+
+// spareDelivery is for operands whose contents are not read, as in len(x) or x != nil. Each element of a batch would
+// otherwise pay for a whole list that grows with the batch.
+func spareDelivery(operands ...ast.Node) {
+	for _, n := range operands {
+		if b, ok := n.(*ast.BinaryNode); ok && b.Operator == "??" {
+			spareDelivery(b.Left, b.Right)
+		}
+		if args := added(n, callSpend); len(args) == 2 && strings.HasPrefix(source(args[0]), nameDelivery) {
+			n.(*ast.CallNode).Arguments = append(args, &ast.IntegerNode{Value: surfaceOnly})
+		}
+	}
+}
