@@ -18,24 +18,25 @@ func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (an
 	if err != nil {
 		return nil, err
 	}
-	last, marked := uint64(0), false // last is the commit with the last event of the one entity asked for
+	var ends chainEnds
+	var marked bool
 	var known uint64
 	err = rd.Read(ctx, by, func(st *projection.State) {
 		if job := st.Run(s.filter.id); job != nil {
 			s.filter.id = job.ID // the events of an item's run are the item's
 		}
-		last, known, marked = lastOf(st, s.filter.id), st.Seq(), st.History().LastMark().Seq != 0
+		ends = s.chainEndsIn(st)
+		known = st.Seq()
+		marked = st.History().LastMark().Seq != 0
 	})
 	if err != nil {
 		return nil, err
 	}
-	if s.filter.upkeep && marked { // no event of the record links to its restatements
-		last = 0
-	}
+
 	fresh := *s
 	if err := rd.uncut(ctx, func(b beginning) error {
 		*s = fresh
-		return s.runFrom(ctx, b, last)
+		return s.runFrom(ctx, b, ends)
 	}); err != nil {
 		return nil, err
 	}

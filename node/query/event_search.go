@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 
@@ -10,9 +11,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
-
-// auditSteps bounds the commits that one request reads. Its page may then be short, with a next.
-const auditSteps = 5000
 
 // eventSearch finds the events for one request.
 type eventSearch struct {
@@ -34,14 +32,14 @@ type eventSearch struct {
 }
 
 // runFrom fills the answer with what history has, and says so if the request reaches further back.
-func (s *eventSearch) runFrom(ctx context.Context, b beginning, last uint64) error {
+func (s *eventSearch) runFrom(ctx context.Context, b beginning, ends chainEnds) error {
 	s.begins = b
 	since := b.shortens(s.filter.from)
 	if s.filter.to != 0 && b.shortens(s.filter.to-1) != 0 {
 		return b.gone("until", "the events of that time are")
 	}
 	behind := !s.newest && s.seq < b.Seq
-	if err := s.run(ctx, last); err != nil || since == 0 || s.whole {
+	if err := s.run(ctx, ends); err != nil || since == 0 || s.whole {
 		return err
 	}
 	switch {
@@ -53,34 +51,62 @@ func (s *eventSearch) runFrom(ctx context.Context, b beginning, last uint64) err
 	return nil
 }
 
-// run fills the answer. last is the last commit of the one entity that was asked for; 0 if it is unknown, or for all.
-func (s *eventSearch) run(ctx context.Context, last uint64) error {
+// run fills the answer, along chains if it can.
+func (s *eventSearch) run(ctx context.Context, ends chainEnds) error {
 	if err := s.checkAfter(ctx); err != nil {
 		return err
 	}
-	switch {
-	case last != 0 && s.newest:
-		return s.latest(ctx, last)
-	case last != 0:
-		return s.life(ctx, last)
+
+	if ends.record != 0 {
+		read := s.life
+		if s.newest {
+			read = s.latest
+		}
+		if err := read(ctx, ends.record); !errors.Is(err, errLongChain) {
+			return err
+		}
 	}
+
 	if err := s.narrow(ctx); err != nil {
 		return err
 	}
-	for steps := 0; s.first <= s.seq && s.seq <= s.last; s.advance() {
-		if steps++; steps > auditSteps {
-			s.stop()
-			break
+	if ends.knowsKind && s.isInRange() {
+		if err := s.ofKind(ctx, ends.kind); !errors.Is(err, errLongChain) {
+			return err
 		}
-		m, err := s.reader.log.Get(ctx, s.seq)
-		if err != nil {
-			return LogError(err)
-		}
-		if full, err := s.take(m); full || err != nil {
+	}
+
+	for budget := newReadBudget(ctx); s.isInRange(); s.advance() {
+		if ended, err := s.takeNext(ctx, budget); ended || err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (s *eventSearch) isInRange() bool { return s.first <= s.seq && s.seq <= s.last }
+
+// takeNext reads the commit at which the search stands, and reports whether the page has ended.
+func (s *eventSearch) takeNext(ctx context.Context, budget *readBudget) (ended bool, _ error) {
+	if budget.isSpent() {
+		s.stop()
+		return true, nil
+	}
+	budget.spend()
+
+	m, err := s.reader.log.Get(ctx, s.seq)
+	if err != nil {
+		return true, LogError(err)
+	}
+	return s.take(m)
+}
+
+// moveTo skips the commits before one in the order of the answer.
+func (s *eventSearch) moveTo(seq uint64) {
+	if seq != s.seq {
+		s.seq = seq
+		s.index = 0
+	}
 }
 
 // checkAfter returns an error if the caller has seen a place beyond the end of the log. Call it after a read.
@@ -96,75 +122,6 @@ func (s *eventSearch) checkAfter(ctx context.Context) error {
 		return api.AfterEnd(s.after, info.LastSeq)
 	}
 	return nil
-}
-
-// life reads the commits of one record, the oldest first.
-func (s *eventSearch) life(ctx context.Context, last uint64) error {
-	events, seqs, err := eventlog.Life{Subject: s.filter.id, Last: last, First: s.begins.Seq}.Read(ctx, s.reader.log)
-	if err != nil {
-		return LogError(err)
-	}
-	s.whole = len(events) > 0 && events[0].Revision == 1
-	for _, seq := range slices.Compact(seqs) {
-		if seq < s.seq {
-			continue // an earlier page showed it
-		}
-		if seq > s.seq {
-			s.seq, s.index = seq, 0
-		}
-		m, err := s.reader.log.Get(ctx, seq)
-		if err != nil {
-			return LogError(err)
-		}
-		if full, err := s.take(m); full || err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// latest reads the commits of one record, the newest first: each event points to the one
-// before. It ends when the page is full, so a record with many events costs no more than others.
-func (s *eventSearch) latest(ctx context.Context, last uint64) error {
-	if s.seq < last && s.seq >= s.begins.Seq {
-		if _, events, err := s.eventsAt(ctx, s.seq, s.filter.id); err == nil && len(events) > 0 {
-			last = s.seq // the page before ended here
-		}
-	}
-	for steps := 0; last >= max(s.begins.Seq, 1); steps++ {
-		m, events, err := s.eventsAt(ctx, last, s.filter.id)
-		if err == nil && len(events) == 0 {
-			err = eventlog.ErrDamaged
-		}
-		if err != nil {
-			return LogError(err)
-		}
-		if last < s.seq {
-			s.seq, s.index = last, 0
-		}
-		if last == s.seq { // not one that an earlier page showed
-			if steps >= auditSteps {
-				s.stop()
-				return nil
-			}
-			if full, err := s.take(m); full || err != nil {
-				return err
-			}
-		}
-		last = events[0].Before()
-	}
-	s.whole = last == 0
-	return nil
-}
-
-// eventsAt reads a commit, and its events about one entity.
-func (s *eventSearch) eventsAt(ctx context.Context, seq uint64, id string) (eventlog.Message, []eventlog.Event, error) {
-	m, err := s.reader.log.Get(ctx, seq)
-	if err != nil {
-		return m, nil, err
-	}
-	events, err := eventlog.DecodeOf(m.Body, id)
-	return m, events, err
 }
 
 // goOn begins the page after a place.

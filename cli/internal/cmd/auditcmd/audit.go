@@ -103,7 +103,7 @@ func (o *eventsOptions) run(ctx context.Context, s *cmdkit.Session) (err error) 
 		if page.Next == "" || page.Next == in.After {
 			break
 		}
-		if !o.all {
+		if !o.all && shown > 0 { // an empty page says only that the node has not searched far enough yet
 			s.Term.Note("there are more: add --all, or --after %s", page.Next)
 			return nil
 		}

@@ -5,6 +5,7 @@ import { Choice, filtersOf, PastChoice, pastFilter } from "../list"
 import { useAnswer, useLast } from "../live"
 import { Action, addressOf, Empty, entityWord, ErrorNote, json, When } from "../parts"
 import { go, place, setQuery, withQuery } from "../route"
+import { search } from "./audit-search"
 import { type Event, type Events, itself, Said } from "./history"
 import { HistoryBegins } from "./retention"
 import { askForSeal, Verify } from "./verify"
@@ -15,21 +16,6 @@ const kinds = {
 }
 /** Stands for all actors. It is no id of a user. */
 const anybody = "*"
-const pageSize = 100
-const searchesMax = 20 // requests for one page, when few events match
-const enoughAfter = 1000 // ms after which a page may be short
-
-/** Fills a page, also when the matching events lie far apart in the log. */
-export async function search(name: string, input: object, signal: AbortSignal): Promise<Events> {
-  let found: Events = { events: [], next: "", names: {} }
-  const begun = performance.now()
-  for (let n = 0; n < searchesMax; n++) {
-    const page = await ask<Events>(name, { ...input, limit: pageSize - found.events.length, ...(found.next && { after: found.next }) }, signal)
-    found = { events: [...found.events, ...page.events], next: page.next, names: { ...found.names, ...page.names } }
-    if (!page.next || found.events.length >= pageSize || found.events.length && performance.now() - begun > enoughAfter) break
-  }
-  return found
-}
 
 export function Audit() {
   const cursor = place.value.query.get("cursor") ?? ""

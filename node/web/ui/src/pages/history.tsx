@@ -5,6 +5,7 @@ import { differences } from "../differences"
 import { now, useAnswer } from "../live"
 import { count, Empty, visible } from "../parts"
 import { moment, span, utc } from "../time"
+import { search } from "./audit-search"
 import { HistoryBegins, historyEvent } from "./retention"
 import { waitWords } from "./waiting"
 import type { Effect, RunStep } from "../records"
@@ -124,6 +125,7 @@ function sentence(event: Event): string {
     case "failed": return `failed${error}`
     case "read": return `looked at ${count(d.triggers?.length ?? 0, "existing schedule")}`
     case "resumed": return d.overdue ? `ended recovery mode, and chose to ${d.overdue} what was overdue` : "resumed" + group + reason
+    case "rekeyed": return `encrypted ${count(d.values.length, "value")} with the key ${d.key_id}`
     case "opened": return `started, version ${d.version}`
     case "marked": return "confirmed that it can store, for a strong read"
     case "moved": return d.from ? `${d.partitions.length} moved from ${d.from} to ${d.to}` : `given to ${d.to}, as the event log began`
@@ -155,7 +157,7 @@ const eventsMax = 50
 export function History({ id, verbs, none }: { id: string; verbs?: string[]; none?: string }) {
   const answer = useAnswer<Events>("audit.events", { id, verbs, newest: true, limit: eventsMax }, [id])
   const cut = answer.value?.history_since && <HistoryBegins />
-  if (!answer.value?.events.length) return <>{cut}<Empty answer={answer} what={cut ? "events since then" : "events"}>{none}</Empty></>
+  if (!answer.value || !answer.value.events.length && !answer.value.next) return <>{cut}<Empty answer={answer} what={cut ? "events since then" : "events"}>{none}</Empty></>
   return <>
     {cut}
     {answer.value.next && <p><a class="text" href={"/audit?id=" + id}>Earlier events</a></p>}
@@ -167,4 +169,4 @@ export function History({ id, verbs, none }: { id: string; verbs?: string[]; non
 }
 
 /** The event of a schedule's pause. Another user may have changed the schedule since, or deleted it and brought it back. */
-export const usePause = ({ id }: { id: string }) => useAnswer<Events>("audit.events", { id, verbs: ["paused"], newest: true, limit: 1 }, [id]).value?.events[0]
+export const usePause = ({ id }: { id: string }) => useAnswer<Events>("audit.events", { id, verbs: ["paused"], newest: true, limit: 1 }, [id], search).value?.events[0]

@@ -5,6 +5,7 @@ import { copy } from "../copy"
 import { useAnswer } from "../live"
 import { count, ErrorNote, say, When } from "../parts"
 import { fileName, saveFile } from "../save-file"
+import { search } from "./audit-search"
 import type { Events } from "./history"
 import { Log } from "./log"
 import { HistoryBegins } from "./retention"
@@ -112,6 +113,6 @@ function save(run: Run, { attempt, lines, live }: Printed): void {
 /** Says so if an attempt has ended with a snooze. Only the events know that. */
 function Snoozed({ run, attempt }: { run: Run; attempt: number }) {
   const id = run.source.kind === "item" ? run.source.id : run.id
-  const snooze = useAnswer<Events>("audit.events", { id, verbs: ["snoozed"], newest: true, limit: 1000 }, [id]).value?.events.find(event => event.data.attempt - (event.data.unstarted_claims ?? 0) === attempt)
+  const snooze = useAnswer<Events>("audit.events", { id, verbs: ["snoozed"], newest: true, limit: 1000 }, [id], search).value?.events.find(event => event.data.attempt - (event.data.unstarted_claims ?? 0) === attempt)
   return snooze ? <p class="pad bare first last">This attempt snoozed until <When at={snooze.data.until} away={false} seconds />. A snooze does not count as a failure.</p> : null
 }

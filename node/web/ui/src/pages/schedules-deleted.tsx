@@ -3,7 +3,7 @@ import { ask, askAll, type Page, type Trigger } from "../api"
 import { useAnswer, useLast } from "../live"
 import { Action, askFirst, Empty, RefLink, say, useHeading, When } from "../parts"
 import { go, goBack, place, withQuery } from "../route"
-import { search } from "./audit"
+import { search } from "./audit-search"
 import type { Event, Events } from "./history"
 import { Words } from "./schedules"
 
