@@ -242,6 +242,7 @@ var eventTypes = []struct {
 	{"belfry.variable.updated", empty[Updated]},
 	{"belfry.variable.deleted", empty[Deleted]},
 	{"belfry.trigger.settled", empty[TriggerSettled]},
+	{"belfry.cluster.rekeyed", empty[ClusterRekeyed]},
 }
 
 func empty[P any, T interface {

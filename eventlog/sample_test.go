@@ -187,6 +187,9 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, resendSamples()...)
 	payloads = append(payloads, workSamples()...)
 	payloads = append(payloads, deliverySamples()...)
+	payloads = append(payloads, payloadOf{eventlog.EntityCluster, &eventlog.ClusterRekeyed{
+		KeyID: "9f86d081884c7d65", Values: []eventlog.RekeyedValue{{Record: "run_1", Step: 2, Replaces: "LCa0a2j_xo_5", Ciphertext: "YWdhaW4="}},
+	}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

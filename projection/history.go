@@ -81,6 +81,8 @@ type local struct {
 	Restored eventlog.Time `cbor:"6,keyasint,omitempty"`
 	// RestatedCode is the size of the functions and automations that the log has restated since its last mark.
 	RestatedCode int64 `cbor:"7,keyasint,omitempty"`
+	// Rekeyed is Snapshot.LastRekey.
+	Rekeyed uint64 `cbor:"8,keyasint,omitempty"`
 }
 
 // History is read-only.

@@ -159,6 +159,9 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 	case eventlog.EntityNode, eventlog.EntityCluster, eventlog.EntityPartitions:
 		s.cluster.evolve(e, at)
 		s.local.Restored = max(s.local.Restored, s.cluster.Hold.Since)
+		if d, ok := e.Data.(*eventlog.ClusterRekeyed); ok {
+			s.evolveRekeyed(d, at.Seq)
+		}
 	case eventlog.EntityHistory:
 		s.evolveHistory(e, at.Seq)
 	case eventlog.EntityItem, eventlog.EntityRun:

@@ -19,7 +19,15 @@ func secretControls() []control {
 		}
 	}
 
+	rekeyed := func(replaces, ciphertext string) func(*validLog) {
+		return func(g *validLog) {
+			g.add("A", "cluster.rekeyed", "rekey", 20, fields{"key_id": "k", "values": []fields{{"record": "sec_KEY", "replaces": replaces, "ciphertext": ciphertext}}})
+		}
+	}
+
 	return []control{
+		{"E1", "a rekey to plain text", rekeyed("digest", "password")},
+		{"E1", "a rekey that replaces nothing", rekeyed("", valid)},
 		{"E1", "a true result in plain text", masked("***", "password")},
 		{"E1", "a mask beside a result that is not masked", masked("password", valid)},
 		{"E1", "a value in plain text", created("KEY", "k", "password")},

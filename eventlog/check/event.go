@@ -113,6 +113,8 @@ type Facts struct {
 	KeyID      string `json:"key_id"` // of a secret
 	Ciphertext string `json:"ciphertext"`
 
+	Values []rekeyedValue `json:"values"` // of a rekey
+
 	Hash  string   `json:"hash"`  // of a new token
 	Token string   `json:"token"` // the id of a narrowed token
 	Only  []string `json:"only"`  // its operations

@@ -47,6 +47,22 @@ func judgeMasks(e *Event, findings *Findings) {
 	}
 }
 
+// rekeyedValue is the new ciphertext of a secret or a mask.
+type rekeyedValue struct {
+	Record     string `json:"record"`
+	Replaces   string `json:"replaces"`
+	Ciphertext string `json:"ciphertext"`
+}
+
+// judgeRekeyed judges E1 of the values that an event encrypts with another key.
+func judgeRekeyed(e *Event, findings *Findings) {
+	for _, v := range e.Data.Values {
+		if v.Replaces == "" || !isCiphertext(e.Data.KeyID, v.Ciphertext) {
+			findings.fail("E1", e.place(), "%s is rekeyed at %d without a ciphertext, the id of its key or the digest of the former one", v.Record, e.Seq)
+		}
+	}
+}
+
 func isCiphertext(keyID, encoded string) bool {
 	raw, err := base64.StdEncoding.DecodeString(encoded)
 	return err == nil && keyID != "" && len(raw) >= ciphertextBlock && len(raw)%ciphertextBlock == ciphertextOverhead

@@ -195,6 +195,8 @@ func (v *Verdict) event(e *Event) {
 		v.jobs.userEvent(e)
 	case "secret":
 		judgeSecret(e, v.Findings)
+	case "cluster":
+		judgeRekeyed(e, v.Findings)
 	case "calendar":
 		v.schedules.calendarEvent(e)
 	case "rule", "hook", "message":

@@ -212,6 +212,8 @@ var operations = []Operation{
 		optional("id"),
 	row[SecretDelete, Deleted]("secret.delete", editor, 0,
 		"Deletes a secret."),
+	row[SecretRekey, RekeyProgress]("secret.rekey", superuser, trait.Slow,
+		"Encrypts a portion of the secrets and stored results with the first key of secrets.key."),
 
 	row[VariableSet, StoredVariable]("variable.set", editor, 0,
 		"Stores a plain variable, for the functions that name it."),

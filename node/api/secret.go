@@ -27,11 +27,12 @@ type SecretDelete struct {
 
 // Secret describes a stored secret. It never has the value.
 type Secret struct {
-	Name         string        `json:"name"`          // the name of the secret
-	CreatedDate  eventlog.Time `json:"created_date"`  // when it was first set
-	CreatedBy    string        `json:"created_by"`    // the id of the user who first set it
-	ModifiedDate eventlog.Time `json:"modified_date"` // when it was last set
-	ModifiedBy   string        `json:"modified_by"`   // the id of the user who last set it
+	Name         string        `json:"name"`            // the name of the secret
+	CreatedDate  eventlog.Time `json:"created_date"`    // when it was first set
+	CreatedBy    string        `json:"created_by"`      // the id of the user who first set it
+	ModifiedDate eventlog.Time `json:"modified_date"`   // when it was last set
+	ModifiedBy   string        `json:"modified_by"`     // the id of the user who last set it
+	KeyID        string        `json:"key_id,omitzero"` // the id of the key in secrets.key that decrypts it
 	// Unreadable says that the node's secrets.key is missing, or is not the key of this value. Set the secret again.
 	Unreadable bool `json:"unreadable,omitzero"`
 	// Functions and Hooks name the secret. A long list is shortened, and MoreUsers counts the rest.
@@ -43,4 +44,6 @@ type Secret struct {
 // Secrets is the response of secret.list, whose request is ReadInput. The secrets are sorted by name.
 type Secrets struct {
 	Secrets []Secret `json:"secrets"` // all stored secrets
+	// KeyID is the id of the first key in the node's secrets.key, which encrypts new values.
+	KeyID string `json:"key_id,omitzero"`
 }

@@ -25,3 +25,9 @@ func (c *Client) DeleteSecret(ctx context.Context, in api.SecretDelete) (api.Del
 func (c *Client) CheckSecrets(ctx context.Context, in api.SecretCheck) (api.Variables, error) {
 	return call[api.Variables](ctx, c, "secret", "check", in)
 }
+
+// RekeySecrets encrypts a portion of the secrets and stored results with the first key of secrets.key. Call it again with
+// Next as the Cursor, until that is "".
+func (c *Client) RekeySecrets(ctx context.Context, in api.SecretRekey) (api.RekeyProgress, error) {
+	return call[api.RekeyProgress](ctx, c, "secret", "rekey", in)
+}

@@ -99,6 +99,7 @@ func verbs() map[string]struct {
 		"secret.set":    {func(x ctx, c c) error { return errorOf(c.SetSecret(x, api.SecretSet{Name: "A", Value: "b"})) }, `{"name":"A","value":"b"}`, true},
 		"secret.list":   {func(x ctx, c c) error { return errorOf(c.Secrets(x)) }, `{}`, false},
 		"secret.delete": {func(x ctx, c c) error { return errorOf(c.DeleteSecret(x, api.SecretDelete{Name: "A"})) }, `{"name":"A"}`, true},
+		"secret.rekey":  {func(x ctx, c c) error { return errorOf(c.RekeySecrets(x, api.SecretRekey{})) }, `{}`, true},
 		"secret.check":  {func(x ctx, c c) error { return errorOf(c.CheckSecrets(x, api.SecretCheck{ID: "fun_1"})) }, `{"id":"fun_1"}`, false},
 
 		"variable.set":    {func(x ctx, c c) error { return errorOf(c.SetVariable(x, api.VariableSet{Name: "A"})) }, `{"name":"A","value":""}`, true},

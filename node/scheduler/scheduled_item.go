@@ -30,7 +30,6 @@ type questions struct {
 	do        func(context.Context, Request) (Answer, error) // Scheduler.Do
 	answering chan struct{}                                  // a semaphore: it has those that are being answered
 
-	secretKeys func() (own, needed []string) // Scheduler.SecretKeys
 }
 
 // ask creates the item that the code of a run wants, or stores its step. The answer waits for the log, so it is

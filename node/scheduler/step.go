@@ -21,8 +21,13 @@ func (q *questions) storeStep(ctx context.Context, executor string, ask wire.Cal
 	c.KeepsError = true
 	c.Step.Choices = c.Step.Choices && q.cfg.storesChoices() // until then, they count as a step
 
-	_, keysInUse := q.secretKeys()
-	c.Step.Masks = q.cfg.masksOf(ask.Step.Result, ask.Step.Unmasked, keysInUse)
+	if ask.Step.Unmasked != nil {
+		var inUse []string // as of now: secret.rekey may just have retired a key
+		if _, err := q.decider.look(func(state *projection.State) { inUse = keysInUse(state) }); err != nil {
+			return false
+		}
+		c.Step.Masks = q.cfg.masksOf(ask.Step.Result, ask.Step.Unmasked, inUse)
+	}
 
 	var have projection.Progress
 	answer, err := q.do(ctx, Request{Commands: []command.Command{c}, View: func(state *projection.State) {

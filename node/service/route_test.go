@@ -189,6 +189,7 @@ var exampleRequests = []exampleRequest{
 	{"", "secret.set", "se", `{"name":"API_KEY","value":"one"}`},
 	{"", "secret.set", "se", `{"name":"API_KEY","value":"two"}`},
 	{"", "secret.list", "", `{}`},
+	{"", "secret.rekey", "", `{}`},
 	{"", "secret.check", "", `{}`},
 	{"", "secret.delete", "", `{"name":"API_KEY"}`},
 	{"", "variable.set", "va", `{"name":"SHOP_URL","value":"one"}`},

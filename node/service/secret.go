@@ -26,7 +26,7 @@ type storedSecrets struct {
 }
 
 func (h *storedSecrets) verbs() map[string]verb {
-	return map[string]verb{"set": h.set, "list": decoded(h.reader, h.list), "delete": decoded(h.reader, h.delete)}
+	return map[string]verb{"set": h.set, "list": decoded(h.reader, h.list), "delete": decoded(h.reader, h.delete), "rekey": decoded(h.reader, h.rekey)}
 }
 
 func (h *storedSecrets) set(ctx context.Context, r *request) (any, error) {
@@ -57,7 +57,7 @@ func (h *storedSecrets) set(ctx context.Context, r *request) (any, error) {
 	var secret api.Secret
 	view := func(st *projection.State) {
 		if stored := st.Secret(in.Name); stored != nil {
-			secret = describeSecret(&stored.Meta, st.SecretUsers()[in.Name], api.SecretUsersMax)
+			secret = describeSecret(&stored.Meta, stored.Spec.KeyID, st.SecretUsers()[in.Name], api.SecretUsersMax)
 		}
 	}
 
@@ -95,7 +95,7 @@ func (h *storedSecrets) duplicate(ctx context.Context, r *request, in api.Secret
 
 	var users projection.SecretUsers
 	err = h.scheduler.Read(ctx, func(st *projection.State) { users = st.SecretUsers()[in.Name] })
-	return describeSecret(then.Header(), users, api.SecretUsersMax), err
+	return describeSecret(then.Header(), first.Spec.KeyID, users, api.SecretUsersMax), err
 }
 
 func (h *storedSecrets) list(ctx context.Context, r *request, _ api.ReadInput) (any, error) {
@@ -113,10 +113,14 @@ func (h *storedSecrets) list(ctx context.Context, r *request, _ api.ReadInput) (
 	ids := secretkey.IDs(keys)
 
 	answer := api.Secrets{Secrets: []api.Secret{}}
+	if len(ids) > 0 {
+		answer.KeyID = ids[0]
+	}
+
 	usersMax := api.SecretUsersMax
 	usersBytes := 0
 	for _, stored := range all {
-		secret := describeSecret(&stored.Meta, users[stored.Name], usersMax)
+		secret := describeSecret(&stored.Meta, stored.Spec.KeyID, users[stored.Name], usersMax)
 		secret.Unreadable = !slices.Contains(ids, stored.Spec.KeyID)
 		answer.Secrets = append(answer.Secrets, secret)
 
@@ -138,9 +142,10 @@ func (h *storedSecrets) delete(ctx context.Context, r *request, in api.SecretDel
 	return h.changer.deleteEnvValue(ctx, r, in.Name, command.DeleteSecret{By: h.changer.by(r), Request: in})
 }
 
-func describeSecret(m *eventlog.Meta, users projection.SecretUsers, usersMax int) api.Secret {
+func describeSecret(m *eventlog.Meta, keyID string, users projection.SecretUsers, usersMax int) api.Secret {
 	return api.Secret{
 		Name: m.Name, CreatedDate: m.CreatedDate, CreatedBy: m.CreatedBy, ModifiedDate: m.ModifiedDate, ModifiedBy: m.ModifiedBy,
+		KeyID:     keyID,
 		Functions: users.Functions[:min(len(users.Functions), usersMax)],
 		Hooks:     users.Hooks[:min(len(users.Hooks), usersMax)],
 		MoreUsers: max(len(users.Functions)-usersMax, 0) + max(len(users.Hooks)-usersMax, 0),

@@ -52,12 +52,9 @@ func (m *memberKeys) agreed(ctx context.Context) (key secretkey.Key, err error) 
 		return key, err
 	}
 
-	var nodes []api.NodeStatus
-	if m.peers.name != "" && m.members != nil {
-		nodes = m.members()
-		if len(nodes) == 0 {
-			return key, api.Errorf(api.Unavailable, "", "this node does not know the members yet: try again; nothing was stored")
-		}
+	nodes, err := m.knownMembers()
+	if err != nil {
+		return key, err
 	}
 
 	key, err = m.ownKey(len(nodes) <= 1)
@@ -77,6 +74,19 @@ func (m *memberKeys) agreed(ctx context.Context) (key secretkey.Key, err error) 
 		}
 	}
 	return key, nil
+}
+
+// knownMembers returns none for a single node.
+func (m *memberKeys) knownMembers() ([]api.NodeStatus, error) {
+	if m.peers.name == "" || m.members == nil {
+		return nil, nil
+	}
+
+	nodes := m.members()
+	if len(nodes) == 0 {
+		return nil, api.Errorf(api.Unavailable, "", "this node does not know the members yet: try again; nothing was stored")
+	}
+	return nodes, nil
 }
 
 // ownKey returns the first key of this node. Only a node that is alone makes one: members would each make another.

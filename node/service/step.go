@@ -62,7 +62,7 @@ func (h *runs) keepSteps(ctx context.Context, c *command.Call, of *projection.Jo
 
 	pending := h.scheduler.CheckLevel(eventlog.LevelKeptWork)
 	if pending == nil {
-		return h.afterCalls(ctx, of, func(st *projection.State) error { return c.KeepWork(st, of, journal) })
+		return h.afterCalls(ctx, of, func(st *projection.State) error { return keepStoredWork(st, c, of, journal) })
 	}
 
 	c.KeepSteps(of, journal)
@@ -76,6 +76,18 @@ func (h *runs) keepSteps(ctx context.Context, c *command.Call, of *projection.Jo
 		}
 		return nil
 	})
+}
+
+// keepStoredWork takes the results from the state, since the run's events have their ciphertexts from before secret.rekey.
+func keepStoredWork(st *projection.State, c *command.Call, of *projection.Job, logged eventlog.Journal) error {
+	stored := st.Job(of.ID)
+	if stored == nil || !st.HasJournal(stored) { // it was pruned during the request
+		return c.KeepWork(st, of, logged)
+	}
+
+	journal := st.Journal(stored)
+	journal.Failed = logged.Failed
+	return c.KeepWork(st, stored, journal)
 }
 
 // afterCalls waits for the calls of a canceled run to stop, since they may still complete. Then it calls look.

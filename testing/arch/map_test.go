@@ -54,6 +54,7 @@ func packages() []entry {
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
 		{path: "node/internal/secretkey", imports: "eventlog exec/atomicfile", sentence: "encrypts the values of secrets"},
 		{path: "node/internal/unmask", imports: "eventlog exec/wire node/internal/secretkey", sentence: "encrypts and restores the true form of masked results"},
+		{path: "node/internal/rekey", imports: "eventlog node/api node/internal/secretkey node/internal/unmask projection", sentence: "encrypts stored values again"},
 		{path: "node/internal/settings", imports: "node/api", sentence: "finds the members whose settings differ"},
 		{path: "node/internal/problem", imports: "node/api", pure: true, sentence: "the kinds of problems in the status and in the metrics"},
 		{path: "node/internal/keyshape", sentence: "recognizes API keys by their shape"},
@@ -115,7 +116,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{

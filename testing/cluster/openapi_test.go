@@ -240,6 +240,7 @@ func (c *schemaCaller) administer() {
 	c.call("secret.set", `{"name":"API_KEY","value":"one"}`)
 	c.call("secret.list", `{}`)
 	c.call("secret.check", `{"names":["MISSING"]}`)
+	c.call("secret.rekey", `{}`)
 	c.call("secret.delete", `{"name":"API_KEY","force":true}`)
 	c.call("variable.set", `{"name":"SHOP_URL","value":"one"}`)
 	c.call("variable.list", `{}`)

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// associatedData is no valid name of a secret, so the ciphertext of a result is useless as a secret's value.
-	associatedData = "result"
+	// AssociatedData is no valid name of a secret, so the ciphertext of a result is useless as a secret's value.
+	AssociatedData = "result"
 	// roundedBytes keeps Mask.Bytes from revealing the exact length of a password.
 	roundedBytes = 64
 	// storedBytesMax is what results of wire.ResultBytesMax may take together with their masks. They still fit an event.
@@ -35,7 +35,7 @@ func NewMask(masked jsontext.Value, unmasked *wire.Unmasked, key *secretkey.Key)
 
 	plaintext, err := json.Marshal(p)
 	if key != nil && err == nil {
-		encrypted := key.Encrypt(associatedData, string(plaintext))
+		encrypted := key.Encrypt(AssociatedData, string(plaintext))
 		mask.KeyID = encrypted.KeyID
 		mask.Ciphertext = encrypted.Ciphertext
 	}
@@ -63,7 +63,7 @@ func Restore(masked jsontext.Value, masks eventlog.Masks, ring *secretkey.Ring) 
 		return nil, nil, ErrLost
 	}
 
-	plaintext, err := ring.Decrypt(associatedData, eventlog.EncryptedValue{KeyID: mask.KeyID, Ciphertext: mask.Ciphertext})
+	plaintext, err := ring.Decrypt(AssociatedData, eventlog.EncryptedValue{KeyID: mask.KeyID, Ciphertext: mask.Ciphertext})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -14,7 +14,7 @@ import (
 
 // Command is belfry secret.
 func Command() cmdkit.Command {
-	return cmdkit.Group("secret", "store API keys and passwords for functions and webhooks", setSecret(), listSecrets(), deleteSecret())
+	return cmdkit.Group("secret", "store API keys and passwords for functions and webhooks", setSecret(), listSecrets(), deleteSecret(), rekeySecrets())
 }
 
 func listSecrets() cmdkit.Command {
@@ -23,6 +23,7 @@ func listSecrets() cmdkit.Command {
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			return cmdkit.AskAndPrint(ctx, s, "secret", "list", api.ReadInput{}, func(all api.Secrets) error {
 				err := printSecrets(s, all.Secrets...)
+				noteOldKeys(s, all)
 				for _, v := range variablesInUse(ctx, s) {
 					noteVariable(s, v)
 				}
@@ -52,10 +53,17 @@ func printSecrets(s *cmdkit.Session, secrets ...api.Secret) error {
 		{Head: "NAME", Cell: func(secret api.Secret) string { return secret.Name }},
 		{Head: "CHANGED", Cell: func(secret api.Secret) string { return render.Time(secret.ModifiedDate) }},
 		{Head: "BY", Cell: func(secret api.Secret) string { return secret.ModifiedBy }},
+		{Head: "KEY", Cell: func(secret api.Secret) string { return secret.KeyID }},
 		{Head: "STATE", Cell: stateOf},
 		{Head: "USED BY", Cell: usersOf},
 	}
 	return s.Term.Print(render.Table(columns, secrets, true))
+}
+
+func noteOldKeys(s *cmdkit.Session, all api.Secrets) {
+	if slices.ContainsFunc(all.Secrets, func(secret api.Secret) bool { return secret.KeyID != all.KeyID && !secret.Unreadable }) {
+		s.Term.Note("the current key is %s, and some secrets still need an older one: run belfry secret rekey", all.KeyID)
+	}
 }
 
 func stateOf(secret api.Secret) string {

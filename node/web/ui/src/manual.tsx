@@ -38,6 +38,7 @@ export type ManualPage =
   | "schedules#pause-and-resume"
   | "schedules#run-it-now"
   | "secrets"
+  | "security#rotate-it"
   | "sso#link-an-identity-to-an-existing-user"
   | "steps#inspect-and-control-a-run"
   | "variables"

@@ -1,0 +1,22 @@
+package eventlog
+
+// ClusterRekeyed replaces ciphertexts by those of another key. The values stay the same, so it is not an event of their
+// secrets and runs: these keep their revisions, and rules do not react.
+type ClusterRekeyed struct {
+	KeyID  string         `json:"key_id"`
+	Values []RekeyedValue `json:"values"`
+}
+
+// RekeyedValue is the new ciphertext of a secret, or of a Mask.
+type RekeyedValue struct {
+	Record string `json:"record"`        // the id of a secret, an item or a run
+	Step   int    `json:"step,omitzero"` // the number of a step; 0 for the record itself
+	// Replaces is the Digest of the former ciphertext. If the record has lost that one meanwhile, nothing changes.
+	Replaces   string `json:"replaces"`
+	Ciphertext string `json:"ciphertext"`
+}
+
+func (*ClusterRekeyed) verb() string { return "rekeyed" }
+
+// Digest identifies a ciphertext among those of its record.
+func (v EncryptedValue) Digest() string { return shortHash([]byte(v.Ciphertext)) }
