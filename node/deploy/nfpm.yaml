@@ -15,6 +15,8 @@ depends:
   - python3 (>= 3.9)
   - passwd
   - tzdata
+recommends:
+  - ca-certificates # for HTTPS, and uv installs nothing without them
 contents:
   - {src: "bin/release/belfry_linux_${ARCH}/belfry", dst: /usr/bin/belfry, expand: true}
   - {src: node/deploy/belfry.service, dst: /usr/lib/systemd/system/belfry.service}
