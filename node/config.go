@@ -93,9 +93,9 @@ type Config struct {
 	FunctionEnv, FunctionSecrets map[string]string
 	// ReadVariables gives a reload new values for FunctionEnv and FunctionSecrets. Defaults to keeping them.
 	ReadVariables func() (env, secrets map[string]string, err error)
-	// ReachedCluster is called by Start when a member of a cluster has found the leader, before it copies and replays
-	// events. Defaults to doing nothing.
-	ReachedCluster func()
+	// WaitsForCluster is called by Start in a member of a cluster: with true when it begins to wait for other machines, and
+	// with false when it has found the leader, before it copies and replays events. Defaults to doing nothing.
+	WaitsForCluster func(waits bool)
 	// Read and Write are absolute paths of files and directories that functions may use besides their own.
 	// Functions can read those in Read, and also change those in Write. Default to none.
 	Read, Write []string

@@ -40,13 +40,18 @@ func (n *Node) startMembership(ctx context.Context) (_ context.Context, err erro
 		if err := n.dir.Update(func(i *datadir.Identity) { i.Member = true }); err != nil {
 			return ctx, err
 		}
-		if n.cfg.ReachedCluster != nil {
-			n.cfg.ReachedCluster()
-		}
 	}
+	n.reportClusterWait(false)
+
 	ctx, end := n.members.WhileMember(ctx)
 	n.onStop(end)
 	return ctx, nil
+}
+
+func (n *Node) reportClusterWait(waits bool) {
+	if n.cfg.Cluster != nil && n.cfg.WaitsForCluster != nil {
+		n.cfg.WaitsForCluster(waits)
+	}
 }
 
 // membership says how Raft forms or joins the cluster.

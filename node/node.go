@@ -233,6 +233,7 @@ func (n *Node) prepareMachine(ctx context.Context) (exec.Runtime, error) {
 		return nil, err
 	}
 
+	n.reportClusterWait(true)
 	if err := n.connectExternal(ctx); err != nil {
 		return nil, err
 	}

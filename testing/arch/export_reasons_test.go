@@ -27,7 +27,7 @@ func exportReasons() map[string]string {
 		"node/health.NewForecastWithBackups": "the node calls it; NewForecast keeps its released signature",
 		"node/metrics.Config.Status":         "the node sets it",
 
-		"node.Config.ReachedCluster": "the CLI tells systemd how far the start is",
+		"node.Config.WaitsForCluster": "the CLI tells systemd how far the start is",
 
 		"node/command.Retention.SectionEnds": "node/scheduler stores the mark",
 		"projection.State.RestatedCode":      "node/scheduler passes it to Retention.SectionEnds",

@@ -72,8 +72,8 @@ func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	defer closeLog()
 
 	systemd := newNotifier(log)
-	limit := systemd.limitClusterWait()
-	defer limit.Stop()
+	systemd.waitsForCluster(true)
+	defer systemd.waitsForCluster(false)
 
 	cfg, err := o.config(s.Conn.Options, log)
 	if err != nil {

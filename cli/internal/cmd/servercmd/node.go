@@ -63,8 +63,7 @@ func (o *nodeOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	defer closeLog()
 
 	systemd := newNotifier(log)
-	limit := systemd.limitClusterWait()
-	defer limit.Stop()
+	defer systemd.waitsForCluster(false)
 
 	member := o.member.cfg
 	if o.external.URL != "" {
@@ -75,7 +74,9 @@ func (o *nodeOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
+	systemd.waitsForCluster(member.RestoreOn != "") // the operator may bring the backup after the start
 	cfg.Restore, err = o.backup(ctx, s, cfg)
+	systemd.waitsForCluster(false)
 	if ctx.Err() != nil {
 		return nil // interrupted while it waited for the backup
 	}
@@ -191,8 +192,7 @@ func (o *initOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	defer closeLog()
 
 	systemd := newNotifier(log)
-	limit := systemd.limitClusterWait()
-	defer limit.Stop()
+	defer systemd.waitsForCluster(false)
 
 	cfg, err := o.server.config(s, log, &o.member.cfg, s.Conn.Options.Creds)
 	if err != nil {

@@ -23,8 +23,8 @@ type notifier struct {
 	socket string
 	log    *slog.Logger
 
-	mu         sync.Mutex // also keeps the messages in order
-	hasCluster bool
+	mu    sync.Mutex  // also keeps the messages in order
+	limit *time.Timer // nil unless the server waits for its cluster
 }
 
 // newNotifier takes the socket out of the environment. Functions without a sandbox would inherit it, and the programs
@@ -37,34 +37,34 @@ func newNotifier(log *slog.Logger) *notifier {
 	return &notifier{socket: socket, log: log}
 }
 
-// limitClusterWait reports the service as started if it does not reach its cluster in time. Otherwise a script that starts
-// one machine after the other would wait forever for the first. The caller stops the timer when the server ends.
-func (n *notifier) limitClusterWait() *time.Timer {
-	return time.AfterFunc(clusterWaitMax, func() {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-
-		if !n.hasCluster {
-			n.send("READY=1\nSTATUS=waiting for the cluster: see the log")
-		}
-	})
-}
-
-// reachedCluster lifts that limit. A rolling restart must wait for this node, however long it copies and replays events.
-func (n *notifier) reachedCluster() {
+// waitsForCluster begins or ends a wait for other machines. If it lasts too long, the service is reported as started.
+// Otherwise a script that starts one machine after the other would wait forever for the first. All other parts of a start
+// have no limit, because a rolling restart must wait for a node, however long it copies and replays events.
+func (n *notifier) waitsForCluster(waits bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
-	n.hasCluster = true
-	n.send("STATUS=catching up with the cluster")
+	if n.limit != nil {
+		n.limit.Stop()
+		n.limit = nil
+	}
+	if waits {
+		n.limit = time.AfterFunc(clusterWaitMax, n.reportWaiting)
+	}
+}
+
+func (n *notifier) reportWaiting() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+
+	if n.limit != nil { // the wait may have just ended
+		n.send("READY=1\nSTATUS=waiting for the cluster: see the log")
+	}
 }
 
 // ready reports that the server serves.
 func (n *notifier) ready() {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-
-	n.hasCluster = true
+	n.waitsForCluster(false)
 	n.send("READY=1\nSTATUS=ready")
 }
 

@@ -44,9 +44,8 @@ func listenAsSystemd(t *testing.T) func() []string {
 
 func TestSystemdLearnsOfTheStart(t *testing.T) {
 	const (
-		ready    = "READY=1\nSTATUS=ready"
-		waiting  = "READY=1\nSTATUS=waiting for the cluster: see the log"
-		catching = "STATUS=catching up with the cluster"
+		ready   = "READY=1\nSTATUS=ready"
+		waiting = "READY=1\nSTATUS=waiting for the cluster: see the log"
 	)
 	log := slog.New(slog.DiscardHandler)
 
@@ -60,20 +59,20 @@ func TestSystemdLearnsOfTheStart(t *testing.T) {
 		{name: "a server is ready when it serves", takes: time.Second, want: []string{ready}},
 		{name: "a refused start is never ready", err: errors.New("the port is taken")},
 		{name: "systemd does not wait for a cluster that is down", takes: time.Hour, want: []string{waiting, ready}},
-		{name: "systemd waits for a long replay", reachesCluster: true, takes: time.Hour, want: []string{catching, ready}},
+		{name: "systemd waits for a long replay", reachesCluster: true, takes: time.Hour, want: []string{ready}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			received := listenAsSystemd(t)
 
 			synctest.Test(t, func(t *testing.T) {
 				systemd := newNotifier(log)
-				limit := systemd.limitClusterWait()
-				defer limit.Stop()
+				systemd.waitsForCluster(true)
+				defer systemd.waitsForCluster(false)
 
 				server := &fakeServer{startErr: test.err, ended: make(chan struct{})}
 				server.onStart = func() {
 					if test.reachesCluster {
-						systemd.reachedCluster()
+						systemd.waitsForCluster(false)
 					}
 					time.Sleep(test.takes)
 					time.AfterFunc(time.Hour, func() { close(server.ended) })

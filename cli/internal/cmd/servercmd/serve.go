@@ -38,7 +38,7 @@ const readyMax = time.Second
 
 // runNode runs a node until ctx ends.
 func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan os.Signal, systemd *notifier) error {
-	cfg.ReachedCluster = systemd.reachedCluster
+	cfg.WaitsForCluster = systemd.waitsForCluster
 	n, err := node.New(cfg)
 	if err != nil {
 		return cmderr.Usagef("%v", err)
