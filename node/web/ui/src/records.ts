@@ -143,6 +143,7 @@ export interface ClusterStatus {
   node?: string
   partial?: boolean
   problems?: string[]
+  problem_kinds?: string[]
   notes?: string[]
   leader: string
   nodes: NodeStatus[]
@@ -358,6 +359,17 @@ export interface Held {
   behind?: string
 }
 
+export interface HistoryLimits {
+  keep?: string
+  keep_bytes?: string
+  since: string
+  bytes: number
+  next_cut?: NextCut
+  unchanged?: boolean
+  unlimited?: boolean
+  held?: boolean
+}
+
 export interface HistoryStatus {
   first_seq: number
   since: string
@@ -396,6 +408,10 @@ export interface Hook extends Meta {
   each?: string
   /** sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio */
   vendor?: string
+  /** the headers that rules read in `delivery.headers`, with commas between their names; never credentials */
+  headers?: string
+  /** the fields around a batch that rules read in `delivery.body`, with commas between their names */
+  body_fields?: string
   /** the user who got the URL, and as whom its messages are sent */
   sender: Ref
   /** the URL for the vendor; only in the first response to `hook.create` or `hook.renew` */
@@ -709,6 +725,15 @@ export interface NewTokenInfo {
   note?: string
 }
 
+export interface NextCut {
+  before: string
+  bytes: number
+  at?: string
+  soon?: boolean
+  all?: boolean
+  excess?: number
+}
+
 export interface NodeStatus {
   name: string
   role: string
@@ -750,6 +775,17 @@ export interface Previewed {
 export interface Ref {
   id: string
   name?: string
+}
+
+export interface RekeyProgress {
+  key_id: string
+  secrets: number
+  results: number
+  pass: number
+  checked: number
+  unreadable?: UnreadableValue[]
+  unreadable_count: number
+  next: string
 }
 
 export interface ReloadResult {
@@ -817,7 +853,7 @@ export interface Rule extends Meta {
   description: string
   /** the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest */
   subject: string | string[]
-  /** a condition over `event` and `subject`; without it, each message matches */
+  /** a condition over `event`, `subject` and `delivery`; without it, each message matches */
   when?: string
   /** the idempotency key of its items, with `{{ expressions }}` */
   key?: string
@@ -895,6 +931,7 @@ export interface RuleTested {
   effects: Effect[]
   subject: string
   event: unknown
+  delivery?: unknown
 }
 
 export interface Run extends Meta {
@@ -1035,6 +1072,7 @@ export interface Secret {
   created_by: string
   modified_date: string
   modified_by: string
+  key_id?: string
   unreadable?: boolean
   functions?: Ref[]
   hooks?: Ref[]
@@ -1043,6 +1081,7 @@ export interface Secret {
 
 export interface Secrets {
   secrets: Secret[]
+  key_id?: string
 }
 
 export interface Sent {
@@ -1315,6 +1354,14 @@ export interface UnmatchedSubject {
   count: number
   last: string
   rule?: Ref
+}
+
+export interface UnreadableValue {
+  secret?: string
+  run?: string
+  step?: number
+  key_id: string
+  damaged?: boolean
 }
 
 export interface UpdatedMany {

@@ -933,7 +933,7 @@ class RuleOperations:
             name: a name that no other rule has; its items get this name, too
             description: a description for people, at most 10,000 characters
             subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
-            when: a condition over `event` and `subject`; without it, each message matches
+            when: a condition over `event`, `subject` and `delivery`; without it, each message matches
             key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
             function: the function to run; give this or `automation`
@@ -1027,7 +1027,7 @@ class RuleOperations:
             name: a name that no other rule has; its items get this name, too
             description: a description for people, at most 10,000 characters
             subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
-            when: a condition over `event` and `subject`; without it, each message matches
+            when: a condition over `event`, `subject` and `delivery`; without it, each message matches
             key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
             function: the function to run; give this or `automation`
@@ -1106,6 +1106,7 @@ class RuleOperations:
         start_within: _Duration | None = ...,
         active: bool | None = ...,
         event: _Object | None = ...,
+        delivery: Any = ...,
         event_subject: _String | None = ...,
         place: _String | None = ...,
         run: _String | None = ...,
@@ -1118,7 +1119,7 @@ class RuleOperations:
             name: a name that no other rule has; its items get this name, too
             description: a description for people, at most 10,000 characters
             subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
-            when: a condition over `event` and `subject`; without it, each message matches
+            when: a condition over `event`, `subject` and `delivery`; without it, each message matches
             key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
             function: the function to run; give this or `automation`
@@ -1132,6 +1133,7 @@ class RuleOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             event: the data of the message
+            delivery: what a webhook would add to `event`: an object with headers and body, such as {"headers": {"x-shop": "a"}}
             event_subject: the subject of the message. Defaults to the rule's first subject
             place: tests with the past event at this position of audit.events, in place of `event`
             run: tests with the last event of the run or the item with this id
@@ -1160,6 +1162,8 @@ class HookOperations:
         secret: _String | None = ...,
         each: _String | None = ...,
         vendor: _String | None = ...,
+        headers: _String | None = ...,
+        body_fields: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
         """Creates a webhook, a URL that turns a vendor's requests into messages; only this response shows the URL.
@@ -1175,6 +1179,8 @@ class HookOperations:
             secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
             each: the path of a list whose elements each become a message: `body` or `body.a.b`
             vendor: sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
+            headers: the headers that rules read in `delivery.headers`, with commas between their names; never credentials
+            body_fields: the fields around a batch that rules read in `delivery.body`, with commas between their names
         """
     def get(
         self, id: _String = ..., *,
@@ -1233,6 +1239,8 @@ class HookOperations:
         secret: _String | None = ...,
         each: _String | None = ...,
         vendor: _String | None = ...,
+        headers: _String | None = ...,
+        body_fields: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
         """Changes the given fields of a webhook.
@@ -1249,6 +1257,8 @@ class HookOperations:
             secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
             each: the path of a list whose elements each become a message: `body` or `body.a.b`
             vendor: sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
+            headers: the headers that rules read in `delivery.headers`, with commas between their names; never credentials
+            body_fields: the fields around a batch that rules read in `delivery.body`, with commas between their names
         """
     def delete(
         self, id: _String, *,
@@ -1605,6 +1615,16 @@ class SecretOperations:
         Args:
             name: the name of the secret
             force: deletes the secret although functions or webhooks name it
+        """
+    def rekey(
+        self, *,
+        cursor: _String | None = ...,
+        request_id: str | None = ...,
+    ) -> RekeyProgress:
+        """Encrypts a portion of the secrets and stored results with the first key of secrets.key.
+
+        Args:
+            cursor: the field next of the previous response
         """
 
 class VariableOperations:
@@ -3879,7 +3899,7 @@ class AsyncRuleOperations:
             name: a name that no other rule has; its items get this name, too
             description: a description for people, at most 10,000 characters
             subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
-            when: a condition over `event` and `subject`; without it, each message matches
+            when: a condition over `event`, `subject` and `delivery`; without it, each message matches
             key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
             function: the function to run; give this or `automation`
@@ -3973,7 +3993,7 @@ class AsyncRuleOperations:
             name: a name that no other rule has; its items get this name, too
             description: a description for people, at most 10,000 characters
             subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
-            when: a condition over `event` and `subject`; without it, each message matches
+            when: a condition over `event`, `subject` and `delivery`; without it, each message matches
             key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
             function: the function to run; give this or `automation`
@@ -4052,6 +4072,7 @@ class AsyncRuleOperations:
         start_within: _Duration | None = ...,
         active: bool | None = ...,
         event: _Object | None = ...,
+        delivery: Any = ...,
         event_subject: _String | None = ...,
         place: _String | None = ...,
         run: _String | None = ...,
@@ -4064,7 +4085,7 @@ class AsyncRuleOperations:
             name: a name that no other rule has; its items get this name, too
             description: a description for people, at most 10,000 characters
             subject: the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest
-            when: a condition over `event` and `subject`; without it, each message matches
+            when: a condition over `event`, `subject` and `delivery`; without it, each message matches
             key: the idempotency key of its items, with `{{ expressions }}`
             after: how long after the message the item is due
             function: the function to run; give this or `automation`
@@ -4078,6 +4099,7 @@ class AsyncRuleOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             event: the data of the message
+            delivery: what a webhook would add to `event`: an object with headers and body, such as {"headers": {"x-shop": "a"}}
             event_subject: the subject of the message. Defaults to the rule's first subject
             place: tests with the past event at this position of audit.events, in place of `event`
             run: tests with the last event of the run or the item with this id
@@ -4106,6 +4128,8 @@ class AsyncHookOperations:
         secret: _String | None = ...,
         each: _String | None = ...,
         vendor: _String | None = ...,
+        headers: _String | None = ...,
+        body_fields: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
         """Creates a webhook, a URL that turns a vendor's requests into messages; only this response shows the URL.
@@ -4121,6 +4145,8 @@ class AsyncHookOperations:
             secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
             each: the path of a list whose elements each become a message: `body` or `body.a.b`
             vendor: sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
+            headers: the headers that rules read in `delivery.headers`, with commas between their names; never credentials
+            body_fields: the fields around a batch that rules read in `delivery.body`, with commas between their names
         """
     async def get(
         self, id: _String = ..., *,
@@ -4179,6 +4205,8 @@ class AsyncHookOperations:
         secret: _String | None = ...,
         each: _String | None = ...,
         vendor: _String | None = ...,
+        headers: _String | None = ...,
+        body_fields: _String | None = ...,
         request_id: str | None = ...,
     ) -> Hook:
         """Changes the given fields of a webhook.
@@ -4195,6 +4223,8 @@ class AsyncHookOperations:
             secret: the name of the signing secret: a stored secret, or one in the `--secrets-file` of the nodes
             each: the path of a list whose elements each become a message: `body` or `body.a.b`
             vendor: sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio
+            headers: the headers that rules read in `delivery.headers`, with commas between their names; never credentials
+            body_fields: the fields around a batch that rules read in `delivery.body`, with commas between their names
         """
     async def delete(
         self, id: _String, *,
@@ -4551,6 +4581,16 @@ class AsyncSecretOperations:
         Args:
             name: the name of the secret
             force: deletes the secret although functions or webhooks name it
+        """
+    async def rekey(
+        self, *,
+        cursor: _String | None = ...,
+        request_id: str | None = ...,
+    ) -> RekeyProgress:
+        """Encrypts a portion of the secrets and stored results with the first key of secrets.key.
+
+        Args:
+            cursor: the field next of the previous response
         """
 
 class AsyncVariableOperations:

@@ -447,6 +447,8 @@ class ClusterStatus(TypedDict):
     """true if the event stream did not respond, or that the node is starting. The response then shows only this node's own state, which may be old"""
     problems: NotRequired[list[str]]
     """sentences that say what is wrong and what to do, the worst first. They are absent when all is well"""
+    problem_kinds: NotRequired[list[str]]
+    """names each kind among the problems once, such as disk_low. The metric belfry_problem has the same names"""
     notes: NotRequired[list[str]]
     """sentences that say what the cluster is doing, such as which nodes are joining. They need no action"""
     leader: str
@@ -952,6 +954,8 @@ class HistoryLimits(TypedDict):
     """absent without limits, and until Belfry has set a further retention boundary"""
     unchanged: NotRequired[bool]
     """true if the limits of a `dry_run` are set already"""
+    unlimited: NotRequired[bool]
+    """true if Belfry has no limit so far, in the response to a `dry_run`"""
     held: NotRequired[bool]
     """true if Belfry is in recovery mode, so it prunes nothing before cluster.resume"""
 
@@ -972,7 +976,7 @@ class HistoryStatus(TypedDict):
     limited_by: NotRequired[str]
     """the reason of the last pruning: keep, keep_bytes or erasure. It is absent before the first one"""
     disk_full: NotRequired[str]
-    """when the responding node's disk will be full at today's rate. It is absent if the limits prevent that, in the first six hours after a start, and with an external NATS"""
+    """when the responding node's disk will be full at last week's growth. It is absent if the limits prevent that, in the first six hours of a node, and with an external NATS"""
     erasure: NotRequired[Erasure]
     """the last erasure that was requested"""
 
@@ -1025,6 +1029,10 @@ class Hook(TypedDict):
     """the path of a list whose elements each become a message: `body` or `body.a.b`"""
     vendor: NotRequired[str]
     """sets the options that the request leaves out, and the response to deliveries: github, meta, msgraph, sendgrid, shopify, slack, stripe, svix or twilio"""
+    headers: NotRequired[str]
+    """the headers that rules read in `delivery.headers`, with commas between their names; never credentials"""
+    body_fields: NotRequired[str]
+    """the fields around a batch that rules read in `delivery.body`, with commas between their names"""
     sender: Ref
     """the user who got the URL, and as whom its messages are sent"""
     url: NotRequired[str]
@@ -1770,6 +1778,8 @@ class NextCut(TypedDict):
     """true if history is beyond a limit, so that Belfry prunes within ten minutes"""
     all: NotRequired[bool]
     """true if all history so far is pruned, since no earlier retention boundary satisfies the limits"""
+    excess: NotRequired[int]
+    """how many of the `bytes` would fit into `keep_bytes`, and are pruned because no retention boundary divides them from the rest. It is absent if that is less than a tenth of `keep_bytes`"""
 
 class NodeFlag(TypedDict):
     """NodeFlag is a flag on the command line of a node. A repeated flag has one for each value."""
@@ -1871,6 +1881,25 @@ class RefByID(TypedDict):
     """the id of the record"""
     name: NotRequired[_String | None]
     """the name of the record"""
+
+_RekeyProgressKeywords = TypedDict("_RekeyProgressKeywords", {"pass": int})
+
+class RekeyProgress(_RekeyProgressKeywords):
+    """RekeyProgress says how far secret.rekey has come. No other key is needed once `next` is "" and `unreadable_count` is 0."""
+    key_id: str
+    """the id of the first key in secrets.key"""
+    secrets: int
+    """how many secrets were encrypted with it, since the request without a cursor"""
+    results: int
+    """how many stored results were"""
+    checked: int
+    """how many secrets, items, runs and steps this pass has visited"""
+    unreadable: NotRequired[list[UnreadableValue]]
+    """lists what this request could not decrypt. Each pass finds it again"""
+    unreadable_count: int
+    """how many of those this pass has found"""
+    next: str
+    """the cursor of the next request; "" at the end"""
 
 class ReloadResult(TypedDict):
     """ReloadResult says whether one executor or node has reloaded."""
@@ -2021,7 +2050,7 @@ class Rule(TypedDict):
     subject: str | list[str]
     """the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest"""
     when: NotRequired[str]
-    """a condition over `event` and `subject`; without it, each message matches"""
+    """a condition over `event`, `subject` and `delivery`; without it, each message matches"""
     key: NotRequired[str]
     """the idempotency key of its items, with `{{ expressions }}`"""
     after: NotRequired[str]
@@ -2088,7 +2117,7 @@ class RuleCreateRequest(TypedDict):
     subject: _String | Sequence[_String]
     """the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest"""
     when: NotRequired[_String | None]
-    """a condition over `event` and `subject`; without it, each message matches"""
+    """a condition over `event`, `subject` and `delivery`; without it, each message matches"""
     key: NotRequired[_String | None]
     """the idempotency key of its items, with `{{ expressions }}`"""
     after: NotRequired[_Duration | None]
@@ -2171,6 +2200,8 @@ class RuleTested(TypedDict):
     """`subject` and `event` are what the rule's expressions saw"""
     event: dict[str, Any]
     """`subject` and `event` are what the rule's expressions saw"""
+    delivery: NotRequired[Any]
+    """has the headers and the body fields that they saw, if the message has any"""
 
 class RuleUpdateRequest(TypedDict):
     """The request of `rule.update`."""
@@ -2185,7 +2216,7 @@ class RuleUpdateRequest(TypedDict):
     subject: NotRequired[_String | Sequence[_String]]
     """the subject of the messages, or a list of up to 20; `*` stands for one word and `>` for the rest"""
     when: NotRequired[_String | None]
-    """a condition over `event` and `subject`; without it, each message matches"""
+    """a condition over `event`, `subject` and `delivery`; without it, each message matches"""
     key: NotRequired[_String | None]
     """the idempotency key of its items, with `{{ expressions }}`"""
     after: NotRequired[_Duration | None]
@@ -2441,6 +2472,8 @@ class Secret(TypedDict):
     """when it was last set"""
     modified_by: str
     """the id of the user who last set it"""
+    key_id: NotRequired[str]
+    """the id of the key in secrets.key that decrypts it"""
     unreadable: NotRequired[bool]
     """true if the node's secrets.key is missing, or is not the key of this value. Set the secret again"""
     functions: NotRequired[list[Ref]]
@@ -2454,6 +2487,8 @@ class Secrets(TypedDict):
     """Secrets is the response of secret.list, whose request is `secret.list`. The secrets are sorted by name."""
     secrets: list[Secret]
     """all stored secrets"""
+    key_id: NotRequired[str]
+    """the id of the first key in the node's secrets.key, which encrypts new values"""
 
 class Sent(TypedDict):
     """Sent says what the rules have done with a message."""
@@ -3032,6 +3067,19 @@ class UnmatchedSubject(TypedDict):
     """when the last one arrived"""
     rule: NotRequired[Ref]
     """a rule that has the subject now. So its condition was false, or it was paused, or it is newer"""
+
+class UnreadableValue(TypedDict):
+    """UnreadableValue is a secret, or a stored result of a run, that the leader cannot decrypt."""
+    secret: NotRequired[str]
+    """the name of the secret"""
+    run: NotRequired[str]
+    """the id of the run"""
+    step: NotRequired[int]
+    """the number of its step; absent for the result of the run or of its calls"""
+    key_id: str
+    """the id of the key that it needs"""
+    damaged: NotRequired[bool]
+    """true if secrets.key has that key, and the ciphertext does not fit it"""
 
 class UpdatedMany(TypedDict):
     """UpdatedMany is the response of update_many. If some items are left, send the request again with the same request id."""
