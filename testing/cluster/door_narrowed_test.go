@@ -41,6 +41,23 @@ func (d doors) narrowed(only string) string {
 	return d.mustBelfry(d.URL, d.admin, "user", "token", "create", "--only", only)
 }
 
+func TestANarrowedTokenWaitsWithoutTheOutput(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	d := startClosed(t)
+	d.mustBelfry(d.URL, d.admin, "api", "function.create", `{"name":"answer","code":"def execute(current_user, **data): return 42"}`)
+	token := d.narrowed("item.create,item.get")
+
+	for _, address := range []string{d.URL, "http://" + d.HTTP} {
+		for _, flag := range []string{"--wait", "--follow"} {
+			out := d.mustBelfry(address, token, "item", "create", "--name", "i", "--in", "0s", "--function", "answer", flag)
+			if !strings.Contains(out, "run.logs") || !strings.HasSuffix(out, "42") {
+				t.Errorf("%s at %s printed %q, want a note and the result", flag, address, out)
+			}
+		}
+	}
+}
+
 func TestEveryVerbWithANarrowedToken(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()

@@ -113,6 +113,7 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 	run := eventlog.PrefixRun + eventlog.Suffix(id)
 	if o.follow {
 		_, err = Follow(waiting, s, api.RunLogsInput{ID: run, After: api.FirstOutput}, s.Term.PrintText)
+		err = skipForbiddenOutput(s, err)
 	}
 
 	var raw jsontext.Value
@@ -144,9 +145,20 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 	return fmt.Errorf("%s %s has ended %s: see belfry %s get %s", entity, id, end.Status, entity, id)
 }
 
+// skipForbiddenOutput turns a refusal of run.logs into a note. The exit status must tell how the run has ended.
+func skipForbiddenOutput(s *cmdkit.Session, err error) error {
+	if !api.Is(err, api.Forbidden) {
+		return err
+	}
+
+	s.Term.Note("the output is not shown: that needs a token and a role that allow run.logs")
+	return nil
+}
+
 func (o *Options) printOutcome(ctx context.Context, s *cmdkit.Session, run string, end outcome) error {
 	if end.Started != 0 && !o.follow {
-		if _, err := PrintLogs(ctx, s, api.RunLogsInput{ID: run}, s.Term.PrintText); err != nil {
+		_, err := PrintLogs(ctx, s, api.RunLogsInput{ID: run}, s.Term.PrintText)
+		if err := skipForbiddenOutput(s, err); err != nil {
 			return err
 		}
 	}
