@@ -22,7 +22,7 @@ from valstorm.client._settings import REPEAT_MAX, Node, Settings, seconds
 CONNECT_MAX = 5  # then the next node is tried
 PAUSE_FIRST, PAUSE_MAX = 0.05, 2  # between two tries; it doubles
 RESOLVING_MAX = 2400  # an executor gives up earlier on the dependencies of a function
-WAIT_EACH = 30  # of one request of Session.wait; proxies end longer ones
+WAIT_EACH = 10  # of one request of Session.wait; a proxy may end a silent response after 15
 
 ENDED = ("Completed", "Failed", "Canceled")
 
