@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/internal/newfield"
 )
 
 // Limits of retries.
@@ -102,7 +103,15 @@ func (c *Client) Forward(ctx context.Context, from, entity, verb string, body []
 	if !operation.Has(api.TraitRead) {
 		q.id = requestID(ctx)
 	}
-	return sendWithRetries(ctx, c.transport, q, c.transport.send)
+
+	response, err := sendWithRetries(ctx, c.transport, q, c.transport.send)
+	if err == nil {
+		err = newfield.InDryRun(q.name(), body, response)
+	}
+	if err != nil {
+		return nil, newfield.Explain(q.name(), body, err)
+	}
+	return response, nil
 }
 
 func (c *Client) newRequest(entity, verb string) outgoing {
