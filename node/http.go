@@ -24,7 +24,7 @@ func (n *Node) openPorts() (err error) {
 	}
 	cfg := web.Config{
 		Addr: n.cfg.HTTPAddr, Hosts: n.cfg.ownHosts(), Ready: n.ready, Degraded: func() string { return n.health.Degraded() },
-		Status: n.Status, Metrics: n.metrics, Logger: n.cfg.Logger,
+		Status: n.Status, Metrics: n.metrics, Budget: n.budget, Logger: n.cfg.Logger,
 		URL: n.cfg.URL, Logins: n.logins, LocalSecret: n.localSecret, Losses: n.losses, Isolation: n.isolation, TrustedProxies: proxies,
 		ConnectionsMax: broker.OpenFilesMax() / 4, // NATS may take half, and the streams must be able to open their files
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/health"
 	"github.com/belfryhq/belfry/node/internal/autobackup"
+	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/isolation"
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
@@ -53,6 +54,7 @@ type Node struct {
 	logins     *login.Gate
 	losses     *losses.Ledger
 	isolation  *isolation.State
+	budget     *budget.Budget
 	nodeTLS    *tls.Config  // for connections between nodes; nil in an open Belfry
 	cert       *certificate // nil if no port for callers speaks TLS
 	disk       *disk.Space
@@ -90,7 +92,7 @@ func New(cfg Config) (*Node, error) {
 	cfg = given.withGeneration()
 	n := &Node{
 		cfg: cfg, process: ulid.Make().String(), localSecret: rand.Text(), phase: health.NewPhase(cfg.name(), cfg.external() != nil), disk: disk.New(cfg.DataDir, cfg.Logger),
-		life: lifecycle.New(), failure: lifecycle.New(), losses: losses.NewLedger(), isolation: isolation.NewState(),
+		life: lifecycle.New(), failure: lifecycle.New(), losses: losses.NewLedger(), isolation: isolation.NewState(), budget: budget.New(),
 	}
 	n.waits = waits{single: cfg.Cluster == nil, phase: n.phase, log: cfg.Logger}
 	n.metrics = n.newMetrics()

@@ -33,6 +33,10 @@ func decode(body []byte, to any, options ...json.Options) error {
 		return api.Errorf(api.Invalid, "", "a request is a JSON object, such as {}")
 	}
 
+	if err := listLimitOf(to).checkJSON(body); err != nil {
+		return err
+	}
+
 	err := json.Unmarshal(body, to, append(options, json.RejectUnknownMembers(true))...)
 	explainQuote(body, err)
 	return jsonError(err)

@@ -67,7 +67,7 @@ func checkDeploy(in api.Deploy) error {
 
 	return cmp.Or(
 		must(in.Changes != nil, api.Invalid, "changes", `changes is missing: give a list such as [{"kind": "limit", "update": {"id": "lim_…", "concurrency": 2}}]`),
-		must(len(in.Changes) <= api.DeployChangesMax, api.TooLarge, "changes", "%d changes are more than %d: deploy them in parts", len(in.Changes), api.DeployChangesMax),
+		listLimitOf(&in).check(len(in.Changes)),
 		must(len(in.Assume) == 0 || in.DryRun, api.Invalid, "assume", "only a dry run can assume records: add dry_run, or store them first"),
 	)
 }

@@ -88,6 +88,10 @@ func fill(to draft, entity eventlog.Entity, request jsontext.Value) error {
 		return to.(*userDraft).fill(request)
 	}
 
+	if err := listLimitOf(to).checkJSON(request); err != nil {
+		return err
+	}
+
 	err := eventlog.Merge(to, request, newDraft(entity), callerValues, json.RejectUnknownMembers(true))
 	explainQuote(request, err)
 	return jsonError(err)

@@ -44,7 +44,7 @@ func (l *limitDraft) created() eventlog.Payload {
 func (l *limitDraft) check(By, draft) []error {
 	return []error{
 		must(len(l.Functions) > 0, api.Invalid, "functions", "functions is missing: name the functions whose runs count together"),
-		must(len(l.Functions) <= api.LimitFunctionsMax, api.Invalid, "functions", "these are %d functions: give at most %d", len(l.Functions), api.LimitFunctionsMax),
+		listLimitOf(l).check(len(l.Functions)),
 		checkConcurrency("concurrency", l.Concurrency), checkConcurrency("group_concurrency", l.GroupConcurrency),
 		checkRate("rate", &l.Rate), checkRate("group_rate", &l.GroupRate),
 		checkRange("burst", l.Burst, 0, api.LimitBoundMax), checkRange("group_burst", l.GroupBurst, 0, api.LimitBoundMax),

@@ -54,7 +54,7 @@ func (r *ruleDraft) check(_ By, old draft) []error {
 		checkTarget(&r.Function, &r.Automation, was.Function, was.Automation),
 		must(r.Again == eventlog.AgainReplace || r.Again == eventlog.AgainKeep || r.Again == eventlog.AgainAdd, api.Invalid, "again",
 			`%s is not a valid value: use "replace", "keep" or "add"`, show(string(r.Again))),
-		must(len(r.CancelOn) <= api.RuleSubjectsMax, api.Invalid, "cancel_on", "cancel_on has %d entries: give at most %d", len(r.CancelOn), api.RuleSubjectsMax),
+		listLimitOf(r).check(len(r.CancelOn)),
 	}
 	if r.Data != nil {
 		_, err := language.Data(string(*r.Data))

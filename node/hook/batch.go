@@ -34,9 +34,9 @@ func ReadBatch(spec eventlog.HookSpec, post api.HookPost, request string) ([]Ele
 		return nil, err
 	}
 
-	values := elementsOf(list)
-	if len(values) > api.HookElementsMax {
-		return nil, api.Errorf(api.TooLarge, "each", "the batch has %d elements, more than %d: let the vendor send smaller batches", len(values), api.HookElementsMax)
+	length := lengthOf(list)
+	if length > api.HookElementsMax {
+		return nil, api.Errorf(api.TooLarge, "each", "the batch has %d elements, more than %d: let the vendor send smaller batches", length, api.HookElementsMax)
 	}
 
 	b := batch{spec: spec, subject: find(spec.SubjectFrom, post.Header, body), seen: map[messageKey]jsontext.Value{}}
@@ -50,9 +50,9 @@ func ReadBatch(spec eventlog.HookSpec, post api.HookPost, request string) ([]Ele
 		b.id = digest(body)
 	}
 
-	elements := make([]Element, len(values))
-	for n, value := range values {
-		m, err := b.message(n, value)
+	elements := make([]Element, length)
+	for n, value := range elementsOf(list) {
+		m, err := b.message(n, value.Clone())
 		elements[n] = Element{Message: m, Err: err, HasID: shared != "" || !strings.HasPrefix(m.ID, b.id)}
 	}
 	return elements, nil
@@ -125,7 +125,7 @@ func BatchPlace(spec eventlog.HookSpec, post api.HookPost) string {
 
 	for _, place := range []string{spec.SubjectFrom, spec.IDFrom} {
 		list, _, readsFirst := strings.Cut(place, ".0.")
-		if readsFirst && len(elementsOf(valueAt(list, body))) > 1 {
+		if readsFirst && lengthOf(valueAt(list, body)) > 1 {
 			return list
 		}
 	}

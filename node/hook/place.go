@@ -1,7 +1,9 @@
 package hook
 
 import (
+	"bytes"
 	"cmp"
+	"iter"
 	"net/http"
 	"strconv"
 	"strings"
@@ -67,9 +69,15 @@ func member(of jsontext.Value, name string) jsontext.Value {
 		return fieldsOf(of)[name]
 	}
 
-	list := elementsOf(of)
-	if n, err := strconv.Atoi(name); err == nil && n >= 0 && n < len(list) {
-		return list[n]
+	wanted, err := strconv.Atoi(name)
+	if err != nil {
+		return nil
+	}
+
+	for n, element := range elementsOf(of) {
+		if n == wanted {
+			return element.Clone()
+		}
 	}
 	return nil
 }
@@ -79,7 +87,27 @@ func fieldsOf(value jsontext.Value) (fields map[string]jsontext.Value) {
 	return fields
 }
 
-func elementsOf(value jsontext.Value) (elements []jsontext.Value) {
-	_ = json.Unmarshal(value, &elements, jsontext.AllowDuplicateNames(true)) // only a list has elements
-	return elements
+// elementsOf yields the elements of a list, each valid until the next. A list may have millions, so it collects none.
+func elementsOf(value jsontext.Value) iter.Seq2[int, jsontext.Value] {
+	return func(yield func(int, jsontext.Value) bool) {
+		if value.Kind() != jsontext.KindBeginArray {
+			return
+		}
+
+		d := jsontext.NewDecoder(bytes.NewReader(value), jsontext.AllowDuplicateNames(true))
+		_, _ = d.ReadToken() // the bracket
+		for n := 0; ; n++ {
+			element, err := d.ReadValue()
+			if err != nil || !yield(n, element) {
+				return
+			}
+		}
+	}
+}
+
+func lengthOf(list jsontext.Value) (length int) {
+	for range elementsOf(list) {
+		length++
+	}
+	return length
 }

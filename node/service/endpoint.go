@@ -1,22 +1,23 @@
 package service
 
 import (
+	"bytes"
 	"context"
 	"runtime"
 	"strings"
-	"sync"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/projection"
 )
 
 // longBody is the size from which a request counts as large. Its commit delays those of others.
-const longBody = 64 << 10
+const longBody = budget.LargeBody
 
 // largeMax bounds concurrent large reads, and concurrent large requests. Each takes many
 // milliseconds of a processor or of the log, and delays all other requests.
@@ -36,22 +37,29 @@ func (s *Service) endpoint(name string) micro.Handler {
 			s.reply(subject, reply, nil, err)
 			return
 		}
-		body := sync.OnceValue(func() command.Body { return command.ReadBody(data) }) // most are read by a worker
-		answer := func() { s.answer(name, subject, reply, id, body()) }
-		c := call{
-			caller: callerOf(reply), size: len(data), do: answer,
+
+		size := messageSize(nats.Header(m.Headers()), data)
+		waits := mayWait(operation, data)
+		isPage := operation.Has(trait.Large) && !waits
+		c, err := charged(call{
+			caller: callerOf(reply), size: size,
+			do: func() {
+				if !isPage || s.cfg.HasListener == nil || s.cfg.HasListener(reply) { // otherwise the caller is gone
+					s.answer(name, subject, reply, id, data)
+				}
+			},
 			refuse: func(stopping bool) { s.refuse(subject, reply, stopping) },
+		}, s.cfg.Budget.Messages, s.long)
+		if err != nil {
+			s.reply(subject, reply, nil, err)
+			return
 		}
+
 		large := c
 		switch {
-		case isLargeRead(operation, body):
-			large.do = func() {
-				if s.cfg.HasListener == nil || s.cfg.HasListener(reply) { // otherwise the caller is gone
-					answer()
-				}
-			}
+		case isPage:
 			c.do = func() { s.takeLarge(s.pages, subject, reply, large) }
-		case len(data) >= longBody, operation.Has(api.TraitBulk):
+		case len(data) >= longBody && !waits, operation.Has(api.TraitBulk):
 			c.do = func() { s.takeLarge(s.long, subject, reply, large) }
 		}
 		s.callers.take(c)
@@ -79,6 +87,7 @@ func (s *Service) takeLarge(few *workers, subject, reply string, c call) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
 	if err := s.cfg.Scheduler.Read(ctx, func(*projection.State) {}); err != nil {
+		c.memory.Release()
 		s.reply(subject, reply, nil, err)
 		return
 	}
@@ -100,12 +109,9 @@ func requestID(headers nats.Header) (string, error) {
 	return "", nil
 }
 
-// isLargeRead reports whether a read may visit or return thousands of records or lines.
-func isLargeRead(operation api.Operation, body func() command.Body) bool {
-	if operation.Has(trait.Large | api.TraitWaits) {
-		return !body().Has("wait") // a long wait must not block one of the few workers
-	}
-	return operation.Has(trait.Large)
+// mayWait reports whether a request may wait for minutes. It must not block one of the few workers for large calls.
+func mayWait(operation api.Operation, body []byte) bool {
+	return operation.Has(api.TraitWaits) && bytes.Contains(body, []byte(`"wait"`)) // parsing would need the budget
 }
 
 // refuse answers a request that gets no worker.
@@ -133,12 +139,21 @@ func (s *Service) reply(subject, reply string, answer any, err error) {
 	}
 }
 
-func (s *Service) answer(name, subject, reply, id string, body command.Body) {
+func (s *Service) answer(name, subject, reply, id string, body []byte) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
+
+	memory, err := s.cfg.Budget.Decoding(ctx, body)
+	if err != nil {
+		s.reply(subject, reply, nil, err)
+		return
+	}
+	defer memory.Release()
+
 	var answer any
-	r, wait, err := s.newRequest(name, api.UserOf(subject), id, body)
+	r, wait, err := s.newRequest(name, api.UserOf(subject), id, command.ReadBody(body))
 	if err == nil {
+		r.memory = memory
 		r.reply = reply
 		answer, err = s.carryOut(ctx, r, wait)
 	}

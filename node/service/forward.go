@@ -17,6 +17,8 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/internal/newfield"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
@@ -46,6 +48,7 @@ type peers struct {
 	verbs     map[string]verb // those of callers and doorVerbs, by entity.verb
 	// workers carry out forwarded requests. Those for callers may all be waiting for other nodes.
 	workers *workers
+	budget  *budget.Budget
 }
 
 // subject is where a node receives requests that others forward.
@@ -100,7 +103,7 @@ func (p *peers) forward(ctx, kept context.Context, r *request, leader string, el
 	if err := json.Unmarshal(reply.Data, &body); err != nil || body.Error == nil {
 		return nil, errNoAnswer()
 	}
-	return nil, body.Error.DecidedBy(reply.Header.Get(headerOwner))
+	return nil, newfield.Explain(r.verb, m.Data, body.Error.DecidedBy(reply.Header.Get(headerOwner)))
 }
 
 // errNoAnswer is the error if the leader does not answer. It may have carried out the request, or
@@ -122,13 +125,19 @@ func (p *peers) receive(m *nats.Msg) {
 			return nil, cmp.Or[error](p.scheduler.CheckRelease(), unknown)
 		}
 	}
-	p.workers.take(call{
+
+	c, err := charged(call{
 		caller: callerOf(m.Reply), size: len(m.Data),
 		do: func() { p.answer(m, token[3], do) },
 		refuse: func(bool) {
 			p.reply(m, nil, api.Errorf(api.Unavailable, "", "the leader takes no more requests now: try again; nothing was stored"))
 		},
-	})
+	}, p.budget.Messages, p.workers)
+	if err != nil {
+		p.reply(m, nil, api.AsError(err).DecidedBy(p.name)) // so the other node retries until its deadline
+		return
+	}
+	p.workers.take(c)
 }
 
 func (p *peers) answer(m *nats.Msg, name string, do verb) {
@@ -138,8 +147,16 @@ func (p *peers) answer(m *nats.Msg, name string, do verb) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), min(deadlineOf(name), time.Duration(within)*time.Millisecond))
 	defer cancel()
+
+	memory, err := p.decodingMemory(ctx, name, m.Data)
+	if err != nil {
+		p.reply(m, nil, err)
+		return
+	}
+	defer memory.Release()
+
 	id := m.Header.Get(api.HeaderRequestID)
-	r := &request{verb: name, user: m.Header.Get(headerUser), id: id, cause: id, body: command.ReadBody(m.Data), stored: new(bool)}
+	r := &request{verb: name, user: m.Header.Get(headerUser), id: id, cause: id, body: command.ReadBody(m.Data), stored: new(bool), memory: memory}
 	if !strings.HasPrefix(id, eventlog.GeneratedCause) {
 		r.digest = digest(name, m.Data)
 	}

@@ -33,6 +33,7 @@ func (h *runs) logs(ctx context.Context, r *request, in api.RunLogsInput) (any, 
 	if err := refuseHeld(ctx, h.scheduler, in.ID); err != nil && in.Wait != "" {
 		return nil, err
 	}
+	r.memory.Release()
 	over, leave, err := h.waits.take(r)
 	if err != nil {
 		return nil, err

@@ -18,9 +18,6 @@ func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (
 	if len(in.Items) == 0 {
 		return nil, api.Errorf(api.Invalid, "items", "items is missing: give a list of 1 to %d items", api.ManyMax)
 	}
-	if len(in.Items) > api.ManyMax {
-		return nil, api.Errorf(api.TooLarge, "items", "%d items are more than %d: send them in parts", len(in.Items), api.ManyMax)
-	}
 	m := many{changer: h.changer, r: r, items: in.Items, results: make([]any, len(in.Items))}
 	if err := m.create(ctx); err != nil {
 		return nil, err

@@ -46,9 +46,6 @@ func (h *messages) sendMany(ctx context.Context, r *request, in api.Messages) (a
 	if len(in.Messages) == 0 {
 		return nil, api.Errorf(api.Invalid, "messages", "messages is missing: give a list of 1 to %d messages", api.ManyMax)
 	}
-	if len(in.Messages) > api.ManyMax {
-		return nil, api.Errorf(api.TooLarge, "messages", "%d messages are more than %d: send them in parts", len(in.Messages), api.ManyMax)
-	}
 	results, err := h.decide(ctx, r, in.Messages)
 	if err != nil {
 		return nil, err

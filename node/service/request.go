@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
@@ -28,6 +29,8 @@ type request struct {
 	dryRun     bool   // it stores nothing: see withDryRun
 	assume     []string
 	machine    string // the actor of a token, in place of user: see onMachine
+	// memory is the lease for decoding the body. A request returns it before a long wait.
+	memory *budget.Lease
 	// hook is set if the request sends the message of a delivery.
 	hook *projection.Hook
 	// delivery is what its rules read under that name.

@@ -59,6 +59,8 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		if err != nil {
 			return nil, r.callerError(err)
 		}
+
+		r.memory.Release()
 		waiting, end := context.WithTimeout(over, wait)
 		s.cfg.Scheduler.WaitRun(waiting, eventlog.PrefixRun+eventlog.Suffix(id))
 		end()

@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/internal/settings"
 	"github.com/belfryhq/belfry/node/internal/trait"
@@ -74,6 +75,8 @@ type Config struct {
 	Settings func() settings.Member
 	// Losses counts this node's refused deliveries and dropped messages. Defaults to an empty ledger.
 	Losses *losses.Ledger
+	// Budget bounds the memory of requests. Defaults to a budget of its own.
+	Budget *budget.Budget
 	// Members changes the members of the cluster; nil for a single node.
 	Members Members
 	Output  query.Output // the output of runs that is not in events; optional
@@ -121,6 +124,10 @@ func New(cfg Config) *Service {
 		cfg.Losses = losses.NewLedger()
 	}
 
+	if cfg.Budget == nil {
+		cfg.Budget = budget.New()
+	}
+
 	life := lifecycle.New()
 	waits := &waitSlots{life: life, hasListener: cfg.HasListener}
 	reader := query.NewReader(cfg.Scheduler, cfg.Log, cfg.Output, cfg.Logger)
@@ -128,7 +135,7 @@ func New(cfg Config) *Service {
 	messages := &messages{scheduler: cfg.Scheduler, reader: reader, changer: changer, losses: cfg.Losses}
 	peers := &peers{
 		name: cfg.Name, prefix: cfg.Prefix, conn: cfg.Node, scheduler: cfg.Scheduler, logger: cfg.Logger,
-		verbs: map[string]verb{}, workers: newWorkers(life, requestsMax),
+		verbs: map[string]verb{}, workers: newWorkers(life, requestsMax), budget: cfg.Budget,
 	}
 	bodies := &largeBodies{peers: peers}
 	hooks := newHooks(cfg, messages, bodies)

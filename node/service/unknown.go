@@ -78,8 +78,10 @@ func (s *Service) answerUnknown(shared bool) nats.MsgHandler {
 		if m.Reply == "" || len(words) == 3 && s.verbs[words[1]+"."+words[2]] != nil || !s.mayReply(m.Subject, m.Reply) {
 			return
 		}
+
+		m = &nats.Msg{Subject: m.Subject, Reply: m.Reply} // the queue need not keep the body
 		s.callers.take(call{
-			caller: callerOf(m.Reply), size: len(m.Data),
+			caller: callerOf(m.Reply),
 			do: func() {
 				err := cmp.Or(s.cfg.Scheduler.CheckRelease(), unknownVerb(words))
 				if shared && s.mixedReleases() {

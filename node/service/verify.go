@@ -82,6 +82,7 @@ func (h *verifications) verify(ctx context.Context, r *request, in api.AuditVeri
 		return nil, err
 	}
 	if timeout > 0 && !v.over() {
+		r.memory.Release()
 		over, leave, err := h.waits.take(r)
 		if err != nil {
 			return nil, err

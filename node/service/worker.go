@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/node/internal/budget"
 )
 
 const (
@@ -17,9 +18,10 @@ const (
 // call is a request for a worker.
 type call struct {
 	caller string // see callerOf
-	size   int    // bytes of its body
+	size   int    // bytes of its message
 	do     func()
 	refuse func(stopping bool) // instead of do
+	memory *budget.Lease       // see charged
 }
 
 // callerOf identifies a connection by the subject of its replies. Only the last word differs
@@ -99,13 +101,38 @@ func (w *workers) wait(c call) {
 
 // tooMuch removes the newest call of the caller with most bytes. The lock is held.
 func (w *workers) tooMuch() call {
+	most := w.largestTurn()
+	return w.remove(most, len(w.turns[most].calls)-1)
+}
+
+// largestTurn returns the position of the caller with most bytes. The lock is held.
+func (w *workers) largestTurn() int {
 	most := 0
 	for n, of := range w.turns {
 		if of.bytes > w.turns[most].bytes {
 			most = n
 		}
 	}
-	return w.remove(most, len(w.turns[most].calls)-1)
+	return most
+}
+
+// evictFor refuses a queued call, if its caller has more bytes in the queue than the caller of c would have.
+func (w *workers) evictFor(c call) (evicted bool) {
+	w.mu.Lock()
+	own := c.size + callOverhead
+	if of := w.waiting[c.caller]; of != nil {
+		own += of.bytes
+	}
+	if len(w.turns) == 0 || w.turns[w.largestTurn()].bytes <= own {
+		w.mu.Unlock()
+		return false
+	}
+
+	newest := w.tooMuch()
+	w.mu.Unlock()
+
+	newest.refuse(false)
+	return true
 }
 
 // remove removes a call from the queue. The lock is held.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -19,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/feed"
+	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/isolation"
 )
@@ -73,11 +73,12 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) {
 	}
 
 	opened := s.session.Load()
-	body, refused := s.readRequest(w, r, opened)
+	body, memory, refused := s.readRequest(w, r, opened)
 	if refused != nil {
 		refuse(w, refused)
 		return
 	}
+	defer memory.Release()
 
 	r, done := s.leaveIfIsolated(r, body)
 	defer done()
@@ -89,35 +90,34 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) {
 	}
 	response, err := s.respond(r, opened, body)
 	stopHeartbeat()
+	memory.Release() // the caller may be slow to read
 
 	out.finish(response, cmp.Or(interruption(r), err))
 }
 
-// readRequest checks a request of the API, and returns its body.
-func (s *Server) readRequest(w http.ResponseWriter, r *http.Request, opened *session) ([]byte, *api.Error) {
+// readRequest checks a request of the API, and returns its body as readBody does.
+func (s *Server) readRequest(w http.ResponseWriter, r *http.Request, opened *session) ([]byte, *budget.Lease, *api.Error) {
 	id := r.Header[api.HeaderRequestID]
 	prefix := r.Header.Get(httpwire.HeaderPrefix)
 	switch {
 	case !isJSON(r):
-		return nil, api.Errorf(api.Invalid, "Content-Type", "the request has the wrong type: send Content-Type: application/json")
+		return nil, nil, api.Errorf(api.Invalid, "Content-Type", "the request has the wrong type: send Content-Type: application/json")
 	case r.URL.RawQuery != "":
-		return nil, misplaced(r.URL.RawQuery)
+		return nil, nil, misplaced(r.URL.RawQuery)
 	case len(id) > 0 && id[0] == "":
-		return nil, api.Errorf(api.Invalid, api.HeaderRequestID, "the request id is empty: give one, or leave the header out; nothing was stored")
+		return nil, nil, api.Errorf(api.Invalid, api.HeaderRequestID, "the request id is empty: give one, or leave the header out; nothing was stored")
 	case opened == nil:
-		return nil, s.notOpen()
+		return nil, nil, s.notOpen()
 	case prefix != "" && prefix != opened.prefix():
-		return nil, api.Errorf(api.Invalid, "prefix", "this Belfry has the prefix %q, not %q: check the address, or leave out the prefix", opened.prefix(), prefix)
+		return nil, nil, api.Errorf(api.Invalid, "prefix", "this Belfry has the prefix %q, not %q: check the address, or leave out the prefix", opened.prefix(), prefix)
 	}
 
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, api.RequestBytesMax))
-	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-		return nil, api.Errorf(api.TooLarge, "", "the request has more than %d bytes: send less at once", api.RequestBytesMax)
+	body, memory, err := s.readBody(w, r, api.RequestBytesMax+1, budget.Wait)
+	if len(body) > api.RequestBytesMax {
+		memory.Release()
+		return nil, nil, api.Errorf(api.TooLarge, "", "the request has more than %d bytes: send less at once", api.RequestBytesMax)
 	}
-	if err != nil {
-		return nil, api.Errorf(api.Unavailable, "", "the request has not arrived completely: send it again; nothing was stored")
-	}
-	return body, nil
+	return body, memory, api.AsError(err)
 }
 
 func (s *session) prefix() string { return api.SubjectPrefix(s.Prefix).Service() }
@@ -142,7 +142,7 @@ func (s *session) forward(r *http.Request, body []byte) (jsontext.Value, error) 
 	}
 
 	known := r.Header.Get(HeaderSeq)
-	if known == "" || !api.OperationOf(entity+"."+verb).Has(api.TraitRead) {
+	if known == "" || len(body) >= budget.LargeBody || !api.OperationOf(entity+"."+verb).Has(api.TraitRead) {
 		return ask(ctx)
 	}
 

@@ -14,11 +14,12 @@ import (
 // backup sends one stream of a backup in frames. It ends with the token, and when the node stops.
 func (s *Server) backup(w http.ResponseWriter, r *http.Request) {
 	opened := s.session.Load()
-	body, refused := s.readRequest(w, r, opened)
+	body, memory, refused := s.readRequest(w, r, opened)
 	if refused != nil {
 		refuse(w, refused)
 		return
 	}
+	memory.Release() // the download does not keep the body
 
 	var in httpwire.Backup
 	if err := json.Unmarshal(body, &in, json.RejectUnknownMembers(true)); err != nil {

@@ -62,6 +62,9 @@ func (f *frameWriter) finish(result []byte, err error) {
 	}
 
 	if !f.begun {
+		if status == http.StatusServiceUnavailable {
+			askToRetry(f.w)
+		}
 		reply(f.w, status, result)
 		return
 	}

@@ -60,10 +60,13 @@ func (s *Server) takeDelivery(w http.ResponseWriter, r *http.Request, post api.H
 		return "", "", err
 	}
 
-	post.Body, err = readOfStranger(w, r, api.HookBatchBytesMax+1) // the leader refuses and lists a longer one
+	limitReadTime(w)
+	raw, bodyMemory, err := s.readBody(w, r, api.HookBatchBytesMax+1, api.HookWait) // the leader refuses and lists a longer one
 	if err != nil {
-		return "", "", api.Errorf(api.Unavailable, "", "the body did not arrive whole: send it again")
+		return "", "", err
 	}
+	defer bodyMemory.Release()
+	post.Body = raw
 
 	// This node responds itself, because a leader of an earlier release would take a probe for an empty delivery.
 	if text, isProbe := hookvendor.Probe(r.Method, r.URL.Query(), post.Body); isProbe {
@@ -73,11 +76,12 @@ func (s *Server) takeDelivery(w http.ResponseWriter, r *http.Request, post api.H
 		return "", "", errNotPost
 	}
 
-	release, err := s.slots.acquire(r.Context(), len(post.Body))
+	decodingMemory, err := s.cfg.Budget.Delivery(r.Context(), len(post.Body))
 	if err != nil {
+		askToRetry(w)
 		return "", "", err
 	}
-	defer release()
+	defer decodingMemory.Release()
 
 	for _, login := range api.HookBlindHeaders() {
 		delete(post.Header, login)

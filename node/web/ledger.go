@@ -11,11 +11,12 @@ import (
 // exportLedger sends all pages of trigger.ledger as one CSV file. It reads each page as the calling user.
 func (s *Server) exportLedger(w http.ResponseWriter, r *http.Request) {
 	opened := s.session.Load()
-	body, refused := s.readRequest(w, r, opened)
+	body, memory, refused := s.readRequest(w, r, opened)
 	if refused != nil {
 		refuse(w, refused)
 		return
 	}
+	memory.Release() // the download does not keep the body
 
 	var in api.TriggerLedger
 	if err := json.Unmarshal(body, &in, json.RejectUnknownMembers(true)); err != nil {

@@ -3,11 +3,9 @@ package web
 import (
 	"cmp"
 	"crypto/rand"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/go-json-experiment/json"
 
@@ -106,16 +104,11 @@ func superusers(st *projection.State) (names []string) {
 	return names
 }
 
-// readOfStranger reads the beginning of a body that anybody may have sent, within bodyTimeout.
-func readOfStranger(w http.ResponseWriter, r *http.Request, most int64) ([]byte, error) {
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // the server supports it
-	return io.ReadAll(io.LimitReader(r.Body, most))
-}
-
 // logIn gives a session for a token or a link.
 func (s *Server) logIn(w http.ResponseWriter, r *http.Request, opened *session) {
 	var in api.Login
-	body, err := readOfStranger(w, r, loginBytesMax)
+	limitReadTime(w)
+	body, _, err := s.readBody(w, r, loginBytesMax, 0) // too small for a lease
 	if err != nil || !isJSON(r) || json.Unmarshal(body, &in, json.RejectUnknownMembers(true)) != nil || (in.Token == "") == (in.Link == "") {
 		refuse(w, api.Errorf(api.Invalid, "", `the login cannot be read: send {"user","token"} or {"link"} as application/json`))
 		return

@@ -23,6 +23,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/docsite"
 	"github.com/belfryhq/belfry/node/internal/isolation"
 	"github.com/belfryhq/belfry/node/internal/losses"
@@ -61,6 +62,8 @@ type Config struct {
 	Losses *losses.Ledger
 	// Isolation ends waits and streams while the node is cut off from its cluster. Defaults to none.
 	Isolation *isolation.State
+	// Budget bounds the memory of requests. Defaults to a budget of its own.
+	Budget *budget.Budget
 	// LocalSecret is that of api.LocalAccess. Defaults to none.
 	LocalSecret string
 	// OIDC lets people log in at a provider. Defaults to none.
@@ -80,7 +83,6 @@ type Server struct {
 	life     *lifecycle.Life
 	session  atomic.Pointer[session] // nil before Open and after Close
 	files    func() map[string]file  // of the page, by path
-	slots    deliverySlots
 
 	connections *busyConnections
 }
@@ -100,6 +102,7 @@ const (
 // Start listens and serves.
 func Start(cfg Config) (*Server, error) {
 	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, defaultHeartbeat)
+	cfg.Budget = cmp.Or(cfg.Budget, budget.New())
 	if cfg.Host != "" {
 		cfg.Hosts = append([]string{cfg.Host}, cfg.Hosts...)
 	}
@@ -111,29 +114,39 @@ func Start(cfg Config) (*Server, error) {
 	if cfg.ConnectionsMax > 0 {
 		listener = netutil.LimitListener(listener, cfg.ConnectionsMax)
 	}
+	listener = meteredListener{Listener: listener, budget: cfg.Budget}
 	if cfg.TLS != nil {
 		listener = tls.NewListener(listener, cfg.TLS)
 	}
-	s := &Server{cfg: cfg, listener: listener, life: lifecycle.New(), files: sync.OnceValue(loadPage), slots: make(deliverySlots, largeDeliveriesMax)}
+	s := &Server{cfg: cfg, listener: listener, life: lifecycle.New(), files: sync.OnceValue(loadPage)}
 	s.connections = &busyConnections{busy: map[net.Conn]bool{}}
 	mux := http.NewServeMux()
 	for pattern, handler := range s.routes() {
 		mux.HandleFunc(pattern, handler)
 	}
-	s.http = &http.Server{
-		Handler: s.withBasePath(s.countingRefusals(s.withHooks(s.guard(mux)))), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
-		ConnState: s.connections.note,
-		ConnContext: func(ctx context.Context, _ net.Conn) context.Context {
-			return context.WithValue(ctx, connection{}, nuid.Next())
-		},
-		ErrorLog: slog.NewLogLogger(errorLog{cfg.Logger.Handler()}, slog.LevelWarn),
-	}
+	s.http = s.newHTTPServer(s.withBasePath(s.countingRefusals(s.withHooks(s.guard(mux)))))
 	s.life.Go(func(context.Context) { // it ends with the http.Server
 		if err := s.http.Serve(listener); !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
 			cfg.Logger.Error("the HTTP server has failed: restart this node", "addr", cfg.Addr, "error", err)
 		}
 	})
 	return s, nil
+}
+
+// newHTTPServer returns a server for the connections of a meteredListener.
+func (s *Server) newHTTPServer(handler http.Handler) *http.Server {
+	return &http.Server{
+		Handler: settlingHeaders(handler), ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout,
+		ConnState: func(conn net.Conn, state http.ConnState) {
+			s.connections.note(conn, state)
+			meterOf(conn).note(conn, state)
+		},
+		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
+			ctx = context.WithValue(ctx, meterKey{}, meterOf(conn))
+			return context.WithValue(ctx, connection{}, nuid.Next())
+		},
+		ErrorLog: slog.NewLogLogger(errorLog{s.cfg.Logger.Handler()}, slog.LevelWarn),
+	}
 }
 
 // routes returns the handlers by pattern. Those without admit answer everybody. The manual has a row for each.

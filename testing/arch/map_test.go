@@ -116,7 +116,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -142,8 +142,10 @@ func packages() []entry {
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server, and the requests of local access"},
+		{path: "node/internal/budget", imports: "node/api", sentence: "bounds the memory of requests in flight"},
+		{path: "node/internal/newfield", imports: "node/api", sentence: "recognises that an earlier release has refused a new field"},
 		{path: "node/internal/ledgercsv", imports: "eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
-		{path: "node/client", imports: "node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
+		{path: "node/client", imports: "node/internal/newfield node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/internal/problem node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
@@ -152,7 +154,7 @@ func packages() []entry {
 		{path: "node/internal/docs", sentence: "reads, searches and renders the pages of the manual"},
 		{path: "node/internal/docsite", imports: "node/api node/internal/docs", sentence: "serves the manual at /docs"},
 		{path: "node/manual", imports: "node/internal/docs", sentence: "the manual, for the web server and for cli"},
-		{path: "node/web", imports: "node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
+		{path: "node/web", imports: "node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.
 			path: "node", imports: "node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",

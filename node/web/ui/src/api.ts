@@ -20,6 +20,9 @@ export interface Page<R> {
 
 /** What Belfry says of a request that it did not carry out. */
 export class ApiError extends Error {
+  /** The pause that the node asks for before a retry, in ms; 0 if it asks for none. */
+  retryAfter = 0
+
   constructor(readonly code: string, message: string, readonly field = "") {
     super(message)
   }
@@ -70,7 +73,7 @@ export function requestId(): string {
 /**
  * Sends a request, such as ask("trigger.pause", {id}). A change that got no answer, or whose outcome is
  * unknown, is sent again under the same id, so it is never done twice. So is one whose packages an executor still resolves:
- * the executor gives up after some minutes.
+ * the executor gives up after some minutes. A change that a busy node refuses is sent again after its Retry-After.
  */
 export async function ask<T>(name: string, input: object, signal?: AbortSignal, id = requestId()): Promise<T> {
   refuseEmptyFilters(name, input)
@@ -84,10 +87,11 @@ export async function ask<T>(name: string, input: object, signal?: AbortSignal, 
       try {
         return await send<T>(name, input, id, signal)
       } catch (error) {
-        const { code } = failure(error)
+        const { code, retryAfter } = failure(error)
+        const busy = code === "unavailable" && retryAfter > 0 && !reads.has(name)
         if (code === "resolving") resolving.value = waits = true
-        else if (!["offline", "timeout"].includes(code) || ++failed === tries) throw error
-        await new Promise(resolve => setTimeout(resolve, 300 * (failed || 1)))
+        else if (!busy && !["offline", "timeout"].includes(code) || ++failed === tries) throw error
+        await new Promise(resolve => setTimeout(resolve, busy ? retryAfter : 300 * (failed || 1)))
       }
     }
   } finally {
@@ -157,7 +161,10 @@ async function send<T>(name: string, input: object, id: string, signal?: AbortSi
   if (!reads.has(name)) known.wroteAt = performance.now()
   if (response.ok) return parseJSON(text) as T
   if (response.status === 401 || response.status === 403) void loadSession() // the session may have ended, or the role changed
-  throw errorOf(response.status, text)
+
+  const error = errorOf(response.status, text)
+  error.retryAfter = 1000 * Number(response.headers.get("Retry-After")) || 0
+  throw error
 }
 
 /** The error that an answer stands for. */
