@@ -60,6 +60,8 @@ func overloads() []overload {
 // the node takes more than 512 MiB, or if a schedule misses a second.
 func BenchmarkOverload(b *testing.B) {
 	useDefaultCollector(b)
+	b.Setenv("GOMEMLIMIT", fmt.Sprint(overloadMiBMax*2/3, "MiB")) // as a node sets it in a container of that size
+
 	for _, kind := range overloads() {
 		b.Run(kind.name, func(b *testing.B) { runOverload(b, kind) })
 	}
