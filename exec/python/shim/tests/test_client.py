@@ -195,6 +195,11 @@ class Blocking(unittest.TestCase):
         self.assertEqual(self.finish(client.wait("sci_1")), {"status": "Failed"})
         self.refused("timeout", lambda: self.client(self.serve(reply({"status": "Queued"})).url).wait("run_1", 0))
 
+    def test_wait_stays_within_the_idle_timeout_of_a_proxy(self) -> None:
+        server = self.serve(reply({"status": "Completed"}))
+        self.finish(self.client(server.url).wait("run_1"))
+        self.assertLess(int(server.got[0][2]["wait"].removesuffix("ms")), 15_000)
+
     def test_a_forked_process_or_another_loop_has_its_own_connection(self):
         server = self.serve(reply({}))
         client = self.client(server.url, retry_for=0)
