@@ -89,11 +89,18 @@ func (m *headerMeter) charge() (inHeaders bool, _ error) {
 	switch {
 	case m.parsed, m.refusal != nil:
 	case m.bytes > freeHeaderBytes && m.lease == nil:
-		m.lease, m.refusal = m.budget.Headers.Take(context.Background(), hugeHeaderBytes*costPerHeaderByte, budget.Wait)
+		m.lease, m.refusal = m.take(m.budget.Headers, hugeHeaderBytes)
 	case m.bytes > hugeHeaderBytes && m.huge == nil:
-		m.huge, m.refusal = m.budget.HugeHeaders.Take(context.Background(), http.DefaultMaxHeaderBytes*costPerHeaderByte, budget.Wait)
+		m.huge, m.refusal = m.take(m.budget.HugeHeaders, http.DefaultMaxHeaderBytes)
 	}
 	return !m.parsed, m.refusal
+}
+
+// take waits for the memory of headers of some size. The wait does not count against the client's headerTimeout.
+func (m *headerMeter) take(pool *budget.Pool, size int) (*budget.Lease, error) {
+	lease, err := pool.Take(context.Background(), size*costPerHeaderByte, budget.Wait)
+	_ = m.SetReadDeadline(time.Now().Add(headerTimeout)) // the next read reports a closed connection
+	return lease, err
 }
 
 // note is http.Server.ConnState. A connection becomes active when its headers have ended or failed.

@@ -20,6 +20,8 @@ func exportReasons() map[string]string {
 		"eventlog/check.Facts.WaitsOver":     "the log verifier decodes it from JSON",
 		"node/command.Timetable.AtMostDaily": "node/query lists the skipped times of such schedules",
 		"node/command.Update.Seam":           "node/service adds it to the response",
+		"node/service.Config.Budget":         "the node gives both listeners one budget",
+		"node/web.Config.Budget":             "the node gives both listeners one budget",
 		"projection.Cutoff.Waits":            "a field of rows",
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
 
