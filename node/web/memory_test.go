@@ -3,6 +3,10 @@ package web
 import (
 	"bufio"
 	"cmp"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"io"
 	"log/slog"
@@ -26,6 +30,7 @@ type pipeServer struct {
 	budget *budget.Budget
 	conns  chan net.Conn
 	closed sync.Once
+	tls    *tls.Config // of both sides; nil for plain HTTP
 }
 
 func (p *pipeServer) Accept() (net.Conn, error) {
@@ -40,9 +45,22 @@ func (p *pipeServer) Close() error {
 	return nil
 }
 
+// withPipeServer runs a test without and with TLS.
 func withPipeServer(t *testing.T, test func(*testing.T, *pipeServer)) {
+	public, key, _ := ed25519.GenerateKey(nil)
+	cert, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, public, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	secure := &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{cert}, PrivateKey: key}}, InsecureSkipVerify: true}
+
+	t.Run("plain", func(t *testing.T) { runPipeServer(t, nil, test) })
+	t.Run("TLS", func(t *testing.T) { runPipeServer(t, secure, test) })
+}
+
+func runPipeServer(t *testing.T, secure *tls.Config, test func(*testing.T, *pipeServer)) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &pipeServer{t: t, budget: budget.New(), conns: make(chan net.Conn)}
+		p := &pipeServer{t: t, tls: secure, budget: budget.New(), conns: make(chan net.Conn)}
 		s := &Server{cfg: Config{Budget: p.budget, Logger: slog.New(slog.DiscardHandler)}, connections: &busyConnections{busy: map[net.Conn]bool{}}}
 		server := s.newHTTPServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			_, lease, err := s.readRequest(w, r, &session{})
@@ -52,7 +70,12 @@ func withPipeServer(t *testing.T, test func(*testing.T, *pipeServer)) {
 			}
 		}))
 		defer server.Close()
-		go server.Serve(meteredListener{Listener: p, budget: p.budget})
+
+		var listener net.Listener = meteredListener{Listener: p, budget: p.budget}
+		if secure != nil {
+			listener = tls.NewListener(listener, secure)
+		}
+		go server.Serve(listener)
 
 		test(t, p)
 
@@ -67,8 +90,11 @@ func withPipeServer(t *testing.T, test func(*testing.T, *pipeServer)) {
 func (p *pipeServer) expect(want string, cookie, body int, pause time.Duration) {
 	p.t.Helper()
 	near, far := net.Pipe()
-	p.t.Cleanup(func() { near.Close() })
+	p.t.Cleanup(func() { far.Close() })
 	p.conns <- far
+	if p.tls != nil {
+		near = tls.Client(near, p.tls)
+	}
 
 	go func() {
 		const format = "POST / HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: %d\r\nCookie: %s\r\n\r\n%s"
@@ -82,7 +108,8 @@ func (p *pipeServer) expect(want string, cookie, body int, pause time.Duration) 
 		p.t.Error(err)
 		return
 	}
-	defer response.Body.Close()
+	response.Body.Close()
+	go io.Copy(io.Discard, near) // TLS writes when it closes, and a pipe has no buffer
 
 	if got := fmt.Sprint(response.StatusCode, " ", cmp.Or(response.Header.Get("Retry-After"), "-")); got != want {
 		p.t.Errorf("a cookie of %d and a body of %d bytes: status and Retry-After are %s, want %s", cookie, body, got, want)
