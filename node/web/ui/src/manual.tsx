@@ -26,7 +26,7 @@ export type ManualPage =
   | "retries#snooze-other-runs-too"
   | "roles#choose-a-role"
   | "roles#offboard-a-user"
-  | "rules"
+  | "retention" | "rules"
   | "rules#pause-a-rule"
   | "rules#send-messages-from-your-application"
   | "scheduled-items"

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-LSKI3COY.js";import"./chunk-XIBCIHIY.js";import"./chunk-KCD522BJ.js";import"./chunk-DE4J355Q.js";import"./chunk-N3OKD7RB.js";import"./chunk-O4UZHFQS.js";import"./chunk-ZZQGZNNM.js";import"./chunk-7MRYMIGC.js";import"./chunk-SQCN5RSN.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-SQCN5RSN.js";

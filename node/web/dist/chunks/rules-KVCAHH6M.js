@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-HGBCWVTP.js";import"./chunk-TIBVE3PC.js";import"./chunk-A36GOHMY.js";import"./chunk-W3CWC5HE.js";import"./chunk-O4UZHFQS.js";import"./chunk-ZZQGZNNM.js";import"./chunk-7MRYMIGC.js";import"./chunk-SQCN5RSN.js";export{r as Rules,m as counted};

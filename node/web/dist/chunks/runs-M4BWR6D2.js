@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-LWO66FJC.js";import"./chunk-KCD522BJ.js";import"./chunk-DE4J355Q.js";import"./chunk-2SPYVOY3.js";import"./chunk-ZZQGZNNM.js";import"./chunk-7MRYMIGC.js";import"./chunk-SQCN5RSN.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-GNLUTMCG.js";import"./chunk-3RMEBDS5.js";import"./chunk-F6JETYMN.js";import"./chunk-DE4J355Q.js";import"./chunk-KUY3ZGTL.js";import"./chunk-SWMKCVUD.js";import"./chunk-2SPYVOY3.js";import"./chunk-O4UZHFQS.js";import"./chunk-ZZQGZNNM.js";import"./chunk-7MRYMIGC.js";import"./chunk-SQCN5RSN.js";export{r as Schedules,m as Words};
