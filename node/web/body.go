@@ -15,8 +15,9 @@ import (
 const (
 	// retryAfter is the header Retry-After of a busy node, in seconds.
 	retryAfter = "1"
-	// slowUpload is how long an upload may keep memory that other requests wait for.
-	slowUpload = 5 * time.Second
+	// An upload has stalled if progressBytes, which is one record of TLS, take longer than stallTimeout.
+	progressBytes = 16 << 10
+	stallTimeout  = 5 * time.Second
 )
 
 // readBody reads up to most bytes of a body. Release the lease when the body is no longer needed.
@@ -51,8 +52,15 @@ func (s *Server) readBody(w http.ResponseWriter, r *http.Request, most int64, wa
 		body.Grow(int(most) - len(head) + bytes.MinRead)
 	}
 
-	stop := s.interruptIfSlow(w)
-	_, err = body.ReadFrom(rest)
+	stalls := time.NewTicker(stallTimeout)
+	defer stalls.Stop()
+
+	stop := s.interruptIfStalled(w, stalls.C)
+	for n := int64(progressBytes); n == progressBytes && err == nil; {
+		stalls.Reset(stallTimeout)
+		n, err = body.ReadFrom(io.LimitReader(rest, progressBytes))
+	}
+
 	interrupted := stop()
 	if err != nil || interrupted {
 		lease.Release()
@@ -65,8 +73,9 @@ func (s *Server) readBody(w http.ResponseWriter, r *http.Request, most int64, wa
 	return body.Bytes(), lease, nil
 }
 
-// interruptIfSlow ends a slow upload once other requests are short of memory. On a quiet node, it may take any time.
-func (s *Server) interruptIfSlow(w http.ResponseWriter) (stop func() (interrupted bool)) {
+// interruptIfStalled ends a stalled upload once other requests are short of memory. A slow one continues: uploads that share
+// a line are all slow, and none would finish.
+func (s *Server) interruptIfStalled(w http.ResponseWriter, stalls <-chan time.Time) (stop func() (interrupted bool)) {
 	pool := s.cfg.Budget.Bodies
 	before := pool.Shortages()
 	interrupted := false
@@ -75,7 +84,7 @@ func (s *Server) interruptIfSlow(w http.ResponseWriter) (stop func() (interrupte
 	life.Go(func(ctx context.Context) {
 		for !interrupted {
 			select {
-			case <-time.After(slowUpload):
+			case <-stalls:
 				interrupted = pool.Shortages() != before
 			case <-ctx.Done():
 				return

@@ -89,6 +89,16 @@ func runPipeServer(t *testing.T, secure *tls.Config, test func(*testing.T, *pipe
 // expect sends a request with a cookie and a body of these sizes. It pauses before the last byte.
 func (p *pipeServer) expect(want string, cookie, body int, pause time.Duration) {
 	p.t.Helper()
+	p.expectUpload(want, cookie, body, func(w io.Writer) {
+		io.WriteString(w, strings.Repeat(" ", body-1))
+		time.Sleep(pause)
+		io.WriteString(w, " ")
+	})
+}
+
+// expectUpload is expect with a function that writes the body.
+func (p *pipeServer) expectUpload(want string, cookie, body int, upload func(io.Writer)) {
+	p.t.Helper()
 	near, far := net.Pipe()
 	p.t.Cleanup(func() { far.Close() })
 	p.conns <- far
@@ -97,10 +107,9 @@ func (p *pipeServer) expect(want string, cookie, body int, pause time.Duration) 
 	}
 
 	go func() {
-		const format = "POST / HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: %d\r\nCookie: %s\r\n\r\n%s"
-		fmt.Fprintf(near, format, body, strings.Repeat("x", cookie), strings.Repeat(" ", body-1))
-		time.Sleep(pause)
-		io.WriteString(near, " ")
+		const format = "POST / HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: %d\r\nCookie: %s\r\n\r\n"
+		fmt.Fprintf(near, format, body, strings.Repeat("x", cookie))
+		upload(near)
 	}()
 
 	response, err := http.ReadResponse(bufio.NewReader(near), nil)
@@ -152,7 +161,21 @@ func TestALongRequestKeepsOnlyTheMemoryOfItsParsedHeaders(t *testing.T) {
 	})
 }
 
-func TestASlowUploadGivesWayToOthers(t *testing.T) {
+func TestASteadyUploadFinishesWhileOthersWait(t *testing.T) {
+	withPipeServer(t, func(_ *testing.T, p *pipeServer) {
+		const seconds, bytesPerSecond = 50, 5000
+
+		p.expectUpload(accepted, 1, seconds*bytesPerSecond, func(w io.Writer) {
+			for range seconds {
+				time.Sleep(time.Second)
+				p.budget.Bodies.TryTake(math.MaxInt).Release()
+				io.WriteString(w, strings.Repeat(" ", bytesPerSecond))
+			}
+		})
+	})
+}
+
+func TestAStalledUploadGivesWayToOthers(t *testing.T) {
 	withPipeServer(t, func(t *testing.T, p *pipeServer) {
 		go p.expect(busy, 1, api.RequestBytesMax, 30*time.Second)
 		synctest.Wait()
