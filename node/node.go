@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -16,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/machine"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/clusterkey"
@@ -92,7 +94,8 @@ func New(cfg Config) (*Node, error) {
 	cfg = given.withGeneration()
 	n := &Node{
 		cfg: cfg, process: ulid.Make().String(), localSecret: rand.Text(), phase: health.NewPhase(cfg.name(), cfg.external() != nil), disk: disk.New(cfg.DataDir, cfg.Logger),
-		life: lifecycle.New(), failure: lifecycle.New(), losses: losses.NewLedger(), isolation: isolation.NewState(), budget: budget.New(),
+		life: lifecycle.New(), failure: lifecycle.New(), losses: losses.NewLedger(), isolation: isolation.NewState(),
+		budget: budget.ForHeap(min(machine.Memory(), debug.SetMemoryLimit(-1))), // -1 only reads the limit
 	}
 	n.waits = waits{single: cfg.Cluster == nil, phase: n.phase, log: cfg.Logger}
 	n.metrics = n.newMetrics()

@@ -17,7 +17,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// The sizes of the pools. Go's collector lets the heap grow to twice their sum, which must fit a node with 512 MiB.
+// The smallest sizes of the pools. Go's collector lets the heap grow to twice their sum, which must fit a node with 512 MiB.
 const (
 	headersBytes       = 16 << 20
 	hugeHeadersBytes   = 20 << 20
@@ -25,6 +25,13 @@ const (
 	messagesBytes      = 40 << 20 // more than bodiesBytes, since each body becomes a message
 	largeDecodingBytes = 56 << 20
 	smallDecodingBytes = 24 << 20
+)
+
+const (
+	// heapPerScale is the heap for each multiple of these sizes, in bytes.
+	heapPerScale = 512 << 20
+	// scaleMax already admits more requests than a node stores before their clients give up.
+	scaleMax = 4
 )
 
 const (
@@ -53,11 +60,18 @@ type Budget struct {
 	small, large *Pool // see Decoding
 }
 
-// New returns an unused budget.
-func New() *Budget {
+// New returns the smallest budget.
+func New() *Budget { return ForHeap(0) }
+
+// ForHeap returns the budget of a node whose heap may grow to limit bytes. The pools for headers do not grow, because they
+// need no login.
+func ForHeap(limit int64) *Budget {
+	scale := min(max(limit/heapPerScale, 1), scaleMax)
+
 	return &Budget{
-		Headers: newPool(headersBytes), HugeHeaders: newPool(hugeHeadersBytes), Bodies: newPool(bodiesBytes), Messages: newPool(messagesBytes),
-		small: newPool(smallDecodingBytes), large: newPool(largeDecodingBytes),
+		Headers: newPool(headersBytes), HugeHeaders: newPool(hugeHeadersBytes),
+		Bodies: newPool(scale * bodiesBytes), Messages: newPool(scale * messagesBytes),
+		small: newPool(scale * smallDecodingBytes), large: newPool(scale * largeDecodingBytes),
 	}
 }
 

@@ -2,6 +2,7 @@ package budget_test
 
 import (
 	"bytes"
+	"math"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -35,4 +36,25 @@ func TestOnlyLargeRequestsWaitForALargeOne(t *testing.T) {
 			t.Errorf("a large delivery, when memory becomes free: %v", err)
 		}
 	})
+}
+
+func TestTheBudgetGrowsWithTheHeapUpToABound(t *testing.T) {
+	mebibytes := func(pool *budget.Pool) (n int) {
+		for pool.TryTake(1<<20) != nil {
+			n++
+		}
+		return n
+	}
+
+	for heap, want := range map[int64][3]int{
+		341 << 20:     {16, 24, 40},
+		1 << 30:       {16, 48, 80},
+		math.MaxInt64: {16, 96, 160},
+	} {
+		b := budget.ForHeap(heap)
+		got := [3]int{mebibytes(b.Headers), mebibytes(b.Bodies), mebibytes(b.Messages)}
+		if got != want {
+			t.Errorf("a heap of %d bytes: headers, bodies and messages have %v MiB, want %v", heap, got, want)
+		}
+	}
 }
