@@ -5,14 +5,12 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/retry"
-	"github.com/belfryhq/belfry/projection"
 )
 
 // NewSecretsKey returns the content of a new secrets.key.
@@ -60,19 +58,14 @@ func (n *Node) watchSecretsKey() {
 
 // logSecretsWithoutKey returns the names of the secrets whose key is not in the file, and logs if they have changed.
 func (n *Node) logSecretsWithoutKey(before string) string {
-	var secrets []*projection.Secret
-	if err := n.scheduler.Look(func(st *projection.State) { secrets = st.Secrets() }); err != nil {
+	secrets, err := n.scheduler.UnreadableSecrets()
+	if err != nil {
 		return before // the scheduler logs a defect
 	}
 
-	keys, _ := n.secretsKey.Peek() // without keys, all are unreadable
-	ids := secretkey.IDs(keys)
-
 	var unreadable []string
 	for _, secret := range secrets {
-		if !slices.Contains(ids, secret.Spec.KeyID) {
-			unreadable = append(unreadable, secret.Name)
-		}
+		unreadable = append(unreadable, secret.Name)
 	}
 
 	names := strings.Join(unreadable, ", ")

@@ -31,7 +31,7 @@ func (s *Scheduler) UnreadableSecrets() (secrets []*projection.Secret, _ error) 
 		return nil, err
 	}
 
-	keys, _ := s.cfg.SecretsKey.Read() // without keys, all are unreadable
+	keys, _ := s.cfg.SecretsKey.Peek() // without keys, all are unreadable
 	ids := secretkey.IDs(keys)
 	return slices.DeleteFunc(secrets, func(secret *projection.Secret) bool { return slices.Contains(ids, secret.Spec.KeyID) }), nil
 }

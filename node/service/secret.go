@@ -109,7 +109,7 @@ func (h *storedSecrets) list(ctx context.Context, r *request, _ api.ReadInput) (
 		return nil, err
 	}
 
-	keys, _ := h.scheduler.SecretsKey().Read() // without keys, all are unreadable
+	keys, _ := h.scheduler.SecretsKey().Peek() // without keys, all are unreadable
 	ids := secretkey.IDs(keys)
 
 	answer := api.Secrets{Secrets: []api.Secret{}}

@@ -29,7 +29,7 @@ type keyReport struct {
 }
 
 func reportKeys(ring *secretkey.Ring) keyReport {
-	keys, err := ring.Read()
+	keys, err := ring.Peek()
 	if err != nil {
 		return keyReport{Error: err.Error()}
 	}

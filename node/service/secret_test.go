@@ -1,6 +1,7 @@
 package service
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -129,6 +130,35 @@ func TestAStandbyWithoutTheKeyListsSecretsAsTheLeaderDoes(t *testing.T) {
 			t.Errorf("got %s, %v, want a readable secret", list, err)
 		}
 	})
+}
+
+// A scrape of the metrics reads the status and the failures, too.
+func TestReportingALostKeyFileKeepsItsKeysInUse(t *testing.T) {
+	for verb, report := range map[string]string{
+		"cluster.status": "secrets.key is missing",
+		"run.failures":   `"kind":"unreadable"`,
+		"secret.list":    `"unreadable":true`,
+	} {
+		t.Run(verb, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newTestCluster(t, "a")
+				defer c.stop()
+				node := c.nodes["a"]
+				node.cluster.addStatus = func(_ context.Context, st *api.ClusterStatus) { st.Nodes = []api.NodeStatus{{Name: "a", Alive: true}} }
+				c.wantSecretSet("a", "one", "")
+				os.Remove(node.cfg.Scheduler.SecretsKey().Path)
+
+				answer, err := c.ask("a", verb, "", `{}`)
+				if !strings.Contains(string(answer), report) {
+					t.Errorf("got %s, %v, want %s", answer, err, report)
+				}
+
+				if value, err := node.cfg.Scheduler.Secret("KEY"); value != "one" {
+					t.Errorf("got the secret %q, %v, want its value", value, err)
+				}
+			})
+		})
+	}
 }
 
 func TestRetentionKeepsOnlyThePresentValueOfASecret(t *testing.T) {

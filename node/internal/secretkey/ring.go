@@ -42,17 +42,19 @@ type Ring struct {
 
 // Read reads the file. It returns at least one key, or an error.
 func (r *Ring) Read() ([]Key, error) {
-	keys, err := read(r.Path)
+	keys, err := r.Peek()
 	r.last.Store(&keys)
+	return keys, err
+}
 
+// Peek is Read without an effect on the keys in use. A report about the file must not stop runs that still have their key.
+func (r *Ring) Peek() ([]Key, error) {
+	keys, err := read(r.Path)
 	if err == nil && r.Found != nil {
 		r.Found()
 	}
 	return keys, err
 }
-
-// Peek is Read without an effect on the keys in use. A periodic check must not stop runs that still have their key.
-func (r *Ring) Peek() ([]Key, error) { return read(r.Path) }
 
 func read(path string) ([]Key, error) {
 	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
