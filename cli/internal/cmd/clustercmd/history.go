@@ -93,8 +93,13 @@ func historyRows(h api.HistoryStatus, now time.Time) [][]string {
 		{"", "keeps", limitsInWords(h.HistoryLimits)},
 	}
 	if h.DiskFull != 0 {
-		rows = append(rows, []string{"", "disk full", fmt.Sprintf("in %s at last week's growth, on %s: set a retention with belfry history set",
-			render.Span(max(0, h.DiskFull.Std().Sub(now))), h.DiskFull.Std().Format(time.DateOnly))})
+		remedy := "set a retention"
+		if h.HistoryLimits != (eventlog.HistoryLimits{}) {
+			remedy = "shorten the retention"
+		}
+
+		rows = append(rows, []string{"", "disk full", fmt.Sprintf("in %s at last week's growth, on %s: %s with belfry history set",
+			render.Span(max(0, h.DiskFull.Std().Sub(now))), h.DiskFull.Std().Format(time.DateOnly), remedy)})
 	}
 	if h.Erasure != nil {
 		rows = append(rows, []string{"", "last erasure", erasureInWords(h.Erasure, now)})
