@@ -27,6 +27,9 @@ func TestARekeyRetiresTheOldKey(t *testing.T) {
 		u.click("Rekey")
 	}
 
+	rekeyWith(old + next)
+	u.sees("Nothing has changed")
+
 	rekeyWith(next)
 	u.sees("API_KEY needs the key " + secret.KeyID)
 

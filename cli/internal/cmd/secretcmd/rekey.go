@@ -35,6 +35,12 @@ func rekey(ctx context.Context, s *cmdkit.Session) error {
 			"if a key is lost, set its secrets again")
 	}
 
+	if done.Pass == 1 { // the new key may be below the old one
+		s.Term.Note("nothing has changed, since all values already use the first key of secrets.key: " +
+			"make sure that the new key is the first line before you remove the others")
+		return nil
+	}
+
 	s.Term.Note("only the first line of secrets.key is needed now: remove the others on each node, and keep a copy of them for older backups")
 	return nil
 }

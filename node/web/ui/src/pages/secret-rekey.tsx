@@ -38,6 +38,11 @@ export function Rekey({ ended }: { ended: () => void }) {
   if (!progress || progress.next) {
     return <p role="status">Keep this page open… <progress aria-label="Rekey" /> {progress && `${encrypted}. Pass ${progress.pass} has checked ${count(progress.checked, "record")}.`}</p>
   }
+  if (!progress.unreadable_count && progress.pass === 1) { // the new key may be below the old one
+    return <p role="status">
+      Nothing has changed, since all values already use the first key of <code>secrets.key</code>. Make sure that the new key is the first line before you remove the others.
+    </p>
+  }
   if (!progress.unreadable_count) {
     return <p role="status">
       <span class="ok">✓ {encrypted}.</span> Only the first line of <code>secrets.key</code> is needed now. Remove the others on each node, and keep a copy of them for older backups.
