@@ -1,14 +1,19 @@
 package projection
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// hookMatchKey names a type of event at a hook. It leaves out the hook's own subject, so that it outlasts a change of that.
-func hookMatchKey(hook, hookSubject, subject string) string {
-	return hook + "/" + strings.TrimPrefix(subject, hookSubject)
+// anyRule stands in a hookMatchKey for all rules, also deleted ones.
+const anyRule = ""
+
+// hookMatchKey names a rule and a type of event at a hook. It leaves out the hook's own subject, so that it outlasts a change
+// of that.
+func hookMatchKey(hook, rule, hookSubject, subject string) string {
+	return hook + "/" + rule + "/" + strings.TrimPrefix(subject, hookSubject)
 }
 
 func (s *State) noteHookMatch(sent *eventlog.MessageSent, seq uint64) {
@@ -16,14 +21,35 @@ func (s *State) noteHookMatch(sent *eventlog.MessageSent, seq uint64) {
 		return
 	}
 
-	key := hookMatchKey(sent.Hook, sent.HookSubject, sent.Subject)
-	s.hookMatches.delete(key) // so this event states the row, and needs no restatement
-	s.hookMatches.put(key, seq)
+	note := func(rule string) {
+		key := hookMatchKey(sent.Hook, rule, sent.HookSubject, sent.Subject)
+		s.hookMatches.delete(key) // so this event states the row, and needs no restatement
+		s.hookMatches.put(key, seq)
+	}
+
+	note(anyRule)
+	for _, effect := range sent.Effects {
+		note(effect.Rule)
+	}
 }
 
-// LastHookMatch returns the last commit in which a rule acted on the type of event that has this subject at a hook.
-// It is 0 if history has no such commit.
-func (s *State) LastHookMatch(h *Hook, subject string) uint64 {
-	ofEarlierRelease := s.hookMatches.get(hookMatchKey(h.ID, "", subject))
-	return max(ofEarlierRelease, s.hookMatches.get(hookMatchKey(h.ID, h.Spec.Subject, subject)))
+// LostHookMatch returns the last commit in which a rule acted on a hook's subject that it no longer has, or 0.
+// A deleted rule counts only if no rule has the subject, since another one may have replaced it.
+func (s *State) LostHookMatch(h *Hook, subject string) (seq uint64) {
+	last := s.lastHookMatch(h, anyRule, subject)
+	if last == 0 || !slices.ContainsFunc(s.Rules(), func(r *Rule) bool { return r.Subscribes(subject) }) {
+		return last
+	}
+
+	for _, r := range s.Rules() {
+		if r.Revision > 1 && !r.Subscribes(subject) { // an unchanged rule has lost nothing, which saves the read
+			seq = max(seq, s.lastHookMatch(h, r.ID, subject))
+		}
+	}
+	return seq
+}
+
+func (s *State) lastHookMatch(h *Hook, rule, subject string) uint64 {
+	ofEarlierRelease := s.hookMatches.get(hookMatchKey(h.ID, rule, "", subject))
+	return max(ofEarlierRelease, s.hookMatches.get(hookMatchKey(h.ID, rule, h.Spec.Subject, subject)))
 }

@@ -46,7 +46,7 @@ type State struct {
 	missedMessages table[*MissedMessage]
 	keysCanceled   table[uint64] // by family: the position of its last cancel, as in MissedMessage
 
-	hookMatches table[uint64] // see LastHookMatch
+	hookMatches table[uint64] // see LostHookMatch
 
 	// Tables that only ledgers read.
 	recordChanges table[RecordChange]

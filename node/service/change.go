@@ -93,6 +93,7 @@ func (ch *changer) change(ctx context.Context, r *request, c command.Command) (a
 		}
 
 		ch.signatures.noteMissingData(v.rec, v.function)
+		ch.noteDelivery(v.rec)
 		return rec, nil
 	}
 	return ch.outcome(ctx, c, v, answer.Results[0].Err)
@@ -119,6 +120,7 @@ func (ch *changer) outcome(ctx context.Context, c command.Command, v view, err e
 	}
 	rec := ch.reader.InWords(v.rec)
 	ch.signatures.noteMissingData(rec, v.function)
+	ch.noteDelivery(rec)
 	if err == nil {
 		return rec, nil
 	}

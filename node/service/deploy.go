@@ -104,6 +104,7 @@ func (h *deploys) response(ctx context.Context, r *request, in api.Deploy, outco
 
 		rec = h.reader.InWords(rec)
 		h.noteMissingData(rec)
+		h.changer.noteDelivery(rec)
 		result.Record = api.JSON(rec)
 	}
 

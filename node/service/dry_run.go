@@ -78,6 +78,7 @@ func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any,
 
 	rec = ch.reader.InWords(rec)
 	ch.signatures.noteMissingData(rec, function)
+	ch.noteDelivery(rec)
 	return rec, nil
 }
 

@@ -152,3 +152,23 @@ func TestHeadersAndTheirRulesWaitForTheUpgrade(t *testing.T) {
 		c.delivers(url, paid, "", `{"matched":true}`)
 	})
 }
+
+func TestARuleWarnsOfNamesThatNoWebhookPassesOn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, _ := newHookCluster(t)
+		defer c.stop()
+		const (
+			rule   = `"subject":"shop.>","function":"hello","when":"delivery.headers['X-Shop'] == 'a'"`
+			header = `{"note":"no webhook names \"x-shop\" in its headers, so the rule never gets it: add it there, or correct the name"}`
+			field  = `{"note":"no webhook names \"Account\" in its body_fields, so the rule never gets it: add it there, or correct the name"}`
+		)
+
+		c.lines(`rule.create {"name":"a","dry_run":true,` + rule + `} => ` + header + `
+			rule.create#once {"name":"a",` + rule + `} => ` + header + `
+			rule.create#once {"name":"a",` + rule + `} => ` + header + `
+			project.deploy {"changes":[{"kind":"rule","create":{"id":"rul_1234567890123456","name":"b",` + rule + `}}]} => {"results":[{"record":` + header + `}]}
+			hook.update {"id":"shop","headers":"X-SHOP","body_fields":"account"}
+			rule.update {"id":"a","key":"{{ delivery.body.Account }}/{{ delivery.body.Account }}"} => ` + field + `
+			rule.update {"id":"a","key":"{{ delivery.body.account }}"} => {"note":null}`)
+	})
+}

@@ -70,3 +70,47 @@ func TestAResolvedSubjectStaysQuietUntilItMatchesAgain(t *testing.T) {
 		deliver("paid", false, "unmatched 2")
 	})
 }
+
+func TestAnotherRuleWithAFalseConditionHidesNoLostSubject(t *testing.T) {
+	for name, given := range map[string]struct{ change, want string }{
+		"a typo":            {`rule.update {"id":"all","subject":"shop.order.payd"}`, "unmatched 1"},
+		"a false condition": {`rule.update {"id":"all","when":"event.id == 1"}`, ""},
+		"a replaced rule":   {`rule.delete {"id":"all"}`, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c, url := newHookCluster(t)
+				defer c.stop()
+				c.lines(`rule.update {"id":"all","when":"event.id < 100"}
+					rule.create {"name":"large","subject":"shop.>","function":"hello","after":"1d","when":"event.id >= 100"}`)
+				c.delivers(url, `{"type":"order.paid","id":1}`, "", `{"matched":true}`)
+				c.delivers(url, `{"type":"order.paid","id":100}`, "", `{"matched":true}`)
+
+				c.lines(given.change)
+				c.delivers(url, `{"type":"order.paid","id":2}`, "", `{"matched":false}`)
+				c.delivers(url, `{"type":"never.matched","id":3}`, "", `{"matched":false}`)
+				c.hasDropped(given.want)
+			})
+		})
+	}
+}
+
+func TestAResendTakesBackTheLossOfAnUnmatchedMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, url := newHookCluster(t)
+		defer c.stop()
+		const second, third = `{"type":"order.paid","id":2}`, `{"type":"order.paid","id":3}`
+		c.delivers(url, paid, "", `{"matched":true}`)
+
+		c.lines(`rule.update {"id":"all","subject":"shpo.>"}`)
+		for _, body := range []string{second, second, third} {
+			c.delivers(url, body, "", `{"matched":false}`)
+		}
+
+		c.lines(`rule.update {"id":"all","subject":"shop.>"}`)
+		c.delivers(url, second, "", `{"matched":true}`)
+		c.hasDropped("unmatched 1")
+		c.delivers(url, third, "", `{"matched":true}`)
+		c.hasDropped("")
+	})
+}

@@ -59,11 +59,14 @@ func countDropped(ledger *losses.Ledger, c command.SendMessage) {
 	}
 }
 
-// countRecovered takes back the earlier losses of a stored message, for each rule that has acted on it now.
+// countRecovered takes back the earlier losses of a stored message, for its hook and each rule that has acted on it now.
 func countRecovered(ledger *losses.Ledger, e *eventlog.Event) {
 	sent := e.Data.(*eventlog.MessageSent)
 	id := cmp.Or(sent.Original, sent.Replayed(), e.Subject)
 
+	if sent.Hook != "" {
+		ledger.Recover(sent.Hook, id)
+	}
 	for _, effect := range sent.Effects {
 		if effect.Did != eventlog.DidFail {
 			ledger.Recover(effect.Rule, id)

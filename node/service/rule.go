@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/rulekey"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -52,4 +53,20 @@ func (h *records) updateRule(ctx context.Context, r *request) (any, error) {
 		next.Note = strings.TrimSpace(next.Note + "\n" + rulekey.Warning(&old.RuleSpec, &next.RuleSpec, open))
 	}
 	return answer, err
+}
+
+// noteDelivery adds command.DeliveryNote to a rule, and ignores other records.
+func (ch *changer) noteDelivery(rec record.Record) {
+	if r, ok := rec.(*api.Rule); ok {
+		r.Note = strings.TrimSpace(r.Note + "\n" + command.DeliveryNote(&r.RuleSpec, ch.hookSpecs))
+	}
+}
+
+func (ch *changer) hookSpecs() (specs []eventlog.HookSpec) {
+	_ = ch.scheduler.Look(func(st *projection.State) { // after a defect, the node stops
+		for _, h := range st.Records(eventlog.EntityHook) {
+			specs = append(specs, h.(*projection.Hook).Spec.HookSpec)
+		}
+	})
+	return specs
 }

@@ -46,21 +46,12 @@ func (h *messages) countUnmatched(all []command.SendMessage) {
 		}
 
 		if _, known := lastMatches[subject]; !known {
-			_ = h.scheduler.Look(func(st *projection.State) { lastMatches[subject] = lostMatch(st, c.Hook, subject) }) // after a defect, the node stops
+			_ = h.scheduler.Look(func(st *projection.State) { lastMatches[subject] = st.LostHookMatch(c.Hook, subject) }) // after a defect, the node stops
 		}
 		if seq := lastMatches[subject]; seq != 0 {
-			h.losses.AddUnmatched(c.Hook.ID, subject, seq)
+			h.losses.AddUnmatched(c.Hook.ID, c.ID, subject, seq)
 		}
 	}
-}
-
-// lostMatch returns the commit of the last match of a hook's subject that no rule has any longer, and otherwise 0.
-// A false condition is no loss, and a paused rule counts its own.
-func lostMatch(st *projection.State, hook *projection.Hook, subject string) uint64 {
-	if slices.ContainsFunc(st.Rules(), func(r *projection.Rule) bool { return r.Subscribes(subject) }) {
-		return 0
-	}
-	return st.LastHookMatch(hook, subject)
 }
 
 func (h *messages) listUnmatched(ctx context.Context, r *request, _ api.UnmatchedInput) (any, error) {

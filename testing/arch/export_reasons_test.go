@@ -47,8 +47,10 @@ func exportReasons() map[string]string {
 		"node/command.LevelOf":                     "the scheduler asks it during an upgrade",
 		"node/command/expression.ReadsDelivery":    "node/command asks it for upgrades and replays",
 		"node/command/expression.Scope.Delivery":   "node/command sets it, and the library reads it",
+		"node/command/expression.DeliveryNames":    "node/command warns of those that no hook has",
+		"node/command.DeliveryNote":                "node/service adds it to the response about a rule",
 		"node/hook.Delivery":                       "node/service calls it for a request",
-		"projection.State.LastHookMatch":           "node/service counts the messages that have lost their rule",
+		"projection.State.LostHookMatch":           "node/service counts the messages that have lost their rule",
 
 		"node/command.EndedByRestore":           "node/query lists such backfills",
 		"node/command.RunTrigger.BlocksDueTime": "node/scheduler fires that time first",

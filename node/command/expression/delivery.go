@@ -12,8 +12,10 @@ import (
 
 const (
 	nameDelivery    = "delivery"
-	deliveryHeaders = nameDelivery + ".headers"
-	deliveryBody    = nameDelivery + ".body"
+	partHeaders     = "headers"
+	partBody        = "body"
+	deliveryHeaders = nameDelivery + "." + partHeaders
+	deliveryBody    = nameDelivery + "." + partBody
 )
 
 // ReadsDelivery reports whether an expression of a valid rule uses the variable delivery.
@@ -21,6 +23,25 @@ func ReadsDelivery(r *eventlog.RuleSpec) (reads bool) {
 	l := ofRules()
 	l.onDelivery = func() { reads = true }
 
+	l.compileWithDelivery(r)
+	return reads
+}
+
+// DeliveryNames lists the headers, in lower case, and the body fields that a valid rule reads by a literal name.
+func DeliveryNames(r *eventlog.RuleSpec) (headers, fields []string) {
+	names := map[string][]string{}
+	l := ofRules()
+	l.onDeliveryName = func(part, name string) {
+		if !slices.Contains(names[part], name) {
+			names[part] = append(names[part], name)
+		}
+	}
+
+	l.compileWithDelivery(r)
+	return names[partHeaders], names[partBody]
+}
+
+func (l Language) compileWithDelivery(r *eventlog.RuleSpec) {
 	compileIfMentioned(l.Condition, r.When)
 	compileIfMentioned(l.Template, r.Key)
 	if r.Data != nil {
@@ -31,7 +52,6 @@ func ReadsDelivery(r *eventlog.RuleSpec) (reads bool) {
 		compileIfMentioned(l.Condition, c.When)
 		compileIfMentioned(l.Template, c.Key)
 	}
-	return reads
 }
 
 func compileIfMentioned[T any](compile func(string) (T, error), text string) {
@@ -74,24 +94,38 @@ func (l Language) bindDelivery(tree ast.Node) {
 // make a condition false without an error.
 func (r *rewriter) checkDeliveryPaths(tree ast.Node) {
 	uses := r.language.usesOfDelivery(tree)
-	headers := map[ast.Node]bool{}
+	parts := map[ast.Node]string{}
 
 	ast.Find(tree, func(n ast.Node) bool {
 		if chain, ok := n.(*ast.ChainNode); ok { // around a path with ?.
-			headers[n] = headers[chain.Node]
+			parts[n] = parts[chain.Node]
+		}
+		if minus, ok := n.(*ast.BinaryNode); ok && minus.Operator == "-" {
+			if of, _ := fieldAccess(minus.Left); parts[of] == partHeaders {
+				r.refuse(n, errors.New("a minus follows a header: write a name with hyphens like "+deliveryHeaders+"['X-Shop'], or put a number in int()"))
+			}
 		}
 
 		switch of, name := fieldAccess(n); {
 		case name == nil:
-		case headers[of]:
-			name.Value = strings.ToLower(name.Value)
-		case uses[of] && name.Value == "headers":
-			headers[n] = true
-		case uses[of] && name.Value != "body":
+		case parts[of] != "":
+			r.language.readDeliveryName(parts[of], name)
+		case uses[of] && (name.Value == partHeaders || name.Value == partBody):
+			parts[n] = name.Value
+		case uses[of]:
 			r.refuse(n, errors.New("delivery has no "+name.Value+": use "+deliveryHeaders+" or "+deliveryBody))
 		}
 		return false
 	})
+}
+
+func (l Language) readDeliveryName(part string, name *ast.StringNode) {
+	if part == partHeaders {
+		name.Value = strings.ToLower(name.Value)
+	}
+	if l.onDeliveryName != nil {
+		l.onDeliveryName(part, name.Value)
+	}
 }
 
 // fieldAccess takes of.name, of['name'] or 'name' in of apart. name is nil for other nodes.

@@ -1,6 +1,7 @@
 package expression_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -48,6 +49,14 @@ func TestALookAtASharedListDoesNotPayForItsContents(t *testing.T) {
 		}
 		if holds, err := condition.Holds(scope); !holds || scope.Spent() > 10 {
 			t.Errorf("%s: got %v, %v in %d steps", when, holds, err, scope.Spent())
+		}
+	}
+}
+
+func TestAHeaderWithAHyphenNeedsBrackets(t *testing.T) {
+	for _, when := range []string{`delivery.headers.X-Shop-Domain == 'a'`, `delivery.headers.x-event == 'a'`} {
+		if _, err := expression.NewCondition(when); err == nil || !strings.Contains(err.Error(), "delivery.headers['") {
+			t.Errorf("%s: got %v", when, err)
 		}
 	}
 }

@@ -17,6 +17,8 @@ type Language struct {
 
 	ofWhen     bool   // it compiles the condition of a rule
 	onDelivery func() // is called for each use of the variable delivery; may be nil
+	// onDeliveryName is called for each name in a part of delivery, which is headers or body. It may be nil.
+	onDeliveryName func(part, name string)
 }
 
 // ofRules is the language of the functions New….

@@ -48,6 +48,8 @@ type Tally struct {
 	Open      Span `json:"open"`
 	Dismissed Span `json:"dismissed"` // by the last dismissal
 	Total     int  `json:"-"`         // since the node started
+	// Subjects has those of the open losses of Unmatched. A dismissal moves them to Ignored.
+	Subjects []uint64 `json:"subjects,omitempty"`
 	// Ignored has the dismissed subjects of Unmatched, the oldest first: see AddUnmatched. A change replaces the list.
 	Ignored []uint64 `json:"ignored,omitempty"`
 }
@@ -109,11 +111,11 @@ func (l *Ledger) Dismiss(key Key, done bool) {
 	case !done:
 		t.Open = t.Open.Plus(t.Dismissed)
 		t.Dismissed = Span{}
-		l.stopIgnoring(&t)
+		t.stopIgnoring()
 	case t.Open.Count > 0:
 		t.Dismissed = t.Open
 		t.Open = Span{}
-		l.ignoreOpen(&t)
+		t.ignoreOpen()
 		delete(l.missing, key)
 	}
 

@@ -26,14 +26,14 @@ func (l *Ledger) noteMissing(key Key, hash uint64, count int) {
 	}
 }
 
-// Recover closes the open losses of a message on which its rule has now acted. It ignores other messages.
-func (l *Ledger) Recover(rule, id string) {
+// Recover closes the open losses of a rule or a hook for a message that has now reached a rule. It ignores other messages.
+func (l *Ledger) Recover(record, id string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	hash := xxhash.Sum64String(id)
-	for _, reason := range OfRules() {
-		key := Key{Record: rule, Reason: reason}
+	for _, reason := range append(OfRules(), Unmatched) {
+		key := Key{Record: record, Reason: reason}
 		count := l.missing[key][hash]
 		if count == 0 {
 			continue

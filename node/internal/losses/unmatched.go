@@ -1,7 +1,6 @@
 package losses
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 
@@ -15,7 +14,7 @@ const ignoredMax = 1000
 //
 // A vendor keeps sending the events of a rule that was deleted on purpose. So a dismissal also covers the later messages of
 // its subjects, until another match changes lastMatch.
-func (l *Ledger) AddUnmatched(hook, subject string, lastMatch uint64) {
+func (l *Ledger) AddUnmatched(hook, id, subject string, lastMatch uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -26,7 +25,11 @@ func (l *Ledger) AddUnmatched(hook, subject string, lastMatch uint64) {
 	}
 
 	l.add(key)
-	l.noteMissing(key, hash, 1)
+	l.noteMissing(key, xxhash.Sum64String(id), 1)
+
+	t := l.tallies[key]
+	t.Subjects = withSubjects(t.Subjects, hash)
+	l.tallies[key] = t
 }
 
 // IgnoredIn returns the subjects that any node ignores for a key.
@@ -57,22 +60,22 @@ func (l *Ledger) Ignore(key Key, subjects []uint64) {
 	l.noteChange()
 }
 
-func (t *Tally) ignore(subjects []uint64) {
-	added := slices.DeleteFunc(slices.Clone(subjects), func(hash uint64) bool { return slices.Contains(t.Ignored, hash) })
-	all := slices.Concat(t.Ignored, added)
-	t.Ignored = all[max(0, len(all)-ignoredMax):]
-}
+func (t *Tally) ignore(subjects []uint64) { t.Ignored = withSubjects(t.Ignored, subjects...) }
 
-func (l *Ledger) ignoreOpen(t *Tally) {
-	if t.Reason == Unmatched {
-		t.ignore(slices.Sorted(maps.Keys(l.missing[t.Key])))
-	}
+func (t *Tally) ignoreOpen() {
+	t.ignore(t.Subjects)
+	t.Subjects = nil
 }
 
 // stopIgnoring keeps the subjects for the next dismissal.
-func (l *Ledger) stopIgnoring(t *Tally) {
-	for _, hash := range t.Ignored {
-		l.noteMissing(t.Key, hash, 1)
-	}
+func (t *Tally) stopIgnoring() {
+	t.Subjects = withSubjects(t.Ignored, t.Subjects...)
 	t.Ignored = nil
+}
+
+// withSubjects returns a new list, since copies of a tally share the old one.
+func withSubjects(list []uint64, subjects ...uint64) []uint64 {
+	added := slices.DeleteFunc(slices.Clone(subjects), func(hash uint64) bool { return slices.Contains(list, hash) })
+	all := slices.Concat(list, added)
+	return all[max(0, len(all)-ignoredMax):]
 }

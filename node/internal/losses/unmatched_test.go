@@ -14,7 +14,7 @@ import (
 func TestADismissedSubjectOutlastsTimeAndARestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		before := losses.NewLedger()
-		before.AddUnmatched("hok_1", "shop.paid", 7)
+		before.AddUnmatched("hok_1", "msg_1", "shop.paid", 7)
 		before.Dismiss(losses.Key{Record: "hok_1", Reason: losses.Unmatched}, true)
 		time.Sleep(2 * api.FailuresDefault)
 
@@ -23,7 +23,7 @@ func TestADismissedSubjectOutlastsTimeAndARestart(t *testing.T) {
 		stop()
 		before.SaveChanges(stopped, after.Load, slog.New(slog.DiscardHandler))
 
-		after.AddUnmatched("hok_1", "shop.paid", 7)
+		after.AddUnmatched("hok_1", "msg_1", "shop.paid", 7)
 		if got := after.Tallies(); len(got) != 1 || got[0].Open.Count != 0 {
 			t.Errorf("got %+v", got)
 		}
