@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-PMTBH3KQ.js";import"./chunk-RO5MWRUU.js";import"./chunk-U5BEFIWA.js";import"./chunk-D532LVOS.js";import"./chunk-ZS2DOV5Z.js";import"./chunk-5NG7FJ6X.js";import"./chunk-M5F3VXLJ.js";import"./chunk-ONNXUKUT.js";import"./chunk-224CFMEN.js";import"./chunk-SCBGJWTE.js";export{r as Items,m as Says};

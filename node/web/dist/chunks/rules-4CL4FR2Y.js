@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-BHOCSXL7.js";import"./chunk-UFI66IMR.js";import"./chunk-6QJY2RWV.js";import"./chunk-VRQEYHRJ.js";import"./chunk-5NG7FJ6X.js";import"./chunk-M5F3VXLJ.js";import"./chunk-ONNXUKUT.js";import"./chunk-224CFMEN.js";import"./chunk-SCBGJWTE.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-TQ4TUTJC.js";import"./chunk-U5BEFIWA.js";import"./chunk-D532LVOS.js";import"./chunk-4FBDCOQ2.js";import"./chunk-M5F3VXLJ.js";import"./chunk-ONNXUKUT.js";import"./chunk-224CFMEN.js";import"./chunk-SCBGJWTE.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-CG7NXBOJ.js";import"./chunk-D532LVOS.js";import"./chunk-REACH5SN.js";import"./chunk-CGW7GB6N.js";import"./chunk-4FBDCOQ2.js";import"./chunk-5NG7FJ6X.js";import"./chunk-ONNXUKUT.js";import"./chunk-224CFMEN.js";import"./chunk-SCBGJWTE.js";export{r as Schedules,m as Words};
