@@ -11,8 +11,6 @@ import (
 	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/internal/autobackup"
-	"github.com/belfryhq/belfry/node/internal/problem"
-	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/output"
 )
 
@@ -120,33 +118,5 @@ func (n *Node) runBackups(ctx context.Context) {
 	select {
 	case <-ended:
 	case <-time.After(backupWait): // the next start cleans up, as after a kill
-	}
-}
-
-// backupProblem returns an error while a scheduled backup has failed or is overdue.
-func (n *Node) backupProblem() error {
-	if !n.phase.Started() || n.backups == nil {
-		return nil
-	}
-	return n.backups.Problem()
-}
-
-// withBackupProblem adds the backupProblem to a member's heartbeat. It may last for days, so it replaces no other problem.
-func (n *Node) withBackupProblem(c leader.Condition) leader.Condition {
-	if err := n.backupProblem(); err != nil {
-		c.Problem = strings.TrimPrefix(c.Problem+"; "+err.Error(), "; ")
-		c.ProblemKinds = strings.TrimSpace(c.ProblemKinds + " " + problem.Backup.String())
-	}
-	return c
-}
-
-// addBackupStatus adds the backupProblem of a single node. Having no backups is only a note, since the operator may
-// rely on disk snapshots.
-func (n *Node) addBackupStatus(st *api.ClusterStatus) {
-	if err := n.backupProblem(); err != nil && n.cfg.Cluster == nil {
-		problem.Add(st, problem.Backup, err.Error())
-	}
-	if st.LastBackup == 0 && !st.Partial && n.cfg.BackupDir == "" {
-		st.Notes = append(st.Notes, "no backup has been made: start a node with --backup-dir DIR to make one each day")
 	}
 }

@@ -26,11 +26,12 @@ const (
 	AttentionDropped       AttentionKind = "dropped"        // accepted messages did not reach their rule
 	AttentionUnreadable    AttentionKind = "unreadable"     // the node cannot decrypt secrets
 	AttentionStranded      AttentionKind = "stranded"       // no user can answer an approval, or a hand-over was interrupted
+	AttentionBackup        AttentionKind = "backup"         // a scheduled backup has failed or is overdue
 )
 
 // AttentionKinds lists the kinds in the order of a response: blocked runs come first, since they often cause the others.
 func AttentionKinds() []AttentionKind {
-	return []AttentionKind{AttentionOverdue, AttentionStranded, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded, AttentionUnreadable, AttentionRefused, AttentionDropped}
+	return []AttentionKind{AttentionOverdue, AttentionStranded, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded, AttentionUnreadable, AttentionRefused, AttentionDropped, AttentionBackup}
 }
 
 // Attention is work that is not being done, with its cause and its remedy.
@@ -51,7 +52,7 @@ type Attention struct {
 	// BlockedBy is the id of the item or the run for which the oldest work waits.
 	BlockedBy string `json:"blocked_by,omitzero"`
 
-	Count     int           `json:"count"`              // how many runs, due times, deliveries, messages or secrets are affected
+	Count     int           `json:"count"`              // how many runs, due times, deliveries, messages, secrets or backups are affected
 	Estimated bool          `json:"estimated,omitzero"` // Count follows from a sample of a large backlog
 	Since     eventlog.Time `json:"since"`              // when the problem began
 	Until     eventlog.Time `json:"until,omitzero"`     // when a pause or a snooze ends

@@ -14,6 +14,8 @@ type Condition struct {
 	Problem string `json:"problem,omitzero"`
 	// ProblemKinds has the kinds of Problem, separated by spaces. Earlier releases do not send it.
 	ProblemKinds string `json:"problem_kinds,omitzero"`
+	// BackupMissing is since when a scheduled backup of the node has failed or is overdue, in milliseconds since 1970; or 0.
+	BackupMissing int64 `json:"backup_missing,omitzero"`
 	// Full says that the node's copy of the event log has no room to grow.
 	Full bool `json:"full,omitzero"`
 	// TZData is the release of the node's database of time zones.

@@ -162,7 +162,7 @@ groups:
           summary: The paused rule {{ $labels.rule }} drops messages.
           action: Resume it, or run "belfry rule pause NAME --keep-messages". Then resend them.
       - alert: BelfryWorkNotDone
-        expr: max by (job, namespace, kind) (belfry_attention) > 0
+        expr: max by (job, namespace, kind) (belfry_attention{kind!="backup"}) > 0 # BelfryProblem covers backups
         for: 10m
         labels: {severity: ticket}
         annotations:

@@ -19,10 +19,17 @@ func (s *Service) Attention(ctx context.Context) (entries []api.Attention, incom
 	}
 
 	lost, _, err := newLostMessages(s.cfg, s.changer.reader, s.peers).entries(ctx, 0) // a silent node has its own metric
-	return slices.Concat(entries, lost), incomplete, err
+	return slices.Concat(entries, lost, s.cfg.backupAttention()), incomplete, err
 }
 
-// failures answers run.failures: what the state shows, and what the nodes have refused or dropped.
+func (c *Config) backupAttention() []api.Attention {
+	if c.BackupAttention == nil {
+		return nil
+	}
+	return c.BackupAttention()
+}
+
+// failures answers run.failures: what the state shows, what the nodes have refused or dropped, and their failed backups.
 func (h *runs) failures(ctx context.Context, by query.Caller, in api.Failures) (any, error) {
 	answer, err := h.reader.Failures(ctx, by, in)
 	if err != nil {
@@ -35,9 +42,10 @@ func (h *runs) failures(ctx context.Context, by query.Caller, in api.Failures) (
 		return nil, err
 	}
 
-	shown := min(len(lost), *cmp.Or(in.Limit, new(api.FailuresMax))-len(view.Attention))
-	view.Attention = append(slices.Clip(view.Attention), lost[:shown]...)
-	view.MoreAttention += len(lost) - shown
+	ofNodes := slices.Concat(lost, h.backups())
+	shown := min(len(ofNodes), *cmp.Or(in.Limit, new(api.FailuresMax))-len(view.Attention))
+	view.Attention = append(slices.Clip(view.Attention), ofNodes[:shown]...)
+	view.MoreAttention += len(ofNodes) - shown
 	view.Unanswered = unanswered
 	return view, nil
 }

@@ -19,6 +19,7 @@ type runs struct {
 	changer   *changer
 	waits     *waitSlots
 	lost      *lostMessages
+	backups   func() []api.Attention
 }
 
 func (h *runs) verbs() map[string]verb {

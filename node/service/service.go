@@ -71,6 +71,8 @@ type Config struct {
 	Status func(context.Context, *api.ClusterStatus)
 	// MemberStatus lists the members of the cluster, quickly; optional.
 	MemberStatus func() []api.NodeStatus
+	// BackupAttention lists the scheduled backups of all members that need attention, quickly; optional.
+	BackupAttention func() []api.Attention
 	// Settings returns the settings of this node, for comparing them with those of the other members; optional.
 	Settings func() settings.Member
 	// Losses counts this node's refused deliveries and dropped messages. Defaults to an empty ledger.

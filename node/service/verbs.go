@@ -63,7 +63,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	add(eventlog.EntitySecret, map[string]verb{"check": decoded(reader, (&secretChecks{scheduler: sched, reader: reader, hooks: hooks}).check)})
 	add(eventlog.EntityVariable, (&storedVariables{reader: reader, changer: changer}).verbs())
 
-	runs := &runs{scheduler: sched, reader: reader, changer: changer, waits: waits, lost: newLostMessages(cfg, reader, cluster.peers)}
+	runs := &runs{scheduler: sched, reader: reader, changer: changer, waits: waits, lost: newLostMessages(cfg, reader, cluster.peers), backups: cfg.backupAttention}
 	add(eventlog.EntityRun, runs.verbs())
 	(&approvals{runs: runs, reader: reader}).extend(table)
 

@@ -31,6 +31,9 @@ func exportReasons() map[string]string {
 
 		"node.Config.WaitsForCluster": "the CLI tells systemd how far the start is",
 
+		"node/leader.Condition.BackupMissing": "members send it to each other as JSON",
+		"node/service.Config.BackupAttention": "the node sets it",
+
 		"node/command.Retention.SectionEnds": "node/scheduler stores the mark",
 		"projection.State.RestatedCode":      "node/scheduler passes it to Retention.SectionEnds",
 

@@ -36,6 +36,10 @@ func TestScheduledBackupsOfACluster(t *testing.T) {
 			out, _, status := p.Belfry("cluster", "status", "--check")
 			return status == 1 && strings.Contains(out, "the scheduled backup to "+obstacle+" has failed")
 		})
+		wait.Until(t, "the backup needs attention", func() bool {
+			out, _, _ := p.Belfry("run", "failures")
+			return strings.Count(out, "the scheduled backup of node") == 1
+		})
 	}
 
 	if err := os.Remove(obstacle); err != nil {
@@ -47,6 +51,10 @@ func TestScheduledBackupsOfACluster(t *testing.T) {
 	wait.Until(t, "the check passes", func() bool {
 		out, _, status := m.Nodes[0].Belfry("cluster", "status", "--check", "-o", "json")
 		return status == 0 && strings.Contains(out, "last_backup")
+	})
+	wait.Until(t, "no backup needs attention", func() bool {
+		out, _, status := m.Nodes[0].Belfry("run", "failures")
+		return status == 0 && !strings.Contains(out, "backup")
 	})
 
 	if files := must[[]string](t)(filepath.Glob(shared + "/*")); len(files) != 2 {

@@ -108,6 +108,18 @@ func (s *Schedule) Problem() error {
 		s.cfg.Dir, due.UTC().Format(time.RFC3339))
 }
 
+// MissingSince returns when the backup was due that has failed or is overdue, and else the zero time. It waits as little as Problem.
+func (s *Schedule) MissingSince() time.Time {
+	s.mu.Lock()
+	due := s.due
+	s.mu.Unlock()
+
+	if s.Problem() == nil || due.After(s.now()) { // then only the deletion of old backups has failed
+		return time.Time{}
+	}
+	return due
+}
+
 // Run makes each backup when it is due, until ctx ends.
 func (s *Schedule) Run(ctx context.Context) {
 	if killed := s.catalog.Pending; killed.Name != "" {

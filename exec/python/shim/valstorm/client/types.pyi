@@ -81,7 +81,7 @@ class Attention(TypedDict):
     blocked_by: NotRequired[str]
     """the id of the item or the run for which the oldest work waits"""
     count: int
-    """how many runs, due times, deliveries, messages or secrets are affected"""
+    """how many runs, due times, deliveries, messages, secrets or backups are affected"""
     estimated: NotRequired[bool]
     """`count` follows from a sample of a large backlog"""
     since: str

@@ -8,9 +8,16 @@ import { DeleteUser } from "./user-delete"
 
 const shownMax = 5
 
+/** The pages of the kinds that concern no single record. */
+const pages: Record<string, { name: string; link: string }> = {
+  unreadable: { name: "Secrets", link: "/secrets" },
+  backup: { name: "Backups", link: "/cluster" },
+}
+
 /** The record to look at first. */
 function linkOf(of: Attention): string {
-  if (of.kind === "unreadable") return "/secrets"
+  const page = pages[of.kind]
+  if (page) return page.link
   if (of.trigger) return "/schedules/" + of.trigger.id
   if (of.hook) return "/hooks/" + of.hook.id
   if (of.limit) return "/limits/" + of.limit.id
@@ -33,7 +40,7 @@ export function Undone({ entries, more, reload }: { entries: Attention[]; more: 
 }
 
 function UndoneLine({ of, reload }: { of: Attention; reload: () => void }) {
-  const name = of.kind === "unreadable" ? "Secrets" : (of.trigger ?? of.function ?? of.automation ?? of.hook ?? of.rule)?.name ?? of.user
+  const name = pages[of.kind]?.name ?? (of.trigger ?? of.function ?? of.automation ?? of.hook ?? of.rule)?.name ?? of.user
   const [leaver, setLeaver] = useState<string>() // the entry may change while the dialog is open
   const copyRemedy = async () => {
     await copy(of.remedy)

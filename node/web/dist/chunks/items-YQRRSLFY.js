@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-VZ25QB5W.js";import"./chunk-THBAQFEJ.js";import"./chunk-QAL4RYCR.js";import"./chunk-FO7ULPJC.js";import"./chunk-7TEFRATM.js";import"./chunk-3UF7MCKO.js";import"./chunk-HNZ727BT.js";import"./chunk-6FNQQMH7.js";import"./chunk-EYREVG6A.js";import"./chunk-5FCTGZXI.js";export{r as Items,m as Says};

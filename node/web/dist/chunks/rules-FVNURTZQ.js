@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-T55L4F6L.js";import"./chunk-QDECENAH.js";import"./chunk-KVCUN3OP.js";import"./chunk-KC52YWGR.js";import"./chunk-3UF7MCKO.js";import"./chunk-HNZ727BT.js";import"./chunk-6FNQQMH7.js";import"./chunk-EYREVG6A.js";import"./chunk-5FCTGZXI.js";export{r as Rules,m as counted};

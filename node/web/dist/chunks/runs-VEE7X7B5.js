@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-IECTJ6IY.js";import"./chunk-QAL4RYCR.js";import"./chunk-FO7ULPJC.js";import"./chunk-PD7TFA3D.js";import"./chunk-HNZ727BT.js";import"./chunk-6FNQQMH7.js";import"./chunk-EYREVG6A.js";import"./chunk-5FCTGZXI.js";export{m as RunTable,r as Runs,p as Took};

@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-3IMFHMNG.js";import"./chunk-FO7ULPJC.js";import"./chunk-YGCA6JOR.js";import"./chunk-HOQ435UN.js";import"./chunk-PD7TFA3D.js";import"./chunk-3UF7MCKO.js";import"./chunk-6FNQQMH7.js";import"./chunk-EYREVG6A.js";import"./chunk-5FCTGZXI.js";export{r as Schedules,m as Words};
