@@ -1,6 +1,6 @@
 # Long campaigns, which the Makefile includes. make check has a short round of each kind.
 
-.PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences remedies grow nats backup faults cuts upgrade
+.PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences remedies grow nats backup faults cuts upgrade guest
 
 # It skips only the tests that simulate months.
 race: ## run the tests with the race detector, RACE_TIMES (1) times
@@ -108,3 +108,7 @@ ROLLING_RATE ?= 50
 upgrade: ## upgrade three nodes under load: one by one to a next release, and from each commit of UPGRADE_FROM (all releases)
 	ROLLING_RATE=$(ROLLING_RATE) $(GO) test -count=1 -run TestARollingUpgrade -v -timeout 30m ./testing/cluster
 	UPGRADE_FROM="$(UPGRADE_FROM)" UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run 'TestUpgrades|WithOtherSettings|MaintenanceBehindNginx' -v -timeout 30m ./testing/cluster
+
+GUEST_PARTS ?= single cluster containers
+guest: ## run the Debian package of make release, its units, the image and the compose file in a virtual machine; needs root
+	testing/guest/run $(GUEST_PARTS)
