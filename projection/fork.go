@@ -18,7 +18,7 @@ func (s *State) Fork() *Fork {
 	view := *s
 	view.definitions = map[eventlog.Entity]*definitions{}
 	for entity, d := range s.definitions {
-		view.definitions[entity] = &definitions{d.byID.fork(), maps.Clone(d.byName)}
+		view.definitions[entity] = &definitions{d.byID.fork(), maps.Clone(d.byName), maps.Clone(d.renamed)}
 	}
 
 	view.triggers = s.triggers.fork()
@@ -109,7 +109,7 @@ func (f *Fork) Name(entity eventlog.Entity, id, name string) {
 
 	d.byID.detach(id)
 	d.byID.put(id, r)
-	d.byName[name] = id
+	d.indexNames(id, r)
 }
 
 // Vacate lets LimitOf ignore some limits until the next event of a limit. So two limits can exchange functions.

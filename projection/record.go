@@ -233,21 +233,22 @@ func RecordFromLog(events []eventlog.Event, seqs []uint64) Record {
 // definitions are the records of one entity, whose names are unique. Their values never
 // change, because readers keep them: an event puts a new value in the place of the old.
 type definitions struct {
-	byID   table[Record]
-	byName map[string]string // name → id
+	byID    table[Record]
+	byName  map[string]string // name → id
+	renamed map[string]bool   // the ids of those with FormerNames
 }
 
 func newDefinitions(b *backing, entity eventlog.Entity, adopt func(eventlog.Entity, Record)) *definitions {
 	options := tableOptions[Record]{resident: true, blank: func() Record { return newRecord(entity) }}
 	life := lifeOptions[Record]{kind: string(entity), open: always[Record], adopt: func(_ string, r Record) { adopt(entity, r) }}
-	return &definitions{newTable(b, prefixDefinition+entityKey(entity, ""), options, life), map[string]string{}}
+	return &definitions{newTable(b, prefixDefinition+entityKey(entity, ""), options, life), map[string]string{}, map[string]bool{}}
 }
 
 // adoptDefinition takes a restated definition.
 func (s *State) adoptDefinition(entity eventlog.Entity, r Record) {
 	d, h := s.definitions[entity], r.Header()
 	d.byID.put(h.ID, r)
-	d.byName[h.Name] = h.ID
+	d.indexNames(h.ID, r)
 	switch r.(type) {
 	case *Rule:
 		s.listRules()
@@ -263,7 +264,14 @@ func (s *State) adoptDefinition(entity eventlog.Entity, r Record) {
 func (d *definitions) readAll() {
 	d.byID.readAll()
 	for id, r := range d.byID.inMemory() {
-		d.byName[r.Header().Name] = id
+		d.indexNames(id, r)
+	}
+}
+
+func (d *definitions) indexNames(id string, r Record) {
+	d.byName[r.Header().Name] = id
+	if len(FormerNames(r)) > 0 {
+		d.renamed[id] = true
 	}
 }
 
@@ -292,6 +300,7 @@ func (d *definitions) evolve(e *eventlog.Event, seq uint64) {
 	} else {
 		r = r.clone()
 		delete(d.byName, r.Header().Name)
+		delete(d.renamed, e.Subject)
 	}
 	if _, deleted := e.Data.(*eventlog.Deleted); deleted {
 		d.byID.delete(e.Subject)
@@ -299,5 +308,5 @@ func (d *definitions) evolve(e *eventlog.Event, seq uint64) {
 	}
 	fold(r, e, seq)
 	d.byID.put(e.Subject, r)
-	d.byName[r.Header().Name] = e.Subject
+	d.indexNames(e.Subject, r)
 }

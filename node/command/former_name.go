@@ -2,7 +2,6 @@ package command
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
@@ -61,15 +60,7 @@ func scheduledFunction(state *projection.State, job *projection.Job, ref eventlo
 
 // formerlyNamed returns nil unless exactly one record has had the name.
 func formerlyNamed(state *projection.State, name string, kinds ...eventlog.Entity) projection.Record {
-	var found []projection.Record
-	for _, kind := range kinds {
-		for _, r := range state.Records(kind) {
-			if slices.Contains(FormerNames(r), name) {
-				found = append(found, r)
-			}
-		}
-	}
-
+	found := state.FormerlyNamed(name, kinds...)
 	if len(found) != 1 {
 		return nil
 	}
@@ -77,17 +68,4 @@ func formerlyNamed(state *projection.State, name string, kinds ...eventlog.Entit
 }
 
 // FormerNames lists the names that a project has given a function or an automation before.
-func FormerNames(r projection.Record) []string {
-	var applied *eventlog.Applied
-	switch r := r.(type) {
-	case *projection.Function:
-		applied = r.Applied
-	case *projection.Automation:
-		applied = r.Spec.Applied
-	}
-
-	if applied == nil {
-		return nil
-	}
-	return applied.Was
-}
+func FormerNames(r projection.Record) []string { return projection.FormerNames(r) }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -104,12 +103,14 @@ func (ch *changer) newNameNote(ctx context.Context, r *request, before projectio
 	}
 
 	var others []projection.Record
-	_ = ch.scheduler.Look(func(st *projection.State) { others = callableRecords(st) }) // it is stored, with or without a note
+	_ = ch.scheduler.Look(func(st *projection.State) { // it is stored, with or without a note
+		others = st.FormerlyNamed(name, eventlog.EntityFunction, eventlog.EntityAutomation)
+	})
 
 	var lines []string
 	for _, other := range others {
 		isSame := before != nil && before.Header().ID == other.Header().ID
-		if !isSame && other.Header().Name != name && slices.Contains(command.FormerNames(other), name) {
+		if !isSame && other.Header().Name != name {
 			lines = append(lines, fmt.Sprintf("%q is a former name of %q, which new runs no longer reach by it: check belfry function callers %s",
 				name, other.Header().Name, other.Header().ID))
 		}

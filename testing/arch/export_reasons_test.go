@@ -167,6 +167,8 @@ func exportReasons() map[string]string {
 		"projection.Snapshot.Ciphertexts":        "node/internal/rekey reads it",
 		"projection.Snapshot.LastRekey":          "node/internal/rekey reads it",
 		"projection.State.EnvNames":              "node/scheduler and node/service expand patterns",
+		"projection.State.FormerlyNamed":         "commands and node/service find records by former names",
+		"projection.FormerNames":                 "node/command.FormerNames, which is released, passes it on",
 		"projection.State.Variable":              "commands and node/scheduler read variables",
 		"projection.State.Variables":             "commands and node/service list variables",
 		"projection.Variable":                    "the record of a variable",

@@ -1,0 +1,43 @@
+package projection
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// FormerlyNamed lists the definitions that have a name among their FormerNames, in the order of their ids.
+func (s *State) FormerlyNamed(name string, entities ...eventlog.Entity) (found []Record) {
+	for _, entity := range entities {
+		d := s.definitions[entity]
+		if d == nil {
+			continue
+		}
+
+		for id := range d.renamed {
+			if r := d.byID.get(id); slices.Contains(FormerNames(r), name) {
+				found = append(found, r)
+			}
+		}
+	}
+
+	slices.SortFunc(found, func(a, b Record) int { return cmp.Compare(a.Header().ID, b.Header().ID) })
+	return found
+}
+
+// FormerNames lists the names that a project has given a function or an automation before.
+func FormerNames(r Record) []string {
+	var applied *eventlog.Applied
+	switch r := r.(type) {
+	case *Function:
+		applied = r.Applied
+	case *Automation:
+		applied = r.Spec.Applied
+	}
+
+	if applied == nil {
+		return nil
+	}
+	return applied.Was
+}
