@@ -266,7 +266,7 @@ func (s *Schedule) explain(err error) error {
 	remedy := "fix the cause"
 	if full, ok := errors.AsType[spaceError](err); ok {
 		err = full
-		remedy = "make room for twice its size, or choose another --backup-dir"
+		remedy = "make room for twice its size, such as by deleting old backups, or choose another --backup-dir"
 	}
 	return fmt.Errorf("the scheduled backup to %s has failed (%w): %s; the node retries within an hour, and at each start", s.cfg.Dir, err, remedy)
 }
