@@ -12,7 +12,7 @@ import { askForSeal, Verify } from "./verify"
 
 const kinds = {
   "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Webhooks", message: "Messages", user: "Users", automation: "Automations",
-  limit: "Limits", calendar: "Calendars", secret: "Secrets", history: "Retention", cluster: "Backups and restores", node: "Nodes", partitions: "Partitions",
+  limit: "Limits", calendar: "Calendars", secret: "Secrets", history: "Retention", cluster: "Backups, restores and rekeys", node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */
 const anybody = "*"

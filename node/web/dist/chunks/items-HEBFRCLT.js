@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-FG4WQDCI.js";import"./chunk-MPR7MWHI.js";import"./chunk-BFAL6KXK.js";import"./chunk-BNU256MP.js";import"./chunk-ZC6GNC3T.js";import"./chunk-IYRPUKIH.js";import"./chunk-S6IKR3XE.js";import"./chunk-IHTFYKVN.js";import"./chunk-MEVJ5JAU.js";import"./chunk-KYHDVCUQ.js";export{r as Items,m as Says};

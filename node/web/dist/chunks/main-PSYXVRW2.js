@@ -1,0 +1,1 @@
+import"./chunk-7ZS5MDRL.js";

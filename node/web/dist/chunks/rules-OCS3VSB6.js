@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-QVHD7FQQ.js";import"./chunk-7UQUQ4CP.js";import"./chunk-HJ2RII5D.js";import"./chunk-KZATYNEN.js";import"./chunk-IYRPUKIH.js";import"./chunk-S6IKR3XE.js";import"./chunk-IHTFYKVN.js";import"./chunk-MEVJ5JAU.js";import"./chunk-KYHDVCUQ.js";export{r as Rules,m as counted};

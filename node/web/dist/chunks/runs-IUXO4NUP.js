@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-GCAUJ6OH.js";import"./chunk-BFAL6KXK.js";import"./chunk-BNU256MP.js";import"./chunk-N4GHKYES.js";import"./chunk-S6IKR3XE.js";import"./chunk-IHTFYKVN.js";import"./chunk-MEVJ5JAU.js";import"./chunk-KYHDVCUQ.js";export{m as RunTable,r as Runs,p as Took};

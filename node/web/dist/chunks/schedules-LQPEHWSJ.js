@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-6JBPWSCM.js";import"./chunk-BNU256MP.js";import"./chunk-DWHLJPL5.js";import"./chunk-KITPMKFB.js";import"./chunk-N4GHKYES.js";import"./chunk-IYRPUKIH.js";import"./chunk-IHTFYKVN.js";import"./chunk-MEVJ5JAU.js";import"./chunk-KYHDVCUQ.js";export{r as Schedules,m as Words};
