@@ -85,7 +85,7 @@ func (s *saver) step() {
 	}
 	d.cutForAudit()
 	aged := d.state.Unsaved() != (projection.Load{}) && time.Since(c.cutAt) >= saveAfter*s.cfg.Housekeeping
-	if len(c.queue) == 0 && (aged || s.wanted > c.cut || unsaved(s.cfg, d.state) > 0) {
+	if len(c.queue) == 0 && (aged || s.wanted > c.cut || s.hasEnough()) {
 		d.cut()
 	}
 	if s.writing || len(c.queue) == 0 || c.queue[0].Seq > d.commits.folded {
@@ -103,6 +103,16 @@ func (s *saver) step() {
 			}
 		})
 	})
+}
+
+// hasEnough says that the used rows are worth a checkpoint. Rows that were only read must reach a higher bound: a checkpoint
+// evicts them and begins a turn, which reads those of the waiting runs again.
+func (s *saver) hasEnough() bool {
+	d := s.decider
+	if seq, _ := d.lastDecided(); seq == d.checkpoints.cut {
+		return d.waitsForStore()
+	}
+	return unsaved(s.cfg, d.state) > 0
 }
 
 // end saves what is stored in the log, if the state is good, and closes the store. The loop has ended.
