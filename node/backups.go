@@ -37,7 +37,8 @@ func (c Config) validateBackups() error {
 		return fmt.Errorf("--backup-dir is a URL: name a directory on this machine, and copy its files as %q shows", "belfry docs backup")
 	}
 
-	backups, data := resolvedDir(c.BackupDir), resolvedDir(c.DataDir)
+	backups := resolvedDir(c.BackupDir)
+	data := resolvedDir(c.DataDir)
 	switch {
 	case strings.HasPrefix(backups, data):
 		return fmt.Errorf("--backup-dir %s is in the data directory, and would be lost with it: choose another directory", c.BackupDir)

@@ -18,7 +18,7 @@ import (
 // parsed once and never changed. The zero value is that of a message without any.
 type Delivery struct {
 	value   any
-	stored  jsontext.Value // what the log keeps with each message
+	stored  jsontext.Value // the log stores this JSON with each message
 	omitted bool           // stored has only the size
 }
 

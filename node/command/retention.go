@@ -47,7 +47,8 @@ func (r Retention) SealDue() bool {
 // MarkDue says that a limit or an erasure needs a mark. It also says whether the mark needs padding: an age or an erasure
 // promises that the bytes go, too.
 func (r Retention) MarkDue() (due, padded bool) {
-	last, limits := r.LastMark(), r.Limits
+	last := r.LastMark()
+	limits := r.Limits
 	switch {
 	case r.Erasing, limits.Keep != 0 && (last.Seq == 0 || r.quarterOfKeep(r.Now) != r.quarterOfKeep(last.Time)):
 		return true, true
@@ -100,11 +101,14 @@ func (r Retention) NextCut() (at projection.Mark, reason string) {
 		}
 		switch {
 		case m.Erases:
-			at, reason = m, eventlog.CutByErasure
+			at = m
+			reason = eventlog.CutByErasure
 		case r.Limits.KeepBytes != 0 && r.Bytes-before.Bytes > int64(r.Limits.KeepBytes):
-			at, reason = m, eventlog.CutByKeepBytes
+			at = m
+			reason = eventlog.CutByKeepBytes
 		case r.Limits.Keep != 0 && n < young && r.age(m.Time) >= r.Limits.Keep && m.Ripe && r.Uptime >= max(m.Due, r.AgeCutDue):
-			at, reason = m, eventlog.CutByKeep
+			at = m
+			reason = eventlog.CutByKeep
 		}
 	}
 	if slices.ContainsFunc(r.Marks, func(m projection.Mark) bool { return m.Erases && m.Seq > r.First.Seq && m.Seq <= at.Seq }) {

@@ -26,7 +26,8 @@ const (
 	// recordTimeout outlasts an election. A much later record would make the backup look newer than it is.
 	recordTimeout = time.Minute
 	// The backoff after failures doubles from backoffMin to backoffMax.
-	backoffMin, backoffMax = 5 * time.Second, time.Hour
+	backoffMin = 5 * time.Second
+	backoffMax = time.Hour
 	// killedPause follows the beginning of a backup during which the node was killed. The backup may have been the cause.
 	killedPause = 10 * time.Minute
 	// overdueAfter is how late a backup may be. The alert BelfryBackupOld allows as much.
@@ -98,7 +99,8 @@ func New(cfg Config) *Schedule {
 // it never waits for a disk.
 func (s *Schedule) Problem() error {
 	s.mu.Lock()
-	due, failure := s.due, s.failure
+	due := s.due
+	failure := s.failure
 	s.mu.Unlock()
 
 	if failure != nil || s.now().Sub(due) <= overdueAfter || s.paused.Load() {
