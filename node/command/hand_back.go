@@ -1,19 +1,8 @@
 package command
 
 import (
-	"strings"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
-)
-
-// Reasons of cancels that reach a claimed run only when it is handed back.
-const (
-	reasonTriggerPaused    = "the trigger was paused"
-	reasonTriggerDeleted   = "the trigger was deleted"
-	reasonBackfillCanceled = "the backfill was canceled"
-	reasonRuleDeleted      = "the rule was deleted"
-	reasonReplacedBy       = "replaced by " // an id follows
 )
 
 // MustNotStart says that a job with an open claim would be blocked or canceled by now, had it stayed queued.
@@ -35,7 +24,7 @@ func missedCancel(state *projection.State, job *projection.Job) string {
 		return ""
 	case t != nil && !bool(t.Active) && !job.Live.Manual:
 		return reasonTriggerPaused
-	case t != nil && t.Backfill.Run == job.ID && t.Backfill.Reason == reasonBackfillCanceled:
+	case t != nil && t.Backfill.Run == job.ID && cancelCauseOf(t.Backfill.Reason) == causeBackfillCanceled:
 		return reasonBackfillCanceled
 	case job.Rule != "" && (r == nil || r.CreatedDate > job.Created):
 		return reasonRuleDeleted
@@ -79,7 +68,7 @@ func (c FinishAttempt) handBack(state *projection.State, job *projection.Job) []
 	}
 	h.add(job, canceled)
 	if waitsUnderKey {
-		h.updateSuccessor(strings.HasPrefix(reason, reasonReplacedBy))
+		h.updateSuccessor(cancelCauseOf(reason) == causeReplaced)
 	} else {
 		h.events = append(h.events, c.passCountOn(state, job)...)
 	}

@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
@@ -12,7 +11,7 @@ import (
 // its messages count in the item that waits, since at_most_every drops nothing.
 func (c FinishAttempt) passCountOn(state *projection.State, job *projection.Job) []eventlog.Event {
 	r := state.Rule(job.Rule)
-	if r == nil || r.AtMostEvery == 0 || c.Ending == EndedWaiting || !strings.HasPrefix(job.Live.Stopping, reasonReplacedBy) {
+	if r == nil || r.AtMostEvery == 0 || c.Ending == EndedWaiting || cancelCauseOf(job.Live.Stopping) != causeReplaced {
 		return nil
 	}
 
