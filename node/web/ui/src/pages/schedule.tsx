@@ -20,7 +20,7 @@ import { BackfillDialog, BackfillProgress, backfills } from "./schedule-backfill
 import { NextTimes, ScheduleForm } from "./schedule-form"
 import { ScheduleLedger } from "./schedule-ledger"
 import { askZone } from "./schedule-zone"
-import { Words } from "./schedules"
+import { Words } from "./schedule-words"
 import { Stats } from "./stats"
 
 const runsShown = 20

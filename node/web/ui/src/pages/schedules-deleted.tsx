@@ -5,7 +5,7 @@ import { Action, askFirst, Empty, RefLink, say, useHeading, When } from "../part
 import { go, goBack, place, withQuery } from "../route"
 import { search } from "./audit-search"
 import type { Event, Events } from "./history"
-import { Words } from "./schedules"
+import { Words } from "./schedule-words"
 
 /** The fields that callers set. The id, the revision and the next run go on from the log. */
 const fields = ["id", "name", "description", "cron_schedule", "time_zone", "data", "active", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "retry",

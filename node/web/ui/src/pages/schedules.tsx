@@ -13,6 +13,7 @@ import { HeldBriefly, useHeld } from "./held"
 import { actsForAll, askPause, askResume, askRun, behind, resumable, Switch } from "./schedule-actions"
 import { backfills } from "./schedule-backfill"
 import { ScheduleForm } from "./schedule-form"
+import { Words } from "./schedule-words"
 import { askZone } from "./schedule-zone"
 import { DeletedSchedules } from "./schedules-deleted"
 import { WaitingFor } from "./waiting"
@@ -118,11 +119,6 @@ function Rows({ triggers, selection, failing }: { triggers: Trigger[]; selection
     <td><Switch trigger={t} shortcut={keys ? "p" : undefined} /></td>
     <td class="less"><Action needs="trigger.run" runsAs={t.running_user} label={`Run ${t.name} now`} shortcut={keys ? "r" : undefined} act={() => askRun([t])}>Run…</Action></td>
   </tr>)}</tbody>
-}
-
-/** The schedule in words, and as it was written. */
-export function Words({ trigger: t }: { trigger: { words?: string; cron_schedule: string } }) {
-  return <>{t.words ? t.words[0]!.toUpperCase() + t.words.slice(1) + " " : ""}<small class="mono cron">{t.cron_schedule}</small></>
 }
 
 function Next({ trigger: t, last }: { trigger: Trigger; last?: Last }) {
