@@ -12,13 +12,13 @@ import (
 // A new field is hidden from viewers. This test makes its author decide whether it should be.
 func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 	contents := map[string]string{
-		"Function": "code files lock env note parameters data_fields", "Automation": "note", "Step": "data when each", "StepWait": "for_expression until signal by",
+		"Function": "code files lock env note secret_note parameters data_fields", "Automation": "note", "Step": "data when each", "StepWait": "for_expression until signal by",
 		"Trigger": "data pause_reason", "Rule": "when key data pause_reason last_error", "CancelOn": "when key", "Effect": "key error",
 		"Item": "description data key result error cancel_reason note", "Wait": "step signals", "CalledBy": "step",
 		"Run":     "data key about signals steps result error cancel_reason logs logs_truncated note",
 		"Failure": "id name error", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
 		"User": "email organization_id organization_name permissions",
-		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note",
+		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note secret_note",
 		"Held": "group error", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
 		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason",
 	}

@@ -15,6 +15,8 @@ type Hook struct {
 	URL string `json:"url,omitzero"`
 	// Note has warnings, one to a line. Only the response to a change has it.
 	Note string `json:"note,omitzero"`
+	// SecretNote repeats the lines of Note whose problems secret.check reports too.
+	SecretNote string `json:"secret_note,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
@@ -140,6 +142,7 @@ func hookKind() Kind {
 			{Name: "sender", Means: "the user who got the URL, and as whom its messages are sent"},
 			{Name: "url", Means: "the URL for the vendor; only in the first response to `hook.create` or `hook.renew`"},
 			{Name: "note", Means: "warnings, one to a line; only in the response to a change"},
+			{Name: "secret_note", Means: "the lines of `note` whose problems `secret.check` reports too"},
 		},
 		Examples: []string{
 			"belfry hook create --name stripe --vendor stripe",

@@ -47,6 +47,8 @@ var operations = []Operation{
 		"Deletes a function that is not in use."),
 	row[CallersInput, FunctionCallers]("function.callers", viewer, read,
 		"Returns the functions whose code may call or schedule a function or an automation."),
+	row[HealthInput, HealthView]("function.health", viewer, scan,
+		"Returns the runs, failures and durations of each function, in a period and in the one before."),
 	row[VersionsInput, FunctionVersions]("function.versions", editor, list|byName,
 		"Returns a page of the versions of a function's code, oldest first."),
 	row[Call, Run]("function.run", editor, byName|waits|trait.LateName,

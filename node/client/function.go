@@ -53,6 +53,11 @@ func (c *Client) ResumeFunction(ctx context.Context, in api.Pause) (api.Function
 	return call[api.Function](ctx, c, "function", "resume", in)
 }
 
+// FunctionHealth compares the runs of each function in a period with those of the period before.
+func (c *Client) FunctionHealth(ctx context.Context, in api.HealthInput) (api.HealthView, error) {
+	return call[api.HealthView](ctx, c, "function", "health", in)
+}
+
 // FunctionCallers returns the functions whose code may call or schedule a function or an automation.
 func (c *Client) FunctionCallers(ctx context.Context, in api.CallersInput) (api.FunctionCallers, error) {
 	return call[api.FunctionCallers](ctx, c, "function", "callers", in)

@@ -42,6 +42,7 @@ func verbs() map[string]struct {
 		"function.update":   {func(x ctx, c c) error { return errorOf(c.Functions().Update(x, api.FunctionInput{ID: "fun_1"})) }, `{"id":"fun_1"}`, true},
 		"function.delete":   {func(x ctx, c c) error { return errorOf(c.Functions().Delete(x, api.Delete{ID: "fun_1"})) }, `{"id":"fun_1"}`, true},
 		"function.callers":  {func(x ctx, c c) error { return errorOf(c.FunctionCallers(x, api.CallersInput{})) }, `{}`, false},
+		"function.health":   {func(x ctx, c c) error { return errorOf(c.FunctionHealth(x, api.HealthInput{})) }, `{}`, false},
 		"function.versions": {func(x ctx, c c) error { return errorOf(c.FunctionVersions(x, "fun_1")) }, `{"id":"fun_1"}`, false},
 
 		"function.resume":    {func(x ctx, c c) error { return errorOf(c.ResumeFunction(x, api.Pause{ID: "fun_1"})) }, `{"id":"fun_1"}`, true},

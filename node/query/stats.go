@@ -112,12 +112,18 @@ func (t *tally) add(e *projection.Entry) {
 }
 
 func (t *tally) sum() api.StatsSum {
-	faster := 0
+	t.TypicalMS = t.percentile(50)
+	return t.StatsSum
+}
+
+// percentile returns the shortest duration that more than percent of the runs stayed within, or 0 without durations.
+func (t *tally) percentile(percent int) int64 {
+	within := 0
 	for _, took := range slices.Sorted(maps.Keys(t.took)) {
-		if faster += t.took[took]; faster > t.timed/2 {
-			t.TypicalMS = int64(took)
-			break
+		within += t.took[took]
+		if within > t.timed*percent/100 {
+			return int64(took)
 		}
 	}
-	return t.StatsSum
+	return 0
 }

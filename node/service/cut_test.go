@@ -215,6 +215,7 @@ func TestAnswersNameTheBeginningOfHistory(t *testing.T) {
 			vic:item.list {} => {CUT}
 			item.count {"status":"Queued"} => {"count":2,"history_since":null}
 			vic:run.stats {} => {"since":"SINCE",CUT}
+			vic:function.health {} => {"since":"SINCE","previous_since":null,CUT}
 			vic:run.timeline {} => {CUT}
 			vic:run.failures {} => {CUT}
 			vic:run.recent {"triggers":["TRIGGER"]} => {CUT}

@@ -29,7 +29,7 @@ func (h *functions) verbs() map[string]verb {
 		"create": h.create, "update": h.update, "versions": queries(h.reader, h.reader.Versions), "run": decoded(h.reader, h.records.run),
 		"templates": decoded(h.reader, h.templates), "lock": decoded(h.reader, h.lock), "get": queries(h.reader, h.reader.Function),
 		"resume": changes(h.changer, command.NewResumeFunction), "run_draft": decoded(h.reader, h.runDraft), "parameters": decoded(h.reader, h.parameters),
-		"callers": decoded(h.reader, h.callers),
+		"callers": decoded(h.reader, h.callers), "health": queries(h.reader, h.reader.Health),
 	}
 }
 
@@ -137,7 +137,8 @@ func (h *functions) withCode(ctx context.Context, r *request, name string, old, 
 		if version != nil {
 			f.Note = strings.TrimSpace(f.Note + "\n" + pastedKeyNote(version.Code))
 		}
-		f.Note = strings.TrimSpace(f.Note + "\n" + envNote(ctx, h.scheduler, f))
+		f.SecretNote = envNote(ctx, h.scheduler, f)
+		f.Note = strings.TrimSpace(f.Note + "\n" + f.SecretNote)
 	}
 	return answer, err
 }

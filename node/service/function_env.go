@@ -139,7 +139,7 @@ func envNote(ctx context.Context, sched *scheduler.Scheduler, f *api.Function) s
 	return strings.Join(lines, "\n")
 }
 
-// withSecretRemedy adds what to do. The web UI knows such lines by the command, and shows a button in their place.
+// withSecretRemedy adds what to do.
 func withSecretRemedy(problem, name string) string {
 	if envlist.IsPattern(name) {
 		return problem + ": correct the pattern, or store values with belfry secret set or belfry variable set"

@@ -80,7 +80,8 @@ func (h *hooks) change(ctx context.Context, r *request, c command.Command, rando
 		notes = append(notes, "the request was carried out before, and only its first response had the URL: if that is lost, use belfry hook renew")
 	}
 	if _, missing := h.key(changed.HookSpec); missing != nil {
-		notes = append(notes, missing.Error())
+		changed.SecretNote = missing.Error()
+		notes = append(notes, changed.SecretNote)
 	}
 	if changed.IDFrom == eventlog.HookBody && r.body.Has("each") && !r.body.Has("id_from") {
 		notes = append(notes, "a batch with the same body as an earlier one counts as a retry, and does nothing: if new events can look the same, set id_from to their id, or to an empty string")

@@ -165,6 +165,7 @@ var exampleRequests = []exampleRequest{
 	{"", "trigger.settle", "", `{"id":"$t","time":"1997-01-01","undo":true}`},
 	{"", "function.lock", "", `{"code":"x"}`},
 	{"", "function.callers", "", `{}`},
+	{"", "function.health", "", `{}`},
 	{"", "function.parameters", "", `{"code":"x"}`},
 	{"", "function.templates", "", `{}`},
 	{"", "function.delete", "", `{"id":"$f"}`},

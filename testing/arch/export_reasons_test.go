@@ -24,6 +24,7 @@ func exportReasons() map[string]string {
 		"node/web.Config.Budget":             "the node gives both listeners one budget",
 		"projection.Cutoff.Waits":            "a field of rows",
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
+		"node/query.Reader.Health":           "node/service serves it",
 
 		"node/leader.Condition.ProblemKinds": "members send it to each other as JSON",
 		"node/health.NewForecastWithBackups": "the node calls it; NewForecast keeps its released signature",

@@ -41,6 +41,7 @@ func BenchmarkEnded(b *testing.B) {
 			{"count-function", "run.count", `{"function":"f"}`, counted(runs - failed)},
 			{"stats", "run.stats", `{}`, fmt.Sprintf(`"completed":%d,"failed":%d`, runs-failed, failed)},
 			{"stats-rare", "run.stats", `{"function":"rare"}`, fmt.Sprintf(`"failed":%d`, failed)},
+			{"health", "function.health", `{}`, fmt.Sprintf(`"failed":%d`, failed)},
 			{"failures", "run.failures", `{}`, fmt.Sprintf(`"count":%d`, failed)},
 			{"timeline", "run.timeline", `{}`, fmt.Sprintf(`"ended":%d`, runs)},
 		} {

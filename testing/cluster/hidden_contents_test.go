@@ -199,6 +199,7 @@ func markedReads() []markedRead {
 		{"run.timeline", `{}`, `"running":[{`, marked},
 		{"run.recent", `{"triggers":["$trigger"]}`, `"status":"Completed"`, plain},
 		{"run.stats", `{}`, `"slowest_run"`, plain},
+		{"function.health", `{}`, `"p95_ms"`, plain},
 		{"audit.events", `{}`, forbidden, marked},
 		{"audit.at", `{"id":"$item","seq":9999}`, forbidden, marked},
 		{"audit.seal", `{}`, forbidden, plain},

@@ -177,6 +177,7 @@ func (c *schemaCaller) changeRecords() {
 	c.call("function.update", `{"id":"f","timeout":null,"sandbox":"","version":1}`)
 	c.call("function.lock", `{"code":%q}`, schemaTestCode)
 	c.call("function.callers", `{}`)
+	c.call("function.health", `{}`)
 	c.call("function.parameters", `{"code":%q}`, schemaTestCode)
 	c.call("function.run_draft", `{"id":"f","code":%q,"wait":"1m"}`, schemaTestCode)
 	c.call("trigger.pause", `{"id":"t","reason":"holidays"}`)

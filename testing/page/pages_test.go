@@ -33,7 +33,7 @@ const coloursCode = `def execute(current_user, **kwargs):
 
 // coversMarks tells whether marks of runs that have ended, or of those that are due, lie on each other.
 const coversMarks = `[...document.querySelectorAll(".tl svg")].some(row => {
-	const marks = [...row.querySelectorAll("rect:not(.live)")].map(mark => ({ x: mark.x.baseVal.value, end: mark.x.baseVal.value + mark.width.baseVal.value }))
+	const marks = [...row.querySelectorAll("rect:not(.live, .failed)")].map(mark => ({ x: mark.x.baseVal.value, end: mark.x.baseVal.value + mark.width.baseVal.value }))
 	return marks.sort((a, b) => a.x - b.x).some((mark, n) => n && mark.x < marks[n - 1].end - 0.1)
 })`
 

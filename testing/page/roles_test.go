@@ -29,7 +29,7 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 	u.logIn("ada", token)
 	u.sees("Send “approved”…") // the link has survived the login
 	u.click("Belfry")
-	u.sees("You have no role yet", "Waiting for your answer", "ask a superuser: admin")
+	u.sees("Your approvals", "Waiting for your answer", "team lead", "ask a superuser: admin")
 	u.screenshot("no role")
 
 	u.run(chromedp.Navigate(chat))
@@ -58,7 +58,7 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 const controls = `[...document.querySelectorAll("button, main input[type=checkbox], a[href*='new='], a[href^='/audit']")].map(c => c.ariaLabel ?? c.textContent.trim())`
 
 // harmless matches the controls that change nothing.
-var harmless = regexp.MustCompile(`^(Log out|Keyboard shortcuts|Switch to UTC|Search|Copy link|Name|Function|Next run|Details of|\d+ (new|called) run)`)
+var harmless = regexp.MustCompile(`^(Log out|Keyboard shortcuts|Switch to UTC|Search|Copy link|Name|Function|Next run|Runs|Failure rate|Median|p95|Details of|\d+ (new|called) run)`)
 
 func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 	n := startClosed(t)

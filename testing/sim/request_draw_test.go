@@ -290,6 +290,8 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"rows": 1 + d.random.number(9)}
 	case verb == "run.recent":
 		in = body{"triggers": []any{d.id("trigger")}}
+	case verb == "function.health":
+		in = body{}
 	case verb == "run.stats":
 		in = pick(d.random, []body{{}, {"function": "hello"}, {"trigger": d.id("trigger")}, {"since": time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)}})
 	case action == "list" && entity != "secret" && entity != "variable", verb == "run.failures", verb == "audit.events":

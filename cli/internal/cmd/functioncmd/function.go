@@ -30,6 +30,7 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 	return n.Group(create,
 		functionVersions(n.Argument, n.Example("versions")),
 		functionCallers(n),
+		functionHealth(),
 		runFunction(n),
 		runDraft(n),
 		rehearse,

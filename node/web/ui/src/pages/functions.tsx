@@ -2,46 +2,15 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ask, failure, type ApiError, type Func } from "../api"
 import { Code, problemOf } from "../code"
 import { useKept } from "../kept"
-import { filtersOf, NewRows, Pages, Search, useList } from "../list"
 import { Help } from "../manual"
-import { Action, askFirst, Empty, ErrorNote, say, useHeading, When } from "../parts"
-import { go, goBack, place, replace } from "../route"
-import { may } from "../session"
+import { Action, askFirst, ErrorNote, say, useHeading } from "../parts"
+import { goBack, place, replace } from "../route"
 import { keepNote } from "./code-note"
+import { FunctionList } from "./function-list"
 import { Needs, settingsOf, type Template, titleOf, useTemplates } from "./templates"
-import { useReferrers, Uses } from "./uses"
 
 export function Functions() {
   return place.value.query.has("new") ? <NewFunction /> : <FunctionList />
-}
-
-function FunctionList() {
-  const list = useList<Func>("function.list", filtersOf("name"), ["function"]), referrers = useReferrers()
-  return <>
-    <div class="head">
-      <h1>Functions</h1><span class="grow" />
-      <a class="text" href="/limits">Limits</a>
-      <Search label="Name" />
-      <Action needs="function.create" main shortcut="n" act={() => go("/functions?new=1")}>New function</Action>
-    </div>
-    <NewRows list={list} noun="function" />
-    <div class="sheet">
-      {list.value?.length
-        ? <table>
-          <thead><tr><th>Name</th><th class="num">Version</th><th>Used by</th><th>Changed</th></tr></thead>
-          <tbody>{list.value.map(f => <tr key={f.id}>
-            <td><a href={"/functions/" + f.id} data-row>{f.name}</a>{f.description && <div><small>{f.description}</small></div>}</td>
-            <td class="num" data-label="version">{f.version}</td>
-            <td data-label="used by"><Uses id={f.id} referrers={referrers} /></td>
-            <td><When at={f.modified_date} /> <small>by {f.modified_by}</small></td>
-          </tr>)}</tbody>
-        </table>
-        : <Empty answer={list} what="functions">{place.value.query.get("name")
-          ? "No function has this in its name."
-          : <>A function is Python code that Belfry runs when it is due. {may("function.create") && <><a class="text" href="/functions?new=1">Write the first one</a>.</>}</>}</Empty>}
-    </div>
-    <Pages list={list} />
-  </>
 }
 
 const example = `from valstorm.models import User

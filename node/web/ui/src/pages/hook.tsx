@@ -23,7 +23,7 @@ export function HookPage({ id }: { id: string }) {
   if (!h) return <Empty answer={answer} what="such webhook" />
   if (form) return <HookForm hook={h} />
   const url = lastAnswer.value?.url
-  const note = withoutSecrets(lastAnswer.value?.note)
+  const note = withoutSecrets(lastAnswer.value)
   return <>
     <div class="head">
       <h1>{h.name}</h1><span class="grow" />

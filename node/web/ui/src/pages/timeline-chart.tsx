@@ -67,7 +67,7 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
       return <div class="row" key={of.id}>
         <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>{of.name || "deleted"}{row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting{!row.trigger && ","}</small>}{!row.trigger && <small> scheduled items, manual runs</small>}</a>
         <svg role="group" aria-label={described(row)}>
-          {joined(row.past, pastSlot).map(p => <Tick key={p.from} x={Math.min(inSlot(p.from), present - markWidth)} kind={p.failed ? "bad" : p.canceled === p.count ? "mute" : "ok"}
+          {joined(row.past, pastSlot).map(p => <Tick key={p.from} x={Math.min(inSlot(p.from), present - markWidth)} kind={p.count > (p.failed ?? 0) + (p.canceled ?? 0) ? "ok" : "mute"} failed={(p.failed ?? 0) / p.count}
             title={`${moment(p.from, now.peek())}: ${count(p.count, "run")}${p.failed ? `, ${p.failed} failed` : ""}`}
             to={p.run && (p.failed ?? 0) < 2 ? "/runs/" + p.run : `${runs}&range=between&since=${p.from}&until=${slotEnd(p.from)}${p.failed ? "&status=Failed" : "&by=created"}`} many={p.count > 1} />)}
           {row.running.map(r => <a key={r.run} href={"/runs/" + r.run}><title>{`running for ${age(now.peek() - +new Date(r.started_date))}`}</title>
@@ -84,13 +84,16 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
 
 const left = (pixels: number) => (element: HTMLElement | null) => { element?.style.setProperty("left", pixels + "px") }
 
-/** Several runs are a higher tick, and failed ones the highest. */
-function Tick({ x, kind, title, to, many }: { x: number; kind: string; title: string; to?: string; many: boolean }) {
-  const height = kind === "bad" ? 30 : many ? 22 : 16
+const failedHeightMin = 3 // pixels: one failure among thousands stays visible
+
+/** Several runs are a higher tick, and a tick with failures is the highest. Its red part is the share that failed. */
+function Tick({ x, kind, failed = 0, title, to, many }: { x: number; kind: string; failed?: number; title: string; to?: string; many: boolean }) {
+  const height = failed ? 30 : many ? 22 : 16
+  const red = failed > 0 && <rect class="failed" x={x} y={19 - height / 2} width={markWidth} height={Math.max(failedHeightMin, failed * height)} rx="1.5" fill="var(--bad)" />
   const rect = kind
     ? <rect x={x} y={19 - height / 2} width={markWidth} height={height} rx="1.5" fill={`var(--${kind})`} />
     : <rect x={x + 0.75} y={19.75 - height / 2} width={markWidth - 1.5} height={height - 1.5} rx="1.5" fill="none" pointer-events="all" stroke="var(--mute)" stroke-width="1.5" />
-  return to ? <a href={to} aria-label={title}><title>{title}</title>{rect}</a> : <g><title>{title}</title>{rect}</g>
+  return to ? <a href={to} aria-label={title}><title>{title}</title>{rect}{red}</a> : <g><title>{title}</title>{rect}</g>
 }
 
 function described(row: TimelineRow): string {
