@@ -10,9 +10,9 @@ export function WhomToAsk() {
 export function NoAccess() {
   const { user, role } = session.value!
   return <>
-    <div class="head"><h1>{role === "none" ? "You have no role yet" : "This page is hidden for your role"}</h1></div>
+    <div class="head"><h1>{role === "none" ? "Your approvals" : "This page is hidden for your role"}</h1></div>
+    {role === "none" && <Approvals none="No run waits for your answer." />}
     <p>You are logged in as <b>{user}</b>, with the role <b>{role}</b>. {role === "none" && "You can answer approvals that name you."}</p>
-    {role === "none" && <Approvals />}
     <WhomToAsk />
   </>
 }
