@@ -57,6 +57,20 @@ func TestPagesHaveNoHTMLButComments(t *testing.T) {
 	}
 }
 
+func TestHighlightingKeepsEachBlockOfCodeAsItIs(t *testing.T) {
+	blocks := regexp.MustCompile("(?ms)^```\\w*\n(.*?)^```$")
+	tags := regexp.MustCompile("<[^>]*>")
+
+	for _, page := range pages(t, "*.md", "reference/*.md") {
+		shown := html.UnescapeString(tags.ReplaceAllString(rendered(t, page), ""))
+		for _, block := range blocks.FindAllStringSubmatch(string(page.Source), -1) {
+			if !strings.Contains(shown, block[1]) {
+				t.Errorf("%s.md does not show\n%s", page.Name, block[1])
+			}
+		}
+	}
+}
+
 func TestPagesUseStandardTermsAndKeepNoDiary(t *testing.T) {
 	code := regexp.MustCompile("(?s)<code.*?</code>")
 	dialect := regexp.MustCompile(`(?i)\b(anew|mend(s|ed)?|(open|closed) Belfry|NATS of (your|its) own|ready functions?|the judge)\b`)

@@ -1,6 +1,7 @@
 package page_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -8,8 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/target"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/manual"
@@ -162,6 +165,38 @@ def execute(current_user, problem, **kwargs):
 	u.screenshot("search")
 	u.click("Manual")
 	u.inNewTab("/docs/webhooks", func(tab *user) { tab.sees("Webhooks") })
+}
+
+func TestCodeInTheManualScrollsByKeyAndIsCopied(t *testing.T) {
+	const commands = "belfry trigger preview '0 9 * * MON#1' --from 2027-01-01 --count 2"
+
+	p, _ := startNode(t)
+	u := visit(t, p, "/docs/cron-syntax")
+	u.phone()
+	u.find("control", "Copy")
+
+	u.evaluate(`document.querySelector(".code button").focus()`, nil)
+	u.press("Tab", kb.ArrowRight)
+	u.until("the second block has scrolled", `document.activeElement.matches("pre[tabindex]") && document.activeElement.scrollLeft > 0`)
+
+	u.evaluate(`navigator.clipboard.writeText = async text => { window.copied = text }`, nil)
+	u.press("Tab", "Enter")
+	u.until("the command is copied without its prompt and output", fmt.Sprintf("window.copied === %q", commands))
+
+	// Over plain HTTP, a page from another machine has no navigator.clipboard.
+	u.evaluate(`delete Navigator.prototype.clipboard; addEventListener("copy", event => { window.selected = event.target.value })`, nil)
+	u.press("Enter")
+	u.until("the command is copied as a selection", fmt.Sprintf("window.selected === %q", commands))
+
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/docs/concepts"))
+	u.until("the diagram is shown", `document.querySelector("main img").naturalWidth`)
+	u.screenshots("diagram")
+
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/docs/recipes"))
+	u.screenshots("code")
+
+	u.run(emulation.SetScriptExecutionDisabled(true), chromedp.Reload())
+	u.until("without scripts, code has colours and no button", `document.querySelector("pre .keyword") && !document.querySelector(".code button")`)
 }
 
 func TestTheManualNeedsNoLogin(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/extension"
 	tables "github.com/yuin/goldmark/extension/ast"
+	"github.com/yuin/goldmark/renderer"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
 )
@@ -93,8 +94,12 @@ func (p *Page) WriteHTML(w io.Writer, urlOf func(target string) string) error {
 			node.Destination = []byte(urlOf(string(node.Destination)))
 		case *ast.Image:
 			node.Destination = []byte(urlOf(string(node.Destination)))
+		case *tables.Table:
+			node.SetAttributeString("tabindex", []byte("0")) // keys scroll a wide table
 		}
 	})
 
-	return dialect().Renderer().Render(w, p.Source, document)
+	output := dialect().Renderer()
+	output.AddOptions(renderer.WithNodeRenderers(util.Prioritized(codeRenderer{}, 0)))
+	return output.Render(w, p.Source, document)
 }

@@ -22,10 +22,10 @@ import (
 // Path is where the site begins.
 const Path = "/docs/"
 
-// contentPolicy differs from that of the web UI: it allows the search form, and no script.
-const contentPolicy = "default-src 'none'; style-src 'self'; img-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+// contentPolicy differs from that of the web UI: it allows the search form, and no requests by scripts.
+const contentPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-//go:embed layout.html manual.css
+//go:embed layout.html manual.css manual.js
 var assets embed.FS
 
 // New returns the handler of Path and all paths below it. It reads the files at its first request.
@@ -79,9 +79,9 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) error {
 		return s.showPage(w, s.manual.Page(docs.Contents))
 	case name == "search.json":
 		return s.sendHits(w, query)
-	case name == "manual.css":
+	case name == "manual.css", name == "manual.js":
 		http.ServeFileFS(w, r, assets, name)
-	case path.Ext(name) == ".png":
+	case path.Ext(name) == ".png", path.Ext(name) == ".svg":
 		http.ServeFileFS(w, r, s.files, name)
 	case page == nil:
 		return s.showMissing(w, name)
