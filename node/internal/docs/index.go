@@ -8,7 +8,7 @@ import (
 
 // The weight of a term depends on where it stands. One mention in the text of a section weighs 1.
 const (
-	headingWeight = 5
+	headingWeight = 5 // also of a section's keywords
 	// topicWeight is that of a page's title and keywords for its first section, and topicEchoWeight for its other sections.
 	topicWeight     = 8
 	topicEchoWeight = 1
@@ -32,7 +32,7 @@ type index struct {
 type entry struct {
 	page    *Page
 	section *Section
-	names   []string // the terms of its heading; for a first section also those of each keyword and of the file's name
+	names   []string // the terms of its heading and of each keyword; for a first section also those of the file's name
 }
 
 // posting says how much a term weighs in an entry.
@@ -51,7 +51,7 @@ func (x *index) add(page *Page) {
 	for n := range page.Sections {
 		section := &page.Sections[n]
 		weights := x.weighText(section.passages)
-		names := []string{section.Heading}
+		names := append([]string{section.Heading}, section.keywords...)
 
 		if n == 0 {
 			names = topics

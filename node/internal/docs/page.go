@@ -27,6 +27,7 @@ type Section struct {
 	Links   []Link
 
 	start    int      // of its first line in the page's source
+	keywords []string // of a comment below its heading
 	passages []string // paragraphs, table rows and lines of code, as plain text
 }
 
@@ -47,9 +48,6 @@ func ReadPage(files fs.FS, name string) (*Page, error) {
 
 	source = bytes.ReplaceAll(source, []byte("\r\n"), []byte("\n")) // git may convert line ends on Windows
 	page := &Page{Name: name, Source: source}
-	if found := keywordsComment.FindSubmatch(source); found != nil {
-		page.Keywords = strings.Split(string(found[1]), ", ")
-	}
 
 	for block := parse(source).FirstChild(); block != nil; block = block.NextSibling() {
 		if heading, ok := block.(*ast.Heading); ok && heading.Lines().Len() > 0 {
@@ -61,6 +59,7 @@ func ReadPage(files fs.FS, name string) (*Page, error) {
 
 	if len(page.Sections) > 0 {
 		page.Title = page.Sections[0].Heading
+		page.Keywords = page.Sections[0].keywords
 	}
 	return page, nil
 }
@@ -74,7 +73,7 @@ func newSection(heading *ast.Heading, source []byte) Section {
 	}
 }
 
-// read adds the passages and links of a block.
+// read adds the passages, keywords and links of a block.
 func (s *Section) read(block ast.Node, source []byte) {
 	visit(block, func(node ast.Node) {
 		switch node := node.(type) {
@@ -83,6 +82,10 @@ func (s *Section) read(block ast.Node, source []byte) {
 		case *ast.FencedCodeBlock:
 			for line := range strings.Lines(string(node.Lines().Value(source))) {
 				s.passages = append(s.passages, strings.TrimSpace(line))
+			}
+		case *ast.HTMLBlock:
+			if found := keywordsComment.FindSubmatch(node.Lines().Value(source)); found != nil {
+				s.keywords = strings.Split(string(found[1]), ", ")
 			}
 		case *ast.Link:
 			s.Links = append(s.Links, Link{Text: plainText(node, source), Target: string(node.Destination)})

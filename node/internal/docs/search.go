@@ -11,14 +11,12 @@ const (
 	// queryBytesMax leaves room for a pasted error message. It bounds the work that a caller without a login can cause.
 	queryBytesMax = 2000
 	hitsMax       = 10
-	// prefixBytesMin is the length from which an unfinished word is completed.
-	prefixBytesMin = 3
 )
 
 // Factors of a section's score.
 const (
 	pairFactor      = 0.6 // for a term that is a pair of words
-	namedFactor     = 1.8 // the query is its heading, or one of its page's keywords
+	namedFactor     = 1.8 // the query is its heading, or one of its keywords
 	referenceFactor = 0.6 // a guide helps more than an entry of the reference with the same words
 )
 
@@ -30,14 +28,14 @@ type Hit struct {
 	Excerpt string
 }
 
-// Search returns the best pages for some words, the best first. The last word may be unfinished.
+// Search returns the best pages for some words, the best first. Words may be mistyped, and the last one unfinished.
 // It fails only if the query is too long.
 func (m *Manual) Search(query string) ([]Hit, error) {
 	if len(query) > queryBytesMax {
 		return nil, fmt.Errorf("the search has %d bytes, more than %d: give a few words", len(query), queryBytesMax)
 	}
 
-	terms := termsOf(m.index.complete(wordsOf(query)), m.index.stem)
+	terms := termsOf(m.index.correct(wordsOf(query)), m.index.stem)
 	var hits []Hit
 
 	for _, found := range m.index.rank(terms) {
@@ -56,31 +54,6 @@ func (m *Manual) Search(query string) ([]Hit, error) {
 		hits = append(hits, hit)
 	}
 	return hits, nil
-}
-
-// complete replaces a last word that the manual does not have with the most frequent word that begins with it.
-func (x *index) complete(words []string) []string {
-	if len(words) == 0 {
-		return nil
-	}
-
-	last := words[len(words)-1]
-	if len(last) < prefixBytesMin || isFiller(last) || x.postings[stem(last)] != nil {
-		return words
-	}
-
-	best := last
-	for word, term := range x.stems {
-		if !strings.HasPrefix(word, last) {
-			continue
-		}
-
-		lead := len(x.postings[term]) - len(x.postings[x.stem(best)])
-		if lead > 0 || lead == 0 && word < best {
-			best = word
-		}
-	}
-	return append(slices.Clone(words[:len(words)-1]), best)
 }
 
 // rank returns the sections that have any of the terms, the best first.

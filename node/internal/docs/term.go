@@ -8,16 +8,23 @@ import (
 	"github.com/kljensen/snowball/english"
 )
 
+// contractions spells out negations, as the manual does.
+var contractions = strings.NewReplacer(
+	"can't", "cannot", "won't", "does not", "n't", " not",
+	"can’t", "cannot", "won’t", "does not", "n’t", " not",
+)
+
 // wordsOf splits a text into lower-case words. --keep-steps and keep_steps have the same two.
 func wordsOf(text string) []string {
-	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return strings.FieldsFunc(contractions.Replace(strings.ToLower(text)), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
 // isFiller recognizes the words of a question that do not name its topic. The usual lists also drop once, out and down.
 func isFiller(word string) bool {
 	switch word {
 	case "a", "an", "the", "of", "to", "in", "on", "for", "and", "or", "with", "is", "are", "be", "it", "its", "this", "that",
-		"i", "we", "you", "my", "our", "your", "how", "what", "do", "does", "can", "s":
+		"i", "we", "you", "my", "our", "your", "how", "what", "do", "does", "can", "s",
+		"me", "am", "there", "which", "should", "would", "could", "want", "please", "something", "someone", "somebody":
 		return true
 	}
 	return false
