@@ -14,7 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/internal/docs"
 )
 
-//go:embed *.md reference/*.md pictures/*.png
+//go:embed *.md reference/*.md pictures/*.png pictures/*.svg
 var files embed.FS
 
 // Files returns the pages and pictures.

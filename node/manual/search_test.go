@@ -85,6 +85,38 @@ func TestStandardTermsFindTheirPages(t *testing.T) {
 	}
 }
 
+func TestEverydayWordsFindTheirPages(t *testing.T) {
+	loaded := load(t)
+	for query, name := range map[string]string{
+		"run every other week":                      "recipes",
+		"only during office hours":                  "recipes",
+		"remind customer 3 days before appointment": "recipes",
+		"remember a value between runs":             "recipes",
+		"which function is slowest":                 "failures",
+		"shedule timzone":                           "schedules",
+		"webhok signature":                          "webhooks",
+		"retires with backof":                       "retries",
+		"kuberentes":                                "kubernetes",
+		"my job is stuck":                           "troubleshooting",
+		"get a text when something breaks":          "notifications",
+		"forgot my password":                        "authentication",
+		"install pandas":                            "packages",
+		"stop two copies running at the same time":  "missed-runs",
+		"manager must sign off":                     "approvals",
+		"upload spreadsheet of reminders":           "scheduled-items",
+		"move to a new server":                      "backup",
+		"where are my print statements":             "functions",
+		"script takes too long and gets killed":     "retries",
+		"add a colleague":                           "authentication",
+		"don't run on christmas":                    "holidays",
+		"undo my code change":                       "functions",
+	} {
+		if found := firstThree(t, loaded, query); !slices.Contains(found, name) {
+			t.Errorf("%q finds %q first, want %s among them", query, found, name)
+		}
+	}
+}
+
 func TestTheTitleOfAGuideFindsItFirst(t *testing.T) {
 	loaded := load(t)
 	for _, page := range pages(t, "*.md") {

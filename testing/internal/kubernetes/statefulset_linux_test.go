@@ -70,15 +70,16 @@ func (k *kubelet) install() {
 	k.waitReady(allNodes...)
 
 	k.follow(
-		"kubectl exec belfry-0 -- belfry user token create admin --name backup --data /data/node > token",
+		"kubectl exec belfry-0 -- belfry user token create admin --name backup --only cluster.backup --data /data/node > token",
 		"kubectl create secret generic belfry-backup --from-file token",
 	)
+	k.run(inGuide(k.t, "kubectl exec belfry-0 -- belfry user token create admin --name laptop --data /data/node") + " > laptop-token")
 	k.createFunction("first")
 }
 
 // caller returns the beginning of a command line that asks the Service, and verifies its name.
 func (k *kubelet) caller() string {
-	return fmt.Sprintf(`kubectl exec -i %s -- env BELFRY_TOKEN="$(cat token)" BELFRY_SERVER=https://belfry.%s.svc:8420 SSL_CERT_FILE=/keys/certificate.pem belfry `, executor, namespace)
+	return fmt.Sprintf(`kubectl exec -i %s -- env BELFRY_TOKEN="$(cat laptop-token)" BELFRY_SERVER=https://belfry.%s.svc:8420 SSL_CERT_FILE=/keys/certificate.pem belfry `, executor, namespace)
 }
 
 func (k *kubelet) createFunction(name string) {
@@ -105,7 +106,6 @@ func (k *kubelet) restartOneByOne() {
 func TestAStatefulSetIsFoundedRestartedAndBackedUp(t *testing.T) {
 	k := newKubelet(t)
 	k.install()
-	k.follow("kubectl exec belfry-0 -- belfry user token create admin --name laptop --data /data/node")
 	k.runFunction("first")
 	k.wantServiceNames()
 
