@@ -109,6 +109,8 @@ func TestEverydayWordsFindTheirPages(t *testing.T) {
 		"script takes too long and gets killed":     "retries",
 		"add a colleague":                           "authentication",
 		"don't run on christmas":                    "holidays",
+		"who deleted my schedule":                   "audit-log",
+		"customer was charged twice":                "idempotency",
 		"undo my code change":                       "functions",
 	} {
 		if found := firstThree(t, loaded, query); !slices.Contains(found, name) {

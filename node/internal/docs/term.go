@@ -30,13 +30,26 @@ func isFiller(word string) bool {
 	return false
 }
 
-// stem gives retry, retries and retried the same form. Other schedulers call a run a job or a task.
+// stem gives retry, retries and retried the same form, and also a word of the manual and its usual synonyms.
 func stem(word string) string {
-	short := english.Stem(word, true)
-	if short == "job" || short == "task" {
+	switch short := english.Stem(word, true); short {
+	case "job", "task":
 		return "run"
+	case "email":
+		return "mail"
+	case "folder":
+		return "directori"
+	case "remov":
+		return "delet"
+	case "app":
+		return "applic"
+	case "db":
+		return "databas"
+	case "edit":
+		return "chang"
+	default:
+		return short
 	}
-	return short
 }
 
 // termsOf returns the stems of words without the fillers.
