@@ -17,6 +17,7 @@ type OnClosed string
 
 // The values of a trigger's on_closed.
 const (
-	OnClosedSkip OnClosed = "skip"
-	OnClosedNext OnClosed = "next" // the same time on the next open day
+	OnClosedSkip     OnClosed = "skip"
+	OnClosedNext     OnClosed = "next"     // the same time on the next open day
+	OnClosedPrevious OnClosed = "previous" // the same time on the last open day before it
 )

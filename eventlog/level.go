@@ -76,6 +76,22 @@ func (e *Event) ofJobRoles() bool {
 	return ok && (d.Role == RoleAuditor || d.Role == RoleOperator || d.Role == RoleMaintainer)
 }
 
+// movesBack says whether an event gives a trigger OnClosedPrevious. An older leader would skip its closed days.
+func (e *Event) movesBack() bool {
+	if e.Entity != EntityTrigger {
+		return false
+	}
+
+	var t TriggerSpec
+	switch d := e.Data.(type) {
+	case *TriggerCreated:
+		t = d.TriggerSpec
+	case *Updated:
+		_ = json.Unmarshal(d.Changes, &t, lenient()) // a field that cannot be read sets nothing
+	}
+	return t.OnClosed == OnClosedPrevious
+}
+
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
 	if e.hasChoices() {
@@ -110,6 +126,9 @@ func (e *Event) Level() int {
 	}
 	if d, ok := e.Data.(*MessageSent); ok && d.Rule != "" {
 		return LevelRuns
+	}
+	if e.movesBack() {
+		return levelKeptWorkers
 	}
 	if e.ofJobRoles() {
 		return Type("belfry.user.token_narrowed").Level()

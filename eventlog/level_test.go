@@ -135,3 +135,14 @@ func TestPatternsOptionalNamesAndLongEnvNeedTheLevelOfVariables(t *testing.T) {
 		}
 	}
 }
+
+func TestMovingBackNeedsMoreThanTheLevelOfCalendars(t *testing.T) {
+	for _, data := range []eventlog.Payload{
+		&eventlog.TriggerCreated{TriggerSpec: eventlog.TriggerSpec{OnClosed: eventlog.OnClosedPrevious, Applied: &eventlog.Applied{}}},
+		&eventlog.Updated{Changes: []byte(`{"on_closed":"previous"}`)},
+	} {
+		if e := sample(0, payloadOf{eventlog.EntityTrigger, data}); e.Level() != 100 {
+			t.Errorf("%s has the level %d, want 100", e.Type(), e.Level())
+		}
+	}
+}

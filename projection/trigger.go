@@ -34,6 +34,7 @@ type Trigger struct {
 	// Freed is when the last run ended for which occurrences had to wait.
 	Freed eventlog.Time `json:"freed,omitzero"`
 	// Served is the latest time of the schedule that has had a run, as it was before a calendar moved it.
+	// It is ahead of DecidedUpTo only if that run has moved back.
 	Served eventlog.Time `json:"served,omitzero"`
 	// RescheduleAfter is set from a change of the calendar until the TriggerRescheduled that follows. NextRun is stale
 	// meanwhile: the first occurrence after this time replaces it.
@@ -80,6 +81,9 @@ func (t *Trigger) apply(e *eventlog.Event) {
 	case *eventlog.TriggerFired:
 		if d.Backfill != nil { // a past day must not hide how the last occurrence went
 			t.Backfill.fired(d)
+			if d.MovedFrom > e.Time {
+				t.Served = max(t.Served, d.MovedFrom)
+			}
 			return
 		}
 		t.LastRun, t.LastFor, t.LastStatus = d.Run, d.ScheduledFor, Queued
@@ -113,7 +117,9 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		t.DecidedUpTo = e.Time
 	case *eventlog.Updated:
 		t.updated(d)
-		t.Served = min(t.Served, t.DecidedUpTo) // that goes back after the clock was ahead
+		if d.Has("decided_up_to") || d.Has("cron_schedule") || d.Has("time_zone") { // the clock was ahead, or the times are new
+			t.Served = min(t.Served, t.DecidedUpTo)
+		}
 		if !d.Has("cron_schedule") {
 			break
 		}

@@ -3,6 +3,7 @@ package check
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -74,7 +75,9 @@ func (s *schedules) changeCalendar(p *plan, e *Event) {
 		}
 	}
 	if d.OnClosed != nil {
-		if p.moves = *d.OnClosed == "next"; *d.OnClosed == "" {
+		p.back = *d.OnClosed == "previous"
+		p.moves = p.back || *d.OnClosed == "next"
+		if *d.OnClosed == "" {
 			p.days = nil
 		}
 	}
@@ -86,7 +89,7 @@ func (c *calendar) openDay(p plan, begin time.Time) []time.Time {
 	if times.days = nil; p.moves {
 		times.expression = daily(p.expression)
 	}
-	key := strings.Join([]string{p.expression, times.expression, p.zone, timeText(p.anchor), timeText(begin)}, "\n")
+	key := strings.Join([]string{p.expression, times.expression, strconv.FormatBool(p.back), p.zone, timeText(p.anchor), timeText(begin)}, "\n")
 	all, known := days.days[key]
 	if known {
 		return all
@@ -106,14 +109,33 @@ func (c *calendar) openDay(p plan, begin time.Time) []time.Time {
 	return all
 }
 
-// movesTo says that the expression names an open date, or one of the closed dates just before it.
+// movesTo says that the expression names an open date, or one of the closed dates that move to it.
 func (c *calendar) movesTo(p plan, date time.Time) bool {
+	step := -day
+	if p.back {
+		step = day
+	}
+
 	for len(c.day(plan{expression: p.expression}, date)) == 0 {
-		if date = date.Add(-day); !p.days.has(date) {
+		date = date.Add(step)
+		if !p.days.has(date) {
 			return false
 		}
 	}
 	return true
+}
+
+// judgeAhead judges C2 of a run: the schedule starts no second one for a time that has moved back.
+func (s *schedules) judgeAhead(t *Trigger, e *Event) {
+	d := &e.Data
+	named := later(d.MovedFrom, d.ScheduledFor)
+	if !d.Manual && !named.After(t.ranAhead) {
+		s.findings.fail("C2", e.place(), "trigger %s fires at %d for %s, which has had its run on an earlier day", t.ID, e.Seq, timeText(named))
+	}
+
+	if d.MovedFrom.After(e.Time) || !d.Manual && d.MovedFrom.After(d.ScheduledFor) {
+		t.ranAhead = later(t.ranAhead, d.MovedFrom)
+	}
 }
 
 // daily returns the expression that has the same times on every day.

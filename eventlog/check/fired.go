@@ -26,6 +26,7 @@ func (s *schedules) fired(t *Trigger, e *Event) {
 		s.findings.fail("R3", e.place(), "run %s is fired at %d with attempt %d", r.ID, e.Seq, d.Attempt)
 	}
 	s.judgeContent(t, e)
+	s.judgeAhead(t, e)
 	s.jobs.judgeKept(&r.Job, e)
 	if continued := s.jobs.get(d.Continues); continued != nil {
 		s.jobs.judgeKeptUser(&r.Job, continued, e)
@@ -106,7 +107,7 @@ func (s *schedules) skipped(t *Trigger, e *Event) {
 			s.findings.fail("C8", e.place(), "trigger %s at %d skips %s as expired after %v, its window is %v", t.ID, e.Seq, timeText(o.to), late, t.Window)
 		}
 	case "repeated":
-		if !t.plan.moves {
+		if !t.plan.moves && o.to.After(t.ranAhead) {
 			s.findings.fail("C2", e.place(), "trigger %s skips at %d what a calendar has moved, and its occurrences do not move", t.ID, e.Seq)
 		}
 	case "restored": // hold judges it

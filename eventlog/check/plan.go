@@ -15,7 +15,7 @@ type plan struct {
 	expression, zone            string      // no zone: UTC
 	anchor, after, starts, ends time.Time   // no bound: zero
 	days                        *closedDays // nil without a calendar
-	moves                       bool        // on_closed is next
+	moves, back                 bool        // on_closed is next or previous; it is previous
 }
 
 func later(a, b time.Time) time.Time {

@@ -33,6 +33,11 @@ func TestTheJudgeOfPolicies(t *testing.T) {
 	closing := func() *logBuilder {
 		return onCalendar("skip", 1).write("calendar.updated", "cal_1", 0.6, with("dates", []string{today}))
 	}
+	reopened := func() *logBuilder { // next Thursday's run has moved to Wednesday
+		return onCalendar("previous", 6*day+1, today, "2026-01-08").fire(0, 6*day+1, 6*day+1, "moved_from", at(7*day+1), "next_run", at(14*day+1)).
+			runs(0, 6*day+1, 6*day+2, 6*day+3).write("calendar.updated", "cal_1", 6*day+4, with("dates", []string{today})).
+			write("trigger.rescheduled", triggerID, 6*day+4, with("next_run", at(7*day+1)))
+	}
 	for name, c := range map[string]triggerCase{
 		"queue runs the newest after the run": {queued().runs(0, 1, 1.1, 3.5).write("trigger.skipped", triggerID, 3.5, skip(2, 2, 1, "overlap", 3)).
 			sameCommit("trigger.fired", triggerID, 3.5, fired(1, 3)), ""},
@@ -59,6 +64,9 @@ func TestTheJudgeOfPolicies(t *testing.T) {
 		"a closed day is ignored":        {onCalendar("skip", 1, today), "C4"},
 		"an occurrence moves to Monday":  {onCalendar("next", 4*day+1, today, "2026-01-02"), ""},
 		"an occurrence does not move":    {onCalendar("next", 7*day+1, today), "C4"},
+		"an occurrence moves forward":    {onCalendar("previous", day+1, today), "C4"},
+		"a reopened day is skipped":      {reopened().write("trigger.skipped", triggerID, 7*day+1, skip(7*day+1, 7*day+1, 1, "repeated", 14*day+1)), ""},
+		"a reopened day runs again":      {reopened().fire(1, 7*day+1, 7*day+1, "next_run", at(14*day+1)), "C2"},
 		"a trigger follows its calendar": {closing().write("trigger.rescheduled", triggerID, 0.6, with("next_run", at(7*day+1))), ""},
 		"a trigger keeps its next run":   {closing().fire(0, 1, 1.001, "next_run", at(7*day+1)), "C4"},
 		"a calendar in use is deleted":   {onCalendar("skip", 1).write("calendar.deleted", "cal_1", 0.6, with()), "C7"},

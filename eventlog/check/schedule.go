@@ -148,6 +148,9 @@ func (s *schedules) changePlan(t *Trigger, e *Event) {
 		}
 		t.plan, t.other = p, nil
 	}
+	if d.CronSchedule != nil || d.TimeZone != nil || d.DecidedUpTo != nil {
+		t.ranAhead = time.Time{}
+	}
 	if target := d.target(); target != "" {
 		if d.Function != nil && d.Automation != nil && d.Function.ID != "" && d.Automation.ID != "" {
 			s.findings.fail("C6", e.place(), "trigger %s at %d has a function and an automation", t.ID, e.Seq)

@@ -52,6 +52,7 @@ type Trigger struct {
 	resumed  []uint64   // the sequences of its resumptions and of its creations after a deletion
 	freed    time.Time  // when the last run ended for which occurrences had to wait
 	until    time.Time  // the end of its pause
+	ranAhead time.Time  // the latest time of its expression whose run has moved back
 	stale    bool       // its calendar has changed, and it has not stated its next run since
 	backfill backfill
 	// A trigger with the same id was created after this one. Its runs point to it still.

@@ -109,7 +109,7 @@ type Preview struct {
 	CronSchedule string    `json:"cron_schedule,omitzero"` // a cron expression, in place of ID
 	TimeZone     string    `json:"time_zone,omitzero"`     // the time zone; default: UTC, or that of the schedule
 	Calendar     *RefInput `json:"calendar,omitzero"`      // the calendar; default: none, or that of the schedule
-	OnClosed     string    `json:"on_closed,omitzero"`     // skips a due time on a closed day, or moves it to the next open day
+	OnClosed     string    `json:"on_closed,omitzero"`     // skips a due time on a closed day, or moves it to the next or the previous open day
 	Count        *int      `json:"count,omitzero"`         // how many times to return, at most PreviewMax; default: PreviewDefault
 	From         string    `json:"from,omitzero"`          // only due times after this time, or from this date on; default: now
 	Strong       bool      `json:"strong,omitzero"`
@@ -146,7 +146,7 @@ func triggerKind() Kind {
 		Field{Name: "priority", Means: "the priority of its runs: among the runs that are due, those with the highest number run first", Help: "higher `NUMBER`s first among the runs that are due", Default: "0"},
 		startWithinField("a run"),
 		Field{Name: "calendar", Means: "a calendar of closed days, which are local in `time_zone`", Help: "leave out the closed days of this calendar, by `NAME_OR_ID`; '' removes it"},
-		Field{Name: "on_closed", Means: "whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`", Help: "`WHAT` to do on a closed day: skip or next (default: skip)"},
+		Field{Name: "on_closed", Means: "whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`", Help: "`WHAT` to do on a closed day: skip, next or previous (default: skip)"},
 		Field{Name: "anchor", Means: "the time from which `@every` counts"},
 		Field{Name: "next_run", Means: "the next due time; absent while it is paused"},
 		Field{Name: "words", Means: "the cron expression in English"},

@@ -110,7 +110,7 @@ func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span,
 		return span, err
 	}
 	p := planOf(t, c.Zones).backTo(from)
-	from, to = p.behindMoved(from-1)+1, p.behindMoved(to)
+	from, to = p.dueTimesOf(from, to, c.Now)
 	waiting := 0
 	if to = min(to, c.Now); t.NextRun != 0 {
 		_, _, waiting = p.between(max(from, t.NextRun)-1, to)
@@ -122,6 +122,19 @@ func (c BackfillTrigger) Occurrences(t *projection.Trigger) (span eventlog.Span,
 		return span, api.Errorf(api.InvalidTime, "from", "the due times of this period still wait, and the schedule itself will run or skip them: choose a time before %v", t.NextRun)
 	}
 	return span, must(span.Count <= api.BackfillMax, api.Invalid, "from", "this period has %d due times, and a backfill takes at most %d: choose a shorter period", span.Count, api.BackfillMax)
+}
+
+// dueTimesOf returns the period in which the named times of another one are due.
+func (p plan) dueTimesOf(from, to, now eventlog.Time) (first, last eventlog.Time) {
+	if !p.movesBack() {
+		return p.behindMoved(from-1) + 1, p.behindMoved(to)
+	}
+
+	first = Timetable{p}.DueAfter(from-1) + 1
+	if to >= now || p.next(to-1) == to { // remedies name the due time
+		return first, to
+	}
+	return first, Timetable{p}.DueAfter(to)
 }
 
 // behindMoved returns the last occurrence that the calendar has moved past a moment, or else that moment. So the report of

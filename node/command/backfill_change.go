@@ -58,7 +58,7 @@ func RestOfBackfill(t *projection.Trigger, zones Zones) (from, to string) {
 	day := func(at eventlog.Time) string { return at.Std().In(zone).Format(time.DateOnly) }
 	days := int(b.To.Std().Sub(b.From.Std()).Round(oneDay) / oneDay)
 	if days >= b.Count-1 && day(b.Latest) != day(b.Rest) {
-		return day(b.Rest), day(b.To)
+		return day(b.Rest), day(planOf(t, zones).lastNamedFor(b.To))
 	}
 
 	if b.TimeZone != "" && b.TimeZone != cmp.Or(t.TimeZone, record.UTC) { // its times of day are other instants now

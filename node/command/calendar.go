@@ -81,7 +81,7 @@ func (c *calendarDraft) checkDates() error {
 func (c *calendarDraft) keepsMoved(by By, state *projection.State, id string) error {
 	changed := &projection.Calendar{Spec: c.CalendarSpec}
 	for _, t := range state.TriggersOn(id) {
-		if t.OnClosed != eventlog.OnClosedNext {
+		if t.OnClosed == eventlog.OnClosedSkip {
 			continue
 		}
 		if was := planOf(t, by.Zones); was.days != nil { // else this node lacks the zone
@@ -93,15 +93,17 @@ func (c *calendarDraft) keepsMoved(by By, state *projection.State, id string) er
 	return nil
 }
 
-// keepsMoved refuses a plan that loses the trigger's next run, if that has moved from a time which has passed.
+// keepsMoved refuses a plan that loses the trigger's next run, if that has moved from a time which has passed,
+// or would move to one.
 func keepsMoved(by By, t *projection.Trigger, next plan, field, advice string) error {
 	from := movedFromPast(by, t)
 	if from == 0 {
-		return nil
+		return keepsUpcoming(by, t, next, field)
 	}
 
 	was := planOf(t, by.Zones)
-	at, moves := next.next(from-1), next.days != nil && next.days.named != nil
+	at := next.next(from - 1)
+	moves := Timetable{next}.Moves() && !next.movesBack()
 	return must(moves && (at == 0 || at >= t.NextRun || at > by.Now), api.Conflict, field, "the schedule %s runs at %v for %s, and would lose that run: %s, or pause it",
 		show(t.Name), t.NextRun, from.Std().In(was.zone).Format(time.DateOnly), advice)
 }
@@ -109,7 +111,7 @@ func keepsMoved(by By, t *projection.Trigger, next plan, field, advice string) e
 // movedFromPast is the time from which the trigger's next run has moved, if that has passed. Otherwise it is 0.
 func movedFromPast(by By, t *projection.Trigger) eventlog.Time {
 	days := planOf(t, by.Zones).days
-	if days == nil || t.NextRun == 0 {
+	if days == nil || days.back || t.NextRun == 0 {
 		return 0
 	}
 
@@ -129,14 +131,14 @@ func CalendarNote(name string, dates []string, now eventlog.Time) string {
 }
 
 func checkOnClosed(value eventlog.OnClosed) error {
-	return checkOneOf("on_closed", cmp.Or(value, eventlog.OnClosedSkip), eventlog.OnClosedSkip, eventlog.OnClosedNext)
+	return checkOneOfThree("on_closed", cmp.Or(value, eventlog.OnClosedSkip), eventlog.OnClosedSkip, eventlog.OnClosedNext, eventlog.OnClosedPrevious)
 }
 
 // resolveCalendar finds the calendar of a trigger, and sets OnClosed exactly if there is one. was is the trigger before an update.
 func resolveCalendar(state *projection.State, t, was *eventlog.TriggerSpec) error {
 	ref := t.Calendar.ID + t.Calendar.Name
 	if ref == "" {
-		asked := t.OnClosed == eventlog.OnClosedNext && was.OnClosed != t.OnClosed
+		asked := t.OnClosed != "" && t.OnClosed != eventlog.OnClosedSkip && was.OnClosed != t.OnClosed
 		t.OnClosed = ""
 		return must(!asked, api.Invalid, "on_closed", "calendar is missing: name the calendar that has the closed days")
 	}
@@ -154,6 +156,6 @@ func resolveCalendar(state *projection.State, t, was *eventlog.TriggerSpec) erro
 	}
 	schedule, wrong := cron.ParseStored(t.CronSchedule)
 	return cmp.Or(
-		must(t.CatchUp != eventlog.CatchUpAll, api.Invalid, "on_closed", `on_closed "next" merges due times, and catch_up "all" runs each one: change one of them`),
+		must(t.CatchUp != eventlog.CatchUpAll, api.Invalid, "on_closed", `on_closed %q merges due times, and catch_up "all" runs each one: change one of them`, t.OnClosed),
 		must(wrong != nil || schedule.Interval() == 0, api.Invalid, "on_closed", `@every has no times of day to move: use on_closed "skip", or a schedule such as "0 9 * * 1"`))
 }

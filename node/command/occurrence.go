@@ -205,7 +205,7 @@ func (s *series) occurrences(state *projection.State, run string) {
 		return
 	}
 	fired, why := p.fire(t, run, last), eventlog.SkipMissed
-	if fired.MovedFrom != 0 && fired.MovedFrom <= t.Served {
+	if isServed(t, fired) {
 		skip(first, last, count, eventlog.SkipRepeated)
 		return
 	}
@@ -222,6 +222,11 @@ func (s *series) occurrences(state *projection.State, run string) {
 	s.add(fired)
 }
 
+// isServed says that an occurrence has had its run on another day, before the calendar or on_closed changed.
+func isServed(t *projection.Trigger, fired *eventlog.TriggerFired) bool {
+	return cmp.Or(fired.MovedFrom, fired.ScheduledFor) <= t.Served
+}
+
 // oldest decides for catch_up "all". It skips the occurrences before the window, or else fires the first one. It never looks
 // at the others, so a backlog costs nothing.
 func (s *series) oldest(run string) {
@@ -234,6 +239,10 @@ func (s *series) oldest(run string) {
 	p := planOf(t, s.by.Zones)
 	fired := p.fire(t, run, t.NextRun)
 	fired.NextRun = p.next(p.settled(t.NextRun))
+	if isServed(t, fired) {
+		s.add(&eventlog.TriggerSkipped{Span: eventlog.Span{From: t.NextRun, To: t.NextRun, Count: 1}, Reason: eventlog.SkipRepeated, NextRun: fired.NextRun})
+		return
+	}
 	s.add(fired)
 }
 

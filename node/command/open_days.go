@@ -19,12 +19,14 @@ const (
 // openDays computes the occurrences of a schedule under a calendar. A day is local to the zone, and written as its midnight in UTC.
 //
 // All days of a schedule with fields have the same times. So moving and merging is a choice of days: an open day has these
-// times if the schedule names it, or one of the closed days just before it.
+// times if the schedule names it, or one of the closed days just before it. If occurrences move back, these are the
+// closed days just after it.
 type openDays struct {
 	calendar *projection.Calendar
 	zone     *time.Location
 	times    *cron.Schedule // its occurrences count on the days that firstDay returns
 	named    *cron.Schedule // in UTC, to find the days that the schedule names; nil unless occurrences move
+	back     bool           // they move to the previous open day
 }
 
 // on returns the plan under a calendar, which may be nil.
@@ -32,8 +34,8 @@ func (p plan) on(calendar *projection.Calendar, onClosed eventlog.OnClosed) plan
 	if calendar == nil {
 		return p
 	}
-	p.days = &openDays{calendar: calendar, zone: p.zone, times: p.schedule}
-	if onClosed == eventlog.OnClosedNext {
+	p.days = &openDays{calendar: calendar, zone: p.zone, times: p.schedule, back: onClosed == eventlog.OnClosedPrevious}
+	if onClosed == eventlog.OnClosedNext || p.days.back {
 		p.days.times, p.days.named = p.schedule.Daily(), p.schedule.In(time.UTC)
 	}
 	return p
@@ -64,18 +66,39 @@ func (o *openDays) firstNamed(day time.Time) time.Time {
 	return o.named.Next(time.Time{}, day.Add(-time.Second)).Truncate(oneDay)
 }
 
-// firstDay is the first day from this one on whose times count. After the last one it is zero.
-func (o *openDays) firstDay(day time.Time) time.Time {
-	if o.named != nil {
-		for o.closed(day.Add(-oneDay)) {
-			day = day.Add(-oneDay)
-		}
-		day = o.firstNamed(day)
+// step is from a closed day towards the day that gets its times.
+func (o *openDays) step() time.Duration {
+	if o.back {
+		return -oneDay
 	}
+	return oneDay
+}
+
+// nearestOpen is the first open day in a direction, which may be the day itself. The zero day stays zero.
+func (o *openDays) nearestOpen(day time.Time, step time.Duration) time.Time {
 	for !day.IsZero() && o.closed(day) {
-		day = day.Add(oneDay)
+		day = day.Add(step)
 	}
 	return day
+}
+
+// sameTimeOn is the moment at which the clocks show the same on another day.
+func (o *openDays) sameTimeOn(day, at time.Time) eventlog.Time {
+	hour, minute, second := at.In(o.zone).Clock()
+	same, _ := cron.Moment(o.zone, time.Date(day.Year(), day.Month(), day.Day(), hour, minute, second, 0, time.UTC))
+	return eventlog.TimeOf(same)
+}
+
+// firstDay is the first day from this one on whose times count. After the last one it is zero.
+func (o *openDays) firstDay(day time.Time) time.Time {
+	switch {
+	case o.back:
+		day = o.firstNamed(o.nearestOpen(day, oneDay))
+	case o.named != nil:
+		lastOpen := o.nearestOpen(day.Add(-oneDay), -oneDay)
+		day = o.firstNamed(lastOpen.Add(oneDay))
+	}
+	return o.nearestOpen(day, o.step())
 }
 
 // next is cron.Schedule.Next under the calendar.
@@ -132,17 +155,15 @@ func (o *openDays) between(anchor, after, until time.Time) (first, last eventlog
 	return first, last, count
 }
 
-// movedFrom is the latest time that has moved to an occurrence. It is 0 if the schedule names that day itself.
+// movedFrom is the nearest time that has moved to an occurrence. It is 0 if the schedule names that day itself.
 func (o *openDays) movedFrom(at time.Time) eventlog.Time {
 	day := o.dayOf(at)
 	if o.named == nil || o.firstNamed(day).Equal(day) {
 		return 0
 	}
-	for day = day.Add(-oneDay); o.closed(day); day = day.Add(-oneDay) {
+	for day = day.Add(-o.step()); o.closed(day); day = day.Add(-o.step()) {
 		if o.firstNamed(day).Equal(day) {
-			hour, minute, second := at.In(o.zone).Clock()
-			from, _ := cron.Moment(o.zone, time.Date(day.Year(), day.Month(), day.Day(), hour, minute, second, 0, time.UTC))
-			return eventlog.TimeOf(from)
+			return o.sameTimeOn(day, at)
 		}
 	}
 	return 0
@@ -150,6 +171,9 @@ func (o *openDays) movedFrom(at time.Time) eventlog.Time {
 
 // words continues the words of the schedule.
 func (o *openDays) words() string {
+	if o.back {
+		return ", or on the previous open day of the calendar " + show(o.calendar.Name)
+	}
 	if o.named != nil {
 		return ", or on the next open day of the calendar " + show(o.calendar.Name)
 	}

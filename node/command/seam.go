@@ -82,7 +82,9 @@ func (p plan) afterMove(named eventlog.Time) eventlog.Time {
 	if named == 0 {
 		return 0
 	}
-	if at, movedFrom := (Timetable{p}).Next(named - 1); movedFrom == named {
+
+	times := Timetable{p}
+	if at, movedFrom := times.Next(times.DueAfter(named - 1)); movedFrom == named {
 		return at
 	}
 	return named

@@ -2,11 +2,9 @@ package command
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/command/cron"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -54,10 +52,12 @@ func (t Timetable) movedTo(closed eventlog.Time) eventlog.Time {
 	}
 
 	days := t.plan.days
-	year, month, day := days.firstDay(days.dayOf(closed.Std())).Date()
-	hour, minute, second := closed.Std().In(days.zone).Clock()
-	moved, _ := cron.Moment(days.zone, time.Date(year, month, day, hour, minute, second, 0, time.UTC))
-	return t.plan.next(eventlog.TimeOf(moved) - 1)
+	open := days.nearestOpen(days.dayOf(closed.Std()), days.step())
+	moved := t.plan.next(days.sameTimeOn(open, closed.Std()) - 1)
+	if days.back && moved > closed { // starts_at lies between them
+		return 0
+	}
+	return moved
 }
 
 // Moves says that the times of closed days move to open ones.

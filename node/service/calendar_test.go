@@ -159,7 +159,7 @@ func TestTheJudgeAgreesOnClosedDays(t *testing.T) {
 	withBank(t, func(t *testing.T, c *testCluster) {
 		for _, zone := range []string{"UTC", "Europe/Berlin", "America/Sao_Paulo", "Asia/Tehran"} {
 			for _, cron := range []string{"30 2 * * sun,tue", "0 0,23 * * *", "@hourly", "@monthly", "15 */6 28-31 * fri"} {
-				for _, onClosed := range []string{"skip", "next"} {
+				for _, onClosed := range []string{"skip", "next", "previous"} {
 					id := c.must("a", "trigger.create", "", fmt.Sprintf(`{"name":"t","function":"hello","cron_schedule":%q,"time_zone":%q,"calendar":"bank","on_closed":%q}`, cron, zone, onClosed))
 					if _, err := c.ask("a", "trigger.backfill", "", fmt.Sprintf(`{"id":%q,"from":"1999-09-15"}`, id)); err != nil {
 						t.Errorf("%s in %s: %v", cron, zone, err)

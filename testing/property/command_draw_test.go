@@ -131,7 +131,7 @@ func (h draws) trigger(id string) api.TriggerInput {
 		in.TimeZone = new(h.zone())
 	}
 	if h.w.leader.twin.Calendar(drawnCalendar) != nil && rapid.Bool().Draw(h.T, "calendar is given") {
-		in.Calendar, in.OnClosed = &api.RefInput{IDOrName: one(h, "calendar", "bank", "bank", "")}, maybe(h, "on_closed", "skip", "next")
+		in.Calendar, in.OnClosed = &api.RefInput{IDOrName: one(h, "calendar", "bank", "bank", "")}, maybe(h, "on_closed", "skip", "next", "previous")
 	}
 	if h.seldom("jitter is given") {
 		in.Jitter = new(one(h, "jitter", "1s", "1m", "24h", "0s", "25h"))

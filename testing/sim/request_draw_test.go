@@ -212,7 +212,7 @@ func (d *drawer) trigger() body {
 		in["priority"], in["start_within"] = d.random.number(3), pick(d.random, []string{"1s", "1h"})
 	}
 	if len(d.known["calendar"]) > 0 && d.random.oneIn(3) {
-		in["calendar"], in["on_closed"] = d.id("calendar"), pick(d.random, []string{"skip", "next"})
+		in["calendar"], in["on_closed"] = d.id("calendar"), pick(d.random, []string{"skip", "next", "previous"})
 	}
 	return in
 }

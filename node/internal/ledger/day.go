@@ -107,7 +107,7 @@ func (l *Ledger) dayAt(date eventlog.Time) day {
 func (l *Ledger) plannedOn(date eventlog.Time) (times []eventlog.Time, isDaily bool) {
 	w := &window{ledger: l, byTime: map[eventlog.Time]*slot{}}
 
-	phases := l.past.phasesFrom(date - oneDay)
+	phases := l.past.phasesFrom(date - oneDay - l.past.lead)
 	for n := range phases {
 		p := &phases[n]
 		if p.deleted || p.after > date+2*oneDay && !p.timetable.Moves() {

@@ -32,7 +32,8 @@ func (l *Ledger) Doubts(row work.Row, kept *projection.Job) []api.Doubt {
 
 	since := at - l.intervalAfter(at)
 	if l.manual == nil || since < l.manual.since {
-		l.manual = l.searchManual(since, at)
+		due := l.past.phasesFrom(at)[0].timetable.DueAfter(at-1) + 1
+		l.manual = l.searchManual(since, due)
 	}
 	if l.manual.last.started >= since {
 		doubts = append(doubts, api.Doubt{Time: at, Run: l.manual.last.Run, Reason: l.manual.last.Reason})
@@ -52,7 +53,7 @@ func (l *Ledger) doubtsOfTime(at eventlog.Time, row work.Row, kept *projection.J
 		doubts = append(doubts, api.Doubt{Time: at, Run: l.Work(twin).Evidence(), Reason: reason + l.local(twin)})
 	}
 
-	if at <= l.restored {
+	if at <= l.past.rowsUpTo(l.restored) {
 		doubt := samework.Restored(l.restored)
 		doubt.Time = at
 		doubt.Run = row.Deciding().ID
@@ -91,7 +92,7 @@ type manualRun struct {
 // first due time on, and only if its data does not contradict the schedule's.
 func (l *Ledger) searchManual(since, firstDue eventlog.Time) *manualSearch {
 	search := &manualSearch{since: since}
-	until := l.now + oneDay // the leader's clock may be ahead
+	until := l.past.rowsUpTo(l.now) + oneDay // the leader's clock may be ahead
 
 	assigned := map[string]bool{}
 	for _, said := range l.store.Settlements(l.id, 1, until) {

@@ -36,7 +36,7 @@ func (m *Missing) Warning() string {
 
 // Missing returns the times of a period that are neither done, open nor waived.
 func (l *Ledger) Missing(ctx context.Context, from, to string) (*Missing, error) {
-	period, err := l.zones.PastPeriod(l.past.timeZone, from, to, l.now)
+	period, err := l.period(from, to)
 	if err != nil {
 		return nil, err
 	}
@@ -96,14 +96,14 @@ func (l *Ledger) doubtsAround(ctx context.Context, missing []*slot, period api.L
 	hasPlanned := false
 	for _, s := range missing {
 		if s.phase != nil {
-			interval := s.due + l.intervalAfter(s.due) - s.time
+			interval := max(s.due, s.time) + l.intervalAfter(s.due) - s.time
 			period.From = min(period.From, max(s.time-interval, 1))
 			period.To = max(period.To, min(s.time+interval, l.now))
 			hasPlanned = true
 		}
 	}
 
-	doubts := l.searchManual(period.From, missing[0].time).doubts
+	doubts := l.searchManual(period.From, min(missing[0].time, missing[0].due)).doubts
 	if hasPlanned {
 		doubts = append(doubts, l.doubtsOfUnplanned(ctx, period)...)
 	}

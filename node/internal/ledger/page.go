@@ -87,7 +87,7 @@ func (l *Ledger) Page(ctx context.Context, in api.TriggerLedger, limit int) (*ap
 
 func (l *Ledger) cursorOf(in api.TriggerLedger) (at cursor, _ error) {
 	if in.Cursor == "" {
-		period, err := l.zones.PastPeriod(l.past.timeZone, in.From, in.To, l.now)
+		period, err := l.period(in.From, in.To)
 		return cursor{Trigger: l.id, Period: period, History: l.begins.Seq, Row: period.From, Manual: projection.Cursor{Time: period.From}}, err
 	}
 
@@ -95,7 +95,7 @@ func (l *Ledger) cursorOf(in api.TriggerLedger) (at cursor, _ error) {
 	err = cmp.Or(err, json.Unmarshal(encoded, &at))
 
 	switch {
-	case err != nil || at.Trigger != l.id || at.Row <= 0 || at.Period.To.Std().After(l.now.Std().AddDate(0, 0, 1)):
+	case err != nil || at.Trigger != l.id || at.Row <= 0 || at.Period.To > l.past.rowsUpTo(l.now)+oneDay:
 		return at, api.Errorf(api.Invalid, "cursor", "the cursor is not valid: pass the next of the page before, or begin without one")
 	case at.History != l.begins.Seq && l.unknown(at.Period) != nil:
 		return at, api.Errorf(api.Conflict, "cursor", "retention has pruned a part of the period since the first page: begin again without a cursor")

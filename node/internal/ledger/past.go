@@ -55,7 +55,8 @@ type past struct {
 	pauses    map[uint64]*pause // by commit
 	backfills []backfill        // the oldest first
 	rewinds   []rewind
-	retimed   bool // the phases do not all name the same times
+	retimed   bool          // the phases do not all name the same times
+	lead      eventlog.Time // how far the rows of a phase may lie beyond its end
 }
 
 func (p *past) zoneName() string { return cmp.Or(p.timeZone, "UTC") }
@@ -134,6 +135,7 @@ func (l *Ledger) readPast(ctx context.Context) (*past, error) {
 		b.beginPhase(l.current.RescheduleAfter)
 	}
 
+	b.past.measureLead()
 	b.past.name = field[string](b.replay.trigger.fields, "name")
 	b.past.timeZone = field[string](b.replay.trigger.fields, "time_zone")
 	return &b.past, cmp.Or(err, b.err)

@@ -16,7 +16,8 @@ import (
 func TestRandomWeeksAreAccountedFor(t *testing.T) {
 	for seed := range setting.Number(t, "LEDGER_SEEDS", uint64(20)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			w := newWorld(t, daily+`,"calendar":"bank","on_closed":"next"`)
+			onClosed := []string{"next", "previous"}[seed%2]
+			w := newWorld(t, daily+`,"calendar":"bank","on_closed":"`+onClosed+`"`)
 			random := rand.New(rand.NewPCG(seed, 0))
 			for range 30 {
 				w.actAtRandom(random)
@@ -63,7 +64,8 @@ func (w *world) actAtRandom(random *rand.Rand) {
 		w.tryUpdate(eventlog.EntityCalendar, calendarID, `"dates":["`+soon().AddDate(0, 0, -1).Format(time.DateOnly)+`"]`)
 	default:
 		w.tryUpdate(eventlog.EntityTrigger, triggerID, pick(daily, `"cron_schedule":"30 2,14 * * 0,3"`, `"cron_schedule":"0 23 * * 5,6"`,
-			`"time_zone":"Europe/Berlin"`, `"time_zone":"America/New_York"`, `"on_closed":"skip"`, `"on_closed":"next"`, `"catch_up":"none"`))
+			`"time_zone":"Europe/Berlin"`, `"time_zone":"America/New_York"`, `"on_closed":"skip"`, `"on_closed":"next"`, `"catch_up":"none"`,
+			`"on_closed":"previous"`))
 	}
 
 	for _, run := range w.state.OpenRuns(triggerID) {

@@ -47,7 +47,7 @@ func (l *Ledger) Row(ctx context.Context, at string) (row api.LedgerRow, _ error
 		return row, api.Errorf(api.Invalid, "time", "time is missing: give the time of a row of trigger.ledger, or its day")
 	}
 
-	period, err := l.zones.PastPeriod(l.past.timeZone, at, at, l.now)
+	period, err := l.zones.PastPeriod(l.past.timeZone, at, at, l.past.rowsUpTo(l.now))
 	if err != nil {
 		return row, api.InField(err, "time")
 	}

@@ -13,7 +13,7 @@ import (
 // slot is one time of the schedule, with all that indexes know of it. Only the slots of a page become rows.
 type slot struct {
 	time  eventlog.Time
-	due   eventlog.Time // later than time if a calendar has moved it
+	due   eventlog.Time // differs from time if a calendar has moved it
 	phase *phase        // nil if only its runs name this time
 	fired bool          // the schedule has started a run
 	// planned is the outcome if the slot has no runs.

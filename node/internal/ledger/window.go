@@ -70,10 +70,10 @@ func (l *Ledger) windowAt(at eventlog.Time) *window {
 	return w
 }
 
-// addPhases adds the times of the schedule. A later phase may have some, too, if it runs what a calendar has moved.
+// addPhases adds the times of the schedule. Another phase may have some, too, if it runs what a calendar has moved.
 // upcoming has, for each phase, a time before which it has no further slot that is due.
 func (w *window) addPhases(upcoming []eventlog.Time) {
-	phases := w.ledger.past.phasesFrom(w.from)
+	phases := w.ledger.past.phasesFrom(w.from - w.ledger.past.lead)
 	upcoming = upcoming[len(upcoming)-len(phases):]
 
 	for n := range phases {
@@ -94,12 +94,17 @@ func (w *window) addClosed(p *phase) {
 			return
 		}
 
-		w.byTime[at] = w.closedSlot(p, at, movedTo)
+		if w.byTime[at] == nil { // else an earlier phase has moved it back
+			w.byTime[at] = w.closedSlot(p, at, movedTo)
+		}
 		after = at
 	}
 }
 
 func (w *window) closedSlot(p *phase, at, movedTo eventlog.Time) *slot {
+	if movedTo != 0 && movedTo <= p.after {
+		return w.ledger.past.movedBeforePhase(p, at, movedTo)
+	}
 	if movedTo <= p.until || w.ledger.past.isDue(movedTo) {
 		return &slot{time: at, due: cmp.Or(movedTo, at), phase: p, planned: api.LedgerClosed}
 	}
@@ -111,7 +116,7 @@ func (w *window) closedSlot(p *phase, at, movedTo eventlog.Time) *slot {
 
 // addDue adds the occurrences of a phase. It returns the time of the phase's first slot after the window.
 func (w *window) addDue(p *phase) eventlog.Time {
-	for after := max(w.from-1, p.after); ; {
+	for after := max(p.timetable.DueAfter(w.from-1), p.after); ; {
 		due, movedFrom := p.timetable.Next(after)
 		if due == 0 || due > p.until {
 			return forever
@@ -213,10 +218,12 @@ func (w *window) addWork() {
 // explain finds out why the schedule has started no run for times that were due.
 func (w *window) explain() {
 	var unexplained []*slot
+	first := w.from
 	last := w.from
 	for _, s := range w.byTime {
 		if !s.fired && s.phase != nil && s.planned == "" {
 			unexplained = append(unexplained, s)
+			first = min(first, s.due)
 			last = max(last, s.due)
 		}
 	}
@@ -224,7 +231,7 @@ func (w *window) explain() {
 		return
 	}
 
-	skips := w.ledger.readSkips(w.from, last)
+	skips := w.ledger.readSkips(first, last)
 	for _, s := range unexplained {
 		s.skip = skips.of(s.due)
 		s.planned = w.ledger.outcomeWithoutRun(s)

@@ -86,7 +86,7 @@ func previewTrigger(example string) cmdkit.Command {
 			bind.String(&in.CronSchedule, "cron", "a cron `EXPRESSION`, as for create").Given(&opts.cronGiven),
 			bind.String(&in.TimeZone, "time-zone", "its `ZONE`, as for create"),
 			bind.Ref(&in.Calendar, "calendar", "a calendar, by `NAME_OR_ID`, as for create"),
-			bind.String(&in.OnClosed, "on-closed", "`WHAT` to do on a closed day: skip or next"),
+			bind.String(&in.OnClosed, "on-closed", "`WHAT` to do on a closed day: skip, next or previous"),
 			bind.OptionalInt(&in.Count, "count", "show `N` due times, up to 1000").DefaultText(strconv.Itoa(api.PreviewDefault)),
 			bind.Time(&in.From, "from", "show times after `TIME`, from a date on, or after a duration from now such as +30d (default: now)"),
 		},

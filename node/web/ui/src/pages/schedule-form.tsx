@@ -113,7 +113,7 @@ function CalendarFields({ stored, days, set, error }: { stored?: Ref; days: Days
       <select name="calendar" onInput={event => set({ calendar: event.currentTarget.value })}><Options of={{ "": "none", ...useNames("calendar", stored) }} chosen={days.calendar} /></select>
     </Field>
     {days.calendar && <Field label="On a closed day" name="on_closed" error={error}>
-      <select name="on_closed" onInput={event => set({ on_closed: event.currentTarget.value })}><Options of={{ skip: "skip the run", next: "run on the next open day" }} chosen={days.on_closed} /></select>
+      <select name="on_closed" onInput={event => set({ on_closed: event.currentTarget.value })}><Options of={{ skip: "skip the run", next: "run on the next open day", previous: "run on the previous open day" }} chosen={days.on_closed} /></select>
     </Field>}
   </div>
 }

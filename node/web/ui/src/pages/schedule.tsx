@@ -94,7 +94,7 @@ function Settings({ trigger: t }: { trigger: Trigger }) {
   const rows: [string, unknown][] = [
     ["When", <Words trigger={t} />],
     ["Time zone", <>{t.time_zone.replaceAll("_", " ")} {t.time_zone !== zone && may("trigger.update") && actsFor(t.running_user) && <button type="button" class="link text" onClick={() => askZone([t])}>Change to {cityOf(zone)}…</button>}</>],
-    ["Calendar", t.calendar?.id && <><RefLink to={t.calendar} />: a run on a closed day {t.on_closed === "next" ? "moves to the next open day" : "is skipped"}</>],
+    ["Calendar", t.calendar?.id && <><RefLink to={t.calendar} />: a run on a closed day {t.on_closed === "skip" ? "is skipped" : `moves to the ${t.on_closed} open day`}</>],
     [t.automation?.id ? "Automation" : "Function", <RefLink to={t.function ?? t.automation} />],
     ["Runs as", <RefLink to={t.running_user} />],
     ["Data", hides(t, "data") ? <Hidden /> : Object.keys(t.data ?? {}).length ? <pre>{json(t.data)}</pre> : undefined],
