@@ -25,12 +25,17 @@ type ItemSpec struct {
 // Target is the id of the function or automation that the item runs.
 func (i *ItemSpec) Target() string { return i.Function.ID + i.Automation.ID }
 
+// LevelItemZones is the Schema that added ItemCreated.TimeZone. Below it, the leader leaves that field out.
+const LevelItemZones = levelKeptWorkers
+
 // ItemCreated holds the whole item.
 type ItemCreated struct {
 	Name string `json:"name"`
 	ItemSpec
 	// ScheduledIn is the step of the run ScheduledBy that created the item; "" outside of steps.
 	ScheduledIn string `json:"scheduled_in,omitzero"`
+	// TimeZone is the zone that the request has named; "" is UTC.
+	TimeZone string `json:"time_zone,omitzero"`
 }
 
 func (*ItemCreated) verb() string { return "created" }

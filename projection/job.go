@@ -119,7 +119,7 @@ type LiveJob struct {
 	// Due is when the next attempt may begin.
 	Due eventlog.Time `json:"due"`
 	Run *Execution    `json:"run,omitempty"` // nil before the first claim
-	// TimeZone is that of the trigger whose work this is; "" is UTC.
+	// TimeZone is that of the trigger or the item whose work this is; "" is UTC.
 	TimeZone string `json:"time_zone,omitempty"`
 	// FirstDue is when the work of a rerun or a call was first due, or the time from which a calendar has moved it; else 0.
 	FirstDue eventlog.Time `json:"first_due,omitempty"`
@@ -347,6 +347,7 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.ID, job.Created, job.Status, job.Scheduled = e.Subject, e.Time, Queued, d.ScheduledBy != ""
 	job.Live.Name, job.Live.ItemSpec, job.Live.CreatedBy = d.Name, d.ItemSpec, e.Actor
+	job.Live.TimeZone = d.TimeZone
 	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
 }

@@ -13,6 +13,7 @@ type Item struct {
 	Meta
 	Status Status `json:"status"`
 	eventlog.ItemSpec
+	TimeZone    string       `json:"time_zone,omitzero"`
 	RunningUser eventlog.Ref `json:"running_user"`
 	Rule        eventlog.Ref `json:"rule,omitzero"` // that made it
 
@@ -143,7 +144,7 @@ type UpdateMany struct {
 // ItemMove is the new time of items. Set one of the fields.
 type ItemMove struct {
 	RunDateTime string `json:"run_date_time,omitzero"` // the new time of all selected items
-	TimeZone    string `json:"time_zone,omitzero"`     // the zone of a RunDateTime without an offset; default: UTC
+	TimeZone    string `json:"time_zone,omitzero"`     // the zone of a RunDateTime without an offset, which the items then keep
 	By          string `json:"by,omitzero"`            // moves each item by a duration, such as 1h or -30m
 }
 
@@ -160,6 +161,7 @@ func itemKind() Kind {
 		{Name: "note", Means: "names the required parameters that `data` is missing; only in the response to a change"},
 		{Name: "status", Means: "the state of the item. In an update, `Canceled` cancels it"},
 		{Name: "run_date_time", Means: "the due time; an item whose time has passed is due at once. Give this or `after`", Flag: "at", Help: "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"},
+		{Name: "time_zone", Means: "the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"},
 	}
 	fields = append(fields, jobFields()...)
 	fields = append(fields,

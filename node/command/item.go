@@ -18,6 +18,7 @@ type itemDraft struct {
 	header
 	Status api.Status `json:"status"`
 	eventlog.ItemSpec
+	TimeZone string `json:"time_zone"`
 	// Requests have these, records do not. check turns After into RunDateTime.
 	After *eventlog.Duration `json:"after"`
 	Again eventlog.Again     `json:"again"`
@@ -34,7 +35,7 @@ func (i *itemDraft) askedAt(now eventlog.Time) *itemDraft {
 
 // draftOfItem is a stored item, ready to be changed. Its Live must be set.
 func draftOfItem(job *projection.Job) *itemDraft {
-	d := &itemDraft{header: header{Name: job.Live.Name}, ItemSpec: job.Live.ItemSpec}
+	d := &itemDraft{header: header{Name: job.Live.Name}, ItemSpec: job.Live.ItemSpec, TimeZone: job.Live.TimeZone}
 	d.Function, d.Automation = refsOf(job.Target)
 	return d
 }
@@ -46,13 +47,14 @@ func (i *itemDraft) load(projection.Record) {}
 
 func (i *itemDraft) normalize(creator string) {
 	normalizeJob(&i.Function, &i.Automation, &i.Data, &i.RunningUser, creator)
-	i.Status = "" // a new item is Queued, whether the caller says so or not
+	i.Status = ""   // a new item is Queued, whether the caller says so or not
+	i.TimeZone = "" // a duplicate may give the same moment in another zone, and items of earlier releases have none
 	i.ID, i.After, i.Again = "", nil, ""
 	i.Key, i.ScheduledBy, i.LedBy = projection.FamilyOf(i.Key), "", nil
 }
 
 func (i *itemDraft) created() eventlog.Payload {
-	return &eventlog.ItemCreated{Name: i.Name, ItemSpec: i.ItemSpec}
+	return &eventlog.ItemCreated{Name: i.Name, ItemSpec: i.ItemSpec, TimeZone: i.TimeZone}
 }
 
 func (i *itemDraft) check(by By, old draft) []error {
@@ -156,6 +158,9 @@ func (c Update) item(state *projection.State) ([]eventlog.Event, error) {
 		return nil, err
 	}
 	if job.FirstClaimed != 0 {
+		if job.Live.TimeZone == "" && slices.Equal(changedFields(changed), []string{"time_zone"}) {
+			return nil, nil // the same request may have made the item, under a release that kept no zone
+		}
 		return nil, api.Errorf(api.IllegalTransition, "", "the item's run has begun: cancel it, and create a new one")
 	}
 	return []eventlog.Event{c.event(eventlog.EntityItem, job.ID, uint64(job.Revision)+1, changed)}, nil

@@ -85,7 +85,8 @@ func (z Zones) boundsInUTC(entity eventlog.Entity, request Body, old string) Bod
 	return request.With(inUTC)
 }
 
-// itemInUTC replaces the local time in the request to create or to update an item.
+// itemInUTC replaces the local time in the request to create or to update an item. It checks the zone, and
+// writes it as events do.
 func (z Zones) itemInUTC(request Body) (Body, error) {
 	if !request.Has("time_zone") {
 		return request, nil
@@ -97,9 +98,11 @@ func (z Zones) itemInUTC(request Body) (Body, error) {
 	case request.Kind("run_date_time") == jsontext.KindString:
 		text, _ := request.Text("run_date_time")
 		at, _, err := z.LocalTime("run_date_time", text, zone)
-		return request.With(map[string]string{"run_date_time": at.String()}, "time_zone"), err
-	case !request.Has("run_date_time") && zone != "":
-		return request, api.Errorf(api.Invalid, "time_zone", "run_date_time is missing: give a date and time, as time_zone only says how to read it")
+		return request.With(map[string]string{"run_date_time": at.String(), "time_zone": ReadZone(zone)}), err
+	case !request.Has("run_date_time") && !request.Has("after") && zone != "":
+		return request, api.Errorf(api.Invalid, "time_zone", "run_date_time is missing: give it together with time_zone, or give after")
 	}
-	return request.With(nil, "time_zone"), nil
+
+	_, err := z.choose("time_zone", ReadZone(zone))
+	return request.With(map[string]string{"time_zone": ReadZone(zone)}), err
 }

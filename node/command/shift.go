@@ -11,8 +11,9 @@ import (
 // Shift gives items another time: the same time to all, or to each one a time that is a duration
 // later or earlier.
 type Shift struct {
-	to eventlog.Time
-	by eventlog.Time // if to is 0
+	to   eventlog.Time
+	by   eventlog.Time // if to is 0
+	zone string        // as the request has it; "" keeps the zone of each item
 }
 
 // NewShift reads a request.
@@ -26,7 +27,7 @@ func NewShift(in api.ItemMove, zones Zones) (Shift, error) {
 		return Shift{}, api.Errorf(api.Invalid, "set.time_zone", "time_zone is that of run_date_time: leave it out beside by")
 	case in.RunDateTime != "":
 		to, _, err := zones.LocalTime("set.run_date_time", in.RunDateTime, in.TimeZone)
-		return Shift{to: to}, err
+		return Shift{to: to, zone: in.TimeZone}, err
 	}
 	text, earlier := strings.CutPrefix(in.By, "-")
 	d, wrong := eventlog.ParseDuration(text)
@@ -51,8 +52,13 @@ func (s Shift) From(at eventlog.Time) eventlog.Time {
 // Item makes the command that moves an item. The command fails if the item has changed since the
 // revision, so no item is moved twice.
 func (s Shift) Item(by By, id string, revision uint64, at eventlog.Time) Command {
+	fields := map[string]string{"run_date_time": s.From(at).String()}
+	if s.zone != "" {
+		fields["time_zone"] = ReadZone(s.zone)
+	}
+
 	return Update{
 		By: by, Entity: eventlog.EntityItem, ID: id, IfRevision: &revision,
-		Fields: ReadBody([]byte(`{"run_date_time":"` + s.From(at).String() + `"}`)),
+		Fields: ReadBody(api.JSON(fields)),
 	}
 }

@@ -19,6 +19,9 @@ func (d *decider) withinLevel(events []eventlog.Event) ([]eventlog.Event, error)
 	if level < eventlog.LevelRuns {
 		dropNewFields(events)
 	}
+	if level < eventlog.LevelItemZones {
+		dropItemZones(events)
+	}
 	return events, nil
 }
 
@@ -36,6 +39,15 @@ func dropNewFields(events []eventlog.Event) {
 			}
 			d.CallerKey = nil
 			d.FirstCaller = ""
+		}
+	}
+}
+
+// dropItemZones creates items as earlier releases do. An old leader would replay their runs in UTC. It does apply the zone of an update.
+func dropItemZones(events []eventlog.Event) {
+	for n := range events {
+		if d, ok := events[n].Data.(*eventlog.ItemCreated); ok {
+			d.TimeZone = ""
 		}
 	}
 }

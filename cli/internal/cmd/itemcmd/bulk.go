@@ -80,7 +80,7 @@ func (o *updateManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return cmderr.Usagef("--at: %v", err)
 	}
 
-	in := api.UpdateMany{ItemFilter: o.filter, Set: api.ItemMove{RunDateTime: at, By: o.by}}
+	in := api.UpdateMany{ItemFilter: o.filter, Set: api.ItemMove{RunDateTime: at, TimeZone: o.due.zone, By: o.by}}
 	return o.bulk.Run(ctx, s, bulk.Change{
 		Entity: "item", Name: "update-many", Verb: "move", Done: "moved",
 		HasFilter: !in.IsZero(), Filters: "--function or --due-before", All: "queued item, give --status Queued",

@@ -44,8 +44,12 @@ func parseDelay(v bind.Value) (any, error) {
 }
 
 func (o *formOptions) addTime(s *cmdkit.Session) error {
+	if o.due.zoneGiven {
+		o.form.Fields["time_zone"] = o.due.zone
+	}
+
 	switch {
-	case o.at == nil && o.due.zoneGiven:
+	case o.at == nil && o.due.zoneGiven && !o.form.HasAny("after"):
 		return errZoneWithoutTime
 	case o.at == nil:
 		return nil

@@ -68,8 +68,8 @@ class Run:
 
     @property
     def time_zone(self) -> "str | None":
-        """The time zone of the run's schedule, such as "Europe/Berlin". Reruns and called runs inherit it. It is "UTC"
-        for work without a schedule."""
+        """The time zone of the run's schedule or item, such as "Europe/Berlin". Reruns and called runs inherit it.
+        It is "UTC" for work without a zone."""
         return self._spec.get("time_zone", "UTC") if self._spec else None
 
     @property

@@ -21,6 +21,11 @@ function read(fields: Fields): object {
   }
 }
 
+/** The fields that give an item another zone, if the user has chosen one. The API takes a zone only with a time. */
+export function newZone(fields: Fields, before: Fields): object {
+  return fields.time_zone === before.time_zone ? {} : { time_zone: fields.time_zone, run_date_time: fromInput(fields.run_date_time, fields.time_zone) }
+}
+
 /** Changes an item, makes one like another, or a new one. */
 export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
   const [item] = useState(latest) // as it was when the form opened
@@ -34,11 +39,11 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
     const due = fromInput(fields.run_date_time, fields.time_zone)
     if (due !== fromInput(before.run_date_time, before.time_zone)) checkDue(due, sure)
     if (item) {
-      await update(changed(read(before), read(fields)))
+      await update({ ...changed(read(before), read(fields)), ...newZone(fields, before) })
       say("Saved")
       return close()
     }
-    const made = await ask<Item>("item.create", read(fields))
+    const made = await ask<Item>("item.create", { ...read(fields), time_zone: fields.time_zone })
     say(`${made.name} is scheduled`)
     replace("/items/" + made.id)
   }
@@ -47,7 +52,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
     <div class="sheet pad narrow"><Form manual="scheduled-items" send={send} submit={item ? "Save" : "Create"} close={close} draft={item ? draftOf(item) : like ? "like " + like.id : "new item " + place.value.query.get("function")}>{error => <>
       <NameField of={of} copy={like?.status === "Queued"} error={error} />
       <FunctionField of={of} error={error} />
-      <TimeField at={item?.run_date_time ?? planned} error={error} />
+      <TimeField at={item?.run_date_time ?? planned} zone={of?.time_zone} error={error} />
       <DataField data={of?.data} target={of ? of.function?.id : place.value.query.get("function")} error={error} />
       {!item && <InputField label="Key" name="key" error={error} hint="An optional idempotency key, such as lead/42/follow-up. Only one unfinished item or run can have it." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule ? like.key?.replace(/~\d+$/, "") : ""} />}
       <More error={error} names={rare}>
@@ -62,8 +67,9 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
 }
 
 /** When an item runs, by the clocks of a zone that the user chooses. */
-export function TimeField({ at, error, autofocus }: { at?: string; error?: import("../api").ApiError; autofocus?: boolean }) {
-  const [time, setTime] = useState(toInput(at ?? Math.ceil(now.peek() / hour + 0.5) * hour)), [of, setOf] = useState(shownZone())
+export function TimeField({ at, zone = shownZone(), error, autofocus }: { at?: string; zone?: string; error?: import("../api").ApiError; autofocus?: boolean }) {
+  const [time, setTime] = useState(toInput(at ?? Math.ceil(now.peek() / hour + 0.5) * hour, zone))
+  const [of, setOf] = useState(zone)
   const iso = fromInput(time, of), shown = toInput(iso ?? "", of)
   return <div class="pair">
     <Field label="When" name="run_date_time" error={error} hint={iso && <>

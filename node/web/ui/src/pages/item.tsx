@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks"
 import { ask, type Item, type Run } from "../api"
 import { checkDue, useUpdate } from "../fields"
-import { useAnswer } from "../live"
+import { now, useAnswer } from "../live"
 import { MissingData } from "../parameters"
 import { Action, askFirst, Change, count, Dialog, Empty, type Fields, Form, Hidden, hides, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
-import { fromInput } from "../time"
+import { fromInput, momentIn } from "../time"
 import { useHeld, WhyHeld } from "./held"
 import { cancelReason, History, verbsOfSteps } from "./history"
-import { ItemForm, TimeField } from "./item-form"
+import { ItemForm, newZone, TimeField } from "./item-form"
 import { KeyLink, RulePaused } from "./origin"
 import { OthersWork } from "./others-work"
 import { DataAndResult, Failed } from "./outcome"
@@ -65,15 +65,15 @@ export function ItemPage({ id }: { id: string }) {
 function Move({ item, close }: { item: Item; close: () => void }) {
   const [{ run_date_time: at }] = useState(item) // as it was when the dialog opened
   const update = useUpdate("item", item)
-  const send = async (fields: Fields, _: Fields, sure: boolean) => {
+  const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const to = fromInput(fields.run_date_time, fields.time_zone)
     checkDue(to, sure)
-    await update({ run_date_time: to })
+    await update({ run_date_time: to, ...newZone(fields, before) })
     say("It is moved")
     close()
   }
   return <Dialog title={`Move ${item.name}`} close={close}>
-    <Form manual="scheduled-items#move-start-or-cancel-an-item" send={send} submit="Move" close={close}>{error => <TimeField at={at} error={error} autofocus />}</Form>
+    <Form manual="scheduled-items#move-start-or-cancel-an-item" send={send} submit="Move" close={close}>{error => <TimeField at={at} zone={item.time_zone} error={error} autofocus />}</Form>
   </Dialog>
 }
 
@@ -101,6 +101,7 @@ function askCancel(item: Item): void {
 function Settings({ item }: { item: Item }) {
   const rows: [string, unknown][] = [
     ["Due", <When at={item.run_date_time} seconds />],
+    ["Time zone", item.time_zone && <>{item.time_zone.replaceAll("_", " ")} <small>due there {momentIn(item.time_zone, item.run_date_time, now.peek())}</small></>],
     [item.automation?.id ? "Automation" : "Function", <RefLink to={item.function ?? item.automation} />],
     ["Key", hides(item, "key") ? <Hidden /> : item.key && <KeyLink to="items" name={item.key} />],
     ["Made by the rule", item.rule && <RefLink to={item.rule} />],
