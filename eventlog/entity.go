@@ -243,6 +243,8 @@ var eventTypes = []struct {
 	{"belfry.variable.deleted", empty[Deleted]},
 	{"belfry.trigger.settled", empty[TriggerSettled]},
 	{"belfry.cluster.rekeyed", empty[ClusterRekeyed]},
+	{"belfry.function.paused", empty[FunctionPaused]},
+	{"belfry.function.resumed", empty[FunctionResumed]},
 }
 
 func empty[P any, T interface {

@@ -190,6 +190,10 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityCluster, &eventlog.ClusterRekeyed{
 		KeyID: "9f86d081884c7d65", Values: []eventlog.RekeyedValue{{Record: "run_1", Step: 2, Replaces: "LCa0a2j_xo_5", Ciphertext: "YWdhaW4="}},
 	}})
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityFunction, &eventlog.FunctionPaused{Reason: "the bank is down"}},
+		payloadOf{eventlog.EntityFunction, &eventlog.FunctionResumed{Reason: "it is back"}},
+		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "in Chicago", TimeZone: "America/Chicago"}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -158,7 +158,7 @@ func (r gateRow) nextWithout(claimed eventlog.Time, step int64) int64 {
 
 // PausesClaim says that a pause or a snooze would prevent the open claim of a job, if that were made now.
 func (s *State) PausesClaim(job *Job, now eventlog.Time) bool {
-	if job.Live.Run.Attempts() == 1 && s.Rule(job.Rule).holds() {
+	if s.isPaused(job.Target) || job.Live.Run.Attempts() == 1 && s.Rule(job.Rule).holds() {
 		return true
 	}
 

@@ -34,6 +34,8 @@ type Function struct {
 	HadFiles bool `json:"had_files" cbor:"had_files,omitempty"`
 	// HadOtherEnv says that an earlier version may have entries in env that this one lacks. It saves the same reads.
 	HadOtherEnv bool `json:"had_other_env,omitzero" cbor:"had_other_env,omitempty"`
+	// Paused is nil unless a user has paused the function. Its value never changes.
+	Paused *FunctionPause `json:"paused,omitzero" cbor:"paused,omitempty"`
 }
 
 // Definition is a record with a unique name that has only the fields of S, and no logic of its own.
@@ -184,13 +186,17 @@ func newRecord(entity eventlog.Entity) Record {
 }
 
 // fold changes a record by an event other than a deletion. The outcome of an occurrence, what a rule reads,
-// tokens, and what somebody says of failures do not count as a modification.
+// tokens, the pause of a function, and what somebody says of failures do not count as a modification.
 func fold(r Record, e *eventlog.Event, seq uint64) {
 	m := r.Header()
 	if m.CreatedDate == 0 {
 		m.ID, m.CreatedDate, m.CreatedBy = e.Subject, e.Time, e.Actor
 	}
 	m.Revision, m.Seq = e.Revision, seq
+	if f, ok := r.(*Function); ok && changesPause(e) {
+		f.Paused = f.pauseAfter(e)
+		return
+	}
 	if runs, ok := r.(runnable); ok {
 		if runs.resolutions().apply(e) {
 			return

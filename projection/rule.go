@@ -75,11 +75,10 @@ func (r *Rule) apply(e *eventlog.Event) {
 
 // ruleIndex has what each message and each turn of the leader need of the rules.
 type ruleIndex struct {
-	all        []*Rule           // by creation
-	own        []*Rule           // those with a subject of Belfry's own events
-	reading    []*Rule           // those with triggers left to read
-	held       map[string][]*Due // by rule: see Hold
-	oneAtATime map[string]bool   // the ids of those with one_at_a_time, also of deleted ones
+	all        []*Rule         // by creation
+	own        []*Rule         // those with a subject of Belfry's own events
+	reading    []*Rule         // those with triggers left to read
+	oneAtATime map[string]bool // the ids of those with one_at_a_time, also of deleted ones
 }
 
 // noteDeleted takes the key of a Deletion with OneAtATime.
@@ -123,10 +122,7 @@ func (s *State) listRules() {
 func (s *State) evolveRule(e *eventlog.Event, held bool) {
 	s.listRules()
 	if r := s.Rule(e.Subject); !r.holds() && held {
-		for _, d := range s.rules.held[e.Subject] {
-			s.PutBack(d)
-		}
-		delete(s.rules.held, e.Subject)
+		s.releaseHeld(e.Subject)
 	}
 }
 
@@ -157,6 +153,27 @@ func (s *State) ItemsOf(rule string) []*Job {
 	return s.jobsAmong(stored, func(job *Job) bool { return job.Rule == rule && !job.Status.Final() })
 }
 
+// UnbegunItemsOf lists the queued items of a rule that have not begun, by id. If there are more than atLeast, it may omit some.
+func (s *State) UnbegunItemsOf(rule string, atLeast int) []*Job {
+	isUnbegun := func(job *Job) bool {
+		return job != nil && job.Rule == rule && job.Status == Queued && job.FirstClaimed == 0
+	}
+
+	var stored []string
+	var entry Entry
+	prefix := listPrefix(ItemsByCreation, OfRule(rule), Queued)
+	for _, value := range scan(s.backing.rows, prefix, after(prefix)) {
+		entry.decode(value)
+		if entry.FirstClaimed == 0 && isUnbegun(s.Job(entry.ID)) {
+			stored = append(stored, entry.ID)
+		}
+		if len(stored) == atLeast {
+			break
+		}
+	}
+	return s.jobsAmong(stored, isUnbegun)
+}
+
 // holdingRule is the rule that can keep a job from starting; "" once the job has begun.
 func (job *Job) holdingRule() string {
 	if job.FirstClaimed != 0 {
@@ -165,15 +182,28 @@ func (job *Job) holdingRule() string {
 	return job.Rule
 }
 
-// Hold takes back a job of TakeDue if its rule or its key keeps it from starting. It becomes due again when that cause has gone.
+// Hold takes back a job of TakeDue if its function, its rule or its key keeps it from starting.
+// It becomes due again when that cause has gone.
 //
 // It only peeks at rows. Each turn asks about the run that waits for a slot, and a loaded row would ask for another checkpoint.
 func (s *State) Hold(d *Due) (held bool) {
-	if s.Rule(d.rule).holds() {
-		s.rules.held[d.rule] = append(s.rules.held[d.rule], d)
-		return true
+	switch {
+	case s.isPaused(d.Target) && !d.StartsCalls:
+		s.held[d.Target] = append(s.held[d.Target], d)
+	case s.Rule(d.rule).holds():
+		s.held[d.rule] = append(s.held[d.rule], d)
+	default:
+		return s.holdBehindKey(d)
 	}
-	return s.holdBehindKey(d)
+	return true
+}
+
+// releaseHeld makes the jobs due again that Hold has taken for a function or a rule.
+func (s *State) releaseHeld(id string) {
+	for _, d := range s.held[id] {
+		s.PutBack(d)
+	}
+	delete(s.held, id)
 }
 
 // WaitsForRule says that an item does not begin, as its rule is paused or reads the triggers.

@@ -40,7 +40,7 @@ func (s *State) snooze(d *eventlog.Snoozed, now eventlog.Time) {
 // endSnoozeBy follows an event of a function or a limit. Only a resume and a deletion end the snooze.
 func (s *State) endSnoozeBy(e *eventlog.Event) {
 	switch d := e.Data.(type) {
-	case *eventlog.Deleted:
+	case *eventlog.Deleted, *eventlog.FunctionResumed:
 		s.endSnooze(e.Subject)
 	case *eventlog.LimitResumed:
 		s.endSnooze(gateKey(e.Subject, d.Group))

@@ -59,6 +59,7 @@ type State struct {
 	totals        totals
 	open          openRuns
 	rules         ruleIndex
+	held          map[string][]*Due // by function or rule: see Hold
 	queues        keyQueues
 	limitOf       map[string]*Limit // by function
 
@@ -92,7 +93,8 @@ func NewState() *State {
 		backing: b, saved: new(head), cluster: Cluster{Nodes: map[string]Node{}}, definitions: map[eventlog.Entity]*definitions{},
 		due:    dueIndex{byID: map[string]*Due{}, loaded: prefixDue, stored: latest},
 		totals: totals{byTarget: map[string]map[string]int{}, byRule: map[string]int{}},
-		rules:  ruleIndex{held: map[string][]*Due{}, oneAtATime: map[string]bool{}},
+		held:   map[string][]*Due{},
+		rules:  ruleIndex{oneAtATime: map[string]bool{}},
 		queues: keyQueues{blocked: map[string]*blockedJobs{}, draining: map[string]map[string]string{}, drains: map[string]string{}},
 		work:   workTables{unsaved: map[dueTime][]string{}},
 		open:   openRuns{byOwner: map[string]map[string]struct{}{}, orphans: map[string]struct{}{}},
@@ -185,6 +187,9 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 		}
 		if e.Entity == eventlog.EntityFunction {
 			s.endSnoozeBy(e)
+		}
+		if e.Entity == eventlog.EntityFunction && !s.isPaused(e.Subject) {
+			s.releaseHeld(e.Subject)
 		}
 		if e.Entity == eventlog.EntityLimit {
 			s.evolveLimit(e)

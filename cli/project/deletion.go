@@ -61,7 +61,7 @@ func lostByDeletion(r *record, m *pairing, releasePaused bool) Faults {
 		alike := func(field string) bool {
 			return x.wanted[field] != nil && string(x.wanted[field]) == string(r.fields[field])
 		}
-		if (x.record == nil || x.record.pruned() && !x.record.stopped()) && x.entity == r.entity && !isPaused(x.wanted) && slices.ContainsFunc([]string{"function", "automation", "cron_schedule", "subject", "functions"}, alike) {
+		if (x.record == nil || x.record.pruned() && !x.record.stopped()) && x.entity == r.entity && !isPaused(x.wanted) && slices.ContainsFunc([]string{"function", "automation", "cron_schedule", "subject", "functions", "code"}, alike) {
 			return Faults{x.fault("", api.Conflict, "%v would be active, and looks like %v, which was paused manually and is no longer in the files: %s, or add --release-paused", x.entry, r, x.howToKeepPause(r))}
 		}
 	}

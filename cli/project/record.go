@@ -26,7 +26,7 @@ type record struct {
 	Applied      *api.Applied   `json:"applied"`
 	PauseReason  string         `json:"pause_reason"`
 	PausedUntil  eventlog.Time  `json:"paused_until"`
-	Paused       jsontext.Value `json:"paused"` // of a limit
+	Paused       jsontext.Value `json:"paused"` // of a limit or a function
 	PausedGroups jsontext.Value `json:"paused_groups"`
 	Note         string         `json:"note"`
 	Hidden       []string       `json:"hidden"`

@@ -73,6 +73,12 @@ func limitControls() (all []control) {
 		{"Q3", "more claims than a rate of days and its burst", func(g *ruleLog) { g.named["limit"].data["rate"], g.named["limit"].data["burst"] = "3/1d", 1 }},
 		{"Q4", "a claim during the pause of its group", set("pause", "until", iso(30.001))},
 		{"Q4", "a claim during a pause without an end", func(g *ruleLog) { g.named["pause"].data = fields{} }},
+		{"Q4", "a claim under a limit during the pause of its function", func(g *ruleLog) {
+			g.now = 33
+			g.moveAfter(g.put("stop", "function.paused", functionRef["id"].(string), fields{}), g.named["sci_a2 failed"])
+			g.now = 81
+			g.moveAfter(g.put("go", "function.resumed", functionRef["id"].(string), fields{}), g.named["end"])
+		}},
 		{"Q4", "a claim during the snooze of another run", func(g *ruleLog) {
 			g.named["sci_a2 failed"].kind = "item.snoozed"
 			g.named["sci_a2 failed"].data = g.named["sci_a2 failed"].data.with(fields{"holds": "lim_1", "until": iso(41), "group": nil})

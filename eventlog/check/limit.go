@@ -117,9 +117,7 @@ func (s *limits) event(e *Event, l *Job) {
 	case e.Entity == "limit":
 		s.change(e)
 	case e.Entity == "function":
-		if key := (holdKey{owner: e.Subject}); e.verb == "deleted" || e.Data.Resumed != nil || !s.snoozed[key].outlastsUpdates {
-			delete(s.snoozed, key)
-		}
+		s.changeFunction(e)
 	case e.Type == "belfry.user.updated": // it may move the user's open attempts to other groups
 		for l, g := range s.open {
 			if strings.HasPrefix(g.by, "user.") {
@@ -133,6 +131,25 @@ func (s *limits) event(e *Event, l *Job) {
 	case l != nil && (e.Entity == "item" || e.Entity == "run"):
 		s.job(e, l)
 	}
+}
+
+func (s *limits) changeFunction(e *Event) {
+	key := holdKey{owner: e.Subject}
+
+	switch {
+	case e.verb == "paused":
+		s.pauseFunction(e.Subject)
+	case e.verb == "resumed", e.verb == "deleted":
+		delete(s.paused, key)
+		delete(s.snoozed, key)
+	case e.Data.Resumed != nil, !s.snoozed[key].outlastsUpdates:
+		delete(s.snoozed, key)
+	}
+}
+
+func (s *limits) pauseFunction(id string) {
+	s.paused[holdKey{owner: id}] = timeMax()
+	s.everHeld[id] = true
 }
 
 func (s *limits) change(e *Event) {
@@ -240,11 +257,14 @@ func (s *limits) judgeClaim(e *Event, l *Job, lim *limit) {
 	if e.Data.Group != nil {
 		g.group = *e.Data.Group
 	}
+
 	if lim == nil {
 		s.open[l] = grouped{}
 		s.judgeHolds(e, holdKey{owner: l.target})
 		return
 	}
+
+	s.judgePause(e, holdKey{owner: l.target})
 	g.by = lim.groupBy
 	if want := s.expected[l]; e.Data.Limit != lim.id || want.by == g.by && want.group != g.group {
 		s.findings.fail("Q1", e.place(), "the claim of %s at %d names the limit %q and the group %q, and its function and data say %q and %q", l.ID, e.Seq, e.Data.Limit, g.group, lim.id, want.group)
@@ -261,11 +281,15 @@ func (s *limits) judgeClaim(e *Event, l *Job, lim *limit) {
 
 // judgeHolds judges Q4: nothing is claimed during a pause or a snooze.
 func (s *limits) judgeHolds(e *Event, key holdKey) {
-	if e.Time.Before(s.paused[key]) {
-		s.findings.fail("Q4", e.place(), "%s is claimed at %d during a pause of %s", e.Subject, e.Seq, key.owner)
-	}
+	s.judgePause(e, key)
 	if held := s.snoozed[key]; e.Time.Before(held.until) {
 		s.findings.fail("Q4", e.place(), "%s is claimed at %s, and a snooze of %s holds it from %s to %s", e.Subject, timeText(e.Time), key.owner, timeText(held.since), timeText(held.until))
+	}
+}
+
+func (s *limits) judgePause(e *Event, key holdKey) {
+	if e.Time.Before(s.paused[key]) {
+		s.findings.fail("Q4", e.place(), "%s is claimed at %d during a pause of %s", e.Subject, e.Seq, key.owner)
 	}
 }
 

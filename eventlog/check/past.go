@@ -128,6 +128,9 @@ func (p *past) adopt(e *Event, id string, r *restatement, state []byte) {
 	switch created.Entity {
 	case "function":
 		p.functions.byID[id] = &function{version: r.Version}
+		if r.Paused {
+			p.jobs.limits.pauseFunction(id)
+		}
 	case "automation":
 		p.functions.byID[id] = &function{version: int(r.Revision), automation: true}
 	case "limit":
@@ -152,6 +155,7 @@ func (p *past) adoptTrigger(e *Event, r *restatement) {
 	t.content.change(e)
 	t.plan.change(d)
 	t.plan.after = t.decided
+	t.ranAhead = r.Served
 	p.schedules.triggers[t.ID], p.judged[t.ID] = t, ofOldTriggers()
 	if d.Calendar != nil && d.Calendar.ID != "" { // it may have changed since the trigger's last event
 		p.judged[t.ID] = nil

@@ -29,6 +29,8 @@ type restatement struct {
 	Version  int    `json:"version"`
 
 	Active      bool      `json:"active"`
+	Paused      Given     `json:"paused"` // of a function
+	Served      time.Time `json:"served"`
 	PausedUntil time.Time `json:"paused_until"`
 	CreatedBy   string    `json:"created_by"`
 
@@ -197,6 +199,7 @@ func (s *statements) compareRecord(k key, c *chain, r *restatement, same func(fi
 	}
 	if f := s.functions.byID[k.subject]; k.entity == "function" && f != nil {
 		same("version", r.Version, f.version)
+		same("pause", bool(r.Paused), !s.jobs.limits.paused[holdKey{owner: k.subject}].IsZero())
 	}
 }
 

@@ -26,7 +26,8 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Roles](): "roles",
 
 		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry on_executor_loss pool isolation
-			keep_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice`,
+			keep_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused`,
+		reflect.TypeFor[api.FunctionPause](): "since by",
 		reflect.TypeFor[api.Automation]():    meta + owned + "description steps",
 		reflect.TypeFor[eventlog.Step]():     "name function automation continue_on_error retry timeout wait",
 		reflect.TypeFor[eventlog.StepWait](): "for timeout",
@@ -61,7 +62,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.GroupUse]():    "running waiting held",
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
-		reflect.TypeFor[api.Item](): job + `status run_date_time priority retry scheduled_by rule count led_by run waiting
+		reflect.TypeFor[api.Item](): job + `status run_date_time time_zone priority retry scheduled_by rule count led_by run waiting
 			started_date finished_date canceled_by start_within held cold_start`,
 		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt priority manual backfill function_version retry_of try draft rule called_by
 			called waiting has_steps executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held cold_start history_since`,

@@ -36,7 +36,7 @@ func TestAnAuditorReadsWhatAnEditorReadsAndChangesNothing(t *testing.T) {
 
 // Before you add a verb here, check that no field of its request brings data or code: see Request.Edit.
 func TestTheChangesOfAnOperator(t *testing.T) {
-	want := strings.Fields(`function.resume item.cancel item.cancel_many item.start limit.pause limit.resume rule.pause rule.resume
+	want := strings.Fields(`function.pause function.resume item.cancel item.cancel_many item.start limit.pause limit.resume rule.pause rule.resume
 		run.cancel run.cancel_many run.reopen run.resolve run.retry run.retry_many run.skip
 		trigger.backfill trigger.pause trigger.resume trigger.run trigger.settle`)
 

@@ -104,6 +104,7 @@ const (
 	HeldPreparing        HeldReason = "preparing"   // the executors install the packages of its function
 	HeldDrained          HeldReason = "drained"     // the cluster is drained, or all executors of its pool are
 	HeldSecretsKey       HeldReason = "secrets_key" // a secret of its function cannot be decrypted
+	HeldFunctionPaused   HeldReason = "function_paused"
 )
 
 func heldField() Field {

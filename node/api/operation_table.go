@@ -64,8 +64,11 @@ var operations = []Operation{
 	row[LockInput, Locked]("function.lock", editor, read|trait.RunsCode,
 		"Resolves the dependencies of code, and returns the lock without storing it.").
 		optional("code"),
+	row[Pause, Function]("function.pause", editor, byName|operates,
+		"Pauses a function, so that its runs stay queued.").
+		without("until", "keep_messages"),
 	row[Pause, Function]("function.resume", editor, byName|operates,
-		"Ends the snooze of a function, so that its runs start again.").
+		"Ends the pause or the snooze of a function, so that its runs start again.").
 		without("until", "keep_messages"),
 
 	row[TriggerInput, Trigger]("trigger.create", editor, planned,

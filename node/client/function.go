@@ -48,7 +48,12 @@ func (c *Client) RunAutomation(ctx context.Context, in api.Call) (api.Run, error
 	return call[api.Run](ctx, c, "automation", "run", in)
 }
 
-// ResumeFunction ends the snooze of a function without a limit, so that its other runs start.
+// PauseFunction keeps the runs of a function queued until ResumeFunction. Running attempts continue.
+func (c *Client) PauseFunction(ctx context.Context, in api.Pause) (api.Function, error) {
+	return call[api.Function](ctx, c, "function", "pause", in)
+}
+
+// ResumeFunction ends the pause of a function, and the snooze of one without a limit.
 func (c *Client) ResumeFunction(ctx context.Context, in api.Pause) (api.Function, error) {
 	return call[api.Function](ctx, c, "function", "resume", in)
 }

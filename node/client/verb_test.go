@@ -45,6 +45,7 @@ func verbs() map[string]struct {
 		"function.health":   {func(x ctx, c c) error { return errorOf(c.FunctionHealth(x, api.HealthInput{})) }, `{}`, false},
 		"function.versions": {func(x ctx, c c) error { return errorOf(c.FunctionVersions(x, "fun_1")) }, `{"id":"fun_1"}`, false},
 
+		"function.pause":     {func(x ctx, c c) error { return errorOf(c.PauseFunction(x, api.Pause{ID: "fun_1"})) }, `{"id":"fun_1"}`, true},
 		"function.resume":    {func(x ctx, c c) error { return errorOf(c.ResumeFunction(x, api.Pause{ID: "fun_1"})) }, `{"id":"fun_1"}`, true},
 		"function.lock":      {func(x ctx, c c) error { return errorOf(c.LockFunction(x, api.LockInput{Code: "x"})) }, `{"code":"x"}`, false},
 		"function.run_draft": {func(x ctx, c c) error { return errorOf(c.RunDraft(x, api.DraftRun{ID: "f", Code: "c"})) }, `{"id":"f","code":"c"}`, true},

@@ -187,6 +187,10 @@ func (d *described) payload(data eventlog.Payload) {
 		d.Reason = p.Reason
 	case *eventlog.TriggerResumed:
 		d.Reason = p.Reason
+	case *eventlog.FunctionPaused:
+		d.Reason = p.Reason
+	case *eventlog.FunctionResumed:
+		d.Reason = p.Reason
 	case *eventlog.RulePaused:
 		d.Reason = p.Reason
 	case *eventlog.RuleResumed:

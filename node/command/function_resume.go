@@ -13,7 +13,7 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// ResumeFunction ends the snooze of a function without a limit.
+// ResumeFunction ends the pause of a function, and the snooze of one without a limit.
 type ResumeFunction struct {
 	By
 	Request api.Pause
@@ -40,8 +40,12 @@ func (c ResumeFunction) decide(state *projection.State) ([]eventlog.Event, error
 		return nil, err
 	}
 
+	if f.(*projection.Function).Paused != nil {
+		return []eventlog.Event{c.event(eventlog.EntityFunction, in.ID, f.Header().Revision+1, &eventlog.FunctionResumed{Reason: in.Reason})}, nil
+	}
+
 	if l := state.LimitOf(in.ID); l != nil {
-		return nil, api.Errorf(api.Conflict, "id", "the function's snoozes belong to its limit %s: resume that limit, or one of its groups", show(l.Name))
+		return nil, api.Errorf(api.Conflict, "id", "the function is not paused, and its snoozes belong to its limit %s: resume that limit, or one of its groups", show(l.Name))
 	}
 	if state.Gate(in.ID, nil, c.Now).Snoozed == 0 {
 		return nil, nil

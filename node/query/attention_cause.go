@@ -70,6 +70,10 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 		a.Remedy = "belfry secret list"
 	case api.HeldPreparing:
 		explainPackages(p, job, held.Error, a)
+	case api.HeldFunctionPaused:
+		a.Message = "the function is paused"
+		a.Detail = detail(p.state.FunctionOf(job).Paused.Reason)
+		a.Remedy = "belfry function resume " + job.Target
 	case api.HeldPaused, api.HeldSnoozed:
 		explainPauseOrSnooze(p, job, a)
 	}

@@ -69,9 +69,13 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 		}
 		return nil
 	}
+
+	f := p.state.FunctionOf(job)
 	switch {
 	case p.state.Cluster().Held():
 		return &api.Held{Reason: api.HeldRestored}
+	case f != nil && f.Paused != nil:
+		return &api.Held{Reason: api.HeldFunctionPaused}
 	case p.state.WaitsForRule(job):
 		return &api.Held{Reason: api.HeldPaused}
 	}
@@ -81,7 +85,6 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	if _, drained := p.drainOf(job); drained {
 		return &api.Held{Reason: api.HeldDrained}
 	}
-	f := p.state.FunctionOf(job)
 	if f != nil && !p.live.Serves(f.Pool) {
 		return &api.Held{Reason: api.HeldNoExecutor}
 	}

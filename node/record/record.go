@@ -27,7 +27,10 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 	switch r := r.(type) {
 	case *projection.Function:
 		execute := signature.Read(r.Code)
-		return &api.Function{Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: execute.Named(), DataFields: execute.Fields}
+		return &api.Function{
+			Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: execute.Named(), DataFields: execute.Fields,
+			Paused: (*api.FunctionPause)(r.Paused),
+		}
 	case *projection.User:
 		return user(r)
 	case *projection.Automation:
@@ -165,6 +168,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	r := &api.Item{Meta: meta(job), Status: api.Status(job.Status.String()), ItemSpec: l.ItemSpec, RunningUser: userRef(names, l.Runner())}
 	r.Function, r.Automation = Target(names, job.Target)
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
+	r.TimeZone = l.TimeZone
 	if job.FirstClaimed != 0 {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
 		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)

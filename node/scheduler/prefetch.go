@@ -32,7 +32,8 @@ func (t *attempts) undoesClaims() bool {
 // mayStopClaims says that mustNotStart may be true of further attempts after an event.
 func mayStopClaims(e *eventlog.Event) bool {
 	switch d := e.Data.(type) {
-	case *eventlog.TriggerPaused, *eventlog.BackfillEnded, *eventlog.Deleted, *eventlog.CancelRequested, *eventlog.UserUpdated, *eventlog.DrainStarted:
+	case *eventlog.TriggerPaused, *eventlog.BackfillEnded, *eventlog.Deleted, *eventlog.CancelRequested, *eventlog.UserUpdated, *eventlog.DrainStarted,
+		*eventlog.FunctionPaused:
 		return true
 	case *eventlog.Snoozed:
 		return d.Holds != ""

@@ -150,6 +150,7 @@ func TestWhatStopsAQueuedRunStopsAPrefetchedOne(t *testing.T) {
 		"a paused rule":       {ofRule, func(h *harness) { h.do(command.PauseRule{By: h.by("admin"), Request: api.Pause{ID: ruleID("r")}}) }, api.Queued},
 		"a deleted rule":      {ofRule, remove(eventlog.EntityRule, ruleID("r")), api.Canceled},
 		"cancel_on":           {ofRule, func(h *harness) { h.send("b") }, api.Canceled},
+		"a paused function":   {ofLimit, func(h *harness) { h.pauseFunction("slack") }, api.Queued},
 		"a paused limit":      {ofLimit, pauseLimit(nil), api.Queued},
 		"a paused group":      {ofLimit, pauseLimit(new("a")), api.Queued},
 		"a drain":             {ofLimit, func(h *harness) { h.drain(api.ClusterDrain{Name: "local"}) }, api.Queued},

@@ -29,7 +29,7 @@ func (h *functions) verbs() map[string]verb {
 		"create": h.create, "update": h.update, "versions": queries(h.reader, h.reader.Versions), "run": decoded(h.reader, h.records.run),
 		"templates": decoded(h.reader, h.templates), "lock": decoded(h.reader, h.lock), "get": queries(h.reader, h.reader.Function),
 		"resume": changes(h.changer, command.NewResumeFunction), "run_draft": decoded(h.reader, h.runDraft), "parameters": decoded(h.reader, h.parameters),
-		"callers": decoded(h.reader, h.callers), "health": queries(h.reader, h.reader.Health),
+		"callers": decoded(h.reader, h.callers), "health": queries(h.reader, h.reader.Health), "pause": changes(h.changer, command.NewPauseFunction),
 	}
 }
 

@@ -64,6 +64,7 @@ func heldCases() []heldCase {
 		{"the concurrency of the group is reached", grouped + `,"concurrency":1,"group_concurrency":1`, busy, "group_concurrency shops acme"},
 		{"the rate is used", `"rate":"1/1h"`, busy, "rate shops 01:00"},
 		{"the rate of the group is used", grouped + `,"rate":"1/1h","group_rate":"1/2h"`, busy, "group_rate shops acme 02:00"},
+		{"the function is paused", `"concurrency":1`, asks("function.pause", `{"id":"hello"}`), "function_paused"},
 		{"the limit is paused", `"concurrency":1`, asks("limit.pause", `{"id":"shops"}`), "paused shops"},
 		{"the limit is paused with all its groups", grouped, asks("limit.pause", `{"id":"shops"}`), "paused shops"},
 		{"the group is paused", grouped, asks("limit.pause", `{"id":"shops","group":"acme","until":"2000-01-01T03:00:00Z"}`), "paused shops acme 03:00"},

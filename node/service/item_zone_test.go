@@ -5,6 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -60,5 +61,38 @@ func TestLocalTimesOfItems(t *testing.T) {
 				t.Errorf("%s %s: got the error %v, want one about %s", wrong[0], wrong[1], err, wrong[2])
 			}
 		}
+	})
+}
+
+func TestAnItemKeepsItsTimeZone(t *testing.T) {
+	tell(t, map[string]story{
+		"until a request names another": `item.create {"name":"i","function":"hello","after":"1d","time_zone":"America/Chicago"} => {"id":"$i","time_zone":"America/Chicago"}
+			item.update {"id":"$i","run_date_time":"2001-01-01 09:00"} => {"time_zone":"America/Chicago","run_date_time":"2001-01-01T09:00:00.000Z"}
+			item.update {"id":"$i","after":"1d","time_zone":"Chicago"} => invalid time_zone
+			item.update_many {"name":"i","set":{"run_date_time":"2001-01-02 09:00","time_zone":"Asia/Tokyo"}}
+			item.update_many {"name":"i","set":{"by":"1h"}}
+			item.get {"id":"$i"} => {"time_zone":"Asia/Tokyo"}
+			item.update {"id":"$i","after":"1d","time_zone":"UTC"} => {"time_zone":null}
+			item.create_many {"items":[{"name":"j","function":"hello","run_date_time":"2001-01-01 09:00","time_zone":"Asia/Tokyo"}]} => {"results":[{"time_zone":"Asia/Tokyo"}]}`,
+		"a duplicate may add a zone": `item.create {"name":"i","key":"k","function":"hello","run_date_time":"2001-01-01 00:00"} => {"id":"$i"}
+			item.create {"name":"i","key":"k","function":"hello","run_date_time":"2001-01-01 09:00","time_zone":"Asia/Tokyo"} => ={"id":"$i"}`,
+		"for its calls and their reruns": `automation.create {"name":"inner","steps":[{"name":"w","wait":{"until":"at 9:00 in {{ run.time_zone }}"}}]}
+			automation.create {"name":"outer","steps":[{"name":"s","automation":"inner"}]}
+			item.create {"name":"i","automation":"outer","after":"0s","time_zone":"America/Chicago"}
+			wait 1s
+			run.list {"function":"inner"} => {"records":[{"id":"$c","waiting":{"until":"2000-01-01T15:00:00.000Z"}}]}
+			run.cancel {"id":"$c"}
+			wait 1s
+			run.retry {"id":"$c"} => {"id":"$r"}
+			wait 1s
+			run.get {"id":"$r"} => {"waiting":{"until":"2000-01-01T15:00:00.000Z"}}`,
+	})
+}
+
+func TestAnItemKeepsNoZoneDuringAnUpgrade(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.eventLevel.Store(eventlog.LevelItemZones - 1)
+		c.tellLine(`item.create {"name":"i","function":"hello","run_date_time":"2001-01-01 09:00","time_zone":"Asia/Tokyo"} => `+
+			`{"time_zone":null,"run_date_time":"2001-01-01T00:00:00.000Z"}`, nil)
 	})
 }

@@ -37,6 +37,7 @@ var exampleRequests = []exampleRequest{
 	{"", "function.update", "", `{"id":"$f","code":"pass # 2"}`},
 	{"", "function.update", "", `{"id":"$f","if_revision":9,"code":"x"}`},
 	{"", "function.versions", "", `{"id":"$f"}`},
+	{"", "function.pause", "", `{"id":"$f"}`},
 	{"", "function.resume", "", `{"id":"$f"}`},
 	{"", "function.get", "", `{"name":"hello"}`},
 	{"", "function.list", "", `{}`},

@@ -30,6 +30,14 @@ func exportReasons() map[string]string {
 		"node/health.NewForecastWithBackups": "the node calls it; NewForecast keeps its released signature",
 		"node/metrics.Config.Status":         "the node sets it",
 
+		"node/command.NewPauseFunction":        "node/service makes the command",
+		"node/command.Delete.CancelItemsFirst": "node/service decides these commands before the deletion",
+		"node/command.Timetable.NamedUpTo":     "the ledger finds the rows whose runs have moved back",
+		"node/command.Timetable.DueAfter":      "the ledger finds the rows whose runs have moved back",
+		"projection.Function.Paused":           "a field of rows",
+		"projection.FunctionPause":             "a part of rows, which node/record shows",
+		"projection.State.UnbegunItemsOf":      "node/command cancels them with their rule",
+
 		"node.Config.WaitsForCluster": "the CLI tells systemd how far the start is",
 
 		"node/leader.Condition.BackupMissing": "members send it to each other as JSON",

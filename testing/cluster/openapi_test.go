@@ -225,6 +225,7 @@ func (c *schemaCaller) deleteRecords() {
 			c.call(entity+".delete", `{"id":"x"}`)
 		}
 	}
+	c.call("function.pause", `{"id":"x","reason":"r"}`)
 	c.call("function.resume", `{"id":"x"}`) // the first function is in a limit
 	c.call("function.delete", `{"id":"x"}`)
 }

@@ -54,6 +54,8 @@ func Held(h *api.Held) string {
 			return "its rule is paused"
 		}
 		return "a pause blocks " + group + render.Until(h.Until)
+	case api.HeldFunctionPaused:
+		return "its function is paused: see belfry function resume --help"
 	case api.HeldOneAtATime:
 		return "it is queued behind " + cmp.Or(h.Behind, "an earlier item") + ", since its key runs one at a time"
 	case api.HeldOldExecutor:

@@ -2,12 +2,14 @@ package functioncmd
 
 import (
 	"context"
+	"maps"
 	"os"
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -16,7 +18,7 @@ import (
 func Command(rehearse cmdkit.Command) cmdkit.Command {
 	n := crud.Of[api.Function](eventlog.EntityFunction, nil)
 	opts := bindForm(n.Form)
-	n.InWords = filesInWords
+	n.InWords = inWords
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, f api.Function) {
 		cmdkit.NoteWarnings(s, f.Note)
 		opts.noteUnusedLocks(s)
@@ -35,8 +37,19 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 		runDraft(n),
 		rehearse,
 		functionTemplates(n.Example("templates")),
-		n.PauseOrResume("resume", "end the snooze of a function that has no rate or concurrency limit, so that its other runs start", new(api.Pause)),
+		n.PauseOrResume("pause", "keep the runs of a function queued until it is resumed; running attempts continue", new(api.Pause)),
+		n.PauseOrResume("resume", "end the pause of a function, or the snooze of one that has no rate or concurrency limit", new(api.Pause)),
 	)
+}
+
+func inWords(f api.Function) map[string]string {
+	shown := map[string]string{}
+	maps.Copy(shown, filesInWords(f))
+
+	if p := f.Paused; p != nil {
+		shown["paused"] = strings.TrimSuffix("since "+render.Time(p.Since)+" by "+render.Printable(p.By+": "+p.Reason), ": ")
+	}
+	return shown
 }
 
 // formOptions are the flags of create and update.

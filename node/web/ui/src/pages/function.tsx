@@ -12,6 +12,7 @@ import { may, seesContents } from "../session"
 import { CodeNote, keepNote } from "./code-note"
 import { Advice } from "./cold-start"
 import { FilesAndPackages } from "./files"
+import { PauseNote, PauseOrResume } from "./function-pause"
 import { LimitOf } from "./limits"
 import { Settings, SettingsView } from "./settings"
 import { Stats } from "./stats"
@@ -40,8 +41,10 @@ function About({ f }: { f: Func }) {
   return <>
     <div class="head">
       <h1>{f.name}</h1><span class="soft">version {f.version}</span><span class="grow" />
+      <PauseOrResume f={f} />
       <Action needs="function.versions" act={() => setQuery({ version: String(f.version) })}>Versions</Action>
     </div>
+    <PauseNote f={f} />
     <Owner of={f} />
     {f.description && <p>{f.description}</p>}
     <Advice f={f} />
@@ -103,9 +106,11 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     <div class="head">
       <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} referrers={referrers} live /></span><span class="grow" />
       <Help page="functions" />
+      <PauseOrResume f={f} />
       <Action act={() => setQuery({ version: String(f.version) })}>Versions</Action>
       <Action main shortcut="Ctrl s" act={() => save()}>Save the code <kbd>Ctrl S</kbd></Action>
     </div>
+    <PauseNote f={f} />
     <Owner of={f} form />
     {f.description && <p class="soft">{f.description}</p>}
     <div class="two wide">

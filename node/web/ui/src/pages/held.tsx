@@ -5,6 +5,7 @@ import { now } from "../live"
 import { Action, askFirst, RefLink, say, visible, When } from "../parts"
 import type { Held } from "../records"
 import { moment } from "../time"
+import { askToEndPause } from "./function-pause"
 
 /** The name of a group, which comes from the data of runs. It is undefined if the user's role hides it. */
 export function Group({ name }: { name?: string }) {
@@ -20,6 +21,7 @@ function Cause({ held: { reason, limit, group, until, error, behind }, rule }: {
     case "group_rate": return <>{its} has reached its maximum rate in <Group name={group} /></>
     case "snoozed": return limit ? <>a run has snoozed {its}{end}</> : <>its function is snoozed{end}</>
     case "paused": return limit ? <>{its} is paused{group !== undefined && <> for <Group name={group} /></>}{end}</> : <>the rule <RefLink to={rule} /> is paused</>
+    case "function_paused": return <>its function is paused</>
     case "one_at_a_time": return <>its key runs one at a time, and {behind ? <a href={(behind.startsWith("run_") ? "/runs/" : "/items/") + behind}>an earlier run</a> : "an earlier run"} or one of its calls has not ended</>
     case "restored": return <>Belfry is in recovery mode after a restore</>
     case "drained": return <>the <a href="/cluster">executors</a> of its pool are drained for maintenance</>
@@ -48,6 +50,7 @@ export function WhyHeld({ of }: { of: Item | Run }) {
   const canResume = held.reason === "snoozed" && !held.limit && !hasBegun
   return <p class="sheet pad words">
     It is blocked because <Cause held={held} rule={rule} />.
+    {held.reason === "function_paused" && f && <> <Action needs="function.resume" act={() => askToEndPause(f)}>Resume the function…</Action></>}
     {canResume && f && <> <Action needs="function.resume" act={() => askResume(f)}>Resume the function…</Action></>}
   </p>
 }
@@ -55,7 +58,7 @@ export function WhyHeld({ of }: { of: Item | Run }) {
 const briefly: Record<string, string> = {
   concurrency: "concurrency limit reached", rate: "rate limit reached", group_concurrency: "concurrency limit of its group reached", group_rate: "rate limit of its group reached",
   snoozed: "snoozed", paused: "paused", one_at_a_time: "another item of its key has not ended", restored: "recovery mode", no_executor: "no executor serves it", old_executor: "its executors are too old", preparing: "its packages are being installed", slots: "no slot is free for its function",
-  secrets_key: "a secret cannot be decrypted",
+  secrets_key: "a secret cannot be decrypted", function_paused: "its function is paused",
 }
 
 /** "paused until 14:00". */

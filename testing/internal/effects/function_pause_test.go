@@ -1,0 +1,26 @@
+package effects_test
+
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/testing/setting"
+)
+
+func TestAFunctionStaysPausedThroughAnApplyAndARestore(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	const lastBusinessDay = "[[calendar]]\nname = 'bank'\nclosed = ['sun']\n" +
+		"[[trigger]]\nname = 't'\nfunction = 'bill'\ncron_schedule = '0 18 L * *'\ncalendar = 'bank'\non_closed = 'previous'\nactive = false\n"
+
+	n := startNode(t)
+	n.apply("", "bill", "", 0, "1 created")
+	n.paste("belfry function pause bill")
+	n.do("function.update", fields{"id": "bill", "code": n.code("note('edited')")})
+	n.item("bill", 1)
+
+	n.apply(lastBusinessDay, "bill", "--overwrite", 0, "1 updated")
+	n.restoreFromBackup()
+	n.wantNotes()
+
+	n.followRemedy("bill", "the function is paused", "bill")
+}
