@@ -124,8 +124,7 @@ const (
 	RuleSubjectsMax = 20
 	// ExpressionLengthMax bounds a condition or a key of a rule, in characters.
 	ExpressionLengthMax = 2000
-	// RuleCancelsMax is how many items one commit cancels. So it bounds the open items with one key, and the queued items
-	// of a rule that is deleted.
+	// RuleCancelsMax is how many items one commit cancels. So it bounds the open items with one key.
 	RuleCancelsMax = 500
 )
 

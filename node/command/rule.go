@@ -155,24 +155,6 @@ func (c Update) rule(state *projection.State) ([]eventlog.Event, error) {
 	return s.events, nil
 }
 
-// rule deletes a rule, and cancels its items that have not begun.
-func (c Delete) rule(state *projection.State) ([]eventlog.Event, error) {
-	r, s, err := c.findRule(state, c.ID, c.IfRevision)
-	if err != nil {
-		return nil, err
-	}
-	if open := state.CountItemsOf(r.ID); open > api.RuleCancelsMax {
-		return nil, api.Errorf(api.InUse, "", "%d items of the rule %s are unfinished: pause it, cancel them with item.cancel_many and the filter rule, then delete it", open, show(r.Name))
-	}
-	s.add(&eventlog.Deleted{Name: r.Name})
-	for _, job := range state.ItemsOf(r.ID) {
-		if job.Status == projection.Queued && !job.HasSteps() && !job.WaitsForRetry() {
-			s.events = append(s.events, c.cancelEvent(job, reasonRuleDeleted))
-		}
-	}
-	return s.events, nil
-}
-
 // ruleRunners names the user as whom a rule's items run, for access.Check. It is empty for other records.
 func ruleRunners(state *projection.State, id string) []string {
 	if r := state.Rule(id); r != nil {

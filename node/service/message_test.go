@@ -78,7 +78,6 @@ func TestRulesTurnMessagesIntoItems(t *testing.T) {
 			message.send_many {"messages":[` + strings.Repeat(leadCreated+",", 500) + leadCreated + `]}
 			rule.get {"name":"follow up"} => {"open":500,"failed":1}
 			message.send {"subject":"crm.lead.created","data":{"id":1}}
-			rule.delete {"id":"follow up"} => in_use
 			item.cancel_many {"rule":"follow up","key":"lead/1"} => {"canceled":1}
 			rule.delete {"id":"follow up"} => {"deleted":true}
 			item.count {"status":"Queued"} => {"count":0}`),

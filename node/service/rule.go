@@ -27,6 +27,7 @@ func ruleVerbs(h *records) map[string]verb {
 	return map[string]verb{
 		"pause": changes(changer, newPause), "resume": changes(changer, command.NewResumeRule),
 		"update":   h.updateRule,
+		"delete":   decoded(reader, h.deleteRule),
 		"messages": queries(reader, reader.RuleMessages),
 		"test": decoded(reader, func(ctx context.Context, r *request, in api.RuleTest) (any, error) {
 			return reader.TestRule(ctx, r.caller(), changer.by(r), in)
