@@ -245,6 +245,8 @@ var eventTypes = []struct {
 	{"belfry.cluster.rekeyed", empty[ClusterRekeyed]},
 	{"belfry.function.paused", empty[FunctionPaused]},
 	{"belfry.function.resumed", empty[FunctionResumed]},
+	{"belfry.item.file_attached", empty[FileAttached]},
+	{"belfry.run.file_attached", empty[FileAttached]},
 }
 
 func empty[P any, T interface {

@@ -194,6 +194,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityFunction, &eventlog.FunctionPaused{Reason: "the bank is down"}},
 		payloadOf{eventlog.EntityFunction, &eventlog.FunctionResumed{Reason: "it is back"}},
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "in Chicago", TimeZone: "America/Chicago"}})
+	payloads = append(payloads, fileSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -37,7 +37,7 @@ func (s *series) begin(ctx context.Context, a *attempt) Callbacks {
 	questions := s.slots.questions
 	return Callbacks{
 		Log: s.out.add, Unfinished: s.out.begin, Schedule: questions.ofRun(s.run), Step: questions.stepsOf(s.run),
-		Stopping: s.slots.stopping, GraceOver: s.slots.graceOver, Series: s,
+		File: questions.filesOf(s.run), Stopping: s.slots.stopping, GraceOver: s.slots.graceOver, Series: s,
 	}
 }
 

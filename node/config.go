@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/internal/runfiles"
 	"github.com/belfryhq/belfry/node/membership"
 )
 
@@ -65,6 +66,12 @@ type Config struct {
 	BackupEvery time.Duration
 	// BackupKeep is how many of its own backups the node keeps. Defaults to 7.
 	BackupKeep int
+	// MaxFileSize limits a file that a run attaches, in bytes. Defaults to 100 MiB.
+	MaxFileSize int64
+	// MaxFilesTotal limits all such files together, in bytes. Defaults to a quarter of the disk, at most 10 GiB.
+	MaxFilesTotal int64
+	// KeepFiles is how long such a file stays, unless its run is unfinished. Defaults to 30 days.
+	KeepFiles time.Duration
 	// Hold has a single node run nothing until cluster.resume, as after a restore. Defaults to false.
 	Hold bool
 	// Prefix is the first token of all subjects and, in capitals, the beginning of the streams' names.
@@ -226,6 +233,8 @@ func (c Config) WithDefaults() Config {
 	c.Idle = cmp.Or(c.Idle, time.Second)
 	c.BackupEvery = cmp.Or(c.BackupEvery, 24*time.Hour)
 	c.BackupKeep = cmp.Or(c.BackupKeep, 7)
+	c.MaxFileSize = cmp.Or(c.MaxFileSize, runfiles.DefaultFileBytes)
+	c.KeepFiles = cmp.Or(c.KeepFiles, runfiles.DefaultKeep)
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 	c.Insecure = c.Insecure || c.Cluster != nil && c.Cluster.Insecure
 	if c.Cluster != nil && c.Cluster.Addr == "" {
@@ -292,6 +301,9 @@ func (c Config) Validate() error {
 	}
 	if c.VerifyMemory < 0 || c.VerifyMemory > 0 && c.VerifyMemory < verifyMemoryMin {
 		return fmt.Errorf("--verify-memory of %d bytes is too small: use %dMiB or more", c.VerifyMemory, verifyMemoryMin>>20)
+	}
+	if c.MaxFileSize < 0 || c.MaxFilesTotal < 0 || c.KeepFiles < 0 {
+		return errors.New("--max-file-size, --max-files-total or --keep-files is negative: use a value above 0")
 	}
 	if c.Slots < 0 {
 		return fmt.Errorf("--slots %d: use 1 or more", c.Slots)

@@ -26,8 +26,10 @@ import (
 	"github.com/belfryhq/belfry/node/health"
 	"github.com/belfryhq/belfry/node/internal/autobackup"
 	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/internal/isolation"
 	"github.com/belfryhq/belfry/node/internal/losses"
+	"github.com/belfryhq/belfry/node/internal/runfiles"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/login"
@@ -70,6 +72,8 @@ type Node struct {
 	storage    *health.Storage
 	events     *eventStream
 	scheduler  *scheduler.Scheduler
+	files      *filestream.Stream
+	fileKeeper *runfiles.Keeper
 	candidate  *candidate                    // nil in a single node
 	keeper     atomic.Pointer[leader.Keeper] // the candidate's
 	erased     atomic.Uint64                 // see reclaim.Config
@@ -215,6 +219,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.members.AskForVote()
 	n.startChecks()
 	n.life.Go(n.runBackups)
+	n.life.Go(n.sweepFiles)
 	return nil
 }
 

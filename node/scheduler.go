@@ -35,7 +35,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		Node: n.cfg.name(), Process: n.process, Version: n.cfg.Version,
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.cached, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
 		Feed: publisher.Offer, Stored: n.reportStored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
-		Purge: n.events.purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes, Room: n.disk.Spare, SecretsKey: n.secretsKey,
+		Purge: n.events.purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes, Room: n.disk.Spare, SecretsKey: n.secretsKey, Files: n.answerFile,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)
@@ -50,6 +50,9 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 	}
 	n.scheduler = scheduler.New(cfg)
 	n.onStop(n.scheduler.Stop) // also if its start fails
+	if err := n.openFiles(); err != nil {
+		return err
+	}
 	if err := n.scheduler.Start(ctx); err != nil {
 		return n.events.explainForeign(err)
 	}
@@ -117,7 +120,7 @@ func (n *Node) startService(ctx context.Context) error {
 		Scheduler: n.scheduler, Log: n.events.cached, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.fillStatus, Output: outputs, Site: n.site(),
 		Logins: n.logins, PrivateInboxes: n.closed() && n.broker != nil, Judge: judge.Config{Command: n.cfg.Judge, Memory: n.cfg.VerifyMemory},
 		SecretSource: n.variables, Losses: n.losses, MemberStatus: n.memberStatus, Settings: n.settings, Failed: n.isolation.NoteFailure, Budget: n.budget,
-		BackupAttention: n.backupAttention,
+		BackupAttention: n.backupAttention, Files: n.fileKeeper,
 	}
 	if n.cfg.OIDC != nil {
 		cfg.Issuer = n.cfg.OIDC.Issuer

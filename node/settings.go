@@ -26,7 +26,7 @@ func (n *Node) settings() settings.Member {
 	dir, _ := filepath.Abs(n.cfg.DataDir) // the start has opened it
 	return settings.Member{
 		Started: api.ClusterSettings{Node: n.cfg.name(), DataDir: dir, Flags: n.cfg.Flags},
-		Shared:  slices.Concat([]settings.Setting{settings.Public("--url", normalURL(n.cfg.URL))}, n.cert.settings(n.cfg.URL), n.loginSettings()),
+		Shared:  slices.Concat([]settings.Setting{settings.Public("--url", normalURL(n.cfg.URL))}, n.cert.settings(n.cfg.URL), n.loginSettings(), n.cfg.fileSettings()),
 	}
 }
 

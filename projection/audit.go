@@ -125,6 +125,8 @@ func nextEventFault(job *Job, e *eventlog.Event, payload eventlog.Payload) strin
 		return endFault(job, d.RunAttempt)
 	case *eventlog.Suspended:
 		return endFault(job, d.RunAttempt)
+	case *eventlog.FileAttached:
+		return endFault(job, d.RunAttempt)
 	case *eventlog.StepEnded:
 		return stepFault(job, d)
 	case *eventlog.CancelRequested, *eventlog.ScheduleAnswered:

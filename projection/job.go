@@ -159,6 +159,8 @@ type LiveJob struct {
 	ArrivedInHold eventlog.Time `json:"arrived_in_hold" cbor:"arrived_in_hold,omitempty"`
 	// Answers are those of valstorm.schedule, outside of finished steps. An event replaces the list.
 	Answers []eventlog.ScheduleAnswer `json:"answers" cbor:"answers,omitempty"`
+	// Files are those that the run has attached, oldest first. An event replaces the list.
+	Files []File `json:"files,omitzero" cbor:"files,omitempty"`
 }
 
 // Execution is a job's run, with its attempts.
@@ -322,6 +324,8 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.suspended(e, d)
 	case *eventlog.StepEnded:
 		job.stepEnded(e, d)
+	case *eventlog.FileAttached:
+		job.fileAttached(e, d)
 	case *eventlog.Signaled:
 		job.signaled(e, d)
 	case *eventlog.HandedOver:

@@ -128,6 +128,7 @@
 //	    with a result ran in the attempt that has stored it.
 //	S8  A wait that names users takes only a signal that one of them has sent. S4 holds among
 //	    their signals, and those of other users stay kept.
+//	S9  A run attaches each file once. Its id follows from the run, its name and its hash.
 //
 // Of limits, judged by Commit:
 //

@@ -115,6 +115,8 @@ type Facts struct {
 
 	Values []rekeyedValue `json:"values"` // of a rekey
 
+	File attachedFile `json:"file"`
+
 	Hash  string   `json:"hash"`  // of a new token
 	Token string   `json:"token"` // the id of a narrowed token
 	Only  []string `json:"only"`  // its operations

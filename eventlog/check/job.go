@@ -35,6 +35,7 @@ type Job struct {
 	keptUser    string    // the departed user that its code sees, or ""
 	scheduledBy string    // the run whose code has scheduled it
 	keptItems   []string  // that the run before it had scheduled or kept
+	files       []string  // the ids of those that it has attached
 	open        bool      // it has an open claim
 	draft       bool      // it runs code of its own
 	stopping    bool      // a rule has ruled out another attempt
@@ -137,6 +138,9 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.steps.ended(l, e)
 	case "schedule_answered":
 		j.judgeAnswered(l, e)
+	case "file_attached":
+		j.judgeAnswered(l, e)
+		j.judgeFile(l, e)
 	case "signaled":
 		j.steps.signaled(l, j.get(l.scheduledBy), e)
 	case "handed_over":

@@ -38,7 +38,7 @@ func (j *jobs) judgeKept(l *Job, e *Event) {
 	j.steps.keep(l, before, e)
 }
 
-// judgeAnswered judges R2: only the open attempt gets an answer of valstorm.schedule.
+// judgeAnswered judges R2: only the open attempt gets an answer of valstorm.schedule, or attaches a file.
 func (j *jobs) judgeAnswered(l *Job, e *Event) {
 	if !l.open || e.Data.Attempt != l.Claims[len(l.Claims)-1].Attempt {
 		j.findings.fail("R2", e.place(), "%s of %s %s at %d is of attempt %d, which is not open", e.Type, l.Kind, l.ID, e.Seq, e.Data.Attempt)

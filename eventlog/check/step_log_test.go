@@ -75,6 +75,8 @@ func (g *stepLog) addWork() {
 	g.create(lastingRun, "created", nil)
 	g.claim(lastingRun, "claim", StepLine{"one", true}, StepLine{"two", false})
 	g.of(lastingRun, "answer", "schedule_answered", nil)
+	g.of(lastingRun, "file", "file_attached", fields{"file": fileOf("a.csv")})
+	g.of(lastingRun, "second file", "file_attached", fields{"file": fileOf("b.csv")})
 	g.end(lastingRun, "one", kindStep, nil)
 	g.put("new code", "function.updated", "fun_s", fields{"version": 2})
 	g.of(lastingRun, "last try", "retry_scheduled", fields{"function_version": 1, "retry_at": iso(g.now)})

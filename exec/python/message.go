@@ -22,7 +22,7 @@ type request struct {
 	Deadline  time.Time   `json:"deadline,omitzero"`
 	Check     *wire.Check `json:"check,omitzero"`
 	SameFiles bool        `json:"same_files,omitzero"` // Check leaves out its files, which are those of the last one
-	Scheduled *stepAnswer `json:"scheduled,omitzero"`  // answers response.Schedule, Begin or Step
+	Scheduled *stepAnswer `json:"scheduled,omitzero"`  // answers response.Schedule, Begin, Step or File
 }
 
 // requestFor returns the request that starts a run, and further ones like it.
@@ -74,6 +74,8 @@ type response struct {
 	Stderr    string          `json:"stderr"`    // with Done: the last line that a failed program wrote to standard error, if the code has captured it
 	Hung      string          `json:"hung"`      // with Done: where the code was when it got TimedOut
 	Outdated  bool            `json:"outdated"`  // with Done: the run has not begun, and needs another worker
+
+	File *wire.FileRequest `json:"file"` // a chunk to store or to read; the worker waits for the answer
 }
 
 var (

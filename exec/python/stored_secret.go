@@ -83,6 +83,8 @@ func (g guard) checkQuestion(r *response) *leakError {
 	switch {
 	case r.Schedule != nil:
 		return g.check("an item that the run schedules", r.Schedule)
+	case r.File != nil:
+		return g.check("the name of a file", r.File.Name)
 	case r.Begin != nil:
 		return g.check("the name of a step", r.Begin.Name)
 	}

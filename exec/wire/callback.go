@@ -11,6 +11,8 @@ type CallbackRequest struct {
 	Number      uint64 `json:"number"` // of this question, counted in each incarnation
 	Item        Item   `json:"item,omitzero"`
 	Step        *Step  `json:"step,omitzero"` // in place of Item
+
+	File *FileRequest `json:"file,omitzero"` // in place of Item
 }
 
 // CallbackReply answers a CallbackRequest. The item or step is stored, or Answer.Error says why it is not.
@@ -32,6 +34,8 @@ type CallbackResult struct {
 	// Step is the stored step, without its result. It has an error if that was too large.
 	Step  *Step          `json:"step,omitzero"`
 	Error *CallbackError `json:"error,omitzero"`
+	// File answers a FileRequest, also beside an Error. Leaders without files leave it out.
+	File *FileResult `json:"file,omitzero"`
 }
 
 // CallbackError says what is wrong with an item or a step. The codes and messages are those of the API.

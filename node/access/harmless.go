@@ -65,7 +65,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Item](): job + `status run_date_time time_zone priority retry scheduled_by rule count led_by run waiting
 			started_date finished_date canceled_by start_within held cold_start`,
 		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt priority manual backfill function_version retry_of try draft rule called_by
-			called waiting has_steps executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held cold_start history_since`,
+			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held cold_start history_since`,
 		reflect.TypeFor[api.Source]():        "kind id",
 		reflect.TypeFor[api.ColdStart]():     "reason load_ms words",
 		reflect.TypeFor[api.Called]():        "runs failed",

@@ -56,6 +56,7 @@ type Run struct {
 	LogsTruncated   bool               `json:"logs_truncated,omitzero"` // run.logs has more
 	Sandbox         eventlog.Sandbox   `json:"sandbox,omitzero"`        // level in which the last attempt ran
 	Stopped         eventlog.Stop      `json:"stopped,omitzero"`        // of a run that was stopped or ran out of time
+	FileCount       int                `json:"file_count,omitzero"`     // run.files lists them
 	// Note says what a rerun does again, one sentence to a line. Only the response to run.retry has it.
 	Note string `json:"note,omitzero"`
 
@@ -233,6 +234,7 @@ func runKind() Kind {
 			{Name: "has_steps", Means: "`true` if it has steps, so that `attempt` also counts its waits"},
 			{Name: "executor", Means: "the executor of the last attempt"}, {Name: "lateness_ms", Means: "how late the first attempt began, in milliseconds"}, {Name: "retry_at", Means: "when the next attempt begins"},
 			{Name: "logs", Means: "the first 4 KiB of its output"}, {Name: "logs_truncated", Means: "`true` if `run.logs` has more output"},
+			{Name: "file_count", Means: "how many files it has attached; `run.files` lists them"},
 			{Name: "sandbox", Means: "the sandbox level in which the last attempt ran"}, {Name: "stopped", Means: "how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`"},
 			{Name: "note", Means: "what a rerun does again, one sentence to a line; only in the response to `run.retry`"},
 			{Name: "history_since", Means: "when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs`"},

@@ -150,9 +150,9 @@ type StoreStep struct {
 func (c StoreStep) Target() (eventlog.Entity, string) { return eventlog.EntityRun, c.Run }
 
 func (c StoreStep) decide(state *projection.State) ([]eventlog.Event, error) {
-	job := state.Run(c.Run)
-	if job == nil || !openOn(job, c.Attempt, c.Executor, c.Incarnation) {
-		return nil, api.Errorf(api.IllegalTransition, "", "attempt %d of %s is not running on this executor", c.Attempt, show(c.Run))
+	job, err := c.Job(state)
+	if err != nil {
+		return nil, err
 	}
 	s := c.stepsOf(job, c.Version)
 	switch full := s.roomFor(&c.Step); {

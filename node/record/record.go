@@ -261,7 +261,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Started: started(job, run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
-		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasSteps(),
+		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasSteps(), FileCount: len(l.Files),
 		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped, ColdStart: coldStart(run, names.FunctionOf(job)),
 	}
 	if l.Draft != nil {

@@ -84,7 +84,7 @@ func (a *attempt) execute(ctx context.Context) (wire.Outcome, error) {
 	if err != nil {
 		return wire.Outcome{}, err
 	}
-	outcome := a.play.runtime.Run(ctx, &spec, exec.Callbacks{Log: a.log, Step: a.store, Schedule: a.schedule})
+	outcome := a.play.runtime.Run(ctx, &spec, exec.Callbacks{Log: a.log, Step: a.store, Schedule: a.schedule, File: a.play.files.of(spec.Run)})
 	if err := broken(ctx, outcome); err != nil {
 		return outcome, err
 	}

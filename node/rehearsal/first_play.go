@@ -26,6 +26,7 @@ const timeMax = 250 * 365 * 24 * time.Hour
 // firstPlay is a leader and an executor in one, with a clock that jumps to whatever is due next.
 type firstPlay struct {
 	runtime exec.Runtime
+	files   files
 	script  Script
 	report  *Report
 
@@ -53,7 +54,7 @@ type run struct {
 // newFirstPlay creates the user, the functions and the run.
 func newFirstPlay(runtime exec.Runtime, script Script, report *Report) (*firstPlay, error) {
 	p := &firstPlay{
-		runtime: runtime, script: script, report: report, state: projection.NewState(), now: report.Start,
+		runtime: runtime, files: files{}, script: script, report: report, state: projection.NewState(), now: report.Start,
 		fixed: map[string]jsontext.Value{}, runs: map[string]*run{},
 	}
 	p.addUser(script.User)

@@ -23,6 +23,7 @@ const advice = "use what steps return, and put clocks, random numbers and what t
 // secondPlay lets the code of a run go on after each of its steps, and stops it at the next one.
 type secondPlay struct {
 	runtime exec.Runtime
+	files   files
 	report  *Report
 }
 
@@ -60,7 +61,8 @@ func (p secondPlay) goOn(ctx context.Context, r *run, n int) (reached []wire.Ste
 	spec.Steps, spec.Fresh, spec.Rehearsal = spec.Steps[:n], true, wire.RehearsalDry
 	stop := wire.CallbackResult{Error: &wire.CallbackError{Message: "the first play did not come here"}}
 	outcome := p.runtime.Run(ctx, &spec, exec.Callbacks{
-		Log: func(wire.LogLine) {},
+		Log:  func(wire.LogLine) {},
+		File: p.files.of(spec.Run),
 		Step: func(_ context.Context, step wire.Step) (wire.CallbackResult, error) {
 			if step.HasChoices() {
 				return wire.CallbackResult{Step: &step}, nil

@@ -95,6 +95,9 @@ type Config struct {
 	Site string
 	// SecretsKey decrypts stored secrets. Defaults to no key.
 	SecretsKey *secretkey.Ring
+	// Files stores or reads a chunk of a file for an attempt, outside of the loop. After unavailable or timeout, the executor
+	// asks again. If it is nil, runs have no files.
+	Files func(context.Context, command.RunningAttempt, wire.FileRequest) (wire.FileResult, error)
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 }

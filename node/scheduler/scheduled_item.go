@@ -29,7 +29,7 @@ type questions struct {
 	attempts  *attempts
 	do        func(context.Context, Request) (Answer, error) // Scheduler.Do
 	answering chan struct{}                                  // a semaphore: it has those that are being answered
-
+	chunks    chan struct{}                                  // the same for requests about files
 }
 
 // ask creates the item that the code of a run wants, or stores its step. The answer waits for the log, so it is
@@ -38,6 +38,11 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 	if ask.Stream != q.cfg.Stream || ask.Partition != eventlog.PartitionOf(eventlog.EntityRun, ask.Run) || !q.decider.decides() {
 		return
 	}
+	if ask.File != nil && q.cfg.Files != nil {
+		q.askFile(executor, ask)
+		return
+	}
+
 	a, version := q.attempts.open[ask.Run], 0
 	if ask.Step != nil && a != nil {
 		version = q.attempts.claimedTerms(a).version

@@ -58,7 +58,7 @@ func New(config Config) *Scheduler {
 	}
 	questions := &questions{
 		cfg: cfg, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts,
-		do: s.Do, answering: make(chan struct{}, questionsMax),
+		do: s.Do, answering: make(chan struct{}, questionsMax), chunks: make(chan struct{}, chunksMax),
 	}
 	s.inbound = &inbound{
 		cfg: cfg, loop: loop, leadership: s.decider.leadership,

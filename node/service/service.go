@@ -18,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/losses"
+	"github.com/belfryhq/belfry/node/internal/runfiles"
 	"github.com/belfryhq/belfry/node/internal/settings"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/judge"
@@ -83,6 +84,8 @@ type Config struct {
 	Members Members
 	Output  query.Output // the output of runs that is not in events; optional
 	Judge   judge.Config // how audit.verify judges the log
+	// Files reads the files that runs have attached. It is optional.
+	Files *runfiles.Keeper
 	// Secrets are those of the node, by name. Hooks check signatures with them.
 	Secrets map[string]string
 	// SecretSource takes the place of Secrets, and cluster.reload has it reread them; optional.

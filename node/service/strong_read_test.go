@@ -33,6 +33,7 @@ func reads() map[string]string {
 		"run.get": `"name":"hello"`, "run.list": `"function":"hello"`, "run.count": `"function":"hello"`, "run.timeline": ``, "run.recent": `"triggers":["sts_1234567890123456"]`, "run.stats": ``, "run.failures": ``, "run.logs": `"name":"hello"`,
 		"cluster.status":   ``,
 		"cluster.settings": ``,
+		"run.files":        `"name":"hello"`,
 		"audit.events":     `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.verify": ``, "audit.seal": ``,
 	}
 	for _, operation := range api.Operations() {
@@ -43,6 +44,7 @@ func reads() map[string]string {
 
 	delete(fields, "cluster.backup") // it reads the stream, and no state
 	delete(fields, "rule.test")      // it stands for a change, and takes the fields of one
+	delete(fields, "run.read_file")  // it needs the stream of files
 	return fields
 }
 

@@ -65,6 +65,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 
 	runs := &runs{scheduler: sched, reader: reader, changer: changer, waits: waits, lost: newLostMessages(cfg, reader, cluster.peers), backups: cfg.backupAttention}
 	add(eventlog.EntityRun, runs.verbs())
+	add(eventlog.EntityRun, (&runFiles{reader: reader, keeper: cfg.Files}).verbs())
 	(&approvals{runs: runs, reader: reader}).extend(table)
 
 	add(entityAudit, map[string]verb{"events": queries(reader, reader.Events), "at": queries(reader, reader.At)})

@@ -161,6 +161,7 @@ func (s *Server) routes() map[string]http.HandlerFunc {
 		"POST /api/{entity}/{verb}": s.admit("", s.call), // the service asks for the role
 		"POST /api/backup":          s.admit("cluster.backup", s.backup),
 		"POST /api/ledger.csv":      s.admit("trigger.ledger", s.exportLedger),
+		"GET /api/files/{id}":       s.admit("run.read_file", s.downloadFile),
 		"GET /api/events":           s.admit("audit.events", s.untilIsolated(s.events)),
 		"GET /api/changes":          s.admit("run.list", s.untilIsolated(s.changes)),
 		"GET /api/openapi.json":     showOpenAPI,

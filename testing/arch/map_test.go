@@ -116,7 +116,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -141,6 +141,8 @@ func packages() []entry {
 		{path: "node/grow", imports: "node", sentence: "deprecated: turns a single node into the first member of a cluster"},
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
+		{path: "node/internal/filestream", imports: "eventlog exec/wire", sentence: "the stream that keeps the bytes of attached files"},
+		{path: "node/internal/runfiles", imports: "eventlog exec/wire projection node/api node/command node/internal/filestream node/retry node/scheduler", sentence: "stores, reads and expires the files that runs attach"},
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server, and the requests of local access"},
 		{path: "node/internal/budget", imports: "node/api", sentence: "bounds the memory of requests in flight"},
 		{path: "node/internal/newfield", imports: "node/api", sentence: "recognises that an earlier release has refused a new field"},

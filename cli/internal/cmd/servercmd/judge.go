@@ -9,8 +9,6 @@ import (
 	"os/exec"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/judge"
 )
 
@@ -33,19 +31,6 @@ func judgeCommand() *exec.Cmd {
 }
 
 func verifyMemoryFlag(field *int64) bind.Flag {
-	return bind.Parsed(field, "verify-memory", "belfry audit verify may use this `SIZE` of memory, such as 4GiB", readVerifyMemory).
+	return sizeFlag(field, "verify-memory", "belfry audit verify may use this `SIZE` of memory, such as 4GiB").
 		DefaultText("a quarter of the machine's memory")
-}
-
-// readVerifyMemory reads the flag. 0 means the default.
-func readVerifyMemory(v bind.Value) (int64, error) {
-	if v.Text == "" {
-		return 0, nil
-	}
-
-	size, err := eventlog.ParseSize(v.Text)
-	if err != nil || size == 0 {
-		return 0, cmderr.Usagef("--verify-memory %q is not a size: write it like 4GiB", v.Text)
-	}
-	return int64(size), nil
 }

@@ -97,7 +97,7 @@ func (o *serverOptions) flags() bind.Flags {
 		bind.Flags{bind.Bool(&o.cfg.NoExec, "no-exec", "start no executor in this process; see belfry exec")},
 		o.runtime.variables.flags(),
 		bind.Flags{graceFlag(&o.cfg.Grace), verifyMemoryFlag(&o.cfg.VerifyMemory)},
-		o.backups.flags(&o.cfg),
+		o.backups.flags(&o.cfg), fileFlags(&o.cfg),
 		o.log.flags(), o.runtime.paths.flags(), o.runtime.packages.flags(), o.oidc.flags(),
 	)
 }

@@ -11,6 +11,7 @@ fourth takes the output that belongs to no run.
                        {"schedule": {"name", "function", "at" or "after", "data", "step"}}, answered by "scheduled"
                        {"begin": {"name", "thread"}}      a step begins; answered by "scheduled", with "stopping"
                        {"step": {"name", "result"}}       it is done; answered by "scheduled", with "step" and "deadline"
+                       {"file": a FileRequest of exec/wire}    answered by "scheduled", with "file"
                        {"live": true}                     the stored steps are passed, so output counts again
                        {"checked": {"error": null or {"message", "line", "column"}}}
                        {"done": an Outcome of exec/wire, "warm": whether it can serve another run,

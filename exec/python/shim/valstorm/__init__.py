@@ -8,9 +8,11 @@
     from valstorm import step, sleep, wait_for, call, call_each, now  # durable steps
     from valstorm import aio          # the same calls for await
     from valstorm import before_run, after_run  # hooks around each attempt
+    from valstorm import attach       # stores a file with the run; valstorm.open reads it
 """
 
 from valstorm import aio  # noqa: F401
+from valstorm._files import FileError, attach, open  # noqa: F401
 from valstorm._hooks import after_run, before_run  # noqa: F401
 from valstorm._retry import Fail, Retry, Snooze  # noqa: F401
 from valstorm._run import run  # noqa: F401
@@ -20,7 +22,7 @@ from valstorm._stop import Canceled, Stopped, TimedOut  # noqa: F401
 
 schedule = _scheduler.schedule
 
-# Without the calls of steps: "import *" in older code must not replace its time.sleep or subprocess.call.
+# Without the calls of steps and files: "import *" in older code must not replace its open, sleep or call.
 __all__ = [  # noqa: F822
     "Canceled", "Fail", "Retry", "ScheduleRefused", "Scheduled", "Snooze", "Stopped", "TimedOut",
     "models", "run", "schedule",

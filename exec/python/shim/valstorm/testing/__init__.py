@@ -20,11 +20,12 @@ from typing import Any, Callable
 from valstorm.models import User
 from valstorm.testing._client import Enqueued, FakeAsyncClient, FakeClient
 from valstorm.testing._code import Code
+from valstorm.testing._files import file
 from valstorm.testing._leader import Leader
 from valstorm.testing._played import Item, Played, PlayFailed, Send, Step
 from valstorm.testing._worker import Worker
 
-__all__ = ["Enqueued", "FakeAsyncClient", "FakeClient", "Item", "PlayFailed", "Played", "Send", "Step", "play"]
+__all__ = ["Enqueued", "FakeAsyncClient", "FakeClient", "Item", "PlayFailed", "Played", "Send", "Step", "file", "play"]
 
 
 def play(

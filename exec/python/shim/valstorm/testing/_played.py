@@ -61,6 +61,7 @@ class Played:
     - `scheduled`: each `Item` that the run has created.
     - `signals_left`: the signals that no `wait_for` has taken.
     - `elapsed`: the duration of the whole run.
+    - `files`: the bytes of each file that the run has attached, by name. The last file of a name counts.
     """
 
     error: BaseException | None = None  # with which the run has failed
@@ -71,6 +72,7 @@ class Played:
     signals_left: list[Send] = field(default_factory=list)  # no wait_for has taken them
     elapsed: timedelta = timedelta()
     _result: Any = field(default=None, repr=False)
+    files: dict[str, bytes] = field(default_factory=dict, repr=False)
 
     @property
     def result(self) -> Any:

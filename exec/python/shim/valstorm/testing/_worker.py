@@ -11,7 +11,7 @@ from contextvars import copy_context
 from copy import deepcopy
 from typing import Any, Callable
 
-from valstorm import _steps
+from valstorm import _files, _steps
 from valstorm._hooks import Hooks
 from valstorm._json import DATA, compact, decode, encode
 from valstorm._replay import choices, completion
@@ -23,6 +23,7 @@ from valstorm._stop import Stopped, exits_well
 from valstorm.models import User
 from valstorm.testing._attempt_hooks import AttemptHooks
 from valstorm.testing._code import MODULE, Code
+from valstorm.testing._files import Files
 from valstorm.testing._leader import Leader, Message
 from valstorm.testing._loops import loops
 from valstorm.testing._played import Played, PlayFailed
@@ -38,6 +39,7 @@ class Worker:
         self.stopped: dict[str, str] = {}  # the point at which the last attempt was stopped: see _stops
         self.fatal: BaseException | None = None  # ends the play, whatever the code catches
         self.asking = threading.Lock()
+        self.files = Files(leader.played.files)
         # Of one attempt:
         self.spec: Message = {}
         self.steps = Steps(self, loops)
@@ -124,11 +126,20 @@ class Worker:
             before = run._spec, _steps._steps, dict(vars(scheduler))
             run._spec, _steps._steps = self.spec, self.steps
             vars(scheduler).update(_ask=self._schedule, _step=self.steps.step_name, _run=None)
+            ask_file = _files._ask
+            _files._ask = self._ask_file
             try:
                 yield
             finally:
                 run._spec, _steps._steps = before[:2]
                 vars(scheduler).update(before[2])
+                _files._ask = ask_file
+
+    def _ask_file(self, request: Message, chunk: bytes) -> Message:
+        if self._over() and not self.steps.step_name():
+            raise Leave  # as in _schedule
+        with self.asking:
+            return self.files.ask(request, chunk)
 
     def _schedule(self, item: Message, data: Message | None) -> Message:
         if self._over() and not self.steps.step_name():

@@ -110,6 +110,7 @@ function sentence(event: Event): string {
     case "hand_over_started": return `was locked out, and the hand-over to ${d.to} began`
     case "handed_over": return d.approval ? `its approval was handed over from ${d.from} to ${d.to}` : `handed over from ${d.from}: it runs as ${d.to}`
     case "signaled": return `got the signal “${d.name}”`
+    case "file_attached": return `attached the file “${d.file.name}”`
     case "cancel_requested": return `gets no further attempt${reason}`
     case "fired": return d.backfill ? `a run of the backfill began, for ${moment(d.scheduled_for, now.peek())}` : d.manual ? "run manually" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
@@ -149,7 +150,7 @@ function stepEnded({ name, kind, error, skipped, signal, choices }: RunStep): st
 }
 
 /** What happens to a run with steps, without its claims: each wait is followed by one, which would read as a retry. */
-export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "handed_over", "cancel_requested", "retry_scheduled", "snoozed", "interrupted", "completed", "failed", "canceled"]
+export const verbsOfSteps = ["created", "updated", "step_ended", "suspended", "signaled", "file_attached", "handed_over", "cancel_requested", "retry_scheduled", "snoozed", "interrupted", "completed", "failed", "canceled"]
 
 const eventsMax = 50
 

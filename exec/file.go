@@ -1,0 +1,26 @@
+package exec
+
+import (
+	"context"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// fileFieldsBytesMax bounds a request without its chunk, so that it fits a message. Valid names and ids are shorter.
+const fileFieldsBytesMax = 4 << 10
+
+// filesOf returns what the code of an attempt calls to store or read a chunk of a file.
+func (q *questions) filesOf(r *wire.Run) func(context.Context, wire.FileRequest) (wire.CallbackResult, error) {
+	return func(ctx context.Context, file wire.FileRequest) (wire.CallbackResult, error) {
+		if len(file.ID)+len(file.Name)+len(file.SHA256) > fileFieldsBytesMax || len(file.Data) > wire.FileChunkBytes {
+			return refuse("invalid", "the name or the id of the file is too long: pass a reference as valstorm.attach has returned it"), nil
+		}
+
+		number, answer := q.begin(map[string]bool{}, file.Name) // the leader bounds the files
+		result, err := q.send(ctx, r, wire.CallbackRequest{Number: number, File: &file}, answer)
+		if err == nil && result.File == nil { // an older leader has refused the request as an empty item
+			return refuse("upgrade_pending", "the leader's release of Belfry has no files: upgrade all nodes"), nil
+		}
+		return result, err
+	}
+}

@@ -1,0 +1,67 @@
+"""Files that a run attaches and opens. Workers import the code that moves their bytes only at the first use."""
+
+from __future__ import annotations
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from os import PathLike
+    from typing import IO, Any, BinaryIO, Callable, Mapping
+
+    # Sends a FileRequest of exec/wire with its chunk, and returns the CallbackResult.
+    Ask = Callable[[dict[str, Any], bytes], dict[str, Any]]
+
+
+class FileError(OSError):
+    """Raised if Belfry refuses to store a file, or cannot return it.
+
+    - `code`: an error code of the API. It is "too_large" at a limit, "not_found" for an expired file, and "invalid" if
+      the bytes do not match their hash.
+    """
+
+    def __init__(self, message: str, code: str = "invalid") -> None:
+        super().__init__(message)
+        self.code = code
+
+
+def _no_run(request: dict[str, Any], chunk: bytes) -> dict[str, Any]:
+    raise RuntimeError("only the code of a run can use files: in a test, run it with valstorm.testing.play()")
+
+
+_ask: Ask = _no_run
+
+
+def attach(name: str, content: str | PathLike[str] | bytes | bytearray | memoryview | IO[bytes]) -> dict[str, Any]:
+    """Stores a file with the run, and returns a reference to it. Returns when the file is durable.
+
+        report = valstorm.attach("report.xlsx", "out/report.xlsx")
+
+    - `name`: the name under which users download it. It has up to 255 bytes, and no slashes or control characters.
+    - `content`: a path, bytes, or a seekable binary file such as `io.BytesIO`, which is read from its beginning.
+
+    The reference is a small dict with `belfry_file`, `name`, `size` and `sha256`. Return it from a step or a function,
+    or pass it to another run as data. The same name and bytes give the same reference in each attempt. Other bytes
+    make a second file, so attach inside a step if the run has steps.
+
+    Raises `FileError` if Belfry refuses the file. While the cluster does not respond, the call waits, at most until the
+    run's timeout.
+    """
+    from valstorm._file_transfer import upload
+
+    return upload(_ask, name, content)
+
+
+def open(reference: Mapping[str, Any]) -> BinaryIO:
+    """Opens the file of a reference from `attach` for reading. Any run that has the reference can open it.
+
+        with valstorm.open(report) as file:
+            table = pandas.read_excel(file)
+
+    The file is binary and seekable, and fetches its bytes as you read. It has no path and no `fileno()`.
+
+    Raises `FileError` if the file has expired. Reading its end raises `FileError` if the bytes do not match the hash.
+    """
+    from io import BufferedReader
+
+    from valstorm._file_transfer import Download
+
+    return BufferedReader(Download(_ask, reference))
