@@ -27,10 +27,10 @@ func harmless() map[reflect.Type]string {
 
 		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry on_executor_loss pool isolation
 			keep_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused`,
-		reflect.TypeFor[api.FunctionPause](): "since by",
-		reflect.TypeFor[api.Automation]():    meta + owned + "description steps",
-		reflect.TypeFor[eventlog.Step]():     "name function automation continue_on_error retry timeout wait",
-		reflect.TypeFor[eventlog.StepWait](): "for timeout",
+		reflect.TypeFor[api.FunctionPaused](): "since by",
+		reflect.TypeFor[api.Automation]():     meta + owned + "description steps",
+		reflect.TypeFor[eventlog.Step]():      "name function automation continue_on_error retry timeout wait",
+		reflect.TypeFor[eventlog.StepWait]():  "for timeout",
 
 		reflect.TypeFor[api.FunctionCallers](): "callers more",
 		reflect.TypeFor[api.FunctionCaller]():  "function target in_code in_unfinished_runs last_call",

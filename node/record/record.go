@@ -29,7 +29,7 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		execute := signature.Read(r.Code)
 		return &api.Function{
 			Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: execute.Named(), DataFields: execute.Fields,
-			Paused: (*api.FunctionPause)(r.Paused),
+			Paused: (*api.FunctionPaused)(r.Paused),
 		}
 	case *projection.User:
 		return user(r)
