@@ -16,13 +16,18 @@ type Entry struct {
 	Expired  bool          // see Job.Expired
 	// DueTime is the time of the schedule for a scheduled or backfilled run, before a calendar moved it. Other jobs have 0.
 	DueTime eventlog.Time
+	// FailureGroup is the same for failed runs with the same Failure and the same place in the code. MessageHash is the same
+	// for those with exactly the same message. Other jobs have 0.
+	FailureGroup uint32
+	MessageHash  uint32
 }
 
 // Entry returns the job as an index has it, together with its Live.
 func (job *Job) Entry() *Entry {
+	group, message := job.failureHashes()
 	return &Entry{
 		Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned(), Expired: job.Expired(),
-		DueTime: job.dueTime(),
+		DueTime: job.dueTime(), FailureGroup: group, MessageHash: message,
 	}
 }
 
@@ -38,6 +43,11 @@ func encodeEntry(job *Job) string {
 	}
 	if job.Status.Final() {
 		b = binary.AppendVarint(b, int64(job.Live.Modified-job.RunSince()))
+	}
+	if job.Status == Failed {
+		group, message := job.failureHashes()
+		b = binary.AppendVarint(b, int64(group))
+		b = binary.AppendVarint(b, int64(message))
 	}
 	for _, text := range job.texts() {
 		b = append(binary.AppendVarint(b, int64(len(*text))), *text...)
@@ -70,6 +80,12 @@ func (e *Entry) decode(b []byte) {
 	e.Modified = 0
 	if e.Status.Final() {
 		e.Modified = e.RunSince() + eventlog.Time(number())
+	}
+	e.FailureGroup = 0
+	e.MessageHash = 0
+	if e.Status == Failed {
+		e.FailureGroup = uint32(number())
+		e.MessageHash = uint32(number())
 	}
 	for _, text := range e.texts() {
 		size := int(number())

@@ -2,10 +2,12 @@ package projection
 
 import (
 	"hash/fnv"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/traceback"
 )
 
 // failureWords is how many words of an error tell it from others. Long messages go on with data.
@@ -26,6 +28,23 @@ func failureOf(e *eventlog.Error) uint32 {
 		}
 	}
 	return max(h.Sum32(), 1)
+}
+
+// failureHashes returns the FailureGroup and the MessageHash of the job's Entry.
+func (job *Job) failureHashes() (group, message uint32) {
+	if job.Status != Failed || job.Live.Run == nil || job.Live.Run.Error == nil {
+		return 0, 0
+	}
+
+	e := job.Live.Run.Error
+	place := traceback.PlaceOf(e.Type, e.Traceback)
+	return hashText(strconv.FormatUint(uint64(job.Failure), 10) + "\n" + place.Key()), hashText(e.Message)
+}
+
+func hashText(text string) uint32 {
+	h := fnv.New32a()
+	_, _ = h.Write([]byte(text)) // a hash never refuses
+	return h.Sum32()
 }
 
 const (

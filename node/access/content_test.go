@@ -16,7 +16,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Trigger": "data pause_reason", "Rule": "when key data pause_reason last_error", "CancelOn": "when key", "Effect": "key error",
 		"Item": "description data key result error cancel_reason note", "Wait": "step signals", "CalledBy": "step",
 		"Run":     "data key about signals steps result error cancel_reason logs logs_truncated note",
-		"Failure": "id name error", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
+		"Failure": "id name error place messages other_runs", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
 		"User": "email organization_id organization_name permissions",
 		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note secret_note",
 		"Held": "group error", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",

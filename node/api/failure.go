@@ -41,10 +41,10 @@ type FailedRule struct {
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
-// Failure stands for all runs of one function that failed with the same error and need attention. The filter failure of run.list
-// selects them by the id of any of them.
+// Failure stands for all runs of one function that failed with the same error at the same place, and need attention. The filter
+// failure of run.list selects them by the id of any of them.
 type Failure struct {
-	// ID stands for the function and its error. It stays the same when more runs fail, and after run.resolve.
+	// ID stands for the function, its error and the place. It stays the same when more runs fail, and after run.resolve.
 	ID  string `json:"id"`
 	Run string `json:"run"` // the id of the last run that failed
 	// Name is the name of all these runs, or of the function if they have several.
@@ -56,6 +56,12 @@ type Failure struct {
 	Count int            `json:"count"` // how many runs have failed in this way
 	First eventlog.Time  `json:"first"` // when the first of these runs was created
 	Last  eventlog.Time  `json:"last"`  // when Run failed
+	// Place is where Run failed in the function's own code, such as "lib/crm.py, line 7, in fetch".
+	Place string `json:"place,omitzero"`
+	// Messages are the different messages of these runs, the newest first: at most FailureMessagesMax. They are absent if all
+	// runs have the same message.
+	Messages  []FailureMessage `json:"messages,omitzero"`
+	OtherRuns int              `json:"other_runs,omitzero"` // how many runs have a message that Messages leaves out
 	// HasSteps says that these runs may have finished steps, which a rerun runs again unless it has KeepSteps.
 	HasSteps bool `json:"has_steps,omitzero"`
 	// Triggers are the schedules whose runs failed: at most FailureTriggersMax.
@@ -65,6 +71,13 @@ type Failure struct {
 	ResolvedDate eventlog.Time `json:"resolved_date,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
+}
+
+// FailureMessage stands for the runs of a failure that have exactly the same message.
+type FailureMessage struct {
+	Message string `json:"message"` // the message of the error, shortened
+	Count   int    `json:"count"`   // how many runs have it
+	Run     string `json:"run"`     // the id of the newest of them
 }
 
 // ResolvedFailure is a failure that a user has resolved.

@@ -105,7 +105,9 @@ const (
 	// FailuresMax and FailureTriggersMax bound run.failures, so that its response fits one message.
 	FailuresMax        = 100
 	FailureTriggersMax = 10
-	// FailureErrorMax bounds the error that the event of run.resolve repeats, in bytes.
+	// FailureMessagesMax bounds the different messages that a failure lists, for the same reason.
+	FailureMessagesMax = 5
+	// FailureErrorMax bounds the error that the event of run.resolve repeats, and each message of a failure, in bytes.
 	FailureErrorMax = 200
 )
 

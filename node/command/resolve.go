@@ -34,13 +34,35 @@ func (c Resolve) decide(state *projection.State) ([]eventlog.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	said := projection.ResolutionsOf(r).Of(c.Resolution.Failure).UntilSeq
-	if takesBack := c.Resolution.UntilSeq == 0; takesBack && said == 0 || !takesBack && said >= c.Resolution.UntilSeq {
-		return nil, nil // nothing changes
+
+	var events []eventlog.Event
+	for n, resolution := range c.changes(state, projection.ResolutionsOf(r)) {
+		changed, err := eventlog.Resolved(resolution)
+		if err != nil {
+			return nil, api.Errorf(api.Invalid, "", "the change cannot be written: %v", err)
+		}
+		events = append(events, c.event(entity, c.Of, r.Header().Revision+1+uint64(n), changed))
 	}
-	changed, failure := eventlog.Resolved(c.Resolution)
-	if failure != nil {
-		return nil, api.Errorf(api.Invalid, "", "the change cannot be written: %v", failure)
+	return events, nil
+}
+
+// changes returns the resolutions to store.
+func (c Resolve) changes(state *projection.State, said *projection.Resolutions) (changes []eventlog.Resolution) {
+	reopens := c.Resolution.UntilSeq == 0
+	until := said.Of(c.Resolution.Failure).UntilSeq
+	if reopens && until > 0 || until < c.Resolution.UntilSeq {
+		changes = append(changes, c.Resolution)
 	}
-	return []eventlog.Event{c.event(entity, c.Of, r.Header().Revision+1, changed)}, nil
+	if !reopens {
+		return changes
+	}
+
+	// A resolution of 0.5.0 names the error without its place, and would keep the run resolved.
+	job := state.Run(c.Resolution.Run)
+	if job != nil && job.Failure != c.Resolution.Failure && said.Of(job.Failure).UntilSeq >= job.Seq {
+		former := c.Resolution
+		former.Failure = job.Failure
+		changes = append(changes, former)
+	}
+	return changes
 }

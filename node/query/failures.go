@@ -9,19 +9,21 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/traceback"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// failure stands for runs that failed with the same function and the same error.
+// failure stands for runs that failed with the same function and the same error, at the same place.
 type failure struct {
-	last     projection.Job // that failed
+	last     projection.Entry // that failed
 	count    int
 	first    eventlog.Time
 	name     string // of all these runs; "" if they have several
 	triggers map[string]bool
+	messages failureMessages
 	resolved projection.Resolution // before they failed
 }
 
@@ -55,16 +57,17 @@ func (rd *Reader) Failures(ctx context.Context, by Caller, in api.Failures) (any
 	var shown []*failure
 	if err := rd.query(ctx, by, func(v *snapshot) {
 		v.unresolved(filter, func(e *projection.Entry) {
-			key := failureKey{e.Target, e.Failure}
+			key := failureKey{e.Target, e.FailureGroup}
 			if found[key] == nil {
 				found[key] = &failure{triggers: map[string]bool{}}
 			}
-			found[key].add(&e.Job)
+			found[key].add(e)
 		})
 		shown = slices.SortedFunc(maps.Values(found), func(a, b *failure) int { return cmp.Compare(b.last.Seq, a.last.Seq) })
 		shown = shown[:min(len(shown), limit)]
 		for _, of := range shown {
-			of.last = *v.Job(of.last.ID) // with its error
+			of.last.Job = *v.Job(of.last.ID) // with its error
+			of.messages.load(v)
 		}
 	}); err != nil {
 		return nil, err
@@ -94,7 +97,9 @@ func failedRules(st *projection.State, since eventlog.Time) (all []api.FailedRul
 }
 
 // add takes runs from the newest to the oldest.
-func (f *failure) add(job *projection.Job) {
+func (f *failure) add(job *projection.Entry) {
+	f.messages.add(job)
+
 	if f.count++; f.count == 1 || job.Seq > f.last.Seq {
 		f.last = *job
 	}
@@ -110,14 +115,18 @@ func (f *failure) add(job *projection.Job) {
 }
 
 func (f *failure) show(st *projection.State) api.Failure {
-	run := record.Run(&f.last, st)
+	run := record.Run(&f.last.Job, st)
 	one := api.Failure{
-		ID: failureKey{f.last.Target, f.last.Failure}.String(), Run: run.ID, Name: cmp.Or(f.name, run.Function.Name+run.Automation.Name), Function: run.Function, Automation: run.Automation, Count: f.count, First: f.first, Last: run.Finished,
-		HasSteps: run.HasSteps || samework.HasProgress(&f.last) || st.UsesSteps(f.last.Target), Triggers: []eventlog.Ref{}, ResolvedBy: f.resolved.By, ResolvedDate: f.resolved.Date,
+		ID: failureKey{f.last.Target, f.last.FailureGroup}.String(), Run: run.ID, Name: cmp.Or(f.name, run.Function.Name+run.Automation.Name), Function: run.Function, Automation: run.Automation, Count: f.count, First: f.first, Last: run.Finished,
+		HasSteps: run.HasSteps || samework.HasProgress(&f.last.Job) || st.UsesSteps(f.last.Target), Triggers: []eventlog.Ref{}, ResolvedBy: f.resolved.By, ResolvedDate: f.resolved.Date,
 	}
 	if run.Error != nil {
 		one.Error = eventlog.Error{Type: run.Error.Type, Message: run.Error.Message}
+		one.Place = shortenError(traceback.PlaceOf(run.Error.Type, run.Error.Traceback).String())
 	}
+	one.Messages = f.messages.list
+	one.OtherRuns = f.messages.otherRuns
+
 	triggers := slices.Sorted(maps.Keys(f.triggers))
 	for _, id := range triggers[:min(len(triggers), api.FailureTriggersMax)] {
 		of := eventlog.Ref{ID: id}
@@ -132,12 +141,20 @@ func (f *failure) show(st *projection.State) api.Failure {
 // resolvedFailures lists what somebody is done with since a time, the latest first. If a failure has come again, it only
 // notes that there.
 func resolvedFailures(st *projection.State, since eventlog.Time, found map[failureKey]*failure) []api.ResolvedFailure {
+	byTarget := resolutions(st)
+	cameAgain := map[failureKey]bool{}
+	for key, again := range found {
+		if said := byTarget[key.target]; said != nil {
+			again.resolved = resolutionOf(said, &again.last)
+			cameAgain[key] = true
+			cameAgain[failureKey{key.target, again.last.Failure}] = true
+		}
+	}
+
 	list := []api.ResolvedFailure{}
-	for target, all := range resolutions(st) {
+	for target, all := range byTarget {
 		for _, said := range all.Resolved {
-			if again := found[failureKey{target, said.Failure}]; again != nil {
-				again.resolved = said
-			} else if said.Date >= since {
+			if said.Date >= since && !cameAgain[failureKey{target, said.Failure}] {
 				list = append(list, showResolved(st, target, said))
 			}
 		}

@@ -163,7 +163,8 @@ func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*r
 		if err != nil {
 			return nil, err
 		}
-		s = s.that(func(e *projection.Entry) bool { return e.Failure == like.Failure && e.Target == like.Target })
+		group := like.Entry().FailureGroup
+		s = s.that(func(e *projection.Entry) bool { return e.FailureGroup == group && e.Target == like.Target })
 		in.Unresolved = true
 		if in.Since == "" && in.EndedSince == "" {
 			end.from = eventlog.TimeOf(time.Now().Add(-api.FailuresDefault))

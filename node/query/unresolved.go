@@ -32,10 +32,19 @@ func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
 		case e.Trigger != "" && e.Repeated && !f.repeatedLater[run] && workOf(e).SuccessFor(run).RetryOf != "":
 			completed.add(e)
 		case e.Status != projection.Failed, e.Try, e.Caller != "", completed.supersede(e):
-		case said != nil && e.Seq > said.Of(e.Failure).UntilSeq && !workOf(e).Resolves(run):
+		case said != nil && e.Seq > resolutionOf(said, e).UntilSeq && !workOf(e).Resolves(run):
 			see(e)
 		}
 	}
+}
+
+// resolutionOf returns the resolution of a run's group that reaches furthest. One of 0.5.0 covers an error at every place.
+func resolutionOf(said *projection.Resolutions, e *projection.Entry) projection.Resolution {
+	ofGroup := said.Of(e.FailureGroup)
+	if ofError := said.Of(e.Failure); ofError.UntilSeq > ofGroup.UntilSeq {
+		return ofError
+	}
+	return ofGroup
 }
 
 // successes looks up the completed runs that resolve failures. Ask about the newest failure first.

@@ -127,7 +127,7 @@ func (h *runs) resolves(done bool) verb {
 		if err != nil {
 			return nil, err
 		}
-		c := command.Resolve{By: h.changer.by(r), Of: job.Target, Resolution: eventlog.Resolution{Failure: job.Failure, Run: in.ID, Error: shortError(job.Live.Run.Error)}}
+		c := command.Resolve{By: h.changer.by(r), Of: job.Target, Resolution: eventlog.Resolution{Failure: job.Entry().FailureGroup, Run: in.ID, Error: shortError(job.Live.Run.Error)}}
 		if done {
 			c.Resolution.UntilSeq = job.Seq
 		}

@@ -23,7 +23,8 @@ func packages() []entry {
 		{path: "eventlog/check", imports: "eventlog/check/crontab", sentence: "the judge: checks an event log for broken promises"},
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
 		{path: "internal/work", imports: "eventlog", pure: true, sentence: "whether a piece of work is done"},
-		{path: "projection", imports: "internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
+		{path: "internal/traceback", pure: true, sentence: "the place in the code at which a run has failed"},
+		{path: "projection", imports: "internal/traceback internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
 		// A package of its own, so that only one place knows pebble, and projection stays pure.
 		{path: "node/store", imports: "projection exec/logging node/retry", sentence: "keeps the rows of the state on disk"},
 
@@ -112,7 +113,7 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
+			path: "node/query", imports: "internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{

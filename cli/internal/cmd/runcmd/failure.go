@@ -68,13 +68,42 @@ func printFailures(s *cmdkit.Session, view api.FailuresView, since string) error
 		return nil
 	}
 
-	err := s.Term.Print(render.Table(columns, view.Failures, true))
+	err := s.Term.Print(render.Table(columns, view.Failures, true), failureDetails(view.Failures, since))
 	if view.More > 0 {
 		s.Term.Note("there are %d more failures: fix these first, or add --since", view.More)
 	}
 
 	noteRemedies(s.Term, view.Failures[0], since)
 	return err
+}
+
+// failureDetails has what the table cannot show: the place of each failure, and its different messages.
+func failureDetails(failures []api.Failure, since string) string {
+	var text strings.Builder
+	for _, f := range failures {
+		if f.Place == "" && len(f.Messages) == 0 {
+			continue
+		}
+
+		title := fmt.Sprintf("%s: %s in %s", f.Run, f.Error.Type, describe.Target(f.Function, f.Automation))
+		if f.Place != "" {
+			title += ", " + f.Place
+		}
+		fmt.Fprintln(&text, render.Printable(title))
+
+		for _, m := range f.Messages {
+			message := render.Printable(strings.Join(strings.Fields(m.Message), " "))
+			fmt.Fprintf(&text, "  %s: %s (%s)\n", render.Count(m.Count, "run"), message, m.Run)
+		}
+		if f.OtherRuns > 0 {
+			fmt.Fprintf(&text, "  %s with other messages: belfry run list --failure %s%s\n", render.Count(f.OtherRuns, "run"), f.Run, since)
+		}
+	}
+
+	if text.Len() == 0 {
+		return ""
+	}
+	return "\n" + text.String()
 }
 
 func noteRemedies(term *terminal.Terminal, first api.Failure, since string) {

@@ -66,6 +66,18 @@ function PausedLine({ of: t }: { of: Trigger }) {
 
 const errorOf = (of: Failure) => hides(of, "error") ? <>failed; the error is <Hidden /></> : `${of.error.type}: ${of.error.message}`
 
+/** The error of a failure: its place, and each of its different messages with a link to a run. */
+function Cause({ of }: { of: Failure }) {
+  return <div class="cause">
+    <small class="bad mono why" title={of.error.message}>{of.messages ? of.error.type : errorOf(of)}</small>
+    {of.messages && <ul>
+      {of.messages.map(one => <li key={one.run}><small><a class="bad mono" href={"/runs/" + one.run}>{one.message || "(no message)"}</a> {count(one.count, "run")}</small></li>)}
+      {!!of.other_runs && <li><small><a class="text" href={"/runs?failure=" + of.run}>{count(of.other_runs, "run")} with other messages</a></small></li>}
+    </ul>}
+    {of.place && <small>{of.place}</small>}
+  </div>
+}
+
 /** A failure: what, when, why, and what to do. */
 function FailedLine({ of, again }: { of: Failure; again: () => void }) {
   const target = of.function ?? of.automation, error = errorOf(of)
@@ -73,10 +85,10 @@ function FailedLine({ of, again }: { of: Failure; again: () => void }) {
     await ask("run.resolve", { id: of.run })
     say(`${of.name} is resolved, until this error occurs again`)
   }
-  const askAgain = () => askRunAgain({ failure: of.run }, undefined, <><b>{target?.name}</b> failed with <span class="bad mono">{error}</span></>)
+  const askAgain = () => askRunAgain({ failure: of.run }, undefined, <><b>{target?.name}</b> failed with <span class="bad mono">{error}</span>{of.messages && " and similar messages"}</>)
   return <div class="line failure">
     <a href={"/runs/" + of.run} data-row>{of.name}</a><small><When at={of.last} away={false} seconds={false} /></small>
-    <small class="bad mono why" title={of.error.message}>{error}</small>
+    <Cause of={of} />
     <small>
       {of.count > 1 && <><a class="text" href={"/runs?failure=" + of.run}>{count(of.count, "run")}</a> since <When at={of.first} away={false} seconds={false} /></>}
       {of.resolved_by && <> again after {of.resolved_by} resolved it</>}
@@ -93,7 +105,7 @@ function FailedLine({ of, again }: { of: Failure; again: () => void }) {
 function OverLine({ of, by }: { of: Failure; by?: string }) {
   return <div class="line failure over">
     <a href={"/runs/" + of.run} data-row>{of.name}</a><small><When at={of.last} away={false} seconds={false} /></small>
-    <small class="mono why">{errorOf(of)}</small>
+    <Cause of={of} />
     <small>{by ? `resolved by ${by}` : "resolved"}</small>
     <span class="buttons">
       {by && <Action needs="run.reopen" label={`Undo: resolve ${of.name}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}

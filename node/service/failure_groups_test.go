@@ -1,0 +1,95 @@
+package service
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// failsAt runs hello, which fails with a KeyError in a line. The version of the code has the number of that line.
+func (c *testCluster) failsAt(line int, code, message string) (run string) {
+	c.t.Helper()
+	time.Sleep(time.Second)
+
+	run = c.must("a", "function.run", "", `{"id":"hello"}`)
+	traceback := fmt.Sprintf("  File \"<function hello v%d>\", line %[1]d, in execute\n    %s\n", line, code)
+	finish := command.FinishAttempt{Ending: command.EndedFailed}
+	finish.Error = eventlog.Error{Type: "KeyError", Message: message, Traceback: traceback}
+	c.finish(run, finish)
+	return run
+}
+
+func (c *testCluster) tellf(format string, args ...any) {
+	c.t.Helper()
+	c.tellLine(fmt.Sprintf(format, args...), map[string]string{})
+}
+
+func TestFailuresAtDifferentPlacesAreRerunAndResolvedApart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.createFunction()
+
+		c.failsAt(2, "kw['email']", "'email'")
+		phone := c.failsAt(3, "kw['phone']", "'phone'")
+		email := c.failsAt(7, "kw['email']", "'email'") // an edit has moved the line
+
+		c.tellf(`run.failures {} => {"failures":[{"count":2,"place":"line 7, in execute","messages":null},{"count":1,"run":%q}]}`, phone)
+		c.tellf(`run.resolve {"id":%q}`, email)
+		c.tellf(`run.failures {} => {"failures":[{"run":%q,"resolved_by":null}],"resolved":[{"run":%q}]}`, phone, email)
+		c.tellf(`run.reopen {"id":%q}`, email)
+		c.tellf(`run.retry_many {"failure":%q}`, email)
+		c.tellf(`run.count {"status":"Queued"} => {"count":2}`)
+		c.tellf(`run.count {"retry_of":%q} => {"count":0}`, phone)
+	})
+}
+
+func TestAFailureAccountsForTheMessagesOfAllItsRuns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.createFunction()
+
+		var last string
+		for _, key := range "gaabcdefg" {
+			last = c.failsAt(2, "kw[name]", fmt.Sprintf("%q", key))
+		}
+
+		c.tellf(`run.failures {} => {"failures":[{"count":9,"other_runs":3,"messages":[{"message":"'g'","count":2,"run":%q},{},{},{},{"message":"'c'","count":1}]}]}`, last)
+	})
+}
+
+func TestAResolutionOfAnEarlierReleaseCoversEveryPlace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+
+		former := command.Resolve{Of: c.createFunction()}
+		email := c.failsAt(2, "kw['email']", "'email'")
+		phone := c.failsAt(3, "kw['phone']", "'phone'")
+		former.By = command.By{User: api.Admin, Now: bySystem().Now, CauseIndex: -1}
+		err := c.leader.cfg.Scheduler.Look(func(st *projection.State) {
+			former.Resolution = eventlog.Resolution{Failure: st.Run(phone).Failure, Run: phone, UntilSeq: st.Run(phone).Seq}
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.leader.cfg.Scheduler.Do(t.Context(), scheduler.Request{Commands: []command.Command{former}}); err != nil {
+			t.Fatal(err)
+		}
+		c.tellf(`run.failures {} => {"failures":[],"resolved":[{"run":%q}]}`, phone)
+
+		again := c.failsAt(2, "kw['email']", "'email'")
+		c.tellf(`run.failures {} => {"failures":[{"count":1,"resolved_by":%q}],"resolved":[]}`, api.Admin)
+		c.tellf(`run.resolve {"id":%q}`, again)
+		c.tellf(`run.reopen {"id":%q}`, email)
+		c.tellf(`run.failures {} => {"failures":[{"count":2},{"count":1}],"resolved":[]}`)
+	})
+}
