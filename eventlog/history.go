@@ -23,10 +23,14 @@ type Life struct {
 	BeforeCounts []uint64
 }
 
-// OnlyCounts says that an event of an item changes nothing but its count of messages.
+// OnlyCounts says that an event of an item changes nothing but its counts of messages.
 func (e *Event) OnlyCounts() bool {
 	d, ok := e.Data.(*Updated)
-	return ok && bytes.HasPrefix(d.Changes, []byte(`{"count":`)) && !bytes.ContainsRune(d.Changes, ',')
+	if !ok || !bytes.HasPrefix(d.Changes, []byte(`{"count":`)) {
+		return false
+	}
+
+	return bytes.Count(d.Changes, []byte(",")) == bytes.Count(d.Changes, []byte(`,"origins_left_out":`))
 }
 
 // walk is a way to read the history of an entity.

@@ -28,6 +28,14 @@ func (i *ItemSpec) Target() string { return i.Function.ID + i.Automation.ID }
 // LevelItemZones is the Schema that added ItemCreated.TimeZone. Below it, the leader leaves that field out.
 const LevelItemZones = levelKeptWorkers
 
+// Merged says where the events of Belfry came from that a rule counts in one item. No decision depends on it.
+type Merged struct {
+	// Origins are such as "schedule Payroll" or "function mail", each once.
+	Origins []string `json:"origins,omitzero" cbor:"origins,omitempty"`
+	// OriginsLeftOut counts the events whose origin found no room in Origins.
+	OriginsLeftOut int `json:"origins_left_out,omitzero" cbor:"origins_left_out,omitempty"`
+}
+
 // ItemCreated holds the whole item.
 type ItemCreated struct {
 	Name string `json:"name"`
@@ -36,6 +44,8 @@ type ItemCreated struct {
 	ScheduledIn string `json:"scheduled_in,omitzero"`
 	// TimeZone is the zone that the request has named; "" is UTC.
 	TimeZone string `json:"time_zone,omitzero"`
+
+	Merged
 }
 
 func (*ItemCreated) verb() string { return "created" }

@@ -25,6 +25,7 @@ type RunCreated struct {
 	Key               string   `json:"key,omitzero"`           // as of an item
 	Count             int      `json:"count,omitzero"`         // that of RetryOf
 	LedBy             []string `json:"led_by,omitzero"`        // likewise
+	Merged                     // likewise
 	// Rule and FirstKey are those of RetryOf. Only its code sees them, so that it does the same again.
 	Rule     RuleID `json:"rule,omitzero"`
 	FirstKey string `json:"first_key,omitzero"`

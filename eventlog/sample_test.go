@@ -195,6 +195,10 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityFunction, &eventlog.FunctionResumed{Reason: "it is back"}},
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "in Chicago", TimeZone: "America/Chicago"}})
 	payloads = append(payloads, fileSamples(head)...)
+	merged := eventlog.Merged{Origins: []string{"schedule Payroll"}, OriginsLeftOut: 2}
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "alert", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, Merged: merged}},
+		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_12", Name: "alert", Merged: merged}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -111,6 +111,7 @@ type Job struct {
 type LiveJob struct {
 	Name string `json:"name"` // as Job.Name; here events can update it
 	eventlog.ItemSpec
+	eventlog.Merged
 	CreatedBy  string        `json:"created_by"`
 	ModifiedBy string        `json:"modified_by"`
 	Modified   eventlog.Time `json:"modified_date"`
@@ -352,6 +353,7 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.ID, job.Created, job.Status, job.Scheduled = e.Subject, e.Time, Queued, d.ScheduledBy != ""
 	job.Live.Name, job.Live.ItemSpec, job.Live.CreatedBy = d.Name, d.ItemSpec, e.Actor
 	job.Live.TimeZone = d.TimeZone
+	job.Live.Merged = d.Merged
 	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
 }
@@ -396,6 +398,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.FirstTrigger = d.FirstTrigger
 	l.Priority = d.Priority
 	l.Draft = d.Draft
+	l.Merged = d.Merged
 	l.InheritedUser = d.InheritedUser
 	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner, job.NamedByKey = d.RetryOf, d.Try, l.Runner(), namedByKey(d.Name, l.Key)

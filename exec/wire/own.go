@@ -25,11 +25,13 @@ type Own struct {
 	Steps             []Step         `json:"steps,omitzero"`
 	UnstartedClaims   int            `json:"unstarted_claims,omitzero"`
 	Group             string         `json:"group,omitzero"`
+	Origins           []string       `json:"origins,omitzero"`
+	OriginsLeftOut    int            `json:"origins_left_out,omitzero"`
 }
 
 // Own returns what the attempt has of its own.
 func (s *RunSpec) Own() Own {
-	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.UnstartedClaims, s.Group}
+	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut}
 }
 
 // With returns an attempt that is like s, with these own fields and without code, files and lock.
@@ -38,6 +40,8 @@ func (s RunSpec) With(o Own) RunSpec {
 	s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps = o.Key, o.Link, o.Count, o.MaxAttempts, o.Data, o.Steps
 	s.UnstartedClaims = o.UnstartedClaims
 	s.Group = o.Group
+	s.Origins = o.Origins
+	s.OriginsLeftOut = o.OriginsLeftOut
 	s.Code, s.Files, s.Lock = "", "", ""
 	return s
 }

@@ -45,8 +45,8 @@ type caller struct {
 	Name string `json:"name"`
 }
 
-// describe returns what rules see of an event that the state has.
-func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext.Value {
+// describeEvent returns what rules see of an event that the state has.
+func describeEvent(state *projection.State, e *eventlog.Event) described {
 	d := described{Type: e.Type(), ID: e.Subject, Time: e.Time, Actor: e.Actor}
 	switch e.Entity {
 	case eventlog.EntityItem, eventlog.EntityRun:
@@ -84,15 +84,15 @@ func (b *Rulebook) describe(state *projection.State, e *eventlog.Event) jsontext
 	}
 	d.payload(e.Data)
 	d.Recovered = d.Recovered && d.Status == projection.Completed.String()
-	return b.encode(d)
+	return d
 }
 
 // describeFailure returns what rules see when a rule has failed on the message e.
-func (b *Rulebook) describeFailure(state *projection.State, e *eventlog.Event, failure *eventlog.Effect) jsontext.Value {
-	return b.encode(described{
+func describeFailure(state *projection.State, e *eventlog.Event, failure *eventlog.Effect) described {
+	return described{
 		Type: typeRuleFailed, ID: failure.Rule, Name: state.Rule(failure.Rule).Name, Time: e.Time, Actor: e.Actor, Status: projection.Failed.String(),
 		Error: &eventlog.Error{Type: "RuleFailed", Message: failure.Error}, Reason: e.Data.(*eventlog.MessageSent).Subject, Link: "/rules/" + failure.Rule,
-	})
+	}
 }
 
 func (b *Rulebook) encode(d described) jsontext.Value {

@@ -90,16 +90,18 @@ type waitingItem struct {
 	Count       int           `json:"count"`
 	LedBy       []string      `json:"led_by"`
 	RunDateTime eventlog.Time `json:"run_date_time"`
+	eventlog.Merged
 }
 
 func waitingItemOf(job *projection.Job) waitingItem {
-	return waitingItem{job.Live.Count, job.Live.LedBy, job.RunDateTime}
+	return waitingItem{job.Live.Count, job.Live.LedBy, job.RunDateTime, job.Live.Merged}
 }
 
 // absorb counts the messages of another item.
 func (w *waitingItem) absorb(other *projection.Job) {
 	w.Count = max(w.Count, 1) + max(other.Live.Count, 1)
 	w.LedBy = union(w.LedBy, other.Live.LedBy...)
+	w.Merged = mergeOrigins(w.Merged, other.Live.Merged)
 }
 
 func (h *handBack) update(job *projection.Job, to waitingItem) {

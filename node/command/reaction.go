@@ -130,12 +130,20 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 		e, rules = &created, []*projection.Rule{state.Rule(e.Subject)}
 	}
 	m := ruleMatch{message: message{id: id, own: true, ledBy: c.LedBy}, state: state, book: c.Book, by: BySystem(e.Time)}
+
+	var seen described
 	if f := c.failure; f != nil {
-		m.id, m.subject, m.data = derivedID(eventlog.PrefixMessage, e.Time, id, f.Rule), failedSubject(f.Rule), c.Book.describeFailure(state, e, f)
+		seen = describeFailure(state, e, f)
+		m.id = derivedID(eventlog.PrefixMessage, e.Time, id, f.Rule)
+		m.subject = failedSubject(f.Rule)
 	} else {
-		m.subject, m.data = subjectOf(e), c.Book.describe(state, e)
+		seen = describeEvent(state, e)
+		m.subject = subjectOf(e)
 		m.masks = masksOf(e)
 	}
+	m.data = c.Book.encode(seen)
+	m.origin = seen.origin()
+
 	m.values = c.Book.evaluator(m.subject, m.data)
 	m.values.spent = c.Spent
 	m.apply(rules)

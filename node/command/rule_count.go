@@ -1,8 +1,6 @@
 package command
 
 import (
-	"fmt"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -17,8 +15,12 @@ func (c FinishAttempt) passCountOn(state *projection.State, job *projection.Job)
 
 	for _, next := range state.OpenFamily(projection.FamilyOf(job.Key)) {
 		if next.Rule == r.ID && next.FirstClaimed == 0 {
-			count := fmt.Appendf(nil, `{"count":%d}`, next.Live.Count+job.Live.Count)
-			return []eventlog.Event{c.jobEvent(next, &eventlog.Updated{Changes: count})}
+			item := waitingItemOf(next)
+			item.Count += max(job.Live.Count, 1)
+			item.Merged = mergeOrigins(job.Live.Merged, item.Merged)
+
+			changed, _ := eventlog.Changes(new(waitingItemOf(next)), &item) // numbers and stored names can be written
+			return []eventlog.Event{c.jobEvent(next, changed)}
 		}
 	}
 

@@ -36,9 +36,10 @@ func (b *Rulebook) evaluator(subject string, data jsontext.Value) *evaluator {
 type message struct {
 	id, subject string
 	data        jsontext.Value
-	own         bool           // an event of Belfry
-	ledBy       []string       // the rules that led to it
-	masks       eventlog.Masks // of the result in an event of Belfry
+	own         bool            // an event of Belfry
+	ledBy       []string        // the rules that led to it
+	masks       eventlog.Masks  // of the result in an event of Belfry
+	origin      eventlog.Merged // of an event of Belfry
 
 	original *projection.MissedMessage // of a resend or a replay
 }
@@ -231,12 +232,14 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.Function, item.Automation = record.Target(m.state, r.Target())
 	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(m.ledBy, r.ID)
 	item.StartWithin = r.StartWithin
+	item.Merged = m.origin
 	if replacesItems(r) {
 		for _, job := range open {
 			if r.AtMostEvery > 0 && (waits(job) || m.state.Job(job.ID).WaitsForRetry()) { // a limit drops nothing
 				replaced := m.state.Job(job.ID).Live
 				item.Count += max(replaced.Count, 1)
 				item.LedBy = union(item.LedBy, replaced.LedBy...)
+				item.Merged = mergeOrigins(replaced.Merged, item.Merged)
 			}
 		}
 		m.cancel(r, key, eventlog.DidReplace, reasonReplacedBy+id)
@@ -286,12 +289,12 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 
 // countIn counts the message in an item that waits.
 func (m *ruleMatch) countIn(r *projection.Rule, job *projection.Job) {
-	type counted struct {
-		Count int      `json:"count"`
-		LedBy []string `json:"led_by"`
-	}
-	was := counted{job.Live.Count, job.Live.LedBy}
-	changed, _ := eventlog.Changes(&was, &counted{max(was.Count, 1) + 1, union(was.LedBy, union(m.ledBy, r.ID)...)}) // ids can be written
+	item := waitingItemOf(job)
+	item.Count = max(item.Count, 1) + 1
+	item.LedBy = union(item.LedBy, union(m.ledBy, r.ID)...)
+	item.Merged = mergeOrigins(item.Merged, m.origin)
+
+	changed, _ := eventlog.Changes(new(waitingItemOf(job)), &item) // numbers, ids and stored names can be written
 	m.events = append(m.events, m.by.jobEvent(job, changed))
 	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidKeep, Key: job.Key, Item: job.ID, Due: job.RunDateTime})
 }

@@ -131,5 +131,5 @@ func (t Trial) message(state *projection.State, book *Rulebook, rule *projection
 	if ofATry(state, t.Past) {
 		return message{}, api.Errorf(api.Invalid, "run", "rules do not see test runs: name another run")
 	}
-	return message{subject: subjectOf(t.Past), data: book.describe(state, t.Past), own: true, ledBy: t.LedBy, masks: masksOf(t.Past)}, nil
+	return message{subject: subjectOf(t.Past), data: book.encode(describeEvent(state, t.Past)), own: true, ledBy: t.LedBy, masks: masksOf(t.Past)}, nil
 }

@@ -38,6 +38,14 @@ func exportReasons() map[string]string {
 		"projection.FunctionPause":             "a part of rows, which node/record shows",
 		"projection.State.UnbegunItemsOf":      "node/command cancels them with their rule",
 
+		"projection.Entry.FailureGroup":    "node/query groups failures by it",
+		"projection.Entry.MessageHash":     "node/query groups failures by it",
+		"projection.LiveJob.Merged":        "a field of rows",
+		"exec/wire.RunSpec.Origins":        "the leader sends it to executors as JSON",
+		"exec/wire.RunSpec.OriginsLeftOut": "the leader sends it to executors as JSON",
+		"exec/wire.Own.Origins":            "the leader sends it to executors as JSON",
+		"exec/wire.Own.OriginsLeftOut":     "the leader sends it to executors as JSON",
+
 		"node.Config.WaitsForCluster": "the CLI tells systemd how far the start is",
 
 		"eventlog/check.Facts.File":              "the log verifier decodes it from JSON",

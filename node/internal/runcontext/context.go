@@ -29,6 +29,8 @@ func Describe(spec *wire.RunSpec, job *projection.Job, rule *projection.Rule) {
 	spec.TimeZone = job.Live.TimeZone
 	spec.Key = projection.FamilyOf(job.Live.Key)
 	spec.Count = job.Live.Count
+	spec.Origins = job.Live.Origins
+	spec.OriginsLeftOut = job.Live.OriginsLeftOut
 
 	if rule != nil {
 		spec.Rule = rule.Name
@@ -53,6 +55,8 @@ func Fields(spec *wire.RunSpec) map[string]any {
 		"rule":                nilIfEmpty(spec.Rule),
 		"after":               float64(spec.AfterMS) / 1000,
 		"count":               max(spec.Count, 1),
+		"origins":             append([]string{}, spec.Origins...),
+		"origins_left_out":    spec.OriginsLeftOut,
 		"function":            spec.FunctionName,
 		"function_id":         spec.Function,
 		"function_version":    spec.Version,

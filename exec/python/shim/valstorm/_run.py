@@ -99,6 +99,17 @@ class Run:
         return self._spec.get("count", 1) if self._spec else None
 
     @property
+    def origins(self) -> "list[str] | None":
+        """Where the events of Belfry came from that the rule has merged into this run, such as
+        `["schedule Payroll", "function mail"]`. It has at most 2,000 bytes, and is empty for other runs."""
+        return list(self._spec.get("origins", ())) if self._spec else None
+
+    @property
+    def origins_left_out(self) -> "int | None":
+        """The number of merged events whose origin found no room in `origins`."""
+        return self._spec.get("origins_left_out", 0) if self._spec else None
+
+    @property
     def deadline(self):
         """When the run times out, as an aware datetime in UTC, or `None`."""
         spec = self._spec
