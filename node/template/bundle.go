@@ -34,18 +34,22 @@ func readModule(file string) module {
 func bundle(file string) string {
 	function := readModule(file)
 	bodies := []string{function.body}
+	included := map[string]bool{}
 	var imports []string
 
-	for _, line := range function.imports {
-		name, isShared := strings.CutPrefix(strings.Fields(line)[1], ".shared.")
-		if !isShared {
-			imports = append(imports, line)
-			continue
-		}
+	for pending := function.imports; len(pending) > 0; pending = pending[1:] {
+		path, isShared := strings.CutPrefix(strings.Fields(pending[0])[1], ".")
+		name := strings.TrimPrefix(path, "shared.")
 
-		shared := readModule("shared/" + name + ".py")
-		imports = append(imports, shared.imports...)
-		bodies = append(bodies, shared.body)
+		switch {
+		case !isShared:
+			imports = append(imports, pending[0])
+		case !included[name]:
+			included[name] = true
+			shared := readModule("shared/" + name + ".py")
+			pending = append(pending, shared.imports...)
+			bodies = append(bodies, shared.body)
+		}
 	}
 
 	return function.docstring + "\n" + formatImports(imports) + "\n\n" + strings.Join(bodies, "\n\n")

@@ -2,12 +2,17 @@ package template_test
 
 import (
 	"slices"
+	"strings"
+	"sync"
 	"testing"
 
+	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/rehearsal"
 	"github.com/belfryhq/belfry/node/template"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // ready is a ready function on an executor.
@@ -47,4 +52,26 @@ func (f ready) run(t *testing.T, data string) (end string, report rehearsal.Repo
 		return report.Error.Message, report
 	}
 	return string(report.Result), report
+}
+
+// attemptOf runs one attempt that has the data and the origin of own.
+func (f ready) attemptOf(t *testing.T, own wire.RunSpec) (outcome wire.Outcome, output string) {
+	t.Helper()
+	spec := &wire.RunSpec{
+		Run: "run_1", Attempt: max(own.Attempt, 1), MaxAttempts: *f.Retry.MaxAttempts, Function: "fun_1", FunctionName: f.Name, Version: 1, Code: f.Code, Env: f.Env,
+		User: []byte(`{"id":"ada"}`), UserID: "ada", TimeoutMS: wait.Timeout.Milliseconds(), MemoryLimit: 512 << 20,
+		Data: own.Data, Rule: own.Rule, AfterMS: own.AfterMS, Count: own.Count, Origins: own.Origins, OriginsLeftOut: own.OriginsLeftOut,
+	}
+
+	var mu sync.Mutex
+	var printed strings.Builder
+	outcome = f.runtime.Run(t.Context(), spec, exec.Callbacks{Log: func(line wire.LogLine) {
+		mu.Lock()
+		defer mu.Unlock()
+		printed.WriteString(line.Text)
+	}})
+
+	mu.Lock()
+	defer mu.Unlock()
+	return outcome, printed.String()
 }

@@ -103,6 +103,8 @@ func TestMailToTheTeam(t *testing.T) {
 	const sent = `^"sent to MAIL_TO"$`
 	for _, c := range []mailCase{
 		{what: "to in the data redirects nothing", data: `{"to": "eve@example.com", "subject": "Hi"}`, want: sent, mailed: "ann+bob"},
+		{what: "a copy and HTML", data: `{"cc": "cy@example.com, ann@example.com", "html": "<b>Hi</b>"}`, want: sent, mailed: "ann+bob+cy", mail: "(?s)\nCc: cy@.*text/html"},
+		{what: "an attachment that is no file", data: `{"attachments": "report.csv"}`, want: "attachment 1 is not a file reference"},
 		{what: "one is to be tried later", bob: "451 451 451", want: sent, mailed: "ann bob"},
 		{what: "both are to be tried later", ann: "451 451 451", bob: "451", want: sent, mailed: "bob ann"},
 		{what: "the server hangs up before the mail", bob: "421", want: sent, mailed: "ann+bob"},
@@ -120,11 +122,12 @@ func TestMailToTheTeam(t *testing.T) {
 func TestMailToAPerson(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
+	const toAnn = `{"to": "ann@example.com", "text": "Hi", `
 	const sent = `^"sent to ann@example.com"$`
 	for _, c := range []mailCase{
 		{
 			what: "other fields stay out", data: `{"to": " Ann <ann@example.com>", "subject": "Your\norder", "text": "Dear Ann", "score": 3}`, want: sent, mailed: "ann",
-			mail: `(?s)\nTo: ann@example.com\n.*\nSubject: Your order\nMessage-ID: <run_\w+@example.com>\n.*\n\nDear Ann\n$`,
+			mail: `(?s)\nTo: ann@example.com\nSubject: Your order\nDate: .*\nMessage-ID: <run_\w+@example.com>\n.*\n\nDear Ann\n$`,
 		},
 		{what: "the first line is the subject", data: `{"to": "ann@example.com", "text": "Hi\nthere"}`, want: sent, mailed: "ann", mail: "\nSubject: Hi\n"},
 		{what: "a test goes to the sender", data: `{"text": "Hi", "belfry_test": true}`, want: "sent to MAIL_FROM", mailed: "shop"},
@@ -134,7 +137,12 @@ func TestMailToAPerson(t *testing.T) {
 		{what: "a header in the address", data: `{"text": "Hi", "to": "ann@example.com\nBcc: bob@example.com"}`, want: "to is not one address"},
 		{what: "no text", data: `{"text": null, "to": "ann@example.com"}`, want: "text is empty"},
 		{what: "to be tried later", ann: "451 451", want: sent, mailed: "ann"},
-		{what: "unknown", ann: "550", want: "answered 550 .* for ann@example.com"},
+		{what: "unknown", ann: "550", want: "refused ann@example.com: .*550"},
+		{what: "a copy is to be tried later", data: toAnn + `"cc": "\"Lee, Bob\" <bob@example.com>; cy@example.com"}`, bob: "451 451", want: "sent to ann.*bob.*cy", mailed: "ann+cy bob", mail: "\nCc: bob@example.com, cy@example.com\n"},
+		{what: "a copy is refused", data: toAnn + `"cc": ["bob@example.com"]}`, bob: "550", want: "refused bob@example.com", mailed: "ann"},
+		{what: "a header in cc", data: toAnn + `"cc": "bob@example.com\nBcc: cy@example.com"}`, want: "cc is not one address"},
+		{what: "HTML", data: toAnn + `"html": "<b>Hi</b>"}`, want: sent, mailed: "ann", mail: "(?s)multipart/alternative.*text/plain.*text/html.*<b>Hi</b>"},
+		{what: "an attachment that is no file", data: toAnn + `"attachments": [{"name": "a.csv", "content": "a,b"}]}`, want: "attachment 1 is not a file reference"},
 		{what: "a login beyond ASCII", login: "jürgen:grün@", want: sent, mailed: "ann"},
 	} {
 		c.check(t, "email-to")

@@ -16,11 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"
-	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // posters are the ready functions that use HTTP, with the variables of their addresses.
@@ -38,10 +36,8 @@ func serve(t *testing.T, handle http.HandlerFunc) (url string) {
 // attempt runs one attempt of a message.
 func (f ready) attempt(t *testing.T, number int) wire.Outcome {
 	t.Helper()
-	return f.runtime.Run(t.Context(), &wire.RunSpec{
-		Run: "run_1", Attempt: number, MaxAttempts: *f.Retry.MaxAttempts, Function: "fun_1", FunctionName: f.Name, Version: 1, Code: f.Code, Env: f.Env,
-		User: []byte(`{"id":"ada"}`), UserID: "ada", Data: []byte(`{"text":"Hi"}`), TimeoutMS: wait.Timeout.Milliseconds(), MemoryLimit: 512 << 20,
-	}, exec.Callbacks{Log: func(wire.LogLine) {}})
+	outcome, _ := f.attemptOf(t, wire.RunSpec{Attempt: number, Data: []byte(`{"text":"Hi"}`)})
+	return outcome
 }
 
 // earlier is the function as an executor without Snooze runs it.

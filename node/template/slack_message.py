@@ -5,12 +5,14 @@ from typing import Any
 import valstorm
 from valstorm.models import User
 
-from .shared.compose import compose
+from .shared.compose import compose, shorten
+from .shared.ignored import options_in, warn_ignored
 from .shared.post import post
 
 
 def execute(current_user: User, text: str = "", belfry_test: bool = False, **data: Any) -> str:
-    text = compose({**data, "text": text})[:3900]  # Slack splits longer messages
+    warn_ignored(options_in(data), "it only lists such a field in the text")
+    text = shorten(compose({**data, "text": text}), 3900)  # Slack splits longer messages
     # Slack reads <!channel> and <address|label> as commands.
     escaped = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
     try:

@@ -15,6 +15,8 @@ func All() []api.FunctionTemplate {
 		ready("email", "Sends an e-mail to your team", "email_message.py", "SMTP_URL", "MAIL_FROM", "MAIL_TO"),
 		ready("email-to", "Sends an e-mail to the person in its data", "email_to_person.py", "SMTP_URL", "MAIL_FROM"),
 		ready("webhook", "Posts a message as JSON to an address", "webhook_message.py", "WEBHOOK_URL"),
+		ready("teams", "Posts a message to a channel of Microsoft Teams", "teams_message.py", "TEAMS_WEBHOOK_URL"),
+		ready("pagerduty", "Triggers and resolves an alert in PagerDuty", "pagerduty_alert.py", "PAGERDUTY_URL", "PAGERDUTY_ROUTING_KEY"),
 	}
 }
 

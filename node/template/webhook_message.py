@@ -6,12 +6,14 @@ import valstorm
 from valstorm.models import User
 
 from .shared.compose import compose
+from .shared.ignored import has_file, warn_ignored
 from .shared.post import post
 
 
 def execute(current_user: User, text: Any = ..., belfry_test: bool = False, **data: Any) -> str:
     if text is not ...:  # the receiver gets the data as it came, also with a text that is null
         data["text"] = text
+    warn_ignored([name for name in data if has_file(data[name])], "it sends the reference, and not the file")
     run = valstorm.run
     # A repeated attempt has the same id, so the receiver can drop it.
     body = {"id": run.id, "text": compose(data), "rule": run.rule, "key": run.key, "count": run.count, "data": data}

@@ -45,7 +45,8 @@ func newManualReader(t *testing.T) *manualReader {
 		}
 	}))
 	t.Cleanup(web.Close)
-	r.save("secrets.env", fmt.Sprintf("SLACK_WEBHOOK_URL=%s/slack\nWEBHOOK_URL=%[1]s/hook?token=s3cret-token\nSMTP_URL=smtp://%s\nMAIL_FROM=belfry@example.com\nMAIL_TO=team@example.com;\n", web.URL, r.serveMail()))
+	r.save("secrets.env", fmt.Sprintf("SLACK_WEBHOOK_URL=%s/slack\nWEBHOOK_URL=%[1]s/hook?token=s3cret-token\nSMTP_URL=smtp://%s\nMAIL_FROM=belfry@example.com\nMAIL_TO=team@example.com;\n"+
+		"TEAMS_WEBHOOK_URL=%[1]s/teams\nPAGERDUTY_URL=%[1]s/pagerduty\nPAGERDUTY_ROUTING_KEY=routing-key\n", web.URL, r.serveMail()))
 	r.p = cluster.New(t, "--secrets-file", filepath.Join(r.dir, "secrets.env"))
 	r.p.Start()
 	return r

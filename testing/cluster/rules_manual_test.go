@@ -75,6 +75,15 @@ func TestTheManualOfNotifications(t *testing.T) {
 	r.hears(`^/slack \{"text": "Smith &amp; Sons has paid 1200 EUR"`)
 	r.types(`! belfry function run "slack sales" --test 2>&1`, "the test has failed: VariableMissing.*SLACK_SALES_URL")
 	r.hearsOfTheBackup()
+	r.hears(`^/teams .*"TextRun", "text": "to Teams: backup failed"`)
+	r.hears(`^/pagerduty .*"trigger", "dedup_key": "sts_.*"summary": "page: backup failed"`)
+	r.hears(`^/pagerduty .*"resolve", "dedup_key": "sts_`)
+
+	r.types(`! belfry trigger run backup --data '{"fail": true}' --wait`, "")
+	r.types(`! belfry item create --name once --in 0s --function A --data '{"fail": true}' --wait`, "")
+	r.types("belfry item update --key failures --in 0s", "")
+	r.hears(`^/slack .*\\nAffected: schedule backup, function A"`)
+
 	r.hears(`"works again: backup completed\\n`)
 	r.types(`belfry message send shop.order.paid --data '{"amount": 1200}'`, "large order")
 	r.hears(`"broken rules: large order failed\\nRuleFailed: data: the message has no event.customer`)

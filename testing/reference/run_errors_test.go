@@ -98,8 +98,8 @@ func errorTypesInCode(t *testing.T) map[string]string {
 		},
 	}
 
-	// The Python client and the test library also work without a run, and have their own pages.
-	skipped := regexp.MustCompile(`_test\.go$|/test_\w+\.py$|/valstorm/(client|testing)/`)
+	// The Python client and the test library also work without a run, and have their own pages. Templates are functions.
+	skipped := regexp.MustCompile(`_test\.go$|/test_\w+\.py$|/valstorm/(client|testing)/|/node/template/`)
 
 	types := map[string]string{}
 	for extension, list := range patterns {

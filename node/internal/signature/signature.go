@@ -101,7 +101,10 @@ func (d *definition) readHead(head tokens) {
 			_, annotation := declaration.cut(":")
 
 			p := d.withDefault(strings.Clone(name), value)
-			p.Required = len(value) == 0 && !d.decorated
+			p.Required = (len(value) == 0 || isMarkedRequired(annotation, d.code)) && !d.decorated
+			if p.Required {
+				p.Default = ""
+			}
 			if len(annotation) > 0 {
 				p.Type, p.Choices = typeOfAnnotation(annotation, 0)
 			}
@@ -113,6 +116,12 @@ func (d *definition) readHead(head tokens) {
 	if len(body) > 0 {
 		d.readStatement(line{tokens: body})
 	}
+}
+
+// isMarkedRequired recognizes Annotated[T, "required"]. Such a parameter has a default only so that the code can report its
+// absence: Python's own TypeError would be retried.
+func isMarkedRequired(annotation tokens, code string) bool {
+	return annotation.text(0) == "Annotated" && strings.HasSuffix(annotation.source(code), `, "required"]`)
 }
 
 func (d *definition) withDefault(name string, value tokens) api.Parameter {

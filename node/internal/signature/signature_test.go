@@ -21,6 +21,7 @@ var cases = []struct{ name, code, want string }{
 	{"annotations", head("a: str, b: int, c: float, d: bool, e: list[str], f: t.Dict[str, int], g: date"), "a!:string b!:integer c!:number d!:boolean e!:array f!:object g!"},
 	{"unions", head(`a: Optional[int] = None, b: None | str = None, c: int | str = 1, d: "Union[int, None]" = 2`), "a:integer=None b:string=None c=1 d:integer=2"},
 	{"choices", head(`a: Annotated[Literal["x", 'y,z'], f(k=1)], b: Literal[1, "x"]`), "a!:string[x y,z] b!"},
+	{"marked as required", head(`a: Annotated[str, "required"] = "", b: Literal["x", "required"] = "x"`), `a!:string b:string="x"[x required]`},
 	{"defaults", head(`a="007", b=-1.5, c=True, d=[1, 2], e={}, f=now(), g=[1][0], h=...`), `a:string="007" b:number=-1.5 c:boolean=True d:array=[1, 2] e:object={} f=now() g=[1][0] h=...`},
 	{"get and pop", body(`a = kw.get('target_email')`, `b = kw.get(`, `"n", 3,`, `)`, `kw.pop("p"), kw.pop("q", None)`), "target_email n:number=3 p! q=None"},
 	{"f-strings", body(`print(f"{{kw['no']}} {kw.get('a'):#x} it's {kw["b"]=}")`, `kw["c"]`), "a b! c!"},

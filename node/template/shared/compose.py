@@ -6,19 +6,46 @@ from typing import Any
 
 import valstorm
 
+from .ignored import warn
+
 
 def compose(data: dict[str, Any]) -> str:
     """The text of the message. Its first line is the title."""
     run = valstorm.run
-    if str(data.get("type")).startswith("belfry.") and data.keys() >= {"time", "link", "failures_in_a_row"}:
-        lines = describe(data)
+    if is_event(data):
+        lines = [*describe(data), origins(data.get("name"))]
+        if data.get("text"):
+            warn("the data is an event of Belfry, so this function ignores 'text': send the text without the event")
     else:
         lines = [str(data.get("text") or "").strip() or run.rule or "A message from Belfry"]
+        lines.append(origins() if (run.count or 1) > 1 else "")
         lines += [f"{name}: {value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)}"[:500]
                   for name, value in data.items() if name != "text"]
     if (run.count or 1) > 1:
         lines[0] += f" (and {(run.count or 1) - 1} more for this rule)"
     return "\n".join(line for line in lines if line)
+
+
+def is_event(data: dict[str, Any]) -> bool:
+    return str(data.get("type")).startswith("belfry.") and data.keys() >= {"time", "link", "failures_in_a_row"}
+
+
+def origins(in_title: object = None) -> str:
+    """The line that names the schedules and functions of all merged events, unless the title says as much."""
+    names = getattr(valstorm.run, "origins", None) or []  # an executor of an earlier release lacks it
+    if not names or len(names) == 1 and names[0].partition(" ")[2] == in_title:
+        return ""
+
+    left_out = valstorm.run.origins_left_out
+    return f"Affected: {', '.join(names)}" + (f" (and {left_out} more from others)" if left_out else "")
+
+
+def shorten(text: str, length: int) -> str:
+    if len(text) <= length:
+        return text
+
+    warn(f"the message has {len(text)} characters, and only {length} are sent")
+    return text[:length - 1] + "…"
 
 
 def describe(event: dict[str, Any]) -> list[str]:

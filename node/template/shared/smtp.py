@@ -11,6 +11,41 @@ from urllib.parse import unquote, urlsplit
 import valstorm
 
 
+def deliver(mail: EmailMessage, recipients: dict[str, str], test: bool) -> None:
+    """Sends the mail once to each address. recipients has the words by which errors name each of them."""
+    waiting = list(range(len(recipients)))  # positions, as results are stored and an address may be a secret
+    refused: list[str] = []
+    try:
+        while waiting:  # a finished step is not repeated, so a retry leaves out those who have the mail
+            waiting, failed = valstorm.step("send", attempt, mail, recipients, waiting, test)
+            refused += failed
+    except valstorm.StepFailed as error:
+        refused.append(error.message)
+
+    if refused:
+        raise valstorm.Fail("; ".join(refused))
+
+
+def attempt(mail: EmailMessage, recipients: dict[str, str], waiting: list[int],
+            test: bool) -> tuple[list[int], list[str]]:
+    """Returns the positions to try again, and the errors of those that have failed for good."""
+    everyone = list(recipients)
+    to = [one for position, one in enumerate(everyone) if position in waiting]
+    try:
+        answers = send(mail, to)
+        later = [one for one in answers if answers[one][0] < 500]
+        if len(later) == len(to):
+            raise valstorm.Retry(f"the mail server asks to try later: {answers}")
+    except valstorm.Retry as error:
+        raise (valstorm.Fail(error) if test else error) from None  # a person waits for the test
+
+    failed = [f"the mail server refused {one}: {answers[one]}".replace(one, recipients[one])
+              for one in answers if one not in later]
+    if failed and len(answers) == len(everyone) and not later:  # a stored step would keep a rerun from sending
+        raise valstorm.Fail("; ".join(failed))
+    return [everyone.index(one) for one in later], failed
+
+
 def send(mail: EmailMessage, to: list[str]) -> dict[str, tuple[int, bytes]]:
     """Returns the server's answer for each address that did not get the mail. Errors leave the secret SMTP_URL out."""
     try:
@@ -28,6 +63,8 @@ def send(mail: EmailMessage, to: list[str]) -> dict[str, tuple[int, bytes]]:
                 server.starttls(context=tls)
             if url.username:
                 login(server, unquote(url.username), unquote(url.password or ""))
+            if server.sock and mail.is_multipart():
+                server.sock.settimeout(120)  # it bounds the whole upload
             return server.send_message(mail, to_addrs=to)
     except smtplib.SMTPRecipientsRefused as error:  # after a 421, it lacks the other addresses
         return {one: error.recipients.get(one, (421, b"the server has hung up")) for one in to}

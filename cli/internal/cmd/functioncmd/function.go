@@ -27,7 +27,7 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 
 	create := n.Create(opts.applyTemplate)
 	create.Flags = append(create.Flags,
-		bind.String(&opts.template, "template", "start from the template `NAME`: slack, email, email-to or webhook. Other flags replace its fields"))
+		bind.String(&opts.template, "template", "start from the template `NAME`: slack, teams, pagerduty, email, email-to or webhook. Other flags replace its fields"))
 
 	return n.Group(create,
 		functionVersions(n.Argument, n.Example("versions")),

@@ -3,7 +3,8 @@ import type { Rule } from "./api"
 
 /** The choices. "message" can say everything: it is the subject and the condition as they are. */
 export const happenings = {
-  message: "a message comes", fails: "a schedule fails", skipped: "a schedule is skipped", completes: "a function completes", late: "a schedule has not succeeded for some time",
+  message: "a message comes", fails: "a schedule fails", anyFails: "a schedule, an item or a direct run fails",
+  skipped: "a schedule is skipped", completes: "a function completes", late: "a schedule has not succeeded for some time",
 }
 
 export interface Happening {
@@ -16,6 +17,7 @@ export interface Happening {
 
 const subjects: Record<Exclude<Happening["kind"], "message">, string[]> = {
   fails: ["belfry.feed.run.*.failed"],
+  anyFails: ["belfry.feed.*.*.failed"],
   skipped: ["belfry.feed.trigger.*.skipped"],
   completes: ["belfry.feed.*.*.completed"],
   late: ["belfry.feed.trigger.*.created", "belfry.feed.run.*.completed"],
@@ -23,9 +25,13 @@ const subjects: Record<Exclude<Happening["kind"], "message">, string[]> = {
 
 export const listOf = (subject: string | string[]) => [subject].flat()
 
+/** Leaves out the runs that a step has called, since their caller may handle the error. */
+const uncalled = "event.called_by == nil"
+
 /** The part of a condition that selects by name, or all. Expressions read a text in double quotes as JSON does. */
 function selects(kind: Happening["kind"], name: string): string {
   if (kind === "message") return ""
+  if (kind === "anyFails") return uncalled
   if (name) return `event.${kind === "completes" ? "function" : "trigger"}.name == ${JSON.stringify(name)}`
   return kind === "fails" || kind === "late" ? "event.source.kind == 'trigger'" : ""
 }
@@ -50,6 +56,11 @@ export function happeningOf(rule: Pick<Rule, "subject" | "when" | "key" | "after
   const when = rule.when ?? "", asItIs: Happening = { kind: "message", name: "", condition: when }
   const kind = (Object.keys(subjects) as (keyof typeof subjects)[]).find(kind => String(subjects[kind]) === String(rule.subject))
   if (!kind || kind === "late" && !(rule.key && rule.after && rule.again === "replace" && !rule.at_most_every)) return asItIs
+  if (kind === "anyFails") {
+    const choice = { kind, name: "", condition: when.slice(`${uncalled} and (`.length, -1) }
+    return balanced(choice.condition) && fieldsFor(choice, []).when === when ? choice : asItIs
+  }
+
   const [, field, quoted = "''", condition = ""] = selection.exec(when) ?? []
   const text = quoted.startsWith("'") ? quoted.slice(1, -1) : JSON.parse(quoted) as string
   if (field && balanced(condition)) {
@@ -79,5 +90,5 @@ export function exampleOf({ kind, name }: Happening, typed: string[]): { subject
   const subject = ((kind === "message" ? typed : subjects[kind]).at(-1) ?? "").replace("feed.*", "feed.run").replace(/[*>]/g, "example")
   if (kind === "message") return { subject, event: { id: 42 } }
   if (kind === "completes") return { subject, event: { function: { name: name || "example" }, result: {} } }
-  return { subject, event: { source: { kind: "trigger" }, trigger: { id: "sts_example", name: name || "example" } } }
+  return { subject, event: { name: name || "example", called_by: null, source: { kind: "trigger" }, trigger: { id: "sts_example", name: name || "example" } } }
 }

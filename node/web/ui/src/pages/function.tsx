@@ -16,7 +16,7 @@ import { PauseNote, PauseOrResume } from "./function-pause"
 import { LimitOf } from "./limits"
 import { Settings, SettingsView } from "./settings"
 import { Stats } from "./stats"
-import { SendTest, useTemplates } from "./templates"
+import { LoadTemplate, SendTest, useTemplates } from "./templates"
 import { Try } from "./try"
 import { UsedBy, useReferrers, Uses } from "./uses"
 import { ProblemsOf } from "./variables"
@@ -129,6 +129,7 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
             <Action act={discard}>Discard</Action>
           </div>
           : <p><small>The next run uses what you save.{f.applied && " Only belfry apply reads [tool.belfry]: change settings and schedules in their forms."} Esc, then Tab leaves the editor.</small></p>}
+        {!draft && <LoadTemplate f={f} templates={templates} load={code => { change(code); setCompared(true) }} />}
         <FilesAndPackages of={f} />
         <Settings f={f} saved={saved} />
       </div>

@@ -14,8 +14,9 @@ import { TryRule } from "./rule-try"
 import { agains } from "./rule-words"
 import { askCopy, sendsAlerts, SendTest, type Template, titleOf, useTemplates } from "./templates"
 
-/** Forms that are filled in, by the word in their address. The first needs no key: such a rule uses its own id. */
+/** Forms that are filled in, by the word in their address. A rule with at_most_every needs no key: it uses its own id. */
 export const starters: Record<string, { title: string; fields: Fields }> = {
+  anything: { title: "Tell us when anything fails, at most once an hour", fields: { name: "Failures", happens: "anyFails", again: "keep", at_most_every: "1h" } },
   failures: { title: "Tell us when any schedule fails, at most once an hour", fields: { name: "A schedule fails", happens: "fails", again: "keep", at_most_every: "1h" } },
   late: { title: "Tell us when a schedule has not succeeded for 26 hours", fields: { name: "A schedule is late", happens: "late", after: "26h" } },
 }
@@ -81,7 +82,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
         <Field label="When" name="happens"><select {...bind("happens")}><Options of={happenings} chosen={typed.happens} /></select></Field>
         {happening.kind === "message"
           ? <Field label="With the subject" name="subject" error={error} hint="* stands for one word, and > for the rest. Put commas between several subjects."><input {...code("subject")} placeholder="crm.lead.created" /></Field>
-          : <WhichField key={happening.kind === "completes"} of={happening.kind === "completes" ? "function" : "trigger"} chosen={happening.name} choose={set} />}
+          : happening.kind !== "anyFails" && <WhichField key={happening.kind === "completes"} of={happening.kind === "completes" ? "function" : "trigger"} chosen={happening.name} choose={set} />}
         {late && <Field label="For how long" name="after" error={error} hint="Such as 26h for a daily schedule. The alarm comes once, and the next success resets it."><input {...bind("after")} placeholder="26h" /></Field>}
         <Field label="Only if" name="when" error={error} hint={<>You can leave it empty. A condition such as <code>{happening.kind === "fails" ? "event.failures_in_a_row >= 3" : happening.kind === "message" ? "event.amount > 100" : "event.name != 'test'"}</code>.</>}>
           <textarea {...lines("when")} />

@@ -16,7 +16,7 @@ interface Past { says: string; input: { run: string } | { place: string } }
 /** The latest runs or skips that a choice may match, by their ids. A rule for the messages of callers has none. */
 function usePast({ kind }: Happening, subjects: string[]): Record<string, Past> {
   const ofRuns = kind === "message" ? subjects.some(subject => subject.startsWith("belfry.")) : kind !== "skipped"
-  const status = kind === "message" ? undefined : kind === "fails" ? "Failed" : "Completed"
+  const status = kind === "message" ? undefined : kind === "fails" || kind === "anyFails" ? "Failed" : "Completed"
   const runs = useAnswer<Page<Run>>("run.list", ofRuns ? { status, limit: pastMax } : undefined).value?.records ?? []
   const skips = useAnswer<Events>("audit.events", kind === "skipped" ? { entity: "trigger", verbs: ["skipped"], newest: true, names: true, limit: pastMax } : undefined, [], search).value
   return Object.fromEntries([

@@ -20,6 +20,7 @@ function Happens({ rule, as: { kind, name } }: { rule: Rule; as: Happening }) {
   switch (kind) {
     case "message": return <><Subjects of={rule.subject} /> happens</>
     case "fails": return <>{which} fails</>
+    case "anyFails": return <>any schedule, item or direct run fails</>
     case "skipped": return <>{which} is skipped</>
     case "completes": return <>{which} completes</>
     case "late": return <>{which} has not succeeded for {lengthInWords(rule.after!)}</>

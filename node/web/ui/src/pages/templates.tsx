@@ -1,4 +1,4 @@
-// Ready functions that tell people something: Slack, e-mail and a webhook.
+// Ready functions that tell people something, such as by Slack or e-mail.
 import { useState } from "preact/hooks"
 import { ask, type Func, type Run } from "../api"
 import { useAnswer } from "../live"
@@ -13,7 +13,7 @@ export type { Template }
 
 export const useTemplates = () => useAnswer<{ templates: Template[] }>("function.templates", {}).value?.templates ?? []
 
-export const titleOf = ({ name }: Template) => ({ slack: "Slack", email: "E-mail", "email-to": "E-mail to a customer", webhook: "Webhook" })[name] ?? name
+export const titleOf = ({ name }: Template) => ({ slack: "Slack", email: "E-mail", "email-to": "E-mail to a customer", webhook: "Webhook", teams: "Teams", pagerduty: "PagerDuty" })[name] ?? name
 
 /** The template that a function was made from. Its variables tell, as people change the name and the code. */
 export const templateOf = (f: Func, templates: Template[]) => templates.find(template => template.env.every(name => f.env.includes(name)))
@@ -31,6 +31,8 @@ export function Needs({ template }: { template: Template }) {
 
 const examples: Record<string, string> = {
   SLACK_WEBHOOK_URL: "The address of an incoming webhook of Slack.", WEBHOOK_URL: "The address that gets the messages.",
+  TEAMS_WEBHOOK_URL: "The address of a workflow that receives Teams webhook requests.",
+  PAGERDUTY_URL: "https://events.pagerduty.com/v2/enqueue, or with events.eu.pagerduty.com in the EU.", PAGERDUTY_ROUTING_KEY: "The integration key of an Events API v2 integration.",
   SMTP_URL: "Such as smtp://user:password@mail.example.com:587.", MAIL_FROM: "The sender’s address.", MAIL_TO: "One address, or several with commas between them.",
 }
 
@@ -66,6 +68,18 @@ export function askCopy(template: Template, made: (f: Func) => void): void {
       <SecretFields template={template} />
     </>,
   })
+}
+
+/** Offers the template's code for a copy that differs from it, since an upgrade changes no function. */
+export function LoadTemplate({ f, templates, load }: { f: Func; templates: Template[]; load: (code: string) => void }) {
+  const template = templateOf(f, templates)
+  const isCopy = f.code.includes("belfry_test") // other code may read the same secrets
+  if (!template || !isCopy || template.code === f.code) return null
+
+  return <p class="buttons">
+    <Action act={() => load(template.code)}>Load the current template</Action>
+    <small>This code differs from the template “{titleOf(template)}”. You see the changes before you save.</small>
+  </p>
 }
 
 interface SendTestProps {

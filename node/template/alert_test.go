@@ -1,0 +1,114 @@
+package template_test
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/record"
+)
+
+const (
+	ofSync        = `{"name":"Sync","trigger":{"id":"sts_1"},"time":"2026-01-05T06:00:00.000Z","link":"http://belfry/runs/1","failures_in_a_row":1,`
+	syncFailed    = ofSync + `"type":"belfry.run.failed","error":{"type":"OSError","message":"[a](b)"}}`
+	syncRecovered = ofSync + `"type":"belfry.run.completed","recovered":true}`
+)
+
+// installWithReceiver returns a template whose requests go to a server of the test, and the body of the last one.
+func installWithReceiver(t *testing.T, name string) (f ready, body *atomic.Value) {
+	t.Helper()
+	body = new(atomic.Value)
+	url := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		read, _ := io.ReadAll(r.Body) // the test compares it
+		body.Store(string(read))
+		w.WriteHeader(http.StatusAccepted)
+	})
+
+	return install(t, name, python.Config{Env: map[string]string{
+		"SLACK_WEBHOOK_URL": url, "TEAMS_WEBHOOK_URL": url, "WEBHOOK_URL": url, "PAGERDUTY_URL": url, "PAGERDUTY_ROUTING_KEY": "routing-key",
+		"SMTP_URL": "unused-url", "MAIL_FROM": "shop@example.com", "MAIL_TO": "no address",
+	}}), body
+}
+
+// The bodies follow PagerDuty's "Send an Alert Event" and Microsoft's "Send Adaptive Cards using an Incoming Webhook".
+func TestWhatAnAlertSends(t *testing.T) {
+	t.Parallel()
+	merged := wire.RunSpec{Count: 9, Origins: []string{"schedule Sync", "function mail"}, OriginsLeftOut: 3}
+
+	for name, cases := range map[string][]struct {
+		run        wire.RunSpec
+		data, want string
+	}{
+		"slack": {
+			{merged, syncFailed, `/runs/1\nAffected: schedule Sync, function mail (and 3 more from others)"`},
+			{merged, `{"text":"Look"}`, `"Look (and 8 more for this rule)\nAffected: schedule Sync, function mail`},
+			{wire.RunSpec{Origins: []string{"schedule Sync"}}, syncFailed, `/runs/1"`},
+			{wire.RunSpec{Origins: []string{"function mail"}}, syncFailed, `\nAffected: function mail"`},
+		},
+		"teams": {
+			{data: syncFailed, want: `{"type": "message", "attachments": [{"contentType": "application/vnd.microsoft.card.adaptive", "contentUrl": null, ` +
+				`"content": {"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2", "body": [`},
+			{data: syncFailed, want: `{"type": "RichTextBlock", "inlines": [{"type": "TextRun", "text": "OSError: [a](b)"}]}`},
+		},
+		"pagerduty": {
+			{data: syncFailed, want: `{"routing_key": "routing-key", "event_action": "trigger", "dedup_key": "sts_1", "payload": {"summary": "Sync failed", "source": "Belfry", "severity": "error"`},
+			{data: syncRecovered, want: `{"routing_key": "routing-key", "event_action": "resolve", "dedup_key": "sts_1"}`},
+			{wire.RunSpec{AfterMS: 1000}, syncRecovered, `"trigger", "dedup_key": "sts_1"`},
+			{merged, syncRecovered, `"trigger", "dedup_key": "run_1"`},
+			{data: `{"severity":"high","text":"` + strings.Repeat("x", 2000) + `"}`, want: `"` + strings.Repeat("x", 1024) + `", "source": "Belfry", "severity": "error"`},
+		},
+	} {
+		f, body := installWithReceiver(t, name)
+		for _, c := range cases {
+			c.run.Data = []byte(c.data)
+			outcome, _ := f.attemptOf(t, c.run)
+			if outcome.Kind != wire.Completed || !strings.Contains(body.Load().(string), c.want) {
+				t.Errorf("%s sends %s with the error %+v, want %s", name, body.Load(), outcome.Error, c.want)
+			}
+		}
+	}
+}
+
+func TestATemplateWarnsOfWhatItIgnores(t *testing.T) {
+	t.Parallel()
+	type warningCase struct{ rule, data, want string }
+
+	for name, own := range map[string][]warningCase{
+		"slack":    {{"", `{"channel":"#sales","amount":3}`, "support 'channel':"}, {"", `{"text":"` + strings.Repeat("x", 4000) + `"}`, "only 3900 are sent"}},
+		"email":    {{"", `{"to":"ann@example.com"}`, "support 'to':"}},
+		"email-to": {{"", `{"subjekt":"Hi"}`, "support 'subjekt':"}, {"leads", `{"Reply-To":"a","score":3}`, "support 'Reply-To':"}},
+		"teams":    nil, "pagerduty": nil, "webhook": nil,
+	} {
+		f, _ := installWithReceiver(t, name)
+		for _, c := range append(own,
+			warningCase{"failures", syncFailed, ""},
+			warningCase{"leads", `{"id":42,"channel":"web","bcc":null}`, ""},
+			warningCase{"leads", `{"report":[{"belfry_file":"fil_1"}]}`, "support 'report':"},
+		) {
+			_, output := f.attemptOf(t, wire.RunSpec{Rule: c.rule, Data: []byte(c.data)})
+			if !strings.Contains(output, c.want) || c.want == "" && output != "" {
+				t.Errorf("%s prints %q for %.80s, want %q", name, output, c.data, c.want)
+			}
+		}
+	}
+}
+
+func TestMailToAPersonNeedsAnAddressAndAText(t *testing.T) {
+	t.Parallel()
+	f, _ := installWithReceiver(t, "email-to")
+
+	if got := record.MissingData("f", record.Parameters(f.Code), nil); got != `the function f needs "to", "text"` {
+		t.Errorf("without data, the warning is %q", got)
+	}
+
+	for data, want := range map[string]string{`{}`: "to is missing", `{"to":"ann@example.com"}`: "text is empty"} {
+		outcome, _ := f.attemptOf(t, wire.RunSpec{Data: []byte(data)})
+		if !outcome.Final || !strings.Contains(outcome.Error.Message, want) {
+			t.Errorf("%s ends with %+v, want %q without a retry", data, outcome.Error, want)
+		}
+	}
+}
