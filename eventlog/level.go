@@ -97,6 +97,9 @@ func (e *Event) Level() int {
 	if e.hasChoices() {
 		return LevelChoices
 	}
+	if e.setsRuleSignal() || e.readsTimedOut() {
+		return levelRuleSignals
+	}
 	if e.hasCiphertext() {
 		return LevelMasks
 	}

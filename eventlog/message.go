@@ -51,15 +51,17 @@ type Did string
 
 // The kinds of effects.
 const (
-	DidCreate   Did = "created"
-	DidKeep     Did = "kept"       // the message counts in an item that waits
-	DidReplace  Did = "replaced"   // an item was canceled for a new one
-	DidCancel   Did = "canceled"   // by cancel_on
-	DidStop     Did = "stopping"   // in place of these two, if an attempt is under way: see CancelRequested
-	DidRemember Did = "remembered" // cancel_on found no item: it holds for a while
-	DidNothing  Did = "nothing"    // the same, and it does not hold: Item has run, holds is 0, or a resend finds only newer items
-	DidWithhold Did = "withheld"   // no item was made, as its cancel or its replacement came first
-	DidFail     Did = "failed"
+	DidCreate    Did = "created"
+	DidKeep      Did = "kept"       // the message counts in an item that waits
+	DidReplace   Did = "replaced"   // an item was canceled for a new one
+	DidCancel    Did = "canceled"   // by cancel_on
+	DidStop      Did = "stopping"   // in place of these two, if an attempt is under way: see CancelRequested
+	DidRemember  Did = "remembered" // cancel_on found no item: it holds for a while
+	DidNothing   Did = "nothing"    // the same, and it does not hold: Item has run, holds is 0, or a resend finds only newer items
+	DidWithhold  Did = "withheld"   // no item was made, as its cancel or its replacement came first
+	DidFail      Did = "failed"
+	DidSignal    Did = "signaled" // Item, which may be a run, has got the rule's signal
+	DidFindNoRun Did = "no_run"   // no unfinished run has the key, so the signal is dropped
 )
 
 // OwnPrefix begins the subjects of Belfry's own events. Rules use it under every prefix of NATS subjects, as the types of

@@ -29,7 +29,7 @@ type RuleSpec struct {
 	When        string   `json:"when,omitzero"` // an expression; "" is true
 	Key         string   `json:"key,omitzero"`  // a text with {{ expressions }}
 	After       Duration `json:"after,omitzero"`
-	Function    Ref      `json:"function,omitzero"` // either this or Automation is set
+	Function    Ref      `json:"function,omitzero"` // one of Function, Automation and Signal is set
 	Automation  Ref      `json:"automation,omitzero"`
 	// Data is an object whose texts may have {{ expressions }}. It is nil if items get the message itself.
 	Data        *jsontext.Value `json:"data,omitzero"`
@@ -41,11 +41,13 @@ type RuleSpec struct {
 	OneAtATime  bool     `json:"one_at_a_time,omitzero"`
 	StartWithin Duration `json:"start_within,omitzero"` // of its items
 	Active      Flag     `json:"active"`
+	// Signal makes the rule create no items. It sends this signal, with Data, to the unfinished run of Key.
+	Signal string `json:"signal,omitzero" cbor:"signal,omitempty"`
 
 	Applied *Applied `json:"applied,omitzero" cbor:"applied,omitempty"` // nil unless a project owns it
 }
 
-// Target is the id of the function or automation that the rule's items run.
+// Target is the id of the function or automation that the rule's items run. It is "" for a rule that signals.
 func (r *RuleSpec) Target() string { return r.Function.ID + r.Automation.ID }
 
 // CancelOn describes messages that cancel the items of a key.

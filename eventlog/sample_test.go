@@ -199,6 +199,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads,
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "alert", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, Merged: merged}},
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_12", Name: "alert", Merged: merged}})
+	payloads = append(payloads, ruleSignalSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -32,6 +32,7 @@ type Tally struct {
 	LastFailed  eventlog.Time `json:"last_failed" cbor:"6,keyasint"`
 	LastError   string        `json:"last_error" cbor:"7,keyasint"`
 	Withheld    int           `json:"withheld" cbor:"8,keyasint,omitempty"`
+	Signaled    int           `json:"signaled,omitzero" cbor:"9,keyasint,omitempty"`
 }
 
 func (s *State) evolveMessage(e *eventlog.Event, seq uint64) {
@@ -74,10 +75,10 @@ func (s *State) keepMessageItems(id string, effects []eventlog.Effect) {
 	}
 }
 
-// itemsOfEffects lists the items that a message has made, or is counted in.
+// itemsOfEffects lists the items that a message has made, has signaled, or is counted in.
 func itemsOfEffects(effects []eventlog.Effect) (items []string) {
 	for _, effect := range effects {
-		if effect.Did == eventlog.DidCreate || effect.Did == eventlog.DidKeep {
+		if effect.Did == eventlog.DidCreate || effect.Did == eventlog.DidKeep || effect.Did == eventlog.DidSignal {
 			items = append(items, effect.Item)
 		}
 	}
@@ -102,7 +103,9 @@ func (t *Tally) count(effect eventlog.Effect, at eventlog.Time) {
 		t.Failed += times
 	case eventlog.DidWithhold:
 		t.Withheld++
-	case eventlog.DidKeep:
+	case eventlog.DidSignal:
+		t.Signaled++
+	case eventlog.DidKeep, eventlog.DidFindNoRun:
 	}
 	t.Matched, t.LastMatched = t.Matched+times, max(t.LastMatched, at)
 }
@@ -123,5 +126,5 @@ func (s *State) CanceledEarly(rule, key string, now eventlog.Time) bool {
 // Message finds the commit of a message by the id that its sender gave it. It returns 0 for an unknown id.
 func (s *State) Message(id string) uint64 { return s.messages.get(id) }
 
-// MessageItems lists the items that such a message has made, or is counted in. The list is read-only.
+// MessageItems lists the items that such a message has made, has signaled, or is counted in. The list is read-only.
 func (s *State) MessageItems(id string) []string { return s.messageItems.get(id) }

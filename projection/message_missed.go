@@ -127,7 +127,7 @@ func canceledKeys(sent *eventlog.MessageSent) (keys []string) {
 			if !replaces {
 				keys = append(keys, FamilyOf(effect.Key))
 			}
-		case eventlog.DidCreate, eventlog.DidKeep, eventlog.DidReplace, eventlog.DidWithhold, eventlog.DidFail:
+		case eventlog.DidCreate, eventlog.DidKeep, eventlog.DidReplace, eventlog.DidWithhold, eventlog.DidFail, eventlog.DidSignal, eventlog.DidFindNoRun:
 		}
 	}
 	return slices.Compact(keys)

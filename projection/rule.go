@@ -55,7 +55,7 @@ func (r *Rule) apply(e *eventlog.Event) {
 	case *eventlog.RuleCreated:
 		r.Name, r.RuleSpec = d.Name, d.Spec
 	case *eventlog.Updated:
-		if d.Has("function") || d.Has("automation") {
+		if d.Has("function") || d.Has("automation") || d.Has("signal") {
 			r.Function, r.Automation = eventlog.Ref{}, eventlog.Ref{}
 		}
 		_ = d.Apply(r) // a field that cannot be read stays as it was: a fold never refuses

@@ -121,7 +121,7 @@ func (p *Project) readSource(file string) {
 			if table["name"] == nil {
 				e.was = cmp.Or(e.was, f.was)
 			}
-			if table["function"] == nil && table["automation"] == nil {
+			if table["function"] == nil && table["automation"] == nil && table["signal"] == nil {
 				e.fields["function"] = api.JSON(f.name)
 			}
 		})

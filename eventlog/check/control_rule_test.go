@@ -10,7 +10,7 @@ type ruleControl struct {
 
 // ruleControls are errors of keys, messages and rules.
 func ruleControls() (all []control) {
-	for _, c := range slices.Concat(keyControls(), effectControls(), revisionControls(), hearingControls(), circleControls(), resendControls()) {
+	for _, c := range slices.Concat(keyControls(), effectControls(), revisionControls(), hearingControls(), circleControls(), resendControls(), ruleSignalControls()) {
 		all = append(all, control{c.property, c.name, func(g *validLog) { c.plant(g.addRules()) }})
 	}
 	return all

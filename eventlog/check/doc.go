@@ -95,6 +95,7 @@
 //	M2  The current revision of the rule allows each effect: by its subjects, its status, again
 //	    and a cancel that came early. That holds as long as the rule says, and never after an item
 //	    that has run. A new item has the rule's name, target, user and delay.
+//	    A signal has the rule's name for it, comes from no user, and is dropped only if its key has no run.
 //	M3  An active rule without a condition acts on each stored message and each event that it
 //	    matches, in the same commit, or counts a failure. It reads the triggers that it matches.
 //	    The failure of another rule counts as an event, if the subject names the kind.
@@ -106,7 +107,7 @@
 //	    caller has moved the later one.
 //	M6  No item has its first claim while its rule is paused. For M2 and M3, a pause with keep_messages counts as active.
 //	M7  A resend or a replay reaches only rules that dropped its original or failed on it, and each once.
-//	    It makes no item for a key that cancel_on has named after the original, and cancels no item of a newer message.
+//	    It makes no item for a key that cancel_on has named after the original, and cancels or signals no item of a newer message.
 //
 // Of steps, judged by Commit unless another function is named:
 //

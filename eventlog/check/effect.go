@@ -29,6 +29,8 @@ type effects struct {
 	begun    []*Job    // likewise, jobs that had begun
 	created  []*Job
 	canceled []promise // the effects of cancel_on that are carried out
+	unheard  []promise // the signals that found no run
+	signaled *promise  // of the last event, if that was a signal
 }
 
 // verbOf returns the verb of an effect's event; "" if it has none.
@@ -42,6 +44,8 @@ func verbOf(did string) string {
 		return "canceled"
 	case didStop:
 		return "cancel_requested"
+	case didSignal:
+		return "signaled"
 	}
 	return ""
 }
@@ -50,6 +54,10 @@ func verbOf(did string) string {
 func (f *effects) expect(h *heard, r *rule, x Effect) {
 	if verbOf(x.Did) != "" {
 		f.promised = append(f.promised, promise{x, h, r})
+		h.noteActor(x.Item, r)
+	}
+	if x.Did == didFindNoRun {
+		f.unheard = append(f.unheard, promise{x, h, r})
 	}
 	if x.Did == didRemember || x.Did == didNothing || x.Did == didCancel {
 		f.canceled = append(f.canceled, promise{x, h, r})
@@ -64,6 +72,12 @@ func (f *effects) hasRun(x *Effect) bool {
 
 // take returns the effect that an event carries out; nil if there is none. Any other event ends the current message.
 func (f *effects) take(e *Event) *promise {
+	last := f.signaled
+	f.signaled = nil
+	if last != nil && last.Item == e.Subject && e.verb == "step_ended" && e.Data.Signal != "" {
+		return last
+	}
+
 	if len(f.promised) == 0 || f.promised[0].Item != e.Subject || verbOf(f.promised[0].Did) != e.verb {
 		f.judgeMessage()
 		return nil
@@ -85,6 +99,8 @@ func (f *effects) judgeMessage() {
 			}
 		}
 	}
+	f.judgeUnheard()
+
 	f.promised, f.replaced, f.created, f.canceled = nil, nil, nil, nil
 	f.begun = nil
 }
@@ -105,6 +121,9 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	}
 
 	switch {
+	case p != nil && p.Did == didSignal:
+		ledBy = p.of.ledBy
+		f.judgeSignal(l, e, p)
 	case p != nil:
 		ledBy = joined(p.of.ledBy, p.rule.self)
 		f.judgePromised(l, was, e, p, ledBy)
@@ -121,7 +140,8 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 		return ledBy
 	case e.verb == "updated" && takesCountOf(l, stopped, e):
 		l.ensureOrigin().count = d.Count
-	case d.Rule != "" && d.Rule != f.jobs.get(d.RetryOf).from().firstRule() || e.verb == "updated" && d.Count != 0 || e.verb == "cancel_requested" || f.isCancelOfRule(l, was, e):
+	case d.Rule != "" && d.Rule != f.jobs.get(d.RetryOf).from().firstRule() || e.verb == "updated" && d.Count != 0 || e.verb == "cancel_requested" || f.isCancelOfRule(l, was, e),
+		f.isSignalOfRule(e):
 		f.findings.fail("M1", e.place(), "%s of %s at %d is the work of a rule, and no message before it has that effect", e.Type, l.ID, e.Seq)
 		return d.LedBy
 	case e.verb == "created":
@@ -135,6 +155,10 @@ func (f *effects) judge(l *Job, was before, e *Event, p *promise) (ledBy []strin
 	case e.verb == "updated" && !d.RunDateTime.IsZero() && l.origin != nil:
 		l.origin.spacing = 0
 	}
+	if p != nil {
+		ledBy = joined(ledBy, p.of.actedOn[l.ID])
+	}
+
 	now := l.from()
 	if (e.verb == "created" || d.LedBy != nil) && !sameIDs(d.LedBy, now.ledBy) {
 		f.findings.fail("M4", e.place(), "%s of %s at %d says that the rules %v led to it; by the log they are %v", e.Type, l.ID, e.Seq, d.LedBy, now.ledBy)

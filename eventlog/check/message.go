@@ -20,15 +20,17 @@ type Effect struct {
 
 // The kinds of effects.
 const (
-	didCreate   = "created"
-	didKeep     = "kept"
-	didReplace  = "replaced"
-	didCancel   = "canceled"
-	didStop     = "stopping"
-	didRemember = "remembered"
-	didNothing  = "nothing"
-	didWithhold = "withheld"
-	didFail     = "failed"
+	didCreate    = "created"
+	didKeep      = "kept"
+	didReplace   = "replaced"
+	didCancel    = "canceled"
+	didStop      = "stopping"
+	didRemember  = "remembered"
+	didNothing   = "nothing"
+	didWithhold  = "withheld"
+	didFail      = "failed"
+	didSignal    = "signaled"
+	didFindNoRun = "no_run"
 )
 
 // defaultHolds is how long a cancel that found no item waits for its message, unless the rule says otherwise.
@@ -48,6 +50,8 @@ type heard struct {
 
 	original *missedMessage // of a resend or a replay
 	position int            // among all messages; a resend has that of its original
+
+	actedOn map[string][]string // by job: the rules that lead to all its events of this message
 }
 
 // feedKey identifies an event for rules. A rule.read stands for several, with a subject each.
@@ -164,7 +168,7 @@ func (m *messages) event(e *Event) {
 			m.findings.fail("M2", e.place(), "rule %s acts on %s at %d, and does not exist", x.Rule, h.what, e.Seq)
 			continue
 		}
-		if x.Did == didCreate || x.Did == didKeep || x.Did == didWithhold {
+		if x.Did == didCreate || x.Did == didKeep || x.Did == didWithhold || x.ofSignal() {
 			if slices.Contains(asked, r) {
 				m.findings.fail("M3", e.place(), "rule %s acts twice on %s at %d", r.id, h.what, e.Seq)
 			}
@@ -255,10 +259,16 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 		r.remember(x.Key, end)
 	case didNothing:
 		allowed = !own && (cancels && (m.effects.hasRun(x) || hasNewer) || x.Item == "" && r.mayHold(h.subject, 0))
+	case didSignal:
+		allowed = matches && r.status == active
+	case didFindNoRun:
+		allowed = matches
 	case didFail:
 		allowed = cancels || matches
 	}
-	if !allowed || cmp.Or(h.only, r) != r {
+
+	fitsAction := x.Did == didFail || x.ofSignal() == (r.signal != "")
+	if !allowed || !fitsAction || cmp.Or(h.only, r) != r {
 		m.findings.fail("M2", e.place(), "%s at %d has the effect %q of rule %s, which is %s; its current revision does not allow that", h.what, e.Seq, x.Did, r.id, r.status)
 	}
 }

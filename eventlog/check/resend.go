@@ -111,6 +111,6 @@ func (h *heard) precedes(l *Job) bool { return h.original != nil && l.from().pos
 // of an earlier release loses the position.
 func (f *effects) judgeSpared(l *Job, e *Event, p *promise) {
 	if p.Did != didKeep && p.of.precedes(l) && l.stated <= l.born {
-		f.findings.fail("M7", e.place(), "%s at %d cancels %s, the item of a newer message", p.of.what, e.Seq, l.ID)
+		f.findings.fail("M7", e.place(), "%s at %d cancels or signals %s, the item of a newer message", p.of.what, e.Seq, l.ID)
 	}
 }

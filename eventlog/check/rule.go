@@ -26,6 +26,7 @@ type rule struct {
 	mayCancel, mustCancel       patterns // of all entries of cancel_on; of those without a when
 	cancelOn                    []CancelOn
 	again                       string
+	signal                      string // "" if it makes items
 	after, atMostEvery          time.Duration
 	startWithin                 time.Duration
 	oneAtATime                  bool
@@ -95,6 +96,9 @@ func (r *rule) makesItems() bool { return r.status == active || r.status == paus
 // change applies the fields that an event sets.
 func (r *rule) change(d *Facts) {
 	r.target = cmp.Or(d.target(), r.target)
+	if d.target() != "" || d.Signal != "" {
+		r.signal = d.Signal
+	}
 	r.name, r.user, r.again = *cmp.Or(d.Name, &r.name), *cmp.Or(d.RunningUser, &r.user), *cmp.Or(d.Again, &r.again)
 	if d.Subject != nil {
 		r.subject = patternsOf(d.Subject)

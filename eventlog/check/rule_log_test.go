@@ -78,6 +78,7 @@ func (g *validLog) addRules() *ruleLog {
 	r.addAlarms()
 	r.addReading()
 	r.addResends()
+	r.addSignals()
 	r.addHolds()
 	return r
 }

@@ -12,8 +12,8 @@ import (
 // A new field is hidden from viewers. This test makes its author decide whether it should be.
 func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 	contents := map[string]string{
-		"Function": "code files lock env note secret_note parameters data_fields", "Automation": "note", "Step": "data when each", "StepWait": "for_expression until signal by",
-		"Trigger": "data pause_reason", "Rule": "when key data pause_reason last_error", "CancelOn": "when key", "Effect": "key error",
+		"Function": "code files lock env note secret_note parameters data_fields", "Automation": "note data_fields", "Step": "data when each", "StepWait": "for_expression until signal by",
+		"Trigger": "data pause_reason", "Rule": "when key data signal pause_reason last_error", "CancelOn": "when key", "Effect": "key error",
 		"Item": "description data key result error cancel_reason note", "Wait": "step signals", "CalledBy": "step",
 		"Run":     "data key about signals steps result error cancel_reason logs logs_truncated note",
 		"Failure": "id name error place messages other_runs", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",

@@ -14,6 +14,8 @@ type Automation struct {
 	// Note has a line for each step whose data is missing a required parameter, and one if waiting runs keep the old steps.
 	// Only the response to a create or an update has it.
 	Note string `json:"note,omitzero"`
+	// DataFields are the fields of the run's data that the steps read. Only get, create and update respond with them.
+	DataFields []Parameter `json:"data_fields,omitzero"`
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
@@ -66,6 +68,7 @@ func automationKind() Kind {
 				Help:    "a `JSON` list of steps, such as {\"name\", \"function\", \"data\", \"when\"} or {\"name\", \"wait\": {\"for\": \"3d\"}}; @FILE reads a file",
 				Example: `[{"name": "greet", "function": "hello"}]`,
 			},
+			{Name: "data_fields", Means: "the fields of `data` that the steps read, such as `email` for `{{ data.email }}`; only in the responses of get, create and update"},
 			{Name: "note", Means: "warnings, one to a line: required parameters that the data of a step is missing, and waiting runs that keep the old steps; only in the response to a change"},
 		},
 		Examples: []string{

@@ -6,7 +6,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
-// Rule turns messages, and events of Belfry, into items.
+// Rule turns messages, and events of Belfry, into items or signals.
 type Rule struct {
 	Meta
 	eventlog.RuleSpec
@@ -24,6 +24,7 @@ type Rule struct {
 	Created         int           `json:"created"`
 	Canceled        int           `json:"canceled"`
 	Withheld        int           `json:"withheld"`
+	Signaled        int           `json:"signaled,omitzero"`
 	Failed          int           `json:"failed"`
 	Open            int           `json:"open"`
 	LastMatchedDate eventlog.Time `json:"last_matched_date,omitzero"`
@@ -53,6 +54,7 @@ type RuleInput struct {
 	OneAtATime  *bool               `json:"one_at_a_time,omitzero"`
 	StartWithin *string             `json:"start_within,omitzero"`
 	Active      *bool               `json:"active,omitzero"`
+	Signal      *string             `json:"signal,omitzero"`
 	Options
 }
 
@@ -75,6 +77,10 @@ type RuleTested struct {
 	// Item is the item that it would make, or in which it would count the message. Without an item, Why gives the reason.
 	Item *TestedItem `json:"item,omitzero"`
 	Why  string      `json:"why,omitzero"`
+	// Signal is the signal that it would send.
+	Signal *TestedSignal `json:"signal,omitzero"`
+	// Note warns of required parameters that the data of the item is missing.
+	Note string `json:"note,omitzero"`
 	// Failed says that Why is an error, which the rule would count as a failure.
 	Failed  bool              `json:"failed,omitzero"`
 	Paused  bool              `json:"paused,omitzero"` // true if the rule is paused, so that it does none of this now
@@ -90,6 +96,14 @@ type RuleTested struct {
 type TestedItem struct {
 	Name string `json:"name"` // the name that the item would have
 	eventlog.ItemSpec
+}
+
+// TestedSignal is a signal that is not sent.
+type TestedSignal struct {
+	Name string         `json:"name"` // the name of the signal
+	Run  string         `json:"run"`  // the id of the run that would get it
+	Key  string         `json:"key"`  // the key of that run
+	Data jsontext.Value `json:"data"` // the payload of the signal
 }
 
 // RuleMessagesInput is the request of rule.messages.
@@ -129,6 +143,7 @@ func ruleKind() Kind {
 			`belfry rule create --name "follow up" --subject crm.lead.created --key 'lead/{{ event.id }}' --after 1d --function hello --cancel-on crm.lead.closed`,
 			`belfry rule create --name failures --subject 'belfry.feed.run.*.failed' --key failures --again keep --at-most-every 1h --function slack`,
 			`belfry rule create --name "A then B" --subject 'belfry.feed.*.*.completed' --when 'event.function.name == "A"' --function B`,
+			`belfry rule create --name replies --subject mail.replied --key 'drip/{{ event.from }}' --signal replied`,
 			`belfry rule get "follow up"`,
 			"belfry rule list",
 			"belfry rule count --name follow",
@@ -158,6 +173,10 @@ func ruleFields() []Field {
 		{Name: "after", Means: "how long after the message the item is due", Help: "run this `DURATION` after the message (default: at once)"},
 		job[0], job[1],
 		{
+			Name: "signal", Means: "in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`",
+			Help: "run nothing, and send the signal `NAME` to the unfinished run with the key",
+		},
+		{
 			Name: "data", Means: "the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message",
 			Help: "the function's arguments, a `JSON` object with {{ expressions }}; @FILE reads a file (default: the message)",
 		},
@@ -178,10 +197,11 @@ func ruleFields() []Field {
 		{Name: "pause_reason", Means: "why it is paused"},
 		{Name: "keep_messages", Means: "`true` during a pause that keeps messages as queued items; set by `rule.pause`"},
 		{Name: "note", Means: "warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds"},
-		{Name: "matched", Means: "how many messages asked for an item"},
+		{Name: "matched", Means: "how many messages asked for an item or a signal"},
 		{Name: "created", Means: "how many items it has created"},
 		{Name: "canceled", Means: "how many items `cancel_on` has canceled"},
 		{Name: "withheld", Means: "how many items it suppressed, because their cancel or their replacement arrived first"},
+		{Name: "signaled", Means: "how many signals it has sent"},
 		{Name: "failed", Means: "how many messages it could not act on"},
 		{Name: "open", Means: "how many of its items are unfinished"},
 		{Name: "last_matched_date", Means: "when a message last matched"},

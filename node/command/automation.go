@@ -134,6 +134,10 @@ func stepLanguage(before []eventlog.Step, item bool) expression.Language {
 		case path[0] != "steps":
 		case len(path) == 2 && !slices.ContainsFunc(before, func(step eventlog.Step) bool { return step.Name == path[1] }):
 			return fmt.Errorf("no step before this one is named %s", show(path[1]))
+		case len(path) == 3 && path[2] == timedOut:
+			if !slices.ContainsFunc(before, func(step eventlog.Step) bool { return step.Name == path[1] && waitsForSignal(&step) }) {
+				return fmt.Errorf("only a wait for a signal has timed_out: use result, status or error of the step %s", show(path[1]))
+			}
 		case len(path) == 3 && path[2] != "result" && path[2] != "status" && path[2] != "error":
 			return fmt.Errorf("a step has result, status and error, not %s", path[2])
 		}

@@ -32,6 +32,8 @@ func checkCanEqual(before []eventlog.Step, path []string, text string) error {
 		return fmt.Errorf("%s is the whole step, and never equals %s: write %[1]s.result", step, show(text))
 	case part == "status" && !isStatus:
 		return fmt.Errorf("%s.status is never %s: write Completed, Failed or Skipped, or compare %[1]s.result", step, show(text))
+	case part == timedOut:
+		return fmt.Errorf("%s.timed_out is true or false, and never equals %s: leave the comparison out", step, show(text))
 	case part == "error":
 		return fmt.Errorf("%s.error is an object, and never equals %s: write %[1]s.error?.type", step, show(text))
 	case wait == nil || part != "result" && part != "result.name" || slices.Contains(wait.Signal, text):

@@ -68,10 +68,25 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 			what.Result = orNull(ended.Result)
 			what.Masks = ended.Masks
 		}
-		scope.Steps[ended.Name] = valueOf(map[string]any{"result": orNull(ended.Result), "status": record.StatusOf(&ended), "error": ended.Error})
+		scope.Steps[ended.Name] = stepVariable(&steps[n], &ended)
 		scope.Withhold(ended.Name, ended.Masks)
 	}
 	return EndedCompleted, what
+}
+
+// timedOut is true for a wait that has ended without a signal. It is false if the wait's condition has skipped it, so
+// one reply ends a whole chain of waits and reminders.
+const timedOut = "timed_out"
+
+func waitsForSignal(step *eventlog.Step) bool { return step.Wait != nil && step.Wait.Signal != nil }
+
+// stepVariable is steps.NAME.
+func stepVariable(step *eventlog.Step, ended *eventlog.RunStep) any {
+	fields := map[string]any{"result": orNull(ended.Result), "status": record.StatusOf(ended), "error": ended.Error}
+	if waitsForSignal(step) {
+		fields[timedOut] = !ended.Skipped && ended.Error == nil && string(orNull(ended.Result)) == "null"
+	}
+	return valueOf(fields)
 }
 
 func orNull(value jsontext.Value) jsontext.Value {
@@ -166,6 +181,9 @@ const (
 func whySkipped(when string, before []eventlog.Step, scope *expression.Scope) string {
 	text, glue := cut(strings.Join(strings.Fields(when), " "), conditionShownMax)+" is false", ": "
 	for _, v := range stepLanguage(before, false).Values(when, scope) {
+		if v.Value == "false" && v.Path == strings.ReplaceAll(when, "'", `"`) { // the text says that already
+			continue
+		}
 		text, glue = text+glue+v.Path+" is "+cut(v.Value, valueShownMax), ", "
 	}
 	return cut(text, whySkippedMax)

@@ -51,7 +51,7 @@ func (r *ruleDraft) check(_ By, old draft) []error {
 	errs := []error{
 		checkPatterns("subject", r.Subject), checkCondition("when", r.When, language), checkKeyTemplate("key", r.Key, language),
 		checkStoredDuration("after", r.After), checkStoredDuration("at_most_every", r.AtMostEvery), checkStartWithin(r.StartWithin),
-		checkTarget(&r.Function, &r.Automation, was.Function, was.Automation),
+		r.checkAction(&was.RuleSpec),
 		must(r.Again == eventlog.AgainReplace || r.Again == eventlog.AgainKeep || r.Again == eventlog.AgainAdd, api.Invalid, "again",
 			`%s is not a valid value: use "replace", "keep" or "add"`, show(string(r.Again))),
 		listLimitOf(r).check(len(r.CancelOn)),
@@ -96,6 +96,9 @@ func checkKeyTemplate(field, text string, language expression.Language) error {
 
 func (r *ruleDraft) resolve(who runner, state *projection.State, old draft) error {
 	was := before[ruleDraft](old)
+	if err := checkSignalRule(&r.RuleSpec); err != nil {
+		return err
+	}
 	if len(r.CancelOn) > 0 && r.Key == "" { // not in check: an update may change either field
 		return api.Errorf(api.Invalid, "key", "cancel_on finds items by their key, which is missing: give one, such as lead/{{ event.id }}")
 	}

@@ -66,6 +66,7 @@ type ruleMatch struct {
 }
 
 // apply decides what rules do with a message. All cancels come first, so that one rule can free a key for another.
+// Signals come last, so that none goes to a run that the same message ends.
 func (m *ruleMatch) apply(rules []*projection.Rule) {
 	before := m.values.spent
 	defer func() { m.book.steps.Add(int64(len(rules) + m.values.spent - before)) }()
@@ -89,10 +90,15 @@ func (m *ruleMatch) apply(rules []*projection.Rule) {
 		}
 	}
 	for _, r := range matched {
+		if r.Signal != "" {
+			continue
+		}
 		if err := m.makeItem(r); err != nil {
 			m.fail(r, err)
 		}
 	}
+
+	m.sendSignals(matched)
 }
 
 // decided returns the event of the message and those of its items; none if no rule has acted.
@@ -275,7 +281,7 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 		return nil, errors.New("the message is too large for an item: pick fields with data")
 	}
 	if r.Data == nil {
-		if err := m.checkWholeEvent(r); err != nil {
+		if err := m.checkWholeEvent(r.Target()); err != nil {
 			return nil, err
 		}
 		return parseData(asArguments(m.data))

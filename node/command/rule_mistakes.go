@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-json-experiment/json/jsontext"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/expression"
@@ -58,4 +60,21 @@ func checkCanMatch(r *eventlog.RuleSpec) error {
 		}
 	}
 	return nil
+}
+
+// KnownData returns an object with all fields that the items of a rule can get. It is nil if the senders of messages choose them.
+func KnownData(r *eventlog.RuleSpec) jsontext.Value {
+	if r.Data != nil {
+		return *r.Data
+	}
+	if slices.ContainsFunc(r.Subject, func(s string) bool { return !strings.HasPrefix(s, eventlog.OwnPrefix) }) {
+		return nil
+	}
+
+	fields := map[string]bool{}
+	for field := range reflect.TypeFor[described]().Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		fields[name] = true
+	}
+	return api.JSON(fields)
 }

@@ -25,8 +25,8 @@ func masksOf(e *eventlog.Event) eventlog.Masks {
 
 // checkWholeEvent refuses to give a masked result to the target of a rule without data. It lets the event pass to a target that
 // never names the result: such rules send notifications or watch for missing runs, and must not stop for a secret.
-func (m *ruleMatch) checkWholeEvent(r *projection.Rule) error {
-	if len(m.masks) == 0 || !namesResult(m.state, r.Target()) {
+func (m *ruleMatch) checkWholeEvent(target string) error {
+	if len(m.masks) == 0 || !namesResult(m.state, target) {
 		return nil
 	}
 

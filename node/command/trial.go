@@ -69,18 +69,26 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 	m.apply([]*projection.Rule{rule})
 	answer := api.RuleTested{Why: m.why, Subject: m.subject, Event: m.data, Delivery: t.delivery(), Effects: m.effects}
 	answer.Paused = t.draft == nil && !state.Rule(rule.ID).MakesItems()
+	if t.draft == nil && rule.Signal != "" {
+		answer.Paused = !bool(state.Rule(rule.ID).Active)
+	}
+
 	for n := range m.effects {
 		switch effect := &m.effects[n]; effect.Did {
 		case eventlog.DidCreate:
 			created := m.events[len(m.events)-1].Data.(*eventlog.ItemCreated)
 			answer.Item, answer.Why, effect.Item = &api.TestedItem{Name: created.Name, ItemSpec: created.ItemSpec}, "", ""
+		case eventlog.DidSignal:
+			signaled := m.events[0].Data.(*eventlog.Signaled)
+			answer.Signal = &api.TestedSignal{Name: signaled.Name, Run: state.Job(effect.Item).RunID(), Key: effect.Key, Data: signaled.Data}
+			answer.Why = "it would send a signal"
 		case eventlog.DidKeep:
 			answer.Why = "it would count in " + effect.Item + ", which waits"
 		case eventlog.DidWithhold:
 			answer.Why = "a cancel for the key " + show(effect.Key) + " came first, and its suppression window has not ended"
 		case eventlog.DidFail:
 			answer.Why, answer.Failed = effect.Error, true
-		case eventlog.DidReplace, eventlog.DidCancel, eventlog.DidStop, eventlog.DidRemember, eventlog.DidNothing:
+		case eventlog.DidReplace, eventlog.DidCancel, eventlog.DidStop, eventlog.DidRemember, eventlog.DidNothing, eventlog.DidFindNoRun:
 		}
 	}
 	return answer, nil

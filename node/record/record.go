@@ -96,7 +96,7 @@ func rule(of *projection.Rule, state *projection.State) *api.Rule {
 		Meta: of.Meta, RuleSpec: of.RuleSpec, RunningUser: userRef(state, of.Runner()), PauseReason: of.PauseReason,
 		Matched: did.Matched, Created: did.Created, Canceled: did.Canceled, Withheld: did.Withheld, Failed: did.Failed, Open: state.CountItemsOf(of.ID),
 		LastMatchedDate: did.LastMatched, LastError: did.LastError, LastErrorDate: did.LastFailed,
-		KeepMessages: of.KeepMessages, Note: pauseNote(of),
+		Signaled: did.Signaled, KeepMessages: of.KeepMessages, Note: pauseNote(of),
 	}
 	r.Function, r.Automation = Target(state, of.Target())
 	return r

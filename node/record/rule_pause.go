@@ -14,6 +14,9 @@ func pauseNote(r *projection.Rule) string {
 	if r.Active {
 		return ""
 	}
+	if r.Signal != "" && r.KeepMessages {
+		return "messages are kept as failed ones, and send no signal: after the resume, deliver them with belfry rule replay"
+	}
 	if !r.KeepMessages {
 		return "messages will be dropped until the rule is resumed: to queue them, pause it with keep_messages (--keep-messages)"
 	}

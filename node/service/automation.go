@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/go-json-experiment/json/jsontext"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/query"
-	"github.com/belfryhq/belfry/node/record"
-	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/internal/signature"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -19,33 +19,50 @@ func automationVerbs(h *records) map[string]verb {
 		return func(ctx context.Context, r *request) (any, error) {
 			answer, err := save(ctx, r)
 			if a, ok := answer.(*api.Automation); ok && err == nil {
-				a.Note = automationNote(ctx, h.scheduler, h.reader, r, a)
+				a.DataFields = dataFieldsOf(a.Steps) // not remembered: a dry run leaves its revision to other steps
+				missingIn := func(data jsontext.Value) string {
+					return signature.Missing("the automation "+a.Name, a.DataFields, data)
+				}
+
+				lines := append(h.changer.brokenUses(r, a.ID, a.Applied, missingIn), h.changer.automationNote(ctx, r, a))
+				a.Note = strings.TrimSpace(strings.Join(lines, "\n"))
 			}
 			return answer, err
 		}
 	}
-	return map[string]verb{"create": withNote(h.create), "update": withNote(h.update), "run": decoded(h.reader, h.run)}
+	return map[string]verb{"create": withNote(h.create), "update": withNote(h.update), "get": h.getAutomation, "run": decoded(h.reader, h.run)}
+}
+
+func (h *records) getAutomation(ctx context.Context, r *request) (any, error) {
+	answer, err := decoded(h.reader, h.get)(ctx, r)
+	if a, ok := answer.(*api.Automation); ok && err == nil {
+		a.DataFields = h.changer.signatures.ofAutomation(&a.Meta, a.Steps)
+	}
+	return answer, err
 }
 
 // automationNote says what the author of an automation should know after storing it.
-func automationNote(ctx context.Context, sched *scheduler.Scheduler, rd *query.Reader, r *request, a *api.Automation) (note string) {
-	_ = sched.Look(func(st *projection.State) { note = lackingData(a.Steps, st) }) // it is stored, with or without a note
+func (ch *changer) automationNote(ctx context.Context, r *request, a *api.Automation) string {
+	note := ch.stepsMissingData(a.Steps)
 	if a.Revision == 1 {
 		return note
 	}
 
-	return strings.TrimSpace(note + "\n" + oldCodeNote(ctx, rd, r, a.ID, int(a.Revision)))
+	return strings.TrimSpace(note + "\n" + oldCodeNote(ctx, ch.reader, r, a.ID, int(a.Revision)))
 }
 
-// lackingData has a line for each step whose data lacks a required parameter of its function.
-func lackingData(steps []eventlog.Step, st *projection.State) string {
+// stepsMissingData has a line for each step whose data is missing a required parameter.
+func (ch *changer) stepsMissingData(steps []eventlog.Step) string {
+	targets := make([]projection.Record, len(steps))
+	_ = ch.scheduler.Look(func(st *projection.State) { // it is stored, with or without a note
+		for n := range steps {
+			targets[n] = targetByID(st, steps[n].Target())
+		}
+	})
+
 	var lines []string
 	for n, step := range steps {
-		f := st.FunctionByRef(step.Function.ID, true)
-		if f == nil {
-			continue
-		}
-		if missing := record.MissingData(f.Name, record.DataFields(f.Code), step.Template()); missing != "" {
+		if missing := ch.signatures.missing(targets[n], step.Template()); missing != "" {
 			lines = append(lines, fmt.Sprintf("step %d, %q: %s: add that to the step's data", n+1, step.Name, missing))
 		}
 	}

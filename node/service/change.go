@@ -58,15 +58,15 @@ func (ch *changer) decide(ctx context.Context, r *request, of scheduler.Request)
 
 // view is a record in the state, as of one read.
 type view struct {
-	entity   eventlog.Entity
-	id       string
-	rec      record.Record        // nil if the state lacks it
-	function *projection.Function // to which rec gives data, or nil
+	entity eventlog.Entity
+	id     string
+	rec    record.Record     // nil if the state lacks it
+	target projection.Record // to which rec gives data, or nil
 }
 
 func (v *view) see(st *projection.State) {
 	v.rec = query.RecordIn(st, v.entity, v.id)
-	v.function = functionOf(st, v.rec)
+	v.target = targetOf(st, v.rec)
 }
 
 // change decides a command for one record, and answers with the record.
@@ -87,12 +87,12 @@ func (ch *changer) change(ctx context.Context, r *request, c command.Command) (a
 		}
 
 		v.rec, _ = rec.(record.Record)
-		err = ch.scheduler.Read(ctx, func(st *projection.State) { v.function = functionOf(st, v.rec) })
+		err = ch.scheduler.Read(ctx, func(st *projection.State) { v.target = targetOf(st, v.rec) })
 		if err != nil {
 			return nil, err
 		}
 
-		ch.signatures.noteMissingData(v.rec, v.function)
+		ch.signatures.noteMissingData(v.rec, v.target)
 		ch.noteDelivery(v.rec)
 		return rec, nil
 	}
@@ -119,7 +119,7 @@ func (ch *changer) outcome(ctx context.Context, c command.Command, v view, err e
 		return api.Deleted{ID: v.id, Deleted: true}, nil
 	}
 	rec := ch.reader.InWords(v.rec)
-	ch.signatures.noteMissingData(rec, v.function)
+	ch.signatures.noteMissingData(rec, v.target)
 	ch.noteDelivery(rec)
 	if err == nil {
 		return rec, nil

@@ -99,7 +99,7 @@ func (h *deploys) response(ctx context.Context, r *request, in api.Deploy, outco
 		}
 
 		if a, is := rec.(*api.Automation); is {
-			a.Note = automationNote(ctx, h.scheduler, h.reader, r, a)
+			a.Note = h.changer.automationNote(ctx, r, a)
 		}
 
 		rec = h.reader.InWords(rec)
@@ -111,13 +111,13 @@ func (h *deploys) response(ctx context.Context, r *request, in api.Deploy, outco
 	return outcome
 }
 
-// noteMissingData checks a record against a function from outside its project.
+// noteMissingData checks a record against an automation, or a function from outside its project.
 func (h *deploys) noteMissingData(rec record.Record) {
-	var f *projection.Function
-	_ = h.scheduler.Look(func(st *projection.State) { f = functionOf(st, rec) }) // it is stored, with or without a note
+	var target projection.Record
+	_ = h.scheduler.Look(func(st *projection.State) { target = targetOf(st, rec) }) // it is stored, with or without a note
 
-	if f != nil && !inSameProject(f.Applied, useOf(rec).applied) {
-		h.changer.signatures.noteMissingData(rec, f)
+	if f, isFunction := target.(*projection.Function); !isFunction || !inSameProject(f.Applied, useOf(rec).applied) {
+		h.changer.signatures.noteMissingData(rec, target)
 	}
 }
 

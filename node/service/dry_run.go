@@ -56,7 +56,7 @@ func refusingDryRun(do verb) verb {
 func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any, error) {
 	entity, id := c.Target()
 	var rec record.Record
-	var function *projection.Function
+	var target projection.Record
 	var refusal error
 	err := ch.dryRun(ctx, r, func(st *projection.State) {
 		st = st.Assuming(r.assume)
@@ -66,7 +66,7 @@ func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any,
 		}
 		if after := st.After(entity, id, events); after != nil {
 			rec = record.Of(after, lastStatus(after), st)
-			function = functionOf(st, rec)
+			target = targetOf(st, rec)
 		}
 	})
 	switch {
@@ -77,7 +77,7 @@ func (ch *changer) try(ctx context.Context, r *request, c command.Command) (any,
 	}
 
 	rec = ch.reader.InWords(rec)
-	ch.signatures.noteMissingData(rec, function)
+	ch.signatures.noteMissingData(rec, target)
 	ch.noteDelivery(rec)
 	return rec, nil
 }

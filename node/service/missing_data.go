@@ -5,93 +5,54 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
-const (
-	// signaturesMax bounds the versions whose parameters a node remembers.
-	signaturesMax = 10_000
-	// usesNamedMax bounds the records that the note of new code names.
-	usesNamedMax = 10
-)
+// usesNamedMax bounds the records that the note of new code or new steps names.
+const usesNamedMax = 10
 
-// signatures remembers the parameters of versions, so that each new item does not read its function's code again.
-// The zero value is ready, and safe for concurrent use.
-type signatures struct {
-	mu    sync.Mutex
-	known map[versionID][]api.Parameter
-}
-
-// versionID has the date, since a version that a failover has lost leaves its number to other code.
-type versionID struct {
-	function string
-	version  int
-	date     eventlog.Time
-}
-
-func (s *signatures) of(f *projection.Function) []api.Parameter {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	id := versionID{f.ID, f.Version, f.VersionDate}
-	parameters, found := s.known[id]
-	if found {
-		return parameters
-	}
-
-	if s.known == nil || len(s.known) >= signaturesMax {
-		s.known = map[versionID][]api.Parameter{}
-	}
-	s.known[id] = record.DataFields(f.Code)
-	return s.known[id]
-}
-
-// dataUse is a record that gives data to a function.
+// dataUse is a record that gives data to a function or an automation.
 type dataUse struct {
-	function string
-	data     jsontext.Value
-	applied  *eventlog.Applied
-	note     *string // of its response
-	name     string  // for the note of the function
+	target  string
+	data    jsontext.Value
+	applied *eventlog.Applied
+	note    *string // of its response
+	name    string  // for the note of the function
 }
 
-// useOf is the zero value for other records, and for a rule that passes on its messages.
+// useOf is the zero value for other records, and for a rule that passes on the messages of senders.
 func useOf(rec record.Record) dataUse {
 	switch r := rec.(type) {
 	case *api.Trigger:
-		return dataUse{function: r.Function.ID, data: r.Data, applied: r.Applied, note: &r.Note}
+		return dataUse{target: r.Function.ID + r.Automation.ID, data: r.Data, applied: r.Applied, note: &r.Note}
 	case *api.Rule:
-		if r.Data != nil {
-			return dataUse{function: r.Function.ID, data: *r.Data, applied: r.Applied, note: &r.Note}
+		if data := command.KnownData(&r.RuleSpec); data != nil {
+			return dataUse{target: r.Function.ID + r.Automation.ID, data: data, applied: r.Applied, note: &r.Note}
 		}
 	case *api.Item:
 		if !r.Status.Final() {
-			return dataUse{function: r.Function.ID, data: r.Data, note: &r.Note}
+			return dataUse{target: r.Function.ID + r.Automation.ID, data: r.Data, note: &r.Note}
 		}
 	}
 	return dataUse{}
 }
 
-// functionOf returns the function to which a record gives data, or nil.
-func functionOf(st *projection.State, rec record.Record) *projection.Function {
-	return st.FunctionByRef(useOf(rec).function, true)
+// targetOf returns the function or the automation to which a record gives data, or nil.
+func targetOf(st *projection.State, rec record.Record) projection.Record {
+	return targetByID(st, useOf(rec).target)
 }
 
-// noteMissingData warns in a record's note if its data is missing required parameters. f may be nil.
-func (s *signatures) noteMissingData(rec record.Record, f *projection.Function) {
-	if f == nil {
-		return
-	}
-
+// noteMissingData warns in a record's note if its data is missing required parameters. target may be nil.
+func (s *signatures) noteMissingData(rec record.Record, target projection.Record) {
 	use := useOf(rec)
-	if missing := record.MissingData(f.Name, s.of(f), use.data); missing != "" {
+	if missing := s.missing(target, use.data); missing != "" {
 		*use.note = strings.TrimSpace(*use.note + "\n" + missing + ": add that to the data, or runs fail")
 	}
 }
@@ -108,13 +69,19 @@ func (h *functions) brokenUsesNote(ctx context.Context, r *request, f *api.Funct
 		return ""
 	}
 
+	lines := h.changer.brokenUses(r, f.ID, f.Applied, func(data jsontext.Value) string { return record.MissingData(f.Name, f.DataFields, data) })
+	return strings.Join(append(lines, h.brokenItemsNote(ctx, r, f)), "\n")
+}
+
+// brokenUses has a line for each trigger, rule and step in whose data for a target missingIn finds a gap.
+func (ch *changer) brokenUses(r *request, target string, applied *eventlog.Applied, missingIn func(jsontext.Value) string) []string {
 	var uses []dataUse
-	_ = h.scheduler.Look(func(st *projection.State) { uses = usesOf(st, f.ID) }) // it is stored, with or without a note
+	_ = ch.scheduler.Look(func(st *projection.State) { uses = usesOf(st, target) }) // it is stored, with or without a note
 
 	var lines []string
 	for _, use := range uses {
-		missing := record.MissingData(f.Name, f.DataFields, use.data)
-		isApplied := r.body.Has("applied") && inSameProject(f.Applied, use.applied)
+		missing := missingIn(use.data)
+		isApplied := r.body.Has("applied") && inSameProject(applied, use.applied)
 		if missing != "" && !isApplied {
 			lines = append(lines, fmt.Sprintf("%s: add that to the data of %s, or its runs fail", missing, use.name))
 		}
@@ -124,7 +91,7 @@ func (h *functions) brokenUsesNote(ctx context.Context, r *request, f *api.Funct
 	if more := len(lines) - usesNamedMax; more > 0 {
 		lines = append(lines[:usesNamedMax], fmt.Sprintf("further schedules, rules and steps that are missing data: %d", more))
 	}
-	return strings.Join(append(lines, h.brokenItemsNote(ctx, r, f)), "\n")
+	return lines
 }
 
 func (h *functions) brokenItemsNote(ctx context.Context, r *request, f *api.Function) string {
@@ -148,25 +115,28 @@ func (h *functions) brokenItemsNote(ctx context.Context, r *request, f *api.Func
 	return example
 }
 
-// usesOf lists the triggers, rules and steps that give data to a function.
-func usesOf(st *projection.State, function string) (uses []dataUse) {
+// usesOf lists the triggers, rules and steps that give data to a function or an automation.
+func usesOf(st *projection.State, target string) (uses []dataUse) {
 	st.Triggers(func(t *projection.Trigger) bool {
-		if t.Target() == function {
+		if t.Target() == target {
 			uses = append(uses, dataUse{name: fmt.Sprintf("the schedule %q", t.Name), data: t.Data, applied: t.Applied})
 		}
 		return true
 	})
 
 	for _, r := range st.Rules() {
-		if r.Target() == function && r.Data != nil {
-			uses = append(uses, dataUse{name: fmt.Sprintf("the rule %q", r.Name), data: *r.Data, applied: r.Applied})
+		if r.Target() != target {
+			continue
+		}
+		if data := command.KnownData(&r.RuleSpec); data != nil {
+			uses = append(uses, dataUse{name: fmt.Sprintf("the rule %q", r.Name), data: data, applied: r.Applied})
 		}
 	}
 
 	for _, rec := range st.Records(eventlog.EntityAutomation) {
 		a := rec.(*projection.Automation)
 		for _, step := range a.Spec.Steps {
-			if step.Function.ID == function {
+			if step.Target() == target {
 				name := fmt.Sprintf("the step %q of the automation %q", step.Name, a.Name)
 				uses = append(uses, dataUse{name: name, data: step.Template(), applied: a.Spec.Applied})
 			}

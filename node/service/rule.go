@@ -29,10 +29,25 @@ func ruleVerbs(h *records) map[string]verb {
 		"update":   h.updateRule,
 		"delete":   decoded(reader, h.deleteRule),
 		"messages": queries(reader, reader.RuleMessages),
-		"test": decoded(reader, func(ctx context.Context, r *request, in api.RuleTest) (any, error) {
-			return reader.TestRule(ctx, r.caller(), changer.by(r), in)
-		}),
+		"test":     decoded(reader, changer.testRule),
 	}
+}
+
+// testRule says what a rule would do, and warns if its item would fail for missing data.
+func (ch *changer) testRule(ctx context.Context, r *request, in api.RuleTest) (any, error) {
+	answer, err := ch.reader.TestRule(ctx, r.caller(), ch.by(r), in)
+	tested, _ := answer.(api.RuleTested)
+	if err != nil || tested.Item == nil {
+		return answer, err
+	}
+
+	var target projection.Record
+	err = ch.scheduler.Look(func(st *projection.State) { target = targetByID(st, tested.Item.Target()) })
+
+	if missing := ch.signatures.missing(target, tested.Item.Data); missing != "" {
+		tested.Note = missing + ": add that to the rule's data, or the run fails"
+	}
+	return tested, err
 }
 
 // updateRule updates a rule, and warns if its new key hides items from cancel_on.

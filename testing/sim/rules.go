@@ -46,6 +46,9 @@ func (c *client) rule(onMessages bool) api.RuleInput {
 		}
 	}
 	in.Name, in.Function = text(c.w.nextName("rule")), c.function()
+	if onMessages && len(c.rules) > 0 && rng.oneIn(3) {
+		return api.RuleInput{Name: in.Name, Subject: in.Subject, Key: in.Key, Signal: text(drawSignal(rng))}
+	}
 	return in
 }
 

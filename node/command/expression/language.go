@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/file"
 )
 
@@ -19,6 +20,7 @@ type Language struct {
 	onDelivery func() // is called for each use of the variable delivery; may be nil
 	// onDeliveryName is called for each name in a part of delivery, which is headers or body. It may be nil.
 	onDeliveryName func(part, name string)
+	onRewritten    func(tree ast.Node) // is called for each expression; may be nil
 }
 
 // ofRules is the language of the functions New….

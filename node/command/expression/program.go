@@ -117,6 +117,9 @@ func (l Language) compileNode(node ast.Node) (program, error) {
 		return program{}, l.explain(r.refused)
 	}
 	l.bindDelivery(node)
+	if l.onRewritten != nil {
+		l.onRewritten(node)
+	}
 
 	tree, config := &parser.Tree{Node: node}, newConfig()
 	if _, err := checker.Check(tree, config); err != nil {

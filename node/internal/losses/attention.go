@@ -126,9 +126,14 @@ func explainDropped(a *api.Attention, r *projection.Rule) {
 	messages := counted(a.Count, "message", "messages")
 	resolve := "; if this entry stays, end it with belfry run resolve " + a.ID // see Ledger.Recover
 
+	omission := "made no item of"
+	if r.Signal != "" {
+		omission = "sent no signal for"
+	}
+
 	switch {
 	case Reason(a.Reason) == Failed:
-		a.Message = fmt.Sprintf("the rule %q made no item of %s because of an error: fix the rule, then use belfry rule replay", r.Name, messages) + resolve
+		a.Message = fmt.Sprintf("the rule %q %s %s because of an error: fix the rule, then use belfry rule replay", r.Name, omission, messages) + resolve
 		a.Remedy = fmt.Sprintf("belfry rule replay %s --since %s --dry-run", r.ID, a.Since-decisionMillisMax)
 	case r.MakesItems():
 		a.Message = fmt.Sprintf("the rule %q dropped %s during a pause: replay those that other rules took, and resend the rest if still needed", r.Name, messages) + resolve

@@ -19,7 +19,9 @@ import (
 // Command is belfry automation.
 func Command() cmdkit.Command {
 	n := crud.Of[api.Automation](eventlog.EntityAutomation, nil)
-	n.InWords = func(a api.Automation) map[string]string { return map[string]string{"steps": automationText(a)} }
+	n.InWords = func(a api.Automation) map[string]string {
+		return map[string]string{"steps": automationText(a), "data_fields": dataFieldsText(a)}
+	}
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, a api.Automation) { cmdkit.NoteWarnings(s, a.Note) }
 	return n.Group(n.Create(nil), runAutomation(n))
 }
@@ -37,6 +39,18 @@ func runAutomation(n crud.Entity[api.Automation]) cmdkit.Command {
 		return runcmd.Start(ctx, s, n.Name, opts.call, opts.wait)
 	}
 	return cmd
+}
+
+func dataFieldsText(a api.Automation) string {
+	var names []string
+	for _, field := range a.DataFields {
+		name := render.Printable(field.Name)
+		if !field.Required {
+			name += " (optional)"
+		}
+		names = append(names, name)
+	}
+	return strings.Join(names, ", ")
 }
 
 // automationText has a line for each step, and below it one for each of its settings.

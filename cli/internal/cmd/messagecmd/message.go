@@ -78,6 +78,8 @@ func explainEffect(e eventlog.Effect) string {
 		return "no unfinished item has the key, and there is no suppression window"
 	case eventlog.DidWithhold:
 		return "suppressed, because a cancellation for the key arrived first"
+	case eventlog.DidFindNoRun:
+		return "no unfinished run has the key, so the signal was dropped"
 	case eventlog.DidFail:
 		return cmp.Or(e.Error, render.Hidden)
 	default:

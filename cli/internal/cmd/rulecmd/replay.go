@@ -162,6 +162,9 @@ func replayMessages(ctx context.Context, s *cmdkit.Session, failed []failedMessa
 			counts.Replayed++
 		}
 
+		if !sent.Repeated && len(sent.Other) > 0 && sent.Other[0].Did == eventlog.DidFindNoRun {
+			s.Term.Note("%s: no signal was sent, because the run with the key %q has ended or is newer than the message", m.Place, sent.Other[0].Key)
+		}
 		if !sent.Repeated && slices.ContainsFunc(sent.Other, func(e eventlog.Effect) bool { return e.Did == eventlog.DidWithhold }) {
 			counts.Withheld++
 		}

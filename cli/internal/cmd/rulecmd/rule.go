@@ -26,8 +26,16 @@ func Command() cmdkit.Command {
 	n := ruleEntity()
 	remove := n.Delete()
 	remove.Usage += ", and cancel its items that have not started"
+
+	needsAction := func(ctx context.Context, s *cmdkit.Session) error {
+		if n.Form.HasAny("signal") {
+			return nil
+		}
+		return n.Form.NeedsTarget(ctx, s)
+	}
+
 	return cmdkit.Group("rule", n.Kind.About,
-		n.Create(n.Form.NeedsTarget), getRule(n), n.List(crud.ByName()), n.Count(crud.ByName()), n.Update(), remove,
+		n.Create(needsAction), getRule(n), n.List(crud.ByName()), n.Count(crud.ByName()), n.Update(), remove,
 		pauseRule(n),
 		n.PauseOrResume("resume", "resume a rule; its items that became due during the pause start now", new(api.Pause)),
 		testRule(n), ruleMessages(n), replayRule(n),
@@ -35,7 +43,15 @@ func Command() cmdkit.Command {
 }
 
 func ruleEntity() crud.Entity[api.Rule] {
-	n := crud.Of(eventlog.EntityRule, crud.Cells[api.Rule]{"SUBJECT": func(r api.Rule) string { return strings.Join(r.Subject, " ") }})
+	n := crud.Of(eventlog.EntityRule, crud.Cells[api.Rule]{
+		"SUBJECT": func(r api.Rule) string { return strings.Join(r.Subject, " ") },
+		"RUNS": func(r api.Rule) string {
+			if signal := signalOf(r); signal != "" {
+				return "signal " + signal
+			}
+			return describe.Target(r.Function, r.Automation)
+		},
+	})
 	n.Form.Repeat("subject", func(v bind.Value) (any, error) { return eventlog.Subjects(v.Texts), nil })
 	n.Form.Repeat("cancel_on", func(v bind.Value) (any, error) { return readCancelOn(v.Texts) })
 
@@ -44,7 +60,7 @@ func ruleEntity() crud.Entity[api.Rule] {
 		for line := range strings.Lines(r.Note) {
 			s.Term.Note("%s", render.Printable(strings.TrimSpace(line)))
 		}
-		if r.Key != "" && n.Form.HasAny("key") {
+		if r.Key != "" && r.Signal == "" && n.Form.HasAny("key") {
 			noteSharedKey(ctx, s, r)
 		}
 	}
@@ -56,7 +72,7 @@ func noteSharedKey(ctx context.Context, s *cmdkit.Session, r api.Rule) {
 	raw, _ := s.Conn.Ask(ctx, "rule", "list", api.List{Limit: new(api.RulesMax)})
 	page, _ := lenient.Decode[api.Page[api.Rule]](raw)
 	for _, other := range page.Records {
-		if other.ID != r.ID && other.Key == r.Key {
+		if other.ID != r.ID && other.Key == r.Key && other.Signal == "" {
 			s.Term.Note("the rule %q uses this key too, so the two rules replace or keep each other's items: give each key its own prefix", other.Name)
 			return
 		}
@@ -89,9 +105,17 @@ func readCancelOn(texts []string) (any, error) {
 	return all, nil
 }
 
+// signalOf is "" for a rule that creates items.
+func signalOf(r api.Rule) string { return render.OrHidden(r.Signal, "signal", r.Hidden) }
+
 // ruleInWords says what a rule does.
 func ruleInWords(r api.Rule) string {
-	text := "when " + happens(r.Subject, render.OrHidden(r.When, "when", r.Hidden)) + ", run " + fmt.Sprintf("%q", describe.Target(r.Function, r.Automation))
+	action := fmt.Sprintf("run %q", describe.Target(r.Function, r.Automation))
+	if signal := signalOf(r); signal != "" {
+		action = fmt.Sprintf("send the signal %q to the unfinished run", signal)
+	}
+
+	text := "when " + happens(r.Subject, render.OrHidden(r.When, "when", r.Hidden)) + ", " + action
 	if r.After > 0 {
 		text += " after " + r.After.String()
 	}

@@ -72,6 +72,12 @@ func printTested(term *terminal.Terminal, t api.RuleTested) error {
 		shown.Key = item.Key
 		shown.Due = item.RunDateTime
 		shown.Data = item.Data
+	case t.Signal != nil:
+		text = fmt.Sprintf("it would send the signal %q to %s\n", t.Signal.Name, t.Signal.Run)
+		shown.Key = t.Signal.Key
+		shown.Data = t.Signal.Data
+	case len(t.Effects) > 0 && t.Effects[0].Did == eventlog.DidFindNoRun:
+		text = "it would send no signal: " + render.Printable(t.Why) + "\n"
 	case t.Failed:
 		text = "it would make no item\n" // the error says why
 	}
@@ -80,7 +86,12 @@ func printTested(term *terminal.Terminal, t api.RuleTested) error {
 			text += "it would cancel " + e.Item + " (key " + render.Printable(e.Key) + ")\n"
 		}
 	}
-	if t.Paused {
+	if t.Note != "" {
+		term.Note("%s", render.Printable(t.Note))
+	}
+	if t.Paused && t.Signal != nil {
+		term.Note("the rule is paused, so it sends no signals now: resume it with belfry rule resume")
+	} else if t.Paused {
 		term.Note("the rule is paused, so it creates no items now: resume it with belfry rule resume")
 	}
 	raw, err := json.Marshal(shown, lenient.Options())
