@@ -77,7 +77,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 	last, adopts := cmp.Or(r.Applied, new(api.Applied)), r.Applied == nil
 	sent := essentials(x.wanted)
 	writes := last.Project != project || last.File != c.File || last.Pruned
-	for _, field := range api.Settable(x.entity) {
+	for _, field := range x.settable() {
 		inFile, byHand := sent[field] != last.Sent[field], r.changedByHand(field)
 		if byHand && field == "code" && essentials(r.fields)[field] == sent[field] { // a person has edited only the block, which has no effect there
 			if byHand = false; !inFile {
@@ -120,6 +120,15 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 		return nil
 	}
 	return c
+}
+
+// settable is api.Settable without the new fields that the pair does not use. A leader of 0.5.0 refuses their names, even with null.
+func (x *pair) settable() []string {
+	return slices.DeleteFunc(api.Settable(x.entity), func(field string) bool {
+		r := x.record
+		isStored := r != nil && (r.fields[field] != nil || r.Applied != nil && r.Applied.Sent[field] != "")
+		return slices.Contains([]string{"signal", "keep_worker", "kill_after"}, field) && x.wanted[field] == nil && !isStored
+	})
 }
 
 // reset is the value that gives a field its default.

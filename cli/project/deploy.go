@@ -151,7 +151,7 @@ func (c *Change) asDeployed(m *pairing) api.DeployChange {
 	request := maps.Clone(c.request)
 	if request["applied"] == nil { // the dry run must be at least as large as the commit
 		placeholders := map[string]string{}
-		for _, field := range api.Settable(c.Kind) {
+		for _, field := range c.pair.settable() {
 			placeholders[field] = hashOf(nil)
 		}
 		request["applied"] = api.JSON(api.Applied{Project: m.project.Name, File: c.File, Was: c.formerNames(), Sent: essentials(c.pair.wanted), Stored: placeholders})
