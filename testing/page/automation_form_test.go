@@ -57,7 +57,11 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	u.fill("text", "{{ run.link }}")
 	u.screenshot("form on a phone")
 	u.click("Save")
-	u.sees(`{"copies":2,"to":"007","text":"{{ run.link }}"}`, "{{ data.seconds }}s", "from admin or ada")
+	u.sees("Last runs", "007", "{{ run.link }}", "{{ data.seconds }}s", "from admin or ada")
+	const want = `{"copies":2,"to":"007","text":"{{ run.link }}"}`
+	if got := must(c.Automations().Get(patient(t), refund.ID))(t).Steps[0].Data; string(got) != want {
+		t.Errorf("the step has the data %s, want %s", got, want)
+	}
 	if u.shows("text", `needs "text"`) {
 		t.Error("the page still warns of a parameter that the step has now")
 	}

@@ -64,7 +64,7 @@ export function DataEditor({ name = "data", text, change, parameters: all = [], 
         value={text} onFocus={() => setChosen("json")} onInput={event => type(event.currentTarget.value)} />
     </div>
     {straight && <p>JSON needs straight quotes. <button type="button" onClick={() => write(straight)}>Replace the curly quotes</button></p>}
-    <small>{missing && <b class="bad">Runs fail without {missing}. </b>}{hint}</small>
+    <small>{missing && <b class="bad">Runs fail without {missing}. </b>}{hint}{inForm && " Shift Enter begins a new line."}</small>
     <ErrorNote error={refusal ?? (error?.field.split(/[.[]/)[0] === name ? error : undefined)} />
   </div>
 }
@@ -122,6 +122,8 @@ interface FieldProps {
   data?: Data
   /** The id of what runs, until the form's field "function" changes. */
   target?: string | null
+  /** Those of the target, if the page has them already. */
+  parameters?: Parameter[]
   hint?: ComponentChildren
   changed?: (text: string) => void
   readOnly?: boolean
@@ -129,10 +131,10 @@ interface FieldProps {
 }
 
 /** The field "data" of a Form. */
-export function DataField({ data, target, hint = "The function gets it as its arguments.", changed, readOnly, error }: FieldProps) {
+export function DataField({ data, target, parameters: given, hint = "The function gets it as its arguments.", changed, readOnly, error }: FieldProps) {
   const [text, setText] = useState(data && Object.keys(data).length ? json(data) : "")
   const [id, setID] = useState(target ?? "")
-  const parameters = useParameters(id)
+  const parameters = useParameters(id) ?? given
   const element = useRef<HTMLDivElement>(null)
 
   useLayoutEffect(() => {

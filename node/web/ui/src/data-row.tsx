@@ -1,5 +1,5 @@
 // The field for one key of a function's data.
-import type { TargetedEvent } from "preact"
+import type { TargetedEvent, TargetedKeyboardEvent } from "preact"
 import { useState } from "preact/hooks"
 import { type Entry, entryOf, expectedBy, faultOf, type Kind, kinds, meaningOf, readEntry } from "./data-value"
 import { visible } from "./parts"
@@ -26,6 +26,16 @@ function choicesOf({ kind, typed }: Entry, { choices }: Parameter, templates: bo
   return [...new Set([...choices, typed])].filter(Boolean).map(choice => [choice, choice])
 }
 
+/** Enter submits the form, as in a field with one line. Shift Enter begins a new line, and so does Enter in a text with several. */
+function submitOnEnter(event: TargetedKeyboardEvent<HTMLTextAreaElement>): void {
+  const { form, value } = event.currentTarget
+  const isPlain = !event.shiftKey && !event.ctrlKey && !event.metaKey && !event.altKey && !event.isComposing
+  if (event.key !== "Enter" || !isPlain || value.includes("\n")) return
+
+  event.preventDefault()
+  if (!event.repeat) form?.requestSubmit()
+}
+
 export function DataRow({ parameter, known, json, templates, change }: RowProps) {
   const [edited, setEdited] = useState<Entry>() // the JSON does not tell which kind was chosen, and which spaces were typed
   const entry = edited && edited.json === json ? edited : entryOf(json, parameter, templates)
@@ -50,7 +60,8 @@ export function DataRow({ parameter, known, json, templates, change }: RowProps)
           {choices.map(([value, label]) => <option key={value} value={value}>{label}</option>)}
         </select>
         : <textarea class="grows" rows={1} spellcheck={false} autocapitalize="off" aria-required={parameter.required} ref={field => field?.setCustomValidity(fault ?? "")}
-          placeholder={isFixed ? kinds[entry.kind] : placeholderOf(parameter, templates)} value={isFixed ? "" : entry.typed} onInput={onInput} />}
+          placeholder={isFixed ? kinds[entry.kind] : placeholderOf(parameter, templates)} value={isFixed ? "" : entry.typed} onInput={onInput}
+          onKeyDown={entry.kind === "json" ? undefined : submitOnEnter} />}
     </label>
     <select aria-label={"Type of " + name} value={entry.kind} onInput={event => set(event.currentTarget.value as Kind, entry.typed)}>
       {Object.entries(kinds).map(([kind, label]) => <option key={kind} value={kind}>{label}</option>)}

@@ -43,7 +43,7 @@ export function Attention() {
     {gap && <p class="soft">{gap}</p>}
     {rules.slice(0, shownMax).map(r => <div class="line" key={r.id}>
       <a href={"/rules/" + r.id} data-row>{r.name}</a><small><When at={r.last_error_date} away={false} seconds={false} /></small>
-      <small class="bad why" title={r.last_error}>The rule made no item: {r.last_error ?? <Hidden />}</small>
+      <small class="bad why" title={r.last_error}>The rule {r.function ?? r.automation ? "made no item" : "sent no signal"}: {r.last_error ?? <Hidden />}</small>
     </div>)}
     {rules.length > shownMax && <p><a class="text" href="/rules">All rules</a></p>}
     {paused.value?.records.map(t => <PausedLine key={t.id} of={t} />)}

@@ -33,15 +33,22 @@ export function draftOfStep(stored: Step, id: number): StepDraft {
   return { id, stored, fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value || "")])) }
 }
 
+/** Undefined unless the step waits for a signal. */
+export function signalsOf({ fields, stored }: StepDraft): string[] | undefined {
+  if (fields.does !== "signal") return undefined
+
+  const text = fields.signal?.trim() ?? ""
+  return text === stored?.wait?.signal?.join(", ") ? stored.wait.signal : text.split(",").map(name => name.trim()).filter(Boolean) // a stored name may have a comma
+}
+
 function readWait(step: StepDraft): object {
   const { fields, stored } = step, does = fields.does!, text = fields[does]?.trim()
   if (!text) throw new ApiError("invalid", does === "signal" ? "Name a signal, such as replied." : does === "for" ? "Say how long, such as 3d." : "Say until when.", nameIn(step, does))
   const wait = { ...stored?.wait, for: undefined, for_expression: undefined, until: undefined, signal: undefined, timeout: undefined, by: undefined }
   if (does !== "signal") return { ...wait, [does]: text }
-  const signal = text === stored?.wait?.signal?.join(", ") ? stored.wait.signal : text.split(",").map(name => name.trim()).filter(Boolean) // a stored name may have a comma
   const users = fields.by?.trim()
   const by = users === stored?.wait?.by?.join(", ") ? stored?.wait?.by : users ? users.split(",").map(id => id.trim()).filter(Boolean) : undefined
-  return { ...wait, signal, by, timeout: fields.patience?.trim() || undefined }
+  return { ...wait, signal: signalsOf(step), by, timeout: fields.patience?.trim() || undefined }
 }
 
 /** A step as the API takes it. JSON leaves out what is undefined. */

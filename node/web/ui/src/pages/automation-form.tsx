@@ -5,9 +5,11 @@ import { type ApiError, ask, type Automation, failure, Question } from "../api"
 import { DataEditor } from "../data-form"
 import { changed, draftOf, More, Options, TargetOptions, type Targets, useTargets, useUpdate } from "../fields"
 import { useKept } from "../kept"
+import { useParameters } from "../parameters"
 import { Field, Form, InputField, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
-import { atStep, doings, draftOfStep, nameIn, newStep, readStep, type StepDraft } from "./automation-fields"
+import { branchesAfter } from "./automation-branches"
+import { atStep, doings, draftOfStep, nameIn, newStep, readStep, signalsOf, type StepDraft } from "./automation-fields"
 import { keepNote } from "./code-note"
 
 interface Draft { name: string; description: string; steps: StepDraft[] }
@@ -70,7 +72,7 @@ export function AutomationForm({ automation: latest }: { automation?: Automation
         {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { keep(undefined); setRestored(false) }}>Start over</button></div>}
         <InputField label="Name" name="name" error={error} autofocus autocomplete="off" value={draft.name} onInput={event => keep({ ...draft, name: event.currentTarget.value })} />
         <InputField label="Description" name="description" error={error} autocomplete="off" value={draft.description} onInput={event => keep({ ...draft, description: event.currentTarget.value })} />
-        {steps.map((step, n) => <StepFields key={step.id} step={step} number={n + 1} targets={targets} error={error} change={next => setSteps(steps.with(n, next))}>
+        {steps.map((step, n) => <StepFields key={step.id} step={step} before={steps.slice(0, n)} targets={targets} error={error} change={next => setSteps(steps.with(n, next))}>
           <button type="button" name={nameIn(step, "up")} aria-label={`Move step ${n + 1} up`} disabled={!n} onClick={() => move(n, -1)}>↑</button>
           <button type="button" name={nameIn(step, "down")} aria-label={`Move step ${n + 1} down`} disabled={n === steps.length - 1} onClick={() => move(n, 1)}>↓</button>
           <button type="button" aria-label={`Remove step ${n + 1}`} onClick={() => remove(n)}>Remove</button>
@@ -82,13 +84,13 @@ export function AutomationForm({ automation: latest }: { automation?: Automation
   </>
 }
 
-interface StepProps { step: StepDraft; number: number; targets: Targets; error?: ApiError; change: (step: StepDraft) => void; /** Its buttons. */ children: ComponentChildren }
+interface StepProps { step: StepDraft; before: StepDraft[]; targets: Targets; error?: ApiError; change: (step: StepDraft) => void; /** Its buttons. */ children: ComponentChildren }
 
 const rare = ["each", "when", "retry", "backoff", "multiplier", "max_backoff", "timeout"]
 
 const untilExamples = ["2030-01-31T09:00:00Z", "a day before {{ data.due }}", "at 9:00 in {{ data.zone }}", "3 days before {{ data.due }} at 9:00 in Europe/Berlin"]
 
-function StepFields({ step, number, targets, error, change, children }: StepProps) {
+function StepFields({ step, before, targets, error, change, children }: StepProps) {
   const { fields, stored } = step, { does } = fields
   const set = (name: string, value: string) => change({ ...step, fields: { ...fields, [name]: value } })
   const bind = (name: string) => ({
@@ -97,19 +99,32 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
   const input = (name: string, label: string, placeholder: string, hint?: ComponentChildren, mono?: boolean) => <Field key={name} label={label} name={nameIn(step, name)} error={error} hint={hint}>
     <input {...bind(name)} class={mono ? "mono" : ""} autocomplete="off" spellcheck={false} placeholder={placeholder} value={fields[name] ?? ""} />
   </Field>
-  const [unfolded] = useState(() => [...rare, "continue_on_error"].some(name => fields[name]))
+  const number = before.length + 1
+  const f = targets.functions?.find(({ id }) => id === fields.function)
+  const ofAutomation = useParameters(targets.automations?.find(({ id }) => id === fields.function)?.id)
+
+  const branches = branchesAfter(before.map(other => ({ name: other.fields.name ?? "", signals: signalsOf(other) })))
+  const when = fields.when ?? ""
+  const [unfolded] = useState(() => [...rare, "continue_on_error"].some(name => fields[name] && !(name === "when" && branches.has(when))))
   return <fieldset class="step-fields" aria-label={`Step ${number}`}>
     <div class="head"><h2>Step {number}</h2><span class="grow" /><span class="buttons">{children}</span></div>
     <div class="pair">
       {input("name", "Name of the step", "")}
       <Field label="What it does" name={nameIn(step, "does")}><select {...bind("does")}><Options of={doings} chosen={does} /></select></Field>
     </div>
+    {branches.size > 0 && <Field label="Run this step" name={nameIn(step, "branch")}>
+      <select value={when} onInput={event => set("when", event.currentTarget.value)}>
+        <option value="">always</option>
+        {[...branches].map(([condition, words]) => <option key={condition} value={condition}>{words}</option>)}
+        {when && !branches.has(when) && <option value={when}>if {when}</option>}
+      </select>
+    </Field>}
     {does === "run" && <>
       <Field label="What runs" name={nameIn(step, "function")} error={error}>
         <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
       </Field>
       <DataEditor key={fields.function} name={nameIn(step, "data")} text={fields.data ?? ""} error={error} change={text => set("data", text)}
-        templates optional={!!fields.each} hint="Strings may contain expressions, such as {{ data.email }}." parameters={targets.functions?.find(f => f.id === fields.function)?.data_fields} />
+        templates optional={!!fields.each} hint="Strings may contain expressions, such as {{ data.email }}." parameters={f ? f.data_fields : ofAutomation} />
     </>}
     {does === "for" && input("for", "How long", "3d", <>Such as 30m, 2h, 3d or <code>{"{{ data.days }}d"}</code>.</>)}
     {does === "until" && input("until", "Until", "{{ data.due }}", <span class="examples">
@@ -117,7 +132,7 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
     </span>, true)}
     {does === "signal" && <div class="pair">
       {input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
-      {input("patience", "For at most", "no limit", "Such as 3d. Then the result is nil.")}
+      {input("patience", "For at most", "no limit", "Such as 3d. Then the wait times out, and the run continues.")}
     </div>}
     {does === "signal" && input("by", "Who may answer", "any sender, editor or maintainer", <>Ids of users, such as <code>{"ada, {{ data.manager }}"}</code>.</>)}
     <More error={error} names={rare.map(name => nameIn(step, name))} open={unfolded}>
@@ -139,7 +154,8 @@ function StepFields({ step, number, targets, error, change, children }: StepProp
 
 const variables = [
   ["data.email", "a field of the run's data"], ["steps.reply.result", "the result of an earlier step; of a wait, its signal or nil"],
-  ["steps.reply.result == 'approved'", "whether that signal came"], ["steps.reply.result?.data?.note", "the note of its sender"], ["steps.hello.status", "Completed, Failed or Skipped"], ["steps.hello.error", "why it failed"],
+  ["steps.reply.result == 'approved'", "whether that signal came"], ["steps.reply.timed_out", "whether no signal came in time"],
+  ["steps.reply.result?.data?.note", "the note of its sender"], ["steps.hello.status", "Completed, Failed or Skipped"], ["steps.hello.error", "why it failed"],
   ["steps['first mail']", "a step with spaces in its name"], ["item", "the element, in a step with “For each of”"], ["user.name", "the user as whom it runs"], ["run.link", "the page of the run, where people approve it"], ["run.key", "also id, name, first_scheduled_for and time_zone"],
 ]
 

@@ -1,9 +1,11 @@
 import { ask, type Automation, type Page, type Run } from "../api"
+import { DataView } from "../data"
 import { DataField } from "../data-form"
 import { useAnswer } from "../live"
 import { Owner } from "../owner"
 import { Action, askFirst, askToDelete, Change, Empty, ErrorNote, type Fields, Hidden, InputField, readData, RefLink, useHeading } from "../parts"
 import { go, place } from "../route"
+import { branchesAfter } from "./automation-branches"
 import { AutomationForm } from "./automation-form"
 import { CallersWarning } from "./callers"
 import { CodeNote } from "./code-note"
@@ -23,6 +25,8 @@ export function AutomationPage({ id }: { id: string }) {
   useHeading(form ? undefined : a?.name)
   if (!a) return <Empty answer={answer} what="such automation" />
   if (form) return <AutomationForm automation={a} />
+
+  const branches = branchesAfter(a.steps.map(step => ({ name: step.name, signals: step.wait?.signal })))
   return <>
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
     <div class="head">
@@ -35,7 +39,7 @@ export function AutomationPage({ id }: { id: string }) {
     <CodeNote f={{ ...a, version: a.revision }} />
     {a.description && <p>{a.description}</p>}
     <div class="two wide plan">
-      <div class="sheet pad"><h2>Steps</h2><ol>{a.steps.map(step => <li key={step.name}><b>{step.name}</b>: <StepWords step={step} /></li>)}</ol>
+      <div class="sheet pad"><h2>Steps</h2><ol>{a.steps.map(step => <li key={step.name}><b>{step.name}</b>: <StepWords step={step} branch={branches.get(step.when ?? "")} /></li>)}</ol>
         {a.hidden && <p class="last">Their data, conditions and signals are <Hidden />.</p>}</div>
       <UsedBy f={a} referrers={referrers} />
     </div>
@@ -45,14 +49,14 @@ export function AutomationPage({ id }: { id: string }) {
   </>
 }
 
-function StepWords({ step: { wait, ...step } }: { step: Step }) {
+function StepWords({ step: { wait, ...step }, branch }: { step: Step; branch?: string }) {
   const notes = [step.retry && `If it fails, ${retryWords(step.retry)}.`, step.timeout && `Its timeout is ${step.timeout}.`, step.continue_on_error && "The run continues if this step fails."]
   return <>
-    {step.when && <>if <code>{step.when}</code>, </>}
+    {step.when && <>{branch ?? <>if <code>{step.when}</code></>}, </>}
     {!wait ? <>run <RefLink to={step.function ?? step.automation} />{step.each && <> for each of <code>{step.each}</code></>}</>
       : wait.signal ? `wait for ${quoted(wait.signal)}${wait.by ? " from " + wait.by.join(" or ") : ""}${wait.timeout ? `, at most ${wait.timeout}` : ""}`
         : wait.until ? <>wait until <code>{wait.until}</code></> : <>wait {wait.for ?? <code>{wait.for_expression}</code>}{wait.timeout && `at most ${wait.timeout}`}</>}
-    {Object.keys(step.data ?? {}).length > 0 && <pre class="soft">{JSON.stringify(step.data)}</pre>}
+    {Object.keys(step.data ?? {}).length > 0 && <div class="subject"><DataView of={step.data} /></div>}
     <div><small>{notes.filter(Boolean).join(" ")}</small></div>
   </>
 }
@@ -66,7 +70,7 @@ function askRun(a: Automation): void {
     manual: "automations",
     title: `Run ${a.name}?`, yes: "Run", act: run,
     fields: error => <>
-      <DataField error={error} />
+      <DataField parameters={a.data_fields} hint="The steps read it as data." error={error} />
       <InputField label="Key" name="key" error={error} hint="Your own name for the run, by which others signal it. You can leave it empty." class="mono" autocomplete="off" spellcheck={false} />
     </>,
   })

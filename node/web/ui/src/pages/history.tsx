@@ -70,6 +70,7 @@ export function Does({ effect: e }: { effect: Effect }) {
     replaced: <>replaced {item}</>, canceled: <>canceled {item}</>, stopping: <>allows {item} no further attempt</>,
     remembered: `found no item to cancel${e.until ? `, and makes none until ${moment(e.until, now.peek())}` : ""}`,
     nothing: e.item ? <>found only {item} that has run</> : "found no item to cancel", withheld: "made no item, because a canceling or a newer message came first",
+    signaled: <>signaled <a class="text" href={(e.item?.startsWith("run_") ? "/runs/" : "/items/") + e.item}>a run</a></>, no_run: "found no unfinished run to signal",
     failed: `failed${e.times ? ` ${e.times} times` : ""}: ${e.error ?? "the reason is hidden for your role"}`,
   }[e.did]
   return <>{did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}</>

@@ -53,7 +53,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
       <NameField of={of} copy={like?.status === "Queued"} error={error} />
       <FunctionField of={of} error={error} />
       <TimeField at={item?.run_date_time ?? planned} zone={of?.time_zone} error={error} />
-      <DataField data={of?.data} target={of ? of.function?.id : place.value.query.get("function")} error={error} />
+      <DataField data={of?.data} target={of ? (of.function ?? of.automation)?.id : place.value.query.get("function")} error={error} />
       {!item && <InputField label="Key" name="key" error={error} hint="An optional idempotency key, such as lead/42/follow-up. Only one unfinished item or run can have it." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule ? like.key?.replace(/~\d+$/, "") : ""} />}
       <More error={error} names={rare}>
         {!item && <Field label="If an unfinished item has that key" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one" }} /></select></Field>}

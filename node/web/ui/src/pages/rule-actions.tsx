@@ -1,11 +1,13 @@
 // What one can do with a rule, in the list and on its page. Each question says what becomes of the rule's items.
 import { type ApiError, ask, type Rule } from "../api"
 import { askFirst, askToDelete, count, type Fields, reasonField, say } from "../parts"
+import { sendsSignal } from "./rule-words"
 
 const queued = async (rule: Rule, filters?: object) => (await ask<{ count: number }>("item.count", { rule: rule.id, status: "Queued", ...filters })).count
 
 /** Which message stays, if the messages of a pause share an item. */
 function onlyKept(rule: Rule): "first" | "last" | undefined {
+  if (sendsSignal(rule)) return undefined
   if (rule.again === "keep") return "first"
 
   return rule.again === "replace" && (rule.key || rule.at_most_every) ? "last" : undefined
@@ -21,7 +23,7 @@ export async function askPause(rule: Rule): Promise<void> {
   const fields = (error?: ApiError) => <>
     {reasonField(error)}
     <p><label><input type="checkbox" name="keep_messages" defaultChecked /> Keep messages</label></p>
-    <p class="soft">Kept messages become items that wait for the resume. Otherwise they are dropped.</p>
+    <p class="soft">Kept messages {sendsSignal(rule) ? "count as failed, until you replay them with belfry rule replay" : "become items that wait for the resume"}. Otherwise they are dropped.</p>
     {kept && <p>{rule.key ? "Each key" : "This rule"} keeps only its {kept} message. To run every message, change the rule so that it adds another item.</p>}
   </>
   askFirst({
@@ -43,7 +45,7 @@ export async function askResume(rule: Rule): Promise<void> {
     say(`${rule.name} is resumed`)
   }
   const due = n ? `${count(n, "item")} became due meanwhile, and will start at once.` : "None of its items is due yet."
-  const says = rule.keep_messages ? due : `It makes items again. ${due}${n ? " An alarm for a schedule is reset instead." : ""}`
+  const says = sendsSignal(rule) && !n ? "It sends signals for new messages again." : rule.keep_messages ? due : `It makes items again. ${due}${n ? " An alarm for a schedule is reset instead." : ""}`
   askFirst({ manual: "rules#pause-a-rule", title: `Resume ${rule.name}?`, yes: "Resume", act: resume, says })
 }
 

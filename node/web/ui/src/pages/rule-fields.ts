@@ -14,7 +14,7 @@ export function fieldsOfRule(rule: Rule): Fields {
     subject: kind === "message" ? listOf(rule.subject).join(", ") : "", when: condition, function: (rule.function ?? rule.automation)?.id ?? "", after: rule.after ?? "",
     cancel_on: cancels.some(entry => entry.when || entry.key || entry.holds) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(", "),
     key: rule.key ?? "", again: rule.again, at_most_every: rule.at_most_every ?? "", data: rule.data ? json(rule.data) : "",
-    one_at_a_time: rule.one_at_a_time ? "yes" : "",
+    one_at_a_time: rule.one_at_a_time ? "yes" : "", action: rule.signal ? "signal" : "", signal: rule.signal ?? "",
   }
 }
 
@@ -28,14 +28,27 @@ function readCancels(text = ""): unknown[] {
   return [readJSON(text, "cancel_on")].flat()
 }
 
+/** The alarm of a late schedule is an item, so that rule cannot signal. */
+export const signalsIn = (fields: Fields) => fields.action === "signal" && fields.happens !== "late"
+
 /** What the form says, as the API takes it. null gives a field its default. alarmKey is for a "late" without a key. */
 export function readRule(fields: Fields, alarmKey: string) {
   const happening = happeningIn(fields), late = happening.kind === "late", key = fields.key || (late ? alarmKey : "")
+  const common = {
+    name: fields.name, description: fields.description, ...fieldsFor(happening, readSubjects(fields.subject ?? "", "subject")), key,
+    data: fields.data!.trim() ? readData(fields.data!) : null, running_user: fields.running_user ? { id: fields.running_user } : null,
+  }
+
+  if (signalsIn(fields)) {
+    if (!fields.signal?.trim()) throw new ApiError("invalid", "Name a signal, such as replied.", "signal")
+    return { ...common, signal: fields.signal, after: null, cancel_on: [], again: "replace", at_most_every: null, one_at_a_time: false, start_within: null }
+  }
+
   const after = fields.after!.trim()
   if (late && !after) throw new ApiError("invalid", "Say how long, such as 26h.", "after")
+  if (!fields.function) throw new ApiError("invalid", "Choose what runs.", "function")
   return {
-    name: fields.name, description: fields.description, ...fieldsFor(happening, readSubjects(fields.subject ?? "", "subject")), key, after: after || null, ...readTarget(fields),
-    data: fields.data!.trim() ? readData(fields.data!) : null, running_user: fields.running_user ? { id: fields.running_user } : null,
+    ...common, after: after || null, ...readTarget(fields),
     cancel_on: [...readCancels(fields.cancel_on), ...canEndAlarm(happening.kind, key) ? [alarmEnds] : []],
     again: late ? "replace" : fields.again, at_most_every: !late && fields.at_most_every!.trim() || null,
     one_at_a_time: !!fields.one_at_a_time, start_within: fields.start_within!.trim() || null,

@@ -6,10 +6,11 @@ import { DataEditor } from "../data-form"
 import { changed, draftOf, More, Options, StartWithinField, TargetOptions, useTargets, useUpdate, UserField } from "../fields"
 import { happenings, newAlarmKey } from "../happenings"
 import { useAnswer } from "../live"
+import { missingIn, useParameters } from "../parameters"
 import { count, Field, type Fields, fieldsOf, Form, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
 import { subjectsIn } from "../subjects"
-import { fieldsOfRule, happeningIn, readRule } from "./rule-fields"
+import { fieldsOfRule, happeningIn, readRule, signalsIn } from "./rule-fields"
 import { TryRule } from "./rule-try"
 import { agains } from "./rule-words"
 import { askCopy, sendsAlerts, SendTest, type Template, titleOf, useTemplates } from "./templates"
@@ -19,6 +20,13 @@ export const starters: Record<string, { title: string; fields: Fields }> = {
   anything: { title: "Tell us when anything fails, at most once an hour", fields: { name: "Failures", happens: "anyFails", again: "keep", at_most_every: "1h" } },
   failures: { title: "Tell us when any schedule fails, at most once an hour", fields: { name: "A schedule fails", happens: "fails", again: "keep", at_most_every: "1h" } },
   late: { title: "Tell us when a schedule has not succeeded for 26 hours", fields: { name: "A schedule is late", happens: "late", after: "26h" } },
+}
+
+const actions = { "": "run a function or an automation", signal: "send a signal to a waiting run" }
+
+function dataHint(signals: boolean, required: string): string {
+  const otherwise = required ? "each message must have " + required : `the ${signals ? "signal" : "function"} gets the fields of the message`
+  return `Strings may contain expressions, such as {{ event.email }}. Without any data, ${otherwise}.`
 }
 
 /** The warnings that a change adds to a rule with open items, such as that cancel_on would miss them. */
@@ -32,7 +40,7 @@ async function newWarnings(rule: Rule, change: object): Promise<string> {
 async function checkKey(key: string, rule: Rule | undefined, change: () => object): Promise<void> {
   const warning = rule?.open ? await newWarnings(rule, change()) : ""
 
-  const other = key && (await askAll<Rule>("rule.list", {})).records.find(r => r.key === key && r.id !== rule?.id)
+  const other = key && (await askAll<Rule>("rule.list", {})).records.find(r => r.key === key && !r.signal && r.id !== rule?.id)
   if (other) throw new Question(`The rule “${other.name}” has this key, too. Each would replace, count in or cancel the items of the other. Choose another key. ${warning}`.trim(), "Share the key", "key")
   if (warning) throw new Question(warning, "Change the key", "key")
 }
@@ -47,6 +55,9 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
   const functions = useAnswer<Page<Func>>("function.list", {}, ["function"], askAll).value?.records
   const runs = typed.function ?? (example && functions?.find(f => sendsAlerts(f, templates))?.id) ?? "", chosen = functions?.find(f => f.id === runs)
   const happening = happeningIn(typed), late = happening.kind === "late"
+  const signals = signalsIn(typed)
+  const loaded = useParameters(functions && !chosen ? runs : "")
+  const parameters = signals ? undefined : chosen ? chosen.data_fields : loaded
   const title = rule ? `Change ${rule.name}` : example?.title ?? "New rule"
   useHeading(title)
 
@@ -54,7 +65,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
   const close = () => rule ? setQuery({ edit: "" }) : goBack("/rules")
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const input = read(fields)
-    if (!sure && input.key !== rule?.key) await checkKey(input.key, latest, () => changed(read(before), input))
+    if (!sure && !signals && input.key !== rule?.key) await checkKey(input.key, latest, () => changed(read(before), input))
     if (rule) {
       await update(changed(read(before), input))
       say("Saved")
@@ -87,27 +98,30 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
         <Field label="Only if" name="when" error={error} hint={<>You can leave it empty. A condition such as <code>{happening.kind === "fails" ? "event.failures_in_a_row >= 3" : happening.kind === "message" ? "event.amount > 100" : "event.name != 'test'"}</code>.</>}>
           <textarea {...lines("when")} />
         </Field>
-        <RunField rule={rule} functions={functions} templates={templates} chosen={runs} choose={id => set("function", id)} error={error} />
-        {!late && <div class="pair">
+        {!late && <Field label="Then" name="action"><select {...bind("action")}><Options of={actions} chosen={typed.action} /></select></Field>}
+        {signals
+          ? <Field label="Signal" name="signal" error={error} hint="The name that the run waits for. A rule cannot end a wait that names who may answer."><input {...bind("signal")} placeholder="replied" /></Field>
+          : <RunField rule={rule} functions={functions} templates={templates} chosen={runs} choose={id => set("function", id)} error={error} />}
+        {!late && !signals && <div class="pair">
           <Field label="After" name="after" error={error} hint="Such as 30m, 2h or 1d."><input {...bind("after")} placeholder="at once" /></Field>
           <Field label="At most once every" name="at_most_every" error={error} hint="For each key. Later messages wait."><input {...bind("at_most_every")} placeholder="no limit" /></Field>
         </div>}
-        <Field label="Unless this comes first" name="cancel_on" error={error} hint={<>Subjects such as <code>crm.lead.closed</code>, or <code>cancel_on</code> as JSON. Such a message cancels the items of its key.</>}><textarea {...lines("cancel_on")} /></Field>
-        <Field label="Key" name="key" error={error} hint={late ? "Leave it empty, and each schedule gets an alarm of its own." : <>An idempotency key that says what an item is about, such as <code class="whole">{"lead/{{ event.id }}"}</code>. Give each rule keys of its own.</>}><input {...code("key")} /></Field>
-        {!late && <Field label="If an item with that key waits" name="again" error={error}><select {...bind("again")} value={typed.again ?? "replace"}><Options of={agains} chosen={typed.again ?? "replace"} /></select></Field>}
-        <More error={error} names={["one_at_a_time", "start_within", "data", "description", "running_user"]}>
-          <div class="pair">
+        {!signals && <Field label="Unless this comes first" name="cancel_on" error={error} hint={<>Subjects such as <code>crm.lead.closed</code>, or <code>cancel_on</code> as JSON. Such a message cancels the items of its key.</>}><textarea {...lines("cancel_on")} /></Field>}
+        <Field label="Key" name="key" error={error} hint={signals ? <>The key of the run that gets the signal, such as <code class="whole">{"lead/{{ event.id }}"}</code>.</>
+          : late ? "Leave it empty, and each schedule gets an alarm of its own." : <>An idempotency key that says what an item is about, such as <code class="whole">{"lead/{{ event.id }}"}</code>. Give each rule keys of its own.</>}><input {...code("key")} /></Field>
+        {!late && !signals && <Field label="If an item with that key waits" name="again" error={error}><select {...bind("again")} value={typed.again ?? "replace"}><Options of={agains} chosen={typed.again ?? "replace"} /></select></Field>}
+        <DataEditor text={typed.data ?? ""} change={text => set("data", text)} parameters={parameters} templates optional error={error} hint={dataHint(signals, missingIn([], parameters))} />
+        <More error={error} names={["one_at_a_time", "start_within", "description", "running_user"]}>
+          {!signals && <div class="pair">
             <Field label="If an item with that key runs" name="one_at_a_time" error={error}><select {...bind("one_at_a_time")}><Options of={{ "": "the next one may start", yes: "the next one waits for it" }} chosen={typed.one_at_a_time} /></select></Field>
             <StartWithinField of={rule} error={error} />
-          </div>
-          <DataEditor text={typed.data ?? ""} change={text => set("data", text)} parameters={chosen?.data_fields} templates optional error={error}
-            hint="Strings may contain expressions, such as {{ event.email }}. Without any data, the function gets the fields of the message." />
+          </div>}
           <Field label="Description" name="description" error={error}><input {...bind("description")} /></Field>
           <UserField of={rule} error={error} />
         </More>
       </>}</Form></div>
       <div>
-        {chosen && <SendTest key={chosen.id} f={chosen} templates={templates} />}
+        {chosen && !signals && <SendTest key={chosen.id} f={chosen} templates={templates} />}
         <TryRule key={happening.kind} happening={happening} subjects={subjectsIn(typed.subject)} rule={() => {
           const input = read(fieldsOf(element.current!.querySelector("form")!))
           return { ...input, name: input.name || undefined }

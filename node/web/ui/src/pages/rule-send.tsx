@@ -39,7 +39,7 @@ function SendDialog({ rule, close }: { rule: Rule; close: () => void }) {
 
   return <Dialog title="Send a message" close={close}>
     <p>The effects are real: rules make and cancel items, and functions run.</p>
-    {!rule.active && <p><b>This rule is paused, and {rule.keep_messages ? "its items wait until it is resumed" : "drops new messages"}.</b></p>}
+    {!rule.active && <p><b>This rule is paused, and {rule.signal ? "sends no signals" : rule.keep_messages ? "its items wait until it is resumed" : "drops new messages"}.</b></p>}
     <Form manual="rules#send-messages-from-your-application" send={send} submit="Send" close={close}>{error => <>
       <InputField label="Subject" name="subject" error={error} hint={hasWildcard && "Replace * and > with words."} defaultValue={subjects[0]} list="subjects"
         class="mono" required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} />

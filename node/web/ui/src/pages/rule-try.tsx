@@ -6,6 +6,7 @@ import { now, useAnswer } from "../live"
 import { Action, count, json, readData, RefLink, When } from "../parts"
 import { moment } from "../time"
 import { search } from "./audit-search"
+import { Warnings } from "./doubts"
 import type { Events } from "./history"
 import type { RuleTested } from "../records"
 
@@ -63,12 +64,16 @@ export function TryRule({ rule, happening, subjects }: TryProps) {
   </div>
 }
 
-function Tested({ answer: { item, why, failed, effects, subject, event, delivery } }: { answer: RuleTested }) {
+function Tested({ answer: { item, signal, note, why, failed, effects, subject, event, delivery } }: { answer: RuleTested }) {
   const canceled = effects.filter(effect => effect.did === "canceled" || effect.did === "replaced").length
   return <>
     {item
       ? <p><span class="ok" aria-hidden="true">✓</span> It would run <RefLink to={item.function ?? item.automation} /> <When at={item.run_date_time} />{item.key && <>, with the key <code>{item.key}</code></>}.</p>
-      : <p class={failed ? "error" : ""}>{failed ? "The rule would fail" : "It would make no item"}: {why}.</p>}
+      : signal
+        ? <p><span class="ok" aria-hidden="true">✓</span> It would send the signal “{signal.name}” to the run with the key <code>{signal.key}</code>.</p>
+        : <p class={failed ? "error" : ""}>{failed ? "The rule would fail" : effects[0]?.did === "no_run" ? "It would send no signal" : "It would make no item"}: {why}.</p>}
+    <Warnings note={note} />
+    {signal && <details><summary>The data of the signal</summary><pre>{json(signal.data)}</pre></details>}
     {canceled > 0 && <p>It would cancel {count(canceled, "queued item")}.</p>}
     {item && <details><summary>What the function would get</summary><pre>{json(item.data ?? {})}</pre></details>}
     <details class="later"><summary>What the rule saw</summary><pre>{subject + "\n" + json(event)}{!!delivery && "\ndelivery: " + json(delivery)}</pre></details>

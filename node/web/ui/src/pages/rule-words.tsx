@@ -11,6 +11,9 @@ export function lengthInWords(text: string): string {
   return count(Number(n), { s: "second", m: "minute", h: "hour", d: "day" }[unit]!)
 }
 
+/** Also for a role that does not see the name of the signal. */
+export const sendsSignal = (rule: Rule) => !!rule.signal || hides(rule, "signal")
+
 function Subjects({ of }: { of: string | string[] }) {
   return <>{listOf(of).map((subject, n) => <>{n > 0 && " or "}<code>{subject}</code></>)}</>
 }
@@ -31,7 +34,8 @@ function Happens({ rule, as: { kind, name } }: { rule: Rule; as: Happening }) {
 export function RuleWords({ rule }: { rule: Rule }) {
   const happening = happeningOf(rule), { kind, condition } = happening, cancels = cancelsOf(rule)
   return <span class="words">
-    When <Happens rule={rule} as={happening} />{condition && kind !== "late" && <> and <code>{condition}</code></>}, run <RefLink to={rule.function ?? rule.automation} />
+    When <Happens rule={rule} as={happening} />{condition && kind !== "late" && <> and <code>{condition}</code></>},{" "}
+    {sendsSignal(rule) ? `send ${rule.signal ? `the signal “${rule.signal}”` : "a signal"} to the run with its key` : <>run <RefLink to={rule.function ?? rule.automation} /></>}
     {rule.after && kind !== "late" && ` after ${lengthInWords(rule.after)}`}
     {rule.at_most_every && `, at most once ${rule.at_most_every === "1h" ? "an hour" : "every " + lengthInWords(rule.at_most_every).replace(/^1 /, "")}`}
     {cancels.map((entry, n) => <>{n ? " or " : ", unless "}<Subjects of={entry.subject} />{entry.when && <> with <code>{entry.when}</code></>}</>)}{cancels.length > 0 && " comes first"}.

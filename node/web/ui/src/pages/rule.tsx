@@ -15,7 +15,7 @@ import { RuleForm } from "./rule-form"
 import { LastMessages, UnmatchedSubjects } from "./rule-messages"
 import { SendMessage } from "./rule-send"
 import { TryRule } from "./rule-try"
-import { agains, lengthInWords, RuleWords } from "./rule-words"
+import { agains, lengthInWords, RuleWords, sendsSignal } from "./rule-words"
 import { counted } from "./rules"
 
 const itemsShown = 20
@@ -52,24 +52,28 @@ export function RulePage({ id }: { id: string }) {
     <div class="head later"><h2>Its last messages</h2></div>
     <LastMessages id={id} />
     <UnmatchedSubjects rule={id} />
-    <div class="head later"><h2>Its latest items</h2><a class="text" href={"/items?rule=" + id}>All items</a><a class="text" href={"/runs?rule=" + id}>All runs</a></div>
-    <Made id={id} />
+    {(!sendsSignal(r) || r.created > 0) && <>
+      <div class="head later"><h2>Its latest items</h2><a class="text" href={"/items?rule=" + id}>All items</a><a class="text" href={"/runs?rule=" + id}>All runs</a></div>
+      <Made id={id} />
+    </>}
     <div class="sheet pad later"><h2>Who changed it</h2><History id={id} verbs={["created", "updated", "paused", "resumed", "deleted"]} /></div>
   </>
 }
 
 function Paused({ rule: r }: { rule: Rule }) {
-  const warnings = r.note?.split("\n").slice(1)
+  const warnings = r.note?.split("\n").slice(sendsSignal(r) && r.keep_messages ? 0 : 1)
+  const ofItems = `${r.keep_messages ? "keeps new messages as items" : "drops new messages"}, and its queued items wait`
   return <div class="sheet pad note">
-    <p>Paused{r.pause_reason && `: “${r.pause_reason}”`}. It {r.keep_messages ? "keeps new messages as items" : "drops new messages"}, and its queued items wait until it is resumed.</p>
+    <p>Paused{r.pause_reason && `: “${r.pause_reason}”`}. It {sendsSignal(r) ? "sends no signals" : ofItems} until it is resumed.</p>
     {warnings?.map(line => <p key={line}>Note: {line}.</p>)}
     {!r.keep_messages && <Action needs="rule.pause" act={() => keepMessages(r)}>Keep messages</Action>}
   </div>
 }
 
 function Counts({ rule: r }: { rule: Rule }) {
-  const rows: [string, number][] = [["Messages that matched", r.matched], ["Items made", r.created], ["Unfinished items", r.open], ["Items canceled by a message", r.canceled], ["Items suppressed after a cancellation", r.withheld],
-    ["Messages that it failed on", r.failed]]
+  const did: [string, number][] = sendsSignal(r) ? [["Signals sent", r.signaled ?? 0]]
+    : [["Items made", r.created], ["Unfinished items", r.open], ["Items canceled by a message", r.canceled], ["Items suppressed after a cancellation", r.withheld]]
+  const rows: [string, number][] = [["Messages that matched", r.matched], ...did, ["Messages that it failed on", r.failed]]
   return <dl>{rows.map(([name, n]) => <><dt>{name}</dt><dd>{n.toLocaleString("en")}</dd></>)}<dt>Last match</dt><dd><When at={r.last_matched_date} /></dd></dl>
 }
 
@@ -78,12 +82,12 @@ function Settings({ rule: r }: { rule: Rule }) {
     ["Subject", <pre>{listOf(r.subject).join("\n")}</pre>],
     ["Condition", hides(r, "when") ? <Hidden /> : r.when && <pre>{r.when}</pre>],
     ["Key", hides(r, "key") ? <Hidden /> : r.key && <pre>{r.key}</pre>],
-    ["If an item waits", (r.key || r.at_most_every || r.again === "keep") && agains[r.again]],
+    ["If an item waits", !sendsSignal(r) && (r.key || r.at_most_every || r.again === "keep") && agains[r.again]],
     ["If an item runs", r.one_at_a_time && "the next one of its key waits for it"],
     ["Must start within", r.start_within && lengthInWords(r.start_within)],
     ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `(suppression window ${c.holds})`].filter(Boolean).join(" ")}</pre>)],
     ["Data", hides(r, "data") ? <Hidden /> : r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
-    ["Runs as", <RefLink to={r.running_user} />],
+    ["Runs as", !sendsSignal(r) && <RefLink to={r.running_user} />],
   ]
   return <dl>{rows.map(([name, value]) => value ? <><dt>{name}</dt><dd>{value as string}</dd></> : null)}</dl>
 }

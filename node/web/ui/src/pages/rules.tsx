@@ -20,7 +20,7 @@ export const counted = ["rule", "message", "item"]
 function RuleList() {
   const answer = useAnswer<Page<Rule>>("rule.list", {}, counted, askAll)
   const words = (place.value.query.get("name") ?? "").toLowerCase().split(/\s+/)
-  const matches = (r: Rule) => words.every(word => [r.name, r.subject, r.when, (r.function ?? r.automation)?.name, !r.active && "paused"].join(" ").toLowerCase().includes(word))
+  const matches = (r: Rule) => words.every(word => [r.name, r.subject, r.when, r.signal, (r.function ?? r.automation)?.name, !r.active && "paused"].join(" ").toLowerCase().includes(word))
   const runs = place.value.query.get("function")
   const all = answer.value?.records ?? [], rules = all.filter(r => matches(r) && (!runs || (r.function ?? r.automation)?.id === runs)).sort((a, b) => a.name.localeCompare(b.name))
   return <>

@@ -159,7 +159,7 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   }
   return <Dialog title={`Rerun ${name}`} close={close}>
     {answer.value ? <Form manual="failures#rerun-a-run" send={send} submit="Rerun" close={close}>{error => <>
-      <DataField data={answer.value!.data} target={answer.value!.function?.id} readOnly={!changesData()} changed={compare} error={error}
+      <DataField data={answer.value!.data} target={(answer.value!.function ?? answer.value!.automation)?.id} readOnly={!changesData()} changed={compare} error={error}
         hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`} />
       {answer.value!.status !== "Completed" && (answer.value!.steps || answer.value!.has_steps) && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
         ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>

@@ -85,7 +85,7 @@ export function RunWith({ trigger: t }: { trigger: Trigger }) {
     go("/runs/" + run.id)
   }
   const fields = (error?: import("../api").ApiError) => <>
-    <DataField data={t.data} target={t.function?.id} error={error} />
+    <DataField data={t.data} target={(t.function ?? t.automation)?.id} error={error} />
     <p><label><input type="checkbox" name="overlap" value="allow" /> Also if another run has not ended</label></p>
   </>
   return <Action needs="trigger.run" runsAs={t.running_user} act={() => askFirst({ manual: "schedules#run-it-now", title: `Run ${t.name} now?`, yes: "Run now", act: run, fields })}>Run with other data…</Action>

@@ -78,7 +78,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
         <Explained cron={cron} of={of} days={days} starts={fromInput(starts, of)} ends={fromInput(ends, of)} choose={setCron} />
         {t && <SeamNote trigger={t} change={changed(storedTimes, times)} zone={of} />}
         <FunctionField of={from} error={error} />
-        <DataField data={from?.data} target={from ? from.function?.id : place.value.query.get("function")} error={error} />
+        <DataField data={from?.data} target={from ? (from.function ?? from.automation)?.id : place.value.query.get("function")} error={error} />
         <More error={error} names={rare}>
           <InputField label="Description" name="description" error={error} defaultValue={from?.description ?? ""} />
           <div class="pair">
