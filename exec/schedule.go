@@ -17,6 +17,7 @@ type questions struct {
 	conn        *connection
 	incarnation string
 	repeatEvery time.Duration
+	chunks      chan struct{} // a semaphore: it has the requests about files that are in flight
 
 	mu   sync.Mutex
 	open map[uint64]chan wire.CallbackResult // by number; runs wait here until their item is stored
@@ -64,7 +65,13 @@ func (q *questions) send(ctx context.Context, r *wire.Run, ask wire.CallbackRequ
 	if err != nil {
 		return refuse("invalid", "it cannot be written as JSON: %v", err), nil
 	}
-	retry := time.NewTicker(q.repeatEvery)
+
+	every := q.repeatEvery
+	if ask.File != nil {
+		every *= chunkPatience
+	}
+
+	retry := time.NewTicker(every)
 	defer retry.Stop()
 	for {
 		q.conn.publish(q.conn.prefix.ScheduleSubject(q.conn.name, r.Partition), body)

@@ -60,7 +60,10 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	}
 	work := newWorkload(cfg, reporter, runtime, preparing)
 	preparing.changed = work.announce
-	questions := &questions{conn: conn, incarnation: incarnation, repeatEvery: cfg.ReportEvery, open: map[uint64]chan wire.CallbackResult{}}
+	questions := &questions{
+		conn: conn, incarnation: incarnation, repeatEvery: cfg.ReportEvery,
+		chunks: make(chan struct{}, chunksInFlightMax), open: map[uint64]chan wire.CallbackResult{},
+	}
 	s := &session{
 		log: log, life: life, conn: conn, work: work, grace: cfg.Grace, reportMax: cfg.FlushMax, graceForReports: cfg.GraceForReports,
 		gauge: cmp.Or[gauge](cfg.gauge, &hostGauge{}),

@@ -27,6 +27,8 @@ func (c AttachFile) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, err
 	case !isAttachmentName(c.File.Name):
 		return nil, api.Errorf(api.Invalid, "name", "%s is not the name of a file: use 1 to %d bytes, without slashes or control characters", show(c.File.Name), api.RunFileNameBytesMax)
+	case job.File(c.File.ID) != nil && job.File(c.File.ID).Size != c.File.Size:
+		return nil, api.Errorf(api.Invalid, "size", "the file %s has the hash of one with another size: attach it with valstorm.attach", show(c.File.Name))
 	case job.File(c.File.ID) != nil:
 		return nil, nil
 	case len(job.Live.Files) >= api.RunFilesMax:

@@ -195,6 +195,8 @@ func markedReads() []markedRead {
 		{"run.list", `{"name":"xyz"}`, `"records":[]`, marked},
 		{"run.count", `{"key":"xy*"}`, forbidden, plain},
 		{"run.logs", `{"id":"$failed"}`, forbidden, marked},
+		{"run.files", `{"id":"$failed"}`, forbidden, plain},
+		{"run.read_file", `{"file":"fil_1_00000000000000000000000000000000"}`, forbidden, plain},
 		{"run.failures", `{}`, `"name":"marked"`, marked},
 		{"run.timeline", `{}`, `"running":[{`, marked},
 		{"run.recent", `{"triggers":["$trigger"]}`, `"status":"Completed"`, plain},

@@ -108,6 +108,8 @@ func (c *schemaCaller) readAll() {
 
 const schemaTestCode = `def execute(current_user, fail=False, **kwargs):
     print("working")
+    import valstorm
+    valstorm.attach("a.txt", b"a")
     if fail:
         raise ValueError("told to fail")
     return [1, None]
@@ -135,6 +137,9 @@ func (c *schemaCaller) startRuns() {
 	c.call("run.reopen", `{"id":%q}`, failed)
 	c.call("run.retry", `{"id":%q,"wait":"1m"}`, failed)
 	c.ids["run"] = failed.(string)
+
+	file := c.call("run.files", `{"id":%q}`, failed)["files"].([]any)[0].(map[string]any)
+	c.call("run.read_file", `{"file":%q}`, file["belfry_file"])
 
 	c.call("trigger.run", `{"id":"t","wait":"1m"}`)
 	c.call("trigger.ledger", `{"id":"t"}`)

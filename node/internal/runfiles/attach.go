@@ -105,7 +105,7 @@ func (k *Keeper) store(ctx context.Context, u *upload, file eventlog.File, chunk
 		}
 	}
 	if err := k.cfg.Stream.Put(ctx, chunk); err != nil {
-		return streamError(err)
+		return k.streamError(err)
 	}
 
 	u.hash = sum
@@ -124,7 +124,7 @@ func (k *Keeper) admit(ctx context.Context, u *upload, file eventlog.File) error
 
 	switch {
 	case err != nil:
-		return streamError(err)
+		return k.streamError(err)
 	case stored+reserved > k.cfg.TotalBytes:
 		return api.Errorf(api.TooLarge, "", "with %q, all files would take more than %s: start the nodes with a larger --max-files-total or a shorter --keep-files", file.Name, eventlog.Size(k.cfg.TotalBytes))
 	case chunks >= storedChunksMax:
@@ -132,7 +132,7 @@ func (k *Keeper) admit(ctx context.Context, u *upload, file eventlog.File) error
 	case reserved > k.cfg.Room():
 		return api.Errorf(api.TooLarge, "", "with %q, the leader's disk would have too little room for events: make room, or start the nodes with a shorter --keep-files", file.Name)
 	case chunks == 0:
-		return streamError(k.cfg.Stream.Create(ctx))
+		return k.streamError(k.cfg.Stream.Create(ctx))
 	}
 	return nil
 }
@@ -141,7 +141,7 @@ func (k *Keeper) admit(ctx context.Context, u *upload, file eventlog.File) error
 func (k *Keeper) finish(ctx context.Context, c command.AttachFile, u *upload) (wire.FileResult, error) {
 	counts, err := k.cfg.Stream.Counts(ctx, c.Run)
 	if err != nil {
-		return wire.FileResult{}, streamError(err)
+		return wire.FileResult{}, k.streamError(err)
 	}
 	if counts[c.File.ID] < filestream.Chunks(c.File.Size) {
 		u.next = 0

@@ -70,7 +70,7 @@ func (k *Keeper) Describe(ctx context.Context, files []projection.File) ([]api.R
 		if countsByRun[record.Run] == nil {
 			counts, err := k.cfg.Stream.Counts(ctx, record.Run)
 			if err != nil {
-				return nil, streamError(err)
+				return nil, k.streamError(err)
 			}
 			countsByRun[record.Run] = counts
 		}

@@ -58,5 +58,5 @@ func (k *Keeper) chunk(ctx context.Context, id string, index int) ([]byte, error
 	if errors.Is(err, filestream.ErrGone) {
 		return nil, api.Errorf(api.NotFound, "", "the file %s has expired, was erased, or belongs to another Belfry: rerun the run that has attached it", id)
 	}
-	return chunk.Data, streamError(err)
+	return chunk.Data, k.streamError(err)
 }

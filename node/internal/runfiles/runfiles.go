@@ -71,7 +71,7 @@ func (k *Keeper) Answer(ctx context.Context, by command.RunningAttempt, in wire.
 }
 
 // streamError turns an error of NATS into one of the API. It is final if a limit or a setting of NATS has caused it.
-func streamError(err error) error {
+func (k *Keeper) streamError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -81,5 +81,7 @@ func streamError(err error) error {
 	if refused && (refusal.Code == http.StatusBadRequest || refusal.ErrorCode == insufficientResources || refusal.ErrorCode == storageExceeded) {
 		return api.Errorf(api.TooLarge, "", "NATS does not store the file (%s): check that its servers run, and that the account has room for the stream of files", refusal.Description)
 	}
+
+	k.cfg.Logger.Warn("the stream of files does not answer: runs that use files wait for it", "error", err) // they get no error
 	return api.Errorf(api.Unavailable, "", "the stream of files does not answer (%v): try again", err)
 }

@@ -12,7 +12,8 @@
 """
 
 from valstorm import aio  # noqa: F401
-from valstorm._files import FileError, attach, open  # noqa: F401
+from valstorm._file_error import FileError  # noqa: F401
+from valstorm._files import attach, open  # noqa: F401
 from valstorm._hooks import after_run, before_run  # noqa: F401
 from valstorm._retry import Fail, Retry, Snooze  # noqa: F401
 from valstorm._run import run  # noqa: F401

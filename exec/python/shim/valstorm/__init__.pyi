@@ -1,6 +1,7 @@
 # The types of __init__.py. "import x as x" makes a name public although __all__ lacks it.
 from valstorm import aio as aio, models as models
-from valstorm._files import FileError as FileError, attach as attach, open as open
+from valstorm._file_error import FileError as FileError
+from valstorm._files import attach as attach, open as open
 from valstorm._hooks import after_run as after_run, before_run as before_run
 from valstorm._retry import Fail as Fail, Retry as Retry, Snooze as Snooze
 from valstorm._run import run as run

@@ -10,13 +10,14 @@ from binascii import a2b_base64
 from collections.abc import Mapping
 from hashlib import sha256
 
-from valstorm._files import FileError
+from valstorm._file_error import FileError
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable
 
-    from valstorm._files import Ask
+    # Sends a FileRequest of exec/wire with its chunk, and returns the CallbackResult.
+    Ask = Callable[[dict[str, Any], bytes], dict[str, Any]]
 
 CHUNK = 512 * 1024  # bytes; FileChunkBytes of exec/wire
 NAME_MAX = 255  # bytes; the node has the same limit

@@ -5,22 +5,9 @@ from __future__ import annotations
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from os import PathLike
-    from typing import IO, Any, BinaryIO, Callable, Mapping
+    from typing import IO, Any, BinaryIO, Mapping
 
-    # Sends a FileRequest of exec/wire with its chunk, and returns the CallbackResult.
-    Ask = Callable[[dict[str, Any], bytes], dict[str, Any]]
-
-
-class FileError(OSError):
-    """Raised if Belfry refuses to store a file, or cannot return it.
-
-    - `code`: an error code of the API. It is "too_large" at a limit, "not_found" for an expired file, and "invalid" if
-      the bytes do not match their hash.
-    """
-
-    def __init__(self, message: str, code: str = "invalid") -> None:
-        super().__init__(message)
-        self.code = code
+    from valstorm._file_transfer import Ask
 
 
 def _no_run(request: dict[str, Any], chunk: bytes) -> dict[str, Any]:
