@@ -25,6 +25,15 @@ func otherRoutes(c *components) object {
 			"summary":     "Returns the caller, with their role and the operations that they may call.",
 			"responses":   responses(jsonType, c.of(reflect.TypeFor[api.Session](), inResponse)),
 		}},
+		"/api/files/{id}": object{"get": object{
+			"operationId": "file",
+			"summary":     "Returns a file that a run has attached, as a download.",
+			"x-role":      "editor",
+			"responses":   responses("application/octet-stream", &schema{Type: "string", Format: "binary"}),
+			"parameters": []object{
+				{"in": "path", "name": "id", "required": true, "schema": typed("string"), "description": "The field `belfry_file` of a reference."},
+			},
+		}},
 		"/api/changes": object{"get": object{
 			"operationId": "changes",
 			"summary":     "Streams the ids of changed records as server-sent events.",
