@@ -44,7 +44,7 @@ func packages() []entry {
 		{path: "node/command/expression", imports: "eventlog", pure: true, sentence: "evaluates the conditions and templates of rules"},
 		{
 			// A package of its own, since service and scheduler both need it and may not import each other.
-			path: "node/record", imports: "node/internal/signature node/internal/coldstart projection eventlog node/api", pure: true,
+			path: "node/record", imports: "internal/signature node/internal/coldstart projection eventlog node/api", pure: true,
 			sentence: "turns the state into the records that callers and functions get",
 		},
 		// A package of its own, since node/command is pure and loading reads files.
@@ -68,7 +68,7 @@ func packages() []entry {
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
 		{path: "node/internal/ledger", imports: "internal/work node/internal/samework node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
-		{path: "node/internal/signature", imports: "node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
+		{path: "internal/signature", imports: "node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
 		{path: "node/internal/samework", imports: "internal/work exec/script node/api projection eventlog", pure: true, sentence: "which calls do the same work, and why work may have been done"},
 		{path: "node/internal/rulekey", imports: "eventlog", pure: true, sentence: "what a new key of a rule does to its items"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
@@ -147,7 +147,13 @@ func packages() []entry {
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server, and the requests of local access"},
 		{path: "node/internal/budget", imports: "node/api", sentence: "bounds the memory of requests in flight"},
 		{path: "node/internal/newfield", imports: "node/api", sentence: "recognises that an earlier release has refused a new field"},
-		{path: "node/internal/ledgercsv", imports: "eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
+		{path: "internal/usertext", sentence: "decodes the text that people write, and explains its faults"},
+		{path: "internal/batchfile", imports: "internal/usertext node/api", sentence: "reads a file of items or messages, and splits it into requests"},
+		// Above the top-level folders, since cli and the web server share this reader.
+		{path: "internal/itemfile", imports: "internal/batchfile internal/signature internal/usertext eventlog node/api node/client node/command node/record node/zone", sentence: "reads scheduled items from CSV or JSON"},
+		{path: "node/internal/csvcell", sentence: "makes the cells of an export safe for spreadsheets"},
+		{path: "node/internal/resultcsv", imports: "node/internal/csvcell node/api", sentence: "writes a list of records as CSV"},
+		{path: "node/internal/ledgercsv", imports: "node/internal/csvcell eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
 		{path: "node/client", imports: "node/internal/newfield node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/internal/problem node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
@@ -157,7 +163,7 @@ func packages() []entry {
 		{path: "node/internal/docs", sentence: "reads, searches and renders the pages of the manual"},
 		{path: "node/internal/docsite", imports: "node/api node/internal/docs", sentence: "serves the manual at /docs"},
 		{path: "node/manual", imports: "node/internal/docs", sentence: "the manual, for the web server and for cli"},
-		{path: "node/web", imports: "node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
+		{path: "node/web", imports: "internal/itemfile node/internal/resultcsv node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.
 			path: "node", imports: "node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",

@@ -9,7 +9,7 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/internal/usertext"
 )
 
 // icsProperty matches the lines that say something about days. The others are not parsed, so their flaws do no harm.
@@ -25,7 +25,7 @@ var (
 // parseICSLine reads a line in any case. It skips the properties that Belfry does not need.
 func parseICSLine(line string) (*ics.BaseProperty, error) {
 	if !utf8.ValidString(line) {
-		line = textfile.FromWindows1252(line)
+		line = usertext.FromWindows1252(line)
 	}
 	if found := icsTextProperty.FindStringSubmatch(line); found != nil {
 		return &ics.BaseProperty{IANAToken: strings.ToUpper(found[1]), Value: ics.FromText(line[len(found[0]):])}, nil
@@ -44,7 +44,7 @@ func parseICSLine(line string) (*ics.BaseProperty, error) {
 // parseICS returns the events of all calendars in a file.
 func parseICS(file []byte) (events []*icsEvent, _ error) {
 	// Dates are ASCII. So a file in Windows-1252, or with a line that is folded within a character, can be read as it is.
-	if text, err := textfile.ToUTF8("", file); err == nil {
+	if text, err := usertext.ToUTF8("", file); err == nil {
 		file = text
 	}
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "").Replace(string(file))

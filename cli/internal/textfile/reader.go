@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -26,7 +27,7 @@ func (r Reader) Read(path string, most int64, advice string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ToUTF8(path, b)
+	return usertext.ToUTF8(path, b)
 }
 
 // ReadBytes reads a file; "-" is standard input. It refuses a file of most bytes or more, at once if it can see the size.

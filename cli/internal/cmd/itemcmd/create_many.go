@@ -9,12 +9,13 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/batchfile"
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/internal/batchfile"
+	"github.com/belfryhq/belfry/internal/itemfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -28,8 +29,11 @@ const (
 )
 
 type createManyOptions struct {
-	file *string
-	due  dueOptions
+	file        *string
+	due         dueOptions
+	dateOrder   string
+	timeOfDay   string
+	strictTypes bool
 }
 
 // createItems is item create-many. It sends a large file in parts.
@@ -43,7 +47,8 @@ echo '[{"name": "greet", "run_date_time": "2099-12-24T18:00:00Z", "function": "h
 		Notes: `FILE is CSV, a JSON array or JSON lines; - is standard input. The first line of CSV names the fields:
 name, run_date_time or after, and function, and if needed description, time_zone, key, again,
 automation, running_user, priority, retry, start_within and id.
-A column data.KEY contains the argument KEY, as a string. A column data contains arguments as JSON.
+A column data.KEY contains the argument KEY. Its cells take the type of the parameter's annotation: bool,
+int, float, list or dict. Other cells stay strings. A column data contains arguments as JSON.
 
 Each item is stored or refused separately. After a failure, or when you have corrected the file,
 run the same command again: it stores what is missing. Belfry recognizes an item by its content, so
@@ -57,6 +62,9 @@ To store the same file a second time, add --request-id with an id of your choice
 stores the file once.`,
 		Flags: bind.Flags{
 			opts.due.zoneFlag("times without an offset"),
+			bind.String(&opts.dateOrder, "date-order", "the `ORDER` of dates such as 1/5/2099: dmy or mdy (default: refuse them)").NoFilter(),
+			bind.String(&opts.timeOfDay, "time-of-day", "the `TIME` for dates without one, such as 09:00 (default: refuse them)").NoFilter(),
+			bind.Bool(&opts.strictTypes, "strict-types", "store nothing if a cell does not fit the type of its parameter"),
 			opts.due.overdueFlag(),
 			bind.OptionalString(&opts.file, "file", "").Hidden(), // the old way to name the file
 		},
@@ -69,7 +77,7 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if err != nil {
 		return err
 	}
-	for _, change := range file.changes {
+	for _, change := range file.ClockChanges {
 		s.Term.Note("%s", change)
 	}
 
@@ -78,15 +86,19 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
+	if err := o.applyTypes(ctx, s, c, file); err != nil {
+		return err
+	}
+
 	sent := &itemResults{file: &file.File, term: s.Term, json: s.JSON}
 	err = storeAll(ctx, c, sent)
-	if file.readAsUTC && sent.stored > 0 {
+	if file.ReadAsUTC && sent.stored > 0 {
 		s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you run the command again with --time-zone")
 	}
 	return err
 }
 
-func (o *createManyOptions) read(ctx context.Context, s *cmdkit.Session) (*itemFile, error) {
+func (o *createManyOptions) read(ctx context.Context, s *cmdkit.Session) (*itemfile.File, error) {
 	path := s.Arg()
 	if o.file != nil {
 		path = *o.file
@@ -102,7 +114,7 @@ func (o *createManyOptions) read(ctx context.Context, s *cmdkit.Session) (*itemF
 
 	s.Term.Progress("reading %s", path)
 	defer s.Term.EndProgress()
-	return textfile.UntilInterrupted(ctx.Done(), func() (*itemFile, error) { return readItemFile(s, o.due, path, cfg.WithDefaults().User) })
+	return textfile.UntilInterrupted(ctx.Done(), func() (*itemfile.File, error) { return o.readFile(s, path, cfg.WithDefaults().User) })
 }
 
 // storeAll sends the items of a file part by part and prints the results. It goes on after a failed part.

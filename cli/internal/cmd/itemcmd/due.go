@@ -2,20 +2,16 @@ package itemcmd
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/internal/itemfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/zone"
 )
-
-// overdueMax is how long ago an item may have been due without --overdue. An older time is
-// probably a typing error in the year or the month.
-const overdueMax = 24 * time.Hour
 
 var errZoneWithoutTime = cmderr.Usagef("--time-zone applies only to --at: add --at, or leave out --time-zone")
 
@@ -57,14 +53,14 @@ func (o *dueOptions) inUTC(s *cmdkit.Session, text string) (string, error) {
 	return at.String(), nil
 }
 
-// check returns an error if a time is more than overdueMax ago.
+// check returns an error if a time is more than itemfile.OverdueMax ago.
 func (o *dueOptions) check(s *cmdkit.Session, at string) error {
 	due, err := command.ParseTime("", at)
 	if err != nil || o.overdue {
 		return nil // Belfry checks the format
 	}
 
-	if ago := s.Term.Now().Sub(due.Std()); ago > overdueMax {
+	if ago := s.Term.Now().Sub(due.Std()); ago > itemfile.OverdueMax {
 		return fmt.Errorf("%s was %s ago: correct the time, or add --overdue to run it at once", at, render.Span(ago))
 	}
 	return nil

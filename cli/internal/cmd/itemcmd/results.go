@@ -5,10 +5,11 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/belfryhq/belfry/cli/internal/batchfile"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/internal/batchfile"
+	"github.com/belfryhq/belfry/internal/itemfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -38,7 +39,7 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 		}
 		rows[n] = result{at: part[n].At, ItemResult: r}
 		if r.Error != nil {
-			rows[n].name = nameOf(part[n])
+			rows[n].name = itemfile.Field(part[n], "name")
 		}
 		switch {
 		case answer.failed:
@@ -53,6 +54,10 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 			if r.Error != nil && part[n].DerivedID {
 				r.Error.Message = "it was stored before and then canceled"
 			}
+		case isStoredOtherwise(part[n], r.Error):
+			s.all.Existing = append(s.all.Existing, s.shown+n)
+			s.existing++
+			r.Error.Message = "it was stored before with other types or settings, and is unchanged: see belfry item get " + itemfile.Field(part[n], "id")
 		case r.Error != nil:
 			s.refused++
 			if r.Error.Code == api.AlreadyExists && r.Error.Field != "key" && part[n].DerivedID {
@@ -83,6 +88,11 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 		s.term.Progress("%d of %s", s.shown, render.Count(len(s.file.Rows), "item"))
 	}
 	return nil
+}
+
+// isStoredOtherwise reports whether an earlier import has stored the row, for example before its function had annotations.
+func isStoredOtherwise(row batchfile.Row, err *api.Error) bool {
+	return row.Typed && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
 }
 
 func (s *itemResults) countWarning(row batchfile.Row, note string) {

@@ -16,9 +16,9 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -50,7 +50,7 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 }
 
 func apply(ctx context.Context, s *cmdkit.Session, options project.Options) error {
-	p, err := project.Open(s.Arg(), textfile.ToUTF8)
+	p, err := project.Open(s.Arg(), usertext.ToUTF8)
 	if err != nil {
 		return reportFaults(s, err, "nothing was stored")
 	}

@@ -9,10 +9,10 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/script"
+	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -42,7 +42,7 @@ type lockFile struct {
 }
 
 func (o *lockOptions) run(ctx context.Context, s *cmdkit.Session) error {
-	p, err := project.Open(s.Arg(), textfile.ToUTF8)
+	p, err := project.Open(s.Arg(), usertext.ToUTF8)
 	if err != nil {
 		return reportFaults(s, err, "no lock was written")
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -93,7 +94,7 @@ func (o *setOptions) valueOf(input []byte) (string, error) {
 
 func normalize(input []byte) string {
 	if bytes.HasPrefix(input, []byte("\xff\xfe")) || bytes.HasPrefix(input, []byte("\xfe\xff")) { // Windows PowerShell writes UTF-16
-		if decoded, err := textfile.ToUTF8("-", input); err == nil {
+		if decoded, err := usertext.ToUTF8("-", input); err == nil {
 			input = decoded
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/internal/usertext"
 )
 
 // envFileBytesMax bounds a file of variables. Linux gives a process no more.
@@ -144,7 +144,7 @@ func readEnvFile(flag, path string) (text string, mode fs.FileMode, err error) {
 		return "", 0, cmderr.Usagef("--%s %s has more than %d bytes: remove variables that functions do not need", flag, path, envFileBytesMax)
 	}
 
-	raw, err = textfile.ToUTF8(path, raw)
+	raw, err = usertext.ToUTF8(path, raw)
 	if err != nil {
 		return "", 0, cmderr.Usagef("--%s: %v", flag, err)
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/rehearsal"
@@ -152,7 +153,7 @@ func readFunction(files textfile.Reader, name, path string) (rehearsal.Function,
 
 	var f project.Function
 	if path != "-" {
-		f, _, err = project.ReadFunction(path, textfile.ToUTF8)
+		f, _, err = project.ReadFunction(path, usertext.ToUTF8)
 		if err != nil {
 			return rehearsal.Function{}, cmderr.Usagef("%v", err)
 		}

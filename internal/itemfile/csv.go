@@ -1,18 +1,14 @@
-package itemcmd
+package itemfile
 
 import (
-	"bytes"
-	"encoding/csv"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/batchfile"
+	"github.com/belfryhq/belfry/internal/batchfile"
 )
 
 // Columns of items: fields, of which data and retry hold JSON, and data.KEY for the argument KEY.
@@ -28,76 +24,43 @@ func fieldName(written string) string {
 
 func isColumn(name string) bool { return strings.Contains(columns, " "+name+" ") }
 
-// readCSVItems reads items from CSV in any form that spreadsheets write.
-func readCSVItems(text []byte) ([]batchfile.Row, error) {
-	if end := bytes.IndexAny(text, "\r\n"); end >= 0 && text[end] == '\r' && !bytes.HasPrefix(text[end:], []byte("\r\n")) {
-		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n")) // Excel's CSV for Macintosh
+// readCSV reads items from CSV whose first line names their fields.
+func readCSV(text []byte) (*File, error) {
+	s := newSheet(text, 0)
+	if err := s.readHeader(); err != nil {
+		return nil, err
 	}
-	r := csv.NewReader(bytes.NewReader(text))
-	r.Comma = separator(text)
-	r.FieldsPerRecord = -1
-	var heads []string
-	var rows []batchfile.Row
-	for {
-		cells, err := r.Read()
-		if errors.Is(err, io.EOF) {
-			break
-		}
+
+	heads, err := readHeads(s.header.line, s.header.cells)
+	if err != nil {
+		return nil, err
+	}
+
+	f := s.newFile()
+	for cells, err := range s.rows {
 		if err != nil {
-			return nil, quoteError(err)
+			return nil, err
 		}
-		line, _ := r.FieldPos(0)
-		if isBlank(cells) || heads == nil && (strings.HasPrefix(cells[0], "sep=") || strings.HasPrefix(cells[0], "#")) {
-			continue // textfile.ToUTF8 has read # coding: cp1252
-		}
-		if heads == nil {
-			if heads, err = readHeads(line, cells); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		item, err := itemOf(heads, cells)
+
+		row, err := rowOf(heads, cells)
 		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", line, err)
+			return nil, fmt.Errorf("line %d: %w", cells.line, err)
 		}
-		rows = append(rows, batchfile.Row{At: line, Item: item})
+		f.Rows = append(f.Rows, row)
 	}
-	if heads == nil {
-		return nil, errors.New("it is empty")
-	}
-	return rows, nil
+	return f, nil
 }
 
-// separator returns the character between cells: of comma, semicolon and tab, the one that is
-// most frequent in the first line with any of them.
-func separator(text []byte) rune {
-	if rest, found := bytes.CutPrefix(text, []byte("sep=")); found && len(rest) > 0 {
-		return rune(rest[0])
-	}
-	for line := range bytes.Lines(text) {
-		best, most := ',', 0
-		for _, r := range ",;\t" {
-			if n := bytes.Count(line, []byte(string(r))); n > most {
-				best, most = r, n
-			}
-		}
-		if most > 0 {
-			return best
+func rowOf(heads []string, from sheetRow) (batchfile.Row, error) {
+	item, err := itemOf(heads, from.cells)
+	row := batchfile.Row{At: from.line, Item: item}
+
+	for n := range min(len(heads), len(from.cells)) {
+		if key, isData := strings.CutPrefix(heads[n], dataColumn); isData && strings.TrimSpace(from.cells[n]) != "" {
+			row.Cells = append(row.Cells, key)
 		}
 	}
-	return ','
-}
-
-func isBlank(cells []string) bool {
-	return !slices.ContainsFunc(cells, func(cell string) bool { return strings.TrimSpace(cell) != "" })
-}
-
-// quoteError rewords an error about quotes.
-func quoteError(err error) error {
-	if wrong, ok := errors.AsType[*csv.ParseError](err); ok {
-		return fmt.Errorf(`line %d: the quotes are wrong (%w): write a quote in a value twice, and put the value in quotes`, wrong.StartLine, wrong.Err)
-	}
-	return err
+	return row, err
 }
 
 // readHeads reads the names of the columns. Fields may be in upper case. Keys are case-sensitive, so DATA.TO is an error:

@@ -1,8 +1,9 @@
-package textfile
+package usertext
 
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,6 +13,9 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 )
+
+// ErrNotUTF8 says that a file is not UTF-8 and does not name its encoding.
+var ErrNotUTF8 = errors.New("not UTF-8")
 
 // codingLine is the comment in line 1 or 2 with which a Python file names its encoding.
 var codingLine = regexp.MustCompile(`\A(?:[ \t\f\r]*(?:#[^\n]*)?\n)?[ \t\f]*#[^\n]*?coding[:=][ \t]*([-\w.]+)`)
@@ -63,7 +67,7 @@ func ToUTF8(path string, b []byte) ([]byte, error) {
 		if !IsJSON(b) { // which has no comments
 			advice += ", or name its encoding in the first line: # coding: cp1252 for files of Excel and Windows"
 		}
-		return nil, fmt.Errorf("%s is not UTF-8 (line %d): %s", path, 1+bytes.Count(b[:valid], []byte("\n")), advice)
+		return nil, fmt.Errorf("%s is %w (line %d): %s", path, ErrNotUTF8, 1+bytes.Count(b[:valid], []byte("\n")), advice)
 	}
 	return b, nil
 }

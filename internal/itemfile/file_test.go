@@ -1,31 +1,33 @@
-package itemcmd
+package itemfile
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/internal/usertext"
 )
 
 // itemsOf reads a file, and returns a line for each item: the line number in the file and the item as JSON.
 func itemsOf(t *testing.T, file string) (string, error) {
 	t.Helper()
-	text, err := textfile.ToUTF8("f", []byte(file))
+	text, err := usertext.ToUTF8("f", []byte(file))
 	if err != nil {
 		return "", err
 	}
-	rows, _, err := readItems(text)
+	f, err := Read(text)
+	if err != nil {
+		return "", err
+	}
+
 	var all []string
-	for _, r := range rows {
+	for _, r := range f.Rows {
 		all = append(all, fmt.Sprint(r.At, " ", string(r.Item)))
 	}
 	return strings.Join(all, "\n"), err
 }
 
-// readItems reads CSV in all forms that spreadsheets write. The error for an invalid file names the line.
+// Read reads CSV in all forms that spreadsheets write. The error for an invalid file names the line.
 func TestReadItems(t *testing.T) {
 	const ann = `2 {"data":{"to":"Ann"},"function":"hello","name":"a"}`
 	for name, c := range map[string]struct{ file, want, refused string }{
@@ -41,6 +43,7 @@ func TestReadItems(t *testing.T) {
 		"data as JSON and in a column":          {file: "name;data;data.to\na;\"{\"\"n\"\": 12345678901234567890}\";Ann\n", want: `2 {"data":{"n":12345678901234567890,"to":"Ann"},"name":"a"}`},
 		"an empty argument":                     {file: "name,data.to,data.cc\na,,Bob\n", want: `2 {"data":{"cc":"Bob"},"name":"a"}`},
 		"data as JSON and an empty column":      {file: "name;data;data.to\na;\"{\"\"to\"\":1}\";\n", want: `2 {"data":{"to":1},"name":"a"}`},
+		"copied cells with a quote":             {file: "name\tdata.x\n\na\t27\" screen\r\nb\n", want: `3 {"data":{"x":"27\" screen"},"name":"a"}` + "\n" + `4 {"name":"b"}`},
 		"a retry":                               {file: "name;retry\na;\"{\"\"max_attempts\"\":3}\"\n", want: `2 {"name":"a","retry":{"max_attempts":3}}`},
 		"rows that are too short and too long":  {file: "name,function,data.to\na\nb,hello,Ann,,\n", want: `2 {"name":"a"}` + "\n" + `3 {"data":{"to":"Ann"},"function":"hello","name":"b"}`},
 
@@ -91,18 +94,14 @@ func asUTF16(s string) string { return strings.Join(strings.Split(s, ""), "\x00"
 // The id of an item follows from its content, so that the same item gets the same id from any file.
 func TestIDsOfItems(t *testing.T) {
 	ids := func(file, user, again string) []string {
-		rows, _, err := readItems([]byte(file))
+		f, err := Read([]byte(file))
 		if err != nil {
 			t.Fatal(err)
 		}
-		addIDs(rows, user, again)
+		addIDs(f.Rows, user, again)
 		var all []string
-		for _, r := range rows {
-			id, err := lenient.Decode[api.Meta](r.Item)
-			if err != nil {
-				t.Fatal(err)
-			}
-			all = append(all, id.ID)
+		for _, r := range f.Rows {
+			all = append(all, Field(r, "id"))
 		}
 		return all
 	}

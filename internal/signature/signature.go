@@ -23,7 +23,9 @@ const (
 // Signature is what the text of the code tells about the data of execute.
 type Signature struct {
 	// Fields are the named parameters, and then the keys that execute reads from **kwargs.
-	Fields    []api.Parameter
+	Fields []api.Parameter
+	// Annotated names the Fields whose Type comes from an annotation. A default only suggests a type.
+	Annotated []string
 	decorated bool
 }
 
@@ -69,7 +71,7 @@ func Read(code string) Signature {
 		}
 		decorated = head.text(0) == "@"
 	}
-	return Signature{Fields: last.parameters, decorated: last.decorated}
+	return Signature{Fields: last.parameters, Annotated: last.annotated, decorated: last.decorated}
 }
 
 // definition is one def of execute, as far as it has been read.
@@ -77,6 +79,7 @@ type definition struct {
 	code       string
 	decorated  bool
 	parameters []api.Parameter
+	annotated  []string
 	kwargs     string // the name after **
 	indent     int    // of the body
 	// uncertain says that later statements may not run, or may see keys that the data does not have.
@@ -107,6 +110,7 @@ func (d *definition) readHead(head tokens) {
 			}
 			if len(annotation) > 0 {
 				p.Type, p.Choices = typeOfAnnotation(annotation, 0)
+				d.annotated = append(d.annotated, p.Name)
 			}
 			d.add(p)
 		}

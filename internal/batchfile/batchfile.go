@@ -11,8 +11,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -25,6 +24,15 @@ type Row struct {
 	Item jsontext.Value
 	// DerivedID is true if the command has derived the id from the content.
 	DerivedID bool
+	// Cells are the keys of the data whose values are cells of CSV, and so have no type of their own.
+	Cells []string
+	// Typed is true if some Cells were converted. A derived id does not depend on that.
+	Typed bool
+}
+
+// Lenient accepts invalid UTF-8 and duplicate names, so that Belfry refuses only the row that has them.
+func Lenient() json.Options {
+	return json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 }
 
 // File has the rows of a file, as the API takes them.
@@ -52,7 +60,7 @@ func (f *File) Unit() string {
 // ReadJSONRows reads an array of items or messages, or one after the other, as in JSON lines. It also reads the request of
 // the API, whose only field is list: {"items": […]}.
 func ReadJSONRows(text []byte, list string) (rows []Row, inLines bool, err error) {
-	d := jsontext.NewDecoder(bytes.NewBuffer(text), lenient.Options())
+	d := jsontext.NewDecoder(bytes.NewBuffer(text), Lenient())
 	line, counted := 1, 0
 	for {
 		if kind := d.PeekKind(); kind == jsontext.KindEndArray || kind == jsontext.KindBeginArray && d.StackDepth() == 0 {
@@ -76,7 +84,7 @@ func ReadJSONRows(text []byte, list string) (rows []Row, inLines bool, err error
 		rows = append(rows, row)
 	}
 	if !errors.Is(err, io.EOF) {
-		return nil, false, fmt.Errorf("this is not JSON (%s)", textfile.JSONFault(text, err))
+		return nil, false, fmt.Errorf("this is not JSON (%s)", usertext.JSONFault(text, err))
 	}
 	var request map[string]jsontext.Value
 	if len(rows) == 1 && inLines && json.Unmarshal(rows[0].Item, &request) == nil && len(request) == 1 && request[list].Kind() == jsontext.KindBeginArray {
