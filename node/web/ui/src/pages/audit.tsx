@@ -5,7 +5,9 @@ import { Choice, filtersOf, PastChoice, pastFilter } from "../list"
 import { useAnswer, useLast } from "../live"
 import { Action, addressOf, Empty, entityWord, ErrorNote, json, When } from "../parts"
 import { go, place, setQuery, withQuery } from "../route"
-import { search } from "./audit-search"
+import { useShowMore } from "../show-more"
+import { inRows, summaryOf } from "./audit-groups"
+import { searchRows } from "./audit-search"
 import { type Event, type Events, itself, Said } from "./history"
 import { HistoryBegins } from "./retention"
 import { askForSeal, Verify } from "./verify"
@@ -22,13 +24,15 @@ export function Audit() {
   const { actor = "", ...others } = filtersOf("entity", "actor", "id")
   const filters: Record<string, string | boolean> = { ...others, ...pastFilter(), ...(actor ? actor !== anybody && { actor } : !others.id && { by_users: true }) }
   const { id } = others
-  const answer = useAnswer<Events>("audit.events", { ...filters, after: cursor, newest: true, names: true }, [], search)
+  const answer = useAnswer<Events>("audit.events", { ...filters, after: cursor, newest: true, names: true }, [], searchRows)
   const users = useNames("user")
   const [verifying, setVerifying] = useState<{ turn: number; seal?: string }>()
   const verify = (seal?: string) => setVerifying(last => ({ turn: (last?.turn ?? 0) + 1, seal }))
   const { events = [], next = "", names = {} } = useLast(answer) ?? {}
   const first = cursor ? undefined : answer.value?.events[0]
   const newer = useNewer(filters, first)
+  const rows = inRows(events)
+  const nameOf = (event: Event) => id ? undefined : event.entity === "message" ? event.data.subject : names[event.subject] ?? (event.entity === "history" && !addressOf(event.subject) ? "" : event.subject)
   return <>
     <div class="head">
       <h1>{id ? names[id] ?? id : "Audit log"}</h1>
@@ -51,7 +55,9 @@ export function Audit() {
       {events.length
         ? <table>
           <thead><tr><th>When</th>{!id && <th>Record</th>}<th>What happened</th><th>By</th><th><span class="unseen">Details</span></th></tr></thead>
-          <tbody>{events.map(event => <Row key={event.id} event={event} name={id ? undefined : event.entity === "message" ? event.data.subject : names[event.subject] ?? (event.entity === "history" && !addressOf(event.subject) ? "" : event.subject)} />)}</tbody>
+          <tbody>{rows.map(row => row.length === 1
+            ? <Row key={row[0]!.id} event={row[0]!} name={nameOf(row[0]!)} />
+            : <Group key={row[0]!.id} events={row} nameOf={nameOf} mayContinue={!!next && row === rows.at(-1)} />)}</tbody>
         </table>
         : <Empty answer={answer} what="events">{next ? "No event matches in the latest part of the log." : "No event matches."}</Empty>}
     </div>
@@ -86,6 +92,28 @@ function useNewer(filters: object, last?: Event): boolean {
     return () => { abort.abort(); clearTimeout(timer) }
   }, [key])
   return !!key && found === key
+}
+
+const membersShown = 50
+
+/** The events of an import. */
+function Group({ events, nameOf, mayContinue }: { events: Event[]; nameOf: (event: Event) => string | undefined; mayContinue: boolean }) {
+  const [open, setOpen] = useState(false)
+  const { shown, more } = useShowMore(events, membersShown)
+  const newest = events[0]!
+  const names = new Set(events.map(nameOf))
+
+  return <>
+    <tr>
+      <td><When at={newest.time} seconds away={false} /></td>
+      <td>{nameOf(newest)}{names.size > 1 && " and others"} <small>items</small></td>
+      <td>{summaryOf(events)}{mayContinue && <span class="soft">. The next page may have more.</span>}</td>
+      <td class="whole">{newest.actor}</td>
+      <td class="num"><button type="button" class="link text" data-row={"all " + newest.id} aria-expanded={open} onClick={() => setOpen(!open)}>{open ? "Hide them" : "Show each"}</button></td>
+    </tr>
+    {open && shown.map(event => <Row key={event.id} event={event} name={nameOf(event)} />)}
+    {open && more && <tr><td colSpan={5}>{more}</td></tr>}
+  </>
 }
 
 function Row({ event, name }: { event: Event; name?: string }) {

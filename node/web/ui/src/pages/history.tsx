@@ -20,6 +20,9 @@ export interface Event {
   revision: number
   seq: number
   place: string
+  cause: string
+  /** The position in a bulk request. */
+  causeindex?: number
   data: Record<string, any> // eslint-disable-line @typescript-eslint/no-explicit-any -- each type of event has its own
 }
 
