@@ -85,6 +85,7 @@ type Server struct {
 	files    func() map[string]file  // of the page, by path
 
 	connections *busyConnections
+	previewing  chan struct{} // admits one preview of an import, which needs many times the memory of its file
 }
 
 // connection is the key of a connection's name in the context of its requests.
@@ -120,6 +121,7 @@ func Start(cfg Config) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, listener: listener, life: lifecycle.New(), files: sync.OnceValue(loadPage)}
 	s.connections = &busyConnections{busy: map[net.Conn]bool{}}
+	s.previewing = make(chan struct{}, 1)
 	mux := http.NewServeMux()
 	for pattern, handler := range s.routes() {
 		mux.HandleFunc(pattern, handler)
@@ -162,6 +164,8 @@ func (s *Server) routes() map[string]http.HandlerFunc {
 		"POST /api/backup":          s.admit("cluster.backup", s.backup),
 		"POST /api/ledger.csv":      s.admit("trigger.ledger", s.exportLedger),
 		"GET /api/files/{id}":       s.admit("run.read_file", s.downloadFile),
+		"POST /api/result.csv":      s.admit("run.get", s.exportResult),
+		"POST /api/import-preview":  s.admit("function.get", s.admit("item.create_many", s.previewImport)),
 		"GET /api/events":           s.admit("audit.events", s.untilIsolated(s.events)),
 		"GET /api/changes":          s.admit("run.list", s.untilIsolated(s.changes)),
 		"GET /api/openapi.json":     showOpenAPI,

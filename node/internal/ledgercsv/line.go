@@ -1,12 +1,11 @@
 package ledgercsv
 
 import (
-	"regexp"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/internal/csvcell"
 )
 
 // header begins with a byte order mark, without which Excel does not read UTF-8.
@@ -46,7 +45,7 @@ func (l line) cells(zone *time.Location, names map[string]string) []string {
 		l.state, timeText(l.started), timeText(l.finished),
 	}
 	for n, cell := range cells {
-		cells[n] = asText(cell)
+		cells[n] = csvcell.AsText(cell)
 	}
 	return cells
 }
@@ -63,16 +62,4 @@ func unlessZero(n uint64) string {
 		return ""
 	}
 	return strconv.FormatUint(n, 10)
-}
-
-var (
-	controls = regexp.MustCompile(`[\p{Cc}\p{Zl}\p{Zp}]`)
-	// In much of Europe, Excel splits lines at semicolons, also within our quotes. So a formula may begin after one.
-	formula = regexp.MustCompile(`(^|;)([\p{Z}\p{Cf}"]*[-=+@－＝＋＠])`)
-)
-
-// asText keeps a spreadsheet from reading a cell as a formula, or as several lines.
-func asText(cell string) string {
-	cell = controls.ReplaceAllString(strings.TrimRight(cell, "\r\n"), " ")
-	return formula.ReplaceAllString(cell, "$1'$2")
 }

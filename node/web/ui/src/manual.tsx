@@ -31,6 +31,7 @@ export type ManualPage =
   | "rules#pause-a-rule"
   | "rules#send-messages-from-your-application"
   | "scheduled-items"
+  | "scheduled-items#import-items-from-a-spreadsheet"
   | "scheduled-items#move-or-cancel-many-items"
   | "scheduled-items#move-start-or-cancel-an-item"
   | "schedules"

@@ -9,6 +9,7 @@ import { midnight } from "../time"
 import { Searched, searchLabel, usePage, whereOf } from "../where"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
+import { ImportItems } from "./import"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
 import { Origin } from "./origin"
@@ -16,6 +17,7 @@ import { WaitingFor } from "./waiting"
 import { HistoryBegins } from "./retention"
 
 export function Items() {
+  if (place.value.query.has("import") && may("item.create_many")) return <ImportItems />
   return place.value.query.has("new") ? <ItemForm /> : <ItemList />
 }
 
@@ -49,6 +51,7 @@ function ItemList() {
       <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={answer} /> : <Count filters={filters} />}<span class="grow" />
       {chosen.length > 0 && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel…</Action>{chosen.every(item => actsFor(item.running_user)) && <Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>}
       {open && !byData && !chosen.length && <><Action needs="item.cancel_many" shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
+      <Action needs="item.create_many" act={() => go("/items?import=1")}>Import…</Action>
       <Action needs="item.create" main shortcut="n" act={() => go("/items?new=1")}>New item</Action>
     </div>
     <div class="head">

@@ -1,6 +1,7 @@
 // The error, the data and the result of a run or an item.
 import type { Item, Run } from "../api"
 import { Hidden, hides, json } from "../parts"
+import { Result } from "./result"
 import { ErrorInFull } from "./run-error"
 import { ProblemsOf } from "./variables"
 
@@ -18,6 +19,6 @@ export function DataAndResult({ of }: { of: Run | Item }) {
   return <>
     <h2>Data</h2>{hides(of, "data") ? <Hidden /> : <pre>{json(of.data ?? {})}</pre>}
     {hides(of, "result") && <><h2 class="later">Result</h2><Hidden /></>}
-    {of.result != null && <><h2 class="later">Result</h2><pre>{json(of.result)}</pre></>}
+    {of.result != null && <><h2 class="later">Result</h2><Result of={of} /></>}
   </>
 }

@@ -11,6 +11,7 @@ import { Action, json, readData, StatusMark, statusOf, When } from "../parts"
 import type { Parameter } from "../records"
 import { HeldBriefly, useHeld } from "./held"
 import { Output } from "./output"
+import { Result } from "./result"
 import { ErrorInFull } from "./run-error"
 import { Took } from "./runs"
 import { startTest } from "./test-run"
@@ -102,7 +103,7 @@ function Tried({ id, failed }: { id: string; failed: (problem?: Problem) => void
     {run.held && <div class="pad bare"><HeldBriefly held={run.held} /></div>}
     {run.waiting && <div class="pad bare"><WaitingFor wait={run.waiting} /></div>}
     {run.error && <div class="pad bare"><ErrorInFull error={run.error} /></div>}
-    {run.status === "Completed" && <div class="pad bare"><h2>Result</h2><pre>{json(run.result ?? null)}</pre></div>}
+    {run.status === "Completed" && <div class="pad bare"><h2>Result</h2><Result of={run} /></div>}
     <Output run={run} />
   </>
 }

@@ -1,0 +1,65 @@
+// Has the node read a sheet, with the same code as the command line. internal/itemfile defines the types.
+import { useEffect, useState } from "preact/hooks"
+import { ApiError, type Data, failure, parseJSON } from "../api"
+import { post } from "../post"
+
+export interface Column { head: string; example: string; field: string }
+export interface Refused { line: number; reason: string; field?: string }
+export interface Preview { columns: Column[]; parts: Accepted[][]; refused: Refused[]; notes: string[] }
+
+export interface Accepted {
+  line: number
+  item: { name: string; run_date_time?: string; after?: string; data?: Data }
+  derived_id: boolean
+}
+
+export interface Sheet {
+  content: Blob
+  /** "" leaves UTF-8 and UTF-16 to the node. */
+  encoding: string
+}
+
+const mebibytesMax = 8 // as on the node
+const typingPause = 250 // ms
+
+async function inBase64({ content, encoding }: Sheet): Promise<string> {
+  if (content.size > mebibytesMax << 20) throw new ApiError("too_large", `The file has more than ${mebibytesMax} MiB: split it, or use belfry item create-many.`)
+
+  const stored = await content.arrayBuffer().catch(() => { throw new ApiError("invalid", "The file has changed or cannot be read: choose it again.") })
+  const bytes = encoding ? new TextEncoder().encode(new TextDecoder(encoding).decode(stored)) : new Uint8Array(stored)
+
+  const step = 8192 // arguments of one call
+  let binary = ""
+  for (let at = 0; at < bytes.length; at += step) binary += String.fromCharCode(...bytes.subarray(at, at + step))
+  return btoa(binary)
+}
+
+/** The latest preview. While reading is true, it is that of earlier choices, and must not be imported. */
+export function usePreview(sheet: Sheet | undefined, choices: object) {
+  const key = JSON.stringify(choices)
+  const [state, setState] = useState<{ sheet?: Sheet; key?: string; preview?: Preview; error?: ApiError }>({})
+
+  useEffect(() => {
+    if (!sheet) return setState({})
+
+    const abort = new AbortController()
+    const { signal } = abort
+    const read = async () => {
+      try {
+        const response = await post("import-preview", { ...choices, file: await inBase64(sheet) }, "Belfry does not respond: is the node running?", signal)
+        const preview = parseJSON(await response.text()) as Preview
+        if (!signal.aborted) setState({ sheet, key, preview })
+      } catch (error) {
+        if (!signal.aborted) setState(last => ({ sheet, key, error: failure(error), preview: last.sheet === sheet ? last.preview : undefined }))
+      }
+    }
+
+    const timer = setTimeout(read, typingPause)
+    return () => {
+      clearTimeout(timer)
+      abort.abort()
+    }
+  }, [sheet, key])
+
+  return { preview: sheet && state.preview, error: state.error, reading: !!sheet && (state.sheet !== sheet || state.key !== key) }
+}

@@ -1,0 +1,127 @@
+package page_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+const remindCode = "def execute(current_user, email: str, first_name='', refund: bool = False, amount: float = 0, **kwargs):\n    pass\n"
+
+// chooseFile gives the import a file with this content.
+func (u *user) chooseFile(content string) {
+	u.t.Helper()
+	path := filepath.Join(u.t.TempDir(), "reminders.csv")
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		u.t.Fatal(err)
+	}
+
+	u.find("field", "CSV file")
+	u.run(chromedp.SetUploadFiles("input[type=file]", []string{path}, chromedp.ByQuery))
+}
+
+// fitsAPhone checks that only tables scroll sideways.
+func (u *user) fitsAPhone(name string) {
+	u.t.Helper()
+	u.screenshot(name)
+	u.phone()
+	u.until("the page is as wide as the phone", "document.documentElement.scrollWidth <= innerWidth")
+	u.screenshot(name + "-phone")
+	u.desktop()
+}
+
+// The file is that of a German Excel: Windows-1252, semicolons, decimal commas, FALSCH, and the day first.
+func TestImportRemindersAsExcelSavesThem(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("remind"), Code: new(remindCode)}))(t)
+
+	file := "Termin;E-Mail;Vorname;Refund;Amount;Status\r\n"
+	for n := range 199 {
+		file += fmt.Sprintf("01.03.2099 09:00;lead%d@example.com;Ren\xe9;FALSCH;1.234,50;offen\r\n", n)
+	}
+	file += "01.03.2099 09:00;last@example.com;Ren\xe9;vielleicht;1.234,50;offen\r\n;;;;;\r\n"
+
+	u := visit(t, p, "/items")
+	u.click("Import…")
+	u.chooseFile(file)
+	u.choose("Encoding", "Western (Excel on Windows)")
+	u.choose("What runs", "remind")
+	u.choose("Time zone", "UTC")
+	u.choose("Column “Termin”", "Due time")
+	u.choose("Column “Vorname”", "Argument first_name")
+	u.sees("200 refused rows", "has an unclear date")
+
+	u.choose("Order of day and month", "Day first")
+	u.sees("1 refused row", `"vielleicht" for refund is not a bool`, "1 Mar 2099, 10:00")
+	u.click("Import 199 items")
+	u.sees("Imported 199 items. Refused 1 row.")
+	u.fitsAPhone("import")
+
+	u.chooseFile("\uFEFF" + strings.NewReplacer("vielleicht", "FALSCH", "\xe9", "é").Replace(file))
+	u.click("Import 200 items")
+	u.sees("Imported 1 item. Skipped 199 rows")
+
+	items := must(c.Items().List(patient(t), api.ItemList{List: api.List{Limit: new(1000)}}))(t).Records
+	if len(items) != 200 {
+		t.Fatalf("%d items are stored, want 200", len(items))
+	}
+	for _, item := range items {
+		data := string(item.Data)
+		if !strings.HasPrefix(data, `{"amount":1234.50,`) || !strings.HasSuffix(data, `"first_name":"René","refund":false}`) || item.RunDateTime.String() != "2099-03-01T09:00:00.000Z" {
+			t.Fatalf("an item is due at %s with %s", item.RunDateTime, data)
+		}
+	}
+}
+
+// loseResponses lets the node store each request of an import, and loses all responses but the first.
+const loseResponses = `{
+	const send = window.workingFetch = fetch
+	let requests = 0
+	window.fetch = async (url, request) => {
+		const response = await send(url, request)
+		if (String(url).endsWith("create_many") && requests++) throw new TypeError("lost")
+		return response
+	}
+}; true`
+
+func TestImportOfPastedCellsContinuesWithoutDuplicates(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("remind"), Code: new(remindCode)}))(t)
+
+	u := visit(t, p, "/items?import=1")
+	u.choose("What runs", "remind")
+	u.until("the cells are pasted", call("set", "cells", "Due\tEmail\n"+strings.Repeat("2099-03-01\tann@example.com\n", 600)))
+	u.fillTime("time_of_day", "09:00")
+
+	u.evaluate(loseResponses, new(bool))
+	u.click("Import 600 items")
+	u.sees("Belfry does not respond", "Imported 250 items. 350 rows left.")
+
+	u.until("the network works", "window.fetch = workingFetch")
+	u.click("Continue")
+	u.sees("Imported 350 items. Skipped 250 rows")
+
+	u.click("Show the items")
+	u.sees("600 items")
+}
+
+func TestImportIsOneRowOfTheAuditLog(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	createItems(t, c, "Offer", 300, "2099-01-01T00:00:00Z")
+
+	u := visit(t, p, "/audit")
+	u.sees("created 300 items")
+	u.until("the import is one row", `document.querySelectorAll("tbody tr").length < 5`)
+	u.fitsAPhone("audit")
+
+	u.click("Show each")
+	u.click("Show 250 more")
+	u.until("each item has a row", `document.querySelectorAll("tbody a[href*=sci_]").length === 300`)
+}
