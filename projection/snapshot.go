@@ -35,6 +35,26 @@ func (v *Snapshot) Job(id string) (job *Job) {
 	return job
 }
 
+// Steps visits the steps that a job has ended, in their order.
+func (v *Snapshot) Steps(job *Job) iter.Seq[*Step] {
+	return func(yield func(*Step) bool) {
+		if job.Progress().Steps == 0 {
+			return
+		}
+
+		prefix := prefixStep + job.ID + "/"
+		for _, row := range scan(v.rows, prefix, after(prefix)) {
+			_, encoded := splitStated(row)
+
+			var step Step
+			check(decoding.Unmarshal(encoded, &step))
+			if !yield(&step) {
+				return
+			}
+		}
+	}
+}
+
 // Range is a part of a list.
 type Range struct {
 	Order Order

@@ -29,6 +29,9 @@ type Item struct {
 	CanceledBy   string `json:"canceled_by,omitzero"`
 	CancelReason string `json:"cancel_reason,omitzero"`
 
+	About string     `json:"about,omitzero"` // only in lists: the beginning of its data
+	Match *TextMatch `json:"match,omitzero"` // only in searches
+
 	// Note names the required parameters that the data is missing. Only the response to a change has it.
 	Note string `json:"note,omitzero"`
 
@@ -180,6 +183,8 @@ func itemKind() Kind {
 		Field{Name: "run", Means: "the id of its run, once that has begun"},
 		Field{Name: "waiting", Means: "the step in which its run waits"},
 		heldField(),
+		Field{Name: "about", Means: "the first strings and numbers of its data, as a label; only in lists"},
+		Field{Name: "match", Means: "where `item.search` has found its text"},
 	)
 	return Kind{
 		Entity: eventlog.EntityItem, About: "scheduled items: one run of a function at one time",
@@ -200,6 +205,7 @@ func itemKind() Kind {
 			"belfry item get --key lead/42/greet",
 			"belfry item list --key 'lead/42/*'",
 			"belfry item list --status Queued --due-before 2099-12-24T00:00:00Z",
+			"belfry item search ann@example.com",
 			"belfry item count --status Queued --due-before +1d",
 			"belfry item update greet --at 2099-12-24T18:00:00Z",
 			`belfry item cancel greet --reason "sent manually"`,

@@ -45,12 +45,14 @@ const (
 	PageDefault  = 100
 	PageMax      = 1000
 	PageBytesMax = 512 << 10
-	// WhereRecordsMax and WhereBytesMax bound the records, and their data and results, that one request with Where reads.
+	// WhereRecordsMax and WhereBytesMax bound the records, and their data and results, that one request of a search reads.
 	// Each takes less than half a second.
 	WhereRecordsMax = 20_000
 	WhereBytesMax   = 32 << 20
 	// WhereFieldsMax bounds the paths of a Where: the data is read once for each.
 	WhereFieldsMax = 10
+	// SearchTextMax bounds the text of a search, in characters: each match repeats it.
+	SearchTextMax = 500
 	// NamesSearchedMax bounded a search by a part of a name.
 	//
 	// Deprecated: all items and runs are found by a part of their name.

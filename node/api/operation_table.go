@@ -113,6 +113,9 @@ var operations = []Operation{
 		"Returns an item, or waits for its end."),
 	row[ItemList, Page[Item]]("item.list", viewer, list,
 		"Returns a page of the items that match the filters."),
+	row[ItemSearch, Page[Item]]("item.search", editor, list,
+		"Finds items by a text in their name, key, data, result, error or output.").
+		requires("text"),
 	row[ItemList, Counted]("item.count", viewer, scan,
 		"Counts the items that item.list would return."),
 	row[ItemInput, Item]("item.update", editor, byName|byKey|trait.WholeRecord,
@@ -288,6 +291,9 @@ var operations = []Operation{
 		"Returns a run with its steps and the beginning of its output, or waits for its end."),
 	row[RunList, Page[Run]]("run.list", viewer, list,
 		"Returns a page of the runs that match the filters, newest first."),
+	row[RunSearch, Page[Run]]("run.search", editor, list,
+		"Finds runs by a text in their name, key, data, result, error or output, newest first.").
+		requires("text"),
 	row[RunList, Counted]("run.count", viewer, scan,
 		"Counts the runs that run.list would return."),
 	row[Timeline, TimelineView]("run.timeline", viewer, scan,

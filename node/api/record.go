@@ -35,7 +35,7 @@ type Page[R any] struct {
 	Next    string `json:"next"`    // the cursor of the next page; "" on the last page
 	// Incomplete says why records may be missing or may come twice, and what to do. It is rare.
 	Incomplete string `json:"incomplete,omitzero"`
-	// Searched is how many records a list with the filter "where" has looked at for this page.
+	// Searched is how many records a search, or a list with the filter "where", has looked at for this page.
 	Searched int `json:"searched,omitzero"`
 	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`

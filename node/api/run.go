@@ -35,7 +35,8 @@ type Run struct {
 	Key             string             `json:"key,omitzero"`
 	Rule            eventlog.Ref       `json:"rule,omitzero"` // that made its item
 	CalledBy        *eventlog.CalledBy `json:"called_by,omitzero"`
-	About           string             `json:"about,omitzero"`  // of a called run: the beginning of its data
+	About           string             `json:"about,omitzero"`  // in lists, and of a called run: the beginning of its data
+	Match           *TextMatch         `json:"match,omitzero"`  // only in searches
 	Called          Called             `json:"called,omitzero"` // only in lists with TopLevel
 	Waiting         *Wait              `json:"waiting,omitzero"`
 	Held            *Held              `json:"held,omitzero"`
@@ -225,7 +226,8 @@ func runKind() Kind {
 			{Name: "key", Means: "the idempotency key of its item, or of the request that started it"}, {Name: "rule", Means: "the rule that created its item"},
 			{Name: "priority", Means: "the priority of its item, its schedule, its caller or the run that it reruns; absent if 0"},
 			{Name: "called_by", Means: "the step of another run that started it"},
-			{Name: "about", Means: "for a called run, the first strings and numbers of its data, as a label"},
+			{Name: "about", Means: "the first strings and numbers of its data, as a label; only in lists, and for a called run"},
+			{Name: "match", Means: "where `run.search` has found its text"},
 			{Name: "called", Means: "counts the runs that it has called, except pruned ones; only in lists with `top_level`"},
 			{Name: "waiting", Means: "the step in which it waits"},
 			heldField(),
@@ -250,6 +252,7 @@ func runKind() Kind {
 			"belfry run skip run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 			"belfry run skip run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --retry",
 			"belfry run skip --key campaign/ann --step 'wait for replied'",
+			"belfry run search ann@example.com",
 			"belfry run count --status Failed --ended-since 12h",
 			"belfry run get run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
 			`belfry run cancel run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --reason "wrong list"`,

@@ -155,6 +155,12 @@ func verbs() map[string]struct {
 			return errorOf(c.CreateItems(x, api.ItemsInput{Items: []jsontext.Value{jsontext.Value(`{"name":1,"name":2}`)}}))
 		}, `{"items":[{"name":1,"name":2}]}`, true},
 		"item.get": {func(x ctx, c c) error { return errorOf(c.Items().Get(x, "sci_1")) }, `{"id":"sci_1"}`, false},
+		"item.search": {func(x ctx, c c) error {
+			return lastError(c.SearchItems(x, api.ItemSearch{Text: "ann"}))
+		}, `{"text":"ann"}`, false},
+		"run.search": {func(x ctx, c c) error {
+			return lastError(c.SearchRuns(x, api.RunSearch{Text: "ann"}))
+		}, `{"text":"ann"}`, false},
 		"item.count": {func(x ctx, c c) error {
 			return errorOf(c.Items().Count(x, api.ItemList{ItemFilter: api.ItemFilter{Name: "hel"}}))
 		}, `{"name":"hel"}`, false},

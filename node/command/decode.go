@@ -86,6 +86,9 @@ func unknownField(field string) error {
 	if field == "where" { // without it, a bulk change would select far more
 		return api.Errorf(api.Invalid, field, "only item.list, run.list and their counts take where: find the records with these, and give their ids or keys")
 	}
+	if field == "text" { // likewise
+		return api.Errorf(api.Invalid, field, "there is no field %q here: to select by a text, use item.search or run.search, and give the ids that they find", field)
+	}
 	return api.Errorf(api.Invalid, field, "there is no field %q here: take it out", field)
 }
 

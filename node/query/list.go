@@ -15,18 +15,27 @@ const readAheadMax = 4 * api.PageBytesMax
 
 // ListItems answers item.list.
 func (rd *Reader) ListItems(ctx context.Context, by Caller, in api.ItemList) (Page, error) {
+	return rd.listItems(ctx, by, in, nil)
+}
+
+func (rd *Reader) listItems(ctx context.Context, by Caller, in api.ItemList, text *textSearch) (Page, error) {
 	s, err := rd.selectListedItems(ctx, by, in)
 	if err != nil {
 		return Page{}, err
 	}
-	l, err := rd.newJobList(ctx, by, in.List, in.Where)
+	l, err := rd.newJobList(ctx, by, in.List, in.Where, text)
 	if err != nil {
 		return Page{}, err
 	}
 	if in.Order != "" && in.Order != api.OrderDue {
 		return Page{}, api.Errorf(api.Invalid, "order", "%q is not an order: use %q, or leave it out for the newest first", in.Order, api.OrderDue)
 	}
-	l.show = func(job *projection.Job, st *projection.State) record.Record { return record.Item(job, st) }
+	l.show = func(found hit, st *projection.State) record.Record {
+		item := record.Item(found.job, st)
+		item.About = record.Summary(item.Data)
+		item.Match = found.match
+		return item
+	}
 	if in.Order == "" {
 		return l.read(ctx, s, func(v *snapshot) ordered { return v.newestFirst(s, l.page.last.Cursor) })
 	}
@@ -48,17 +57,23 @@ func (rd *Reader) ListItems(ctx context.Context, by Caller, in api.ItemList) (Pa
 
 // ListRuns answers run.list.
 func (rd *Reader) ListRuns(ctx context.Context, by Caller, in api.RunList) (Page, error) {
+	return rd.listRuns(ctx, by, in, nil)
+}
+
+func (rd *Reader) listRuns(ctx context.Context, by Caller, in api.RunList, text *textSearch) (Page, error) {
 	f, err := rd.selectRuns(ctx, by, in)
 	if err != nil {
 		return Page{}, err
 	}
-	l, err := rd.newJobList(ctx, by, in.List, in.Where)
+	l, err := rd.newJobList(ctx, by, in.List, in.Where, text)
 	if err != nil {
 		return Page{}, err
 	}
 	l.withCalled = in.TopLevel
-	l.show = func(job *projection.Job, st *projection.State) record.Record {
-		run := record.Run(job, st)
+	l.show = func(found hit, st *projection.State) record.Record {
+		run := record.Run(found.job, st)
+		run.About = record.Summary(run.Data)
+		run.Match = found.match
 		if !in.Data {
 			run.Data = nil
 		}
@@ -115,7 +130,7 @@ func (rd *Reader) countJobs(ctx context.Context, by Caller, from string, where *
 	err = rd.query(ctx, by, func(v *snapshot) {
 		s := of(v)
 		answer.HistorySince = v.historySince(s)
-		for range search.jobs(v, v.newestFirst(s, after.Cursor)) {
+		for range search.hits(ctx, v, v.newestFirst(s, after.Cursor)) {
 			answer.Count++
 		}
 	})
@@ -131,22 +146,26 @@ type jobList struct {
 	by         Caller
 	page       *page
 	search     *search
-	show       func(*projection.Job, *projection.State) record.Record
+	show       func(hit, *projection.State) record.Record
 	withCalled bool // count the runs that each run has called
 
 	// The jobs that are read and not written yet.
-	jobs   []*projection.Job
-	places []projection.Cursor
-	bytes  int
+	hits  []hit
+	bytes int
 }
 
-func (rd *Reader) newJobList(ctx context.Context, by Caller, in api.List, where *api.Where) (l *jobList, err error) {
+func (rd *Reader) newJobList(ctx context.Context, by Caller, in api.List, where *api.Where, text *textSearch) (l *jobList, err error) {
 	l = &jobList{reader: rd, by: by}
 	if l.page, err = newPage(in); err != nil {
 		return nil, err
 	}
 	l.search, err = rd.newSearch(ctx, by, where)
-	return l, err
+	if err != nil {
+		return nil, err
+	}
+
+	l.search.text = text
+	return l, nil
 }
 
 // read makes the page from a snapshot.
@@ -156,18 +175,22 @@ func (l *jobList) read(ctx context.Context, s selection, of func(*snapshot) orde
 	err := l.reader.query(ctx, l.by, func(v *snapshot) { unwritten, since = l.fill(ctx, v, of(v)), v.historySince(s) })
 	answer := l.page.answer()
 	answer.Searched, answer.HistorySince = l.search.searched, since
+	if l.search.text != nil {
+		answer.Incomplete = l.search.text.incomplete
+	}
 	return answer, cmp.Or(err, unwritten)
 }
 
 // fill reads jobs until the page is full, or the search has reached its bound.
 func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered) error {
 	p, beyond := l.page, false
-	for at, job := range l.search.jobs(v, of) {
-		if beyond = len(p.records)+len(l.jobs) == p.limit; beyond {
+	for found := range l.search.hits(ctx, v, of) {
+		if beyond = len(p.records)+len(l.hits) == p.limit; beyond {
 			break
 		}
-		l.jobs, l.places = append(l.jobs, job), append(l.places, at)
-		if l.bytes += job.Size(); l.bytes > readAheadMax {
+		l.hits = append(l.hits, found)
+		l.bytes += found.job.Size()
+		if l.bytes > readAheadMax {
 			if err := l.write(ctx, v); err != nil || p.more {
 				return err
 			}
@@ -183,19 +206,20 @@ func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered) error {
 
 // write adds the jobs that are read to the page.
 func (l *jobList) write(ctx context.Context, v *snapshot) error {
-	records := make([]record.Record, len(l.jobs))
+	records := make([]record.Record, len(l.hits))
 	err := l.reader.Read(ctx, l.by, func(st *projection.State) {
 		now := l.reader.present(st)
-		for n, job := range l.jobs {
-			records[n] = now.complete(l.show(job, st))
+		for n, found := range l.hits {
+			records[n] = now.complete(l.show(found, st))
 		}
 	})
 	for n := 0; err == nil && n < len(records); n++ {
 		if l.withCalled {
 			v.countCalled(records[n].(*api.Run))
 		}
-		err = l.page.add(records[n], l.places[n])
+		err = l.page.add(records[n], l.hits[n].at)
 	}
-	l.jobs, l.places, l.bytes = nil, nil, 0
+	l.hits = nil
+	l.bytes = 0
 	return err
 }

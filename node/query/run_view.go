@@ -130,29 +130,37 @@ func (v *runView) endOf(ctx context.Context, attempt int) (*attemptEnd, error) {
 		return nil, err
 	}
 	for n := range v.life {
-		var head eventlog.RunAttempt
-		var ended eventlog.Ended
-		var failure *eventlog.Error
-		switch d := v.life[n].Data.(type) {
-		case *eventlog.RetryScheduled:
-			head, ended, failure = d.RunAttempt, d.Ended, &d.Error
-		case *eventlog.Snoozed:
-			head, ended = d.RunAttempt, d.Ended
-		case *eventlog.Suspended:
-			head, ended = d.RunAttempt, d.Ended
-		case *eventlog.Completed:
-			head, ended = d.RunAttempt, d.Ended
-		case *eventlog.Failed:
-			head, ended, failure = d.RunAttempt, d.Ended, &d.Error
-		case *eventlog.Canceled:
-			head, ended = d.RunAttempt, d.Ended
-		default:
-			continue
-		}
-		if head.Attempts() == attempt {
-			reported := ended.Sandbox != "" || len(ended.Logs) > 0 || ended.LogsTruncated
-			return &attemptEnd{ended, v.life[n].Time, reported, failure}, nil
+		if number, end := endIn(&v.life[n]); end != nil && number == attempt {
+			return end, nil
 		}
 	}
 	return &attemptEnd{}, nil
+}
+
+// endIn returns the attempt that an event ends. end is nil for other events, and for an interruption.
+func endIn(e *eventlog.Event) (attempt int, end *attemptEnd) {
+	with := func(ended eventlog.Ended, failure *eventlog.Error) *attemptEnd {
+		return &attemptEnd{ended, e.Time, isReported(ended), failure}
+	}
+
+	switch d := e.Data.(type) {
+	case *eventlog.RetryScheduled:
+		return d.Attempts(), with(d.Ended, &d.Error)
+	case *eventlog.Snoozed:
+		return d.Attempts(), with(d.Ended, nil)
+	case *eventlog.Suspended:
+		return d.Attempts(), with(d.Ended, nil)
+	case *eventlog.Completed:
+		return d.Attempts(), with(d.Ended, nil)
+	case *eventlog.Failed:
+		return d.Attempts(), with(d.Ended, &d.Error)
+	case *eventlog.Canceled:
+		return d.Attempts(), with(d.Ended, nil)
+	}
+	return 0, nil
+}
+
+// isReported says that the end of an attempt comes from its executor.
+func isReported(ended eventlog.Ended) bool {
+	return ended.Sandbox != "" || len(ended.Logs) > 0 || ended.LogsTruncated
 }

@@ -17,10 +17,11 @@ import (
 // searchTime ends a search on a slow disk before the deadline of its request.
 const searchTime = time.Second
 
-// search reads whole jobs for one request, and selects them by their data.
+// search reads whole jobs for one request, and selects them by their data or by a text.
 type search struct {
-	where    api.Where // empty selects all, without a bound
-	searched int       // jobs
+	where    api.Where // if it is empty and text is nil, the search selects all, without a bound
+	text     *textSearch
+	searched int // jobs
 	bytes    int
 	last     projection.Cursor // of the last job searched
 	stopped  bool              // at its bound, before the end of the list
@@ -40,24 +41,48 @@ func (rd *Reader) newSearch(ctx context.Context, by Caller, where *api.Where) (*
 	return &search{where: *where}, err
 }
 
-// jobs returns the whole jobs whose data match.
-func (s *search) jobs(v *snapshot, of ordered) iter.Seq2[projection.Cursor, *projection.Job] {
-	return func(yield func(projection.Cursor, *projection.Job) bool) {
+// hit is a job that a search has selected.
+type hit struct {
+	job   *projection.Job
+	at    projection.Cursor
+	match *api.TextMatch // nil without a text
+}
+
+// hits returns the whole jobs that match.
+func (s *search) hits(ctx context.Context, v *snapshot, of ordered) iter.Seq[hit] {
+	return func(yield func(hit) bool) {
 		begun := time.Now()
 		for at, e := range of {
 			slow := s.searched > 0 && time.Since(begun) > searchTime
 			if s.stopped = slow || s.searched == api.WhereRecordsMax || s.bytes > api.WhereBytesMax; s.stopped {
 				return
 			}
-			job := v.Job(e.ID)
-			if len(s.where) > 0 {
-				s.searched, s.bytes, s.last = s.searched+1, s.bytes+job.Size(), at
-			}
-			if matches(s.where, job.Live.Data) && !yield(at, job) {
+
+			s.last = at
+			match, selected := s.selects(ctx, v, e)
+			if selected && !yield(hit{v.Job(e.ID), at, match}) {
 				return
 			}
 		}
 	}
+}
+
+func (s *search) selects(ctx context.Context, v *snapshot, e *projection.Entry) (match *api.TextMatch, selected bool) {
+	if len(s.where) == 0 && s.text == nil {
+		return nil, true
+	}
+
+	job := v.Contents(e)
+	s.searched++
+	s.bytes += job.Size()
+
+	selected = matches(s.where, job.Live.Data)
+	if !selected || s.text == nil {
+		return nil, selected
+	}
+
+	match = s.text.inJob(ctx, v, job)
+	return match, match != nil
 }
 
 func matches(where api.Where, data jsontext.Value) bool {

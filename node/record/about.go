@@ -17,13 +17,18 @@ const (
 	aboutBytesMax   = 4 << 10
 )
 
-// about tells a called run from the others of its step, which have the same name: its first texts and numbers.
+// about tells a called run from the others of its step, which have the same name.
 func about(l *projection.LiveJob) string {
 	if l.CalledBy == nil {
 		return ""
 	}
+	return Summary(l.Data)
+}
+
+// Summary returns the first strings and numbers of the data of a job, in one line.
+func Summary(data jsontext.Value) string {
 	var fields []string
-	for d := jsontext.NewDecoder(bytes.NewReader(l.Data[:min(len(l.Data), aboutBytesMax)])); len(fields) < aboutFieldsMax; {
+	for d := jsontext.NewDecoder(bytes.NewReader(data[:min(len(data), aboutBytesMax)])); len(fields) < aboutFieldsMax; {
 		token, err := d.ReadToken()
 		if err != nil {
 			break

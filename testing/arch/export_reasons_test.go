@@ -83,6 +83,12 @@ func exportReasons() map[string]string {
 		"projection.LiveJob.Files":               "a part of rows",
 		"projection.State.IsWorkOpen":            "the sweep keeps the files of unfinished work",
 
+		"node/query.Reader.SearchItems": "node/service calls it for a request",
+		"node/query.Reader.SearchRuns":  "node/service calls it for a request",
+		"node/record.Summary":           "node/query adds it to the records of lists",
+		"projection.Snapshot.Contents":  "node/query searches them",
+		"projection.Snapshot.Steps":     "node/query searches them",
+
 		"node/leader.Condition.BackupMissing": "members send it to each other as JSON",
 		"node/service.Config.BackupAttention": "the node sets it",
 

@@ -69,6 +69,7 @@ func packages() []entry {
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
 		{path: "node/internal/ledger", imports: "internal/work node/internal/samework node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
 		{path: "internal/signature", imports: "node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
+		{path: "node/internal/textmatch", pure: true, sentence: "finds a text in strings and in JSON"},
 		{path: "node/internal/samework", imports: "internal/work exec/script node/api projection eventlog", pure: true, sentence: "which calls do the same work, and why work may have been done"},
 		{path: "node/internal/rulekey", imports: "eventlog", pure: true, sentence: "what a new key of a rule does to its items"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
@@ -113,7 +114,7 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
+			path: "node/query", imports: "exec/ansi node/internal/textmatch internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{

@@ -163,6 +163,8 @@ func (c *schemaCaller) startRuns() {
 	c.call("automation.run", `{"id":"a","key":"b"}`)
 	c.call("run.cancel", `{"key":"b","reason":"enough"}`)
 	c.call("run.list", `{"top_level":true,"data":true,"cursor":null}`)
+	c.call("item.search", `{"text":"e"}`)
+	c.call("run.search", `{"text":"e"}`)
 	c.call("run.count", `{"where":{"fail":true}}`)
 }
 

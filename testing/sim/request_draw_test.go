@@ -284,6 +284,8 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"cron_schedule": d.trigger()["cron_schedule"], "count": 1 + d.random.number(9)}
 	case verb == "audit.at":
 		in = body{"id": d.id(pick(d.random, []string{"item", "trigger"})), "seq": 1 + d.random.number(200)}
+	case action == "search":
+		in = body{"text": d.name("item")}
 	case action == "count":
 		in = body{"name": d.name(entity)}
 	case verb == "run.timeline":

@@ -15,7 +15,10 @@ type Filter struct {
 	Request any         // a pointer
 	Page    *api.List   // within Request
 	Where   **api.Where // within Request; nil if the records have no data to search
+	Text    *string     // within Request; nil unless it is that of a search
 	Flags   bind.Flags
+	// ShowsData adds a summary of the data to the table. Optional.
+	ShowsData *bool
 	// ListFlags are those that count lacks.
 	ListFlags bind.Flags
 	// Resolve replaces names in Request by ids. Optional.
@@ -37,8 +40,16 @@ func (f Filter) flags() bind.Flags {
 	return append(f.Flags, bind.Into(f.Where, where, parseWhere))
 }
 
-// searches reports whether --where is given. Then one request looks only at some of the records.
-func (f Filter) searches() bool { return f.Where != nil && *f.Where != nil }
+// searches reports whether a text or --where is given. Then one request looks only at some of the records.
+func (f Filter) searches() bool { return f.Text != nil || f.Where != nil && *f.Where != nil }
+
+// verb is the operation that returns the records.
+func (f Filter) verb() string {
+	if f.Text != nil {
+		return "search"
+	}
+	return "list"
+}
 
 func (f Filter) resolve(ctx context.Context, s *cmdkit.Session) error {
 	if f.Resolve == nil {

@@ -38,7 +38,11 @@ func (n Entity[R]) list(ctx context.Context, s *cmdkit.Session, filter Filter, a
 
 	pages := client.Pages[jsontext.Value](ctx, s.Conn, n.Name+".list", filter.Request)
 	if filter.searches() {
-		pages = n.search(ctx, s, filter)
+		pages = n.fullPages(ctx, s, filter)
+	}
+
+	if filter.ShowsData != nil && *filter.ShowsData {
+		n.Columns = append(slices.Clip(n.Columns), dataColumn[R]())
 	}
 
 	out := pagePrinter[R]{term: s.Term, json: s.JSON, all: all, of: n}
@@ -53,14 +57,14 @@ func (n Entity[R]) list(ctx context.Context, s *cmdkit.Session, filter Filter, a
 	return nil
 }
 
-// search joins the short pages of a list with --where into full ones.
-func (n Entity[R]) search(ctx context.Context, s *cmdkit.Session, filter Filter) iter.Seq2[jsontext.Value, error] {
+// fullPages joins the short pages of a search into full ones.
+func (n Entity[R]) fullPages(ctx context.Context, s *cmdkit.Session, filter Filter) iter.Seq2[jsontext.Value, error] {
 	limit := filter.Page.Limit
 	size := *cmp.Or(limit, new(api.PageDefault))
 
 	return func(yield func(jsontext.Value, error) bool) {
 		var earlier api.Page[jsontext.Value]
-		for page, err := range client.Pages[api.Page[jsontext.Value]](ctx, s.Conn, n.Name+".list", filter.Request) {
+		for page, err := range client.Pages[api.Page[jsontext.Value]](ctx, s.Conn, n.Name+"."+filter.verb(), filter.Request) {
 			s.Term.EndProgress()
 			if err != nil {
 				yield(nil, err)
@@ -69,6 +73,7 @@ func (n Entity[R]) search(ctx context.Context, s *cmdkit.Session, filter Filter)
 
 			page.Records = append(earlier.Records, page.Records...)
 			page.Searched += earlier.Searched
+			page.Incomplete = cmp.Or(earlier.Incomplete, page.Incomplete)
 			if len(page.Records) < size && page.Next != "" {
 				earlier = page
 				filter.Page.Limit = new(size - len(page.Records))

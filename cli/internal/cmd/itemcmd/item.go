@@ -23,6 +23,7 @@ func Command() cmdkit.Command {
 		createItems(),
 		n.Get(),
 		n.List(listFilter()),
+		n.Search(searchFilter(), func(i api.Item) *api.TextMatch { return i.Match }),
 		n.Count(listFilter()),
 		n.Update(),
 		startItem(n),
@@ -46,9 +47,23 @@ func filterFlags(in *api.ItemFilter) bind.Flags {
 }
 
 func listFilter() crud.Filter {
-	var in api.ItemList
+	filter := filterOf(new(api.ItemList))
+	filter.ShowsData = new(bool)
+	filter.ListFlags = append(filter.ListFlags, bind.Bool(filter.ShowsData, "data", "show a summary of the data of each item"))
+	return filter
+}
+
+func searchFilter() crud.Filter {
+	var in api.ItemSearch
+	filter := filterOf(&in.ItemList)
+	filter.Request = &in
+	filter.Text = &in.Text
+	return filter
+}
+
+func filterOf(in *api.ItemList) crud.Filter {
 	return crud.Filter{
-		Request: &in, Page: &in.List, Where: &in.Where,
+		Request: in, Page: &in.List, Where: &in.Where,
 		Flags:     slices.Concat(bind.Flags{crud.StatusFilter(&in.Status)}, filterFlags(&in.ItemFilter), bind.Flags{crud.ExpiredFilter(&in.ExpiredSince)}),
 		ListFlags: bind.Flags{bind.String(&in.Order, "order", "`due` lists the items that run next first, instead of the newest")},
 	}

@@ -67,12 +67,30 @@ func (o *filterOptions) resolve(ctx context.Context, s *cmdkit.Session) (err err
 	return err
 }
 
-func listFilter() crud.Filter {
+func listFilter() crud.Filter { return new(filterOptions).filter() }
+
+func searchFilter() crud.Filter {
 	var opts filterOptions
-	in := &opts.request
+	var in api.RunSearch
+
+	filter := opts.filter()
+	filter.Request = &in
+	filter.Page = &in.List
+	filter.Text = &in.Text
+	filter.Resolve = func(ctx context.Context, s *cmdkit.Session) error {
+		err := opts.resolve(ctx, s)
+		opts.request.List = in.List
+		in.RunList = opts.request
+		return err
+	}
+	return filter
+}
+
+func (o *filterOptions) filter() crud.Filter {
+	in := &o.request
 	return crud.Filter{
-		Request: in, Page: &in.List, Where: &in.Where, Resolve: opts.resolve,
-		Flags:     append(bind.Flags{crud.StatusFilter(&in.Status)}, opts.flags()...),
-		ListFlags: bind.Flags{bind.Bool(&in.Data, "data", "include the input of each run, for -o json")},
+		Request: in, Page: &in.List, Where: &in.Where, Resolve: o.resolve, ShowsData: &in.Data,
+		Flags:     append(bind.Flags{crud.StatusFilter(&in.Status)}, o.flags()...),
+		ListFlags: bind.Flags{bind.Bool(&in.Data, "data", "show a summary of the data of each run; with -o json, include all of it")},
 	}
 }

@@ -22,6 +22,7 @@ func Command() cmdkit.Command {
 	n := runEntity()
 	return cmdkit.Group("run", n.Kind.About,
 		n.List(listFilter()),
+		n.Search(searchFilter(), func(r api.Run) *api.TextMatch { return r.Match }),
 		n.Count(listFilter()),
 		runTimeline(),
 		recentRuns(),
