@@ -157,6 +157,7 @@ func TestCancelManyItems(t *testing.T) {
 	u := visit(t, p, "/items")
 	u.sees("502 items")
 	u.fill("Name", "Wrong campaign")
+	u.click("Search only names")
 	u.sees("501 items")
 	u.choose("Due", "Between")
 	u.fillTime("due_after", "2100-01-01")

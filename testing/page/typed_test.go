@@ -76,8 +76,8 @@ func TestASearchFindsANameWithAnEqualsSign(t *testing.T) {
 	for page, noun := range map[string]string{"Scheduled items": "items", "Runs": "runs"} {
 		u.click(page)
 		u.sees("4 " + noun)
-		u.fill("Name, or field=value", "plan=pro")
-		u.sees("3 found in 4 searched, 2 of them by name", "Offer plan=pro", "Invoice")
+		u.fill("Name or any text", "plan=pro")
+		u.sees("3 found in 4 searched", "Found in name", "Found in data.plan", "Offer plan=pro", "Invoice")
 		u.screenshot(noun)
 		u.click("Search only names")
 		u.sees("2 " + noun)

@@ -17,7 +17,7 @@ func TestSearchByAFieldOfTheData(t *testing.T) {
 	}
 	u := visit(t, p, "/items")
 	u.sees("Mail to Ann", "Mail to Bob", "Cancel all that match")
-	u.fill("Name, or field=value", "name=Ann")
+	u.fill("Name or any text", "name=Ann")
 	u.sees("1 found in 2 searched", "Mail to Ann")
 	if u.shows("control", "Cancel all that match…") {
 		t.Error("the page offers to cancel all that match")
@@ -25,6 +25,6 @@ func TestSearchByAFieldOfTheData(t *testing.T) {
 	u.screenshot("items")
 	u = visit(t, p, "/runs?name=name%3DBob")
 	u.sees("1 found in 2 searched", "Mail to Bob")
-	u.fill("Name, or field=value", "name=Eve")
+	u.fill("Name or any text", "name=Eve")
 	u.sees("0 found in 2 searched", "No run matches.")
 }

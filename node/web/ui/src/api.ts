@@ -14,7 +14,7 @@ export interface Page<R> {
   next: string
   /** Why records may be missing. */
   incomplete?: string
-  /** How many records a list with where has looked at. */
+  /** How many records a search has looked at. */
   searched?: number
 }
 

@@ -1,4 +1,4 @@
-// Ctrl K: find a page or a record by its name, its id, the beginning of its key, or a field of its data, and search the manual.
+// Ctrl K: find a page or a record by its name, its id, the beginning of its key, or any text, and search the manual.
 import { useState } from "preact/hooks"
 import type { Item, Meta, Page, Run } from "./api"
 import { useAnswer } from "./live"
@@ -6,7 +6,6 @@ import { isInManual, useManualHits } from "./manual"
 import { addressOf, Dialog } from "./parts"
 import { go } from "./route"
 import { may, seesContents } from "./session"
-import { readWhere } from "./where"
 
 const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
@@ -38,7 +37,6 @@ export function Find({ close }: { close: () => void }) {
   const hits = useManualHits(words)
   const results: [string, string, string][] = [
     ...(addressOf(words) ? [["Open", words, addressOf(words)] as [string, string, string]] : []),
-    ...(readWhere(words) ? ["Items", "Runs"] : []).map((of): [string, string, string] => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?name=${encodeURIComponent(words)}`]),
     ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): [string, string, string] => ["Page", name, to]),
     ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map((r): [string, string, string] => [kind, r.name, addressOf(r.id)])),
     ...withKey.map((r): [string, string, string] => [r.status, `${r.key} · ${r.name}`, addressOf(r.id)]),
@@ -48,9 +46,15 @@ export function Find({ close }: { close: () => void }) {
 
   // The manual responds first. If its hits were shown at once, Enter would open one in place of a record that is still on its way.
   const isSearching = !!words && isSearchingRecords
+  const searches = (words && seesContents() ? ["Runs", "Items"] : [])
+    .map((of): [string, string, string] => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?text=${encodeURIComponent(words)}`])
+  const looksLikeData = /[=@\d]/.test(words)
+  if (!isSearching && looksLikeData) results.push(...searches)
   if (!isSearching) results.push(...(hits ?? []).map(({ title, section, url }): [string, string, string] => ["Manual", section ? `${title} › ${section}` : title, url]))
 
   const looking = isSearching || !hits
+  if (!looking && !results.length) results.push(...searches)
+
   const chosen = Math.min(at, results.length - 1)
   const open = (to?: string) => {
     if (!to) return

@@ -4,11 +4,11 @@ import type { ApiError, Meta, Page } from "./api"
 import { useNames } from "./fields"
 import { now, useAnswer, useLast } from "./live"
 import { place, setQuery, turnTo, useHere, withQuery } from "./route"
+import { type Searching, usePage } from "./search"
 import { dayAfter, fromInput, midnight, toInput } from "./time"
-import { usePage, whereOf } from "./where"
 
 export interface List<R> {
-  answer: { value?: Page<R>; sofar?: Page<R>; reload(): void }
+  answer: Searching<R> & { reload(): void }
   value?: R[]
   error?: ApiError
   /** How many records came since. */
@@ -22,13 +22,13 @@ const pageSize = 100
 const open = ["Queued", "Processing"]
 
 /** One page of a list, with the filters and the cursor of the address. Its rows stay where they are, and up to date. */
-export function useList<R extends Meta>(name: string, filters: { name?: string; status?: string; until?: string; [filter: string]: unknown }, watched: string[]): List<R> {
+export function useList<R extends Meta>(name: string, filters: { text?: string; status?: string; until?: string; [filter: string]: unknown }, watched: string[]): List<R> {
   const cursor = place.value.query.get("cursor") ?? ""
   const key = String(place.value.query)
   const [shown, setShown] = useHere<{ key: string; ids: Set<string>; newest?: string } | undefined>("rows", undefined)
   const { ids, newest } = shown?.key === key ? shown : {}
   // Later runs would push the last rows off the page. So it goes on to end where it did, and they are counted.
-  const end = newest && name === "run.list" && !cursor && !open.includes(filters.status!) && !whereOf(filters.name) ? new Date(+new Date(newest) + 1).toISOString() : undefined
+  const end = newest && name === "run.list" && !cursor && !open.includes(filters.status!) && !filters.text ? new Date(+new Date(newest) + 1).toISOString() : undefined
   const answer = usePage<R>(name, { ...filters, ...(end && { until: end }), cursor, limit: pageSize }, watched)
   const later = useAnswer<Page<R>>(name, end && !filters.until ? { ...filters, since: end, limit: pageSize } : undefined, watched)
   const last = useLast(answer), page = answer.sofar ?? last
@@ -126,7 +126,7 @@ export function SelectBox<R extends Meta>({ of, row }: { of: Selection<R>; row?:
 
 export function Pages({ list }: { list: { next: string; incomplete?: string } }) {
   const later = place.value.query.get("cursor")
-  if (!later && !list.next) return null
+  if (!later && !list.next && !list.incomplete) return null
   return <>
     {list.incomplete && <p role="status">This list is incomplete: {list.incomplete}.</p>}
     <p class="buttons">

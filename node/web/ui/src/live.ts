@@ -84,7 +84,7 @@ const pauseMin = 250
 const pauseMax = 2000
 
 /** Answers that are shown again at once when somebody comes back to a page. A single record is not: forms begin with it. */
-const lists = /\.(list|recent|timeline|stats|events)$/
+const lists = /\.(list|search|recent|timeline|stats|events)$/
 
 const hidden = new ApiError("hidden", "hidden for your role")
 

@@ -4,9 +4,9 @@ import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected
 import { now, useAnswer, useLast } from "../live"
 import { Action, count, Empty, Hidden, hides, RefLink, StatusMark, statusOf, When } from "../parts"
 import { go, place } from "../route"
+import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch, usePage } from "../search"
 import { actsFor, may, seesContents } from "../session"
 import { midnight } from "../time"
-import { Searched, searchLabel, usePage, whereOf } from "../where"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
 import { ImportItems } from "./import"
@@ -26,7 +26,7 @@ const dueOptions = { "": "Any time", today: "Today", tomorrow: "Tomorrow", "1": 
 
 /** The filters of the address, as item.list, item.count and item.cancel_many take them. */
 function useFilters(): Record<string, string> {
-  const { due, ...filters } = filtersOf("status", "function", "running_user", "name", "key", "rule", "due")
+  const { due, ...filters } = filtersOf("status", "function", "running_user", "key", "rule", "due")
   if (!due) return filters
   if (due === "between") return { ...filters, ...filtersOf("due_after", "due_before") }
   if (due === "today") return { ...filters, due_after: midnight(now.value), due_before: midnight(now.value, 1) }
@@ -36,11 +36,11 @@ function useFilters(): Record<string, string> {
 }
 
 function ItemList() {
-  const filters = useFilters()
+  const filters = { ...useFilters(), ...searchFilter() }
   const { query } = place.value
-  const answer = usePage<Item>("item.list", { ...filters, order: "due", cursor: query.get("cursor") ?? "", limit: 100 }, ["item"])
-  const last = useLast(answer), page = answer.sofar ?? last, byData = !!whereOf(filters.name) // changes of all that match do not take where
-  useHeld(answer, byData ? [] : page?.records)
+  const answer = usePage<Item>("item.list", { ...filters, order: filters.text ? undefined : "due", cursor: query.get("cursor") ?? "", limit: 100 }, ["item"])
+  const last = useLast(answer), page = answer.sofar ?? last, byText = !!filters.text // changes of all that match take no text
+  useHeld(answer, byText ? [] : page?.records)
   const places = new Map(page?.records.map((item, n) => [item.id, n]))
   const rows = useOrder(page?.records ?? [], item => places.get(item.id)!, String(query))
   const selection = useSelection(rows.list, item => item.status === "Queued", true), { chosen } = selection
@@ -48,14 +48,14 @@ function ItemList() {
   const [many, setMany] = useState<"" | "cancel" | "move">("")
   return <>
     <div class="head">
-      <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={answer} /> : <Count filters={filters} />}<span class="grow" />
+      <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : byText ? <Searched answer={answer} /> : <Count filters={filters} />}{!chosen.length && <SearchScope />}<span class="grow" />
       {chosen.length > 0 && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel…</Action>{chosen.every(item => actsFor(item.running_user)) && <Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>}
-      {open && !byData && !chosen.length && <><Action needs="item.cancel_many" shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
+      {open && !byText && !chosen.length && <><Action needs="item.cancel_many" shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
       <Action needs="item.create_many" act={() => go("/items?import=1")}>Import…</Action>
       <Action needs="item.create" main shortcut="n" act={() => go("/items?new=1")}>New item</Action>
     </div>
     <div class="head">
-      <Search label={searchLabel()} />
+      <Search {...searchField()} />
       {seesContents() && <Search label="Key, or lead/42/*" name="key" />}
       <Choice name="status" label="Status" options={statusOptions} />
       <RefChoice of="function" />
@@ -72,13 +72,13 @@ function ItemList() {
           <tbody>{rows.list.map(item => <tr key={item.id} aria-selected={selection.has(item)}>
             <td>{item.status === "Queued" && may("item.cancel_many") && <SelectBox of={selection} row={item} />}</td>
             <td><StatusMark status={statusOf(item)} /></td>
-            <td><a href={"/items/" + item.id} data-row>{item.name}</a><Origin of={item} /></td>
+            <td><a href={"/items/" + item.id} data-row>{item.name}</a><Origin of={item} /><Contents of={item} /></td>
             <td class="less"><RefLink to={item.function ?? item.automation} /></td>
             <td><When at={item.run_date_time} /></td>
             <td class="mono less says"><Says item={item} /></td>
           </tr>)}</tbody>
         </table>
-        : <Empty answer={{ value: page, error: answer.error }} what="items">{answer.sofar ? "Searching…" : Object.keys(filters).length ? "No item matches." : <>There is no item yet. {may("item.create") && <a class="text" href="/items?new=1">Create the first one</a>}</>}</Empty>}
+        : <Empty answer={{ value: page, error: answer.error }} what="items">{unfinishedSearch(answer) ?? (Object.keys(filters).length ? "No item matches." : <>There is no item yet. {may("item.create") && <a class="text" href="/items?new=1">Create the first one</a>}</>)}</Empty>}
     </div>
     {page && <Pages list={page} />}
     {many === "cancel" && <CancelMany filters={filters} chosen={chosen} close={() => setMany("")} done={selection.clear} />}

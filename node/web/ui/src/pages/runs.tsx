@@ -5,9 +5,9 @@ import { Choice, filtersOf, NewRows, Pages, RefChoice, runStatusOptions, Search,
 import type { ApiError, Meta, Run } from "../api"
 import { now, useAnswer } from "../live"
 import { place, setQuery } from "../route"
+import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch } from "../search"
 import { may, seesContents } from "../session"
 import { age, span } from "../time"
-import { Searched, searchLabel, whereOf } from "../where"
 import { useCalled } from "./called"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
@@ -19,29 +19,29 @@ import { askCancelRuns } from "./runs-cancel"
 import { WaitingFor } from "./waiting"
 
 export function Runs() {
-  const filters: { name?: string; status?: string; [filter: string]: unknown } = {
-    ...filtersOf("name", "key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...timeFilter(), ...flag("untriggered"), ...flag("in_stats"),
+  const filters: { text?: string; status?: string; [filter: string]: unknown } = {
+    ...searchFilter(), ...filtersOf("key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...timeFilter(), ...flag("untriggered"), ...flag("in_stats"),
     ...(place.value.query.get("status") === "Waiting" && { status: "Queued", waiting: true }),
   }
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
   const list = useList<Run>("run.list", folded ? { top_level: true } : filters, ["run", "item", "trigger"])
-  const byData = !!whereOf(filters.name) // changes of all that match do not take where
-  useHeld(list.answer, byData ? [] : list.value)
+  const byText = !!filters.text // changes of all that match take no text
+  useHeld(list.answer, byText ? [] : list.value)
   const status = filters.status ?? "Failed" // of the runs that can be run again here
   const selection = useSelection(list.value ?? [], run => isOpen(run) || run.status === status, true), { chosen } = selection
   const toCancel = chosen.filter(isOpen).map(run => run.id)
   const toRerun = chosen.filter(run => !isOpen(run)).map(run => run.id)
   return <>
     <div class="head">
-      <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byData ? <Searched answer={list.answer} /> : <Count filters={filters} />}<span class="grow" />
+      <h1>Runs</h1>{chosen.length ? <Selected of={selection} /> : byText ? <Searched answer={list.answer} /> : <Count filters={filters} />}{!chosen.length && <SearchScope />}<span class="grow" />
       {toCancel.length > 0 && <Action key="cancel" needs="run.cancel_many" danger act={() => askCancelRuns({ ids: toCancel }, selection.clear)}>Cancel…</Action>}
-      {!chosen.length && !byData && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all unfinished…</Action>}
+      {!chosen.length && !byText && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all unfinished…</Action>}
       {chosen.length > 0
         ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Rerun…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
-        : ended.includes(status) && !byData && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain(allOf(filters))}>Rerun all {status.toLowerCase()}…</Action>}
+        : ended.includes(status) && !byText && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain(allOf(filters))}>Rerun all {status.toLowerCase()}…</Action>}
     </div>
     <div class="head">
-      <Search label={searchLabel()} />
+      <Search {...searchField()} />
       {seesContents() && <Search label="Key, or lead/42/*" name="key" />}
       <Choice name="status" label="Status" options={runStatusOptions} />
       <RefChoice of="function" />
@@ -52,7 +52,7 @@ export function Runs() {
     </div>
     <HistoryBegins />
     <NewRows list={list} noun="run" />
-    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={list.answer.sofar ? "Searching…" : filters.name || filters.key ? "No run matches." : undefined} />
+    <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={unfinishedSearch(list.answer) ?? (filters.text || filters.name || filters.key ? "No run matches." : undefined)} />
     <Pages list={list} />
   </>
 }
@@ -108,7 +108,8 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
       <td><StatusMark status={statusOf(run)} /></td>
       {!of && <>
         <td>
-          <a href={"/runs/" + run.id} data-row>{run.name}{run.about && <span class="about"> {run.about}</span>}</a>{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
+          <a href={"/runs/" + run.id} data-row>{run.name}{run.called_by && run.about && <span class="about"> {run.about}</span>}</a>{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
+          <Contents of={run.called_by ? { match: run.match } : run} />
           {run.called && <button type="button" class="link fold" aria-expanded={open} onClick={() => setOpen(!open)}>
             {count(run.called.runs, "called run")}{run.called.failed > 0 && <span class="bad">, {run.called.failed.toLocaleString("en")} failed</span>}
           </button>}
