@@ -42,6 +42,12 @@ func runErrors() []runError {
 			guide:   "executors.md",
 		},
 		{
+			name:    "FileError",
+			meaning: "`valstorm.attach` has reached a limit, or `valstorm.open` has found its file expired or damaged.",
+			remedy:  "Raise the limit that the message names, or rerun the run that has attached the file.",
+			guide:   "files.md",
+		},
+		{
 			name:    "FunctionDeleted",
 			meaning: "The run's function was deleted while the run was waiting to start.",
 			remedy:  "If the work is still needed, create the function again and start a new run.",
