@@ -22,17 +22,18 @@ func TestPauseAFunctionAndResumeItFromABlockedItem(t *testing.T) {
 	item := must(c.Items().Create(patient(t), api.ItemInput{
 		Name: new("Reminder"), After: new("0s"), TimeZone: new("America/Chicago"), Function: &api.RefInput{IDOrName: "greets"},
 	}))(t)
-	u.inNewTab("/items/"+item.ID, func(tab *user) {
-		tab.sees("its function is paused", "America/Chicago")
-		tab.screenshots("item")
 
-		tab.click("Move…")
-		tab.choose("Time zone", "Tokyo")
-		tab.click("Move")
-		tab.sees("Asia/Tokyo")
+	u = visit(t, p, "/items/"+item.ID)
+	u.sees("its function is paused", "America/Chicago")
+	u.screenshots("item")
 
-		tab.click("Resume the function…")
-		tab.click("Resume")
-		tab.hears("greets is resumed")
-	})
+	u.click("Move…")
+	u.choose("Time zone", "Tokyo")
+	u.click("Move")
+	u.click("Run it at once") // the same time of day has passed in Tokyo
+	u.sees("Asia/Tokyo")
+
+	u.click("Resume the function…")
+	u.click("Resume")
+	u.hears("greets is resumed")
 }

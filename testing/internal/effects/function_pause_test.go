@@ -1,6 +1,7 @@
 package effects_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/setting"
@@ -14,7 +15,10 @@ func TestAFunctionStaysPausedThroughAnApplyAndARestore(t *testing.T) {
 
 	n := startNode(t)
 	n.apply("", "bill", "", 0, "1 created")
-	n.paste("belfry function pause bill")
+	if said := n.paste("belfry function pause bill 2>&1"); !strings.Contains(said, "belfry function resume") {
+		t.Errorf("the pause does not say how to resume: %s", said)
+	}
+
 	n.do("function.update", fields{"id": "bill", "code": n.code("note('edited')")})
 	n.item("bill", 1)
 

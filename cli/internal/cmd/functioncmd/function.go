@@ -23,6 +23,10 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 		cmdkit.NoteWarnings(s, f.Note)
 		opts.noteUnusedLocks(s)
 		opts.noteTemplate(s, f)
+
+		if f.Paused != nil {
+			s.Term.Note("the function is paused, so its runs stay queued: to start them, run belfry function resume %s", f.ID)
+		}
 	}
 
 	create := n.Create(opts.applyTemplate)

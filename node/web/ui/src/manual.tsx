@@ -14,6 +14,7 @@ export type ManualPage =
   | "failures#rerun-a-run"
   | "failures#rerun-many-runs"
   | "functions"
+  | "functions#pause-a-function"
   | "high-availability#add-remove-or-replace-a-node"
   | "holidays"
   | "ledger"
