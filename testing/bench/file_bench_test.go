@@ -65,8 +65,8 @@ func measureBesideFile(b *testing.B, p *cluster.Process) {
 
 	idle := func() { time.Sleep(3 * time.Second) }
 	latenessDuring(b, p, idle) // starts the workers
-	b.ReportMetric(latenessDuring(b, p, idle).Seconds()*1000, "idle-p99-ms")
-	b.ReportMetric(memoryOf(b, p, "VmHWM"), "node-before-MiB")
+	metrics := map[string]float64{"idle-p99-ms": latenessDuring(b, p, idle).Seconds() * 1000}
+	metrics["node-before-MiB"] = memoryOf(b, p, "VmHWM")
 
 	var run api.Run
 	var err error
@@ -74,7 +74,6 @@ func measureBesideFile(b *testing.B, p *cluster.Process) {
 	data := fmt.Appendf(nil, `{"mib":%d}`, setting.Number(b, "FILE_MIB", 100))
 	p99 := latenessDuring(b, p, func() { run, err = c.RunFunction(b.Context(), api.Call{ID: "large", Data: data, Wait: "10m"}) })
 
-	var metrics map[string]float64
 	if err != nil || json.Unmarshal(run.Result, &metrics) != nil {
 		b.Fatal(err, run.Error)
 	}
