@@ -205,6 +205,7 @@ func verbs() map[string]struct {
 		"cluster.settings":      {func(x ctx, c c) error { return errorOf(c.ClusterSettings(x)) }, `{}`, false},
 		"cluster.reload":        {func(x ctx, c c) error { return errorOf(c.ReloadCluster(x)) }, `{}`, true},
 		"cluster.resume":        {func(x ctx, c c) error { return errorOf(c.ResumeCluster(x, api.ClusterResume{Overdue: "skip"})) }, `{"overdue":"skip"}`, true},
+		"run.files":             {func(x ctx, c c) error { return errorOf(c.RunFiles(x, "run_1")) }, `{"id":"run_1"}`, false},
 		"history.set":           {func(x ctx, c c) error { return errorOf(c.SetHistory(x, api.HistorySet{Keep: new(api.KeepMin)})) }, `{"keep":"1h"}`, true},
 		"history.cut":           {func(x ctx, c c) error { return errorOf(c.CutHistory(x)) }, `{}`, true},
 		"cluster.transfer":      {func(x ctx, c c) error { return errorOf(c.TransferLead(x, "n2")) }, `{"to":"n2"}`, true},

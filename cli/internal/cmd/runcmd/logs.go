@@ -33,7 +33,7 @@ func runLogs(argument string) cmdkit.Command {
 }
 
 func (o *logsOptions) run(ctx context.Context, s *cmdkit.Session) error {
-	id, err := o.runID(ctx, s)
+	id, err := runID(ctx, s, o.which)
 	if err != nil {
 		return err
 	}
@@ -58,12 +58,12 @@ func (o *logsOptions) run(ctx context.Context, s *cmdkit.Session) error {
 }
 
 // runID also looks up --key, since the command sends several requests about the run.
-func (o *logsOptions) runID(ctx context.Context, s *cmdkit.Session) (string, error) {
-	if o.which.Key == "" {
+func runID(ctx context.Context, s *cmdkit.Session, which crud.Selector) (string, error) {
+	if which.Key == "" {
 		return s.Conn.ID(ctx, "run", s.Arg())
 	}
 
-	get := api.Get{Key: o.which.Key}
+	get := api.Get{Key: which.Key}
 	run, err := client.Call[api.Meta](ctx, s.Conn, "run.get", get)
 	if api.Is(err, api.NotFound) { // the item may still wait for its run
 		if item, itemErr := client.Call[api.Meta](ctx, s.Conn, "item.get", get); itemErr == nil {

@@ -32,6 +32,8 @@ func Command() cmdkit.Command {
 		reopenRun(n.Argument),
 		n.Get(),
 		runLogs(n.Argument),
+		runFiles(n.Argument),
+		downloadFiles(n.Argument),
 		signalRun(n),
 		skipWait(n),
 		retryRun(n.Argument),
@@ -68,12 +70,16 @@ func runEntity() crud.Entity[api.Run] {
 	return n
 }
 
-// hints says where to read more about the output and the error of a run.
+// hints says where to read more about the output, the files and the error of a run.
 func hints(r api.Run) string {
-	if r.Status != api.Failed {
-		return moreOutput(r)
+	text := moreOutput(r)
+	if r.FileCount > 0 {
+		text += "\nit has attached " + render.Count(r.FileCount, "file") + ": see belfry run files " + r.ID
 	}
-	return strings.TrimSpace(moreOutput(r) + "\n" + runwait.SeeManual(r.Error))
+	if r.Status == api.Failed {
+		text += "\n" + runwait.SeeManual(r.Error)
+	}
+	return strings.TrimSpace(text)
 }
 
 // moreOutput says where to read all output if the record has only its beginning.

@@ -1,15 +1,20 @@
 """The clients against servers that answer as a test says. testing/cluster tries them with real nodes."""
 
 import asyncio
+import base64
+import hashlib
+import io
 import json
 import os
 import pickle
 import socket
+import tempfile
 import threading
 import traceback
 import unittest
 from datetime import datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from unittest.mock import patch
 
 from valstorm.client import AsyncClient, BelfryError, Client
@@ -26,6 +31,12 @@ def reply(body, status=200, more=""):
 
 def refusal(code, status=503, message="no"):
     return reply({"error": {"code": code, "message": message, "field": "f"}}, status)
+
+
+def part(data, more=False):
+    """A part of the file b"abcde"."""
+    file = {"sha256": hashlib.sha256(b"abcde").hexdigest()}
+    return reply({"file": file, "data": base64.b64encode(data).decode(), "more": more})
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -96,6 +107,28 @@ class Blocking(unittest.TestCase):
         sent = [headers[name] for name in ("Authorization", "Belfry-User", "Belfry-Request-Id")]
         self.assertEqual(sent, ["Bearer " + TOKEN, "ada", "mine"])
         self.assertNotIn(TOKEN, repr(client) + repr(vars(client)) + repr(client.item) + repr(client.item.get))
+
+    def test_a_download_continues_after_a_lost_connection(self):
+        server = self.serve(part(b"abc", more=True), DROP, part(b"de"))
+        to = io.BytesIO()
+        self.finish(self.client(server.url).download({"belfry_file": "fil_1"}, to))
+        self.assertEqual(to.getvalue(), b"abcde")
+        self.assertEqual([got[2]["offset"] for got in server.got], [0, 3, 3])
+
+    def test_only_a_whole_download_replaces_a_file_and_only_on_request(self):
+        client = self.client(self.serve(part(b"wrong"), part(b"abcde")).url)
+        with tempfile.TemporaryDirectory() as directory:
+            path = Path(directory, "report")
+            path.write_bytes(b"earlier")
+
+            with self.assertRaises(FileExistsError):
+                self.finish(client.download("fil_1", path))
+            self.refused("invalid", lambda: client.download("run_1", path))
+            self.refused("internal", lambda: client.download("fil_1", path, overwrite=True))
+            self.assertEqual((path.read_bytes(), os.listdir(directory)), (b"earlier", ["report"]))
+
+            self.finish(client.download("fil_1", path, overwrite=True))
+            self.assertEqual(path.read_bytes(), b"abcde")
 
     def test_each_time_may_be_a_timedelta(self):
         server, second = self.serve(reply({"status": "Running"})), timedelta(seconds=1)

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Callable, TypeVar, cast, overload
 
+from valstorm.client._download import Reference, Target, download
 from valstorm.client._entities import AsyncEntities, Entities
 from valstorm.client._entity import Entity, Verb, _finish  # noqa: F401
 from valstorm.client._error import BelfryError
@@ -155,6 +156,17 @@ class Client(_Client, Entities):
         """
         return _finish(self._session.wait(run, timeout))
 
+    def download(self, file: Reference, to: Target, *, overwrite: bool = False) -> None:
+        """Downloads a file of a run in parts, and checks its SHA-256.
+
+        - `file`: a reference from `valstorm.attach`, an entry of `run.files`, or the id of a file.
+        - `to`: a path, or a binary file such as `io.BytesIO()`. A path appears only when the download is complete.
+        - `overwrite`: replace an existing path, instead of raising `FileExistsError`.
+
+        An expired file raises a `BelfryError` with the code "not_found".
+        """
+        _finish(download(self._session, file, to, overwrite))
+
 
 class AsyncClient(_Client, AsyncEntities):
     """Like `Client`, with the same arguments and methods, for `await`. Use `async for` with `each`.
@@ -203,3 +215,7 @@ class AsyncClient(_Client, AsyncEntities):
     async def wait(self, run: Any, timeout: str | float | timedelta | None = None) -> Any:
         """Like `Client.wait`."""
         return await self._session.wait(run, timeout)
+
+    async def download(self, file: Reference, to: Target, *, overwrite: bool = False) -> None:
+        """Like `Client.download`."""
+        await download(self._session, file, to, overwrite)

@@ -13,6 +13,7 @@ import { KeyLink, RulePaused } from "./origin"
 import { OthersWork } from "./others-work"
 import { DataAndResult, Failed } from "./outcome"
 import { cancelWords, RunAgain } from "./run"
+import { RunFiles } from "./run-files"
 import { Took } from "./runs"
 import { lengthInWords } from "./rule-words"
 import { retryWords } from "./retry-words"
@@ -49,6 +50,7 @@ export function ItemPage({ id }: { id: string }) {
     {item.description && <p>{item.description}</p>}
     {run && <Waiting run={run} />}
     <Failed of={item} />
+    {run && <RunFiles run={run} />}
     {run && <Steps run={run} />}
     <div class="two">
       <div class="sheet pad"><h2>Settings</h2><Settings item={item} /></div>

@@ -18,6 +18,7 @@ import { KeyLink } from "./origin"
 import { DataAndResult, Failed } from "./outcome"
 import { Output } from "./output"
 import { DraftCode } from "./run-draft"
+import { RunFiles } from "./run-files"
 import { Took } from "./runs"
 import { sent } from "./signal"
 import { Steps } from "./steps"
@@ -72,6 +73,7 @@ function Details({ run, open }: { run: Run; open: boolean }) {
     <ColdStart run={run} />
     {!open && <Repetitions run={run} />}
     <Failed of={run} />
+    <RunFiles run={run} />
     <Steps run={run} />
     <div class={run.automation ? "later" : "two"}>
       {!run.automation && <div class="sheet">{may("run.logs") ? <Output key={run.id} run={run} /> : <div class="pad"><h2>Output</h2><Hidden /></div>}</div>}
