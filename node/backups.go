@@ -98,7 +98,9 @@ func (n *Node) backupsOnDataDisk() (bytes int64, count int) {
 	if !n.phase.Started() || n.backups == nil {
 		return 0, 0
 	}
-	return n.backups.OnDataDisk()
+
+	bytes, count = n.backups.OnDataDisk()
+	return n.fileUsage.historyIn(bytes, n.forecast.Bytes()), count
 }
 
 // runBackups makes the scheduled backups until ctx ends.

@@ -22,6 +22,7 @@ func (n *Node) insecure() bool { return !n.closed() && n.cfg.reachable() != "" }
 func (n *Node) fillStatus(ctx context.Context, st *api.ClusterStatus) {
 	n.health.Status(ctx, st)
 	n.addBackupStatus(st)
+	n.fileUsage.addTo(st)
 	st.Closed, st.Insecure = n.closed(), n.insecure()
 	problem.Add(st, problem.CertificateExpired, n.cert.problem())
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/replica"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -30,9 +31,9 @@ const (
 	memberAppendTimeout = 500 * time.Millisecond
 )
 
-// streams returns the names of the event stream and of the stream of outputs.
+// streams returns the names of the streams of events, output and files. The last may not exist: see filestream.IsAbsent.
 func (c Config) streams() []string {
-	return []string{eventlog.Prefix(c.Prefix).Stream(), wire.Prefix(c.Prefix).LogsStream()}
+	return []string{eventlog.Prefix(c.Prefix).Stream(), wire.Prefix(c.Prefix).LogsStream(), filestream.Name(c.Prefix)}
 }
 
 // eventStream returns the settings of the event stream. external is nil if the node runs the NATS server.

@@ -77,6 +77,8 @@ type Node struct {
 	candidate  *candidate                    // nil in a single node
 	keeper     atomic.Pointer[leader.Keeper] // the candidate's
 	erased     atomic.Uint64                 // see reclaim.Config
+	fileUsage  fileUsage
+	forecast   *health.Forecast
 	health     *health.Monitor
 	executor   *exec.Executor       // nil with Config.NoExec
 	backups    *autobackup.Schedule // nil without Config.BackupDir
@@ -270,6 +272,8 @@ func (n *Node) watchHealth() {
 		growing = []string{broker.StreamDir(n.dir.Store(), n.cfg.streams()[0]), n.dir.Join(datadir.StoreDir)}
 	}
 	forecast := health.NewForecastWithBackups(n.dir.Path, n.disk, n.backupsOnDataDisk, growing...)
+	n.forecast = forecast
+	n.watchFiles()
 	n.metrics.ObserveDisk(forecast.Bytes, forecast.Left)
 	n.life.Go(func(ctx context.Context) { forecast.Run(ctx, n.scheduler, measureIdles*n.cfg.Idle) })
 	local := health.NewLocal(n.storage, n.disk, n.scheduler, forecast, n.erased.Load)

@@ -9,6 +9,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/internal/generation"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/retry"
@@ -131,7 +132,7 @@ func (n *Node) waitCopies(ctx context.Context) error {
 	for _, name := range n.cfg.streams() {
 		err := retry.Until(ctx, retryPause, func() (bool, error) {
 			stream, noLeader := js.Stream(ctx, name)
-			return noLeader == nil && hasCopy(stream.CachedInfo(), n.cfg.name()), n.storage.Err()
+			return filestream.IsAbsent(name, noLeader) || noLeader == nil && hasCopy(stream.CachedInfo(), n.cfg.name()), n.storage.Err()
 		})
 		if err != nil {
 			return fmt.Errorf("copy stream %s: %w", name, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -13,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/retry"
 )
@@ -134,7 +136,10 @@ func (n *Node) bringEvents(ctx context.Context, id string) error {
 	if _, err := n.startOutput(ctx); err != nil {
 		return err
 	}
-	for _, kind := range []string{api.BackupEvents, api.BackupOutput} {
+	if err := n.prepareRestoredFiles(ctx); err != nil {
+		return err
+	}
+	for _, kind := range file.Manifest.Streams() {
 		if err := n.fill(ctx, kind); err != nil {
 			return n.storage.Explain(fmt.Errorf("the %s cannot be stored (%w): make room on the disk, and run the command again", kind, err))
 		}
@@ -143,6 +148,21 @@ func (n *Node) bringEvents(ctx context.Context, id string) error {
 		return nil // it is the same Belfry: see InitCluster
 	}
 	return n.events.hold(ctx, eventlog.ClusterRestored{Stream: id, Reason: eventlog.RestoredFromBackup, BackupTime: file.Manifest.Time})
+}
+
+// prepareRestoredFiles creates the stream of files, if the backup has some.
+func (n *Node) prepareRestoredFiles(ctx context.Context) error {
+	if !slices.Contains(n.cfg.Restore.Manifest.Streams(), api.BackupFiles) {
+		return nil
+	}
+
+	js, err := jetstream.New(n.conn)
+	if err != nil {
+		return err
+	}
+
+	files := filestream.New(js, n.cfg.Prefix)
+	return n.waits.retry(ctx, "create the stream of files", func() error { return files.Create(ctx) })
 }
 
 // fill restores one stream, and tells each tenth of it. In a cluster it goes on after elections.

@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/feed"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/output"
@@ -96,11 +97,20 @@ func (n *Node) startReclaimer(outputs *output.Stream) {
 	cfg := reclaim.Config{
 		Node: n.cfg.name(), Dir: n.dir, Scheduler: n.scheduler, Log: n.events.log, Output: outputs,
 		EventStream: n.cfg.streams()[0], OutputStream: n.cfg.streams()[1], Erased: &n.erased, Every: n.cfg.Idle, Logger: n.cfg.Logger,
+		Files: n.files, FileStream: filestream.Name(n.cfg.Prefix), SweepFiles: n.sweepErasedFiles,
 	}
 	if n.broker != nil {
 		cfg.Streams = n.broker.Streams
 	}
 	n.life.Go(reclaim.New(cfg).Run)
+}
+
+// sweepErasedFiles waits for a backup, whose events may still name the files.
+func (n *Node) sweepErasedFiles(ctx context.Context) error {
+	if err := backup.CheckIdle(ctx, n.conn, n.cfg.Prefix); err != nil {
+		return err
+	}
+	return n.fileKeeper.Sweep(ctx)
 }
 
 func (n *Node) startService(ctx context.Context) error {

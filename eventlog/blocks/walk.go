@@ -92,18 +92,28 @@ func Log(ctx context.Context, dir string, visit func(Stored) error) error {
 
 // unsynced calls visit for the messages after last that the log of a Raft group has, and returns the last sequence then.
 func unsynced(ctx context.Context, dir string, last uint64, visit func(Stored) error) (_ uint64, err error) {
+	err = Proposed(ctx, dir, func(m Stored) error {
+		if !bytes.Contains(m.Subject, []byte(".events.")) || !bytes.Contains(m.Header, fmt.Appendf(nil, "\nNats-Expected-Last-Sequence: %d\r", last)) {
+			return nil
+		}
+
+		last++
+		m.Seq = last
+		return visit(m)
+	})
+	return last, err
+}
+
+// Proposed calls visit for the messages in all Raft logs of the server that has the stream in dir. They belong to any
+// stream, have no sequence, and may not be committed.
+func Proposed(ctx context.Context, dir string, visit func(Stored) error) (err error) {
 	groups, unlisted := os.ReadDir(groupsOf(dir))
 	if unlisted != nil && !errors.Is(unlisted, fs.ErrNotExist) { // a single server has none
-		return last, unlisted
+		return unlisted
 	}
 	for _, group := range groups {
 		err = cmp.Or(err, Salvage(ctx, filepath.Join(groupsOf(dir), group.Name()), func(entry Stored) error {
 			for _, m := range proposed(entry.Body) {
-				if !bytes.Contains(m.Subject, []byte(".events.")) || !bytes.Contains(m.Header, fmt.Appendf(nil, "\nNats-Expected-Last-Sequence: %d\r", last)) {
-					continue
-				}
-				last++
-				m.Seq = last
 				if err := visit(m); err != nil {
 					return err
 				}
@@ -111,7 +121,7 @@ func unsynced(ctx context.Context, dir string, last uint64, visit func(Stored) e
 			return nil
 		}))
 	}
-	return last, err
+	return err
 }
 
 // An entry of a group's log has a head, and then proposals: length 4 | type 1 | operation 1 | its content. A message is:

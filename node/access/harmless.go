@@ -125,7 +125,7 @@ func harmlessInStatus() map[reflect.Type]string {
 		reflect.TypeFor[api.NodeStatus]():    "name role alive partitions nats raft http version tzdata clock_offset_ms",
 		reflect.TypeFor[api.ExecStatus]():    "name pool slots busy alive python drained",
 		reflect.TypeFor[api.StreamStatus]():  "messages bytes last_seq replicas leader current_replicas meta_leader",
-		reflect.TypeFor[api.HistoryStatus](): "first_seq since bytes disk_bytes keep keep_bytes limited_by disk_full erasure",
+		reflect.TypeFor[api.HistoryStatus](): "first_seq since bytes disk_bytes file_bytes file_bytes_max keep keep_bytes limited_by disk_full erasure",
 		reflect.TypeFor[api.Erasure]():       "seq cut_at done pending unchecked",
 		reflect.TypeFor[api.Hold]():          "since reason runs triggers waiting backfills",
 		reflect.TypeFor[api.OverdueWaits]():  "count runs",

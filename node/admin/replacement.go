@@ -6,6 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/internal/generation"
 )
 
@@ -41,6 +42,9 @@ func (r *removals) dropServer(ctx context.Context, name string) (waitsFor string
 	// A leader among the others has everything that was acknowledged.
 	for _, streamName := range r.cfg.Streams {
 		stream, err := js.Stream(ctx, streamName)
+		if filestream.IsAbsent(streamName, err) {
+			continue
+		}
 		if err != nil {
 			return "", fmt.Errorf("look where stream %s is: %w", streamName, err)
 		}

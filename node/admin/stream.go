@@ -5,13 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	eventstream "github.com/belfryhq/belfry/eventlog/jetstream"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/replica"
 )
+
+// optionalTimeout bounds the lookup of a stream that may not exist.
+const optionalTimeout = 500 * time.Millisecond
 
 // MoveStreams has the NATS server of the cluster's leader lead the streams, too, if its copies are complete. The loss of a
 // stream's leader stops all changes for seconds, or loses output of functions, and the loss of the cluster's stops
@@ -33,13 +38,28 @@ func (a *Admin) eachStream(ctx context.Context, do func(context.Context, jetstre
 	}
 	var failed error
 	for _, name := range a.cfg.Streams {
-		stream, err := js.Stream(ctx, name)
+		stream, err := findStream(ctx, js, name)
+		if filestream.IsAbsent(name, err) {
+			continue
+		}
 		if err == nil {
 			err = do(ctx, js, stream.CachedInfo())
 		}
 		failed = errors.Join(failed, err)
 	}
 	return failed
+}
+
+// findStream gives up early on a stream that may not exist. Only JetStream's leader can say so, and the other streams must
+// not wait for its election.
+func findStream(ctx context.Context, js jetstream.JetStream, name string) (jetstream.Stream, error) {
+	if !filestream.IsName(name) {
+		return js.Stream(ctx, name)
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
+	defer cancel()
+	return js.Stream(ctx, name)
 }
 
 // place has this node lead a stream, and gives the stream as many copies as the votes of the cluster call for. It keeps
@@ -74,6 +94,9 @@ func unmoved(ctx context.Context, conn *nats.Conn, streams []string, leaving str
 	}
 	for _, name := range streams {
 		stream, err := js.Stream(ctx, name)
+		if filestream.IsAbsent(name, err) {
+			continue
+		}
 		if err != nil {
 			return "", fmt.Errorf("look where stream %s is: %w", name, err)
 		}

@@ -55,6 +55,9 @@ type HistoryStatus struct {
 	// Bytes is the size that counts against KeepBytes. DiskBytes is the size of the responding node's data directory.
 	Bytes     int64 `json:"bytes"`
 	DiskBytes int64 `json:"disk_bytes"`
+	// FileBytes is the size of the files of runs, and FileBytesMax their limit. Both are absent without files.
+	FileBytes    int64 `json:"file_bytes,omitzero"`
+	FileBytesMax int64 `json:"file_bytes_max,omitzero"`
 	eventlog.HistoryLimits
 	// LimitedBy is the reason of the last pruning: keep, keep_bytes or erasure. It is absent before the first one.
 	LimitedBy string `json:"limited_by,omitzero"`

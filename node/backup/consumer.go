@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/belfryhq/belfry/eventlog/blocks"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/retry"
 )
 
@@ -32,8 +33,8 @@ const (
 	consumerIdle = time.Minute
 )
 
-// streamReader reads a stream of an external NATS. The snapshots of servers before 2.15 have another format, and a client
-// cannot tell which version leads a stream. A consumer works on all of them.
+// streamReader reads the files of runs, or a stream of an external NATS. The snapshots of servers before 2.15 have another
+// format, and a client cannot tell which version leads a stream. A consumer works on all of them.
 //
 // The consumer only makes it fast. Whenever that has nothing to give, the stream's leader is asked for the next message. So
 // a lost consumer, or one on a replica that lags, hides nothing.
@@ -44,6 +45,8 @@ type streamReader struct {
 	next   uint64 // the lowest sequence that is not read yet
 
 	batchBytes int
+	// followsMoves is for a stream in which a message replaces the earlier one of its subject.
+	followsMoves bool
 
 	consumer  string // "" while there is none
 	delivered uint64 // the consumer's own count of messages
@@ -76,28 +79,66 @@ func (r *streamReader) save(ctx context.Context, all state, to io.Writer) (setti
 
 	r.next = max(all.FirstSeq, 1)
 	err = writeMessages(to, all, func(visit func(blocks.Stored) error) error {
-		for r.next <= all.LastSeq {
-			batch, err := r.read(ctx)
-			if err != nil || len(batch) == 0 {
-				return err
-			}
-
-			for _, m := range batch {
-				r.next = m.Seq + 1
-				if m.Seq > all.LastSeq {
-					return nil
-				}
-				if err := visit(m); err != nil {
-					return err
-				}
-			}
+		if r.followsMoves {
+			return r.visitWithMoved(ctx, all, visit)
 		}
-		return nil
+		_, err := r.visitUpTo(ctx, all.LastSeq, visit)
+		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 	return json.Marshal(map[string]any{"config": r.stream.CachedInfo().Config, "state": all})
+}
+
+// visitUpTo visits the next messages up to a sequence, and counts them.
+func (r *streamReader) visitUpTo(ctx context.Context, last uint64, visit func(blocks.Stored) error) (count uint64, err error) {
+	for r.next <= last {
+		batch, err := r.read(ctx)
+		if err != nil || len(batch) == 0 {
+			return count, err
+		}
+
+		for _, m := range batch {
+			if m.Seq > last {
+				return count, nil
+			}
+			if err := visit(m); err != nil {
+				return count, err
+			}
+
+			r.next = m.Seq + 1
+			count++
+		}
+	}
+	return count, nil
+}
+
+// visitWithMoved visits the messages within all. If one has vanished meanwhile, it may have been stored again. So the
+// messages since then follow, until a pass misses none.
+func (r *streamReader) visitWithMoved(ctx context.Context, all state, visit func(blocks.Stored) error) error {
+	last := all.LastSeq
+	expected := all.Messages
+
+	for {
+		count, err := r.visitUpTo(ctx, last, visit)
+		if err != nil || count == expected {
+			return err
+		}
+
+		err = r.ask(ctx, func(ctx context.Context) error {
+			_, err := r.stream.Info(ctx)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+
+		r.dropConsumer() // it may have delivered messages beyond last
+		r.next = last + 1
+		expected = max(r.stream.CachedInfo().State.LastSeq, last) - last
+		last += expected
+	}
 }
 
 // read returns the next messages, or none at the end of the stream.
@@ -202,7 +243,7 @@ func (r *streamReader) ask(ctx context.Context, try func(context.Context) error)
 		defer cancel()
 
 		err := try(asking)
-		if err != nil && time.Since(begun) > stallMax {
+		if filestream.IsAbsent(r.name, err) || err != nil && time.Since(begun) > stallMax {
 			return true, fmt.Errorf("read stream %s: %w", r.name, err)
 		}
 		return err == nil, nil

@@ -64,8 +64,8 @@ func check(content io.ReaderAt, closer io.Closer, name string) (*File, error) {
 	switch {
 	case f.Manifest.Format == 0:
 		err = fmt.Errorf("%s does not begin like a backup: name a file of \"belfry backup\", which is not empty, encrypted or compressed", name)
-	case f.Manifest.Format > formatCut:
-		err = fmt.Errorf("%s has format %d, this version of belfry knows %d: use %s, which wrote it", name, f.Manifest.Format, formatCut, f.Manifest.Version)
+	case f.Manifest.Format > formatFiles:
+		err = fmt.Errorf("%s has format %d, this version of belfry knows %d: use %s, which wrote it", name, f.Manifest.Format, formatFiles, f.Manifest.Version)
 	case err != nil:
 		err = fmt.Errorf("%s is truncated or modified (%w): use another copy of it, or an earlier backup", name, err)
 	case last > 0:

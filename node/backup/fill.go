@@ -22,7 +22,7 @@ const (
 	ackTimeout = 10 * time.Second
 )
 
-// Fill publishes the messages of api.BackupEvents or api.BackupOutput to the stream of that kind and of prefix. The stream
+// Fill publishes the messages of one of Manifest.Streams to the stream of that kind and of prefix. The stream
 // must be empty, or have only what an earlier Fill has stored: it goes on from there. Each message expects the one before, so
 // a stream never has a gap or a message twice. Events keep their sequences, so their stream must be made with
 // Manifest.FirstSeq. progress gets the messages that are stored.
@@ -75,8 +75,8 @@ func (m message) published(prefix, kind string, after uint64) (_ *nats.Msg, err 
 		}
 	}
 	for name := range again.Header {
-		// The stream of outputs remembers ids for minutes, and would drop a message whose id came again later.
-		if strings.HasPrefix(name, "Nats-Expected-") || name == jetstream.MsgIDHeader && kind == api.BackupOutput {
+		// Another stream remembers ids for minutes, and would drop a message whose id came again later.
+		if strings.HasPrefix(name, "Nats-Expected-") || name == jetstream.MsgIDHeader && kind != api.BackupEvents {
 			delete(again.Header, name)
 		}
 	}

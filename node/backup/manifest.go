@@ -4,12 +4,15 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 )
 
-// The formats of backups. A release that knows only the first would restore a cut log with other sequences.
+// The formats of backups. A release that knows only the first would restore a cut log with other sequences. One that
+// knows only two would drop the files of runs.
 const (
 	formatWhole = 1
 	formatCut   = 2
+	formatFiles = 3
 )
 
 // Names in a backup.
@@ -36,10 +39,41 @@ type Manifest struct {
 	Closed bool `json:"closed,omitzero"`
 }
 
-// streamName returns the name that NATS has for api.BackupEvents or api.BackupOutput.
+// Streams returns the streams of the backup, such as api.BackupEvents.
+func (m Manifest) Streams() []string {
+	if m.Format < formatFiles {
+		return []string{api.BackupEvents, api.BackupOutput}
+	}
+	return []string{api.BackupEvents, api.BackupFiles, api.BackupOutput}
+}
+
+// describe adds what the events say of the backup.
+func (m *Manifest) describe(events api.SavedStream, all state) {
+	m.Stream = events.ID
+	m.Closed = events.Closed
+	m.LastSeq = all.LastSeq
+
+	if all.FirstSeq > 1 {
+		m.Format = formatCut
+		m.FirstSeq = all.FirstSeq
+	}
+	if events.HasFiles {
+		m.Format = formatFiles
+	}
+}
+
+// streamName returns the name that NATS has for a stream of a backup.
 func streamName(prefix, kind string) string {
-	if kind == api.BackupEvents {
+	switch kind {
+	case api.BackupEvents:
 		return eventlog.Prefix(prefix).Stream()
+	case api.BackupFiles:
+		return filestream.Name(prefix)
 	}
 	return wire.Prefix(prefix).LogsStream()
+}
+
+// subjectsOf returns how the subjects of a stream begin.
+func subjectsOf(prefix, kind string) string {
+	return prefix + map[string]string{api.BackupEvents: ".events.", api.BackupFiles: ".files.", api.BackupOutput: ".logs."}[kind]
 }

@@ -11,7 +11,7 @@ import (
 // runningTimeout bounds the wait for a node that sends a backup. It passes only if another subscriber has the subject.
 const runningTimeout = 2 * time.Second
 
-// ErrRunning says that a node sends the events of a backup.
+// ErrRunning says that a node sends the events or the files of a backup.
 var ErrRunning = errors.New("a backup is running")
 
 func runningSubject(prefix string) string { return prefix + ".backup.running" }
@@ -22,8 +22,8 @@ func announce(nc *nats.Conn, prefix string) (end func(), err error) {
 	return func() { _ = sub.Unsubscribe() }, err // both fail only when the connection is closed
 }
 
-// CheckIdle returns ErrRunning while a purge would take events away from a backup. A purge that passes it all the same makes
-// the backup fail.
+// CheckIdle returns ErrRunning while a purge would take events or files away from a backup. A purge of events that passes
+// it all the same makes the backup fail.
 func CheckIdle(ctx context.Context, nc *nats.Conn, prefix string) error {
 	asking, cancel := context.WithTimeout(ctx, runningTimeout)
 	defer cancel()

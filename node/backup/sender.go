@@ -5,12 +5,14 @@ package backup
 import (
 	"bufio"
 	"context"
+	"errors"
 	"io"
 	"log/slog"
 	"time"
 
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -19,6 +21,7 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/retry"
 )
 
@@ -33,6 +36,8 @@ const (
 	// writtenPause and writtenTries bound the wait for messages that the server has not written to its files yet.
 	writtenPause = 500 * time.Millisecond
 	writtenTries = 6
+	// filesReserved is how long a caller may take from the end of the events to its request for the files.
+	filesReserved = 30 * time.Second
 )
 
 // SenderConfig says where a Sender reads and where it sends.
@@ -115,9 +120,9 @@ func (s *Sender) begin(kind, subject, inbox string) error {
 	return nil
 }
 
-// Save implements Source, for a backup within the node. Pruning waits while it reads the events.
+// Save implements Source, for a backup within the node. Pruning and the expiry of files wait meanwhile.
 func (s *Sender) Save(ctx context.Context, kind string, caller io.Writer) (saved api.SavedStream, err error) {
-	if kind == api.BackupEvents {
+	if kind != api.BackupOutput {
 		end, err := announce(s.cfg.Node, s.cfg.Prefix)
 		if err != nil {
 			return saved, err
@@ -131,26 +136,55 @@ func (s *Sender) Save(ctx context.Context, kind string, caller io.Writer) (saved
 	if err != nil {
 		return saved, err
 	}
-	return saved, to.Flush()
+	if err := to.Flush(); err != nil || kind != api.BackupEvents {
+		return saved, err
+	}
+
+	saved.HasFiles, err = s.reserveFiles(ctx)
+	return saved, err
+}
+
+// reserveFiles reports whether runs have files, and keeps those from expiring until the caller has asked for them. Call it
+// after the events are read: the chunks of a file are stored before its event.
+func (s *Sender) reserveFiles(ctx context.Context) (exist bool, err error) {
+	_, all, err := openStream(ctx, s.cfg.Node, filestream.Name(s.cfg.Prefix), s.batchBytes)
+	if errors.Is(err, jetstream.ErrStreamNotFound) {
+		return false, nil
+	}
+	if err != nil || all.Messages == 0 {
+		return false, err
+	}
+
+	end, err := announce(s.cfg.Node, s.cfg.Prefix)
+	if err != nil {
+		return false, err
+	}
+
+	s.life.Go(func(ctx context.Context) {
+		defer end()
+		retry.Sleep(ctx, filesReserved)
+	})
+	return true, nil
 }
 
 // save writes stream.tar.s2, and returns backup.json.
 func (s *Sender) save(ctx context.Context, kind string, to io.Writer) (settings []byte, err error) {
 	name := streamName(s.cfg.Prefix, kind)
-	if s.cfg.Streams == nil {
-		return s.saveExternal(ctx, kind, to)
+	if s.cfg.Streams == nil || kind == api.BackupFiles {
+		return s.saveByConsumer(ctx, kind, to)
 	}
 	if all, own := s.ownCopy(ctx, kind); own {
-		return saveFiles(ctx, broker.StreamDir(s.cfg.Store, name), all, to)
+		return saveBlocks(ctx, broker.StreamDir(s.cfg.Store, name), all, to)
 	}
 	return eventstream.Save(ctx, s.cfg.Node, name, to)
 }
 
-func (s *Sender) saveExternal(ctx context.Context, kind string, to io.Writer) (settings []byte, err error) {
+func (s *Sender) saveByConsumer(ctx context.Context, kind string, to io.Writer) (settings []byte, err error) {
 	reader, all, err := openStream(ctx, s.cfg.Node, streamName(s.cfg.Prefix, kind), s.batchBytes)
 	if err != nil {
 		return nil, err
 	}
+	reader.followsMoves = kind == api.BackupFiles
 
 	if kind == api.BackupEvents && s.cfg.Log != nil { // the log also knows commits that a replica has not applied yet
 		err = reader.ask(ctx, func(ctx context.Context) (err error) {
@@ -179,9 +213,9 @@ func (s *Sender) ownCopy(ctx context.Context, kind string) (all state, own bool)
 	return all, err == nil && replica.Exists && replica.Current
 }
 
-// saveFiles reads the event stream from the files of a running server. The server itself would take new memory for each
+// saveBlocks reads the event stream from the files of a running server. The server itself would take new memory for each
 // block, and the collections of that delay runs.
-func saveFiles(ctx context.Context, dir string, all state, to io.Writer) (settings []byte, err error) {
+func saveBlocks(ctx context.Context, dir string, all state, to io.Writer) (settings []byte, err error) {
 	last, tries, due := all.FirstSeq-1, 0, time.Now()
 	err = writeMessages(to, all, func(visit func(blocks.Stored) error) error {
 		return retry.Until(ctx, writtenPause, func() (bool, error) { // a replica writes the newest messages a moment later

@@ -3,6 +3,7 @@
 package backup
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -38,10 +39,18 @@ type Stopped struct {
 func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api.SavedStream, err error) {
 	dir := broker.StreamDir(s.Store, streamName(s.Dir.Identity.PrefixOrDefault(), kind))
 	known, _ := membership.StoredState(s.Dir.Path) // the events count, also if Raft's files are damaged
+
+	salvage := blocks.Salvage
+	content := "output of functions"
+	if kind == api.BackupFiles {
+		salvage = s.salvageChunks
+		content = "files of runs"
+	}
+
 	each := func(visit func(blocks.Stored) error) error {
-		err := blocks.Salvage(ctx, dir, visit)
+		err := salvage(ctx, dir, visit)
 		if _, unreadable := errors.AsType[*blocks.Fault](err); unreadable { // the events count more
-			s.Logger.Warn("the backup lacks output of functions", "error", err)
+			s.Logger.Warn("the backup lacks "+content, "error", err)
 			return nil
 		}
 		return err
@@ -51,11 +60,12 @@ func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api
 			return saved, err
 		}
 		each = func(visit func(blocks.Stored) error) error { return blocks.Log(ctx, dir, visit) }
+		saved.HasFiles = s.hasFiles()
 	}
 	var all state // it comes first, so the messages are read twice
 	err = each(func(m blocks.Stored) error {
 		if m.Skipped > 0 {
-			s.Logger.Warn("a file is damaged, so the backup lacks output of functions", "bytes", m.Skipped)
+			s.Logger.Warn("a file is damaged, so the backup lacks "+content, "bytes", m.Skipped)
 		}
 		all = state{Messages: all.Messages + 1, Bytes: all.Bytes + uint64(m.Size), FirstSeq: cmp.Or(all.FirstSeq, m.Seq), LastSeq: m.Seq}
 		return nil
@@ -72,6 +82,37 @@ func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api
 	saved.ID, saved.Closed = known.Stream.ID, s.Dir.IsClosed()
 	saved.Settings, err = settingsOf(dir, all)
 	return saved, err
+}
+
+func (s Stopped) hasFiles() bool {
+	_, err := os.Stat(broker.StreamDir(s.Store, streamName(s.Dir.Identity.PrefixOrDefault(), api.BackupFiles)))
+	return !errors.Is(err, os.ErrNotExist)
+}
+
+// salvageChunks is blocks.Salvage for the files of runs. After a power cut, a member has the newest chunks only in a Raft log.
+func (s Stopped) salvageChunks(ctx context.Context, dir string, visit func(blocks.Stored) error) error {
+	var last uint64
+	seen := map[string]bool{}
+
+	err := blocks.Salvage(ctx, dir, func(m blocks.Stored) error {
+		last = m.Seq
+		seen[string(m.Subject)] = true
+		return visit(m)
+	})
+	if err != nil {
+		return err
+	}
+
+	subjects := []byte(subjectsOf(s.Dir.Identity.PrefixOrDefault(), api.BackupFiles))
+	return blocks.Proposed(ctx, dir, func(m blocks.Stored) error {
+		if !bytes.HasPrefix(m.Subject, subjects) || seen[string(m.Subject)] {
+			return nil
+		}
+
+		last++
+		m.Seq = last
+		return visit(m)
+	})
 }
 
 // checkEvents returns an error if the node has no events, or is a single node that has lost some.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -18,6 +19,10 @@ type Verified struct {
 	// Events counts the events, and OutputMessages the messages with output of functions.
 	Events         uint64 `json:"events"`
 	OutputMessages uint64 `json:"output_messages"`
+	// FileBytes is the size of the files of runs.
+	FileBytes uint64 `json:"file_bytes,omitzero"`
+	// WithoutFiles says that events name files, and the backup has none. All had expired, or 0.5.0 has written it.
+	WithoutFiles bool `json:"without_files,omitzero"`
 }
 
 // Verify reads all messages as a restore would, and stores nothing. Open has compared the checksums, which show only that
@@ -32,6 +37,9 @@ func (f *File) Verify(ctx context.Context, progress func(kind string, done, tota
 	all, err := f.verifyStream(ctx, api.BackupEvents, progress, func(m message) error {
 		events, err := eventlog.Decode(m.body)
 		found.Events += uint64(len(events))
+		if f.Manifest.Format < formatFiles && slices.ContainsFunc(events, attachesFile) {
+			found.WithoutFiles = true
+		}
 		return err
 	})
 	if err != nil {
@@ -45,19 +53,32 @@ func (f *File) Verify(ctx context.Context, progress func(kind string, done, tota
 		found.OutputMessages++
 		return nil
 	})
+	if err != nil || f.Manifest.Format < formatFiles {
+		return found, err
+	}
+
+	_, err = f.verifyStream(ctx, api.BackupFiles, progress, func(m message) error {
+		found.FileBytes += uint64(len(m.body))
+		return nil
+	})
 	return found, err
+}
+
+func attachesFile(e eventlog.Event) bool {
+	_, attaches := e.Data.(*eventlog.FileAttached)
+	return attaches
 }
 
 func (f *File) verifyStream(ctx context.Context, kind string, progress func(string, uint64, uint64), visit func(message) error) (state, error) {
 	prefix := f.Manifest.Prefix
-	subjects := map[string]string{api.BackupEvents: ".events.", api.BackupOutput: ".logs."}[kind]
+	subjects := subjectsOf(prefix, kind)
 
 	all, err := readWhole(f.part(streamName(prefix, kind)+messagesFile), kind, progress, func(m message) error {
 		again, err := m.published(prefix, kind, 0)
 		if err != nil {
 			return err
 		}
-		if !strings.HasPrefix(again.Subject, prefix+subjects) {
+		if !strings.HasPrefix(again.Subject, subjects) {
 			return fmt.Errorf("message %d has the subject %q of another stream", m.seq, m.subject)
 		}
 		if len(m.header)+len(m.body) > api.RequestBytesMax {

@@ -20,7 +20,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// Source writes stream.tar.s2 of api.BackupEvents or api.BackupOutput.
+// Source writes stream.tar.s2 of api.BackupEvents or api.BackupOutput, and of api.BackupFiles if it has reported HasFiles.
 type Source func(ctx context.Context, kind string, to io.Writer) (api.SavedStream, error)
 
 // Config says what Write saves.
@@ -65,7 +65,8 @@ func WriteFile(ctx context.Context, cfg Config, path string) (Written, error) {
 func Write(ctx context.Context, cfg Config, to io.Writer, spoolDir string) (Written, error) {
 	manifest := Manifest{Format: formatWhole, Version: cfg.Version, Time: eventlog.TimeOf(time.Now()), Prefix: cfg.Prefix}
 	var parts []part
-	for _, kind := range []string{api.BackupEvents, api.BackupOutput} {
+	for n := 0; n < len(manifest.Streams()); n++ { // the events come first, and may add a stream
+		kind := manifest.Streams()[n]
 		messages, err := newSpool(spoolDir)
 		if err != nil {
 			return Written{}, err
@@ -76,10 +77,7 @@ func Write(ctx context.Context, cfg Config, to io.Writer, spoolDir string) (Writ
 			return Written{}, fmt.Errorf("the backup of the %s has failed: %w", kind, err)
 		}
 		if kind == api.BackupEvents {
-			manifest.Stream, manifest.LastSeq, manifest.Closed = saved.ID, all.LastSeq, saved.Closed
-			if all.FirstSeq > 1 {
-				manifest.Format, manifest.FirstSeq = formatCut, all.FirstSeq
-			}
+			manifest.describe(saved, all)
 		}
 		name := streamName(cfg.Prefix, kind)
 		parts = append(parts, part{name + settingsFile, bytes.NewReader(saved.Settings)}, part{name + messagesFile, messages})

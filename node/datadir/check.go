@@ -17,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/membership"
 )
 
@@ -49,21 +50,21 @@ func (d *Dir) CheckStreams(ctx context.Context, stream membership.Stream, log *s
 
 // CheckCopy checks the directory of a member. It need not read the events, because the other members
 // have them, too. It returns an error if the NATS server could not open a file. If the output of functions
-// is damaged, it moves that aside.
+// or the files of runs are damaged, it moves them aside.
 func (d *Dir) CheckCopy(log *slog.Logger) error {
 	s := d.streams(log)
-	if fault := blocks.Access(d.Store(), s.output); fault != nil && !errors.Is(fault, fs.ErrNotExist) && !IsDamage(fault) {
+	if fault := blocks.Access(d.Store(), s.output, s.files); fault != nil && !errors.Is(fault, fs.ErrNotExist) && !IsDamage(fault) {
 		return Explain(fault, d.Path)
 	}
-	return s.clearOutput()
+	return s.clearDamaged()
 }
 
 // streams are the files of the streams in a data directory. No NATS server uses them meanwhile.
 type streams struct {
 	dir *Dir
 	log *slog.Logger
-	// events is the folder of the event stream, and output that of the stream with the output of functions.
-	events, output string
+	// These are the folders of the streams: of events, of the output of functions, and of the files of runs.
+	events, output, files string
 }
 
 func (d *Dir) streams(log *slog.Logger) *streams {
@@ -72,6 +73,7 @@ func (d *Dir) streams(log *slog.Logger) *streams {
 		dir: d, log: log,
 		events: broker.StreamDir(d.Store(), eventlog.Prefix(prefix).Stream()),
 		output: broker.StreamDir(d.Store(), wire.Prefix(prefix).LogsStream()),
+		files:  broker.StreamDir(d.Store(), filestream.Name(d.Identity.PrefixOrDefault())),
 	}
 }
 
@@ -116,7 +118,7 @@ func (s *streams) check(ctx context.Context) error {
 	if err := checkSecret(s.dir.Join(credential.File)); err != nil {
 		return err
 	}
-	return s.clearOutput()
+	return s.clearDamaged()
 }
 
 func (s *streams) checkAgain(ctx context.Context, stream membership.Stream) error {
@@ -182,18 +184,25 @@ func (s *streams) checkAccess() error {
 		return Explain(err, s.dir.Path)
 	}
 	for _, folder := range []string{raftDir, natsDir} {
-		if fault := blocks.Access(s.dir.Join(folder), s.output); fault != nil {
+		if fault := blocks.Access(s.dir.Join(folder), s.output, s.files); fault != nil {
 			return Explain(fault, s.dir.Path)
 		}
 	}
 	return nil
 }
 
-// clearOutput moves the output of functions aside if it is damaged. The NATS server then creates a new
-// stream for it. If this user only lacks permission for the files, clearOutput returns an error and
-// leaves them, because the output is readable again when the permissions are right.
-func (s *streams) clearOutput() error {
-	dir := s.output
+// clearDamaged moves aside the damaged streams without which a node can start.
+func (s *streams) clearDamaged() error {
+	if err := s.clear(s.output, "the output that functions printed earlier cannot be read; it was moved aside"); err != nil {
+		return err
+	}
+	return s.clear(s.files, "the stream with the files of runs cannot be read; it was moved aside")
+}
+
+// clear moves a stream aside if it is damaged, so that a new one can take its place. If this user only lacks
+// permission for the files, clear returns an error and leaves them, because they are readable again when
+// the permissions are right.
+func (s *streams) clear(dir, warning string) error {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -210,9 +219,9 @@ func (s *streams) clearOutput() error {
 	// The target is outside the folder of the streams. There, the server would take it for a stream.
 	aside, err := MoveAside(dir, s.dir.Join(natsDir, filepath.Base(dir)), "damaged")
 	if err != nil {
-		return fmt.Errorf("the output that functions printed earlier is damaged (%w), and cannot be moved aside: %w", fault, err)
+		return fmt.Errorf("%s is damaged (%w), and cannot be moved aside: %w", dir, fault, err)
 	}
-	s.log.Warn("the output that functions printed earlier cannot be read; it was moved aside", "cause", fault, "to", aside)
+	s.log.Warn(warning, "cause", fault, "to", aside)
 	return nil
 }
 

@@ -4,7 +4,7 @@
 //	belfry.json   which node the directory belongs to, and its format
 //	belfry.lock   held by the process that uses the directory
 //	raft/         what the members have agreed on, such as the id of the event stream
-//	nats/         the streams: events, and the output of functions
+//	nats/         the streams: events, the output of functions, and the files of runs
 //	reached       the last acknowledged sequence of the event stream; only in a single node
 //	state/        the store with the state, so that a start reads only newer events
 //	reclaimed     the last cut and the last erasure that the node has removed from its files

@@ -45,10 +45,10 @@ func (d *Dir) removeRaft() error {
 // raftSnapshotName matches term, index and time.
 var raftSnapshotName = regexp.MustCompile(`^\d+-\d+-\d{13}(\.tmp)?$`)
 
-// removeStreams deletes the two streams of a single node.
+// removeStreams deletes the streams of a single node.
 func (d *Dir) removeStreams() error {
 	s := d.streams(nil)
-	return errors.Join(os.RemoveAll(s.events), os.RemoveAll(s.output))
+	return errors.Join(os.RemoveAll(s.events), os.RemoveAll(s.output), os.RemoveAll(s.files))
 }
 
 // removeFiles deletes the files that exist.

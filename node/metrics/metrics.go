@@ -127,6 +127,12 @@ func (m *Metrics) ObserveDisk(bytes func() int64, left func() time.Duration) {
 	})
 }
 
+// ObserveFiles shows the size of the files of runs, and their limit.
+func (m *Metrics) ObserveFiles(bytes, limit func() int64) {
+	m.gauge("files_bytes", "Size of the files of runs.", func() float64 { return float64(bytes()) })
+	m.gauge("files_limit_bytes", "Size of the files of runs at which valstorm.attach fails.", func() float64 { return float64(limit()) })
+}
+
 func (m *Metrics) counter(name, help string, value func() uint64) {
 	m.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Namespace: namespace, Name: name, Help: help}, func() float64 { return float64(value()) }))
 }

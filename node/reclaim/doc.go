@@ -4,7 +4,8 @@
 //
 //	after each cut     the store writes its files again, and the leader removes output that is older than history
 //	for an erasure     the leader purges all output, at the erasure's mark
-//	                   each node empties its Raft logs of both streams, and checks the first blocks of all four
+//	                   the leader removes the files of pruned runs and rewrites the others, after the erasure's cut
+//	                   each node empties the Raft logs of its streams, and checks the first blocks of logs and streams
 //
 // Each step may be repeated. A node notes a completed erasure in a file, so one that was down does its part when it starts.
 package reclaim

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/output"
 	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -36,6 +37,10 @@ type Config struct {
 	// Streams is nil with an external NATS.
 	Streams                   *broker.Streams
 	EventStream, OutputStream string
+	// Files has the files of runs, in FileStream; it may be nil. SweepFiles removes those of pruned runs.
+	Files      *filestream.Stream
+	FileStream string
+	SweepFiles func(context.Context) error
 	// Erased gets the request of the last erasure that is complete in this node's files.
 	Erased *atomic.Uint64
 	// Every is how often the node looks for work.
@@ -50,6 +55,11 @@ type Reclaimer struct {
 	outputErased uint64 // the mark for which the output is known to be purged
 	expiredCut   uint64
 	raftLogs     map[raftLog]broker.Replica
+
+	filesErased      uint64 // the mark for which the files of runs are known to be rewritten
+	filesAbsentAt    uint64 // the mark for which they had no stream at filesLooked
+	filesLooked      time.Time
+	residueRewritten time.Time
 }
 
 // raftLog is a stream's Raft log at the time of an erasure.
@@ -87,9 +97,9 @@ func (r *Reclaimer) runOnce(ctx context.Context) error {
 	if err := r.cfg.Scheduler.Look(func(st *projection.State) { h, held = *st.History(), st.Cluster().Held() }); err != nil {
 		return err
 	}
-	var ofOutput error
+	var ofLeader error
 	if r.cfg.Scheduler.Leader() == r.cfg.Node {
-		ofOutput = r.removeOutput(ctx, h, held)
+		ofLeader = errors.Join(r.removeOutput(ctx, h, held), r.eraseRunFiles(ctx, h, held))
 	}
 	if r.rewritten != h.Cleared {
 		if err := r.cfg.Scheduler.RewriteStore(ctx); err != nil {
@@ -99,10 +109,10 @@ func (r *Reclaimer) runOnce(ctx context.Context) error {
 		_ = r.note(r.cfg.Erased.Load()) // else the next start writes the store once more
 	}
 	if r.cfg.Erased.Load() == h.Asked || h.Erased < h.Asked || h.Cleared < h.Erased {
-		return ofOutput
+		return ofLeader
 	}
 	if err := r.finishErasure(ctx, h); err != nil {
-		return cmp.Or(ofOutput, err)
+		return cmp.Or(ofLeader, err)
 	}
 	r.cfg.Erased.Store(h.Asked)
 	r.cfg.Logger.Info("the erasure is complete on this node", "seq", h.Asked)
@@ -141,6 +151,10 @@ func (r *Reclaimer) removeOutput(ctx context.Context, h projection.History, held
 
 // finishErasure is an error while the streams still have something from before the request.
 func (r *Reclaimer) finishErasure(ctx context.Context, h projection.History) error {
+	if err := r.checkRunFiles(ctx, h); err != nil {
+		return err
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, requestMax)
 	defer cancel()
 	events, err := r.cfg.Log.Info(ctx)

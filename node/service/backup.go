@@ -22,8 +22,8 @@ func backupVerb(reader *query.Reader, send func(user string, in api.Backup) erro
 		switch err := reader.CatchUp(ctx, r.caller()); {
 		case err != nil:
 			return nil, err
-		case in.Stream != api.BackupEvents && in.Stream != api.BackupOutput:
-			return nil, api.Errorf(api.Invalid, "stream", "there is no stream %q: use %s or %s", in.Stream, api.BackupEvents, api.BackupOutput)
+		case in.Stream != api.BackupEvents && in.Stream != api.BackupOutput && in.Stream != api.BackupFiles:
+			return nil, api.Errorf(api.Invalid, "stream", "there is no stream %q: use %s, %s or %s", in.Stream, api.BackupEvents, api.BackupOutput, api.BackupFiles)
 		case in.To == "" && offer != nil:
 			in.To, err = offer(r.user, in.Stream)
 			return in, err

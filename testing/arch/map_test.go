@@ -91,7 +91,7 @@ func packages() []entry {
 		},
 		{
 			// node/broker, node/membership and node/scheduler each check their files before a start.
-			path: "node/datadir", imports: "node/internal/secretkey node/internal/oldsnapshot exec/atomicfile eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
+			path: "node/datadir", imports: "node/internal/filestream node/internal/secretkey node/internal/oldsnapshot exec/atomicfile eventlog eventlog/blocks exec/credential exec/wire node/api node/broker node/clusterkey node/membership node/store projection",
 			sentence: "the data directory: its lock, its layout, and checks for damage",
 		},
 		{
@@ -130,13 +130,13 @@ func packages() []entry {
 		// exec/lock: it gives the same notes about missing modules as a node.
 		{path: "node/rehearsal", imports: "exec exec/lock exec/wire node/api node/command node/scheduler projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
-		{path: "node/reclaim", imports: "eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
+		{path: "node/reclaim", imports: "node/internal/filestream eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
 		{path: "node/internal/isolation", imports: "exec/lifecycle exec/logging node/broker node/leader node/retry", sentence: "sends executors and callers away from a node that is cut off"},
 		{path: "node/health", imports: "exec/atomicfile node/internal/problem node/internal/isolation eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
-		{path: "node/admin", imports: "node/internal/generation eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
+		{path: "node/admin", imports: "node/internal/filestream node/internal/generation eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
 		{
 			// eventlog/blocks, node/broker, node/datadir and node/membership: it reads the files of a stopped node.
-			path: "node/backup", imports: "node/internal/chunkseal eventlog eventlog/blocks eventlog/jetstream exec/lifecycle exec/wire node/api node/broker node/datadir node/membership node/retry",
+			path: "node/backup", imports: "node/internal/filestream node/internal/chunkseal eventlog eventlog/blocks eventlog/jetstream exec/lifecycle exec/wire node/api node/broker node/datadir node/membership node/retry",
 			sentence: "writes and reads backups",
 		},
 		{path: "node/internal/autobackup", imports: "node/api node/backup node/retry", sentence: "makes scheduled backups, and deletes the oldest ones"},

@@ -17,9 +17,12 @@ import (
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// personalCode prints and returns its data backwards, so that each has a marker of its own. It prints so much that the
+// personalCode attaches, prints and returns its data backwards, so that each has a marker of its own. It prints so much that the
 // output goes to its stream.
-const personalCode = `def execute(current_user, output, result, **kwargs):
+const personalCode = `import valstorm
+
+def execute(current_user, output, result, file, name, **kwargs):
+    valstorm.attach(name[::-1], file[::-1].encode())
     for n in range(2000):
         print(n, output[::-1])
     return result[::-1]
@@ -28,7 +31,9 @@ const personalCode = `def execute(current_user, output, result, **kwargs):
 const openRunCode = `import valstorm
 
 def execute(current_user, word, **kwargs):
+    file = valstorm.step("attach", valstorm.attach, "word", word.encode())
     valstorm.wait_for("go")
+    assert valstorm.open(file).read().decode() == word
     return word
 `
 
@@ -40,9 +45,10 @@ type markedRun struct {
 
 func newMarkedRun(t *testing.T, c *client.Client) markedRun {
 	t.Helper()
-	m := map[string]string{"data": rand.Text(), "key": rand.Text(), "result": rand.Text(), "output": rand.Text()}
+	m := map[string]string{"data": rand.Text(), "key": rand.Text(), "result": rand.Text(), "output": rand.Text(), "file": rand.Text(), "name": rand.Text()}
 	backwards := func(text string) []byte { b := []byte(text); slices.Reverse(b); return b }
-	data := fmt.Appendf(nil, `{"data": %q, "result": %q, "output": %q}`, m["data"], backwards(m["result"]), backwards(m["output"]))
+	data := fmt.Appendf(nil, `{"data": %q, "result": %q, "output": %q, "file": %q, "name": %q}`,
+		m["data"], backwards(m["result"]), backwards(m["output"]), backwards(m["file"]), backwards(m["name"]))
 	run, err := c.RunFunction(wait.Context(t), api.Call{ID: "personal", Key: m["key"], Data: data, Wait: "1m"})
 	if err != nil || run.Status != api.Completed {
 		t.Fatalf("the run is %+v, want Completed: %v", run, err)
@@ -70,7 +76,7 @@ func (p markedRun) wantErased(t *testing.T, nodes ...*cluster.Process) {
 	}
 }
 
-// startWaiting begins a run that waits for a signal. finish sends that, and checks that the run still has its data.
+// startWaiting begins a run that waits for a signal. finish sends that, and checks that the run still has its data and its file.
 func startWaiting(t *testing.T, c *client.Client) (finish func(*client.Client)) {
 	t.Helper()
 	create(t, c, "waiting", openRunCode)
@@ -141,6 +147,7 @@ func eraseAlone(t *testing.T, program string) {
 		t.Fatal(err)
 	}
 	erased.wantFound(t, p, "data in a compressed block", "key in a compressed block", "result in a compressed block", "output in BELFRY_LOGS")
+	erased.wantFound(t, p, "file in BELFRY_FILES")
 	if err := p.Stop(); err != nil { // the store writes its tables
 		t.Fatal(err)
 	}
@@ -175,6 +182,7 @@ func eraseInCluster(t *testing.T, program string) {
 	erased, finish := newMarkedRun(t, c), startWaiting(t, c)
 	for _, p := range m.Nodes {
 		erased.wantFound(t, p, "data in BELFRY_EVENTS", "result in BELFRY_EVENTS", "output in BELFRY_LOGS", "data in a Raft log", "output in a Raft log")
+		erased.wantFound(t, p, "file in BELFRY_FILES", "file in a Raft log")
 	}
 	down.Kill()
 

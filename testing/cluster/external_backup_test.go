@@ -53,6 +53,7 @@ func backUpWithAccounts(t *testing.T, version string) {
 		return node, &caller
 	}
 	node, admin := startOnNewNATS()
+	withFiles := attachNoise(t, admin)
 	run := fillForBackup(t, admin)
 	acknowledged := cluster.Commits(t, node.Conn())
 
@@ -67,6 +68,7 @@ func backUpWithAccounts(t *testing.T, version string) {
 	node, admin = startOnNewNATS("--restore", file)
 	checkBegins(t, cluster.Commits(t, node.Conn()), acknowledged)
 	checkRestoredWork(t, admin, run)
+	wantNoise(t, admin, withFiles)
 }
 
 // listenToResponses subscribes to all inboxes in the account of a user.

@@ -57,10 +57,10 @@ func metricGroups(t *testing.T) []metricGroup {
 		title: "Waiting and blocked work", names: "ready_items|oldest_ready_|limit_|waiting_|rule_|attention",
 		before: "Each node reports the due runs that wait in its own scheduler. The other values describe the whole cluster, so take the ´max´ over the nodes.",
 	}, {
-		title: "History and disk", names: "history_|disk_",
+		title: "History and disk", names: "history_|disk_|files_",
 		after: `With an external NATS, ´belfry_disk_free_bytes´ and ´belfry_disk_reserve_bytes´ are absent, so monitor the disks of the NATS servers.
 
-The forecast uses the growth of the event log and the store during the last week, and begins once a node has run for six hours. There is no forecast with an external NATS, or if the [retention](../retention.md) stops the growth in time. ´belfry cluster status´ shows a note from 30 days before the disk is full, and a problem from 3 days before.`,
+The forecast uses the growth of the event log and the store during the last week, and begins once a node has run for six hours. There is no forecast with an external NATS, or if the [retention](../retention.md) stops the growth in time. It leaves out the growth of [files](../files.md), which have their own limit. ´belfry cluster status´ shows a note from 30 days before the disk is full, and a problem from 3 days before.`,
 	}, {
 		title: "Event stream and scheduler", names: "append_|events_|commit|access_|refusals_|void_|stream_|slow_turns_|turn_|snapshot_",
 	}}

@@ -31,7 +31,7 @@ type options struct {
 func Command() cmdkit.Command {
 	var opts options
 	return cmdkit.Command{
-		Name: "backup", Argument: "FILE", Usage: "write all events and the output of functions to one file; - is standard output",
+		Name: "backup", Argument: "FILE", Usage: "write all events, and the output and files of runs, to one file; - is standard output",
 		Example: "belfry backup belfry.tar\nbelfry backup - | age -R recipients.txt > belfry.tar.age\nbelfry backup belfry.tar --data /var/lib/belfry\nbelfry backup --check belfry.tar",
 		Flags: bind.Flags{
 			bind.OptionalString(&opts.dataDir, "data", "data `DIR` of a stopped node (default: back up the running Belfry)"),

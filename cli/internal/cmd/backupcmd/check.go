@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/backup"
@@ -29,6 +30,13 @@ func checkBackup(ctx context.Context, s *cmdkit.Session) error {
 	}
 	if err != nil {
 		return err
+	}
+
+	if found.WithoutFiles {
+		s.Term.Note("its events name files of runs, but it has none: they had expired, or a belfry up to 0.5.0 wrote it (it names %s)", found.Version)
+	}
+	if found.FileBytes > 0 {
+		s.Term.Note("it has %s in files of runs", render.Bytes(found.FileBytes))
 	}
 
 	if s.JSON {

@@ -28,7 +28,7 @@ func eraseCommand() cmdkit.Command {
 	var opts eraseOptions
 	return cmdkit.Command{
 		Name: "cut", Usage: "erase all history so far, of all users, from the files of all members",
-		Notes: `This deletes finished runs with their data, keys, results and output, as well as old events and old versions of code.
+		Notes: `This deletes finished runs with their data, keys, results, files and output, as well as old events and old versions of code.
 Functions, schedules, rules, users, and unfinished items and runs stay. Backups are not changed.
 The erasure starts after ten minutes, because Belfry needs history to recognize duplicate requests. Ctrl-C does not stop it.`,
 		Example: "belfry history cut --now\nbelfry history cut --now --yes --no-wait",

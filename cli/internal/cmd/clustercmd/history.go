@@ -92,6 +92,9 @@ func historyRows(h api.HistoryStatus, now time.Time) [][]string {
 		{"", "data directory", render.Bytes(h.DiskBytes)},
 		{"", "keeps", limitsInWords(h.HistoryLimits)},
 	}
+	if h.FileBytes != 0 {
+		rows = append(rows, []string{"", "files of runs", render.Bytes(h.FileBytes) + " of at most " + render.Bytes(h.FileBytesMax)})
+	}
 	if h.DiskFull != 0 {
 		remedy := "set a retention"
 		if h.HistoryLimits != (eventlog.HistoryLimits{}) {

@@ -44,6 +44,7 @@ export function Retention({ history: h, children }: { history: HistoryStatus; ch
       <dt>History begins</dt><dd><When at={h.since} />{!h.limited_by && ", never pruned"}</dd>
       <dt>Size</dt><dd>{size(h.bytes)}; the data directory has {size(h.disk_bytes)}</dd>
       <dt>Keeps</dt><dd>{limitsInWords(h)}</dd>
+      {h.file_bytes && <><dt>Files of runs</dt><dd>{size(h.file_bytes)} of at most {size(h.file_bytes_max ?? 0)}</dd></>}
       {h.disk_full && <><dt>Disk full</dt><dd><When at={h.disk_full} />, at last week's growth</dd></>}
       {erasure && <><dt>Last erasure</dt><dd>{erasure.cut_at ? <>prunes <When at={erasure.cut_at} /></> : erasure.pending.length ? "waits for " + erasure.pending.join(", ") : "done on all members" + (erasure.unchecked ? "; the files of your NATS servers are not checked" : "")}</dd></>}
     </dl>
