@@ -81,15 +81,22 @@ func (s *mailServer) talk(c *textproto.Conn) {
 type mailCase struct {
 	what, data, login, auth string
 	ann, bob                string // the server's first answers for them
+	files                   string // a Python expression for the attachments
 	want, mailed, mail      string
 }
 
 func (c mailCase) check(t *testing.T, function string) {
 	t.Helper()
 	s := &mailServer{auth: cmp.Or(c.auth, "PLAIN"), refusals: map[string][]string{"ann": strings.Fields(c.ann), "bob": strings.Fields(c.bob)}}
-	got, _ := install(t, function, python.Config{Env: map[string]string{
+	f := install(t, function, python.Config{Env: map[string]string{
 		"SMTP_URL": "smtp://" + c.login + s.start(t), "MAIL_FROM": "Shop <shop@example.com>", "MAIL_TO": "ann@example.com, Bob <bob@example.com>",
-	}}).run(t, cmp.Or(c.data, `{"to": "ann@example.com", "text": "Hi"}`))
+	}})
+	if c.files != "" {
+		f.Code = strings.Replace(f.Code, "def execute(", "def template(", 1) +
+			"\ndef execute(current_user, **data):\n    return template(current_user, attachments=" + c.files + ", **data)\n"
+	}
+
+	got, _ := f.run(t, cmp.Or(c.data, `{"to": "ann@example.com", "text": "Hi"}`))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if mailed := strings.Join(s.mailed, " "); !regexp.MustCompile(c.want).MatchString(got) || mailed != c.mailed || !regexp.MustCompile(c.mail).MatchString(s.last) {
@@ -141,6 +148,12 @@ func TestMailToAPerson(t *testing.T) {
 		{what: "a copy is to be tried later", data: toAnn + `"cc": "\"Lee, Bob\" <bob@example.com>; cy@example.com"}`, bob: "451 451", want: "sent to ann.*bob.*cy", mailed: "ann+cy bob", mail: "\nCc: bob@example.com, cy@example.com\n"},
 		{what: "a copy is refused", data: toAnn + `"cc": ["bob@example.com"]}`, bob: "550", want: "refused bob@example.com", mailed: "ann"},
 		{what: "a header in cc", data: toAnn + `"cc": "bob@example.com\nBcc: cy@example.com"}`, want: "cc is not one address"},
+		{
+			what: "attachments beside HTML", data: toAnn + `"html": "<b>Hi</b>"}`, files: `[valstorm.attach("März.csv", b"a\n"), valstorm.attach("a.eml", b"")]`,
+			want: sent, mailed: "ann", mail: "(?s)multipart/mixed.*text/html.*text/csv.*M%C3%A4rz.csv.*\nYQo=\n.*octet-stream.*a.eml",
+		},
+		{what: "an attachment with other bytes", files: `{**valstorm.attach("a", b"a"), "sha256": "0" * 64}`, want: "cannot read attachment 1"},
+		{what: "attachments that are too large", files: `[valstorm.attach("a", bytes(1 << 20))] * 26`, want: "more than 25 MiB"},
 		{what: "HTML", data: toAnn + `"html": "<b>Hi</b>"}`, want: sent, mailed: "ann", mail: "(?s)multipart/alternative.*text/plain.*text/html.*<b>Hi</b>"},
 		{what: "an attachment that is no file", data: toAnn + `"attachments": [{"name": "a.csv", "content": "a,b"}]}`, want: "attachment 1 is not a file reference"},
 		{what: "a login beyond ASCII", login: "jürgen:grün@", want: sent, mailed: "ann"},

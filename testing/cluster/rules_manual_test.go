@@ -72,6 +72,7 @@ func TestTheManualOfNotifications(t *testing.T) {
 	r.hears(`^/hook .*"text": "This is a test message from Belfry."`)
 	r.hears(`(?s)To: team@example.com\nSubject: This is a test message from Belfry.\n`)
 	r.hears(`(?s)To: ann@example.com\n.*Subject: Welcome\n`)
+	r.hears(`(?s)Content-Type: text/csv\n.*filename="sales.csv"`)
 	r.hears(`^/slack \{"text": "Smith &amp; Sons has paid 1200 EUR"`)
 	r.types(`! belfry function run "slack sales" --test 2>&1`, "the test has failed: VariableMissing.*SLACK_SALES_URL")
 	r.hearsOfTheBackup()

@@ -72,9 +72,8 @@ def read_attachment(number: int, reference: Any, room: int) -> bytes:
     try:
         with valstorm.open(reference) as file:
             content: bytes = file.read(room + 1)
-    except (OSError, TypeError, ValueError) as error:
-        problem = valstorm.Retry if getattr(error, "code", "") in ("unavailable", "timeout") else valstorm.Fail
-        raise problem(f"cannot read attachment {number}, so the e-mail is not sent: {error}") from None
+    except (OSError, TypeError, ValueError) as error:  # it waits by itself while Belfry is unavailable
+        raise valstorm.Fail(f"cannot read attachment {number}, so the e-mail is not sent: {error}") from None
 
     if len(content) > room:
         raise valstorm.Fail(f"the attachments have more than {ATTACHMENTS_BYTES_MAX >> 20} MiB: send a link instead")
