@@ -63,7 +63,7 @@ func TestAPasswordInTheAddress(t *testing.T) {
 	p, _ := startNode(t)
 	u := visit(t, p, "/")
 	u.run(chromedp.Navigate("http://ann:secret@" + p.HTTP))
-	u.sees("Nothing needs attention.")
+	u.sees("Welcome to Belfry")
 }
 
 // A user selects an item on the first page of the list and another one on the second, and cancels both.

@@ -226,7 +226,8 @@ func TestThePageReconnectsToARestartedNode(t *testing.T) {
 
 // The connection breaks in the middle of an answer. The page asks again.
 func TestThePageAsksAgainAfterHalfAnAnswer(t *testing.T) {
-	p, _ := startNode(t)
+	p, c := startNode(t)
+	createGreets(t, c)
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: p.HTTP})
 	var broken atomic.Bool
 	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -23,6 +23,7 @@ const { outputFiles, metafile } = await build({
   outdir: dist + "chunks",
   entryNames: "[name]-[hash]",
   splitting: true,
+  loader: { ".py": "text" },
   plugins: [pagesImportMain],
   metafile: true,
   write: false,

@@ -45,6 +45,8 @@ export type ManualPage =
   | "sso#link-an-identity-to-an-existing-user"
   | "steps#inspect-and-control-a-run"
   | "variables"
+  | "web-ui"
+  | "web-ui#try-the-examples"
   | "webhooks"
   | "webhooks#replace-a-leaked-or-lost-url"
   | "workers#reload-workers"

@@ -12,7 +12,7 @@ import { Undone } from "./undone"
 import type { Failure, FailuresView, ResolvedFailure } from "../records"
 
 const shownMax = 8
-const askAgain = 15_000 // ms; work becomes overdue without an event
+export const askAgain = 15_000 // ms; work becomes overdue without an event
 const ruleErrorShown = 24 * 60 * 60 * 1000 // ms
 
 /** A change of the rule after its error may have mended it. */

@@ -11,6 +11,7 @@ import { cutAt, HistoryBegins } from "./retention"
 import { RunningNow } from "./running"
 import type { TimelineView } from "../records"
 import { Chart } from "./timeline-chart"
+import { Welcome } from "./welcome"
 
 const spans: Record<string, string> = { "1": "1 h", "6": "6 h", "24": "24 h", "168": "7 days" }
 const hour = 3_600_000
@@ -33,11 +34,13 @@ export function Timeline() {
       <button type="button" onClick={() => { overlay.value = "find" }}>Search <kbd>/</kbd></button>
       <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>
     </div>
-    {shown && <Summary timeline={shown} hours={hours} />}
-    <HistoryBegins from={input.since} />
-    <Approvals />
-    <div class="two first"><Attention /><RunningNow /></div>
-    <div class="later">{shown ? <Chart timeline={shown} /> : <Empty answer={answer} what="runs" />}</div>
+    <Welcome timeline={shown}>
+      {shown && <Summary timeline={shown} hours={hours} />}
+      <HistoryBegins from={input.since} />
+      <Approvals />
+      <div class="two first"><Attention /><RunningNow /></div>
+      <div class="later">{shown ? <Chart timeline={shown} /> : <Empty answer={answer} what="runs" />}</div>
+    </Welcome>
   </>
 }
 

@@ -1,0 +1,29 @@
+// Tells the records of the examples from those of users.
+import { askAll, type Meta, requestId } from "../api"
+
+const namePrefix = "Example:"
+
+export const names = {
+  report: `${namePrefix} weekly report`,
+  lead: `${namePrefix} lead follow-up`,
+  reply: `${namePrefix} lead replied`,
+  approval: `${namePrefix} refund approval`,
+  failure: `${namePrefix} failing invoice`,
+}
+
+export const lead = { email: "ann@example.com" }
+export const leadKeyOf = (email: string) => "example/lead/" + email
+export const leadSubjects = { created: "example.lead.created", replied: "example.lead.replied" }
+
+const idPrefixes = { function: "fun_example", trigger: "sts_example", rule: "rul_example" }
+export type Kind = keyof typeof idPrefixes
+
+export const newId = (kind: Kind) => idPrefixes[kind] + requestId()
+export const isExampleId = (id = "") => Object.values(idPrefixes).some(prefix => id.startsWith(prefix))
+
+/** A user's record with the name of an example has another id. An example that a user has renamed belongs to that user. */
+export async function listExamples(kind: Kind, signal?: AbortSignal): Promise<Meta[]> {
+  const { records } = await askAll<Meta>(kind + ".list", { name: namePrefix }, signal)
+
+  return records.filter(({ id, name }) => isExampleId(id) && Object.values(names).includes(name))
+}
