@@ -138,6 +138,7 @@ func TestAnAuditorProvesAMonth(t *testing.T) {
 	u.sees("18 of 21 times succeeded, 2 missing", "21 = 15 completed + 1 rerun + 2 backfilled + 2 paused + 1 closed",
 		"Wed 20 Nov 2024: 1 closed", "Thu 14 Nov 2024: 1 paused", "Sat 16 Nov 2024: nothing was due", "Mon 25 Nov 2024, 10:30", "Olga Öz (olga)", "=new bank",
 		"schedule: 0 9 * * 1-5 → 30 10 * * 1-5", "data account iban: DE01 → DE02", "dates added: 2024-11-20", "version: 1 → 2", "backfill started")
+	u.picture("ledger", 640)
 	u.screenshots("month")
 	if u.shows("control", "Backfill the missing") {
 		t.Error("the auditor is offered a backfill")
