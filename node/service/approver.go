@@ -73,6 +73,8 @@ func (h *approvals) get(ctx context.Context, r *request, in api.Get) (any, error
 	if run == nil {
 		return nil, errNoApproval
 	}
+
+	run.About = record.Summary(run.Data)
 	return access.ForApprover(run, h.reader.NameInPlaceOfKey)
 }
 

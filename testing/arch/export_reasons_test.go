@@ -46,6 +46,13 @@ func exportReasons() map[string]string {
 		"exec/wire.Own.Origins":            "the leader sends it to executors as JSON",
 		"exec/wire.Own.OriginsLeftOut":     "the leader sends it to executors as JSON",
 
+		"node/command.KnownData":            "node/service warns of missing arguments",
+		"node/command/expression.DataReads": "node/service finds the fields of an automation",
+		"projection.FunctionPause.By":       "a field of rows",
+		"projection.FunctionPause.Reason":   "a field of rows",
+		"projection.FunctionPause.Since":    "a field of rows",
+		"projection.Tally.Signaled":         "a field of rows",
+
 		"node.Config.WaitsForCluster": "the CLI tells systemd how far the start is",
 
 		"eventlog/check.Facts.File":              "the log verifier decodes it from JSON",

@@ -118,7 +118,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{

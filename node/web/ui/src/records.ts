@@ -71,6 +71,8 @@ export interface Automation extends Meta {
   applied?: Applied
   /** warnings, one to a line: required parameters that the data of a step is missing, and waiting runs that keep the old steps; only in the response to a change */
   note?: string
+  /** the fields of `data` that the steps read, such as `email` for `{{ data.email }}`; only in the responses of get, create and update */
+  data_fields?: Parameter[]
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
@@ -229,11 +231,20 @@ export interface Failure {
   count: number
   first: string
   last: string
+  place?: string
+  messages?: FailureMessage[]
+  other_runs?: number
   has_steps?: boolean
   triggers: Ref[]
   resolved_by?: string
   resolved_date?: string
   hidden?: string[]
+}
+
+export interface FailureMessage {
+  message: string
+  count: number
+  run: string
 }
 
 export interface FailuresView {
@@ -296,12 +307,16 @@ export interface Function extends Meta {
   applied?: Applied
   /** warnings, one to a line: names in `env` without a value, an API key in the code, modules that the pool's Python is missing, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the response to a change */
   note?: string
+  /** the lines of `note` whose problems `secret.check` reports too */
+  secret_note?: string
   /** the parameters of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
   parameters?: Parameter[]
   /** the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs` */
   data_fields?: Parameter[]
   /** suggests `keep_worker` or the isolation `shared` if cold starts dominate its time; only in `function.get` */
   advice?: string
+  /** set while the function is paused */
+  paused?: FunctionPaused
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
@@ -317,6 +332,12 @@ export interface FunctionCaller {
 export interface FunctionCallers {
   callers: FunctionCaller[]
   more?: number
+}
+
+export interface FunctionPaused {
+  since: string
+  by: string
+  reason?: string
 }
 
 export interface FunctionTemplate {
@@ -350,6 +371,28 @@ export interface GroupUse {
   held?: Held
 }
 
+export interface HealthRow {
+  function: Ref
+  current: HealthSum
+  previous?: HealthSum
+}
+
+export interface HealthSum {
+  runs: number
+  failed: number
+  median_ms: number
+  p95_ms: number
+}
+
+export interface HealthView {
+  since: string
+  until: string
+  previous_since?: string
+  functions: HealthRow[]
+  next?: string
+  history_since?: string
+}
+
 export interface Held {
   reason: string
   limit?: Ref
@@ -375,6 +418,8 @@ export interface HistoryStatus {
   since: string
   bytes: number
   disk_bytes: number
+  file_bytes?: number
+  file_bytes_max?: number
   keep?: string
   keep_bytes?: string
   limited_by?: string
@@ -418,6 +463,8 @@ export interface Hook extends Meta {
   url?: string
   /** warnings, one to a line; only in the response to a change */
   note?: string
+  /** the lines of `note` whose problems `secret.check` reports too */
+  secret_note?: string
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
@@ -483,6 +530,8 @@ export interface Item extends Meta {
   count?: number
   /** the ids of the rules that led to it; these rules do not match its events */
   led_by?: string[]
+  /** the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset */
+  time_zone?: string
   /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
   running_user: Ref
   /** the rule that created it */
@@ -507,6 +556,10 @@ export interface Item extends Meta {
   canceled_by?: string
   /** why it was canceled */
   cancel_reason?: string
+  /** the first strings and numbers of its data, as a label; only in lists */
+  about?: string
+  /** where `item.search` has found its text */
+  match?: TextMatch
   /** names the required parameters that `data` is missing; only in the response to a change */
   note?: string
   /** the fields that your role may not see; absent if the record is complete */
@@ -877,6 +930,8 @@ export interface Rule extends Meta {
   start_within?: string
   /** `false` while it is paused */
   active: boolean
+  /** in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key` */
+  signal?: string
   /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
   /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
@@ -887,7 +942,7 @@ export interface Rule extends Meta {
   keep_messages?: boolean
   /** warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds */
   note?: string
-  /** how many messages asked for an item */
+  /** how many messages asked for an item or a signal */
   matched: number
   /** how many items it has created */
   created: number
@@ -895,6 +950,8 @@ export interface Rule extends Meta {
   canceled: number
   /** how many items it suppressed, because their cancel or their replacement arrived first */
   withheld: number
+  /** how many signals it has sent */
+  signaled?: number
   /** how many messages it could not act on */
   failed: number
   /** how many of its items are unfinished */
@@ -926,6 +983,8 @@ export interface RuleMessages {
 export interface RuleTested {
   item?: TestedItem
   why?: string
+  signal?: TestedSignal
+  note?: string
   failed?: boolean
   paused?: boolean
   effects: Effect[]
@@ -971,8 +1030,10 @@ export interface Run extends Meta {
   rule?: Ref
   /** the step of another run that started it */
   called_by?: CalledBy
-  /** for a called run, the first strings and numbers of its data, as a label */
+  /** the first strings and numbers of its data, as a label; only in lists, and for a called run */
   about?: string
+  /** where `run.search` has found its text */
+  match?: TextMatch
   /** counts the runs that it has called, except pruned ones; only in lists with `top_level` */
   called?: Called
   /** the step in which it waits */
@@ -1013,12 +1074,31 @@ export interface Run extends Meta {
   sandbox?: string
   /** how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed` */
   stopped?: string
+  /** how many files it has attached; `run.files` lists them */
+  file_count?: number
   /** what a rerun does again, one sentence to a line; only in the response to `run.retry` */
   note?: string
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
   /** when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs` */
   history_since?: string
+}
+
+export interface RunFile {
+  belfry_file: string
+  name: string
+  size: number
+  sha256: string
+  run: string
+  attempt: number
+  attached_date: string
+  expires_date: string
+  gone?: boolean
+}
+
+export interface RunFiles {
+  files: RunFile[]
+  truncated?: boolean
 }
 
 export interface RunLogs {
@@ -1209,6 +1289,21 @@ export interface TestedItem {
   led_by?: string[]
 }
 
+export interface TestedSignal {
+  name: string
+  run: string
+  key: string
+  data: Record<string, unknown>
+}
+
+export interface TextMatch {
+  field: string
+  path?: string
+  step?: string
+  attempt?: number
+  excerpt: string
+}
+
 export interface TimelineRow {
   trigger?: Ref
   function?: Ref
@@ -1315,7 +1410,7 @@ export interface Trigger extends Meta {
   start_within?: string
   /** a calendar of closed days, which are local in `time_zone` */
   calendar?: Ref
-  /** whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip` */
+  /** whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip` */
   on_closed?: string
   /** the time from which `@every` counts */
   anchor: string

@@ -199,6 +199,20 @@ class FunctionOperations:
             function: the id or the name of a function or an automation; absent for all
             strong: makes the read linearizable, even during a network partition
         """
+    def health(
+        self, *,
+        since: _String | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> HealthView:
+        """Returns the runs, failures and durations of each function, in a period and in the one before.
+
+        Args:
+            since: the start of the period, which ends now; default: 24 hours ago
+            cursor: the next of the previous response
+            strong: makes the read linearizable, even during a network partition
+        """
     def versions(
         self, id: _String = ..., *,
         name: _String = ...,
@@ -296,13 +310,26 @@ class FunctionOperations:
             prefer: a lock whose versions stay if they can
             strong: makes the read linearizable, even during a network partition
         """
+    def pause(
+        self, id: _String, *,
+        if_revision: int | None = ...,
+        reason: _String | None = ...,
+        request_id: str | None = ...,
+    ) -> Function:
+        """Pauses a function, so that its runs stay queued.
+
+        Args:
+            id: the id or the name of the function
+            if_revision: the request is a `conflict` if the record has changed since this revision
+            reason: the reason, for people
+        """
     def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
         request_id: str | None = ...,
     ) -> Function:
-        """Ends the snooze of a function, so that its runs start again.
+        """Ends the pause or the snooze of a function, so that its runs start again.
 
         Args:
             id: the id or the name of the function
@@ -332,7 +359,7 @@ class TriggerOperations:
         priority: int | None = ...,
         start_within: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
-        on_closed: Literal["skip", "next", ""] | _String | None = ...,
+        on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -361,7 +388,7 @@ class TriggerOperations:
             priority: the priority of its runs: among the runs that are due, those with the highest number run first
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             calendar: a calendar of closed days, which are local in `time_zone`
-            on_closed: whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`
+            on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -445,7 +472,7 @@ class TriggerOperations:
         priority: int | None = ...,
         start_within: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
-        on_closed: Literal["skip", "next", ""] | _String | None = ...,
+        on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -477,7 +504,7 @@ class TriggerOperations:
             priority: the priority of its runs: among the runs that are due, those with the highest number run first
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             calendar: a calendar of closed days, which are local in `time_zone`
-            on_closed: whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`
+            on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -547,7 +574,7 @@ class TriggerOperations:
         cron_schedule: _String | None = ...,
         time_zone: _String | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
-        on_closed: Literal["skip", "next", ""] | _String | None = ...,
+        on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         count: int | None = ...,
         from_: _String | None = ...,
         strong: bool | None = ...,
@@ -560,7 +587,7 @@ class TriggerOperations:
             cron_schedule: a cron expression, in place of `id`
             time_zone: the time zone; default: UTC, or that of the schedule
             calendar: the calendar; default: none, or that of the schedule
-            on_closed: skips a due time on a closed day, or moves it to the next open day
+            on_closed: skips a due time on a closed day, or moves it to the next or the previous open day
             count: how many times to return, at most `1000`; default: `5`
             from_: only due times after this time, or from this date on; default: now
             strong: makes the read linearizable, even during a network partition
@@ -655,7 +682,7 @@ class ItemOperations:
             name: a name of at most 200 characters; it need not be unique
             description: a description for people, at most 10,000 characters
             run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
-            time_zone: the zone of a `run_date_time` without an offset; default: UTC
+            time_zone: the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset
             after: a duration from now, in place of `run_date_time`
             key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
             again: what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, or replace it
@@ -734,6 +761,46 @@ class ItemOperations:
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
         """
+    def search(
+        self, *,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        ids: Sequence[_String] | None = ...,
+        status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        running_user: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        key: _String | None = ...,
+        rule: _String | RefByID | _Object | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
+        order: Literal["due", ""] | _String | None = ...,
+        where: _Object | None = ...,
+        expired_since: _String | None = ...,
+        text: _String,
+        request_id: str | None = ...,
+    ) -> ItemPage:
+        """Finds items by a text in their name, key, data, result, error or output.
+
+        Args:
+            limit: the most entries in a page: 100 by default, at most 1,000
+            cursor: the `next` of the previous page
+            strong: makes the read linearizable, even during a network partition
+            ids: at most `1000` ids; an empty list selects no item
+            status: selects the items with this status
+            function: selects the items of this function or automation
+            running_user: selects items that run as this user
+            name: a part of the name, in upper or lower case
+            key: selects by key; with * at its end, by the beginning of the key
+            rule: selects the items that this rule has made
+            due_after: selects the items that are due at or after this time
+            due_before: selects the items that are due before this time
+            order: sorts by due time if it is `due`. Defaults to the newest first
+            where: selects by values in the data, such as {"customer.id": 5}
+            expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
+            text: the text to find, in upper or lower case
+        """
     def count(
         self, *,
         limit: int | None = ...,
@@ -802,7 +869,7 @@ class ItemOperations:
             name: a name of at most 200 characters; it need not be unique
             description: a description for people, at most 10,000 characters
             run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
-            time_zone: the zone of a `run_date_time` without an offset; default: UTC
+            time_zone: the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset
             after: a duration from now, in place of `run_date_time`
             key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
             status: the state of the item. In an update, `Canceled` cancels it
@@ -921,6 +988,7 @@ class RuleOperations:
         one_at_a_time: bool | None = ...,
         start_within: _Duration | None = ...,
         active: bool | None = ...,
+        signal: _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -946,6 +1014,7 @@ class RuleOperations:
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
+            signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -1014,6 +1083,7 @@ class RuleOperations:
         one_at_a_time: bool | None = ...,
         start_within: _Duration | None = ...,
         active: bool = ...,
+        signal: _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -1040,6 +1110,7 @@ class RuleOperations:
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
+            signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -1105,6 +1176,7 @@ class RuleOperations:
         one_at_a_time: bool | None = ...,
         start_within: _Duration | None = ...,
         active: bool | None = ...,
+        signal: _String | None = ...,
         event: _Object | None = ...,
         delivery: Any = ...,
         event_subject: _String | None = ...,
@@ -1132,6 +1204,7 @@ class RuleOperations:
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
+            signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             event: the data of the message
             delivery: what a webhook would add to `event`: an object with headers and body, such as {"headers": {"x-shop": "a"}}
             event_subject: the subject of the message. Defaults to the rule's first subject
@@ -2108,6 +2181,76 @@ class RunOperations:
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
         """
+    def search(
+        self, *,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        name: _String | None = ...,
+        key: _String | None = ...,
+        rule: _String | RefByID | _Object | None = ...,
+        status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
+        trigger: _String | None = ...,
+        item: _String | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        running_user: _String | RefByID | _Object | None = ...,
+        since: _String | None = ...,
+        until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
+        ended_since: _String | None = ...,
+        ended_until: _String | None = ...,
+        expired_since: _String | None = ...,
+        unresolved: bool | None = ...,
+        failure: _String | None = ...,
+        called_by: _String | None = ...,
+        waiting: bool | None = ...,
+        approver: _String | None = ...,
+        top_level: bool | None = ...,
+        untriggered: bool | None = ...,
+        in_stats: bool | None = ...,
+        retry_of: _String | None = ...,
+        batch: _String | None = ...,
+        where: _Object | None = ...,
+        data: bool | None = ...,
+        text: _String,
+        request_id: str | None = ...,
+    ) -> RunPage:
+        """Finds runs by a text in their name, key, data, result, error or output, newest first.
+
+        Args:
+            limit: the most entries in a page: 100 by default, at most 1,000
+            cursor: the `next` of the previous page
+            strong: makes the read linearizable, even during a network partition
+            name: a part of the name, in upper or lower case
+            key: selects by key; with * at its end, by the beginning of the key
+            rule: selects the runs whose items this rule has made
+            status: selects the runs with this status
+            trigger: selects the runs of this schedule, by id or name
+            item: selects the run of this item, by id or name
+            function: selects the runs of this function or automation
+            running_user: selects runs as this user
+            since: selects the runs that were created at or after this time
+            until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
+            waiting: selects the runs that wait in a step
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
+            in_stats: selects the runs that run.stats counts
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
+            where: selects by values in the data; only for list and count
+            data: adds the data of each run to the response
+            text: the text to find, in upper or lower case
+        """
     def count(
         self, *,
         limit: int | None = ...,
@@ -2284,6 +2427,35 @@ class RunOperations:
             attempt: the number of the attempt; default: the last one, and those that follow
             after: the field next of the previous response
             wait: how long the response may wait, such as `30s`
+        """
+    def files(
+        self, id: _String = ..., *,
+        name: _String = ...,
+        key: _String = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> RunFiles:
+        """Returns the files that a run has attached or returned.
+
+        Args:
+            id: the id or the name of the run
+            name: the whole name, in place of `id`
+            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            strong: makes the read linearizable, even during a network partition
+        """
+    def read_file(
+        self, *,
+        file: _String,
+        offset: int | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> FilePart:
+        """Returns a part of an attached file.
+
+        Args:
+            file: the id of the file, which is the field belfry_file of a reference
+            offset: the position of the first byte, from 0
+            strong: makes the read linearizable, even during a network partition
         """
     def cancel(
         self, id: _String = ..., *,
@@ -2730,7 +2902,7 @@ class ClusterOperations:
         """Sends a stream to a NATS inbox, as a part of a backup.
 
         Args:
-            stream: `events` or `output`
+            stream: `events`, `output` or `files`
             to: the subject that gets the chunks; it begins with _INBOX. On an external NATS it may be empty: request each chunk at `to` of the response
         """
     def record_backup(
@@ -2832,6 +3004,28 @@ class Entities:
         """Yields the records of all pages of item.list."""
     @overload
     def each(  # type: ignore
+        self, verb: Literal["item.search"], /, *,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        ids: Sequence[_String] | None = ...,
+        status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        running_user: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        key: _String | None = ...,
+        rule: _String | RefByID | _Object | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
+        order: Literal["due", ""] | _String | None = ...,
+        where: _Object | None = ...,
+        expired_since: _String | None = ...,
+        text: _String,
+        request_id: str | None = ...,
+    ) -> Iterator[Item]:
+        """Yields the records of all pages of item.search."""
+    @overload
+    def each(  # type: ignore
         self, verb: Literal["rule.list"], /, *,
         limit: int | None = ...,
         cursor: _String | None = ...,
@@ -2928,6 +3122,43 @@ class Entities:
         """Yields the records of all pages of run.list."""
     @overload
     def each(  # type: ignore
+        self, verb: Literal["run.search"], /, *,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        name: _String | None = ...,
+        key: _String | None = ...,
+        rule: _String | RefByID | _Object | None = ...,
+        status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
+        trigger: _String | None = ...,
+        item: _String | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        running_user: _String | RefByID | _Object | None = ...,
+        since: _String | None = ...,
+        until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
+        ended_since: _String | None = ...,
+        ended_until: _String | None = ...,
+        expired_since: _String | None = ...,
+        unresolved: bool | None = ...,
+        failure: _String | None = ...,
+        called_by: _String | None = ...,
+        waiting: bool | None = ...,
+        approver: _String | None = ...,
+        top_level: bool | None = ...,
+        untriggered: bool | None = ...,
+        in_stats: bool | None = ...,
+        retry_of: _String | None = ...,
+        batch: _String | None = ...,
+        where: _Object | None = ...,
+        data: bool | None = ...,
+        text: _String,
+        request_id: str | None = ...,
+    ) -> Iterator[Run]:
+        """Yields the records of all pages of run.search."""
+    @overload
+    def each(  # type: ignore
         self, verb: Literal["audit.events"], /, *,
         entity: _String | None = ...,
         id: _String | None = ...,
@@ -2956,6 +3187,8 @@ class Entities:
     @overload
     def each(self, verb: Literal["item.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
+    def each(self, verb: Literal["item.search"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
     def each(self, verb: Literal["rule.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["hook.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
@@ -2969,6 +3202,8 @@ class Entities:
     def each(self, verb: Literal["user.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["run.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["run.search"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["audit.events"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
@@ -3165,6 +3400,20 @@ class AsyncFunctionOperations:
             function: the id or the name of a function or an automation; absent for all
             strong: makes the read linearizable, even during a network partition
         """
+    async def health(
+        self, *,
+        since: _String | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> HealthView:
+        """Returns the runs, failures and durations of each function, in a period and in the one before.
+
+        Args:
+            since: the start of the period, which ends now; default: 24 hours ago
+            cursor: the next of the previous response
+            strong: makes the read linearizable, even during a network partition
+        """
     async def versions(
         self, id: _String = ..., *,
         name: _String = ...,
@@ -3262,13 +3511,26 @@ class AsyncFunctionOperations:
             prefer: a lock whose versions stay if they can
             strong: makes the read linearizable, even during a network partition
         """
+    async def pause(
+        self, id: _String, *,
+        if_revision: int | None = ...,
+        reason: _String | None = ...,
+        request_id: str | None = ...,
+    ) -> Function:
+        """Pauses a function, so that its runs stay queued.
+
+        Args:
+            id: the id or the name of the function
+            if_revision: the request is a `conflict` if the record has changed since this revision
+            reason: the reason, for people
+        """
     async def resume(
         self, id: _String, *,
         if_revision: int | None = ...,
         reason: _String | None = ...,
         request_id: str | None = ...,
     ) -> Function:
-        """Ends the snooze of a function, so that its runs start again.
+        """Ends the pause or the snooze of a function, so that its runs start again.
 
         Args:
             id: the id or the name of the function
@@ -3298,7 +3560,7 @@ class AsyncTriggerOperations:
         priority: int | None = ...,
         start_within: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
-        on_closed: Literal["skip", "next", ""] | _String | None = ...,
+        on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -3327,7 +3589,7 @@ class AsyncTriggerOperations:
             priority: the priority of its runs: among the runs that are due, those with the highest number run first
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             calendar: a calendar of closed days, which are local in `time_zone`
-            on_closed: whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`
+            on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -3411,7 +3673,7 @@ class AsyncTriggerOperations:
         priority: int | None = ...,
         start_within: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
-        on_closed: Literal["skip", "next", ""] | _String | None = ...,
+        on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -3443,7 +3705,7 @@ class AsyncTriggerOperations:
             priority: the priority of its runs: among the runs that are due, those with the highest number run first
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             calendar: a calendar of closed days, which are local in `time_zone`
-            on_closed: whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`
+            on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -3513,7 +3775,7 @@ class AsyncTriggerOperations:
         cron_schedule: _String | None = ...,
         time_zone: _String | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
-        on_closed: Literal["skip", "next", ""] | _String | None = ...,
+        on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         count: int | None = ...,
         from_: _String | None = ...,
         strong: bool | None = ...,
@@ -3526,7 +3788,7 @@ class AsyncTriggerOperations:
             cron_schedule: a cron expression, in place of `id`
             time_zone: the time zone; default: UTC, or that of the schedule
             calendar: the calendar; default: none, or that of the schedule
-            on_closed: skips a due time on a closed day, or moves it to the next open day
+            on_closed: skips a due time on a closed day, or moves it to the next or the previous open day
             count: how many times to return, at most `1000`; default: `5`
             from_: only due times after this time, or from this date on; default: now
             strong: makes the read linearizable, even during a network partition
@@ -3621,7 +3883,7 @@ class AsyncItemOperations:
             name: a name of at most 200 characters; it need not be unique
             description: a description for people, at most 10,000 characters
             run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
-            time_zone: the zone of a `run_date_time` without an offset; default: UTC
+            time_zone: the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset
             after: a duration from now, in place of `run_date_time`
             key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
             again: what a create does while an unfinished item or run has its `key`: refuse it, keep the old one, or replace it
@@ -3700,6 +3962,46 @@ class AsyncItemOperations:
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
         """
+    async def search(
+        self, *,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        ids: Sequence[_String] | None = ...,
+        status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        running_user: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        key: _String | None = ...,
+        rule: _String | RefByID | _Object | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
+        order: Literal["due", ""] | _String | None = ...,
+        where: _Object | None = ...,
+        expired_since: _String | None = ...,
+        text: _String,
+        request_id: str | None = ...,
+    ) -> ItemPage:
+        """Finds items by a text in their name, key, data, result, error or output.
+
+        Args:
+            limit: the most entries in a page: 100 by default, at most 1,000
+            cursor: the `next` of the previous page
+            strong: makes the read linearizable, even during a network partition
+            ids: at most `1000` ids; an empty list selects no item
+            status: selects the items with this status
+            function: selects the items of this function or automation
+            running_user: selects items that run as this user
+            name: a part of the name, in upper or lower case
+            key: selects by key; with * at its end, by the beginning of the key
+            rule: selects the items that this rule has made
+            due_after: selects the items that are due at or after this time
+            due_before: selects the items that are due before this time
+            order: sorts by due time if it is `due`. Defaults to the newest first
+            where: selects by values in the data, such as {"customer.id": 5}
+            expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
+            text: the text to find, in upper or lower case
+        """
     async def count(
         self, *,
         limit: int | None = ...,
@@ -3768,7 +4070,7 @@ class AsyncItemOperations:
             name: a name of at most 200 characters; it need not be unique
             description: a description for people, at most 10,000 characters
             run_date_time: the due time; an item whose time has passed is due at once. Give this or `after`
-            time_zone: the zone of a `run_date_time` without an offset; default: UTC
+            time_zone: the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset
             after: a duration from now, in place of `run_date_time`
             key: the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes
             status: the state of the item. In an update, `Canceled` cancels it
@@ -3887,6 +4189,7 @@ class AsyncRuleOperations:
         one_at_a_time: bool | None = ...,
         start_within: _Duration | None = ...,
         active: bool | None = ...,
+        signal: _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -3912,6 +4215,7 @@ class AsyncRuleOperations:
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
+            signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -3980,6 +4284,7 @@ class AsyncRuleOperations:
         one_at_a_time: bool | None = ...,
         start_within: _Duration | None = ...,
         active: bool = ...,
+        signal: _String | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -4006,6 +4311,7 @@ class AsyncRuleOperations:
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
+            signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -4071,6 +4377,7 @@ class AsyncRuleOperations:
         one_at_a_time: bool | None = ...,
         start_within: _Duration | None = ...,
         active: bool | None = ...,
+        signal: _String | None = ...,
         event: _Object | None = ...,
         delivery: Any = ...,
         event_subject: _String | None = ...,
@@ -4098,6 +4405,7 @@ class AsyncRuleOperations:
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
+            signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             event: the data of the message
             delivery: what a webhook would add to `event`: an object with headers and body, such as {"headers": {"x-shop": "a"}}
             event_subject: the subject of the message. Defaults to the rule's first subject
@@ -5074,6 +5382,76 @@ class AsyncRunOperations:
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
         """
+    async def search(
+        self, *,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        name: _String | None = ...,
+        key: _String | None = ...,
+        rule: _String | RefByID | _Object | None = ...,
+        status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
+        trigger: _String | None = ...,
+        item: _String | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        running_user: _String | RefByID | _Object | None = ...,
+        since: _String | None = ...,
+        until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
+        ended_since: _String | None = ...,
+        ended_until: _String | None = ...,
+        expired_since: _String | None = ...,
+        unresolved: bool | None = ...,
+        failure: _String | None = ...,
+        called_by: _String | None = ...,
+        waiting: bool | None = ...,
+        approver: _String | None = ...,
+        top_level: bool | None = ...,
+        untriggered: bool | None = ...,
+        in_stats: bool | None = ...,
+        retry_of: _String | None = ...,
+        batch: _String | None = ...,
+        where: _Object | None = ...,
+        data: bool | None = ...,
+        text: _String,
+        request_id: str | None = ...,
+    ) -> RunPage:
+        """Finds runs by a text in their name, key, data, result, error or output, newest first.
+
+        Args:
+            limit: the most entries in a page: 100 by default, at most 1,000
+            cursor: the `next` of the previous page
+            strong: makes the read linearizable, even during a network partition
+            name: a part of the name, in upper or lower case
+            key: selects by key; with * at its end, by the beginning of the key
+            rule: selects the runs whose items this rule has made
+            status: selects the runs with this status
+            trigger: selects the runs of this schedule, by id or name
+            item: selects the run of this item, by id or name
+            function: selects the runs of this function or automation
+            running_user: selects runs as this user
+            since: selects the runs that were created at or after this time
+            until: selects the runs that were created before this time
+            due_after: selects the runs whose scheduled_for is at or after this time
+            due_before: selects the runs whose scheduled_for is before this time
+            ended_since: selects the runs that ended at or after this time
+            ended_until: selects the runs that ended before this time
+            expired_since: selects the runs that missed their start_within since this time, and have no rerun or backfill
+            unresolved: selects failed runs that still need attention: their work is neither done nor waived, and no run of the same schedule that began after the failure has completed
+            failure: the id of a failed run. It selects the unresolved runs that failed with the same function and the same error. Without `since` and `ended_since`, it selects those that failed within `7d`
+            called_by: selects the runs that steps of the run with this id have started
+            waiting: selects the runs that wait in a step
+            approver: selects the runs that wait for a signal from the user with this id
+            top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            untriggered: selects the runs of items and calls
+            in_stats: selects the runs that run.stats counts
+            retry_of: selects the reruns of the run with this id
+            batch: selects the runs that one `run.retry_many` started, by the value in its response
+            where: selects by values in the data; only for list and count
+            data: adds the data of each run to the response
+            text: the text to find, in upper or lower case
+        """
     async def count(
         self, *,
         limit: int | None = ...,
@@ -5250,6 +5628,35 @@ class AsyncRunOperations:
             attempt: the number of the attempt; default: the last one, and those that follow
             after: the field next of the previous response
             wait: how long the response may wait, such as `30s`
+        """
+    async def files(
+        self, id: _String = ..., *,
+        name: _String = ...,
+        key: _String = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> RunFiles:
+        """Returns the files that a run has attached or returned.
+
+        Args:
+            id: the id or the name of the run
+            name: the whole name, in place of `id`
+            key: in place of `id`: selects the unfinished item or run with this key, or else the newest
+            strong: makes the read linearizable, even during a network partition
+        """
+    async def read_file(
+        self, *,
+        file: _String,
+        offset: int | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> FilePart:
+        """Returns a part of an attached file.
+
+        Args:
+            file: the id of the file, which is the field belfry_file of a reference
+            offset: the position of the first byte, from 0
+            strong: makes the read linearizable, even during a network partition
         """
     async def cancel(
         self, id: _String = ..., *,
@@ -5696,7 +6103,7 @@ class AsyncClusterOperations:
         """Sends a stream to a NATS inbox, as a part of a backup.
 
         Args:
-            stream: `events` or `output`
+            stream: `events`, `output` or `files`
             to: the subject that gets the chunks; it begins with _INBOX. On an external NATS it may be empty: request each chunk at `to` of the response
         """
     async def record_backup(
@@ -5798,6 +6205,28 @@ class AsyncEntities:
         """Yields the records of all pages of item.list."""
     @overload
     def each(  # type: ignore
+        self, verb: Literal["item.search"], /, *,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        ids: Sequence[_String] | None = ...,
+        status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        running_user: _String | RefByID | _Object | None = ...,
+        name: _String | None = ...,
+        key: _String | None = ...,
+        rule: _String | RefByID | _Object | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
+        order: Literal["due", ""] | _String | None = ...,
+        where: _Object | None = ...,
+        expired_since: _String | None = ...,
+        text: _String,
+        request_id: str | None = ...,
+    ) -> AsyncIterator[Item]:
+        """Yields the records of all pages of item.search."""
+    @overload
+    def each(  # type: ignore
         self, verb: Literal["rule.list"], /, *,
         limit: int | None = ...,
         cursor: _String | None = ...,
@@ -5894,6 +6323,43 @@ class AsyncEntities:
         """Yields the records of all pages of run.list."""
     @overload
     def each(  # type: ignore
+        self, verb: Literal["run.search"], /, *,
+        limit: int | None = ...,
+        cursor: _String | None = ...,
+        strong: bool | None = ...,
+        name: _String | None = ...,
+        key: _String | None = ...,
+        rule: _String | RefByID | _Object | None = ...,
+        status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"] | _String | None = ...,
+        trigger: _String | None = ...,
+        item: _String | None = ...,
+        function: _String | RefByID | _Object | None = ...,
+        running_user: _String | RefByID | _Object | None = ...,
+        since: _String | None = ...,
+        until: _String | None = ...,
+        due_after: _String | None = ...,
+        due_before: _String | None = ...,
+        ended_since: _String | None = ...,
+        ended_until: _String | None = ...,
+        expired_since: _String | None = ...,
+        unresolved: bool | None = ...,
+        failure: _String | None = ...,
+        called_by: _String | None = ...,
+        waiting: bool | None = ...,
+        approver: _String | None = ...,
+        top_level: bool | None = ...,
+        untriggered: bool | None = ...,
+        in_stats: bool | None = ...,
+        retry_of: _String | None = ...,
+        batch: _String | None = ...,
+        where: _Object | None = ...,
+        data: bool | None = ...,
+        text: _String,
+        request_id: str | None = ...,
+    ) -> AsyncIterator[Run]:
+        """Yields the records of all pages of run.search."""
+    @overload
+    def each(  # type: ignore
         self, verb: Literal["audit.events"], /, *,
         entity: _String | None = ...,
         id: _String | None = ...,
@@ -5922,6 +6388,8 @@ class AsyncEntities:
     @overload
     def each(self, verb: Literal["item.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
+    def each(self, verb: Literal["item.search"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
     def each(self, verb: Literal["rule.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["hook.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
@@ -5935,6 +6403,8 @@ class AsyncEntities:
     def each(self, verb: Literal["user.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["run.list"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
+    @overload
+    def each(self, verb: Literal["run.search"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload
     def each(self, verb: Literal["audit.events"], /, **fields: Any) -> WrongFieldInEach: ...  # type: ignore
     @overload

@@ -7,6 +7,7 @@ PAGES = {
     "trigger.list": ("records", "cursor"),
     "trigger.ledger": ("rows", "cursor"),
     "item.list": ("records", "cursor"),
+    "item.search": ("records", "cursor"),
     "rule.list": ("records", "cursor"),
     "hook.list": ("records", "cursor"),
     "limit.list": ("records", "cursor"),
@@ -14,6 +15,7 @@ PAGES = {
     "automation.list": ("records", "cursor"),
     "user.list": ("records", "cursor"),
     "run.list": ("records", "cursor"),
+    "run.search": ("records", "cursor"),
     "audit.events": ("events", "after"),
 }
 

@@ -179,6 +179,8 @@ class Automation(TypedDict):
     """the fields that were changed outside the project, so that they differ from what the last `belfry apply` stored"""
     note: NotRequired[str]
     """warnings, one to a line: required parameters that the data of a step is missing, and waiting runs that keep the old steps; only in the response to a change"""
+    data_fields: NotRequired[list[Parameter]]
+    """the fields of `data` that the steps read, such as `email` for `{{ data.email }}`; only in the responses of get, create and update"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -208,7 +210,7 @@ class AutomationPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -280,9 +282,9 @@ class Backfilled(TypedDict):
     """counts the missing times that continue after the finished steps of an earlier run"""
 
 class Backup(TypedDict):
-    """Backup is the request of cluster.backup, and its response. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is JSON with id, settings, closed and error. A node on an external NATS also accepts an empty `to`, since only responses pass between accounts. `to` of the response is then the subject at which the caller requests each chunk. Each request is a random key of 32 bytes. Its response is a nonce of 12 bytes, and the chunk encrypted with AES-GCM. The last response has the header Belfry-Backup-End, and that JSON in plain."""
+    """Backup is the request of cluster.backup, and its response. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is JSON with id, settings, closed, has_files and error. A node on an external NATS also accepts an empty `to`, since only responses pass between accounts. `to` of the response is then the subject at which the caller requests each chunk. Each request is a random key of 32 bytes. Its response is a nonce of 12 bytes, and the chunk encrypted with AES-GCM. The last response has the header Belfry-Backup-End, and that JSON in plain."""
     stream: str
-    """`events` or `output`"""
+    """`events`, `output` or `files`"""
     to: str
     """the subject that gets the chunks; it begins with _INBOX. On an external NATS it may be empty: request each chunk at `to` of the response"""
 
@@ -347,7 +349,7 @@ class CalendarPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -586,7 +588,7 @@ class Effect(TypedDict):
     """Effect is one thing that a rule did with a message."""
     rule: str
     """the id of the rule"""
-    did: Literal["created", "kept", "replaced", "canceled", "stopping", "remembered", "nothing", "withheld", "failed"]
+    did: Literal["created", "kept", "replaced", "canceled", "stopping", "remembered", "nothing", "withheld", "failed", "signaled", "no_run"]
     """what the rule did"""
     key: NotRequired[str]
     """the idempotency key"""
@@ -699,9 +701,9 @@ class FailedRule(TypedDict):
     """the fields that the role of the caller may not see"""
 
 class Failure(TypedDict):
-    """Failure stands for all runs of one function that failed with the same error and need attention. The filter failure of run.list selects them by the id of any of them."""
+    """Failure stands for all runs of one function that failed with the same error at the same place, and need attention. The filter failure of run.list selects them by the id of any of them."""
     id: str
-    """stands for the function and its error. It stays the same when more runs fail, and after run.resolve"""
+    """stands for the function, its error and the place. It stays the same when more runs fail, and after run.resolve"""
     run: str
     """the id of the last run that failed"""
     name: str
@@ -718,6 +720,13 @@ class Failure(TypedDict):
     """when the first of these runs was created"""
     last: str
     """when `run` failed"""
+    place: NotRequired[str]
+    """where `run` failed in the function's own code, such as "lib/crm.py, line 7, in fetch"
+    """
+    messages: NotRequired[list[FailureMessage]]
+    """the different messages of these runs, the newest first: at most `5`. They are absent if all runs have the same message"""
+    other_runs: NotRequired[int]
+    """how many runs have a message that `messages` leaves out"""
     has_steps: NotRequired[bool]
     """true if these runs may have finished steps, which a rerun runs again unless it has `keep_steps`"""
     triggers: list[Ref]
@@ -728,6 +737,15 @@ class Failure(TypedDict):
     """`resolved_by` and `resolved_date` are set if the failure has come back after a user resolved it"""
     hidden: NotRequired[list[str]]
     """the fields that the role of the caller may not see"""
+
+class FailureMessage(TypedDict):
+    """FailureMessage stands for the runs of a failure that have exactly the same message."""
+    message: str
+    """the message of the error, shortened"""
+    count: int
+    """how many runs have it"""
+    run: str
+    """the id of the newest of them"""
 
 class FailuresView(TypedDict):
     """FailuresView lists failures, and other work that needs attention."""
@@ -751,6 +769,15 @@ class FailuresView(TypedDict):
     """true if the backlog was too large to examine each run: entries may be missing, and counts inexact"""
     unanswered: NotRequired[list[str]]
     """names the nodes whose refused deliveries and dropped messages are missing in `attention`"""
+
+class FilePart(TypedDict):
+    """FilePart is the response of run.read_file."""
+    file: RunFile
+    """describes the whole file"""
+    data: str
+    """up to 512 KiB from the offset on, in base64"""
+    more: bool
+    """further bytes follow: add the length of data to the offset, and ask again"""
 
 class Function(TypedDict):
     """Function is a named container of Python code."""
@@ -818,12 +845,16 @@ class Function(TypedDict):
     """the fields that were changed outside the project, so that they differ from what the last `belfry apply` stored"""
     note: NotRequired[str]
     """warnings, one to a line: names in `env` without a value, an API key in the code, modules that the pool's Python is missing, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the response to a change"""
+    secret_note: NotRequired[str]
+    """the lines of `note` whose problems `secret.check` reports too"""
     parameters: NotRequired[list[Parameter]]
     """the parameters of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported"""
     data_fields: NotRequired[list[Parameter]]
     """the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs`"""
     advice: NotRequired[str]
     """suggests `keep_worker` or the isolation `shared` if cold starts dominate its time; only in `function.get`"""
+    paused: NotRequired[FunctionPaused]
+    """set while the function is paused"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -856,7 +887,7 @@ class FunctionPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -864,6 +895,15 @@ class FunctionParameters(TypedDict):
     """FunctionParameters is the response of function.parameters."""
     parameters: list[Parameter]
     """the parameters that the code takes"""
+
+class FunctionPaused(TypedDict):
+    """FunctionPaused is the pause of a function."""
+    since: str
+    """when the pause began"""
+    by: str
+    """the id of the user who last paused it"""
+    reason: NotRequired[str]
+    """why it was paused"""
 
 class FunctionTemplate(TypedDict):
     """FunctionTemplate is the template of a function that sends notifications. All its fields except `test` are those of function.create."""
@@ -920,6 +960,41 @@ class GroupUse(TypedDict):
     held: NotRequired[Held]
     """why they are blocked"""
 
+class HealthRow(TypedDict):
+    """HealthRow sums up the runs of one function."""
+    function: Ref
+    """the function"""
+    current: HealthSum
+    """the runs that ended in the period"""
+    previous: NotRequired[HealthSum]
+    """those of the period before; absent without previous_since"""
+
+class HealthSum(TypedDict):
+    """HealthSum sums up the runs that run.stats counts."""
+    runs: int
+    """how many runs completed or failed"""
+    failed: int
+    """how many of them failed"""
+    median_ms: int
+    """the median duration, in milliseconds; 0 if no code ran"""
+    p95_ms: int
+    """fewer than 5 % of the runs took longer; 0 if no code ran"""
+
+class HealthView(TypedDict):
+    """HealthView compares the runs of each function in a period with those in the period of the same length before it."""
+    since: str
+    """the start of the period"""
+    until: str
+    """when Belfry responded"""
+    previous_since: NotRequired[str]
+    """the start of the period before. It is absent if pruning has removed a part of that period"""
+    functions: list[HealthRow]
+    """those with runs in either period, by id: at most `1000`"""
+    next: NotRequired[str]
+    """the cursor for more functions"""
+    history_since: NotRequired[str]
+    """when history begins. It is set only if pruning may have shortened this response"""
+
 class Held(TypedDict):
     """Held says why a run that is due is blocked."""
     reason: str
@@ -969,6 +1044,10 @@ class HistoryStatus(TypedDict):
     """the size that counts against `keep_bytes`. `disk_bytes` is the size of the responding node's data directory"""
     disk_bytes: int
     """`bytes` is the size that counts against `keep_bytes`. `disk_bytes` is the size of the responding node's data directory"""
+    file_bytes: NotRequired[int]
+    """the size of the files of runs, and `file_bytes_max` their limit. Both are absent without files"""
+    file_bytes_max: NotRequired[int]
+    """`file_bytes` is the size of the files of runs, and `file_bytes_max` their limit. Both are absent without files"""
     keep: NotRequired[str]
     """how long history is kept; absent without a limit"""
     keep_bytes: NotRequired[str]
@@ -1039,6 +1118,8 @@ class Hook(TypedDict):
     """the URL for the vendor; only in the first response to `hook.create` or `hook.renew`"""
     note: NotRequired[str]
     """warnings, one to a line; only in the response to a change"""
+    secret_note: NotRequired[str]
+    """the lines of `note` whose problems `secret.check` reports too"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -1081,7 +1162,7 @@ class HookPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -1163,6 +1244,8 @@ class Item(TypedDict):
     """how many messages of the rule it stands for"""
     led_by: NotRequired[list[str]]
     """the ids of the rules that led to it; these rules do not match its events"""
+    time_zone: NotRequired[str]
+    """the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"""
     running_user: Ref
     """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     rule: NotRequired[Ref]
@@ -1187,6 +1270,10 @@ class Item(TypedDict):
     """the id of the user who canceled it"""
     cancel_reason: NotRequired[str]
     """why it was canceled"""
+    about: NotRequired[str]
+    """the first strings and numbers of its data, as a label; only in lists"""
+    match: NotRequired[TextMatch]
+    """where `item.search` has found its text"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
     hidden: NotRequired[list[str]]
@@ -1203,7 +1290,7 @@ class ItemCreateRequest(TypedDict):
     run_date_time: NotRequired[_Time | None]
     """the due time; an item whose time has passed is due at once. Give this or `after`"""
     time_zone: NotRequired[_String | None]
-    """the zone of a `run_date_time` without an offset; default: UTC"""
+    """the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"""
     after: NotRequired[_String | None]
     """a duration from now, in place of `run_date_time`"""
     key: NotRequired[_String | None]
@@ -1234,7 +1321,7 @@ class ItemMoveInput(TypedDict):
     run_date_time: NotRequired[_String | None]
     """the new time of all selected items"""
     time_zone: NotRequired[_String | None]
-    """the zone of a `run_date_time` without an offset; default: UTC"""
+    """the zone of a `run_date_time` without an offset, which the items then keep"""
     by: NotRequired[_String | None]
     """moves each item by a duration, such as 1h or -30m"""
 
@@ -1247,7 +1334,7 @@ class ItemPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -1295,6 +1382,8 @@ class ItemResult(TypedDict):
     """how many messages of the rule it stands for"""
     led_by: NotRequired[list[str]]
     """the ids of the rules that led to it; these rules do not match its events"""
+    time_zone: NotRequired[str]
+    """the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"""
     running_user: NotRequired[Ref]
     """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     rule: NotRequired[Ref]
@@ -1318,6 +1407,10 @@ class ItemResult(TypedDict):
     """the id of the user who canceled it"""
     cancel_reason: NotRequired[str]
     """why it was canceled"""
+    about: NotRequired[str]
+    """the first strings and numbers of its data, as a label; only in lists"""
+    match: NotRequired[TextMatch]
+    """where `item.search` has found its text"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
     hidden: NotRequired[list[str]]
@@ -1610,7 +1703,7 @@ class LimitPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -2028,7 +2121,7 @@ class Roles(TypedDict):
     """
 
 class Rule(TypedDict):
-    """Rule turns messages, and events of Belfry, into items."""
+    """Rule turns messages, and events of Belfry, into items or signals."""
     id: str
     """the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits"""
     name: str
@@ -2073,6 +2166,8 @@ class Rule(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     active: bool
     """`false` while it is paused"""
+    signal: NotRequired[str]
+    """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
     applied: NotRequired[Applied]
     """the project and the file that own the record; `null` detaches it from the project"""
     changed_by_hand: NotRequired[list[str]]
@@ -2086,13 +2181,15 @@ class Rule(TypedDict):
     note: NotRequired[str]
     """warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds"""
     matched: int
-    """how many messages asked for an item"""
+    """how many messages asked for an item or a signal"""
     created: int
     """how many items it has created"""
     canceled: int
     """how many items `cancel_on` has canceled"""
     withheld: int
     """how many items it suppressed, because their cancel or their replacement arrived first"""
+    signaled: NotRequired[int]
+    """how many signals it has sent"""
     failed: int
     """how many messages it could not act on"""
     open: int
@@ -2142,6 +2239,8 @@ class RuleCreateRequest(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     active: NotRequired[bool | None]
     """`false` while it is paused"""
+    signal: NotRequired[_String | None]
+    """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
     dry_run: NotRequired[bool | None]
     """checks the request and stores nothing. The response is the record as it would be"""
     assume: NotRequired[Sequence[_String] | None]
@@ -2180,7 +2279,7 @@ class RulePage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -2190,6 +2289,10 @@ class RuleTested(TypedDict):
     """the item that it would make, or in which it would count the message. Without an item, `why` gives the reason"""
     why: NotRequired[str]
     """`item` is the item that it would make, or in which it would count the message. Without an item, `why` gives the reason"""
+    signal: NotRequired[TestedSignal]
+    """the signal that it would send"""
+    note: NotRequired[str]
+    """warns of required parameters that the data of the item is missing"""
     failed: NotRequired[bool]
     """true if `why` is an error, which the rule would count as a failure"""
     paused: NotRequired[bool]
@@ -2241,6 +2344,8 @@ class RuleUpdateRequest(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     active: NotRequired[bool]
     """`false` while it is paused"""
+    signal: NotRequired[_String | None]
+    """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
     dry_run: NotRequired[bool | None]
     """checks the request and stores nothing. The response is the record as it would be"""
     assume: NotRequired[Sequence[_String] | None]
@@ -2303,7 +2408,9 @@ class Run(_RunKeywords):
     called_by: NotRequired[CalledBy]
     """the step of another run that started it"""
     about: NotRequired[str]
-    """for a called run, the first strings and numbers of its data, as a label"""
+    """the first strings and numbers of its data, as a label; only in lists, and for a called run"""
+    match: NotRequired[TextMatch]
+    """where `run.search` has found its text"""
     called: NotRequired[Called]
     """counts the runs that it has called, except pruned ones; only in lists with `top_level`"""
     waiting: NotRequired[Wait]
@@ -2344,6 +2451,8 @@ class Run(_RunKeywords):
     """the sandbox level in which the last attempt ran"""
     stopped: NotRequired[Literal["asked", "killed"]]
     """how a canceled or timed-out run ended: its code stopped when `asked`, or was `killed`"""
+    file_count: NotRequired[int]
+    """how many files it has attached; `run.files` lists them"""
     note: NotRequired[str]
     """what a rerun does again, one sentence to a line; only in the response to `run.retry`"""
     hidden: NotRequired[list[str]]
@@ -2359,6 +2468,34 @@ class RunError(TypedDict):
     """the message of the error"""
     traceback: NotRequired[str]
     """the Python traceback"""
+
+class RunFile(TypedDict):
+    """RunFile is a file that a run has attached. It also works as a reference for valstorm.open."""
+    belfry_file: str
+    """the id of the file"""
+    name: str
+    """the name that the code has given it"""
+    size: int
+    """its size in bytes"""
+    sha256: str
+    """the hash of its bytes, in hexadecimal"""
+    run: str
+    """the id of the run that has attached it"""
+    attempt: int
+    """the attempt that has attached it"""
+    attached_date: str
+    """when it was stored"""
+    expires_date: str
+    """when Belfry removes it, unless its run is unfinished"""
+    gone: NotRequired[bool]
+    """its bytes have expired or were erased"""
+
+class RunFiles(TypedDict):
+    """RunFiles is the response of run.files."""
+    files: list[RunFile]
+    """those of the run, oldest first. The files of other runs follow, if its result or its steps refer to them"""
+    truncated: NotRequired[bool]
+    """true if the list has no room for all files of other runs"""
 
 class RunLogs(TypedDict):
     """RunLogs is the response of run.logs."""
@@ -2401,7 +2538,7 @@ class RunPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -2725,6 +2862,30 @@ class TestedItem(TypedDict):
     led_by: NotRequired[list[str]]
     """the ids of the rules that led to it; these rules do not match its events"""
 
+class TestedSignal(TypedDict):
+    """TestedSignal is a signal that is not sent."""
+    name: str
+    """the name of the signal"""
+    run: str
+    """the id of the run that would get it"""
+    key: str
+    """the key of that run"""
+    data: dict[str, Any]
+    """the payload of the signal"""
+
+class TextMatch(TypedDict):
+    """TextMatch says where a search has found its text. If the text occurs several times, it names one place."""
+    field: str
+    """name, key, description, data, result, error, cancel_reason or output"""
+    path: NotRequired[str]
+    """the place within data or a result, such as customer.email"""
+    step: NotRequired[str]
+    """the name of the step, if the field belongs to one"""
+    attempt: NotRequired[int]
+    """the attempt, if the text is in output or an error that the run's record does not contain"""
+    excerpt: str
+    """the text with its surroundings, in one line"""
+
 class TimelineRow(TypedDict):
     """TimelineRow is a schedule, or a function or an automation with its items and calls."""
     trigger: NotRequired[Ref]
@@ -2900,8 +3061,8 @@ class Trigger(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     calendar: NotRequired[Ref]
     """a calendar of closed days, which are local in `time_zone`"""
-    on_closed: NotRequired[Literal["skip", "next", ""]]
-    """whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`"""
+    on_closed: NotRequired[Literal["skip", "next", "previous", ""]]
+    """whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`"""
     anchor: str
     """the time from which `@every` counts"""
     next_run: NotRequired[str]
@@ -2973,8 +3134,8 @@ class TriggerCreateRequest(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     calendar: NotRequired[_String | RefByID | _Object | None]
     """a calendar of closed days, which are local in `time_zone`"""
-    on_closed: NotRequired[Literal["skip", "next", ""] | _String | None]
-    """whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`"""
+    on_closed: NotRequired[Literal["skip", "next", "previous", ""] | _String | None]
+    """whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`"""
     dry_run: NotRequired[bool | None]
     """checks the request and stores nothing. The response is the record as it would be"""
     assume: NotRequired[Sequence[_String] | None]
@@ -2991,7 +3152,7 @@ class TriggerPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -3039,8 +3200,8 @@ class TriggerUpdateRequest(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     calendar: NotRequired[_String | RefByID | _Object | None]
     """a calendar of closed days, which are local in `time_zone`"""
-    on_closed: NotRequired[Literal["skip", "next", ""] | _String | None]
-    """whether a due time on a closed day is skipped, or moves to the next open day; default with a calendar: `skip`"""
+    on_closed: NotRequired[Literal["skip", "next", "previous", ""] | _String | None]
+    """whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`"""
     dry_run: NotRequired[bool | None]
     """checks the request and stores nothing. The response is the record as it would be"""
     assume: NotRequired[Sequence[_String] | None]
@@ -3106,7 +3267,7 @@ class UserPage(TypedDict):
     incomplete: NotRequired[str]
     """says why records may be missing or may come twice, and what to do. It is rare"""
     searched: NotRequired[int]
-    """how many records a list with the filter "where" has looked at for this page"""
+    """how many records a search, or a list with the filter "where", has looked at for this page"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 

@@ -25,8 +25,8 @@ function Approval({ listed }: { listed: Run }) {
   const run = useAnswer<Run>("run.get", { id: listed.id }).value ?? listed
 
   return <div class="line">
-    <a class="text" href={"/runs/" + run.id} data-row>{run.name} {run.about}</a>
+    <a class="text" href={"/runs/" + run.id} data-row>{run.name}</a>
     <small><When at={run.waiting?.since} away={false} seconds={false} /></small>
-    <small>{run.waiting?.step}</small>
+    <small>{[run.waiting?.step, run.about ?? listed.about].filter(Boolean).join(" · ")}</small>
   </div>
 }

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-2A4HIJQG.js";import"./chunk-MRZCNIH6.js";import"./chunk-AS22F2VL.js";import"./chunk-QO4ZWSIQ.js";import"./chunk-M4DFUPXK.js";import"./chunk-LNJTWHX6.js";import"./chunk-TTCJR7DC.js";import"./chunk-LJ7P4LWG.js";import"./chunk-VCPRPK6J.js";import"./chunk-7ZS5MDRL.js";export{r as Items,m as Says};

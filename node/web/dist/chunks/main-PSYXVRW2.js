@@ -1,1 +1,0 @@
-import"./chunk-7ZS5MDRL.js";

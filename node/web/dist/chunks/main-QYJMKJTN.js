@@ -1,0 +1,1 @@
+import"./chunk-IPKVDOMX.js";

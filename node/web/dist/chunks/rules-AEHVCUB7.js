@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-OOMJ5DHM.js";import"./chunk-YDG5VWQT.js";import"./chunk-VL7KG63J.js";import"./chunk-4GYK2KA3.js";import"./chunk-LNJTWHX6.js";import"./chunk-TTCJR7DC.js";import"./chunk-LJ7P4LWG.js";import"./chunk-VCPRPK6J.js";import"./chunk-7ZS5MDRL.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-WM3I4VKR.js";import"./chunk-AS22F2VL.js";import"./chunk-QO4ZWSIQ.js";import"./chunk-O277VSBV.js";import"./chunk-TTCJR7DC.js";import"./chunk-LJ7P4LWG.js";import"./chunk-VCPRPK6J.js";import"./chunk-7ZS5MDRL.js";export{m as RunTable,r as Runs,p as Took};

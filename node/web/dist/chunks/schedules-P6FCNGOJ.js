@@ -1,1 +1,0 @@
-import{d as r,e as m}from"./chunk-HDQ544KV.js";import"./chunk-QO4ZWSIQ.js";import"./chunk-QDYOIJVC.js";import"./chunk-JER46RXA.js";import"./chunk-O277VSBV.js";import"./chunk-LNJTWHX6.js";import"./chunk-LJ7P4LWG.js";import"./chunk-VCPRPK6J.js";import"./chunk-7ZS5MDRL.js";export{r as Schedules,m as Words};
