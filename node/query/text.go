@@ -3,7 +3,6 @@ package query
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"strings"
 	"unicode/utf8"
 
@@ -64,9 +63,8 @@ func (rd *Reader) newTextSearch(text string) (*textSearch, error) {
 	return t, nil
 }
 
-// inJob looks at the cheap places first: the job's row, its steps, and then the streams. The job has only the fields
-// of Snapshot.Contents.
-func (t *textSearch) inJob(ctx context.Context, v *snapshot, job *projection.Job) *api.TextMatch {
+// inStore searches the row of a job, and its steps. The job has only the fields of Snapshot.Contents.
+func (t *textSearch) inStore(v *snapshot, job *projection.Job) *api.TextMatch {
 	if match := t.inRow(job); match != nil {
 		return match
 	}
@@ -78,11 +76,7 @@ func (t *textSearch) inJob(ctx context.Context, v *snapshot, job *projection.Job
 		}
 	}
 
-	match, err := t.inAttempts(ctx, job)
-	if err != nil && t.incomplete == "" {
-		t.incomplete = fmt.Sprintf("some output could not be searched, first that of %s (%v): search again, or read the output of that run", job.RunID(), err)
-	}
-	return match
+	return nil
 }
 
 func (t *textSearch) inRow(job *projection.Job) *api.TextMatch {

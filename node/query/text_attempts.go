@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -26,14 +27,49 @@ type searchedAttempt struct {
 	end    attemptEnd // empty if the attempt is open, or was interrupted
 }
 
+// attemptsResult is what inAttempts has returned for a run.
+type attemptsResult struct {
+	run   string
+	match *api.TextMatch
+	err   error
+}
+
+// needsStreams says that a job has output or errors beyond its row.
+func needsStreams(job *projection.Job) bool {
+	run := job.Live.Run
+	return run != nil && (run.Attempts() > 1 || run.Attempts() == 1 && !hasAllOutput(run.Ended))
+}
+
+// startInAttempts calls inAttempts in a goroutine, which ends with ctx at the latest.
+func (t *textSearch) startInAttempts(ctx context.Context, job *projection.Job) <-chan attemptsResult {
+	own := &textSearch{reader: t.reader, pattern: t.pattern.Clone()}
+	done := make(chan attemptsResult, 1)
+
+	go func() {
+		result := attemptsResult{run: job.RunID()}
+		defer func() {
+			if defect := recover(); defect != nil { // a request must not end the process
+				result.err = fmt.Errorf("a defect of Belfry: %v", defect)
+			}
+			done <- result
+		}()
+
+		result.match, result.err = own.inAttempts(ctx, job)
+	}()
+
+	return done
+}
+
+// noteUnread makes the response name the first run that could not be searched completely.
+func (t *textSearch) noteUnread(result attemptsResult) {
+	if result.err != nil && t.incomplete == "" {
+		t.incomplete = fmt.Sprintf("some output could not be searched, first that of %s (%v): search again, or read the output of that run", result.run, result.err)
+	}
+}
+
 // inAttempts searches what the row of a job leaves out: earlier attempts, and long output. It returns an error only
 // without a match.
 func (t *textSearch) inAttempts(ctx context.Context, job *projection.Job) (*api.TextMatch, error) {
-	run := job.Live.Run
-	if run == nil || run.Attempts() == 0 || run.Attempts() == 1 && hasAllOutput(run.Ended) {
-		return nil, nil
-	}
-
 	ctx, cancel := context.WithTimeout(ctx, attemptsTime)
 	defer cancel()
 

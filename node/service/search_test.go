@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -150,16 +151,21 @@ func TestASlowSearchContinuesAtItsCursor(t *testing.T) {
 			time.Sleep(1100 * time.Millisecond)
 			return nil
 		}})
-		newer := r.startBy("function.run", `{"id":"hello"}`)
-		for _, run := range []*byHand{r, newer} {
+
+		var newestFirst []string
+		for range 6 { // more than a search reads at once
+			run := r.startBy("function.run", `{"id":"hello"}`)
 			run.claim()
 			run.end(command.EndedCompleted, command.Reported{Result: []byte("1"), LogsTruncated: true})
+			newestFirst = slices.Insert(newestFirst, 0, run.id)
 		}
 
-		parts := 1
-		found := r.pagesOf("run.search", `"text":"stored"`, func(api.Page[api.Meta]) { parts++ })
-		if strings.Join(found, " ") != newer.id+" "+r.id || parts != 2 {
-			t.Errorf("found %v in %d parts, want %s and %s in 2", found, parts, newer.id, r.id)
+		for limit, wantParts := range map[int]int{100: 2, 2: 3} {
+			parts := 1
+			found := r.pagesOf("run.search", fmt.Sprintf(`"text":"stored","limit":%d`, limit), func(api.Page[api.Meta]) { parts++ })
+			if !slices.Equal(found, newestFirst) || parts != wantParts {
+				t.Errorf("the limit %d finds %v in %d parts, want %v in %d", limit, found, parts, newestFirst, wantParts)
+			}
 		}
 	})
 }

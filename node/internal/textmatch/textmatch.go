@@ -28,6 +28,9 @@ type Pattern struct {
 // New makes the pattern of a text. No character has a special meaning.
 func New(text string) *Pattern { return &Pattern{folded: appendFolded(nil, text)} }
 
+// Clone returns the same pattern for another goroutine.
+func (p *Pattern) Clone() *Pattern { return &Pattern{folded: p.folded} }
+
 // appendFolded appends one character for each character of the composed form (NFC) of s. Excerpts rely on that.
 func appendFolded(to []byte, s string) []byte {
 	start := len(to)
