@@ -117,7 +117,8 @@ func separator(text []byte) rune {
 		best, most := ',', 0
 		for _, r := range ",;\t" {
 			if n := bytes.Count(line, []byte(string(r))); n > most {
-				best, most = r, n
+				best = r
+				most = n
 			}
 		}
 		if most > 0 {
