@@ -122,6 +122,10 @@ func sameEntries(entries iter.Seq[*projection.Entry], jobs []*projection.Job) er
 		if job.Trigger != "" && (job.Backfill || !job.Live.Manual) {
 			e.DueTime = cmp.Or(job.Live.FirstDue, job.RunDateTime)
 		}
+		if job.Status == projection.Failed {
+			e.FailureGroup = job.Entry().FailureGroup
+			e.MessageHash = job.Entry().MessageHash
+		}
 		e.Live, e.Counts = nil, nil
 		e.Arrival = 0
 		e.Request = 0
