@@ -153,10 +153,13 @@ func sendWithRetries[R any](ctx context.Context, t transport, q outgoing, send f
 			return response, err
 		}
 
-		if apiErr.Code == api.Timeout {
+		switch {
+		case isPartlyDone(apiErr):
+			q.mayBeStored = true
+		case apiErr.Code == api.Timeout:
 			unknown++
 			q.mayBeStored = q.id != ""
-		} else if apiErr.Code != api.Resolving {
+		case apiErr.Code != api.Resolving:
 			unavailable++
 		}
 
@@ -175,3 +178,6 @@ func sendWithRetries[R any](ctx context.Context, t transport, q outgoing, send f
 		pause = min(2*pause, longestRetry)
 	}
 }
+
+// isPartlyDone says that the deletion of a rule has items left to cancel. Its next request uses up no retry.
+func isPartlyDone(err *api.Error) bool { return err.Code == api.Timeout && err.Field == "open" }

@@ -15,6 +15,7 @@ import (
 const ruleItemsAtOnce = 20_000
 
 // deleteRule deletes a rule. It first cancels the items that would not fit the commit of the deletion.
+// Clients continue after a timeout with the field open.
 func (h *records) deleteRule(ctx context.Context, r *request, in api.Delete) (any, error) {
 	c := command.Delete{By: h.changer.by(r), Entity: eventlog.EntityRule, ID: in.ID, IfRevision: in.IfRevision}
 
@@ -28,7 +29,7 @@ func (h *records) deleteRule(ctx context.Context, r *request, in api.Delete) (an
 
 	for api.Is(err, api.InUse) {
 		if time.Now().After(lastStart(ctx)) {
-			return nil, api.Errorf(api.Timeout, "", "the rule still has items to cancel, and is not deleted yet: send the request again, and it continues")
+			return nil, api.Errorf(api.Timeout, "open", "the rule still has items to cancel, and is not deleted yet: send the request again, and it continues")
 		}
 
 		err = h.cancelRuleItems(ctx, r, c)

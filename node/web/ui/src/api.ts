@@ -87,7 +87,9 @@ export async function ask<T>(name: string, input: object, signal?: AbortSignal, 
       try {
         return await send<T>(name, input, id, signal)
       } catch (error) {
-        const { code, retryAfter } = failure(error)
+        const { code, field, retryAfter } = failure(error)
+        if (code === "timeout" && field === "open") continue // the deletion of a rule has items left to cancel
+
         const busy = code === "unavailable" && retryAfter > 0 && !reads.has(name)
         if (code === "resolving") resolving.value = waits = true
         else if (!busy && !["offline", "timeout"].includes(code) || ++failed === tries) throw error
