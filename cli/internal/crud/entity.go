@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -32,6 +33,8 @@ type Entity[R any] struct {
 	InWords func(R) map[string]string
 	// AfterChange prints more about a record that a command has changed. Optional.
 	AfterChange func(context.Context, *cmdkit.Session, R)
+	// AfterRow prints what the columns of a list do not say about a record. Optional.
+	AfterRow func(*terminal.Terminal, R)
 	// Hint says where to find the part of a record that get does not show; "" if get shows
 	// everything. Each line is a note. Optional.
 	Hint func(R) string

@@ -78,7 +78,16 @@ func (p *pagePrinter[R]) printRows(raws []jsontext.Value) (err error) {
 		p.columns = p.of.ColumnsFor(records)
 	}
 	p.shown += len(records)
-	return p.term.Print(render.Table(p.columns, records, first))
+	if err := p.term.Print(render.Table(p.columns, records, first)); err != nil {
+		return err
+	}
+
+	if p.of.AfterRow != nil {
+		for _, record := range records {
+			p.of.AfterRow(p.term, record)
+		}
+	}
+	return nil
 }
 
 // join writes a page as a part of one large page.

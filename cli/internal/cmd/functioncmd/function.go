@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -19,14 +20,12 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 	n := crud.Of[api.Function](eventlog.EntityFunction, nil)
 	opts := bindForm(n.Form)
 	n.InWords = inWords
+	n.AfterRow = notePause
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, f api.Function) {
 		cmdkit.NoteWarnings(s, f.Note)
 		opts.noteUnusedLocks(s)
 		opts.noteTemplate(s, f)
-
-		if f.Paused != nil {
-			s.Term.Note("the function is paused, so its runs stay queued: to start them, run belfry function resume %s", f.ID)
-		}
+		notePause(s.Term, f)
 	}
 
 	create := n.Create(opts.applyTemplate)
@@ -44,6 +43,12 @@ func Command(rehearse cmdkit.Command) cmdkit.Command {
 		n.PauseOrResume("pause", "keep the runs of a function queued until it is resumed; running attempts continue", new(api.Pause)),
 		n.PauseOrResume("resume", "end the pause of a function, or the snooze of one that has no rate or concurrency limit", new(api.Pause)),
 	)
+}
+
+func notePause(term *terminal.Terminal, f api.Function) {
+	if f.Paused != nil {
+		term.Note("the function %q is paused, so its runs stay queued: to start them, run belfry function resume %s", f.Name, f.ID)
+	}
 }
 
 func inWords(f api.Function) map[string]string {
