@@ -65,10 +65,18 @@ func (by By) seamOf(old, changed *projection.Trigger, state *projection.State) *
 	staysActive := bool(old.Active && changed.Active)
 	losesDay := staysActive && before.date(seam.Last) < day && day < after.date(seam.Next)
 
+	// A run that has moved back counts for a later day, and a new expression or zone may name that day again.
+	_, movedFrom := Timetable{after}.Next(seam.Next - 1)
+	named := cmp.Or(movedFrom, seam.Next)
+	repeatsDay := named > changed.Served && after.date(named) == before.date(old.Served)
+
 	switch {
 	case seam.Last != 0 && after.date(seam.Next) <= before.date(seam.Last):
 		start := after.startAfter(before.date(seam.Last))
 		seam.Warning = fmt.Sprintf("the schedule runs twice on %s: to avoid that, set starts_at to %s", after.date(seam.Next), start)
+	case repeatsDay:
+		start := after.startAfter(after.date(seam.Next))
+		seam.Warning = fmt.Sprintf("the schedule runs twice for %s: to avoid that, set starts_at to %s", after.date(named), start)
 	case losesDay && after.hasTimeOn(day):
 		seam.Warning = fmt.Sprintf("the schedule does not run on %s, because its new time has passed: run it manually if that day needs a run", day)
 	case losesDay && day == before.date(by.Now):
