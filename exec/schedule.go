@@ -36,7 +36,8 @@ func (q *questions) ofRun(r *wire.Run) func(context.Context, wire.Item) (wire.Ca
 // the item may be stored or not. The code can safely ask again, in this attempt or the next: an item with the same name
 // is stored only once.
 func (q *questions) ask(ctx context.Context, r *wire.Run, names map[string]bool, item wire.Item) (wire.CallbackResult, error) {
-	if bytes := len(item.Name) + len(item.Function) + len(item.At) + len(item.After) + len(item.Key) + len(item.Again) + len(item.Step); bytes > wire.ScheduleBytesMax {
+	bytes := len(item.Name) + len(item.Function) + len(item.At) + len(item.After) + len(item.Key) + len(item.Again) + len(item.Step) + len(item.TimeZone)
+	if bytes > wire.ScheduleBytesMax {
 		return refuse("too_large", "the item has %d bytes without its data, %d are allowed: shorten its name", bytes, wire.ScheduleBytesMax), nil
 	}
 	if len(item.Data) > wire.DataBytesMax {

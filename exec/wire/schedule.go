@@ -33,6 +33,8 @@ type Item struct {
 	AlsoOutside bool `json:"also_outside,omitzero"`
 	// Try is 1, and one more after each refusal of this item in the attempt. Executors up to the release dc8552f8 send 0.
 	Try int `json:"try,omitzero"`
+	// TimeZone is the zone that the item keeps. Leaders up to 0.5.0 ignore it, so At must have an offset then.
+	TimeZone string `json:"time_zone,omitzero"`
 }
 
 // Identity is the same for two items of a run if they mean the same item.

@@ -49,12 +49,14 @@ type ItemRequest struct {
 	Step            string // within which the name counts; "" outside of steps
 	AlsoOutside     bool   // the attempt has used the name outside of steps, too
 	Try             int    // 1, and one more after each refusal of the name in this attempt; 0 if unknown
+	TimeZone        string // "" for none
+	Zones           Zones  // needed with a TimeZone
 }
 
 // NewScheduleItem makes the command. The item gets its id when the command is decided.
 func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (ScheduleItem, error) {
 	c := ScheduleItem{Run: by.Run, Attempt: by.Attempt, Executor: by.Executor, Incarnation: by.Incarnation, step: cut(in.Step, stepNameMax), alsoOutside: in.AlsoOutside}
-	c.By = By{Now: now, CauseIndex: -1}
+	c.By = By{Now: now, CauseIndex: -1, Zones: in.Zones}
 	c.terms = in.terms()
 	if in.Try > 0 { // without the time and the data, which may come from a clock
 		c.request = eventlog.AnswerHash(fmt.Sprintf("%d %q %q %q", in.Try, in.Function, in.Key, in.Again))
@@ -72,6 +74,10 @@ func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (Sche
 	} else {
 		fields["run_date_time"] = in.At
 	}
+	if in.TimeZone != "" {
+		fields["time_zone"] = in.TimeZone
+	}
+
 	request, err := json.Marshal(fields, json.Deterministic(true))
 	if err != nil {
 		return c, api.Errorf(api.Invalid, "function", `function must be an id, a name, or {"id": "…"}`)

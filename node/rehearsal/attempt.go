@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/zone"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -138,7 +139,11 @@ func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.CallbackResu
 	if len(a.run.items) >= wire.ScheduleMax {
 		return refusal(api.Errorf(api.TooLarge, "", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax)), nil
 	}
-	c, err := command.NewScheduleItem(p.now, a.open, scheduler.ItemOf(item))
+
+	request := scheduler.ItemOf(item)
+	request.Zones = new(zone.Database).Load
+
+	c, err := command.NewScheduleItem(p.now, a.open, request)
 	if err != nil {
 		return refusal(err), nil
 	}

@@ -52,6 +52,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		{name: "objects that each process has anew do not count", lines: []string{"thing = object()", `step("a", int)`, `step("b", bool, thing)`}, want: `^passed: \[\]`},
 		{name: "an item is the same in both plays", lines: []string{`step("a", int)`, `return valstorm.schedule("other", after="1d").id`}, want: `^passed: \[\]`},
+		{name: "an item has a time zone", lines: []string{`step("a", int)`, `return valstorm.schedule("other", after="1d", time_zone="Asia/Tokyo").id`}, want: `^passed: \[\]`},
 		{name: "both plays read a file", lines: []string{`f = step("a", valstorm.attach, "a", bytes(600000))`, `return len(valstorm.open(f).read())`}, want: `^passed: \[\]`},
 		{
 			name: "each step has items of its own", want: `^passed: \[\]`,

@@ -66,7 +66,7 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 func ItemOf(i wire.Item) command.ItemRequest {
 	return command.ItemRequest{
 		Name: i.Name, At: i.At, After: i.After, Key: i.Key, Again: i.Again, Function: i.Function, Data: i.Data, Step: i.Step, AlsoOutside: i.AlsoOutside,
-		Try: i.Try,
+		Try: i.Try, TimeZone: i.TimeZone,
 	}
 }
 
@@ -74,9 +74,12 @@ func ItemOf(i wire.Item) command.ItemRequest {
 // may, it only looks whether the item exists. It returns false if there is no final answer: the
 // executor asks again, perhaps the next leader.
 func (q *questions) answer(ctx context.Context, executor string, ask wire.CallbackRequest, full bool, reply *wire.CallbackReply) bool {
+	item := ItemOf(ask.Item)
+	item.Zones = q.cfg.Zones
+
 	c, failed := command.NewScheduleItem(q.decider.now(), command.RunningAttempt{
 		Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation,
-	}, ItemOf(ask.Item))
+	}, item)
 
 	level, _ := q.cfg.EventLevel()
 	c.StoresAnswer = level >= eventlog.LevelKeptWork

@@ -128,7 +128,7 @@ func packages() []entry {
 		},
 		// node/scheduler: only its pure functions, which translate between executors and commands.
 		// exec/lock: it gives the same notes about missing modules as a node.
-		{path: "node/rehearsal", imports: "exec exec/lock exec/wire node/api node/command node/scheduler projection eventlog", sentence: "plays a function in fake time, without a node"},
+		{path: "node/rehearsal", imports: "exec exec/lock exec/wire node/api node/command node/scheduler node/zone projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
 		{path: "node/reclaim", imports: "node/internal/filestream eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
 		{path: "node/internal/isolation", imports: "exec/lifecycle exec/logging node/broker node/leader node/retry", sentence: "sends executors and callers away from a node that is cut off"},

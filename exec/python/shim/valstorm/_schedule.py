@@ -63,7 +63,7 @@ class Scheduler:
         self._names = {}  # by step and name of its items: True if the code gave the name, False if it is the function's
         self._refusals = {}  # how many, by step and name. So the leader can replay each refusal at its place
 
-    def schedule(self, function, *, at=None, after=None, data=None, name=None, key=None, again=None):
+    def schedule(self, function, *, at=None, after=None, data=None, name=None, key=None, again=None, time_zone=None):
         """Creates a scheduled item, which runs a function once as the user of this run. Returns when it is stored.
 
             valstorm.schedule("send_mail", after="3d", name="second mail", data={"to": "ada"})
@@ -77,6 +77,8 @@ class Scheduler:
         - `key`: an idempotency key, such as "lead/42/follow-up". Only one unfinished item can have it.
         - `again`: what to do if an unfinished item has the key: "refuse" (the default) unless it has the same content,
           "keep" that item, or "replace" it.
+        - `time_zone`: the zone that the item's run sees, such as "Europe/Berlin" or `valstorm.run.time_zone`. Defaults
+          to UTC. If you give it, `at` needs an offset or a `tzinfo`.
 
         A run creates one item for each name, and each step has its own names. A later attempt, or a rerun with
         `keep_steps`, gets the first item back and changes nothing, even if that item has moved or ended. An attempt may
@@ -95,7 +97,7 @@ class Scheduler:
             raise TypeError("function must be a name, an id or {\"id\": …}, not %r" % (function,))
         if (at is None) == (after is None):
             raise TypeError("give one of at and after")
-        for field, value in (("key", key), ("again", again)):
+        for field, value in (("key", key), ("again", again), ("time_zone", time_zone)):
             if value is not None and not isinstance(value, str):
                 raise TypeError("%s must be a string, not %s" % (field, type(value).__name__))
         given = name is not None
@@ -120,6 +122,10 @@ class Scheduler:
             item["at"] = _time(at)
         else:
             item["after"] = _duration(after)
+        if time_zone:
+            item["time_zone"] = time_zone
+            if at is not None and not _has_offset(item["at"]):  # an older leader would read it in UTC
+                raise ValueError("at has no offset: with time_zone, give a datetime with tzinfo=ZoneInfo(time_zone)")
         if data is not None and not isinstance(data, dict):
             raise TypeError("data must be a dict, not %s" % type(data).__name__)
         answer = self._ask(item, data)
@@ -156,6 +162,11 @@ def _time(at):
         raise TypeError("at must be a datetime or a string, not %s" % type(at).__name__)
     warn_if_local("at", at)
     return at.isoformat()
+
+
+def _has_offset(time: str) -> bool:
+    after_hour = time.partition(":")[2]
+    return any(sign in after_hour for sign in "Zz+-")
 
 
 def _duration(after):

@@ -22,6 +22,7 @@ class Scheduler:
         self, function: str | dict[str, str], *, at: datetime | str | None = ...,
         after: str | float | timedelta | None = ..., data: Mapping[str, Any] | None = ..., name: str | None = ...,
         key: str | None = ..., again: Literal["refuse", "keep", "replace"] | None = ...,
+        time_zone: str | None = ...,
     ) -> Scheduled: ...
 
 scheduler: Scheduler
