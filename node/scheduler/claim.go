@@ -98,6 +98,7 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 	if needs.secrets {
 		passedOver = append(passedOver, d.executors.withoutSecrets(next.Due)...)
 	}
+	passedOver = append(passedOver, d.executors.withoutRunFiles(pool, next.Due, passedOver)...)
 
 	e, avoided := d.executors.roomiest(pool, next, needs, passedOver, now)
 	if avoided { // other runs may go to the executors with free slots
