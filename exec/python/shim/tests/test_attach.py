@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import os
 import random
 import tempfile
 import tracemalloc
@@ -56,6 +57,12 @@ class Attach(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "not a regular file", file, "a", ".")
         self.assertRaisesRegex(TypeError, "not a reference", valstorm.open, "a.csv")
         self.assertRaisesRegex(RuntimeError, "play", valstorm.attach, "a", b"")
+
+    def test_a_file_that_cannot_be_read_twice_says_what_to_do(self) -> None:
+        read_end, write_end = os.pipe()
+        with open(read_end, "rb") as reader, open(write_end, "wb") as writer:
+            self.assertRaisesRegex(ValueError, r"pass content\.read", file, "a", reader)
+            self.assertRaisesRegex(ValueError, "close it, and pass its path", file, "a", writer)
 
     def test_import_star_keeps_the_builtin_open(self) -> None:
         self.assertNotIn("open", valstorm.__all__)

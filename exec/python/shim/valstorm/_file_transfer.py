@@ -37,6 +37,10 @@ def upload(ask: Ask, name: str, content: Any) -> dict[str, Any]:
         flat = view.cast("B") if view.c_contiguous and view.nbytes else memoryview(view.tobytes())
         return _upload(ask, name, len(flat), lambda start: bytes(flat[start:start + CHUNK]))
 
+    if isinstance(content, io.IOBase) and not content.readable():
+        raise ValueError("the file is open only for writing: close it, and pass its path")
+    if isinstance(content, io.IOBase) and not content.seekable():
+        raise ValueError("the content is a stream that cannot seek: pass content.read(), or save it and pass the path")
     if not hasattr(content, "seek") or not isinstance(content.read(0), bytes):
         raise TypeError("content must be a path, bytes or a binary file, not %s" % type(content).__name__)
     return _upload_file(ask, name, content)
