@@ -12,7 +12,7 @@ import valstorm
 from valstorm.models import User
 
 from .shared.ignored import options_in, warn_ignored
-from .shared.mail import address_of, copies_of, new_mail, set_body
+from .shared.mail import address_of, copies_of, data_is_message, new_mail, set_body, warn_not_from_rule
 from .shared.smtp import deliver
 
 
@@ -22,6 +22,10 @@ def execute(current_user: User, to: Annotated[str, "required"] = "", text: Annot
     test = data.pop("belfry_test", False)
     ignored = options_in(data) if valstorm.run.rule else data
     warn_ignored(ignored, "it sends only to, text, subject, cc, html and attachments")
+
+    if cc and data_is_message():
+        warn_not_from_rule("cc")
+        cc = ""
 
     if to == "" and not test:
         raise valstorm.Fail("to is missing: give the recipient's address, such as ann@example.com")

@@ -82,6 +82,7 @@ type mailCase struct {
 	what, data, login, auth string
 	ann, bob                string // the server's first answers for them
 	files                   string // a Python expression for the attachments
+	spec                    string // a Python dict with further fields of the attempt
 	want, mailed, mail      string
 }
 
@@ -94,6 +95,10 @@ func (c mailCase) check(t *testing.T, function string) {
 	if c.files != "" {
 		f.Code = strings.Replace(f.Code, "def execute(", "def template(", 1) +
 			"\ndef execute(current_user, **data):\n    return template(current_user, attachments=" + c.files + ", **data)\n"
+	}
+	if c.spec != "" { // a rehearsal has no rules
+		f.Code = strings.Replace(f.Code, "def execute(", "def of_rule(", 1) +
+			"\ndef execute(current_user, **data):\n    valstorm.run._spec.update(" + c.spec + ")\n    return of_rule(current_user, **data)\n"
 	}
 
 	got, _ := f.run(t, cmp.Or(c.data, `{"to": "ann@example.com", "text": "Hi"}`))
@@ -160,4 +165,34 @@ func TestMailToAPerson(t *testing.T) {
 	} {
 		c.check(t, "email-to")
 	}
+}
+
+func TestTheSenderOfAMessageAddsNoRecipient(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	const passesOn = `{"rule": "form"}`
+	const setsData = `{"rule": "form", "rule_sets_data": True}`
+	const withCopy = `{"to": "ann@example.com", "text": "Hi", "cc": "eve@example.com"}`
+
+	for _, c := range []mailCase{
+		{what: "a copy in the message", spec: passesOn, data: withCopy, mailed: "ann+bob", mail: "\ncc: eve@"},
+		{what: "a copy in the rule", spec: setsData, data: withCopy, mailed: "ann+bob+eve"},
+		{what: "a file in the message", spec: passesOn, files: `valstorm.attach("a.csv", b"a")`, mailed: "ann+bob", mail: "text/csv"},
+		{
+			what: "unrelated fields", spec: passesOn, data: `{"subject": "Mine", "cc": "DE", "html": "<b>", "attachments": 2}`,
+			mailed: "ann+bob", mail: "(?s)\nSubject: form\n.*\nsubject: Mine\ncc: DE\nhtml: <b>\nattachments: 2\n$",
+		},
+	} {
+		c.check(t, "email")
+	}
+
+	mailCase{what: "a copy to a person's mail", spec: passesOn, data: withCopy, mailed: "ann"}.check(t, "email-to")
+}
+
+func TestAnAttachedTextHasItsCharset(t *testing.T) {
+	t.Parallel()
+	mailCase{
+		what: "UTF-8 and Latin-1", files: `[valstorm.attach("a.txt", "ü".encode()), valstorm.attach("b.txt", b"\xfc")]`,
+		mailed: "ann", mail: `(?s)"a.txt"\nContent-Type: text/plain; charset="utf-8"\n.*text/plain\n.*b.txt`,
+	}.check(t, "email-to")
 }

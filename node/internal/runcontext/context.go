@@ -34,6 +34,7 @@ func Describe(spec *wire.RunSpec, job *projection.Job, rule *projection.Rule) {
 
 	if rule != nil {
 		spec.Rule = rule.Name
+		spec.RuleSetsData = rule.Data != nil
 		spec.AfterMS = time.Duration(rule.After).Milliseconds()
 	}
 }
@@ -53,6 +54,7 @@ func Fields(spec *wire.RunSpec) map[string]any {
 		"link":                spec.Link,
 		"key":                 nilIfEmpty(spec.Key),
 		"rule":                nilIfEmpty(spec.Rule),
+		"rule_sets_data":      spec.RuleSetsData,
 		"after":               float64(spec.AfterMS) / 1000,
 		"count":               max(spec.Count, 1),
 		"origins":             append([]string{}, spec.Origins...),

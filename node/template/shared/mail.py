@@ -9,8 +9,20 @@ from typing import Any
 
 import valstorm
 
+from .ignored import warn
+
 
 ATTACHMENTS_BYTES_MAX = 25 << 20  # few mail servers take more, and the e-mail is built in memory
+
+
+def data_is_message() -> bool:
+    """Whether a rule may have passed on a whole message, which an outsider may have written."""
+    sets_data = getattr(valstorm.run, "rule_sets_data", False)  # an executor of an earlier release lacks it
+    return bool(valstorm.run.rule) and not sets_data
+
+
+def warn_not_from_rule(name: str) -> None:
+    warn(f"a message cannot set {name!r} of the e-mail: set it in the rule's data")
 
 
 def new_mail(to: str, cc: list[str], subject: object, text: str) -> EmailMessage:
@@ -62,7 +74,16 @@ def set_body(mail: EmailMessage, text: str, html: object, attachments: Any) -> N
 
         name = header_text(reference["name"])
         maintype, subtype = content_type(name).split("/")
-        mail.add_attachment(content, maintype=maintype, subtype=subtype, filename=name)
+        params = {"charset": "utf-8"} if maintype == "text" and needs_utf8(content) else {}
+        mail.add_attachment(content, maintype=maintype, subtype=subtype, filename=name, params=params)
+
+
+def needs_utf8(content: bytes) -> bool:
+    try:
+        content.decode()
+    except UnicodeDecodeError:
+        return False
+    return not content.isascii()  # which is the default
 
 
 def read_attachment(number: int, reference: Any, room: int) -> bytes:

@@ -89,6 +89,11 @@ class Run:
         return self._spec.get("rule")
 
     @property
+    def rule_sets_data(self) -> "bool | None":
+        """Whether that rule has `data`. A rule without it passes on its message, so the sender picks the arguments."""
+        return self._spec.get("rule_sets_data", False) if self._spec else None
+
+    @property
     def after(self) -> "float | None":
         """The number of seconds by which that rule delays its items. It is 0 for other runs."""
         return self._spec.get("after_ms", 0) / 1000 if self._spec else None
