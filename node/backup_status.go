@@ -36,6 +36,9 @@ func (n *Node) addBackupStatus(st *api.ClusterStatus) {
 	if err := n.backupProblem(); err != nil && n.cfg.Cluster == nil {
 		problem.Add(st, problem.Backup, err.Error())
 	}
+	if n.phase.Started() {
+		st.Notes = append(st.Notes, n.backupNotes()...)
+	}
 	if st.LastBackup == 0 && !st.Partial && n.cfg.BackupDir == "" {
 		st.Notes = append(st.Notes, "no backup has been made: start a node with --backup-dir DIR to make one each day")
 	}

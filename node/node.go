@@ -48,41 +48,42 @@ type Node struct {
 	// localSecret is that of api.LocalAccess.
 	localSecret string
 
-	phase      *health.Phase
-	waits      waits
-	metrics    *metrics.Metrics
-	variables  *exec.Variables
-	secretsKey *secretkey.Ring
-	dir        *datadir.Dir
-	key        clusterkey.Key // zero in an open Belfry
-	logins     *login.Gate
-	losses     *losses.Ledger
-	isolation  *isolation.State
-	budget     *budget.Budget
-	nodeTLS    *tls.Config  // for connections between nodes; nil in an open Belfry
-	cert       *certificate // nil if no port for callers speaks TLS
-	disk       *disk.Space
-	web        *web.Server // nil if the node does not listen
-	members    *membership.Cluster
-	replica    *replica.Replica // nil in a single node, and with an external NATS
-	nats       connector        // broker or external
-	broker     *broker.Broker   // nil with an external NATS
-	external   *broker.External // nil with the embedded server
-	conn       *nats.Conn       // the node's own
-	storage    *health.Storage
-	events     *eventStream
-	scheduler  *scheduler.Scheduler
-	files      *filestream.Stream
-	fileKeeper *runfiles.Keeper
-	candidate  *candidate                    // nil in a single node
-	keeper     atomic.Pointer[leader.Keeper] // the candidate's
-	erased     atomic.Uint64                 // see reclaim.Config
-	fileUsage  fileUsage
-	forecast   *health.Forecast
-	health     *health.Monitor
-	executor   *exec.Executor       // nil with Config.NoExec
-	backups    *autobackup.Schedule // nil without Config.BackupDir
-	service    *service.Service
+	phase       *health.Phase
+	waits       waits
+	metrics     *metrics.Metrics
+	variables   *exec.Variables
+	secretsKey  *secretkey.Ring
+	dir         *datadir.Dir
+	key         clusterkey.Key // zero in an open Belfry
+	logins      *login.Gate
+	losses      *losses.Ledger
+	isolation   *isolation.State
+	budget      *budget.Budget
+	nodeTLS     *tls.Config  // for connections between nodes; nil in an open Belfry
+	cert        *certificate // nil if no port for callers speaks TLS
+	disk        *disk.Space
+	web         *web.Server // nil if the node does not listen
+	members     *membership.Cluster
+	replica     *replica.Replica // nil in a single node, and with an external NATS
+	nats        connector        // broker or external
+	broker      *broker.Broker   // nil with an external NATS
+	external    *broker.External // nil with the embedded server
+	conn        *nats.Conn       // the node's own
+	storage     *health.Storage
+	events      *eventStream
+	scheduler   *scheduler.Scheduler
+	files       *filestream.Stream
+	fileKeeper  *runfiles.Keeper
+	candidate   *candidate                    // nil in a single node
+	keeper      atomic.Pointer[leader.Keeper] // the candidate's
+	erased      atomic.Uint64                 // see reclaim.Config
+	fileUsage   fileUsage
+	forecast    *health.Forecast
+	health      *health.Monitor
+	executor    *exec.Executor       // nil with Config.NoExec
+	backupNotes func() []string      // set before the service starts
+	backups     *autobackup.Schedule // nil without Config.BackupDir
+	service     *service.Service
 
 	foundersStream string // the id of the event stream that a deprecated Founder brings
 

@@ -149,6 +149,7 @@ func (n *Node) startService(ctx context.Context) error {
 	sender := backup.NewSender(backups)
 	n.onStop(sender.Stop)
 	n.backups = n.newBackups(sender.Save, outputs)
+	n.backupNotes = sender.Notes
 	cfg.Backup = sender.Send
 	if n.broker == nil {
 		cfg.OfferBackup = sender.Offer

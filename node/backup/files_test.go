@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -73,6 +74,33 @@ func TestFilesDoNotExpireBetweenTheStreamsOfABackup(t *testing.T) {
 	if err := backup.CheckIdle(wait.Context(t), s.nc, "belfry"); !errors.Is(err, backup.ErrRunning) {
 		t.Errorf("got %v, want %v", err, backup.ErrRunning)
 	}
+}
+
+func TestAFinishedBackupDelaysNoErasure(t *testing.T) {
+	s := newStreams(t, "belfry", 3)
+	putFile(t, s.createFiles("belfry"), 1)
+	sender := s.sender()
+	sender.SetFilesReserved(time.Hour)
+
+	must[backup.Written](t)(backup.Write(wait.Context(t), backup.Config{Source: sender.Save, Prefix: "belfry"}, io.Discard, t.TempDir()))
+
+	wait.Until(t, "no backup runs", func() bool { return backup.CheckIdle(wait.Context(t), s.nc, "belfry") == nil })
+	if notes := sender.Notes(); notes != nil {
+		t.Errorf("got the notes %q, want none", notes)
+	}
+}
+
+func TestABackupWithoutFilesIsNotedUntilAnyNodeSendsThem(t *testing.T) {
+	s := newStreams(t, "belfry", 3)
+	putFile(t, s.createFiles("belfry"), 1)
+	sender := s.sender()
+	sender.SetFilesReserved(time.Millisecond)
+
+	must[api.SavedStream](t)(sender.Save(wait.Context(t), api.BackupEvents, io.Discard))
+	wait.Until(t, "the note appears", func() bool { return len(sender.Notes()) == 1 })
+
+	must[api.SavedStream](t)(s.sender().Save(wait.Context(t), api.BackupFiles, io.Discard))
+	wait.Until(t, "the note goes", func() bool { return sender.Notes() == nil })
 }
 
 // atFirstWrite discards what it gets, and calls a function once.

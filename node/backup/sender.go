@@ -5,14 +5,13 @@ package backup
 import (
 	"bufio"
 	"context"
-	"errors"
 	"io"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -21,7 +20,6 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
-	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/retry"
 )
 
@@ -61,12 +59,16 @@ type Sender struct {
 	life  *lifecycle.Life
 	slots chan struct{}
 
-	batchBytes int // tests lower it
+	filesLeftOut atomic.Bool
+
+	// Tests lower these.
+	batchBytes    int
+	filesReserved time.Duration
 }
 
 // NewSender returns a Sender. The caller stops it.
 func NewSender(cfg SenderConfig) *Sender {
-	return &Sender{cfg: cfg, life: lifecycle.New(), slots: make(chan struct{}, sendsMax), batchBytes: batchBytesMax}
+	return &Sender{cfg: cfg, life: lifecycle.New(), slots: make(chan struct{}, sendsMax), batchBytes: batchBytesMax, filesReserved: filesReserved}
 }
 
 // Stop ends all backups that are being sent.
@@ -129,6 +131,11 @@ func (s *Sender) Save(ctx context.Context, kind string, caller io.Writer) (saved
 		}
 		defer end()
 	}
+	if kind == api.BackupFiles {
+		if err := s.cfg.Node.Publish(filesAskedSubject(s.cfg.Prefix), nil); err != nil {
+			return saved, err
+		}
+	}
 
 	to := bufio.NewWriterSize(caller, chunkBytes)
 	saved.ID, saved.Closed = s.cfg.Stream, s.cfg.Closed
@@ -142,29 +149,6 @@ func (s *Sender) Save(ctx context.Context, kind string, caller io.Writer) (saved
 
 	saved.HasFiles, err = s.reserveFiles(ctx)
 	return saved, err
-}
-
-// reserveFiles reports whether runs have files, and keeps those from expiring until the caller has asked for them. Call it
-// after the events are read: the chunks of a file are stored before its event.
-func (s *Sender) reserveFiles(ctx context.Context) (exist bool, err error) {
-	_, all, err := openStream(ctx, s.cfg.Node, filestream.Name(s.cfg.Prefix), s.batchBytes)
-	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return false, nil
-	}
-	if err != nil || all.Messages == 0 {
-		return false, err
-	}
-
-	end, err := announce(s.cfg.Node, s.cfg.Prefix)
-	if err != nil {
-		return false, err
-	}
-
-	s.life.Go(func(ctx context.Context) {
-		defer end()
-		retry.Sleep(ctx, filesReserved)
-	})
-	return true, nil
 }
 
 // save writes stream.tar.s2, and returns backup.json.
