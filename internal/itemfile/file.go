@@ -109,6 +109,19 @@ func (f *File) restoreZones(names []string) {
 	}
 }
 
+// addZoneToDelays gives a zone to the items with after that have none. Call it after [File.Prepare], so that their ids stay.
+// The CLI does not call it, since a node of 0.5.0 would refuse such rows.
+func (f *File) addZoneToDelays(name string) {
+	names := make([]string, len(f.Rows))
+	for n, row := range f.Rows {
+		if fields := membersOf(row.Item); fields["after"] != nil && fields["time_zone"] == nil && name != "UTC" {
+			names[n] = name
+		}
+	}
+
+	f.restoreZones(names)
+}
+
 // toUTC replaces the local time of an item, and reports whether it has. If the clocks change just then, change says when
 // the item runs.
 func (f *File) toUTC(fields map[string]jsontext.Value, zones command.Zones, byDefault string) (change string, ok bool) {

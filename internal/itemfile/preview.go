@@ -12,7 +12,6 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
@@ -28,7 +27,7 @@ const (
 	previewColumnsMax   = 500
 	previewCellsMax     = 1_000_000
 	previewItemBytesMax = 3 * PreviewBytesMax // each item repeats the names of the columns
-	previewFunctionsMax = 200                 // each costs a request
+	previewTargetsMax   = 200                 // each costs a request
 )
 
 // Import is a sheet, and what the user has chosen for it in the web UI.
@@ -81,28 +80,27 @@ func errUnreadable(err error) error {
 type previewer struct {
 	in      Import
 	by      command.By
-	lookUp  CodeOf
-	code    map[string]string // by function
+	targets definitions
 	preview Preview
 }
 
 // Preview reads the sheet for a user. It stores nothing.
-func (in Import) Preview(user string, now time.Time, codeOf CodeOf) (Preview, error) {
+func (in Import) Preview(user string, now time.Time, lookUp LookUp) (Preview, error) {
 	in.Zone = cmp.Or(in.Zone, "UTC") // so that each due time gets an offset
 	by := command.By{User: user, Now: eventlog.TimeOf(now), Zones: new(zone.Database).Load}
-	p := previewer{in: in, by: by, lookUp: codeOf, code: map[string]string{"": ""}}
+	p := previewer{in: in, by: by, targets: newDefinitions(bounded(lookUp))}
 
 	s, err := in.open()
 	if err != nil {
 		return Preview{}, err
 	}
 
-	code, err := p.codeOf(in.Function)
+	chosen, err := p.targets.of(targetOf(in.Function, in.Automation))
 	if err != nil {
 		return Preview{}, err
 	}
 
-	p.preview.Columns, err = mapColumns(s.header.cells, in.Columns, signature.Read(code).Fields)
+	p.preview.Columns, err = mapColumns(s.header.cells, in.Columns, chosen.Fields)
 	if err != nil {
 		return Preview{}, err
 	}
@@ -114,8 +112,9 @@ func (in Import) Preview(user string, now time.Time, codeOf CodeOf) (Preview, er
 	if err := f.Prepare(in.Times, user, ""); err != nil {
 		return Preview{}, err
 	}
+	f.addZoneToDelays(in.Zone)
 
-	typing, err := f.ApplyTypes(p.codeOf)
+	typing, err := f.applyTypes(p.targets)
 	if err != nil {
 		return Preview{}, err
 	}
@@ -153,17 +152,17 @@ func (in Import) open() (*sheet, error) {
 	return s, nil
 }
 
-func (p *previewer) codeOf(function string) (string, error) {
-	if code, known := p.code[function]; known {
-		return code, nil
-	}
-	if len(p.code) > previewFunctionsMax {
-		return "", api.Errorf(api.TooLarge, "columns", "the rows name more than %d functions: check which column sets the function", previewFunctionsMax)
-	}
+// bounded refuses to look up more than previewTargetsMax targets.
+func bounded(lookUp LookUp) LookUp {
+	count := 0
 
-	code, err := p.lookUp(function)
-	p.code[function] = code
-	return code, err
+	return func(target Target) (Definition, error) {
+		count++
+		if count > previewTargetsMax {
+			return Definition{}, api.Errorf(api.TooLarge, "columns", "the rows run more than %d functions: check which column sets the function", previewTargetsMax)
+		}
+		return lookUp(target)
+	}
 }
 
 func (p *previewer) read(s *sheet) (*File, error) {

@@ -11,7 +11,6 @@ import (
 	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/record"
 )
 
 // sortOut accepts or refuses each row.
@@ -23,8 +22,8 @@ func (p *previewer) sortOut(rows []batchfile.Row, misfits []Misfit) error {
 
 	var accepted []batchfile.Row
 	for _, row := range rows {
-		function := Field(row, "function")
-		code, err := p.codeOf(function)
+		target := targetOfRow(row)
+		definition, err := p.targets.of(target)
 		if err != nil {
 			return err
 		}
@@ -33,8 +32,8 @@ func (p *previewer) sortOut(rows []batchfile.Row, misfits []Misfit) error {
 		switch {
 		case err != nil:
 			p.refuse(row.At, err)
-		case function != "" && code == "":
-			p.refuse(row.At, fmt.Errorf("there is no function %.60q: create it first", function))
+		case target.Name != "" && !definition.found:
+			p.refuse(row.At, fmt.Errorf("there is no %s %.60q: create it first", target.Kind, target.Name))
 		default:
 			accepted = append(accepted, row)
 		}
@@ -80,18 +79,13 @@ func (p *previewer) accept(rows []batchfile.Row) {
 
 // noteMissingData warns of rows without a required argument. The API accepts them, since the code may change before they run.
 func (p *previewer) noteMissingData(rows []batchfile.Row) {
-	parameters := map[string][]api.Parameter{}
-	for function, code := range p.code {
-		parameters[function] = signature.Read(code).Fields
-	}
-
 	first := ""
 	count := 0
 	for _, row := range rows {
-		fields := membersOf(row.Item)
-		function := textOf(fields["function"])
+		target := targetOfRow(row)
+		owner := "the " + target.Kind + " " + target.Name
 
-		if missing := record.MissingData(function, parameters[function], fields["data"]); missing != "" {
+		if missing := signature.Missing(owner, p.targets.known[target].Fields, membersOf(row.Item)["data"]); missing != "" {
 			first = cmp.Or(first, fmt.Sprintf("line %d: %s", row.At, missing))
 			count++
 		}

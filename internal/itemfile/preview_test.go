@@ -8,20 +8,21 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/internal/batchfile"
+	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 )
 
 const refundCode = `def execute(user, email: str, refund: bool = False, n: int | None = None, x: float = 0, tags: list[str] = [], o: dict = {}, zip=None, dry=False): pass`
 
-func codeOfRefund(function string) (string, error) {
-	return map[string]string{"refund": refundCode}[function], nil
+func lookUpRefund(target Target) (Definition, error) {
+	return Definition{Signature: signature.Read(refundCode), found: target.Name == "refund"}, nil
 }
 
 func tryPreview(in Import, file string) (Preview, error) {
 	in.File = []byte(file)
 	in.Name = "Reminder"
 	in.Function = "refund"
-	return in.Preview("admin", time.Date(2026, 11, 24, 0, 0, 0, 0, time.UTC), codeOfRefund)
+	return in.Preview("admin", time.Date(2026, 11, 24, 0, 0, 0, 0, time.UTC), lookUpRefund)
 }
 
 // outcome returns the error of a preview, or its items, refusals and notes.
@@ -104,6 +105,8 @@ func TestPreview(t *testing.T) {
 		"a point between commas is decimal": {Import{}, "after,x\n1d,1.234", `{"x":1.234}`},
 		"JSON keeps its types":              {Import{}, "after\tdata\tn\n1d\t{\"n\":\"5\"}\t", `{"n":"5"}`},
 		"overdue rows can be accepted":      {Import{Overdue: true}, "due\n2020-01-01 09:00", `"line":2`},
+		"a delay gets the zone":             {Import{Times: Times{Zone: "Asia/Tokyo"}}, "after\n1d", `"time_zone":"Asia/Tokyo"}`},
+		"a delay keeps its own zone":        {Import{Times: Times{Zone: "Asia/Tokyo"}}, "after,time_zone\n1d,Europe/Rome", `"time_zone":"Europe/Rome"}`},
 		"a missing argument":                {Import{}, "after,email\n1d,a\n1d,", `line 3: the function refund needs "email"`},
 		"an unknown function":               {Import{}, "after,function\n1d,nosuch", `2 there is no function "nosuch"`},
 		"shifted cells":                     {Import{}, "after,email\n1d,Doe, Ann", "2 the row has more cells"},

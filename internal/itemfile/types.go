@@ -1,33 +1,21 @@
 package itemfile
 
 import (
-	"context"
 	"fmt"
 	"slices"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/internal/batchfile"
 	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/client"
 )
-
-// CodeOf returns the code of a function, by its name or id; "" if it is unknown.
-type CodeOf func(function string) (string, error)
-
-// FetchCode asks Belfry for what a [CodeOf] returns.
-func FetchCode(ctx context.Context, c *client.Client, function string) (string, error) {
-	found, err := c.Functions().Get(ctx, function)
-	if api.Is(err, api.NotFound) || api.Is(err, api.Invalid) || api.Is(err, api.TooLarge) { // only its rows are refused
-		return "", nil
-	}
-	return found.Code, err
-}
 
 // Typing says which cells have stayed strings although their parameters seem to take something else.
 type Typing struct {
 	// Misfits are the cells that do not fit an annotation, in the order of the file.
 	Misfits []Misfit
-	// Notes name the parameters whose default suggests a type that no annotation declares.
+	// Notes name the parameters whose default, or whose cell for an automation, suggests a type that no annotation declares.
 	Notes []string
 }
 
@@ -37,27 +25,30 @@ type Misfit struct {
 	Reason string
 }
 
-// ApplyTypes converts cells to the annotated types of their parameters. It asks once for each function.
+// ApplyTypes converts cells to the annotated types of their parameters. It asks once for each target.
 // Call it after [File.Prepare].
-func (f *File) ApplyTypes(codeOf CodeOf) (Typing, error) {
+func (f *File) ApplyTypes(lookUp LookUp) (Typing, error) {
+	return f.applyTypes(newDefinitions(lookUp))
+}
+
+func (f *File) applyTypes(targets definitions) (Typing, error) {
 	var typing Typing
-	signatures := map[string]signature.Signature{}
 
 	for n, row := range f.Rows {
 		if len(row.Cells) == 0 {
 			continue
 		}
 
-		function := Field(row, "function")
-		if _, known := signatures[function]; !known && function != "" {
-			code, err := codeOf(function)
-			if err != nil {
-				return typing, err
-			}
-			signatures[function] = signature.Read(code)
+		target := targetOfRow(row)
+		definition, err := targets.of(target)
+		if err != nil {
+			return typing, err
 		}
 
-		f.convert(&f.Rows[n], signatures[function], &typing)
+		f.convert(&f.Rows[n], definition.Signature, &typing)
+		if target.Kind == kindAutomation && definition.found {
+			f.noteUntyped(row, definition.Annotated, &typing)
+		}
 	}
 	return typing, nil
 }
@@ -96,8 +87,27 @@ func (f *File) convert(row *batchfile.Row, execute signature.Signature, typing *
 
 func (t *Typing) noteUndeclared(p api.Parameter) {
 	annotation := map[string]string{"boolean": "bool", "number": "float", "array": "list", "object": "dict"}[p.Type]
-	note := fmt.Sprintf("the cells of %q stay strings, although its default is %s: to convert them, declare a parameter such as %s: %s", p.Name, p.Default, p.Name, annotation)
+	t.note(fmt.Sprintf("the cells of %q stay strings, although its default is %s: to convert them, declare a parameter such as %s: %s", p.Name, p.Default, p.Name, annotation))
+}
 
+// noteUntyped warns of the cells for an automation that look like a bool, a number or JSON, and have no type.
+func (f *File) noteUntyped(row batchfile.Row, typed []string, typing *Typing) {
+	data := membersOf(membersOf(row.Item)["data"])
+
+	for _, key := range row.Cells {
+		if !slices.Contains(typed, key) && f.looksTyped(textOf(data[key])) {
+			typing.note(fmt.Sprintf(`the cells of %q stay strings, so Python counts "false" and "0" as true: to convert them, `+
+				"let the steps only pass the field whole to annotated parameters, or give it as JSON in a column data", key))
+		}
+	}
+}
+
+func (f *File) looksTyped(cell string) bool {
+	_, err := f.numberOf(cell, false)
+	return err == nil || trueWords.MatchString(cell) || falseWords.MatchString(cell) || jsontext.Value(cell).IsValid()
+}
+
+func (t *Typing) note(note string) {
 	if !slices.Contains(t.Notes, note) {
 		t.Notes = append(t.Notes, note)
 	}

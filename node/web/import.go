@@ -57,8 +57,8 @@ func (s *Server) importPreview(w http.ResponseWriter, r *http.Request) ([]byte, 
 	}
 
 	ctx, caller := opened.clientOf(r)
-	preview, err := in.Preview(caller.User(), time.Now(), func(function string) (string, error) {
-		return itemfile.FetchCode(ctx, caller, function)
+	preview, err := in.Preview(caller.User(), time.Now(), func(target itemfile.Target) (itemfile.Definition, error) {
+		return itemfile.Fetch(ctx, caller, target)
 	})
 	if err != nil {
 		return nil, err

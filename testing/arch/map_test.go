@@ -151,7 +151,7 @@ func packages() []entry {
 		{path: "internal/usertext", sentence: "decodes the text that people write, and explains its faults"},
 		{path: "internal/batchfile", imports: "internal/usertext node/api", sentence: "reads a file of items or messages, and splits it into requests"},
 		// Above the top-level folders, since cli and the web server share this reader.
-		{path: "internal/itemfile", imports: "internal/batchfile internal/signature internal/usertext eventlog node/api node/client node/command node/record node/zone", sentence: "reads scheduled items from CSV or JSON"},
+		{path: "internal/itemfile", imports: "internal/batchfile internal/signature internal/usertext eventlog node/api node/client node/command node/command/expression node/zone", sentence: "reads scheduled items from CSV or JSON"},
 		{path: "node/internal/csvcell", sentence: "makes the cells of an export safe for spreadsheets"},
 		{path: "node/internal/resultcsv", imports: "node/internal/csvcell node/api", sentence: "writes a list of records as CSV"},
 		{path: "node/internal/ledgercsv", imports: "node/internal/csvcell eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},

@@ -47,13 +47,13 @@ const misfitsShown = 10
 
 // applyTypes converts cells to the types of their parameters, and warns of those that stay strings.
 func (o *createManyOptions) applyTypes(ctx context.Context, s *cmdkit.Session, c *client.Client, f *itemfile.File) error {
-	typing, err := f.ApplyTypes(func(function string) (string, error) {
-		code, err := itemfile.FetchCode(ctx, c, function)
+	typing, err := f.ApplyTypes(func(target itemfile.Target) (itemfile.Definition, error) {
+		definition, err := itemfile.Fetch(ctx, c, target)
 		if api.Is(err, api.Forbidden) && !o.strictTypes {
-			s.Term.Note("the cells for %q stay strings: to convert them, use a token that allows function.get", function)
-			return "", nil
+			s.Term.Note("the cells for %q stay strings: to convert them, use a token that allows %s.get", target.Name, target.Kind)
+			return itemfile.Definition{}, nil
 		}
-		return code, err
+		return definition, err
 	})
 	if err != nil {
 		return fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w", err)

@@ -1,0 +1,59 @@
+package itemfile
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+func TestCellsOfAnAutomationTakeTheTypeOfItsSteps(t *testing.T) {
+	const (
+		converted = `{"back":false}`
+		warning   = `the cells of "back" stay strings`
+	)
+
+	refund := func(data, when string) eventlog.Step {
+		return eventlog.Step{Function: eventlog.Ref{ID: "refund"}, Data: []byte(data), When: when}
+	}
+	nested := func(id string) eventlog.Step {
+		return eventlog.Step{Automation: eventlog.Ref{ID: id}, Data: []byte(`{"back":"{{ data.back }}"}`)}
+	}
+	whole := refund(`{"refund":"{{ data.back }}"}`, "")
+
+	for name, c := range map[string]struct {
+		step       eventlog.Step
+		cell, want string
+	}{
+		"passed whole":          {whole, "false", converted},
+		"with a default":        {refund(`{"refund":"{{ data.back ?? true }}"}`, ""), "no", converted},
+		"through an automation": {nested("inner"), "false", converted},
+		"a misfit":              {whole, "maybe", "is not a bool"},
+		"missing":               {whole, "", `the automation outer needs "back"`},
+		"compared as a string":  {refund(`{"refund":"{{ data.back }}"}`, `data.back == "yes"`), "yes", warning},
+		"two types":             {refund(`{"refund":"{{ data.back }}","email":"{{ data.back }}"}`, ""), "false", warning},
+		"no annotation":         {refund(`{"dry":"{{ data.back }}"}`, ""), "false", warning},
+		"in a circle":           {nested("outer"), "false", warning},
+	} {
+		steps := map[string][]eventlog.Step{"outer": {c.step}, "inner": {whole}}
+		in := Import{Name: "Refund", Automation: "outer", File: []byte("after,Back\n1d," + c.cell)}
+
+		preview, err := in.Preview("admin", time.Now(), func(target Target) (Definition, error) {
+			if target.Kind == kindFunction {
+				return lookUpRefund(target)
+			}
+
+			fields := []api.Parameter{{Name: "back", Required: true}}
+			return Definition{Signature: signature.Signature{Fields: fields}, steps: steps[target.Name], found: true}, nil
+		})
+
+		got := fmt.Sprint(string(encode(preview.Parts)), preview.Refused, preview.Notes, err)
+		if !strings.Contains(got, c.want) || c.want != warning && strings.Contains(got, warning) {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
