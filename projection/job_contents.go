@@ -37,6 +37,8 @@ func (l *LiveJob) readContents(r *cborReader) {
 			l.CancelReason = string(r.bytes())
 		case "modified_date":
 			l.Modified = eventlog.Time(r.number())
+		case "files":
+			r.decode(&l.Files)
 		case "progress":
 			r.decode(&l.Progress)
 		case "run":

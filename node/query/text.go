@@ -88,11 +88,21 @@ func (t *textSearch) inRow(job *projection.Job) *api.TextMatch {
 		t.atPath(live.Data),
 		t.inJSON("data", live.Data),
 		t.inString("cancel_reason", live.CancelReason),
+		t.inFiles(live.Files),
 	)
 	if match != nil || live.Run == nil {
 		return match
 	}
 	return cmp.Or(t.inJSON("result", live.Run.Result), t.inError(live.Run.Error), t.inLines(live.Run.Ended.Logs))
+}
+
+func (t *textSearch) inFiles(files []projection.File) *api.TextMatch {
+	for _, file := range files {
+		if match := t.inString("file_name", file.Name); match != nil {
+			return match
+		}
+	}
+	return nil
 }
 
 func (t *textSearch) inStep(step *eventlog.RunStep) *api.TextMatch {
