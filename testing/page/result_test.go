@@ -27,3 +27,28 @@ func TestAListOfRecordsIsATable(t *testing.T) {
 	u.click("Show as JSON")
 	u.sees(`"total": -20.0`)
 }
+
+func TestResultsAndSearchesNameFiles(t *testing.T) {
+	const code = `import valstorm
+def execute(current_user, table=False, **kwargs):
+    valstorm.attach("ledger.csv", b"1")
+    invoice = valstorm.attach("invoice.pdf", b"2")
+    return [{"customer": "Ann", "invoice": invoice, "2027": 5}] if table else invoice`
+
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("Billing"), Code: new(code)}))(t)
+	must(c.RunFunction(patient(t), api.Call{ID: "Billing", Wait: "1m"}))(t)
+
+	u := visit(t, p, "/runs?text=ledger")
+	u.sees("Found in file name: ledger.csv", "the file “invoice.pdf”")
+	u.click("Billing")
+	u.sees("Copy link", "Show as JSON")
+	u.until("the result names its file", `[...document.querySelectorAll("pre")].some(pre => pre.textContent === "the file “invoice.pdf”")`)
+	u.screenshots("file")
+	u.click("Show as JSON")
+	u.sees("belfry_file")
+
+	run := must(c.RunFunction(patient(t), api.Call{ID: "Billing", Data: []byte(`{"table":true}`), Wait: "1m"}))(t)
+	u = visit(t, p, "/runs/"+run.ID)
+	u.until("a cell names its file, and the year is last", `[...document.querySelectorAll(".cells td")].map(cell => cell.textContent).join() === "Ann,the file “invoice.pdf”,5"`)
+}

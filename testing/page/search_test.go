@@ -73,3 +73,13 @@ func TestAnAddressFindsItsRun(t *testing.T) {
 	u.click("Stop searching")
 	u.sees("Stopped before the end", "April invoice", "This list is incomplete", "Next page")
 }
+
+func TestWordsOfTheManualCanBeSearchedInRuns(t *testing.T) {
+	p, _ := startNode(t)
+
+	u := visit(t, p, "/")
+	u.click("Search")
+	u.fill("A name, a key", "connection refused")
+	u.click("Runs with connection refused")
+	u.sees("0 found in 0 searched")
+}

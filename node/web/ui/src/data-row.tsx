@@ -26,11 +26,17 @@ function choicesOf({ kind, typed }: Entry, { choices }: Parameter, templates: bo
   return [...new Set([...choices, typed])].filter(Boolean).map(choice => [choice, choice])
 }
 
+/** A phone's keyboard has no Shift Enter, so there Enter begins a new line. */
+export const hasTouchKeyboard = () => matchMedia("(pointer: coarse)").matches
+
+/** On a phone, Enter after a single line, such as an address, adds nothing until more text follows. */
+const withoutStrayBreak = (typed: string) => hasTouchKeyboard() ? typed.replace(/^(.*)\n+$/, "$1") : typed
+
 /** Enter submits the form, as in a field with one line. Shift Enter begins a new line, and so does Enter in a text with several. */
 function submitOnEnter(event: TargetedKeyboardEvent<HTMLTextAreaElement>): void {
   const { form, value } = event.currentTarget
   const isPlain = !event.shiftKey && !event.ctrlKey && !event.metaKey && !event.altKey && !event.isComposing
-  if (event.key !== "Enter" || !isPlain || value.includes("\n")) return
+  if (event.key !== "Enter" || !isPlain || value.includes("\n") || hasTouchKeyboard()) return
 
   event.preventDefault()
   if (!event.repeat) form?.requestSubmit()
@@ -45,8 +51,8 @@ export function DataRow({ parameter, known, json, templates, change }: RowProps)
   const name = visible(parameter.name)
 
   const set = (kind: Kind, typed: string) => {
-    const next = readEntry(kind, typed, templates)
-    setEdited(next)
+    const next = readEntry(kind, withoutStrayBreak(typed), templates)
+    setEdited(kind === "boolean" ? next : { ...next, typed })
     change(next.json)
   }
   const onInput = (event: TargetedEvent<HTMLSelectElement | HTMLTextAreaElement>) =>

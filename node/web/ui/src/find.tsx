@@ -53,7 +53,8 @@ export function Find({ close }: { close: () => void }) {
   if (!isSearching) results.push(...(hits ?? []).map(({ title, section, url }): [string, string, string] => ["Manual", section ? `${title} › ${section}` : title, url]))
 
   const looking = isSearching || !hits
-  if (!looking && !results.length) results.push(...searches)
+  const namesPage = results.some(([kind]) => kind === "Page")
+  if (!looking && !looksLikeData && !namesPage) results.push(...searches)
 
   const chosen = Math.min(at, results.length - 1)
   const open = (to?: string) => {

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks"
 import type { Item } from "../api"
+import { resultText } from "../file-reference"
 import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected, statusOptions, useOrder, useSelection } from "../list"
 import { now, useAnswer, useLast } from "../live"
 import { Action, count, Empty, Hidden, hides, RefLink, StatusMark, statusOf, When } from "../parts"
@@ -98,5 +99,5 @@ export function Says({ item }: { item: Item }) {
   if (item.waiting) return <WaitingFor wait={item.waiting} />
   if (hides(item, "error") || hides(item, "result")) return <Hidden />
   if (item.error) return <span class="bad">{item.error.type}: {item.error.message}</span>
-  return <span class="soft">{cancelReason(item) ?? (item.result == null ? "" : JSON.stringify(item.result).slice(0, 80))}</span>
+  return <span class="soft">{cancelReason(item) ?? (item.result == null ? "" : resultText(item.result).slice(0, 80))}</span>
 }

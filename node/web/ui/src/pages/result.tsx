@@ -1,7 +1,8 @@
-// The result of a run: a table for a list of records, and else JSON.
+// The result of a run: a table for a list of records, names for files, and else JSON.
 import { useMemo, useState } from "preact/hooks"
 import type { Data, Item, Run } from "../api"
 import { isObject } from "../data"
+import { isFileReference, refersToFile, resultText } from "../file-reference"
 import { Action, count, json, say } from "../parts"
 import { exportInterrupted, post } from "../post"
 import { fileName, saveFile } from "../save-file"
@@ -12,10 +13,14 @@ const rowsShown = 20
 
 /** The keys of a list of records; none for any other result. */
 function columnsOf(result: unknown): string[] {
-  if (!Array.isArray(result) || !result.every(isObject)) return []
+  if (!Array.isArray(result) || !result.every(isObject) || result.some(isFileReference)) return []
 
   const keys = new Set(result.flatMap(record => Object.keys(record)))
-  return keys.size > columnsMax ? [] : [...keys]
+  if (keys.size > columnsMax) return []
+
+  // JavaScript moves keys such as 2027 to the front, where they would precede the column that names a row.
+  const rank = (key: string) => /^\d+$/.test(key) ? 1 : 0
+  return [...keys].sort((a, b) => rank(a) - rank(b))
 }
 
 async function exportResult(of: Run | Item): Promise<void> {
@@ -27,7 +32,13 @@ async function exportResult(of: Run | Item): Promise<void> {
 export function Result({ of }: { of: Run | Item }) {
   const [asJSON, setAsJSON] = useState(false)
   const columns = useMemo(() => columnsOf(of.result), [of.result])
-  if (!columns.length) return <pre>{json(of.result ?? null)}</pre>
+
+  if (!columns.length) {
+    return <>
+      <pre>{asJSON ? json(of.result) : resultText(of.result ?? null, 2)}</pre>
+      {refersToFile(of.result) && <p><button type="button" onClick={() => setAsJSON(!asJSON)}>{asJSON ? "Show file names" : "Show as JSON"}</button></p>}
+    </>
+  }
 
   const records = of.result as Data[]
   return <>
@@ -40,7 +51,7 @@ export function Result({ of }: { of: Run | Item }) {
   </>
 }
 
-const textOf = (value: unknown) => value == null ? "" : typeof value === "string" ? value : JSON.stringify(value)
+const textOf = (value: unknown) => value == null ? "" : typeof value === "string" ? value : resultText(value)
 const isNumberOrEmpty = (value: unknown) => value == null || /^[-\d]/.test(JSON.stringify(value))
 
 function Table({ columns, records }: { columns: string[]; records: Data[] }) {

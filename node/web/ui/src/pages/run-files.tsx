@@ -1,5 +1,6 @@
 // The files that a run has attached, or to which its result or its steps refer.
 import type { Run } from "../api"
+import { refersToFile } from "../file-reference"
 import { useAnswer } from "../live"
 import { Hidden, When } from "../parts"
 import type { RunFile, RunFiles as FileList } from "../records"
@@ -8,16 +9,6 @@ import { useShowMore } from "../show-more"
 import { size } from "./retention"
 
 const filesShown = 10 // at first
-
-/** Whether a value is what valstorm.attach returns. */
-export function isFileReference(value: unknown): value is { belfry_file: string; name: string } {
-  const fields = value as Partial<RunFile> | null | undefined
-  return typeof fields?.belfry_file === "string" && typeof fields.name === "string"
-}
-
-function refersToFile(value: unknown): boolean {
-  return typeof value === "object" && value !== null && ("belfry_file" in value || Object.values(value).some(refersToFile))
-}
 
 export function RunFiles({ run }: { run: Run }) {
   const hasFiles = !!run.file_count || refersToFile([run.result, run.steps?.map(step => step.result)])

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks"
 import { Action, count, Hidden, hides, StatusMark, statusOf, When, RefLink, Empty } from "../parts"
 import { Choice, filtersOf, NewRows, Pages, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
+import { resultText } from "../file-reference"
 import { now, useAnswer } from "../live"
 import { place, setQuery } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch } from "../search"
@@ -140,5 +141,5 @@ function Says({ run }: { run: Run }) {
   if (hides(run, "error") || hides(run, "result")) return <Hidden />
   if (run.error) return <span class="bad">{cut(`${run.error.type}: ${run.error.message}`)}</span>
   if (run.cancel_reason) return <span class="soft">{cut(cancelReason(run)!)}</span>
-  return <span class="soft">{run.result == null ? "" : cut(JSON.stringify(run.result))}</span>
+  return <span class="soft">{run.result == null ? "" : cut(resultText(run.result))}</span>
 }

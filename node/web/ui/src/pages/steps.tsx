@@ -2,13 +2,13 @@
 import { useState } from "preact/hooks"
 import { plain } from "../ansi"
 import type { Page, Run } from "../api"
+import { fileInWords, isFileReference } from "../file-reference"
 import { now, useAnswer } from "../live"
 import { count, Hidden, hides, json, StatusMark } from "../parts"
 import { useShowMore } from "../show-more"
 import { age, moment, span, utc } from "../time"
 import { useCalled } from "./called"
 import { ErrorInFull } from "./run-error"
-import { isFileReference } from "./run-files"
 import { RunTable } from "./runs"
 import { signalOf } from "./signal"
 import { WaitingFor } from "./waiting"
@@ -115,7 +115,7 @@ function Says({ step }: { step: RunStep }) {
   if (step.condition) return <span class="soft condition">{step.condition}</span>
   if (step.signal) return <span class="soft outcome">got “{step.signal}” from {signalOf(step)?.user}{step.in_place_of && `, in place of ${step.in_place_of.join(" or ")}`}</span>
   if (step.kind === "wait_for" && step.status === "Completed") return <span class="soft outcome">no signal came in time</span>
-  if (isFileReference(step.result)) return <span class="soft outcome">the file “{step.result.name}”</span>
+  if (isFileReference(step.result)) return <span class="soft outcome">{fileInWords(step.result)}</span>
   return <span class="soft">{step.result == null ? "" : JSON.stringify(step.result).slice(0, lineMax)}</span>
 }
 
