@@ -20,13 +20,17 @@ import (
 const largeFileCode = `import os, resource, time
 import valstorm
 
-def execute(current_user, mib, **kwargs):
-    with open("large.bin", "wb") as file:
-        for _ in range(mib):
-            file.write(os.urandom(1 << 20))
+def execute(current_user, mib, in_memory, **kwargs):
+    if in_memory:
+        content = os.urandom(mib << 20)
+    else:
+        content = "large.bin"
+        with open(content, "wb") as file:
+            for _ in range(mib):
+                file.write(os.urandom(1 << 20))
 
     began = time.time()
-    reference = valstorm.attach("large.bin", "large.bin")
+    reference = valstorm.attach("large.bin", content)
     attached = time.time()
     with valstorm.open(reference) as file:
         while file.read(1 << 16):
@@ -37,7 +41,7 @@ def execute(current_user, mib, **kwargs):
 `
 
 // BenchmarkLargeFile measures the lateness of 50 items a second, while a run attaches and reads a file of FILE_MIB. It fails if
-// the p99 is above 100 ms.
+// the p99 is above 100 ms. With FILE_IN_MEMORY=1, the function does not first write the file to the node's disk.
 func BenchmarkLargeFile(b *testing.B) {
 	useDefaultCollector(b)
 	b.Run("one node", func(b *testing.B) {
@@ -71,7 +75,7 @@ func measureBesideFile(b *testing.B, p *cluster.Process) {
 	var run api.Run
 	var err error
 	c := p.Client(api.Admin)
-	data := fmt.Appendf(nil, `{"mib":%d}`, setting.Number(b, "FILE_MIB", 100))
+	data := fmt.Appendf(nil, `{"mib":%d,"in_memory":%d}`, setting.Number(b, "FILE_MIB", 100), setting.Number(b, "FILE_IN_MEMORY", 0))
 	p99 := latenessDuring(b, p, func() { run, err = c.RunFunction(b.Context(), api.Call{ID: "large", Data: data, Wait: "10m"}) })
 
 	if err != nil || json.Unmarshal(run.Result, &metrics) != nil {

@@ -30,6 +30,7 @@ func TestTheLimitsOfAFunction(t *testing.T) {
 		}
 		want.Meta, want.Code, want.Version, want.Description = got.Meta, code, 1, ""
 		want.Timeout, want.MemoryLimit, want.Retry, want.OnExecutorLoss, want.Pool = got.Timeout, got.MemoryLimit, got.Retry, got.OnExecutorLoss, got.Pool
+		want.SecretNote = want.Note
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: the function is %+v, want %+v", when, got, want)
 		}

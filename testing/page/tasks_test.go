@@ -219,7 +219,6 @@ func TestThePageReconnectsToARestartedNode(t *testing.T) {
 	u.screenshot("lost")
 	p.Start()
 	must(p.Client(api.Admin).Functions().Create(patient(t), api.FunctionInput{Name: new("later"), Code: new(greetsCode)}))(t)
-	u.click("1 new function")
 	u.sees("later")
 	wait.Until(t, "the warning is gone", func() bool { return !u.shows("text", "No connection to Belfry") })
 }
