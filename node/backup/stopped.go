@@ -50,7 +50,7 @@ func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api
 	each := func(visit func(blocks.Stored) error) error {
 		err := salvage(ctx, dir, visit)
 		if _, unreadable := errors.AsType[*blocks.Fault](err); unreadable { // the events count more
-			s.Logger.Warn("the backup lacks "+content, "error", err)
+			s.Logger.Warn("a stream cannot be read, so the backup lacks its content", "content", content, "error", err)
 			return nil
 		}
 		return err
@@ -65,7 +65,7 @@ func (s Stopped) Save(ctx context.Context, kind string, to io.Writer) (saved api
 	var all state // it comes first, so the messages are read twice
 	err = each(func(m blocks.Stored) error {
 		if m.Skipped > 0 {
-			s.Logger.Warn("a file is damaged, so the backup lacks "+content, "bytes", m.Skipped)
+			s.Logger.Warn("a file is damaged, so the backup lacks some content", "content", content, "bytes", m.Skipped)
 		}
 		all = state{Messages: all.Messages + 1, Bytes: all.Bytes + uint64(m.Size), FirstSeq: cmp.Or(all.FirstSeq, m.Seq), LastSeq: m.Seq}
 		return nil

@@ -193,16 +193,22 @@ func (s *streams) checkAccess() error {
 
 // clearDamaged moves aside the damaged streams without which a node can start.
 func (s *streams) clearDamaged() error {
-	if err := s.clear(s.output, "the output that functions printed earlier cannot be read; it was moved aside"); err != nil {
+	err := s.clear(s.output, func(log *slog.Logger) {
+		log.Warn("the output that functions printed earlier cannot be read; it was moved aside")
+	})
+	if err != nil {
 		return err
 	}
-	return s.clear(s.files, "the stream with the files of runs cannot be read; it was moved aside")
+
+	return s.clear(s.files, func(log *slog.Logger) {
+		log.Warn("the stream with the files of runs cannot be read; it was moved aside")
+	})
 }
 
 // clear moves a stream aside if it is damaged, so that a new one can take its place. If this user only lacks
 // permission for the files, clear returns an error and leaves them, because they are readable again when
 // the permissions are right.
-func (s *streams) clear(dir, warning string) error {
+func (s *streams) clear(dir string, warn func(*slog.Logger)) error {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -221,7 +227,7 @@ func (s *streams) clear(dir, warning string) error {
 	if err != nil {
 		return fmt.Errorf("%s is damaged (%w), and cannot be moved aside: %w", dir, fault, err)
 	}
-	s.log.Warn(warning, "cause", fault, "to", aside)
+	warn(s.log.With("cause", fault, "to", aside))
 	return nil
 }
 
