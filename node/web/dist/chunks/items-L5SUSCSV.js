@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-CVZYSEBR.js";import"./chunk-AH2VTK5L.js";import"./chunk-HNNDNVGL.js";import"./chunk-OQY4ZCYE.js";import"./chunk-NMLWFHGQ.js";import"./chunk-NSWS6WHF.js";import"./chunk-XRIAOQ3Y.js";import"./chunk-EMEKH5IY.js";import"./chunk-SJGOSJRW.js";import"./chunk-6WPMJDN3.js";import"./chunk-IPKVDOMX.js";export{r as Items,m as Says};

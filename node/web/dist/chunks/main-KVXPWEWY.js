@@ -1,0 +1,1 @@
+import"./chunk-TTI37GPK.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-GZGQRKXM.js";import"./chunk-FSGVYL3M.js";import"./chunk-DZJV3M7L.js";import"./chunk-4DLU76ZY.js";import"./chunk-FSHC6MNP.js";import"./chunk-XRIAOQ3Y.js";import"./chunk-EMEKH5IY.js";import"./chunk-SJGOSJRW.js";import"./chunk-6WPMJDN3.js";import"./chunk-IPKVDOMX.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-I4VGRGII.js";import"./chunk-OQY4ZCYE.js";import"./chunk-NMLWFHGQ.js";import"./chunk-FSHC6MNP.js";import"./chunk-EMEKH5IY.js";import"./chunk-SJGOSJRW.js";import"./chunk-6WPMJDN3.js";import"./chunk-IPKVDOMX.js";export{m as RunTable,r as Runs,p as Took};
