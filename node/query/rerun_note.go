@@ -2,6 +2,8 @@ package query
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/internal/work"
@@ -32,7 +34,23 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 			c.SameDay = v.works().sameDay(row)
 		})
 	}
-	return rerunWarnings(row, doubts), err
+	return append(rerunWarnings(row, doubts), signalWarnings(of)...), err
+}
+
+// signalWarnings names the signals that ended with a run. Without its reply, the rerun of a campaign sends reminders.
+func signalWarnings(of *projection.Job) []string {
+	var names []string
+	for _, signal := range of.Progress().Signals {
+		if !slices.Contains(names, signal.Name) {
+			names = append(names, signal.Name)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+
+	return []string{"the earlier run never took these signals, and a rerun inherits none: " + strings.Join(names, ", ") +
+		"; if they still apply, send them again with run.signal"}
 }
 
 func rerunWarnings(row work.Row, doubts []api.Doubt) (warnings []string) {
