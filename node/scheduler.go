@@ -97,7 +97,7 @@ func (n *Node) startReclaimer(outputs *output.Stream) {
 	cfg := reclaim.Config{
 		Node: n.cfg.name(), Dir: n.dir, Scheduler: n.scheduler, Log: n.events.log, Output: outputs,
 		EventStream: n.cfg.streams()[0], OutputStream: n.cfg.streams()[1], Erased: &n.erased, Every: n.cfg.Idle, Logger: n.cfg.Logger,
-		Files: n.files, FileStream: filestream.Name(n.cfg.Prefix), SweepFiles: n.sweepErasedFiles,
+		Files: n.files, FileStream: filestream.Name(n.cfg.Prefix), FileSweeper: sweeperFunc(n.sweepErasedFiles),
 	}
 	if n.broker != nil {
 		cfg.Streams = n.broker.Streams
@@ -167,3 +167,9 @@ func (n *Node) startService(ctx context.Context) error {
 	n.onStop(n.broker.StopServing)
 	return n.broker.ServeLocally()
 }
+
+// sweeperFunc adapts a function to reclaim.Config, which must stay comparable.
+type sweeperFunc func(context.Context) error
+
+// Sweep calls f.
+func (f sweeperFunc) Sweep(ctx context.Context) error { return f(ctx) }

@@ -37,10 +37,10 @@ type Config struct {
 	// Streams is nil with an external NATS.
 	Streams                   *broker.Streams
 	EventStream, OutputStream string
-	// Files has the files of runs, in FileStream; it may be nil. SweepFiles removes those of pruned runs.
-	Files      *filestream.Stream
-	FileStream string
-	SweepFiles func(context.Context) error
+	// Files has the files of runs, in FileStream; it may be nil. FileSweeper removes those of pruned runs.
+	Files       *filestream.Stream
+	FileStream  string
+	FileSweeper interface{ Sweep(context.Context) error }
 	// Erased gets the request of the last erasure that is complete in this node's files.
 	Erased *atomic.Uint64
 	// Every is how often the node looks for work.

@@ -38,7 +38,7 @@ func (r *Reclaimer) eraseRunFiles(ctx context.Context, h projection.History, hel
 		return errors.New("files of runs are not erased in recovery mode")
 	}
 
-	if err := r.cfg.SweepFiles(ctx); err != nil {
+	if err := r.cfg.FileSweeper.Sweep(ctx); err != nil {
 		return err
 	}
 	return r.cfg.Files.Rewrite(ctx, h.Erased)

@@ -248,7 +248,7 @@ func exportReasons() map[string]string {
 		"node/metrics.Metrics.ObserveFiles":      "node measures them",
 		"node/reclaim.Config.Files":              "node sets it",
 		"node/reclaim.Config.FileStream":         "node sets it",
-		"node/reclaim.Config.SweepFiles":         "node sets it",
+		"node/reclaim.Config.FileSweeper":        "node sets it",
 
 		"node.Config.BackupDir":              "cli sets it from --backup-dir",
 		"node.Config.BackupEvery":            "cli sets it from --backup-every",
