@@ -20,7 +20,7 @@ import (
 type File struct {
 	batchfile.File
 	ReadAsUTC    bool     // a time has neither an offset nor a zone
-	ClockChanges []string // what clocks that change do to items
+	ClockChanges []string // notes on due times that a clock change skips or repeats
 
 	// pointIsDecimal is true if commas separate the cells. Elsewhere 1.234 may be a thousand and more.
 	pointIsDecimal bool

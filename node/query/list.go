@@ -185,7 +185,8 @@ func (l *jobList) read(ctx context.Context, s selection, of func(*snapshot) orde
 func (l *jobList) fill(ctx context.Context, v *snapshot, of ordered) error {
 	p, beyond := l.page, false
 	for found := range l.search.hits(ctx, v, of) {
-		if beyond = len(p.records)+len(l.hits) == p.limit; beyond {
+		beyond = len(p.records)+len(l.hits) == p.limit
+		if beyond {
 			break
 		}
 		l.hits = append(l.hits, found)
