@@ -56,6 +56,28 @@ func newMarkedRun(t *testing.T, c *client.Client) markedRun {
 	return markedRun{run.ID, m}
 }
 
+// newReplicatedRun returns a run that each node has in its streams and in their Raft logs. That can take several runs: NATS
+// compacts a Raft log on a timer, and when its node first leads the stream, as happens soon after the first file.
+func newReplicatedRun(t *testing.T, c *client.Client, nodes []*cluster.Process) (run markedRun) {
+	t.Helper()
+	wait.Until(t, "all Raft logs have the same run", func() bool {
+		run = newMarkedRun(t, c)
+
+		for _, node := range nodes {
+			run.wantFound(t, node, "data in BELFRY_EVENTS", "result in BELFRY_EVENTS", "output in BELFRY_LOGS", "file in BELFRY_FILES")
+
+			found := search(t, node.Dir, run.markers)
+			for _, part := range []string{"data", "output", "file"} {
+				if !strings.Contains(found, part+" in a Raft log") {
+					return false
+				}
+			}
+		}
+		return true
+	})
+	return run
+}
+
 // wantFound waits until the search finds each of the texts, which have the form "part in place".
 func (p markedRun) wantFound(t *testing.T, node *cluster.Process, texts ...string) {
 	t.Helper()
@@ -179,11 +201,8 @@ func eraseInCluster(t *testing.T, program string) {
 	moveLeadTo(t, m, first)
 	c := first.Client(api.Admin)
 	create(t, c, "personal", personalCode)
-	erased, finish := newMarkedRun(t, c), startWaiting(t, c)
-	for _, p := range m.Nodes {
-		erased.wantFound(t, p, "data in BELFRY_EVENTS", "result in BELFRY_EVENTS", "output in BELFRY_LOGS", "data in a Raft log", "output in a Raft log")
-		erased.wantFound(t, p, "file in BELFRY_FILES", "file in a Raft log")
-	}
+	finish := startWaiting(t, c)
+	erased := newReplicatedRun(t, c, m.Nodes)
 	down.Kill()
 
 	erase(t, c)
