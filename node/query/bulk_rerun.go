@@ -139,7 +139,7 @@ func (b *bulkRerun) add(e *projection.Entry, row work.Row) {
 // undoubtedMax bounds the runs that one request with skip_doubtful starts, since it reads each. Its duplicate continues.
 const undoubtedMax = 5000
 
-// findDoubts names the selected runs whose work may have been done. With skip_doubtful, it leaves them out.
+// findDoubts names the selected runs whose work may be done or obsolete. With skip_doubtful, it leaves them out.
 func (b *bulkRerun) findDoubts(v *snapshot) {
 	examined := b.found.First
 	if !b.in.SkipDoubtful {
@@ -159,6 +159,10 @@ func (b *bulkRerun) findDoubts(v *snapshot) {
 		}
 
 		doubts := v.works().doubts(job, b.in.KeepSteps, b.schedules[job.Target])
+		if lost := lostSignals(job); lost != "" {
+			doubts = append(doubts, api.Doubt{Run: job.RunID(), Reason: lost})
+		}
+
 		all = append(all, doubts...)
 		if len(doubts) == 0 {
 			undoubted = append(undoubted, run)

@@ -34,11 +34,17 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 			c.SameDay = v.works().sameDay(row)
 		})
 	}
-	return append(rerunWarnings(row, doubts), signalWarnings(of)...), err
+
+	warnings = rerunWarnings(row, doubts)
+	if lost := lostSignals(of); lost != "" {
+		warnings = append(warnings, "the earlier run "+lost+"; if they still apply, send them again with run.signal")
+	}
+	return warnings, err
 }
 
-// signalWarnings names the signals that ended with a run. Without its reply, the rerun of a campaign sends reminders.
-func signalWarnings(of *projection.Job) []string {
+// lostSignals describes the signals that ended with a run; "" without any. Without its reply, the rerun of a campaign sends
+// reminders.
+func lostSignals(of *projection.Job) string {
 	var names []string
 	for _, signal := range of.Progress().Signals {
 		if !slices.Contains(names, signal.Name) {
@@ -46,11 +52,10 @@ func signalWarnings(of *projection.Job) []string {
 		}
 	}
 	if names == nil {
-		return nil
+		return ""
 	}
 
-	return []string{"the earlier run never took these signals, and a rerun inherits none: " + strings.Join(names, ", ") +
-		"; if they still apply, send them again with run.signal"}
+	return "never took these signals, and a rerun inherits none: " + strings.Join(names, ", ")
 }
 
 func rerunWarnings(row work.Row, doubts []api.Doubt) (warnings []string) {

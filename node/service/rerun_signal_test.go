@@ -7,14 +7,30 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 )
 
+// failAfterReply lets the run fail before it takes the signal "replied".
+func (r *byHand) failAfterReply() {
+	r.claim()
+	r.sleep("")
+	r.must("a", "run.signal", "", `{"id":"`+r.id+`","name":"replied"}`)
+
+	r.claim()
+	r.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "ValueError", Message: "no template"}})
+}
+
 func TestARerunWarnsOfASignalThatItsRunNeverTook(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
-		r.claim()
-		r.sleep("")
-		r.must("a", "run.signal", "", `{"id":"`+r.id+`","name":"replied"}`)
-		r.claim()
-		r.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "OSError", Message: "down"}})
+		r.failAfterReply()
 
 		r.wantPart("a", "run.retry", `{"id":"`+r.id+`"}`, "the earlier run never took these signals, and a rerun inherits none: replied;")
+	})
+}
+
+func TestACautiousBulkRerunLeavesOutARunThatNeverTookASignal(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.failAfterReply()
+
+		r.wantPart("a", "run.retry_many", `{"function":"hello","keep_steps":true,"dry_run":true}`, "a rerun inherits none: replied")
+		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"skip_doubtful":true} => {"retried":0,"doubtful":1}`)
+		r.tellf(`run.retry_many {"function":"hello","keep_steps":true} => {"retried":1}`)
 	})
 }
