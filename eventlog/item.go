@@ -44,6 +44,8 @@ type ItemCreated struct {
 	ScheduledIn string `json:"scheduled_in,omitzero"`
 	// TimeZone is the zone that the request has named; "" is UTC.
 	TimeZone string `json:"time_zone,omitzero"`
+	// DataFrom is "rule" if the item's rule had data, and "message" if it passed on its message. Earlier releases leave it out.
+	DataFrom string `json:"data_from,omitzero"`
 
 	Merged
 }

@@ -26,9 +26,10 @@ type RunCreated struct {
 	Count             int      `json:"count,omitzero"`         // that of RetryOf
 	LedBy             []string `json:"led_by,omitzero"`        // likewise
 	Merged                     // likewise
-	// Rule and FirstKey are those of RetryOf. Only its code sees them, so that it does the same again.
+	// Rule, FirstKey and DataFrom are those of RetryOf. Only its code sees them, so that it does the same again.
 	Rule     RuleID `json:"rule,omitzero"`
 	FirstKey string `json:"first_key,omitzero"`
+	DataFrom string `json:"data_from,omitzero"`
 	// Steps and Partial are what it keeps of RetryOf: see Journal.
 	Steps    []RunStep `json:"steps,omitzero"`
 	Partial  *Partial  `json:"partial,omitzero"`

@@ -200,6 +200,9 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "alert", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, Merged: merged}},
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_12", Name: "alert", Merged: merged}})
 	payloads = append(payloads, ruleSignalSamples()...)
+	payloads = append(payloads,
+		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "form", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, DataFrom: "message"}},
+		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_13", Name: "form", DataFrom: "message"}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -2,7 +2,6 @@ package projection
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -10,40 +9,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 )
-
-// Status of an item and of its run.
-type Status uint8
-
-// The statuses. The last three are final.
-const (
-	Queued Status = iota
-	Processing
-	Completed
-	Failed
-	Canceled
-	statuses = iota
-)
-
-// String is the status as the API writes it.
-func (s Status) String() string {
-	return [...]string{"Queued", "Processing", "Completed", "Failed", "Canceled"}[s]
-}
-
-// MarshalText writes the status as String does.
-func (s Status) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
-
-// UnmarshalText reads what MarshalText writes.
-func (s *Status) UnmarshalText(text []byte) error {
-	for *s = range Status(statuses) {
-		if s.String() == string(text) {
-			return nil
-		}
-	}
-	return fmt.Errorf("%q is not a status", text)
-}
-
-// Final says that the status never changes again.
-func (s Status) Final() bool { return s >= Completed }
 
 // Kind is what a run came from.
 type Kind uint8
@@ -126,6 +91,8 @@ type LiveJob struct {
 	FirstDue eventlog.Time `json:"first_due,omitempty"`
 	// FirstTrigger is the trigger whose run this one repeats. Runs of earlier releases lack it.
 	FirstTrigger string `json:"first_trigger,omitempty"`
+	// DataFrom is that of the eventlog.ItemCreated, which reruns inherit.
+	DataFrom string `json:"data_from,omitzero" cbor:"data_from,omitempty"`
 	// Manual marks a run of a trigger by hand.
 	Manual bool `json:"manual,omitempty"`
 	// Forked says that the run is the Original of several. Rows that an earlier release has restated lack it.
@@ -354,6 +321,7 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.Live.Name, job.Live.ItemSpec, job.Live.CreatedBy = d.Name, d.ItemSpec, e.Actor
 	job.Live.TimeZone = d.TimeZone
 	job.Live.Merged = d.Merged
+	job.Live.DataFrom = d.DataFrom
 	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
 }
@@ -399,6 +367,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.Priority = d.Priority
 	l.Draft = d.Draft
 	l.Merged = d.Merged
+	l.DataFrom = d.DataFrom
 	l.InheritedUser = d.InheritedUser
 	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner, job.NamedByKey = d.RetryOf, d.Try, l.Runner(), namedByKey(d.Name, l.Key)

@@ -239,6 +239,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(m.ledBy, r.ID)
 	item.StartWithin = r.StartWithin
 	item.Merged = m.origin
+	item.DataFrom = dataFrom(r)
 	if replacesItems(r) {
 		for _, job := range open {
 			if r.AtMostEvery > 0 && (waits(job) || m.state.Job(job.ID).WaitsForRetry()) { // a limit drops nothing
@@ -291,6 +292,14 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 		return nil, fmt.Errorf("data: %w", err)
 	}
 	return parseData(data)
+}
+
+// dataFrom returns the eventlog.ItemCreated.DataFrom of a rule's next item.
+func dataFrom(r *projection.Rule) string {
+	if r.Data == nil {
+		return "message"
+	}
+	return "rule"
 }
 
 // countIn counts the message in an item that waits.

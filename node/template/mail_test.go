@@ -170,12 +170,14 @@ func TestMailToAPerson(t *testing.T) {
 func TestTheSenderOfAMessageAddsNoRecipient(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	const passesOn = `{"rule": "form"}`
-	const setsData = `{"rule": "form", "rule_sets_data": True}`
+	const passesOn = `{"rule": "form", "data_from": "message"}`
+	const setsData = `{"rule": "form", "data_from": "rule"}`
 	const withCopy = `{"to": "ann@example.com", "text": "Hi", "cc": "eve@example.com"}`
 
 	for _, c := range []mailCase{
 		{what: "a copy in the message", spec: passesOn, data: withCopy, mailed: "ann+bob", mail: "\ncc: eve@"},
+		{what: "a deleted rule", spec: `{"data_from": "message"}`, data: withCopy, mailed: "ann+bob"},
+		{what: "an item of an earlier release", spec: `{"rule": "form"}`, data: withCopy, mailed: "ann+bob"},
 		{what: "a copy in the rule", spec: setsData, data: withCopy, mailed: "ann+bob+eve"},
 		{what: "a file in the message", spec: passesOn, files: `valstorm.attach("a.csv", b"a")`, mailed: "ann+bob", mail: "text/csv"},
 		{

@@ -28,13 +28,13 @@ func Describe(spec *wire.RunSpec, job *projection.Job, rule *projection.Rule) {
 	spec.FirstScheduledFor = job.Live.FirstDue.Std()
 	spec.TimeZone = job.Live.TimeZone
 	spec.Key = projection.FamilyOf(job.Live.Key)
+	spec.DataFrom = job.Live.DataFrom
 	spec.Count = job.Live.Count
 	spec.Origins = job.Live.Origins
 	spec.OriginsLeftOut = job.Live.OriginsLeftOut
 
 	if rule != nil {
 		spec.Rule = rule.Name
-		spec.RuleSetsData = rule.Data != nil
 		spec.AfterMS = time.Duration(rule.After).Milliseconds()
 	}
 }
@@ -54,7 +54,7 @@ func Fields(spec *wire.RunSpec) map[string]any {
 		"link":                spec.Link,
 		"key":                 nilIfEmpty(spec.Key),
 		"rule":                nilIfEmpty(spec.Rule),
-		"rule_sets_data":      spec.RuleSetsData,
+		"data_from":           nilIfEmpty(spec.DataFrom),
 		"after":               float64(spec.AfterMS) / 1000,
 		"count":               max(spec.Count, 1),
 		"origins":             append([]string{}, spec.Origins...),

@@ -31,7 +31,7 @@ func TestExpressionsSeeTheSameRunAsPython(t *testing.T) {
 	for kind, spec := range map[string]wire.RunSpec{
 		"call":    {},
 		"trigger": {FirstScheduledFor: due.AddDate(0, 0, -1), TimeZone: "Europe/Berlin"},
-		"item":    {Key: "lead/7", Rule: "follow up", RuleSetsData: true, AfterMS: 1500, Count: 5, UnstartedClaims: 1, Origins: []string{"schedule a"}, OriginsLeftOut: 2},
+		"item":    {Key: "lead/7", Rule: "follow up", DataFrom: "rule", AfterMS: 1500, Count: 5, UnstartedClaims: 1, Origins: []string{"schedule a"}, OriginsLeftOut: 2},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			decode(t, []byte(`{"run":"run_1","attempt":2,"max_attempts":3,"link":"/runs/run_1","function":"fun_1","function_name":"f","function_version":4}`), &spec)

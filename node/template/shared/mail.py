@@ -17,8 +17,10 @@ ATTACHMENTS_BYTES_MAX = 25 << 20  # few mail servers take more, and the e-mail i
 
 def data_is_message() -> bool:
     """Whether a rule may have passed on a whole message, which an outsider may have written."""
-    sets_data = getattr(valstorm.run, "rule_sets_data", False)  # an executor of an earlier release lacks it
-    return bool(valstorm.run.rule) and not sets_data
+    data_from = getattr(valstorm.run, "data_from", None)
+    if data_from is None:  # an item or an executor of an earlier release cannot tell
+        return bool(valstorm.run.rule)
+    return bool(data_from == "message")
 
 
 def warn_not_from_rule(name: str) -> None:

@@ -89,9 +89,10 @@ class Run:
         return self._spec.get("rule")
 
     @property
-    def rule_sets_data(self) -> "bool | None":
-        """Whether that rule has `data`. A rule without it passes on its message, so the sender picks the arguments."""
-        return self._spec.get("rule_sets_data", False) if self._spec else None
+    def data_from(self) -> "str | None":
+        """`"rule"` if that rule had `data` when it created the item, or `"message"` if it passed on a sender's message.
+        Edits and reruns keep the value. `None` for other runs, and for items from before 0.6.0."""
+        return self._spec.get("data_from")
 
     @property
     def after(self) -> "float | None":
