@@ -24,7 +24,8 @@ def data_is_message() -> bool:
 
 
 def warn_not_from_rule(name: str) -> None:
-    warn(f"a message cannot set {name!r} of the e-mail: set it in the rule's data")
+    warn(f"a message cannot set {name!r} of the e-mail: set it in the rule's data for later messages, "
+         "or run the function directly; an edit or a rerun of this item ignores it too")
 
 
 def new_mail(to: str, cc: list[str], subject: object, text: str) -> EmailMessage:
