@@ -159,9 +159,7 @@ func (b *bulkRerun) findDoubts(v *snapshot) {
 		}
 
 		doubts := v.works().doubts(job, b.in.KeepSteps, b.schedules[job.Target])
-		if lost := lostSignals(job); lost != "" {
-			doubts = append(doubts, api.Doubt{Run: job.RunID(), Reason: lost})
-		}
+		doubts = append(doubts, lostSignals(v.works().of(job.Entry()), v.works().Get)...)
 
 		all = append(all, doubts...)
 		if len(doubts) == 0 {

@@ -2,8 +2,6 @@ package query
 
 import (
 	"context"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/internal/work"
@@ -21,10 +19,11 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 	}
 
 	var row work.Row
-	var doubts []api.Doubt
+	var doubts, signals []api.Doubt
 	err := rd.scheduler.Look(func(st *projection.State) {
 		row = samework.In(st).Work(of)
 		doubts = samework.In(st).Doubts(row, kept)
+		signals = lostSignals(row, samework.In(st).Get)
 	})
 
 	if trigger, _ := work.DueTime(row.ID); trigger != "" { // only its ledger is worth the wait for a snapshot
@@ -36,26 +35,10 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 	}
 
 	warnings = rerunWarnings(row, doubts)
-	if lost := lostSignals(of); lost != "" {
-		warnings = append(warnings, "the earlier run "+lost+"; if they still apply, send them again with run.signal")
+	for _, lost := range signals {
+		warnings = append(warnings, lost.Run+" "+lost.Reason)
 	}
 	return warnings, err
-}
-
-// lostSignals describes the signals that ended with a run; "" without any. Without its reply, the rerun of a campaign sends
-// reminders.
-func lostSignals(of *projection.Job) string {
-	var names []string
-	for _, signal := range of.Progress().Signals {
-		if !slices.Contains(names, signal.Name) {
-			names = append(names, signal.Name)
-		}
-	}
-	if names == nil {
-		return ""
-	}
-
-	return "never took these signals, and a rerun inherits none: " + strings.Join(names, ", ")
 }
 
 func rerunWarnings(row work.Row, doubts []api.Doubt) (warnings []string) {

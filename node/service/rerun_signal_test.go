@@ -21,7 +21,7 @@ func TestARerunWarnsOfASignalThatItsRunNeverTook(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.failAfterReply()
 
-		r.wantPart("a", "run.retry", `{"id":"`+r.id+`"}`, "the earlier run never took these signals, and a rerun inherits none: replied;")
+		r.wantPart("a", "run.retry", `{"id":"`+r.id+`"}`, r.id+" never took these signals, and a rerun inherits none: replied;")
 	})
 }
 
@@ -29,8 +29,19 @@ func TestACautiousBulkRerunLeavesOutARunThatNeverTookASignal(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.failAfterReply()
 
-		r.wantPart("a", "run.retry_many", `{"function":"hello","keep_steps":true,"dry_run":true}`, "a rerun inherits none: replied")
+		r.wantPart("a", "run.retry_many", `{"function":"hello","keep_steps":true,"dry_run":true}`, "replied; if they still apply, send them to the rerun")
 		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"skip_doubtful":true} => {"retried":0,"doubtful":1}`)
 		r.tellf(`run.retry_many {"function":"hello","keep_steps":true} => {"retried":1}`)
+	})
+}
+
+func TestAFailedRerunDoesNotHideALostSignal(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.failAfterReply()
+		rerun := r.must("a", "run.retry", "", `{"id":"`+r.id+`","keep_steps":true}`)
+		r.finish(rerun, command.FinishAttempt{Ending: command.EndedFailed})
+
+		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"skip_doubtful":true} => {"retried":0,"doubtful":1}`)
+		r.wantPart("a", "run.retry", `{"id":"`+rerun+`"}`, r.id+" never took these signals")
 	})
 }

@@ -107,7 +107,7 @@ func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 		term.Note("%s", line)
 	}
 	if a.Doubtful > 0 {
-		term.Note("%s left out: check whether the work was done; to rerun it all the same, leave out --skip-doubtful", render.Count(a.Doubtful, "run"))
+		term.Note("%s left out: check the reason of each; to rerun the work all the same, leave out --skip-doubtful", render.Count(a.Doubtful, "run"))
 	}
 
 	term.NoteHistory(a.HistorySince)
