@@ -18,7 +18,7 @@ ATTACHMENTS_BYTES_MAX = 25 << 20  # few mail servers take more, and the e-mail i
 def data_is_message() -> bool:
     """Whether a rule may have passed on a whole message, which an outsider may have written."""
     data_from = getattr(valstorm.run, "data_from", None)
-    if data_from is None:  # an item or an executor of an earlier release cannot tell
+    if data_from is None:  # items and executors from before 0.6.0 lack this field
         return bool(valstorm.run.rule)
     return bool(data_from == "message")
 
