@@ -15,6 +15,10 @@ type ItemSpec struct {
 	StartWithin Duration       `json:"start_within,omitzero"` // after RunDateTime; later it is canceled as expired
 	Key         string         `json:"key,omitzero"`          // the caller's own name for it: no other open item or run has it
 
+	// Pool and Timeout replace those of the function, which must be a Task.
+	Pool    string   `json:"pool,omitzero"`
+	Timeout Duration `json:"timeout,omitzero"`
+
 	ScheduledBy string `json:"scheduled_by,omitzero"` // the run whose code created the item
 	Rule        RuleID `json:"rule,omitzero"`         // that made the item
 	Count       int    `json:"count,omitzero"`        // for how many messages of the rule it stands

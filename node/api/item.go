@@ -59,6 +59,8 @@ type ItemInput struct {
 	Priority    *int           `json:"priority,omitzero"`
 	Retry       *RetryInput    `json:"retry,omitzero"`
 	StartWithin *string        `json:"start_within,omitzero"`
+	Pool        *string        `json:"pool,omitzero"`
+	Timeout     *string        `json:"timeout,omitzero"`
 	// Wait is how long the response to a create may wait for the end of the item, such as 30s.
 	Wait string `json:"wait,omitzero"`
 }

@@ -28,6 +28,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 		CPULimitMS:   time.Duration(f.CPULimit).Milliseconds(),
 		ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
 	}
+	spec.Task = f.Task.Name
 	spec.StepTries = max(1, job.Live.RetryOr(f.Retry).MaxAttempts)
 	runcontext.Describe(&spec, job, state.Rule(string(job.Live.Rule)))
 	if spec.Data == nil {

@@ -1,0 +1,34 @@
+"""An installed application, whose tasks an executor with --app runs."""
+
+from __future__ import annotations
+
+from typing import Any, Protocol
+
+
+class Application(Protocol):
+    """One process loads the application, and forks the workers."""
+
+    def describe(self) -> dict[str, Any]:
+        """Returns its tasks, schedules and unsupported settings, as JSON values. It needs no start."""
+
+    def start(self, hostname: str) -> None:
+        """Called once, before the first fork."""
+
+    def start_worker(self) -> None:
+        """Called in each worker, before its first run."""
+
+    def run(self, task: str, data: dict[str, Any]) -> Any:
+        """Runs a task that describe lists. Returns the result of the run, or raises its error."""
+
+    def stop_worker(self) -> None:
+        """Called in each worker that ends by itself."""
+
+    def stop(self) -> None:
+        """Called once, in the process that has called start."""
+
+
+def load(name: str) -> Application:
+    """Imports the application that --app names."""
+    from valstorm.celery._application import CeleryApplication
+
+    return CeleryApplication(name)

@@ -1,0 +1,11 @@
+package wire
+
+// AllPools in App.Pools stands for every pool.
+const AllPools = "*"
+
+// App is the installed application whose tasks an executor runs.
+type App struct {
+	Module string   `json:"module"` // as in --app, for people
+	Pools  []string `json:"pools"`  // from which the executor takes tasks
+	Tasks  []string `json:"tasks"`  // their names, sorted
+}
