@@ -196,6 +196,8 @@ type Failed struct {
 	RunAttempt
 	Ended
 	Error Error `json:"error"`
+	// Recorded says that the application of a Task has recorded this failure itself.
+	Recorded bool `json:"recorded,omitzero"`
 }
 
 func (*RunCreated) verb() string     { return "created" }

@@ -106,6 +106,8 @@ type Outcome struct {
 	// Final says that a failed attempt must not be retried, whatever `retry` says. Either the code
 	// did its work and only its result cannot be stored, or the code asked for it.
 	Final bool `json:"final,omitzero"`
+	// Recorded says that the application of a task has recorded this failure itself.
+	Recorded bool `json:"recorded,omitzero"`
 	// Tries is how often the Steps have failed, if the worker counts that for concurrent steps. It then decides on the retry and
 	// its backoff, in place of the failures of the run.
 	Tries int `json:"tries,omitzero"`

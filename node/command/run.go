@@ -84,6 +84,8 @@ type Reported struct {
 	// Final rules out a retry: the code asked for that, or it did its work and only the result
 	// cannot be stored.
 	Final bool
+	// Recorded is that of eventlog.Failed.
+	Recorded bool
 	// Tries is how often the steps in Trying have failed; 0 leaves the count to the run.
 	Tries int
 	// RetryAfterMS is how long the code wants to wait for the next attempt; 0 leaves that to the
@@ -294,7 +296,7 @@ func (c FinishAttempt) failure(job *projection.Job, state *projection.State, noR
 	if !noRetry && failures < retry.MaxAttempts {
 		return &eventlog.RetryScheduled{RunAttempt: head, Ended: ended, Error: failed, RetryAt: c.nextTry(retry, failures)}
 	}
-	return &eventlog.Failed{RunAttempt: head, Ended: ended, Error: failed}
+	return &eventlog.Failed{RunAttempt: head, Ended: ended, Error: failed, Recorded: c.Recorded}
 }
 
 func (c FinishAttempt) ended(job *projection.Job) eventlog.Ended {
