@@ -5,6 +5,7 @@ dependencies:
   - aiohttp=3.14
   - asyncpg=0.31
   - boto3=1.43
+  - celery=5.6
   - cryptography=50.0
   - django=6.0
   - grpcio=1.80
