@@ -94,6 +94,9 @@ func (e *Event) movesBack() bool {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
+	if e.ofTasks() {
+		return levelTasks
+	}
 	if e.hasChoices() {
 		return LevelChoices
 	}

@@ -35,6 +35,7 @@ type RunCreated struct {
 	Partial  *Partial  `json:"partial,omitzero"`
 	CalledBy *CalledBy `json:"called_by,omitzero"`
 	Timeout  Duration  `json:"timeout,omitzero"` // absent: the function's
+	Pool     string    `json:"pool,omitzero"`    // that of RetryOf; absent: the function's
 
 	// KeptCalls and Answers are kept like Steps. From LevelKeptWork on, KeptCalls stands in place of Partial.
 	KeptCalls []KeptCalls      `json:"kept_calls,omitzero"`

@@ -1,5 +1,10 @@
 package eventlog
 
+import "regexp"
+
+// levelTasks is the first Schema with tasks. An earlier leader would run a task as empty code, and ignore the pool of an item.
+const levelTasks = levelKeptWorkers
+
 // Task is a function that an installed application defines. Only executors that were started with --app run it.
 type Task struct {
 	Name      string `json:"name"`               // its name in the application; executors find it by this alone
@@ -13,3 +18,24 @@ type Task struct {
 
 // IsTask says whether an application defines the function.
 func (f FunctionSpec) IsTask() bool { return f.Task.Name != "" }
+
+// taskPool allows the usual names of queues. They need no quotes in a printed command, and lists separate them by commas.
+var taskPool = regexp.MustCompile(`^[\pL\pN_.:@/+={}-]{1,200}$`)
+
+// IsTaskPool says whether tasks may have a pool of this name. The pools of stored code have stricter names.
+func IsTaskPool(name string) bool { return taskPool.MatchString(name) }
+
+// ofTasks says whether an event has fields that came with tasks.
+func (e *Event) ofTasks() bool {
+	switch d := e.Data.(type) {
+	case *FunctionCreated:
+		return d.IsTask()
+	case *ItemCreated:
+		return d.Pool != "" || d.Timeout != 0
+	case *RunCreated:
+		return d.Pool != ""
+	case *Updated:
+		return e.Entity == EntityFunction && d.Has("task") || e.Entity == EntityItem && (d.Has("pool") || d.Has("timeout"))
+	}
+	return false
+}

@@ -102,7 +102,7 @@ type LiveJob struct {
 	// Progress is nil for a job without steps and signals.
 	Progress *Progress          `json:"progress" cbor:"progress,omitempty"`
 	CalledBy *eventlog.CalledBy `json:"called_by" cbor:"called_by,omitempty"`
-	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's
+	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's. It replaces that of ItemSpec, which stays 0.
 	// Continues, FirstCaller and CallerKey are those of the run's eventlog.RunCreated.
 	Continues   string            `json:"continues,omitzero" cbor:"continues,omitempty"`
 	FirstCaller string            `json:"first_caller,omitzero" cbor:"first_caller,omitempty"`
@@ -204,7 +204,7 @@ func (l *LiveJob) RetryOr(of eventlog.Retry) eventlog.Retry {
 	return of
 }
 
-// TimeoutOr is the job's timeout, or else that of its function.
+// TimeoutOr is the job's timeout, or else that of its function. It is 0 for a task without a limit.
 func (l *LiveJob) TimeoutOr(of eventlog.Duration) eventlog.Duration { return cmp.Or(l.Timeout, of) }
 
 // Size is about how many bytes callers stored with the job, and its code returned. Live must be set.
@@ -319,6 +319,8 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.ID, job.Created, job.Status, job.Scheduled = e.Subject, e.Time, Queued, d.ScheduledBy != ""
 	job.Live.Name, job.Live.ItemSpec, job.Live.CreatedBy = d.Name, d.ItemSpec, e.Actor
+	job.Live.Timeout = d.Timeout
+	job.Live.ItemSpec.Timeout = 0
 	job.Live.TimeZone = d.TimeZone
 	job.Live.Merged = d.Merged
 	job.Live.DataFrom = d.DataFrom
@@ -365,6 +367,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.Due, l.Retry, l.TimeZone, l.FirstDue = d.ScheduledFor, d.Retry, d.TimeZone, d.FirstScheduledFor
 	l.FirstTrigger = d.FirstTrigger
 	l.Priority = d.Priority
+	l.Pool = d.Pool
 	l.Draft = d.Draft
 	l.Merged = d.Merged
 	l.DataFrom = d.DataFrom

@@ -17,6 +17,7 @@ type Version struct {
 	Automation *Automation       `json:"automation"`
 	Files      map[string]string `json:"files,omitzero"`
 	Lock       string            `json:"lock,omitzero"`
+	Task       eventlog.Task     `json:"task,omitzero"`
 	// Env is that of the function when the version was replaced. A row that an earlier release has restated lacks it.
 	Env []string `json:"env,omitempty" cbor:"env,omitempty"`
 	// User is set for the last version of a departed user: see keepDeparted.
@@ -30,7 +31,7 @@ func numberedKey(owner string, number int) string { return fmt.Sprintf("%s/%010d
 func versionOf(r Record) Version {
 	switch r := r.(type) {
 	case *Function:
-		return Version{Version: r.Version, Code: r.Code, Files: r.Files, Lock: r.Lock, Env: r.Env, Date: r.VersionDate, By: r.VersionBy}
+		return Version{Version: r.Version, Code: r.Code, Files: r.Files, Lock: r.Lock, Task: r.Task, Env: r.Env, Date: r.VersionDate, By: r.VersionBy}
 	case *Automation:
 		return Version{Version: int(r.Revision), Automation: r}
 	}

@@ -51,7 +51,7 @@ func Fetch(ctx context.Context, c *client.Client, target Target) (Definition, er
 	}
 
 	f, err := c.Functions().Get(ctx, target.Name)
-	return Definition{Signature: signature.Read(f.Code), found: err == nil}, unlessUnknown(err)
+	return Definition{Signature: signature.Of(&f.FunctionSpec), found: err == nil}, unlessUnknown(err)
 }
 
 // unlessUnknown drops the error for an unknown target, since only its rows are refused.

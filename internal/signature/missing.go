@@ -20,6 +20,9 @@ func Missing(owner string, parameters []api.Parameter, data jsontext.Value) stri
 
 	var fields map[string]jsontext.Value
 	_ = json.Unmarshal(data, &fields) // absent data has no fields
+	if fields[Envelope] != nil {
+		return ""
+	}
 
 	var missing []string
 	for _, p := range parameters {

@@ -26,7 +26,8 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Roles](): "roles",
 
 		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry on_executor_loss pool isolation
-			keep_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused`,
+			keep_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused task`,
+		reflect.TypeFor[eventlog.Task]():      "name app module on_abort", // the defaults in a signature are code
 		reflect.TypeFor[api.FunctionPaused](): "since by",
 		reflect.TypeFor[api.Automation]():     meta + owned + "description steps",
 		reflect.TypeFor[eventlog.Step]():      "name function automation continue_on_error retry timeout wait",
@@ -63,8 +64,8 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
 		reflect.TypeFor[api.Item](): job + `status run_date_time time_zone priority retry scheduled_by rule count led_by run waiting
-			started_date finished_date canceled_by start_within held cold_start`,
-		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt priority manual backfill function_version retry_of try draft rule called_by
+			started_date finished_date canceled_by start_within pool timeout held cold_start`,
+		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held cold_start history_since`,
 		reflect.TypeFor[api.Source]():        "kind id",
 		reflect.TypeFor[api.ColdStart]():     "reason load_ms words",

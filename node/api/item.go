@@ -174,6 +174,8 @@ func itemKind() Kind {
 		Field{Name: "priority", Means: "among the items that are due, those with the highest number run first", Help: "higher `NUMBER`s first among those that are due", Default: "0"},
 		retryField(),
 		startWithinField("an item"),
+		Field{Name: "pool", Means: "the pool that runs it; absent for that of the function. Only for the task of an application", Help: "the `POOL` that runs it, if the function is an application's task (default: the function's)"},
+		Field{Name: "timeout", Means: "how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application", Help: "how long it may take, if the function is an application's task: a `DURATION` such as 90s (default: the function's)"},
 		Field{
 			Name: "key", Means: "the [idempotency key](../idempotency.md), at most 500 characters: no other unfinished item or run has it. It never changes",
 			Help: "its idempotency `KEY`, such as lead/42/follow-up: no other unfinished item or run has it",

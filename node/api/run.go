@@ -22,6 +22,7 @@ type Run struct {
 	Status          Status             `json:"status"`
 	Attempt         int                `json:"attempt"`
 	Priority        int                `json:"priority,omitzero"`
+	Pool            string             `json:"pool,omitzero"`
 	Manual          bool               `json:"manual,omitzero"`   // a manual run of a schedule
 	Backfill        bool               `json:"backfill,omitzero"` // run of a backfill; it is Manual, too
 	Function        eventlog.Ref       `json:"function,omitzero"` // or Automation
@@ -224,6 +225,7 @@ func runKind() Kind {
 			{Name: "retry_of", Means: "the id of the run that this one reruns"}, {Name: "try", Means: "`true` for a test run"},
 			{Name: "draft", Means: "`true` if it tests unsaved code, which its event `belfry.run.created` contains; it then has no `function_version`"},
 			{Name: "key", Means: "the idempotency key of its item, or of the request that started it"}, {Name: "rule", Means: "the rule that created its item"},
+			{Name: "pool", Means: "the pool that its item has chosen; absent for that of the function"},
 			{Name: "priority", Means: "the priority of its item, its schedule, its caller or the run that it reruns; absent if 0"},
 			{Name: "called_by", Means: "the step of another run that started it"},
 			{Name: "about", Means: "the first strings and numbers of its data, as a label; only in lists, and for a called run"},

@@ -78,7 +78,7 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 		Name: of.Live.Name, Data: of.Live.Data, RunningUser: of.Live.Runner(), Retry: of.Live.Retry, RetryOf: of.RunID(), Try: of.Try || in.Try,
 		FirstTrigger: cmp.Or(of.Trigger, of.Live.FirstTrigger),
 		Timeout:      of.Live.Timeout, Rule: of.Live.Rule, FirstKey: of.Live.Key, Count: of.Live.Count, Merged: of.Live.Merged,
-		DataFrom: of.Live.DataFrom,
+		DataFrom: of.Live.DataFrom, Pool: of.Live.Pool,
 	}
 	runcontext.Inherit(&c.New, of)
 	if of.Live.Progress != nil { // signals come by key
@@ -131,6 +131,9 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 			err = api.Errorf(api.NotFound, "id", "the function or automation of this run was deleted: use function.run to run another function")
 		}
 		return nil, api.InField(err, "id")
+	}
+	if !isTask(state, created.Function.ID) { // it may have been one for the original
+		created.Pool = ""
 	}
 	if c.DoneIn != 0 && c.DoneIn == VersionOf(state.Target(&projection.Job{Target: created.Function.ID + created.Automation.ID})) {
 		return nil, api.Errorf(api.IllegalTransition, "keep_steps",

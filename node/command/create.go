@@ -57,8 +57,11 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 		}
 		c.ID = h.ID
 	}
+	if f, ok := c.record.(*functionDraft); ok {
+		f.setDefaults(request, false)
+	}
 	if entity != eventlog.EntityUser {
-		if err := cmp.Or(checkName(h.Name), checkGiven(entity, request), checkDescription(request), checkApplied(entity, request)); err != nil {
+		if err := cmp.Or(checkName(h.Name), checkGiven(c.record, request), checkDescription(request), checkApplied(entity, request)); err != nil {
 			return c, err
 		}
 	}

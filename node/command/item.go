@@ -37,6 +37,7 @@ func (i *itemDraft) askedAt(now eventlog.Time) *itemDraft {
 func draftOfItem(job *projection.Job) *itemDraft {
 	d := &itemDraft{header: header{Name: job.Live.Name}, ItemSpec: job.Live.ItemSpec, TimeZone: job.Live.TimeZone}
 	d.Function, d.Automation = refsOf(job.Target)
+	d.Timeout = job.Live.Timeout
 	return d
 }
 
@@ -109,6 +110,9 @@ func (c Create) item(state *projection.State, created eventlog.Event, item *item
 func (i *itemDraft) resolve(who runner, state *projection.State, old draft) error {
 	was := before[itemDraft](old)
 	if err := resolveTarget(state, &i.Function, &i.Automation, was.Function, was.Automation); err != nil {
+		return err
+	}
+	if err := i.checkOverrides(state); err != nil {
 		return err
 	}
 	return who.resolve(state, &i.RunningUser, was.RunningUser)

@@ -72,6 +72,10 @@ func (c RunDraft) asks(state *projection.State) access.Request {
 }
 
 func (c RunDraft) decide(state *projection.State) ([]eventlog.Event, error) {
+	if isTask(state, c.function) {
+		return nil, api.Errorf(api.Invalid, "id", "a task runs only the code of its application, so it has no drafts: try the change with belfry dev")
+	}
+
 	settings, err := c.ownSettings(state)
 	if err != nil {
 		return nil, inSettings(err)

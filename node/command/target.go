@@ -97,13 +97,16 @@ func refsOf(target string) (function, automation eventlog.Ref) {
 	return eventlog.Ref{ID: target}, automation
 }
 
-// inUse prevents the deletion of a record to which open jobs, active triggers, rules or automations refer.
-func inUse(state *projection.State, what, id string) error {
-	open := 0
+func countOpenJobs(state *projection.State, id string) (open int) {
 	for _, n := range state.OpenJobs(id) {
 		open += n
 	}
-	if open > 0 {
+	return open
+}
+
+// inUse prevents the deletion of a record to which open jobs, active triggers, rules or automations refer.
+func inUse(state *projection.State, what, id string) error {
+	if open := countOpenJobs(state, id); open > 0 {
 		user := slices.Min(slices.Collect(maps.Keys(state.OpenJobs(id))))
 		return api.Errorf(api.InUse, "", "%d unfinished items or runs refer to %s, such as %s: cancel them or let them end, then delete it",
 			open, what, describeOpenJob(state, id, user))

@@ -67,6 +67,9 @@ func (c Update) revise(old draft, who runner, state *projection.State) (draft, e
 	if err := fill(next, c.Entity, rest); err != nil {
 		return nil, nil, err
 	}
+	if f, ok := next.(*functionDraft); ok {
+		f.setDefaults(fields, old.(*functionDraft).IsTask())
+	}
 	c.reset(next, state)
 	next.common().ID, next.common().IfRevision = "", nil
 	if next.common().Name != old.common().Name {
@@ -158,6 +161,11 @@ func (c Update) definition(state *projection.State) ([]eventlog.Event, error) {
 	}
 	if name := next.common().Name; name != m.Name {
 		if err := freeName(state, c.Entity, name); err != nil {
+			return nil, err
+		}
+	}
+	if f, ok := next.(*functionDraft); ok {
+		if err := f.checkConversion(state, r.(*projection.Function)); err != nil {
 			return nil, err
 		}
 	}

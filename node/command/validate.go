@@ -45,12 +45,15 @@ func checkName(name string) error {
 
 // checkGiven refuses a new function without code and a new trigger without a schedule. Empty texts
 // count as given: the checks of their content refuse them.
-func checkGiven(entity eventlog.Entity, request Body) error {
+func checkGiven(record draft, request Body) error {
 	var field, advice string
-	switch entity {
-	case eventlog.EntityFunction:
+	switch record := record.(type) {
+	case *functionDraft:
+		if record.Task != (eventlog.Task{}) {
+			return nil
+		}
 		field, advice = "code", "give Python that defines execute(current_user, **kwargs)"
-	case eventlog.EntityTrigger:
+	case *triggerDraft:
 		field, advice = "cron_schedule", `write it like "0 12 * * 5", every Friday at 12:00 UTC`
 	default:
 		return nil

@@ -34,7 +34,7 @@ func (rd *Reader) Versions(ctx context.Context, by Caller, in api.VersionsInput)
 			return nil, err
 		}
 		for _, of := range some {
-			v := api.FunctionVersion{Version: of.Version, Code: of.Code, Lock: of.Lock, ModifiedDate: of.Date, ModifiedBy: of.By}
+			v := api.FunctionVersion{Version: of.Version, Code: of.Code, Lock: of.Lock, Task: of.Task, ModifiedDate: of.Date, ModifiedBy: of.By}
 			if len(of.Files) > 0 {
 				v.Files = &of.Files
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -25,7 +26,7 @@ func about(l *projection.LiveJob) string {
 	return Summary(l.Data)
 }
 
-// Summary returns the first strings and numbers of the data of a job, in one line.
+// Summary returns the first strings and numbers of the data of a job, in one line. It leaves out the envelope of a task.
 func Summary(data jsontext.Value) string {
 	var fields []string
 	for d := jsontext.NewDecoder(bytes.NewReader(data[:min(len(data), aboutBytesMax)])); len(fields) < aboutFieldsMax; {
@@ -35,6 +36,13 @@ func Summary(data jsontext.Value) string {
 		}
 		within, read := d.StackIndex(d.StackDepth())
 		isName := within == '{' && read%2 == 1
+		if isName && d.StackDepth() == 1 && token.String() == signature.Envelope {
+			if d.SkipValue() != nil {
+				break
+			}
+			continue
+		}
+
 		if kind := token.Kind(); !isName && (kind == '"' || kind == '0') {
 			value := token.String()
 			name := d.StackPointer().LastToken()

@@ -26,7 +26,7 @@ type Record interface{ Header() *api.Meta }
 func Of(r projection.Record, last projection.Status, names *projection.State) Record {
 	switch r := r.(type) {
 	case *projection.Function:
-		execute := signature.Read(r.Code)
+		execute := signature.Of(&r.FunctionSpec)
 		return &api.Function{
 			Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: execute.Named(), DataFields: execute.Fields,
 			Paused: (*api.FunctionPaused)(r.Paused),
@@ -169,6 +169,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	r.Function, r.Automation = Target(names, job.Target)
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
 	r.TimeZone = l.TimeZone
+	r.Timeout = l.Timeout
 	if job.FirstClaimed != 0 {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
 		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)
@@ -254,7 +255,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		run = new(projection.Execution)
 	}
 	r := &api.Run{
-		Meta: meta(job), Source: SourceOf(job), Manual: l.Manual, Backfill: job.Backfill, Priority: l.Priority,
+		Meta: meta(job), Source: SourceOf(job), Manual: l.Manual, Backfill: job.Backfill, Priority: l.Priority, Pool: l.Pool,
 		ScheduledFor: job.RunDateTime, Status: api.Status(job.Status.String()), Attempt: run.Attempts(),
 		FunctionVersion: cmp.Or(job.Pinned(), run.Ended.FunctionVersion), Data: orEmpty(l.Data),
 		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Key: job.Key, Rule: ruleOf(job, names), Executor: run.Executor,

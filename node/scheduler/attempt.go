@@ -76,7 +76,7 @@ func (a *attempt) resolve(state *projection.State) bool {
 // terms are what held for the function of an attempt at its claim.
 type terms struct {
 	version   int
-	timeout   eventlog.Duration
+	timeout   eventlog.Duration // 0: none
 	killAfter eventlog.Duration
 }
 
@@ -86,7 +86,7 @@ func (t *attempts) claimedTerms(a *attempt) terms {
 		return terms{a.function.Version, a.function.Timeout, a.function.KillAfter}
 	}
 	job := t.decider.state.Job(a.job)
-	if job == nil || job.Live.Run.Timeout == 0 { // of an automation
+	if job == nil || t.decider.state.FunctionOf(job) == nil { // of an automation
 		return terms{timeout: api.TimeoutMax}
 	}
 	return terms{job.Live.Run.Version, job.Live.Run.Timeout, job.Live.Run.KillAfter}

@@ -36,7 +36,7 @@ func (t *attempts) closeOverdue(now time.Time) {
 		}
 
 		timeout := t.decider.state.Job(a.job).Live.TimeoutOr(claimed.timeout)
-		if open <= max(0, time.Duration(timeout)-a.openBefore)+toStop {
+		if timeout == 0 || open <= max(0, time.Duration(timeout)-a.openBefore)+toStop {
 			continue
 		}
 		t.closeHung(a, command.EndedFailed, command.Reported{

@@ -87,7 +87,9 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		return c, err
 	})
 	if f, ok := answer.(*api.Function); ok && isNew {
-		f.Note = strings.TrimSpace(f.Note + "\n" + oldCodeNote(ctx, h.reader, r, f.ID, f.Version))
+		if !f.IsTask() {
+			f.Note = strings.TrimSpace(f.Note + "\n" + oldCodeNote(ctx, h.reader, r, f.ID, f.Version))
+		}
 		f.Note = strings.TrimSpace(f.Note + "\n" + h.brokenUsesNote(ctx, r, f))
 	}
 	return answer, err
@@ -103,6 +105,10 @@ func (h *functions) withCode(ctx context.Context, r *request, name string, old, 
 	if err != nil {
 		return nil, err
 	}
+	if version != nil && (version.Task != eventlog.Task{} || old.IsTask() && version.Code == "") {
+		version = nil // it has no code to check; the decision refuses a function with both or neither
+	}
+
 	var note, lockNote string
 	body := r.body
 	switch {

@@ -46,7 +46,7 @@ func targetByID(st *projection.State, id string) projection.Record {
 func (s *signatures) missing(target projection.Record, data jsontext.Value) string {
 	switch t := target.(type) {
 	case *projection.Function:
-		parameters := s.remember(versionID{t.ID, t.Version, t.VersionDate}, func() []api.Parameter { return record.DataFields(t.Code) })
+		parameters := s.remember(versionID{t.ID, t.Version, t.VersionDate}, func() []api.Parameter { return signature.Of(&t.FunctionSpec).Fields })
 		return record.MissingData(t.Name, parameters, data)
 	case *projection.Automation:
 		return signature.Missing("the automation "+t.Name, s.ofAutomation(&t.Meta, t.Spec.Steps), data)

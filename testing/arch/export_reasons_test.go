@@ -29,6 +29,9 @@ func exportReasons() map[string]string {
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
 		"node/query.Reader.Health":           "node/service serves it",
 
+		"node/command.TaskDefaults": "cli/project compares the settings of a task with them",
+		"projection.Version.Task":   "a field of rows",
+
 		"node/leader.Condition.ProblemKinds": "members send it to each other as JSON",
 		"node/health.NewForecastWithBackups": "the node calls it; NewForecast keeps its released signature",
 		"node/metrics.Config.Status":         "the node sets it",

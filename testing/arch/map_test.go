@@ -68,7 +68,7 @@ func packages() []entry {
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
 		{path: "node/internal/ledger", imports: "internal/work node/internal/samework node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
-		{path: "internal/signature", imports: "node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
+		{path: "internal/signature", imports: "eventlog node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
 		{path: "node/internal/textmatch", pure: true, sentence: "finds a text in strings and in JSON"},
 		{path: "node/internal/samework", imports: "internal/work exec/script node/api projection eventlog", pure: true, sentence: "which calls do the same work, and why work may have been done"},
 		{path: "node/internal/rulekey", imports: "eventlog", pure: true, sentence: "what a new key of a rule does to its items"},

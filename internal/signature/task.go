@@ -1,0 +1,14 @@
+package signature
+
+import "github.com/belfryhq/belfry/eventlog"
+
+// Envelope is the field of a task's data that has the rest of its message. It is no argument, but may contain some.
+const Envelope = "_celery"
+
+// Of returns the signature of a task or of stored code.
+func Of(f *eventlog.FunctionSpec) Signature {
+	if f.IsTask() {
+		return Read("def execute(current_user, " + f.Task.Signature + "): pass")
+	}
+	return Read(f.Code)
+}

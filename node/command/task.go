@@ -1,0 +1,146 @@
+package command
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	// taskNameLengthMax bounds the names in a task, in characters, like the name of a record.
+	taskNameLengthMax = 200
+	// signatureBytesMax is small, since lists of functions contain the signatures.
+	signatureBytesMax = 16 << 10
+)
+
+// fieldsOfStoredCode have no effect on a task, whose workers are shared and get their environment from the executor.
+func fieldsOfStoredCode() []string {
+	return []string{
+		"code", "files", "lock", "env", "sandbox", "isolation", "keep_worker", "slots", "cpu_limit", "process_limit", "file_limit", "file_size_limit",
+	}
+}
+
+// TaskDefaults is Defaults for a function with a task.
+func TaskDefaults() any { return functionDefaults(true) }
+
+func functionDefaults(ofTask bool) *functionDraft {
+	f := newFunctionDraft()
+	if ofTask {
+		f.Timeout = 0
+		f.MemoryLimit = 0
+		f.ProcessLimit = 0
+		f.FileLimit = 0
+		f.Isolation = eventlog.IsolationShared
+		f.KeepWorker = true
+	}
+	return f
+}
+
+// setDefaults follows fill, since only the filled draft tells whether the defaults of a task apply. If the request
+// turns stored code into a task or back, the fields that it leaves out get the defaults of the new kind. A chosen timeout
+// or memory limit stays.
+func (f *functionDraft) setDefaults(request Body, wasTask bool) {
+	if !wasTask && !f.IsTask() {
+		return
+	}
+
+	former := functionDefaults(wasTask)
+	chosen := map[string]bool{"timeout": f.Timeout != former.Timeout, "memory_limit": f.MemoryLimit != former.MemoryLimit}
+
+	resets := map[string]any{}
+	for _, field := range append(fieldsOfStoredCode(), "timeout", "memory_limit") {
+		obsolete := wasTask != f.IsTask() && !request.Has(field) && !chosen[field]
+		if obsolete || request.Kind(field) == jsontext.KindNull {
+			resets[field] = nil
+		}
+	}
+	_ = eventlog.Merge(f, api.JSON(resets), functionDefaults(f.IsTask())) // null fits every field
+}
+
+// checkTask is the part of check for a task.
+func (f *functionDraft) checkTask() []error {
+	faults := []error{
+		must(f.IsTask(), api.Invalid, "task.name", "task.name is missing: give the name of the task in its application, such as shop.tasks.mail"),
+		checkTaskText("task.name", f.Task.Name),
+		checkTaskText("task.app", f.Task.App),
+		checkTaskText("task.module", f.Task.Module),
+		checkTaskText("task.on_abort", f.Task.OnAbort),
+		must(len(f.Task.Signature) <= signatureBytesMax, api.TooLarge, "task.signature",
+			"task.signature has %d bytes, more than %d: shorten its defaults, or leave it out", len(f.Task.Signature), signatureBytesMax),
+		checkTaskPool(f.Pool),
+		checkRange("timeout", f.Timeout, 0, api.TimeoutMax),
+		must(f.MemoryLimit == 0 || f.MemoryLimit >= api.MemoryMin && f.MemoryLimit <= api.MemoryMax, api.Invalid, "memory_limit",
+			"%v is out of range: use %v to %v, or 0B for no limit", f.MemoryLimit, api.MemoryMin, api.MemoryMax),
+		must(f.Code == "", api.Invalid, "code", "a task has its code in its application: change it there, or set task to null to store code instead"),
+	}
+
+	changed, _ := changes(functionDefaults(true), f) // it was read from JSON
+	for _, field := range changedFields(changed) {
+		faults = append(faults, must(!slices.Contains(fieldsOfStoredCode(), field), api.Invalid, field,
+			"%s has no effect on a task, which runs in the workers of its application: leave it out", field))
+	}
+	return faults
+}
+
+func checkTaskText(field, text string) error {
+	return cmp.Or(
+		must(utf8.RuneCountInString(text) <= taskNameLengthMax, api.Invalid, field, "%s has more than %d characters: shorten it", field, taskNameLengthMax),
+		must(!strings.ContainsFunc(text, unicode.IsControl), api.Invalid, field, "%s has a control character: take it out", field),
+	)
+}
+
+func checkTaskPool(pool string) error {
+	return must(eventlog.IsTaskPool(pool), api.Invalid, "pool", "%s is not a pool: use letters, digits and _.:@/+={}-, at most 200", show(pool))
+}
+
+// checkConversion guards an update that turns stored code into a task or back. Open jobs may have a draft, an earlier
+// version or a pool of their own, and the other kind of executor must never get these.
+func (f *functionDraft) checkConversion(state *projection.State, stored *projection.Function) error {
+	if f.IsTask() == stored.IsTask() {
+		return nil
+	}
+
+	if !f.IsTask() {
+		err := cmp.Or(
+			must(f.Code != "", api.Invalid, "code", "code is missing: give Python that defines execute(current_user, **kwargs), or keep the task"),
+			checkPool(f.Pool), // also if the request leaves it alone
+		)
+		if err != nil {
+			return err
+		}
+	}
+
+	open := countOpenJobs(state, stored.ID)
+	return must(open == 0, api.InUse, "task",
+		"%s cannot change between stored code and a task while it has %d unfinished items or runs: cancel them or let them end, or rename it and create a new function",
+		show(stored.Name), open)
+}
+
+// checkOverrides refuses the pool and the timeout of an item unless it runs a task. The target must be resolved.
+func (i *itemDraft) checkOverrides(state *projection.State) error {
+	if i.Pool == "" && i.Timeout == 0 {
+		return nil
+	}
+
+	if !isTask(state, i.Function.ID) {
+		field := "timeout"
+		if i.Pool != "" {
+			field = "pool"
+		}
+		return api.Errorf(api.Invalid, field, "only the item of an application's task has its own %s: set it on the function, and to null here", field)
+	}
+	return cmp.Or(checkTaskPool(cmp.Or(i.Pool, api.DefaultPool)), checkRange("timeout", i.Timeout, 0, api.TimeoutMax))
+}
+
+func isTask(state *projection.State, id string) bool {
+	f := state.FunctionByRef(id, true)
+	return f != nil && f.IsTask()
+}
