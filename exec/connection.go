@@ -75,7 +75,13 @@ func (c *connection) sendReports(all ...report) {
 }
 
 func (c *connection) sendHeartbeat(h *wire.Heartbeat) {
-	data, err := json.Marshal(h)
+	brief := *h
+	if h.App != nil { // every node would decode thousands of names each second
+		brief.App = new(*h.App)
+		brief.App.Tasks = nil
+	}
+
+	data, err := json.Marshal(&brief)
 	if err != nil {
 		c.log.Error("a heartbeat could not be sent: trying again", "error", err)
 		return

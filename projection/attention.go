@@ -59,6 +59,7 @@ func (v *Snapshot) entriesBetween(prefix string, from, to eventlog.Time) iter.Se
 
 // DueClass is what the index says about the possible reasons for which a due job waits.
 type DueClass struct {
+	Pool   string // see Due.Pool
 	Target string
 	Rule   string // whose pause would block the job
 	Keyed  bool   // the queue of a key may block it
@@ -82,7 +83,7 @@ func (v *Snapshot) DueBy(at eventlog.Time) iter.Seq2[Cursor, DueClass] {
 					clear(parsed)
 				}
 				d := parseDue(key, value)
-				class = DueClass{Target: d.Target, Rule: d.rule, Keyed: d.mayQueue, Steps: d.NeedsSteps || d.StartsCalls, Draft: d.Draft}
+				class = DueClass{Target: d.Target, Rule: d.rule(), Pool: d.Pool(), Keyed: d.mayQueue, Steps: d.NeedsSteps || d.StartsCalls, Draft: d.Draft}
 				parsed[string(value)] = class
 			}
 

@@ -34,7 +34,7 @@ type Due struct {
 	mayQueue  bool    // see Job.mayQueue
 	hold      uint32  // the low bits of LiveJob.ArrivedInHold, which tell holds apart and keep a Due at 128 bytes
 	arrival   uint64  // see Job.Arrival
-	rule      string  // which may hold it
+	names     string  // "rule/pool": one string keeps a Due at 128 bytes
 	expiry    *expiry // nil for most
 	place     int     // in the heap, plus one; 0 when not in it
 }
@@ -46,10 +46,29 @@ func dueOf(job *Job) *Due {
 	return &Due{
 		ID: job.ID, Target: job.Target, At: job.Live.Due, For: job.RunDateTime, Priority: int32(job.Live.Priority),
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
-		skippable: job.skippable(), rule: job.holdingRule(), expiry: expiryOf(job.ID, job.Expires()),
+		skippable: job.skippable(), names: dueNames(job), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
 		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0,
 	}
+}
+
+func dueNames(job *Job) string {
+	if job.Live.Pool == "" {
+		return job.holdingRule()
+	}
+	return unique.Make(job.holdingRule() + "/" + job.Live.Pool).Value()
+}
+
+// rule is the rule that may hold the job.
+func (d *Due) rule() string {
+	rule, _, _ := strings.Cut(d.names, "/")
+	return rule
+}
+
+// Pool is the job's own pool, or "" if it has that of its function.
+func (d *Due) Pool() string {
+	_, pool, _ := strings.Cut(d.names, "/")
+	return pool
 }
 
 // Compare orders the jobs of one line: the highest priority first, then the oldest, then the first to arrive.
@@ -81,7 +100,7 @@ func (d *Due) row() indexRow {
 	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.hold)} {
 		head = binary.AppendVarint(head, n)
 	}
-	return indexRow{d.key(), string(head) + d.Target + "/" + d.rule}
+	return indexRow{d.key(), string(head) + d.Target + "/" + d.names}
 }
 
 // parseDue is the inverse of Due.row.
@@ -101,7 +120,7 @@ func parseDue(key, value []byte) *Due {
 	d.HasChoices = bit(flags, 6)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.hold = uint32(number())
-	d.Target, d.rule, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
+	d.Target, d.names, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
 	return d
 }
 

@@ -190,8 +190,8 @@ func (s *State) Hold(d *Due) (held bool) {
 	switch {
 	case s.isPaused(d.Target) && !d.StartsCalls:
 		s.held[d.Target] = append(s.held[d.Target], d)
-	case s.Rule(d.rule).holds():
-		s.held[d.rule] = append(s.held[d.rule], d)
+	case s.Rule(d.rule()).holds():
+		s.held[d.rule()] = append(s.held[d.rule()], d)
 	default:
 		return s.holdBehindKey(d)
 	}

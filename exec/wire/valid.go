@@ -59,7 +59,7 @@ func (a *Heartbeat) Check() error {
 	switch {
 	case !ValidName(a.Name):
 		return errors.New("its name cannot be used")
-	case !ValidName(a.Pool):
+	case a.App == nil && !ValidName(a.Pool), a.App != nil && a.Pool != AppPool:
 		return errors.New("the name of its pool cannot be used")
 	case !validID(a.Incarnation):
 		return fmt.Errorf("its incarnation is not 1 to %d visible characters", IDMax)
@@ -82,6 +82,11 @@ func (a *Heartbeat) Check() error {
 	}
 	for n := range a.Attempts {
 		if err := checkAttempt(a.Attempts[n].Run, a.Attempts[n].Attempt); err != nil {
+			return err
+		}
+	}
+	if a.App != nil {
+		if err := a.App.Check(); err != nil {
 			return err
 		}
 	}

@@ -157,13 +157,17 @@ type RecordBackup struct {
 // ExecStatus is one executor.
 type ExecStatus struct {
 	Name   string `json:"name"`   // the name of the executor
-	Pool   string `json:"pool"`   // the pool whose functions it runs
+	Pool   string `json:"pool"`   // the pool whose functions it runs; with an application, its pools, separated by commas
 	Slots  int    `json:"slots"`  // how many runs it executes at once
 	Busy   int    `json:"busy"`   // how many of its slots are in use
 	Alive  bool   `json:"alive"`  // true while it sends heartbeats
 	Python string `json:"python"` // the version of its Python
 	// Drained says that it gets no new runs: see cluster.drain.
 	Drained bool `json:"drained,omitzero"`
+	// App is the application whose tasks it runs, in place of stored code.
+	App string `json:"app,omitzero"`
+	// Tasks is how many tasks that application has.
+	Tasks int `json:"tasks,omitzero"`
 }
 
 // StreamStatus is the status of the event stream.

@@ -79,7 +79,7 @@ type Held struct {
 	Group  *string      `json:"group,omitzero"` // the run's group, unless a longer pause or snooze blocks all groups
 	// Until is when this reason ends, if that is known. Under a rate, another run may be the one that starts then.
 	Until eventlog.Time `json:"until,omitzero"`
-	// Error says why the packages cannot be installed, or which secret cannot be decrypted.
+	// Error says why the packages cannot be installed, which secret cannot be decrypted, or which task is missing.
 	Error string `json:"error,omitzero"`
 	// Behind is the id of the item or the run for which one_at_a_time waits. If that has ended, its calls have not.
 	Behind string `json:"behind,omitzero"`

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -85,10 +86,10 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	if _, drained := p.drainOf(job); drained {
 		return &api.Held{Reason: api.HeldDrained}
 	}
-	if f != nil && !p.live.Serves(f.Pool) {
+	if f != nil && !p.live.For(f).Serves(poolOf(job, f)) {
 		return &api.Held{Reason: api.HeldNoExecutor}
 	}
-	if f != nil && p.live.TooOld(f.Pool, job, p.state) {
+	if f != nil && p.live.For(f).TooOld(poolOf(job, f), job, p.state) {
 		return &api.Held{Reason: api.HeldOldExecutor}
 	}
 	if held := p.live.HeldBySecrets(p.state.EffectiveFunction(job)); held != nil {
@@ -106,10 +107,13 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	return &api.Held{Reason: api.HeldSlots}
 }
 
+// poolOf is the pool in which a job of a function runs.
+func poolOf(job *projection.Job, f *projection.Function) string { return cmp.Or(job.Live.Pool, f.Pool) }
+
 // drainOf is Live.Drain for a job. An automation has no pool, so only a drain of the whole cluster blocks it.
 func (p *present) drainOf(job *projection.Job) (name string, blocks bool) {
 	if f := p.state.FunctionOf(job); f != nil {
-		return p.live.Drain(f.Pool)
+		return p.live.For(f).Drain(poolOf(job, f))
 	}
 	return "", p.state.Cluster().Drains.All()
 }
@@ -138,7 +142,7 @@ func (p *present) heldGroup(l *projection.Limit, group string) *api.Held {
 	held := p.heldBy(l, group)
 	served := slices.ContainsFunc(l.Functions, func(ref eventlog.Ref) bool {
 		f := p.state.FunctionByRef(ref.ID, true)
-		return f != nil && p.live.Serves(f.Pool)
+		return f != nil && p.live.For(f).Serves(f.Pool)
 	})
 	if held.Reason == api.HeldSlots && !served {
 		held.Reason = api.HeldNoExecutor

@@ -26,12 +26,7 @@ func (d *dispatcher) claim() {
 		return
 	}
 	queue, at, now := d.decider.ready, d.decider.advanceQueue(), time.Now() // by the configured clock, and for intervals
-	var pools []string
-	for name, waiting := range queue.Pools() {
-		if waiting > 0 {
-			pools = append(pools, name)
-		}
-	}
+	pools := queue.Turns()
 	defer queue.Restore()
 
 	for _, e := range d.executors.byName {
@@ -112,6 +107,10 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 		}
 		return true
 	}
+	if e == nil && d.executors.missTask(pool, next.Task) {
+		queue.Park(next)
+		return true
+	}
 	if e == nil {
 		r.full[pool] = d.executors.await(pool, next)
 		if !r.full[pool] {
@@ -137,7 +136,7 @@ func (d *dispatcher) claimJob(next fair.Choice, e *executor, at eventlog.Time, n
 		_, err := d.decider.decide(command.StartCalls{By: by, ID: next.ID})
 		return err
 	}
-	n, err := d.decider.decide(command.ClaimJob{By: by, ID: next.ID, Executor: e.id.name, Incarnation: e.id.incarnation, Pool: e.pool, Group: next.Group})
+	n, err := d.decider.decide(command.ClaimJob{By: by, ID: next.ID, Executor: e.id.name, Incarnation: e.id.incarnation, Pool: next.Pool, Group: next.Group})
 	if job := d.decider.state.Job(next.ID); n > 0 && job.Status == projection.Processing {
 		d.attempts.begin(job)
 		e.open++

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/internal/generation"
@@ -73,7 +72,7 @@ func (l Live) Drain(pool string) (name string, blocks bool) {
 
 	var drained []string
 	for _, e := range l.dispatcher.executors.byName {
-		if e.pool != pool || e.draining || time.Since(e.seen) >= l.dispatcher.cfg.lostAfter() {
+		if !l.counts(e, pool) {
 			continue
 		}
 

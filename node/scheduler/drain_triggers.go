@@ -1,8 +1,6 @@
 package scheduler
 
 import (
-	"time"
-
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
@@ -76,7 +74,7 @@ func (l Live) isDownForDrain(target string) bool {
 	}
 
 	for _, e := range l.dispatcher.executors.byName {
-		if e.pool != f.Pool || e.draining || time.Since(e.seen) >= l.dispatcher.cfg.lostAfter() {
+		if !l.For(f).counts(e, f.Pool) {
 			continue
 		}
 		if _, drained := drainOf(drains, e.id.name); !drained {

@@ -9,10 +9,28 @@ import (
 )
 
 // Live is what a scheduler knows besides its state. Use it only within a View, which holds the lock.
-type Live struct{ dispatcher *dispatcher }
+type Live struct {
+	dispatcher *dispatcher
+	task       string // see For
+}
 
 // Live returns the scheduler's Live.
-func (s *Scheduler) Live() Live { return Live{s.dispatcher} }
+func (s *Scheduler) Live() Live { return Live{dispatcher: s.dispatcher} }
+
+// For returns a Live whose pools have the executors that can run a function. Otherwise they have those for stored code.
+func (l Live) For(f *projection.Function) Live {
+	l.task = f.Task.Name
+	return l
+}
+
+// counts says that an executor is a live member of a pool.
+func (l Live) counts(e *executor, pool string) bool {
+	return e.hasPool(pool) && e.canRun(l.task) && l.isAlive(e)
+}
+
+func (l Live) isAlive(e *executor) bool {
+	return !e.draining && time.Since(e.seen) < l.dispatcher.cfg.lostAfter()
+}
 
 // Now is the time by the scheduler's clock.
 func (l Live) Now() eventlog.Time { return l.dispatcher.decider.now() }
@@ -20,7 +38,7 @@ func (l Live) Now() eventlog.Time { return l.dispatcher.decider.now() }
 // Serves says that a pool has a live executor. All nodes hear the heartbeats.
 func (l Live) Serves(pool string) bool {
 	for _, e := range l.dispatcher.executors.byName {
-		if e.pool == pool && !e.draining && time.Since(e.seen) < l.dispatcher.cfg.lostAfter() {
+		if l.counts(e, pool) {
 			return true
 		}
 	}
@@ -34,7 +52,7 @@ func (l Live) TooOld(pool string, job *projection.Job, state *projection.State) 
 		NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, HasChoices: job.Progress().Choices > 0,
 	})
 	for _, e := range l.dispatcher.executors.byName {
-		if e.pool == pool && !e.draining && time.Since(e.seen) < l.dispatcher.cfg.lostAfter() && e.knows.cover(needs) {
+		if l.counts(e, pool) && e.knows.cover(needs) {
 			return false
 		}
 	}

@@ -75,8 +75,8 @@ func (d *dispatcher) status() Status {
 		st.Draining[e.id.name] = e.draining
 		_, drained := drainOf(d.decider.state.Cluster().Drains, e.id.name)
 		st.Executors = append(st.Executors, api.ExecStatus{
-			Name: e.id.name, Pool: e.pool, Slots: e.slots, Busy: e.busy, Python: e.python, Alive: alive,
-			Drained: drained,
+			Name: e.id.name, Pool: e.shownPool(), Slots: e.slots, Busy: e.busy, Python: e.python, Alive: alive,
+			Drained: drained, App: e.app.module, Tasks: len(e.app.tasks),
 		})
 		if p := st.Pools[e.pool]; alive {
 			st.Pools[e.pool] = PoolStatus{p.Executors + 1, p.Slots + e.slots, p.Busy + e.busy}
@@ -111,10 +111,10 @@ func (s *Scheduler) Unserved() error {
 	return nil
 }
 
-// In lists the live executors of a pool.
+// In lists the live executors that run the stored code of a pool.
 func (st Status) In(pool string) (names []string) {
 	for _, e := range st.Executors {
-		if e.Pool == pool && e.Alive {
+		if e.Pool == pool && e.Alive && e.App == "" {
 			names = append(names, e.Name)
 		}
 	}
@@ -140,7 +140,10 @@ func (s *Scheduler) WaitHeartbeats(ctx context.Context) error {
 func (s *Scheduler) WaitExecutor(ctx context.Context, name string) error {
 	return retry.Until(ctx, 10*time.Millisecond, func() (bool, error) {
 		known := false
-		err := s.loop.run(ctx, func() { e := s.executors.byName[name]; known = e != nil && (e.known || !s.decider.decides()) })
+		err := s.loop.run(ctx, func() {
+			e := s.executors.byName[name]
+			known = e != nil && !e.app.outdated && (e.known || !s.decider.decides())
+		})
 		select {
 		case <-s.Done():
 			return false, cmp.Or(s.Err(), ErrStopped)

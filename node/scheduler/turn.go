@@ -119,7 +119,7 @@ func (t *turns) takeDue() (left bool) {
 		return false
 	}
 	before := d.lastDue
-	left = d.takeDue(Live{t.dispatcher})
+	left = d.takeDue(Live{dispatcher: t.dispatcher})
 	if next, any := d.state.NextDue(); any && !left && d.lastDue != before && next > d.now() && next.Std().Sub(d.lastDue.Std()) <= time.Millisecond {
 		t.dueFrom = now.Add(denseWait)
 	}

@@ -26,11 +26,13 @@ func (q *Queue) Applied(e *eventlog.Event) {
 		q.userChanged(e, now)
 	case eventlog.EntityFunction, eventlog.EntityAutomation:
 		q.readGate(e.Subject, nil, now)
-		if change, updated := e.Data.(*eventlog.Updated); !updated || change.Has("pool") || change.Has("slots") {
+		if change, updated := e.Data.(*eventlog.Updated); !updated || change.Has("pool") || change.Has("slots") || change.Has("task") {
 			q.catchUp(now)
 			q.rebuild(q.flows[q.ownerOf(e.Subject)])
 			q.rebuild(q.flows[callsOf(e.Subject)])
 		}
+	case eventlog.EntityCluster: // a drain may have ended
+		q.Unpark()
 	default:
 	}
 }

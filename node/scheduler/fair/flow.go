@@ -1,6 +1,7 @@
 package fair
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -24,16 +25,31 @@ type flow struct {
 
 type lineKey struct {
 	target    string
+	pool      string // of items that have another pool than their function
 	ofTrigger bool
 }
 
-// line has a function's trigger runs, or its other runs.
+// keyOf gives an item that names its function's pool the same line as one that names none. So they keep their order.
+func (q *Queue) keyOf(target, ownPool string, ofTrigger bool) lineKey {
+	key := lineKey{target: target, ofTrigger: ofTrigger}
+	if ownPool == "" {
+		return key
+	}
+
+	if f := q.state.FunctionByRef(target, true); f != nil && f.Pool != ownPool {
+		key.pool = ownPool
+	}
+	return key
+}
+
+// line has a function's trigger runs, or its other runs, in one pool.
 type line struct {
 	node
-	took      mean
-	ofTrigger bool
-	slots     int  // the setting of its function
-	frequent  bool // see frequentEvery
+	pool, task string // see Choice
+	took       mean
+	ofTrigger  bool
+	slots      int  // the setting of its function
+	frequent   bool // see frequentEvery
 }
 
 // mean is how long the last attempts took.
@@ -72,10 +88,14 @@ func (f *flow) leaf(key lineKey, group string) *node {
 	q, byTurn := f.queue, f.limit != nil && f.limit.All.Step > 0
 	l := f.lines[key]
 	if l == nil {
-		l = &line{node: node{parent: f.whole.under(q.poolOf(key.target), false), byTurn: byTurn}, ofTrigger: key.ofTrigger}
+		l = &line{node: node{byTurn: byTurn}, pool: NoPool, ofTrigger: key.ofTrigger}
 		if function := q.state.FunctionByRef(key.target, true); function != nil {
 			l.slots = function.Slots
+			l.pool = cmp.Or(key.pool, function.Pool)
+			l.task = function.Task.Name
 		}
+
+		l.parent = f.whole.under(q.poolOf(l), false)
 		l.classify()
 		f.lines[key] = l
 	}
@@ -92,7 +112,7 @@ func (f *flow) leaf(key lineKey, group string) *node {
 
 // place puts a run into its group.
 func (f *flow) place(d *projection.Due, group string) {
-	key := lineKey{d.Target, d.OfTrigger}
+	key := f.queue.keyOf(d.Target, d.Pool(), d.OfTrigger)
 	if d.StartsCalls {
 		key = lineKey{}
 	}
@@ -139,6 +159,9 @@ func (f *flow) dissolve() {
 	for n := f.whole.nodes; n != nil; n = n.sibling {
 		n.keep(false)
 		n.parent.waiting, n.parent.running = n.parent.waiting-n.waiting, n.parent.running-n.running
+	}
+	for _, l := range f.lines {
+		delete(q.parked, l)
 	}
 	delete(q.flows, f.id)
 	delete(q.limits, f.id)

@@ -28,7 +28,7 @@ type node struct {
 	running, waiting int32
 	// byTurn says that it shares a rate with its siblings, and not slots. There, "fewest running" would starve long runs.
 	byTurn bool
-	aside  bool // see Queue.SetLineAside
+	aside  bool // see Queue.SetLineAside and Queue.Park
 }
 
 func (n *node) seat() *int32 { return &n.place }

@@ -1,7 +1,9 @@
 package fair
 
 import (
+	"cmp"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -11,6 +13,9 @@ import (
 // NoPool is the pool of jobs that need no executor: they run an automation, start calls, or their function is gone. No real
 // pool has this name.
 const NoPool = ""
+
+// TaskPrefix precedes the name of a pool for its tasks. They queue apart from stored code, since other executors run them.
+const TaskPrefix = "tasks of "
 
 const (
 	// sortMax is how many runs one call of Sort puts into their groups: about ten milliseconds with reads of the store.
@@ -32,6 +37,7 @@ type Queue struct {
 	aside        []Choice
 	linesAside   []*node
 	classesAside []*entry
+	parked       map[*line]struct{} // see Park
 	turn         uint64
 	now          eventlog.Time
 	stalled      bool // see Advance
@@ -42,6 +48,7 @@ type Queue struct {
 func New(state *projection.State) *Queue {
 	return &Queue{
 		state: state, pools: map[string]*node{}, flows: map[string]*flow{}, limits: map[string]*flow{}, running: map[string]*node{},
+		parked: map[*line]struct{}{},
 	}
 }
 
@@ -54,7 +61,7 @@ func (q *Queue) TakeOver(now eventlog.Time) {
 // adopt counts an open attempt under the limit that its function has now.
 func (q *Queue) adopt(job *projection.Job) {
 	f := q.flowOf(job.Target)
-	leaf := f.leaf(lineKey{job.Target, job.Kind == projection.KindTrigger}, f.groupOf(job.ID))
+	leaf := f.leaf(q.keyOf(job.Target, job.Live.Pool, job.Kind == projection.KindTrigger), f.groupOf(job.ID))
 	q.running[job.ID] = leaf
 	leaf.count(0, 1)
 }
@@ -68,12 +75,13 @@ func (q *Queue) Clear() {
 	clear(q.pools)
 }
 
-// poolOf is the pool that a function names now.
-func (q *Queue) poolOf(target string) *node {
-	name := NoPool
-	if f := q.state.FunctionByRef(target, true); f != nil {
-		name = f.Pool
+// poolOf finds or makes the pool of a line.
+func (q *Queue) poolOf(l *line) *node {
+	name := l.pool
+	if l.task != "" {
+		name = TaskPrefix + name
 	}
+
 	if q.pools[name] == nil {
 		q.pools[name] = new(node)
 	}
@@ -175,6 +183,18 @@ func (q *Queue) Pools() iter.Seq2[string, int] {
 	}
 }
 
+// Turns lists the pools that could start a run. The one that has waited longest for a start comes first.
+func (q *Queue) Turns() (pools []string) {
+	for name, pool := range q.pools {
+		if len(pool.kids) > 0 {
+			pools = append(pools, name)
+		}
+	}
+
+	slices.SortFunc(pools, func(a, b string) int { return cmp.Compare(q.pools[a].turn, q.pools[b].turn) })
+	return pools
+}
+
 // Ready visits the runs of a pool that wait only for a slot, in no order.
 func (q *Queue) Ready(pool string) iter.Seq[*projection.Due] {
 	return func(yield func(*projection.Due) bool) {
@@ -195,6 +215,8 @@ type Choice struct {
 	Short bool
 	// Slots is the setting of its function.
 	Slots int
+	// Pool is that of the run, without TaskPrefix. Task is "" for stored code.
+	Pool, Task string
 
 	leaf *node
 }
@@ -230,7 +252,7 @@ func (q *Queue) choice(leaf *node) Choice {
 	took := leaf.line.took
 	known := took.last != 0 && (q.now-took.last < meanLasts || leaf.line.running > 0)
 	return Choice{
-		Due: (*projection.Due)(leaf.runs[0]), Group: leaf.gate.group,
+		Due: (*projection.Due)(leaf.runs[0]), Group: leaf.gate.group, Pool: leaf.line.pool, Task: leaf.line.task,
 		Takes: took.duration, Known: known, Short: leaf.line.short(), Slots: leaf.line.slots, leaf: leaf,
 	}
 }

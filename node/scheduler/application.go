@@ -1,0 +1,108 @@
+package scheduler
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/scheduler/fair"
+)
+
+// application is what this node knows of the application that an executor runs.
+type application struct {
+	module string
+	pools  []string
+	digest string   // in the last heartbeat
+	tasks  []string // sorted; nil while they are outdated
+
+	outdated bool // the executor has not sent the tasks of this digest yet
+	asking   bool
+}
+
+func (e *executor) hasApp() bool { return e.pool == wire.AppPool }
+
+// isIn says that an executor takes runs from a pool of the queue.
+func (e *executor) isIn(pool string) bool {
+	name, ofTasks := strings.CutPrefix(pool, fair.TaskPrefix)
+	return e.hasApp() == ofTasks && e.hasPool(name)
+}
+
+// hasPool takes the name that users know.
+func (e *executor) hasPool(name string) bool {
+	if !e.hasApp() {
+		return e.pool == name
+	}
+	return name == wire.AbortPool || slices.Contains(e.app.pools, name) || slices.Contains(e.app.pools, wire.AllPools)
+}
+
+// canRun takes the name of a task, or "" for stored code.
+func (e *executor) canRun(task string) bool {
+	if task == "" {
+		return !e.hasApp()
+	}
+
+	_, found := slices.BinarySearch(e.app.tasks, task)
+	return found
+}
+
+// shownPool is api.ExecStatus.Pool.
+func (e *executor) shownPool() string {
+	if e.hasApp() {
+		return strings.Join(e.app.pools, ",")
+	}
+	return e.pool
+}
+
+// missTask says that no executor of a pool would take a task, even with free slots. It is false for stored code.
+func (x *executors) missTask(pool, task string) bool {
+	if task == "" || x.decider.shuttingDown { // that ends without an event, so nothing would unpark the task
+		return false
+	}
+
+	for _, e := range x.byName {
+		if x.serves(e, pool) && e.canRun(task) {
+			return false
+		}
+	}
+	return true
+}
+
+// hearApp notes what a heartbeat says about an application. app may be nil.
+func (d *dispatcher) hearApp(e *executor, app *wire.App) {
+	if app == nil {
+		e.app = application{}
+		return
+	}
+
+	e.app.module = app.Module
+	if !slices.Equal(e.app.pools, app.Pools) {
+		e.app.pools = app.Pools
+		d.decider.ready.Unpark()
+	}
+
+	if e.app.digest != app.Digest {
+		e.app.digest = app.Digest
+		e.app.tasks = nil
+		e.app.outdated = true
+	}
+	if e.app.outdated && !e.app.asking {
+		d.askForTasks(e)
+	}
+}
+
+// askForTasks names no epoch, so standbys can ask, too. After a failure, the next heartbeat repeats the question.
+func (d *dispatcher) askForTasks(e *executor) {
+	e.app.asking = true
+
+	question := wire.Ask{Owner: d.cfg.Node, Stream: d.cfg.Stream, Incarnation: e.id.incarnation}
+	d.request(e, question, func(answer wire.Heartbeat, err error) {
+		e.app.asking = false
+		if err != nil || answer.App == nil || answer.App.Digest != e.app.digest {
+			return
+		}
+
+		e.app.tasks = answer.App.Tasks
+		e.app.outdated = false
+		d.decider.ready.Unpark()
+	})
+}
