@@ -28,6 +28,9 @@ type questions struct {
 func (q *questions) ofRun(r *wire.Run) func(context.Context, wire.Item) (wire.CallbackResult, error) {
 	names := map[string]bool{} // of the items that the attempt has scheduled; q.mu guards it
 	return func(ctx context.Context, item wire.Item) (wire.CallbackResult, error) {
+		if item.Operation != "" {
+			return q.enqueue(ctx, r, item)
+		}
 		return q.ask(ctx, r, names, item)
 	}
 }

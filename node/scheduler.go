@@ -6,8 +6,10 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/feed"
@@ -37,6 +39,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.cached, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
 		Feed: publisher.Offer, Stored: n.reportStored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
 		Purge: n.events.purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes, Room: n.disk.Spare, SecretsKey: n.secretsKey, Files: n.answerFile,
+		Enqueue: n.enqueue,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)
@@ -173,3 +176,11 @@ type sweeperFunc func(context.Context) error
 
 // Sweep calls f.
 func (f sweeperFunc) Sweep(ctx context.Context) error { return f(ctx) }
+
+// enqueue implements scheduler.Config.Enqueue. Runs may begin before the service exists.
+func (n *Node) enqueue(ctx context.Context, from command.RunningAttempt, item wire.Item) ([]byte, error) {
+	if !n.phase.Started() {
+		return nil, api.Errorf(api.Unavailable, "", "the node is starting: try again; nothing was stored")
+	}
+	return n.service.Enqueue(ctx, from, item)
+}

@@ -20,7 +20,7 @@ func (s *State) Scheduled(item string) Scheduled {
 
 func (s *State) keepScheduled(e *eventlog.Event) {
 	d, ok := e.Data.(*eventlog.ItemCreated)
-	if !ok || d.ScheduledBy == "" {
+	if !ok || d.ScheduledBy == "" || e.Cause != "" { // the item of a request is found by its request id, not by its name
 		return
 	}
 

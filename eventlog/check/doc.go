@@ -26,7 +26,7 @@
 //	L2  No event id is there twice. The events of one request within ten minutes are in one
 //	    commit, each once. A request for many records concerns each one once. In a partition, no other request of the same caller has its id.
 //	    An item that a run schedules: the run is under way, both run as the same user,
-//	    and the item's id follows from the run, the step and the name. A run that repeats another:
+//	    and without a request the item's id follows from the run, the step and the name. A run that repeats another:
 //	    that one has ended, and both have the same function and user, or the caller.
 //	    History: each request id in the log was sent, and not refused each time. A refused
 //	    create is not there.

@@ -51,8 +51,8 @@ func (j *jobs) item(e *Event) {
 	}
 }
 
-// judgeScheduled judges L2 of an item that a run has scheduled. The run is under way, both run
-// as the same user, and the item's id follows from the run, the step and the name.
+// judgeScheduled judges L2 of an item that a run has scheduled. The run is under way, and both run
+// as the same user. Without a request, the item's id follows from the run, the step and the name.
 func (j *jobs) judgeScheduled(i *Item, e *Event) {
 	by := e.Data.ScheduledBy
 	if by == "" {
@@ -67,11 +67,11 @@ func (j *jobs) judgeScheduled(i *Item, e *Event) {
 	switch {
 	case run == nil || !run.open || run.run != by:
 		j.findings.fail("L2", e.place(), "item %s at %d is scheduled by run %s, which is not under way", e.Subject, e.Seq, by)
-	case run.partition != e.Partition:
+	case !e.hasRequest() && run.partition != e.Partition:
 		j.findings.fail("L2", e.place(), "item %s at %d is scheduled by run %s, which lives in partition %d", e.Subject, e.Seq, by, run.partition)
 	case e.Actor != run.runner || i.runner != run.runner:
 		j.findings.fail("L2", e.place(), "item %s at %d is created by %s to run as %s; run %s, which scheduled it, runs as %s", e.Subject, e.Seq, e.Actor, i.runner, by, run.runner)
-	default:
+	case !e.hasRequest():
 		if id := scheduledID(by, run.began(), name); e.Subject != id {
 			j.findings.fail("L2", e.place(), "item %s at %d is scheduled by run %s as %q, which makes it %s", e.Subject, e.Seq, by, name, id)
 		}

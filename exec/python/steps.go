@@ -182,8 +182,9 @@ func (s *steps) raised(named []wire.Step, secrets mask) (failed []wire.Step) {
 // stepAnswer answers a question of a worker.
 type stepAnswer struct {
 	wire.CallbackResult
-	Deadline time.Time `json:"deadline,omitzero"` // the new one of the run
-	Stopping bool      `json:"stopping,omitzero"` // see exec.Callbacks.Stopping
+	Deadline  time.Time `json:"deadline,omitzero"`   // the new one of the run
+	RequestID string    `json:"request_id,omitzero"` // of the wire.Item that it answers
+	Stopping  bool      `json:"stopping,omitzero"`   // see exec.Callbacks.Stopping
 }
 
 // beginStep notes a step in progress, or its error. It tells the worker whether the executor stops.

@@ -36,6 +36,8 @@ type CallbackResult struct {
 	Error *CallbackError `json:"error,omitzero"`
 	// File answers a FileRequest, also beside an Error. Leaders without files leave it out.
 	File *FileResult `json:"file,omitzero"`
+	// Response answers an Item with an Operation, also beside an Error. Leaders up to 0.5.0 leave it out.
+	Response *Response `json:"response,omitzero"`
 }
 
 // CallbackError says what is wrong with an item or a step. The codes and messages are those of the API.

@@ -35,7 +35,17 @@ type Item struct {
 	Try int `json:"try,omitzero"`
 	// TimeZone is the zone that the item keeps. Leaders up to 0.5.0 ignore it, so At must have an offset then.
 	TimeZone string `json:"time_zone,omitzero"`
+
+	// Operation is item.create or item.create_many if the Python client sends that request. Data is then its body, and
+	// RequestID identifies it. The other fields and ScheduleMax do not apply.
+	Operation string `json:"operation,omitzero"`
+	RequestID string `json:"request_id,omitzero"`
 }
 
 // Identity is the same for two items of a run if they mean the same item.
 func (i Item) Identity() string { return i.Step + "\x00" + i.Name }
+
+// Response is the response of the API to an Item with an Operation.
+type Response struct {
+	Body jsontext.Value `json:"body,omitzero"`
+}

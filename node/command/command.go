@@ -24,6 +24,7 @@ type By struct {
 	CauseIndex int    // of eventlog.Event
 	Digest     string // of the request; "" if it has no id
 	Zones      Zones
+	FromRun    *RunningAttempt // whose code has sent the request through its executor; only for the Create of an item
 }
 
 // RequestID implements Command.
@@ -74,7 +75,7 @@ func (by By) caller(state *projection.State) *projection.User { return state.Use
 
 // wants is a request for a verb. runners are the users as whom something runs that it concerns.
 func (by By) wants(entity eventlog.Entity, verb string, runners ...string) access.Request {
-	return access.Request{User: by.User, Entity: entity, Verb: verb, For: runners}
+	return access.Request{User: by.User, Entity: entity, Verb: verb, For: runners, ByCode: by.FromRun != nil}
 }
 
 // checkRevision rejects an update that is based on an old revision.

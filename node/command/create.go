@@ -98,6 +98,13 @@ func (c Create) asks(state *projection.State) access.Request {
 }
 
 func (c Create) decide(state *projection.State) ([]eventlog.Event, error) {
+	if c.FromRun != nil {
+		return c.enqueue(state)
+	}
+	return c.create(state)
+}
+
+func (c Create) create(state *projection.State) ([]eventlog.Event, error) {
 	if err := c.freeID(state); err != nil {
 		return nil, err
 	}
@@ -132,6 +139,14 @@ func (c Create) decide(state *projection.State) ([]eventlog.Event, error) {
 func (c Create) Function() *eventlog.FunctionSpec {
 	if f, ok := c.record.(*functionDraft); ok {
 		return &f.FunctionSpec
+	}
+	return nil
+}
+
+// Item is the item that the command creates, nil if it creates another record.
+func (c Create) Item() *eventlog.ItemSpec {
+	if i, ok := c.record.(*itemDraft); ok {
+		return &i.ItemSpec
 	}
 	return nil
 }

@@ -35,6 +35,8 @@ type Caller struct {
 	Verb string // entity.verb
 	// AsApprover lets a user of any role read. The answer must then have only runs that wait for that user.
 	AsApprover bool
+	// ByCode is that of access.Request.
+	ByCode bool
 }
 
 // Read calls Scheduler.Read. It fails if the caller may not ask for the verb.
@@ -63,7 +65,7 @@ func (rd *Reader) Check(by Caller) error {
 func (c Caller) allowed(view scheduler.View, refusal *error) scheduler.View {
 	entity, action, _ := strings.Cut(c.Verb, ".")
 	return func(st *projection.State) {
-		if _, *refusal = access.Check(st, access.Request{User: c.User, Entity: eventlog.Entity(entity), Verb: action, AsApprover: c.AsApprover}); *refusal == nil {
+		if _, *refusal = access.Check(st, access.Request{User: c.User, Entity: eventlog.Entity(entity), Verb: action, AsApprover: c.AsApprover, ByCode: c.ByCode}); *refusal == nil {
 			view(st)
 		}
 	}

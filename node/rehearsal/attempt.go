@@ -133,6 +133,10 @@ func (a *attempt) store(_ context.Context, step wire.Step) (wire.CallbackResult,
 // schedule checks an item and shows it. It does not store it, so its function need not be in the script.
 func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.CallbackResult, error) {
 	p := a.play
+	if item.Operation != "" {
+		return enqueuer{run: a.job.ID, user: a.job.Runner, now: p.now, show: a.showItem}.respond(item)
+	}
+
 	if answer, again := a.run.items[item.Identity()]; again {
 		return answer, nil
 	}

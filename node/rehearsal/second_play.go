@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // errorReplay is the type of the error with which Python ends a run that comes to another step than before.
@@ -73,6 +74,9 @@ func (p secondPlay) goOn(ctx context.Context, r *run, n int) (reached []wire.Ste
 			return stop, nil // it ends the attempt as a crash does
 		},
 		Schedule: func(_ context.Context, item wire.Item) (wire.CallbackResult, error) {
+			if item.Operation != "" {
+				return enqueuer{run: spec.Run, user: spec.UserID, now: p.report.Start, show: func(*api.Item) {}}.respond(item)
+			}
 			return cmp.Or(r.items[item.Identity()], stop), nil
 		},
 	})

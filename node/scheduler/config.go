@@ -98,6 +98,9 @@ type Config struct {
 	// Files stores or reads a chunk of a file for an attempt, outside of the loop. After unavailable or timeout, the executor
 	// asks again. If it is nil, runs have no files.
 	Files func(context.Context, command.RunningAttempt, wire.FileRequest) (wire.FileResult, error)
+	// Enqueue carries out a request of the Python client for an attempt, outside of the loop, and returns the response.
+	// After unavailable or timeout, the executor asks again. If it is nil, the client uses HTTP.
+	Enqueue func(context.Context, command.RunningAttempt, wire.Item) ([]byte, error)
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 }

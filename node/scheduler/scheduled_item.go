@@ -42,6 +42,10 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 		q.askFile(executor, ask)
 		return
 	}
+	if ask.Item.Operation != "" && q.cfg.Enqueue != nil {
+		q.askEnqueue(executor, ask)
+		return
+	}
 
 	a, version := q.attempts.open[ask.Run], 0
 	if ask.Step != nil && a != nil {

@@ -27,6 +27,14 @@ func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (
 			return nil, r.callerError(err)
 		}
 	}
+
+	for place, result := range m.results {
+		visible, err := h.changer.visibleToRun(r, result)
+		if err != nil {
+			return nil, err
+		}
+		m.results[place] = visible
+	}
 	return m.answer()
 }
 

@@ -29,6 +29,8 @@ type request struct {
 	dryRun     bool   // it stores nothing: see withDryRun
 	assume     []string
 	machine    string // the actor of a token, in place of user: see onMachine
+	// fromRun is set if the code of a run has sent the request through its executor.
+	fromRun *command.RunningAttempt
 	// memory is the lease for decoding the body. A request returns it before a long wait.
 	memory *budget.Lease
 	// hook is set if the request sends the message of a delivery.
@@ -75,7 +77,7 @@ func split(name string) (entity, action string) {
 func (r *request) operation() api.Operation { return operationOf(r.verb) }
 
 func (r *request) caller() query.Caller {
-	return query.Caller{User: r.user, Verb: r.verb, AsApprover: r.asApprover}
+	return query.Caller{User: r.user, Verb: r.verb, AsApprover: r.asApprover, ByCode: r.fromRun != nil}
 }
 
 // once reports whether a repeated request must be recognised.

@@ -32,6 +32,17 @@ func exportReasons() map[string]string {
 		"node/command.TaskDefaults": "cli/project compares the settings of a task with them",
 		"projection.Version.Task":   "a field of rows",
 
+		"exec/wire.Item.Operation":          "executors send it to the leader as JSON",
+		"exec/wire.Item.RequestID":          "executors send it to the leader as JSON",
+		"exec/wire.CallbackResult.Response": "the leader sends it to executors as JSON",
+		"exec/wire.Response":                "the leader sends it to executors as JSON",
+		"exec/wire.Response.Body":           "the leader sends it to executors as JSON",
+		"node/command.By.FromRun":           "node/service sets it",
+		"node/command.Create.Item":          "the rehearsal shows the item",
+		"node/query.Caller.ByCode":          "node/service sets it",
+		"node/scheduler.Config.Enqueue":     "the node sets it",
+		"node/service.Service.Enqueue":      "the node passes it to the scheduler",
+
 		"node/leader.Condition.ProblemKinds": "members send it to each other as JSON",
 		"node/health.NewForecastWithBackups": "the node calls it; NewForecast keeps its released signature",
 		"node/metrics.Config.Status":         "the node sets it",

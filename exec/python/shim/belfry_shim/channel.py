@@ -9,6 +9,7 @@ fourth takes the output that belongs to no run.
                        {"stream": "stdout", "stderr" or "log", "log": text}
                        1, 2 or 3, and the text of a whole line: the same for stdout, stderr and log, but cheaper
                        {"schedule": {"name", "function", "at" or "after", "data", "step"}}, answered by "scheduled"
+                       {"schedule": {"operation", "request_id", "data"}}, answered with "response" and "request_id"
                        {"begin": {"name", "thread"}}      a step begins; answered by "scheduled", with "stopping"
                        {"step": {"name", "result"}}       it is done; answered by "scheduled", with "step" and "deadline"
                        {"file": a FileRequest of exec/wire}    answered by "scheduled", with "file"

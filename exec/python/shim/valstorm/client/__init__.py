@@ -19,6 +19,7 @@ from valstorm.client._download import Reference, Target, download
 from valstorm.client._entities import AsyncEntities, Entities
 from valstorm.client._entity import Entity, Verb, _finish  # noqa: F401
 from valstorm.client._error import BelfryError
+from valstorm.client._executor import in_run
 from valstorm.client._item import item_request
 from valstorm.client._network import AsyncNetwork, BlockingNetwork, Network
 from valstorm.client._request import Record
@@ -54,6 +55,9 @@ class _Client:
     ) -> None:
         """The client connects at its first request.
 
+        Inside a run, a client without an address, a token and a user creates items through the run's executor, as the
+        run's user. It then waits for up to nine minutes during an outage.
+
         - `address`: the URL of a node's HTTP port, or several as a list or separated by commas. Defaults to
           `BELFRY_HTTP`, else `BELFRY_SERVER`, else `http://127.0.0.1:8420`. If only `BELFRY_NATS` is set, you must give
           an address, because that variable may name another Belfry.
@@ -74,6 +78,8 @@ class _Client:
         self._session = Session(settings, type(self)._network())
 
     def __repr__(self) -> str:
+        if self._session.settings.are_default and in_run():
+            return "%s(<the executor of this run>)" % type(self).__name__
         return "%s(%r)" % (type(self).__name__, ",".join(node.url for node in self._session.settings.nodes))
 
     def close(self) -> None:

@@ -12,7 +12,7 @@ from collections.abc import AsyncIterator
 from concurrent import futures
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from math import inf
-from typing import Any, AsyncContextManager, Awaitable, Protocol, TypeVar
+from typing import Any, AsyncContextManager, Awaitable, Callable, Protocol, TypeVar
 
 T = TypeVar("T")
 
@@ -43,6 +43,9 @@ class Network(Protocol):
         """As connect, but the deadline covers the DNS lookup, all addresses and the handshake together."""
 
     async def sleep(self, seconds: float) -> None: ...
+
+    async def blocking(self, work: Callable[[], T]) -> T:
+        """Calls a function that blocks."""
 
     def turn(self, deadline: float) -> AsyncContextManager[Any]:
         """Is held during a request that does not wait. Raises TimeoutError at the deadline."""
@@ -81,6 +84,9 @@ class BlockingNetwork:
 
     async def sleep(self, seconds: float) -> None:
         time.sleep(seconds)
+
+    async def blocking(self, work: Callable[[], T]) -> T:
+        return work()
 
     def turn(self, deadline: float) -> AsyncContextManager[Any]:
         return AsyncExitStack()  # each request has a thread, so their number is bounded already
@@ -134,6 +140,9 @@ class AsyncNetwork:
 
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
+
+    async def blocking(self, work: Callable[[], T]) -> T:
+        return await asyncio.to_thread(work)
 
     @asynccontextmanager
     async def turn(self, deadline: float) -> AsyncIterator[None]:

@@ -41,6 +41,7 @@ class Request:
         refuse_empty_filters(verb, fields)
         _warn_of_local_times("", fields)
 
+        self.fields = fields
         self.wait = _wait(fields.get("wait"))
         self.deadline = inf  # a time.monotonic() at which even a try in progress ends
 

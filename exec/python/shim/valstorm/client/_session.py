@@ -11,6 +11,7 @@ from datetime import timedelta
 from math import inf
 from time import monotonic
 
+from valstorm.client import _executor
 from valstorm.client._error import BelfryError
 from valstorm.client._http import Connection, NotHTTP
 from valstorm.client._network import TURNS_MAX, Network
@@ -41,17 +42,17 @@ class Session:
                 self.idle.pop()[2].stream.close()
 
     async def ask(self, verb: str, fields: Record) -> Record:
-        answer = await self._repeat(Request(verb, fields))
+        answer = await self._send(Request(verb, fields))
         is_count = verb in COUNTS or verb.endswith(".count")  # or that of a later release
         while is_count and answer.get("next"):  # a count with `where` comes in parts
-            more = await self._repeat(Request(verb, {**fields, "cursor": answer["next"]}))
+            more = await self._send(Request(verb, {**fields, "cursor": answer["next"]}))
             answer = {**more, **{name: answer.get(name, 0) + more.get(name, 0) for name in ("count", "searched")}}
         return answer
 
     async def enqueue(self, request: Request) -> Record:
         request.deadline = monotonic() + self.settings.enqueue_timeout
         try:
-            return await self._repeat(request, request.deadline)
+            return await self._send(request, request.deadline)
         except BelfryError as error:
             if error.code == "unavailable":
                 error.message += "; the item was not stored"
@@ -76,11 +77,30 @@ class Session:
         end = monotonic() + timeout
         while True:
             wait = min(WAIT_EACH, max(end - monotonic(), 0.001))
-            record = await self._repeat(Request(verb, {"id": id, "wait": timedelta(seconds=wait)}), end)
+            record = await self._send(Request(verb, {"id": id, "wait": timedelta(seconds=wait)}), end)
             if record["status"] in ENDED:
                 return record
             if monotonic() >= end:
                 raise BelfryError("timeout", "%s is still %s after %s s: wait again" % (id, record["status"], timeout))
+
+    async def _send(self, request: Request, end: float = inf) -> Record:
+        """Chooses between the executor and HTTP for each request, since a client may be older than the run."""
+        if not self.settings.are_default or not _executor.in_worker():
+            return await self._repeat(request, end)
+
+        if _executor.takes(request):
+            try:
+                return await self.network.blocking(lambda: _executor.send(request))
+            except BelfryError as error:
+                if error.code != "upgrade_pending":  # else nothing is stored, and HTTP may work as before the upgrade
+                    raise
+
+        try:
+            return await self._repeat(request, end)
+        except BelfryError as error:
+            if error.code in ("unavailable", "unauthorized"):
+                error.message += "; " + _executor.ADVICE
+            raise
 
     async def _repeat(self, request: Request, end: float = inf) -> Record:
         """Sends a request until Belfry does or refuses it. No try but the first begins after `end`."""

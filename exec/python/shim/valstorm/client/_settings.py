@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 from valstorm._times import parse_duration
 from valstorm.client._error import BelfryError
 
+DEFAULT_ADDRESS = "http://127.0.0.1:8420"
 REPEAT_MAX = 540  # seconds; Belfry remembers the id of a request for ten minutes
 
 
@@ -53,6 +54,7 @@ class Settings:
         self.token = header("token", _given(token, "BELFRY_TOKEN"))
         self.user = header("user", _given(user, "BELFRY_USER"))
         self.fingerprint = _fingerprint(_given(fingerprint, "BELFRY_FINGERPRINT"))
+        self.are_default = not (address or _address_in_environment() or self.token or self.user)
         self.timeout, self.retry_for = timeout, retry_for
         self.enqueue_timeout = enqueue_timeout
         if not 0 < enqueue_timeout <= REPEAT_MAX:
@@ -105,13 +107,17 @@ def _given(value: str | None, variable: str) -> str:
     return value.strip() if isinstance(value, str) else value
 
 
+def _address_in_environment() -> str | None:
+    return os.environ.get("BELFRY_HTTP") or os.environ.get("BELFRY_SERVER")
+
+
 def _nodes(address: str | Sequence[str] | None) -> list[Node]:
     if address is None:
-        address = os.environ.get("BELFRY_HTTP") or os.environ.get("BELFRY_SERVER")
+        address = _address_in_environment()
         if not address and os.environ.get("BELFRY_NATS"):  # the default may be another Belfry than that one
             message = "BELFRY_NATS names a Belfry, but this client speaks HTTP: set BELFRY_HTTP, or give an address"
             raise BelfryError("invalid", message, "address")
-        address = address or "http://127.0.0.1:8420"
+        address = address or DEFAULT_ADDRESS
     return [Node(url) for url in (address if isinstance(address, str) else ",".join(address)).split(",")]
 
 

@@ -83,5 +83,5 @@ class _Recorder(Session):
         due = at or datetime.now(timezone.utc) + after
         return {**record, "id": "sci_%026d" % len(self.fake.enqueued), "status": "Queued", "run_date_time": _text(due)}
 
-    async def _repeat(self, request: Request, end: float = 0) -> Record:
+    async def _send(self, request: Request, end: float = 0) -> Record:
         raise NotImplementedError("a fake client has only enqueue and schedule: use a Mock for %s" % request.verb)

@@ -40,7 +40,7 @@ class Leader:
         self.failures: dict[str, int] = {}  # by step; "" counts those outside of steps since the last step
         self.snoozes = 0
         self.stored: list[str] = []  # as JSON, since the code may change what a step has returned
-        self.items: dict[tuple[str, str], Message] = {}  # the answers, by step and name
+        self.items: dict[tuple[str, str], Message] = {}  # the answers, by step or request id, and name
 
     def spec(self) -> Message:
         """What the leader says of the next attempt: a part of the RunSpec of exec/wire."""
@@ -75,7 +75,7 @@ class Leader:
         return entry
 
     def schedule(self, item: Message, data: Message | None) -> Message:
-        identity = item.get("step", ""), item["name"]
+        identity = item.get("request_id") or item.get("step", ""), item["name"]
         if identity not in self.items:
             try:
                 at = _moment(item["at"]) if "at" in item else self.now + _length(item["after"])

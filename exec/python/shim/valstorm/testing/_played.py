@@ -41,7 +41,7 @@ class Step:
 
 @dataclass(frozen=True)
 class Item:
-    """An item that the code has created with `valstorm.schedule`. `at` is its due time."""
+    """An item that the code has created with `valstorm.schedule` or a `Client()`. `at` is its due time."""
 
     function: str
     name: str

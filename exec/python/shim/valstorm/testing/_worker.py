@@ -23,6 +23,7 @@ from valstorm._stop import Stopped, exits_well
 from valstorm.models import User
 from valstorm.testing._attempt_hooks import AttemptHooks
 from valstorm.testing._code import MODULE, Code
+from valstorm.testing._enqueuer import Enqueuer
 from valstorm.testing._files import Files
 from valstorm.testing._leader import Leader, Message
 from valstorm.testing._loops import loops
@@ -88,6 +89,7 @@ class Worker:
     def _attempt(self) -> Message:
         """Calls execute once. Returns how that has ended: with a result, an error or a wait, or handed back."""
         self.spec = {**self.leader.spec(), "function_name": self.code.name, "key": self.key, "rehearsal": "real"}
+        self.spec["user_id"] = self.leader.user
         self.steps, self.loaded, self.worked = Steps(self, loops), False, False
         with self._current(), AttemptHooks() as hooks, self.code.loaded() as execute, hooks.of(execute):
             completion.replace_in(getattr(execute, "__globals__", {}))  # a test imports it before the play
@@ -126,6 +128,7 @@ class Worker:
             before = run._spec, _steps._steps, dict(vars(scheduler))
             run._spec, _steps._steps = self.spec, self.steps
             vars(scheduler).update(_ask=self._schedule, _step=self.steps.step_name, _run=None)
+            vars(scheduler).update(_enqueuer=Enqueuer(self.leader.run, self._schedule))
             ask_file = _files._ask
             _files._ask = self._ask_file
             try:

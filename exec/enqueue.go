@@ -1,0 +1,39 @@
+package exec
+
+import (
+	"context"
+	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+const (
+	// enqueueBytesMax leaves room for the other fields in a message of 1 MiB.
+	enqueueBytesMax = 1<<20 - 4<<10
+	// enqueueTimeout ends the retries before the leader forgets the request id, after ten minutes.
+	enqueueTimeout = 9 * time.Minute
+)
+
+// enqueue forwards a request of the Python client to the leader. It keeps nothing, so a run may send any number.
+func (q *questions) enqueue(ctx context.Context, r *wire.Run, item wire.Item) (wire.CallbackResult, error) {
+	item = wire.Item{Operation: item.Operation, RequestID: item.RequestID, Data: item.Data}
+
+	bytes := len(item.Operation) + len(item.RequestID) + len(item.Data)
+	if bytes > enqueueBytesMax {
+		return refuse("too_large", "the request has %d bytes, more than %d: send less at a time", bytes, enqueueBytesMax), nil
+	}
+
+	sending, cancel := context.WithTimeout(ctx, enqueueTimeout)
+	defer cancel()
+
+	number, answer := q.begin(map[string]bool{}, item.RequestID)
+	result, err := q.send(sending, r, wire.CallbackRequest{Number: number, Item: item}, answer)
+
+	switch {
+	case err != nil && ctx.Err() == nil:
+		return refuse("timeout", "the leader has not responded for %v: look whether the item exists before you create it again", enqueueTimeout), nil
+	case result.Response == nil && result.Error != nil && result.Error.Field == "at": // an older leader sees an item without a time
+		return refuse("upgrade_pending", "the leader's release of Belfry takes no requests from runs: upgrade all nodes"), nil
+	}
+	return result, err
+}

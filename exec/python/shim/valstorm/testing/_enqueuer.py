@@ -1,0 +1,45 @@
+"""Stands in for the executor, when the code of a play enqueues with a client without settings."""
+
+from __future__ import annotations
+
+import json
+from typing import Callable
+
+from valstorm.testing._leader import Message
+
+
+class Enqueuer:
+    def __init__(self, run: str, schedule: Callable[[Message, Message | None], Message]) -> None:
+        self._run = run
+        self._schedule = schedule
+
+    def serves_caller(self) -> bool:
+        return True
+
+    def send(self, operation: str, request_id: str, body: bytes) -> Message:
+        fields = json.loads(body)
+        if operation == "item.create":
+            response = self._create(request_id, fields)
+        else:
+            items = enumerate(fields.get("items", ()))
+            response = {"results": [self._create("%s %d" % (request_id, n), item) for n, item in items]}
+        return response if "error" in response else {"response": {"body": response}}
+
+    def _create(self, request_id: str, fields: Message) -> Message:
+        due = "after" if fields.get("after") else "run_date_time"
+        for name in ("name", "function", due):
+            if not fields.get(name):
+                return {"error": {"code": "invalid", "message": "%s is missing: give it" % name, "field": name}}
+
+        function = fields["function"]
+        if isinstance(function, dict):
+            function = function.get("id") or function.get("name")
+
+        item = {"request_id": request_id, "name": fields["name"], "function": function, "key": fields.get("key")}
+        item["after" if due == "after" else "at"] = fields[due]
+        answer = self._schedule(item, fields.get("data"))
+        if "error" in answer:
+            return {"error": {**answer["error"], "field": due}}
+
+        given = {name: fields[name] for name in ("id", "name", "data", "key", "priority") if fields.get(name)}
+        return {**answer, **given, "function": {"name": function}, "status": "Queued", "scheduled_by": self._run}
