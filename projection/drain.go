@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/appexec"
 )
 
 const (
@@ -41,8 +42,28 @@ func (d Drains) with(name string, since eventlog.Time) Drains {
 	return d
 }
 
+// DrainsOf returns the names of the drains that wait for the open attempt of a job. That of a node also waits for the tasks
+// of its application executor.
+func (s *State) DrainsOf(job *Job) []string { return s.drainsAt(job.Live.Run.Executor, job) }
+
+// drainsAt takes a job that may be nil.
+func (s *State) drainsAt(executor string, job *Job) (names []string) {
+	isTask := func() bool {
+		f := s.FunctionByRef(job.Target, true)
+		return f != nil && f.IsTask()
+	}
+
+	for name := range s.cluster.Drains {
+		if name == "" || name == executor || appexec.Name(name) == executor && job != nil && isTask() {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // noteLoss follows an event of a job. Without it, a drain whose executor has died would look complete.
-func (d Drains) noteLoss(e *eventlog.Event) {
+func (s *State) noteLoss(e *eventlog.Event) {
+	d := s.cluster.Drains
 	if len(d) == 0 {
 		return
 	}
@@ -51,12 +72,8 @@ func (d Drains) noteLoss(e *eventlog.Event) {
 		return
 	}
 
-	for _, name := range []string{"", attempt.Executor} {
-		drain, has := d[name]
-		if !has {
-			continue
-		}
-
+	for _, name := range s.drainsAt(attempt.Executor, s.Job(e.Subject)) {
+		drain := d[name]
 		kept := drain.LostRuns[max(0, len(drain.LostRuns)+1-lostRunsMax):]
 		drain.LostRuns = slices.Concat(kept, []string{attempt.Run})
 		drain.Lost++

@@ -167,7 +167,7 @@ func (s *State) Evolve(e *eventlog.Event, at At) {
 	case eventlog.EntityHistory:
 		s.evolveHistory(e, at.Seq)
 	case eventlog.EntityItem, eventlog.EntityRun:
-		s.cluster.Drains.noteLoss(e)
+		s.noteLoss(e)
 		s.evolveJob(e, at.Seq)
 	case eventlog.EntityTrigger:
 		s.noteDeletion(e, at.Seq)

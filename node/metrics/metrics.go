@@ -190,7 +190,7 @@ func (m *Metrics) scheduler(s *scheduler.Scheduler, to chan<- prometheus.Metric)
 	gauge(describe("ready_items", "Runs that are due and wait for a free slot."), float64(st.Ready))
 	gauge(describe("oldest_ready_seconds", "How long the oldest due run has waited."), oldest)
 
-	executors := describe("executors", "Live executors of the pool. 0 if the pool has runs but no executor.", "pool")
+	executors := describe("executors", "Live executors of the pool. 0 if the pool has runs but no executor. The pools of tasks are named app:POOL.", "pool")
 	slots := describe("executor_slots", "Runs that the pool's executors can execute at a time.", "pool")
 	busy := describe("executor_slots_busy", "Slots with a run in them.", "pool")
 	for name, p := range st.Pools {

@@ -57,14 +57,10 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 		a.Remedy = s.recoveryRemedy(p)
 	case api.HeldDrained:
 		name, _ := p.drainOf(job)
-		explainDrain(name, p.state.FunctionOf(job), a)
+		explainDrain(name, poolOf(job, p.state.FunctionOf(job)), a)
 	case api.HeldNoExecutor, api.HeldOldExecutor:
-		pool := p.state.FunctionOf(job).Pool
-		a.Message = fmt.Sprintf("the pool %q has no executor", pool)
-		if p.live.Serves(pool) {
-			a.Message += " that supports the function's steps, files, packages or secrets"
-		}
-		a.Remedy = startExecutor + pool
+		f := p.state.FunctionOf(job)
+		explainNoExecutor(p, f, poolOf(job, f), a)
 	case api.HeldSecretsKey:
 		a.Message = "a secret of the function cannot be decrypted; set it again, or bring back secrets.key"
 		a.Remedy = "belfry secret list"
@@ -105,15 +101,15 @@ func hasBackfill(st *projection.State) (found bool) {
 	return found
 }
 
-// explainDrain describes the drain with a name. f may be nil for that of the cluster.
-func explainDrain(name string, f *projection.Function, a *api.Attention) {
+// explainDrain describes the drain with a name. That of the cluster needs no pool.
+func explainDrain(name, pool string, a *api.Attention) {
 	if name == "" {
 		a.Message = "the cluster is drained"
 		a.Remedy = "belfry cluster drain --undo"
 		return
 	}
 
-	a.Message = fmt.Sprintf("all executors of the pool %q are drained", f.Pool)
+	a.Message = fmt.Sprintf("all executors of the pool %q are drained", pool)
 	a.Remedy = "belfry cluster drain " + name + " --undo"
 }
 

@@ -14,6 +14,7 @@ type capacity struct {
 	reason         api.HeldReason
 	limit, group   string
 	pool, function string
+	executor       string // of an application, whose pools share its slots
 }
 
 // openAttempt is an attempt with the capacities that it uses.
@@ -59,7 +60,7 @@ func (s *survey) findHung(ctx context.Context) error {
 
 func openAttempts(st *projection.State) (all []openAttempt) {
 	st.OpenClaims(func(job *projection.Job) {
-		uses := slotsOf(st, job)
+		uses := slotsOf(st, job, job.Live.Run.Executor)
 		if l := st.LimitOf(job.Target); l != nil {
 			uses = append(uses,
 				capacity{reason: api.HeldConcurrency, limit: l.ID},
@@ -72,11 +73,14 @@ func openAttempts(st *projection.State) (all []openAttempt) {
 	return all
 }
 
-// slotsOf returns the capacities from which a job takes its slot. An automation needs no slot.
-func slotsOf(st *projection.State, job *projection.Job) []capacity {
+// slotsOf returns the capacities from which a job takes its slot at an executor. An automation needs no slot.
+func slotsOf(st *projection.State, job *projection.Job, executor string) []capacity {
 	f := st.FunctionByRef(job.Target, true)
 	if f == nil {
 		return nil
+	}
+	if f.IsTask() {
+		return []capacity{{reason: api.HeldSlots, executor: executor}}
 	}
 	return []capacity{{reason: api.HeldSlots, function: f.ID}, {reason: api.HeldSlots, pool: f.Pool}}
 }
@@ -106,7 +110,7 @@ func (s *survey) explainConcurrency(held *api.Held) *api.Attention {
 
 // explainSlots is explainHeld for a job that waits for a slot. It returns nil while the backlog drains.
 func (s *survey) explainSlots(p *present, job *projection.Job) *api.Attention {
-	for _, slots := range slotsOf(p.state, job) {
+	for _, slots := range slotsOf(p.state, job, s.hungExecutor(p, job)) {
 		if oldest, isHung := s.hung[slots]; isHung {
 			return &api.Attention{
 				Reason: string(api.HeldSlots), BlockedBy: oldest.job, Remedy: "belfry run cancel " + oldest.run,
@@ -116,4 +120,19 @@ func (s *survey) explainSlots(p *present, job *projection.Job) *api.Attention {
 		}
 	}
 	return nil
+}
+
+// hungExecutor returns one of the executors that could run a task, if all of them have only hung attempts. Otherwise it is "".
+func (s *survey) hungExecutor(p *present, job *projection.Job) (name string) {
+	f := p.state.FunctionOf(job)
+	if f == nil {
+		return ""
+	}
+
+	for _, name = range p.live.For(f).Executors(poolOf(job, f)) {
+		if _, isHung := s.hung[capacity{reason: api.HeldSlots, executor: name}]; !isHung {
+			return ""
+		}
+	}
+	return name
 }

@@ -22,7 +22,7 @@ const (
 
 // class is what the index rows of some overdue runs have in common.
 type class struct {
-	target, rule          string
+	target, rule, pool    string
 	keyed, steps, snoozed bool
 }
 
@@ -146,7 +146,7 @@ func (s *survey) sampleOverdue(v *snapshot, runs *sampler) {
 		if v.isLate() {
 			return
 		}
-		runs.add(class{target: of.Target, rule: of.Rule, keyed: of.Keyed, steps: of.Steps}, due.ID, due.Time)
+		runs.add(class{target: of.Target, rule: of.Rule, pool: of.Pool, keyed: of.Keyed, steps: of.Steps}, due.ID, due.Time)
 	}
 }
 
@@ -163,8 +163,8 @@ func (s *survey) sampleSnoozed(v *snapshot, runs *sampler) {
 
 // overdueKey tells the entries of overdue runs apart.
 type overdueKey struct {
-	target, reason, rule, limit, group string
-	grouped                            bool
+	target, pool, reason, rule, limit, group string
+	grouped                                  bool
 }
 
 // countBlocked adds a sample to its entry, if its runs are blocked.
@@ -182,6 +182,9 @@ func (s *survey) countBlocked(p *present, of *sample, entries map[overdueKey]*ap
 	key := overdueKey{target: job.Target, reason: cause.Reason, rule: cause.Rule.ID, limit: cause.Limit.ID, grouped: cause.Group != nil}
 	if key.grouped {
 		key.group = *cause.Group
+	}
+	if reason := api.HeldReason(cause.Reason); reason == api.HeldNoExecutor || reason == api.HeldDrained {
+		key.pool = poolOf(job, p.state.FunctionOf(job))
 	}
 
 	a := entries[key]

@@ -113,18 +113,19 @@ func causeOfDeferral(p *present, t *projection.Trigger) (a api.Attention) {
 	}
 
 	var pool string
+	live := p.live
 	if f != nil {
+		live = live.For(f)
 		pool = f.Pool
 	}
 
-	switch name, drained := p.live.Drain(pool); {
+	switch name, drained := live.Drain(pool); {
 	case drained:
 		a.Reason = string(api.HeldDrained)
-		explainDrain(name, f, &a)
-	case !p.live.Serves(pool):
+		explainDrain(name, pool, &a)
+	case !live.Serves(pool):
 		a.Reason = string(api.HeldNoExecutor)
-		a.Message = fmt.Sprintf("the pool %q has no executor", pool)
-		a.Remedy = startExecutor + pool
+		explainNoExecutor(p, f, pool, &a)
 	}
 	return a
 }

@@ -87,7 +87,7 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 		return &api.Held{Reason: api.HeldDrained}
 	}
 	if f != nil && !p.live.For(f).Serves(poolOf(job, f)) {
-		return &api.Held{Reason: api.HeldNoExecutor}
+		return &api.Held{Reason: api.HeldNoExecutor, Error: p.missingTask(f, poolOf(job, f))}
 	}
 	if f != nil && p.live.For(f).TooOld(poolOf(job, f), job, p.state) {
 		return &api.Held{Reason: api.HeldOldExecutor}
@@ -107,8 +107,13 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	return &api.Held{Reason: api.HeldSlots}
 }
 
-// poolOf is the pool in which a job of a function runs.
-func poolOf(job *projection.Job, f *projection.Function) string { return cmp.Or(job.Live.Pool, f.Pool) }
+// poolOf is the pool in which a job of a function runs. It is "" if f is nil.
+func poolOf(job *projection.Job, f *projection.Function) string {
+	if f == nil {
+		return ""
+	}
+	return cmp.Or(job.Live.Pool, f.Pool)
+}
 
 // drainOf is Live.Drain for a job. An automation has no pool, so only a drain of the whole cluster blocks it.
 func (p *present) drainOf(job *projection.Job) (name string, blocks bool) {

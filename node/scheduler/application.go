@@ -3,6 +3,7 @@ package scheduler
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/scheduler/fair"
@@ -17,6 +18,11 @@ type application struct {
 
 	outdated bool // the executor has not sent the tasks of this digest yet
 	asking   bool
+	checkAt  time.Time // see checkApplications; zero after the check
+}
+
+func (a *application) hasPool(name string) bool {
+	return name == wire.AbortPool || slices.Contains(a.pools, name) || slices.Contains(a.pools, wire.AllPools)
 }
 
 func (e *executor) hasApp() bool { return e.pool == wire.AppPool }
@@ -32,7 +38,7 @@ func (e *executor) hasPool(name string) bool {
 	if !e.hasApp() {
 		return e.pool == name
 	}
-	return name == wire.AbortPool || slices.Contains(e.app.pools, name) || slices.Contains(e.app.pools, wire.AllPools)
+	return e.app.hasPool(name)
 }
 
 // canRun takes the name of a task, or "" for stored code.
@@ -103,6 +109,7 @@ func (d *dispatcher) askForTasks(e *executor) {
 
 		e.app.tasks = answer.App.Tasks
 		e.app.outdated = false
+		e.app.checkAt = time.Now().Add(applyTime)
 		d.decider.ready.Unpark()
 	})
 }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/appexec"
 	"github.com/belfryhq/belfry/node/internal/generation"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -15,6 +17,27 @@ import (
 func (d *decider) drained(executor string) bool {
 	_, drained := drainOf(d.state.Cluster().Drains, executor)
 	return drained || d.shuttingDown
+}
+
+// drained is decider.drained for an executor that may run an application.
+func (x *executors) drained(e *executor) bool {
+	_, drained := e.drain(x.decider.state.Cluster().Drains)
+	return drained || x.decider.shuttingDown
+}
+
+// drain is drainOf, and also finds the drain of the node that an application executor is part of.
+func (e *executor) drain(drains projection.Drains) (name string, drained bool) {
+	name, drained = drainOf(drains, e.id.name)
+	if drained || !e.hasApp() {
+		return name, drained
+	}
+
+	for node := range drains {
+		if appexec.Name(node) == e.id.name { // also if that has shortened the name
+			return node, true
+		}
+	}
+	return drainOf(drains, strings.TrimSuffix(e.id.name, appexec.Suffix))
 }
 
 // drainOf returns the name of a drain that covers an executor. A node that replaces a drained one is drained, too:
@@ -76,7 +99,7 @@ func (l Live) Drain(pool string) (name string, blocks bool) {
 			continue
 		}
 
-		drain, isDrained := drainOf(drains, e.id.name)
+		drain, isDrained := e.drain(drains)
 		if !isDrained {
 			return "", false
 		}

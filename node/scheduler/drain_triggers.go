@@ -77,7 +77,7 @@ func (l Live) isDownForDrain(target string) bool {
 		if !l.For(f).counts(e, f.Pool) {
 			continue
 		}
-		if _, drained := drainOf(drains, e.id.name); !drained {
+		if _, drained := e.drain(drains); !drained {
 			return false
 		}
 	}

@@ -51,6 +51,7 @@ func (h *harness) startExecutor(name, incarnation string, slots int, run func(wi
 		change(e)
 	}
 	e.subscribe(wire.DefaultPrefix.RunSubject("default", name), e.receive)
+	e.subscribe(wire.DefaultPrefix.RunSubject(wire.AppPool, name), e.receive)
 	e.subscribe(wire.DefaultPrefix.ExecSubject(name, wire.VerbStored), e.stored)
 	e.subscribe(wire.DefaultPrefix.ExecSubject(name, wire.VerbCancel), e.cancel)
 	e.subscribe("ask:"+wire.DefaultPrefix.ExecSubject(name, wire.VerbAsk), e.ask)

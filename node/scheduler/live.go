@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -43,6 +44,18 @@ func (l Live) Serves(pool string) bool {
 		}
 	}
 	return false
+}
+
+// Executors lists the names of a pool's live executors that are not drained, sorted.
+func (l Live) Executors(pool string) (names []string) {
+	for name, e := range l.dispatcher.executors.byName {
+		if l.counts(e, pool) && !l.dispatcher.executors.drained(e) {
+			names = append(names, name)
+		}
+	}
+
+	slices.Sort(names)
+	return names
 }
 
 // TooOld says that all live executors of a pool are of an earlier release than a job needs.

@@ -43,7 +43,9 @@ func mayStopClaims(e *eventlog.Event) bool {
 
 func (t *attempts) mustNotStart(a *attempt) bool {
 	d := t.decider
-	return (d.held() || d.drained(a.executor.name) || t.hasOutdatedSecrets(a) || command.MustNotStart(d.state, d.state.Job(a.job), d.now())) && t.undoesClaims()
+	e := t.executors.of(a)
+	drained := d.drained(a.executor.name) || e != nil && t.executors.drained(e)
+	return (d.held() || drained || t.hasOutdatedSecrets(a) || command.MustNotStart(d.state, d.state.Job(a.job), d.now())) && t.undoesClaims()
 }
 
 // recall asks executors to hand back the attempts that must no longer start. Only an executor knows which have started.

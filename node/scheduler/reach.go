@@ -99,7 +99,7 @@ func (x *executors) suspectLate(now time.Time) {
 
 func (x *executors) heardSince(pool string, since time.Time) bool {
 	for _, e := range x.byName {
-		if e.pool == pool && !x.decider.drained(e.id.name) && e.seen.After(since) {
+		if e.pool == pool && !x.drained(e) && e.seen.After(since) {
 			return true
 		}
 	}

@@ -21,8 +21,10 @@ type Stats struct {
 	unknownSince                 atomic.Int64           // Unix milliseconds; 0: every outcome is known
 	logAnswered                  atomic.Int64           // Unix milliseconds: when the stream was last asked and answered
 	unserved                     atomic.Pointer[string] // pools in which runs wait and no executor is alive
-	history                      atomic.Pointer[error]  // see Scheduler.CheckHistory
-	clock                        atomic.Pointer[clockBehind]
+
+	missingTask atomic.Pointer[taskInPool] // see checkTasks
+	history     atomic.Pointer[error]      // see Scheduler.CheckHistory
+	clock       atomic.Pointer[clockBehind]
 }
 
 // UnknownSince is since when the outcome of an append has been unknown. It is zero if all outcomes

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -32,7 +34,7 @@ type Status struct {
 	CanReload map[string]bool
 	// Draining says, by name, whether an executor is stopping, or has just stopped.
 	Draining map[string]bool
-	// Pools are those that have live executors, or had something to run.
+	// Pools are those that have live executors, or had something to run. Those of tasks begin with fair.TaskPrefix.
 	Pools     map[string]PoolStatus
 	Items     map[api.Status]int
 	Ready     int           // runs that are due and wait only for a slot
@@ -56,14 +58,9 @@ func (s *Scheduler) Status(ctx context.Context) Status {
 
 func (d *dispatcher) status() Status {
 	st := Status{
-		Items: map[api.Status]int{}, Pools: map[string]PoolStatus{}, KnowsFiles: map[string]bool{}, HasUV: map[string]bool{},
+		Items: map[api.Status]int{}, Pools: d.poolStatus(), KnowsFiles: map[string]bool{}, HasUV: map[string]bool{},
 		CanReload: map[string]bool{}, Draining: map[string]bool{}, Platforms: map[string]string{}, Variables: map[string][]string{},
 		SandboxGaps: map[string]string{},
-	}
-	for name := range d.decider.ready.Pools() {
-		if name != fair.NoPool {
-			st.Pools[name] = PoolStatus{}
-		}
 	}
 	for _, e := range d.executors.byName {
 		alive := time.Since(e.seen) < d.cfg.lostAfter()
@@ -73,25 +70,21 @@ func (d *dispatcher) status() Status {
 		st.SandboxGaps[e.id.name] = e.sandboxGaps
 		st.CanReload[e.id.name] = e.reloads
 		st.Draining[e.id.name] = e.draining
-		_, drained := drainOf(d.decider.state.Cluster().Drains, e.id.name)
+		_, drained := e.drain(d.decider.state.Cluster().Drains)
 		st.Executors = append(st.Executors, api.ExecStatus{
 			Name: e.id.name, Pool: e.shownPool(), Slots: e.slots, Busy: e.busy, Python: e.python, Alive: alive,
 			Drained: drained, App: e.app.module, Tasks: len(e.app.tasks),
 		})
-		if p := st.Pools[e.pool]; alive {
-			st.Pools[e.pool] = PoolStatus{p.Executors + 1, p.Slots + e.slots, p.Busy + e.busy}
-		}
 	}
 	slices.SortFunc(st.Executors, func(a, b api.ExecStatus) int { return cmp.Compare(a.Name, b.Name) })
 	for status := projection.Queued; status <= projection.Canceled; status++ {
 		st.Items[api.Status(status.String())] = d.decider.state.CountItems(status)
 	}
 	for name := range d.decider.ready.Pools() {
-		for due := range d.decider.ready.Ready(name) {
-			if st.Ready++; st.OldestDue == 0 || due.At < st.OldestDue {
-				st.OldestDue = due.At
-			}
-		}
+		st.countReady(d.decider.ready.Ready(name))
+	}
+	for _, runs := range d.decider.ready.Parked() {
+		st.countReady(runs)
 	}
 	if d.decider.decides() && !d.decider.held() {
 		st.Limits = map[string]api.LimitUse{}
@@ -102,11 +95,59 @@ func (d *dispatcher) status() Status {
 	return st
 }
 
+func (st *Status) countReady(runs iter.Seq[*projection.Due]) {
+	for due := range runs {
+		st.Ready++
+		if st.OldestDue == 0 || due.At < st.OldestDue {
+			st.OldestDue = due.At
+		}
+	}
+}
+
+// poolStatus counts an application executor in each of its pools.
+func (d *dispatcher) poolStatus() map[string]PoolStatus {
+	pools := map[string]PoolStatus{}
+	for name, waiting := range d.decider.ready.Pools() {
+		// Items name pools freely, so one typo must not raise an alert forever.
+		isOver := waiting == 0 && strings.HasPrefix(name, fair.TaskPrefix)
+		if name != fair.NoPool && !isOver {
+			pools[name] = PoolStatus{}
+		}
+	}
+
+	var alive []*executor
+	for _, e := range d.executors.byName {
+		if time.Since(e.seen) >= d.cfg.lostAfter() {
+			continue
+		}
+
+		alive = append(alive, e)
+		if !e.hasApp() {
+			pools[e.pool] = PoolStatus{}
+		}
+		for _, name := range e.app.pools {
+			pools[fair.TaskPrefix+name] = PoolStatus{}
+		}
+	}
+
+	for name := range pools {
+		for _, e := range alive {
+			if p := pools[name]; e.isIn(name) {
+				pools[name] = PoolStatus{p.Executors + 1, p.Slots + e.slots, p.Busy + e.busy}
+			}
+		}
+	}
+	return pools
+}
+
 // Unserved is an error when runs have waited for some seconds because no executor of their pool is
-// alive.
+// alive, or has their task.
 func (s *Scheduler) Unserved() error {
 	if pools := s.stats.unserved.Load(); pools != nil {
 		return fmt.Errorf("runs wait, as no executor of pool %s is alive: start one with \"belfry exec --pool NAME\", or give their functions another pool", *pools)
+	}
+	if m := s.stats.missingTask.Load(); m != nil {
+		return fmt.Errorf("runs wait, as no executor of pool %s has the task %s: start one with \"belfry exec --app MODULE --pool NAME\"", m.pool, m.task)
 	}
 	return nil
 }

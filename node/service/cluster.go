@@ -92,7 +92,7 @@ const (
 	streamTimeout = deadline / 2
 	// partTimeout bounds the wait for each part of the status.
 	partTimeout = deadline / 5
-	// execStatusBytes bounds the size of an executor in an answer, without its version of Python.
+	// execStatusBytes bounds the size of an executor in an answer, without its Python, its application and its pools.
 	execStatusBytes = 250
 )
 
@@ -127,11 +127,13 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 			answer.Drained = st.Cluster().Drains.All()
 			drained, notes = drainAdvice(st.Cluster().Drains)
 			notes = append(notes, calendarNotes(st)...)
+			notes = append(notes, h.scheduler.Live().ApplicationNotes()...)
 		})
 	}
 	size := 0
 	for n, e := range st.Executors { // executors choose their names, so the list may be long
-		if size += execStatusBytes + 2*len(e.Python); size > api.PageBytesMax {
+		size += execStatusBytes + 2*(len(e.Python)+len(e.App)+len(e.Pool))
+		if size > api.PageBytesMax {
 			answer.MoreExecutors = len(st.Executors) - n
 			break
 		}

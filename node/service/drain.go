@@ -86,10 +86,8 @@ func drainsOf(st *projection.State) []api.Drain {
 
 	open := map[string][]*projection.Job{} // by the name of a drain
 	st.OpenClaims(func(job *projection.Job) {
-		for _, name := range []string{"", job.Live.Run.Executor} {
-			if drained.Has(name) {
-				open[name] = append(open[name], job)
-			}
+		for _, name := range st.DrainsOf(job) {
+			open[name] = append(open[name], job)
 		}
 	})
 

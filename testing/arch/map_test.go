@@ -24,7 +24,8 @@ func packages() []entry {
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
 		{path: "internal/work", imports: "eventlog", pure: true, sentence: "whether a piece of work is done"},
 		{path: "internal/traceback", pure: true, sentence: "the place in the code at which a run has failed"},
-		{path: "projection", imports: "internal/traceback internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
+		{path: "internal/appexec", pure: true, sentence: "names the application executor of a node"},
+		{path: "projection", imports: "internal/appexec internal/traceback internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
 		// A package of its own, so that only one place knows pebble, and projection stays pure.
 		{path: "node/store", imports: "projection exec/logging node/retry", sentence: "keeps the rows of the state on disk"},
 
@@ -96,7 +97,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.

@@ -15,7 +15,7 @@ import (
 const NoPool = ""
 
 // TaskPrefix precedes the name of a pool for its tasks. They queue apart from stored code, since other executors run them.
-const TaskPrefix = "tasks of "
+const TaskPrefix = "app:"
 
 const (
 	// sortMax is how many runs one call of Sort puts into their groups: about ten milliseconds with reads of the store.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -126,7 +127,7 @@ func statusText(status api.ClusterStatus, now time.Time) string {
 		[]string{"", "bytes of a page", strconv.Itoa(limits.PageBytes)},
 	)
 	return problems(status) + "leader  " + render.Truncate(status.Leader, render.CellWidthMax) + "\n\n" +
-		render.Table(nodeColumns(), status.Nodes, true) + "\n" + render.Table(executorColumns(), status.Executors, true) + "\n" + render.Align(rows)
+		render.Table(nodeColumns(), status.Nodes, true) + "\n" + render.Table(executorColumns(status.Executors), status.Executors, true) + "\n" + render.Align(rows)
 }
 
 // tokenlessRows name the clients that closing this Belfry would lock out.
@@ -157,14 +158,19 @@ func nodeColumns() []render.Column[api.NodeStatus] {
 	}
 }
 
-func executorColumns() []render.Column[api.ExecStatus] {
-	return []render.Column[api.ExecStatus]{
+func executorColumns(all []api.ExecStatus) []render.Column[api.ExecStatus] {
+	columns := []render.Column[api.ExecStatus]{
 		{Head: "EXECUTOR", Cell: func(e api.ExecStatus) string { return e.Name }},
 		{Head: "POOL", Cell: func(e api.ExecStatus) string { return e.Pool }},
 		{Head: "ALIVE", Cell: func(e api.ExecStatus) string { return render.YesNo(e.Alive) }},
 		{Head: "BUSY", Cell: func(e api.ExecStatus) string { return strconv.Itoa(e.Busy) + "/" + strconv.Itoa(e.Slots) }},
 		{Head: "PYTHON", Cell: func(e api.ExecStatus) string { return e.Python }},
 	}
+
+	if slices.ContainsFunc(all, func(e api.ExecStatus) bool { return e.App != "" }) {
+		columns = append(columns, render.Column[api.ExecStatus]{Head: "APP", Cell: func(e api.ExecStatus) string { return e.App }})
+	}
+	return columns
 }
 
 // fetch asks the node of --data or --http. Without these flags it asks over NATS and, if the default one does not

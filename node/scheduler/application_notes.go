@@ -1,0 +1,115 @@
+package scheduler
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/projection"
+)
+
+const (
+	// applyTime is how long a deploy has to apply new tasks before the log warns of them.
+	applyTime = 15 * time.Second
+	// applicationNotesMax keeps the status of a large fleet readable.
+	applicationNotesMax = 10
+)
+
+// checkApplications logs what ApplicationNotes says, once for each list of tasks that an executor sends.
+func (d *dispatcher) checkApplications(now time.Time) {
+	if !d.decider.decides() {
+		return
+	}
+
+	all := Live{dispatcher: d}.applicationExecutors()
+	n := slices.IndexFunc(all, func(e *executor) bool { return !e.app.checkAt.IsZero() && now.After(e.app.checkAt) })
+	if n < 0 {
+		return
+	}
+
+	e := all[n] // one in each turn, since it reads all functions
+	e.app.checkAt = time.Time{}
+
+	if tasks := e.app.unapplied(appliedTasks(d.decider.state)); len(tasks) > 0 {
+		d.cfg.Logger.Warn("an executor has tasks that are not functions yet, so they cannot be enqueued: run belfry apply",
+			"executor", e.id.name, "task", tasks[0], "more_tasks", len(tasks)-1)
+	}
+	if other, pool := e.app.sharesPool(all); other != "" {
+		d.cfg.Logger.Warn("two applications serve one pool, so either may run a task that both define: give each its own pools",
+			"pool", pool, "app", e.app.module, "other_app", other)
+	}
+}
+
+// ApplicationNotes tell the operator of tasks that no function names, and of pools that two applications serve.
+func (l Live) ApplicationNotes() (notes []string) {
+	all := l.applicationExecutors()
+	if len(all) == 0 {
+		return nil
+	}
+
+	applied := appliedTasks(l.dispatcher.decider.state)
+	for _, e := range all {
+		if tasks := e.app.unapplied(applied); len(tasks) > 0 {
+			notes = append(notes, fmt.Sprintf(`no function names %d of the tasks of %s, such as %.200q, so they cannot be enqueued: run "belfry apply" in its project`,
+				len(tasks), e.app.module, tasks[0]))
+		}
+		if other, pool := e.app.sharesPool(all); other != "" {
+			notes = append(notes, fmt.Sprintf("the applications %s and %s serve the pool %q, so either may run a task that both define: give each its own pools",
+				min(e.app.module, other), max(e.app.module, other), pool))
+		}
+	}
+
+	slices.Sort(notes)
+	notes = slices.Compact(notes)
+	return notes[:min(len(notes), applicationNotesMax)]
+}
+
+// applicationExecutors lists the live executors whose tasks are known, by name.
+func (l Live) applicationExecutors() (all []*executor) {
+	for _, e := range l.dispatcher.executors.byName {
+		if len(e.app.tasks) > 0 && l.isAlive(e) {
+			all = append(all, e)
+		}
+	}
+
+	slices.SortFunc(all, func(a, b *executor) int { return cmp.Compare(a.id.name, b.id.name) })
+	return all
+}
+
+// appliedTasks has the tasks that functions name.
+func appliedTasks(state *projection.State) map[string]bool {
+	applied := map[string]bool{}
+	for _, r := range state.Records(eventlog.EntityFunction) {
+		applied[r.(*projection.Function).Task.Name] = true
+	}
+	return applied
+}
+
+func (a *application) unapplied(applied map[string]bool) (tasks []string) {
+	for _, task := range a.tasks {
+		if !applied[task] {
+			tasks = append(tasks, task)
+		}
+	}
+	return tasks
+}
+
+// sharesPool finds another application in one of the pools. Two modules with the same tasks are one application, and so
+// are two versions of one module.
+func (a *application) sharesPool(all []*executor) (module, pool string) {
+	for _, other := range all {
+		if other.app.module == a.module || other.app.digest == a.digest {
+			continue
+		}
+
+		for _, pool := range slices.Concat(a.pools, other.app.pools) {
+			if pool != wire.AbortPool && a.hasPool(pool) && other.app.hasPool(pool) {
+				return other.app.module, pool
+			}
+		}
+	}
+	return "", ""
+}
