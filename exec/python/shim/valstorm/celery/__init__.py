@@ -1,0 +1,16 @@
+"""Makes Belfry the broker of a Celery application. See `belfry docs celery.md`.
+
+    import valstorm.celery  # registers belfry:// and belfrys://
+
+    app = Celery("shop", broker="belfry://127.0.0.1:8420")
+
+The setting `broker_transport = "valstorm.celery:Transport"` works in place of the import.
+"""
+
+from kombu.transport import TRANSPORT_ALIASES
+
+from valstorm.celery._transport import Transport
+
+__all__ = ["Transport"]
+
+TRANSPORT_ALIASES.update(belfry="valstorm.celery:Transport", belfrys="valstorm.celery:Transport")

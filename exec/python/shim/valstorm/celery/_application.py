@@ -1,0 +1,108 @@
+"""A Celery application in an executor. It sends the signals of a prefork worker, in the same order."""
+
+from __future__ import annotations
+
+import logging
+import multiprocessing.util
+import os
+from typing import Any
+
+from celery import Celery, _state, signals
+from celery.app import trace
+from celery.app.utils import find_app
+from celery.utils.nodenames import default_nodename
+
+from valstorm.celery import _logging
+from valstorm.celery._broker import Broker
+from valstorm.celery._tracer import Tracer
+from valstorm.celery._transport import Transport
+
+_OTHER_BROKER = (
+    "broker_url: it does not name Belfry, so delay(), retries and chains send their tasks to another broker, "
+    "where Belfry does not run them; set it to belfry://HOST:PORT"
+)
+
+
+class Worker:
+    """Stands for Celery's worker and its consumer, as the sender of signals."""
+
+    pool_cls = "prefork"  # Django's fixup reads it
+
+    def __init__(self, app: Any, hostname: str) -> None:
+        self.app = app
+        self.hostname = hostname
+        self.controller = self
+        self.soft_time_limit = app.conf.task_soft_time_limit
+
+
+class CeleryApplication:
+    """Implements valstorm._application.Application."""
+
+    def __init__(self, name: str) -> None:
+        self._log_handlers = list(logging.getLogger().handlers)  # the application may remove them
+
+        self.app = _find(name)
+        self.app.set_current()
+        self.app.set_default()
+        self.app.loader.init_worker()
+        self.app.finalize()
+
+    def describe(self) -> dict[str, Any]:
+        from valstorm.celery._describe import describe
+
+        description = describe(self.app)
+        if self._broker() is None:
+            description["warnings"].insert(0, _OTHER_BROKER)
+        return description
+
+    def start(self, hostname: str) -> None:
+        app = self.app
+        worker = Worker(app, default_nodename(hostname))
+        self._worker = worker
+        self._tracer = Tracer(worker)
+
+        trace.setup_worker_optimizations(app, worker.hostname)
+        signals.celeryd_init.send(sender=worker.hostname, instance=worker, conf=app.conf, options={})
+        signals.worker_init.send(sender=worker)
+        _logging.set_up(app, self._log_handlers)
+        signals.celeryd_after_setup.send(sender=worker.hostname, instance=worker, conf=app.conf)
+
+        broker = self._broker()
+        Broker.own_nodes = broker.nodes if broker else ()
+        app.backend  # imports it once for all workers
+
+        signals.worker_ready.send(sender=worker)
+
+    def start_worker(self) -> None:
+        # Celery, kombu and the database backend register there to drop the connections of the parent.
+        multiprocessing.util._run_after_forkers()  # type: ignore[attr-defined]
+
+        _state._set_task_join_will_block(True)
+        self.app.loader.init_worker_process()
+        signals.worker_process_init.send(sender=None)
+
+    def run(self, task: str, data: dict[str, Any]) -> Any:
+        return self._tracer.run(task, data)
+
+    def stop_worker(self) -> None:
+        signals.worker_process_shutdown.send(sender=None, pid=os.getpid(), exitcode=0)
+
+    def stop(self) -> None:
+        signals.worker_shutting_down.send(sender=self._worker.hostname, sig="SIGTERM", how="Warm", exitcode=0)
+        self.app.loader.shutdown_worker()
+        signals.worker_shutdown.send(sender=self._worker)
+
+    def _broker(self) -> Broker | None:
+        try:
+            transport = self.app.connection_for_write().transport
+        except (ImportError, AttributeError):  # how kombu fails without the client library of another broker
+            return None
+        return transport.broker if isinstance(transport, Transport) else None
+
+
+def _find(name: str) -> Any:
+    app = find_app(name)
+    if not isinstance(app, Celery):
+        message = "%s gives a %s, not a Celery application: name the object, as in shop.celery:app"
+        raise TypeError(message % (name, type(app).__name__))
+    return app

@@ -1,0 +1,84 @@
+"""The Belfry that a broker URL names."""
+
+from __future__ import annotations
+
+from functools import cached_property, lru_cache
+from typing import Any
+from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
+
+from kombu.exceptions import OperationalError
+
+from valstorm.client import BelfryError, Client
+from valstorm.client._entity import _finish
+from valstorm.client._executor import create_in_run
+from valstorm.client._request import Record, Request
+
+OPTIONS = ("priority_order", "enqueue_timeout", "fingerprint", "ca_file", "allow_unencrypted")
+
+_URL_OPTIONS = ("fingerprint", "ca_file")
+_PORT = 8420
+
+_shared_client = lru_cache(maxsize=32)(Client)  # kombu opens many connections, and a client has its own pool
+
+
+class Broker:
+    """Reads the URLs and options of a kombu connection."""
+
+    # The nodes in the URL of the application that this process runs. A second Celery object may name another Belfry.
+    own_nodes: tuple[str, ...] = ()
+
+    def __init__(self, connection: Any) -> None:
+        urls = [_parse(url) for url in connection.alt or [connection.hostname]]
+        self.nodes = tuple(_address(url, bool(connection.ssl)) for url in urls)
+
+        self._settings = {name: value for name, value in connection.transport_options.items() if name in OPTIONS}
+        self._settings.pop("priority_order", None)
+        self._settings.update(parse_qsl(urls[0].query))
+        self._settings["token"] = unquote(urls[0].password or "") or connection.password
+        if isinstance(connection.ssl, dict):
+            self._settings.setdefault("ca_file", connection.ssl.get("ca_certs") or connection.ssl.get("ssl_ca_certs"))
+
+    @cached_property
+    def client(self) -> Client:
+        return _shared_client(self.nodes, **self._settings)
+
+    def create(self, item: Record) -> None:
+        """Stores an item. The client retries with one request id, and kombu does not retry an OperationalError."""
+        try:
+            stored = create_in_run(item) if self.nodes == self.own_nodes else None
+            if stored is None:
+                _finish(self.client._session.enqueue(Request("item.create", item)))
+        except BelfryError as error:
+            if error.code in ("unavailable", "timeout"):
+                raise OperationalError(str(error)) from error
+            if error.code == "not_found" and error.field == "function":
+                message = "Belfry has no task %r: run belfry apply in the project that defines it" % item["function"]
+                raise BelfryError(error.code, message, error.field) from None
+            raise
+
+
+def _parse(text: str | None) -> SplitResult:
+    """Its errors leave the URL out, as it may contain a token."""
+    try:
+        url = urlsplit(text or "")
+        is_valid = url.scheme in ("belfry", "belfrys") and url.hostname and url.port != 0 and not url.username
+    except ValueError:
+        is_valid = False
+
+    if not is_valid:
+        advice = "write belfry://HOST:PORT or belfrys://:TOKEN@HOST:PORT, with a semicolon between several URLs"
+        raise BelfryError("invalid", "the broker URL does not name a Belfry: " + advice, "broker_url")
+
+    for name, _ in parse_qsl(url.query):
+        if name not in _URL_OPTIONS:
+            message = "the broker URL takes only fingerprint and ca_file: move %.100r to broker_transport_options"
+            raise BelfryError("invalid", message % name, "broker_url")
+    return url
+
+
+def _address(url: SplitResult, use_ssl: bool) -> str:
+    scheme = "https" if use_ssl or url.scheme == "belfrys" else "http"
+    host = url.netloc.rpartition("@")[2]
+    if url.port is None:
+        host += ":%d" % _PORT
+    return "%s://%s%s" % (scheme, host, url.path.rstrip("/"))

@@ -1,0 +1,231 @@
+"""Turns a Celery message into the data of an item, and that data into the request of a task.
+
+The data has the arguments by name. The rest is in its envelope, `_celery`, whose fields are all optional:
+
+    id            the task id; absent if no message was sent, as for a schedule
+    positional    the names of the arguments that are passed by position
+    args          further positional arguments, whose names the sender does not know
+    kwargs        the keyword arguments, if one of them has a reserved name
+    canvas        callbacks, errbacks, chain and chord
+    body          Celery's body in Base64, in place of all arguments and the canvas; with content_type, content_encoding
+    headers       those that differ from the defaults
+    properties    likewise
+"""
+
+from __future__ import annotations
+
+import base64
+import inspect
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from functools import lru_cache
+from itertools import takewhile
+from typing import Any
+
+from celery.utils.saferepr import saferepr
+from kombu import compression, serialization
+from kombu.utils import json as kombu_json
+from kombu.utils.encoding import ensure_bytes
+
+from valstorm._json import DATA, compact
+from valstorm.client._error import BelfryError
+from valstorm.client._item import DEPTH_MAX, _deeper_than
+from valstorm.client._request import Record
+
+ENVELOPE = "_celery"
+HIDDEN = "hidden_arguments"  # a property: the sender has replaced argsrepr or kwargsrepr
+REPRS = ("argsrepr", "kwargsrepr")
+
+_JSON = "application/json"
+_RESERVED = frozenset((ENVELOPE, "current_user"))
+_NO_CANVAS = dict.fromkeys(("callbacks", "errbacks", "chain", "chord"))
+
+
+def data_of_call(
+    task: Any, args: Sequence[Any], kwargs: Mapping[str, Any], headers: Record | None = None,
+    properties: Record | None = None, serializer: str | None = None,
+) -> Record:
+    """Returns data without a task id, for a schedule."""
+    content_type, encoding, body = serialization.dumps((args, kwargs, {}), serializer or task.serializer)
+    message = {"body": body, "content-type": content_type, "content-encoding": encoding}
+    data = _first_that_fits(task.name, _forms(task, message, {"headers": headers or {}, "properties": properties or {}}))
+
+    if data == {**kwargs, ENVELOPE: {}}:
+        del data[ENVELOPE]
+    return data
+
+
+def data_of_message(task: Any, message: Record) -> Record:
+    """Takes a message of kombu's virtual transport. task is None if the sender does not have it."""
+    headers = message["headers"]
+    envelope = {
+        "id": headers["id"],
+        "headers": _changed(headers, _default_headers(headers["task"], headers["id"])),
+        "properties": _changed(message["properties"], _default_properties(headers["id"])),
+    }
+    return _first_that_fits(headers["task"], _forms(task, message, envelope))
+
+
+def bare_request(name: str, data: Record, run_id: str) -> Record:
+    """Returns a request without arguments and canvas."""
+    envelope = data.get(ENVELOPE, {})
+    parts = [envelope.get("id", run_id), envelope.get("headers", {}), envelope.get("properties", {})]
+    task_id, headers, properties = kombu_json.loads(compact(parts))
+
+    properties = {**_default_properties(task_id), **properties}
+    return {
+        **_default_headers(name, task_id), **headers,
+        "properties": properties, "reply_to": properties["reply_to"], "correlation_id": properties["correlation_id"],
+        "delivery_info": {**properties["delivery_info"], "priority": properties["priority"], "redelivered": False},
+        "is_eager": False,
+    }
+
+
+def request_of(app: Any, name: str, data: Record, run_id: str) -> Record:
+    """Returns the request for Celery's tracer. It raises ContentDisallowed as accept_content says."""
+    request = bare_request(name, data, run_id)
+    args, kwargs, canvas = _body(app, data, request.get("compression"))
+    request.update(_NO_CANVAS, args=args, kwargs=kwargs, **canvas or {})
+
+    if "argsrepr" not in request:
+        request["argsrepr"] = saferepr(tuple(args), app.amqp.argsrepr_maxsize)
+        request["kwargsrepr"] = saferepr(kwargs, app.amqp.kwargsrepr_maxsize) if kwargs else "{}"
+
+    envelope = data.get(ENVELOPE, {})
+    if "id" not in envelope and name in app.tasks:  # add what apply_async would have sent
+        task = app.tasks[name]
+        request.update(ignore_result=task.ignore_result, timelimit=[task.time_limit, task.soft_time_limit])
+        request.update(kombu_json.loads(compact(envelope.get("headers", {}))))
+
+        route = app.amqp.router.route(dict(task._get_exec_options()), name, args, kwargs, task)
+        request["delivery_info"]["routing_key"] = route.get("queue", app.amqp.default_queue).name
+    return request
+
+
+def _default_headers(name: str, task_id: str) -> Record:
+    """Stored items depend on these values, and on those of the properties."""
+    return {
+        "lang": "py", "task": name, "id": task_id, "root_id": task_id, "parent_id": None, "shadow": None, "eta": None,
+        "expires": None, "group": None, "group_index": None, "retries": 0, "timelimit": [None, None],
+        "ignore_result": False, "replaced_task_nesting": 0, "stamped_headers": None, "stamps": {},
+    }
+
+
+def _default_properties(task_id: str) -> Record:
+    return {
+        "correlation_id": task_id, "reply_to": "", "delivery_mode": 2, "priority": 0,
+        "delivery_info": {"exchange": "", "routing_key": "celery"},
+    }
+
+
+def _changed(values: Record, defaults: Record) -> Record:
+    return {name: value for name, value in values.items() if name not in defaults or value != defaults[name]}
+
+
+def _without_empty(fields: Record) -> Record:
+    return {name: value for name, value in fields.items() if value}
+
+
+def _first_that_fits(name: str, forms: Iterator[Record]) -> Record:
+    for data in forms:
+        size = len(compact(data).encode())
+        if size <= DATA.bytes_max:
+            return data
+
+    message = "the message for %s has %d bytes after compression, more than %d: pass a reference to large values"
+    raise BelfryError("too_large", message % (name, size, DATA.bytes_max), "data")
+
+
+def _forms(task: Any, message: Record, envelope: Record) -> Iterator[Record]:
+    """Yields the possible data of a message, the most readable first."""
+    envelope = json.loads(kombu_json.dumps(envelope))  # headers may contain dates and the like
+    headers = envelope["headers"]
+    method = headers.get("compression")
+    body = ensure_bytes(message["body"])
+
+    if message["content-type"] == _JSON and not envelope["properties"].get(HIDDEN):
+        parts = _displayable(compression.decompress(body, method) if method else body)
+        if parts:
+            rest = {name: value for name, value in headers.items() if name not in REPRS}
+            yield _named(task, parts, {**envelope, "headers": rest})
+
+    for name in REPRS:
+        if isinstance(headers.get(name), str):  # saferepr keeps lone surrogates
+            headers[name] = headers[name].encode(errors="backslashreplace").decode()
+    envelope.update(content_type=message["content-type"], content_encoding=message["content-encoding"])
+    yield _opaque(body, envelope)
+
+    if not method:
+        body, method = compression.compress(body, "zlib")
+        yield _opaque(body, {**envelope, "headers": {**headers, "compression": method}})
+
+
+def _displayable(body: bytes) -> list[Any] | None:
+    """Returns args, kwargs and canvas, if the worker can restore exactly this body from them."""
+    if b'argsrepr"' in body:  # a signature in it hides its arguments
+        return None
+
+    try:
+        parts = json.loads(body)
+        compact(parts).encode()  # refuses NaN and lone surrogates
+    except (ValueError, RecursionError):
+        return None
+
+    is_exact = isinstance(parts, list) and json.dumps(parts).encode() == body
+    return parts if is_exact and not _deeper_than(DEPTH_MAX - 1, parts) else None
+
+
+def _named(task: Any, parts: list[Any], envelope: Record) -> Record:
+    args, kwargs, canvas = parts
+    names = takewhile(lambda name: name not in kwargs and name not in _RESERVED, _positional_names(task))
+    data = dict(zip(names, args))
+    envelope.update(positional=list(data), args=args[len(data):], canvas=_changed(canvas or {}, _NO_CANVAS))
+
+    if _RESERVED.isdisjoint(kwargs):
+        data.update(kwargs)
+    else:
+        envelope["kwargs"] = kwargs
+
+    data[ENVELOPE] = _without_empty(envelope)  # last, as lists show the beginning of the data
+    return data
+
+
+@lru_cache(maxsize=4096)
+def _positional_names(task: Any) -> list[str]:
+    """The names are only labels. A worker with another signature still gets the arguments by position."""
+    try:
+        parameters = inspect.signature(task.run).parameters.values() if task else ()
+    except (TypeError, ValueError):
+        return []
+    return [p.name for p in parameters if p.kind in (p.POSITIONAL_ONLY, p.POSITIONAL_OR_KEYWORD)]
+
+
+def _opaque(body: bytes, envelope: Record) -> Record:
+    return {ENVELOPE: {**_without_empty(envelope), "body": base64.b64encode(body).decode()}}
+
+
+def _body(app: Any, data: Record, method: str | None) -> Sequence[Any]:
+    """Returns args, kwargs and canvas."""
+    if ENVELOPE not in data:
+        return [], data, None
+
+    named = dict(data)
+    envelope = named.pop(ENVELOPE)
+    accept = serialization.prepare_accept_content(app.conf.accept_content)
+
+    if "body" in envelope:
+        body = base64.b64decode(envelope["body"])
+        if method:
+            body = compression.decompress(body, method)
+
+        content_type = envelope.get("content_type", _JSON)
+        args, kwargs, canvas = serialization.loads(body, content_type, envelope.get("content_encoding"), accept=accept)
+        return args, {**kwargs, **named}, canvas
+
+    try:
+        args = [named.pop(name) for name in envelope.get("positional", ())]
+    except KeyError as missing:
+        raise TypeError("the data has no %s: add it, or remove it from _celery.positional" % missing) from None
+
+    parts = [args + envelope.get("args", []), {**envelope.get("kwargs", {}), **named}, envelope.get("canvas")]
+    return serialization.loads(json.dumps(parts), _JSON, "utf-8", accept=accept if "id" in envelope else [_JSON])

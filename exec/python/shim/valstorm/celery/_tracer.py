@@ -1,0 +1,112 @@
+"""Runs a task with Celery's own tracer, and turns its state into the outcome of the run."""
+
+from __future__ import annotations
+
+from contextlib import nullcontext
+from datetime import datetime, timezone
+from types import SimpleNamespace
+from typing import Any
+
+from celery import signals, states
+from celery.app import trace
+from celery.app.task import Context
+from celery.exceptions import Reject
+from celery.worker.request import Request
+
+from valstorm import _json
+from valstorm._retry import Snooze
+from valstorm._run import run
+from valstorm.celery._item import time_of
+from valstorm.celery._message import request_of
+from valstorm.celery._soft_limit import SoftLimit
+from valstorm.client._request import Record
+
+_TEXT_LENGTH_MAX = 4096  # of a reason, or of a repr in place of a result
+
+_RESULT = _json.Value("result", _json.RESULT.bytes_max, ValueError, ValueError, "")
+_RESULT.warn = lambda _: None  # the result backend has the exact value
+
+
+class Tracer:
+    """Does the part of Celery's consumer that surrounds the tracer. worker is the sender of the worker signals."""
+
+    def __init__(self, worker: Any) -> None:
+        self._worker = worker
+        self._app = worker.app
+
+    def run(self, name: str, data: Record) -> Any:
+        task = self._app.tasks[name]
+        request = request_of(self._app, name, data, run.id)
+        request["hostname"] = self._worker.hostname
+        request["delivery_info"]["redelivered"] = run.attempt > 1
+
+        if request["expires"] and _is_rerun():
+            request["expires"] = None
+        if request["expires"] and time_of(request["expires"]) < datetime.now(timezone.utc):
+            return _expire(task, request)
+
+        if signals.task_received.receivers:
+            self._send_received(task, request)
+
+        value, info, _, text = self._trace(task, request)
+        if info is None:
+            return _storable(value, text)
+        if info.state == states.RETRY:
+            return _state(states.RETRY, str(info.retval))
+        if info.state == states.IGNORED:
+            return _state(states.IGNORED, str(info.retval) or "the task raised Ignore")
+        if info.state == states.REJECTED and info.retval.requeue and task.acks_late:  # as on Celery
+            raise Snooze("the task raised Reject with requeue", after=0, hold=None)
+        raise info.retval
+
+    def _trace(self, task: Any, request: Record) -> Any:
+        if task.__trace__ is None:  # Sentry replaces build_tracer in its module
+            task.__trace__ = trace.build_tracer(task.name, task, hostname=self._worker.hostname, app=self._app)
+
+        _, seconds = request["timelimit"] or (None, None)
+        seconds = seconds or task.soft_time_limit or self._worker.soft_time_limit
+        try:
+            with SoftLimit(seconds) if seconds else nullcontext():
+                return task.__trace__(request["id"], request["args"], request["kwargs"], request)
+        except Reject as rejection:  # of the tracer itself
+            return None, trace.TraceInfo(states.REJECTED, rejection), None, None
+
+    def _send_received(self, task: Any, request: Record) -> None:
+        canvas = {name: request[name] for name in ("callbacks", "errbacks", "chain", "chord")}
+        body = (request["args"], request["kwargs"], canvas)
+        message = SimpleNamespace(
+            headers=request, body=body, payload=body, properties=request["properties"],
+            delivery_info=request["delivery_info"],
+        )
+
+        received = Request(message, app=self._app, task=task, hostname=self._worker.hostname, decoded=True)
+        signals.task_received.send(sender=self._worker, request=received)
+        request.update(received.request_dict)
+
+
+def _is_rerun() -> bool:
+    return run.first_scheduled_for != run.scheduled_for
+
+
+def _expire(task: Any, request: Record) -> Record:
+    context = Context(request)
+    store_result = not request["ignore_result"] or task.store_errors_even_if_ignored
+    task.backend.mark_as_revoked(context.id, "expired", request=context, store_result=store_result)
+    signals.task_revoked.send(task, request=context, terminated=False, signum=None, expired=True)
+    return _state(states.REVOKED, "expired")
+
+
+def _state(state: str, reason: str) -> Record:
+    return {"state": state, "reason": _text(reason)}
+
+
+def _storable(value: Any, its_repr: str) -> Any:
+    """The task has succeeded, so a value that Belfry cannot store must not fail its run."""
+    try:
+        return _json.decode(_json.encode(value, _RESULT).decode())
+    except Exception:
+        return _text(its_repr)
+
+
+def _text(text: str) -> str:
+    return text[:_TEXT_LENGTH_MAX].encode(errors="backslashreplace").decode()

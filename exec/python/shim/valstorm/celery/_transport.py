@@ -1,0 +1,148 @@
+"""The kombu transport. It stores each task message as an item. Executors run the items, so it consumes none."""
+
+from __future__ import annotations
+
+import os
+from collections import deque
+from functools import cached_property
+from queue import Empty
+from typing import Any
+
+from celery import signals
+from kombu.transport import virtual
+
+from valstorm.celery import _sender
+from valstorm.celery._broker import Broker
+from valstorm.celery._item import item_of, priority_of
+from valstorm.celery._message import data_of_message
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record
+
+_ITEMS = "belfry_items"  # a property, since kombu passes the same properties to each try of a publish
+
+_NO_CONSUMER = "Belfry has no queues to consume: use belfry exec --app for celery worker, and the web UI for Flower"
+_NO_RPC = "Belfry does not carry rpc:// results: set result_backend to a database or Redis, or remove it"
+_NO_TASK = (
+    "Belfry carries only Celery tasks with task_protocol = 2: use another broker for other messages, "
+    "and a database or Redis in place of rpc:// results"
+)
+
+
+class Channel(virtual.Channel):
+    """Only the replies of remote control pass through its queues, which are in memory."""
+
+    do_restore = False
+
+    def basic_publish(self, message: Record, exchange: str, routing_key: str, **options: Any) -> None:
+        exchange = exchange or ""
+        if "task" in message["headers"] and "id" in message["headers"]:
+            self._publish_task(message, exchange, routing_key)
+        elif exchange.startswith("reply.") and exchange.endswith(".pidbox"):
+            super().basic_publish(message, exchange, routing_key, **options)
+        elif exchange.endswith(".pidbox"):
+            raise NotImplementedError("Belfry does not support remote control")
+        elif not _is_for_events(exchange):  # events have no consumer, so any broker would drop them
+            raise NotImplementedError(_NO_TASK)
+
+    def basic_consume(self, queue: str, *args: Any, **options: Any) -> None:
+        _check_is_for_replies(queue)
+        super().basic_consume(queue, *args, **options)
+
+    def typeof(self, exchange: str, default: str = "direct") -> Any:
+        try:
+            return super().typeof(exchange, default)
+        except KeyError as kind:
+            raise NotImplementedError("Belfry has no exchanges of the type %s: use direct or topic" % kind) from None
+
+    def _publish_task(self, message: Record, exchange: str, routing_key: str) -> None:
+        properties = message["properties"]
+        if properties.get("reply_to") in self.connection.queues:
+            raise NotImplementedError(_NO_RPC)
+
+        if _ITEMS not in properties:
+            properties["delivery_info"] = {"exchange": exchange, "routing_key": routing_key}
+            properties[_ITEMS] = self._items(message, self._route(exchange, routing_key))
+
+        for item in properties[_ITEMS]:
+            self.connection.broker.create(item)
+
+    def _items(self, message: Record, queues: list[str]) -> list[Record]:
+        headers = message["headers"]
+        app = _sender.app_of(headers["task"])
+        common = {
+            "data": data_of_message(app._tasks.get(headers["task"]), _sender.with_hidden_marked(app, message)),
+            "priority": priority_of(message["properties"]["priority"], self.connection.client.transport_options),
+        }
+        return [{**item_of(headers, queue, os.urandom(10).hex()), **common} for queue in queues]
+
+    def _route(self, exchange: str, routing_key: str) -> list[str]:
+        if not exchange:
+            return [routing_key or "celery"]
+
+        for queue in _sender.queues_of(self.connection.client):  # on other brokers, the workers declare them
+            if any(bound.exchange and bound.exchange.name == exchange for bound in (queue, *queue.bindings)):
+                queue(self).declare()
+
+        if self.typeof(exchange).type == "fanout":
+            raise NotImplementedError("Belfry does not broadcast, as %r would: send a task to each queue" % exchange)
+
+        queues = sorted(self._lookup(exchange, routing_key))
+        if not queues:
+            message = "no queue has the routing key %r at the exchange %r: add one to task_queues"
+            raise BelfryError("not_found", message % (routing_key, exchange), "routing_key")
+        return queues
+
+    def _new_queue(self, queue: str, **_: Any) -> None:
+        self.connection.queues.setdefault(queue, deque())
+
+    def _has_queue(self, queue: str, **_: Any) -> bool:
+        """kombu asks this for a passive declaration, with which programs read the length of a queue."""
+        raise NotImplementedError("Belfry has no queues to measure: use belfry item count --status queued")
+
+    def _delete(self, queue: str, *_: Any, **__: Any) -> None:
+        self.connection.queues.pop(queue, None)
+
+    def _purge(self, queue: str) -> int:
+        raise NotImplementedError("Belfry has no queues to purge: use belfry item cancel")
+
+    def _put(self, queue: str, message: Record, **_: Any) -> None:
+        self.connection.queues.setdefault(queue, deque()).append(message)
+
+    def _get(self, queue: str, timeout: float | None = None) -> Record:
+        _check_is_for_replies(queue)
+        if not self.connection.queues.get(queue):
+            raise Empty
+        return self.connection.queues[queue].popleft()
+
+
+class Transport(virtual.Transport):
+    """The transport of `belfry://` and `belfrys://`. It connects at the first message."""
+
+    Channel = Channel
+    driver_type = "belfry"
+    driver_name = "belfry"
+    can_parse_url = True
+
+    def __init__(self, client: Any, **options: Any) -> None:
+        super().__init__(client, **options)
+        self.queues: dict[str, deque[Record]] = {}
+
+    @cached_property
+    def broker(self) -> Broker:
+        return Broker(self.client)
+
+
+def _is_for_events(exchange: str) -> bool:
+    return any(app.configured and app.conf.event_exchange == exchange for app in _sender.apps())
+
+
+def _check_is_for_replies(queue: str) -> None:
+    if not (".reply." in queue and queue.endswith(".pidbox")):
+        raise NotImplementedError(_NO_CONSUMER)
+
+
+@signals.worker_init.connect
+def _refuse_celery_worker(sender: Any = None, **_: Any) -> None:
+    connection = getattr(sender, "_conninfo", None)
+    if connection and isinstance(connection.transport, Transport):
+        raise SystemExit(_NO_CONSUMER)  # Celery only logs other exceptions of a receiver
