@@ -203,6 +203,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads,
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "form", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, DataFrom: "message"}},
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_13", Name: "form", DataFrom: "message"}})
+	payloads = append(payloads, taskSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

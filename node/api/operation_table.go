@@ -33,7 +33,7 @@ const (
 var operations = []Operation{
 	row[FunctionInput, Function]("function.create", editor, planned|trait.ChecksCode,
 		"Checks Python code, and stores it as a function.").
-		requires("name", "code"),
+		requires("name"),
 	row[Get, Function]("function.get", viewer, read|byName,
 		"Returns a function."),
 	row[NamedList, Page[Function]]("function.list", viewer, list,

@@ -257,6 +257,7 @@ func runKind() Kind {
 			"belfry run search ann@example.com",
 			"belfry run count --status Failed --ended-since 12h",
 			"belfry run get run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE",
+			"belfry run get 7c9e6679-7425-40de-944b-e07fc1f90ae7",
 			`belfry run cancel run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE --reason "wrong list"`,
 		},
 	}

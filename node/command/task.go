@@ -24,7 +24,7 @@ const (
 // fieldsOfStoredCode have no effect on a task, whose workers are shared and get their environment from the executor.
 func fieldsOfStoredCode() []string {
 	return []string{
-		"code", "files", "lock", "env", "sandbox", "isolation", "keep_worker", "slots", "cpu_limit", "process_limit", "file_limit", "file_size_limit",
+		"code", "files", "lock", "env", "sandbox", "isolation", "keep_worker", "slots", "process_limit", "file_limit", "file_size_limit",
 	}
 }
 

@@ -33,6 +33,9 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 	switch entity {
 	case eventlog.EntityItem, eventlog.EntityRun:
 		found, err = rd.jobsNamed(ctx, by, entity, name)
+		if err == nil && found == nil && entity == eventlog.EntityRun {
+			err = rd.explainUnstarted(ctx, by, field, name)
+		}
 	case eventlog.EntityTrigger:
 		named := func(t *projection.Trigger) bool { return t.Name == name }
 		found, err = scanTriggers(ctx, rd, by, projection.Cursor{}, 2, named, func(t *projection.Trigger, _ *projection.State) string { return t.ID })
@@ -57,8 +60,13 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 
 // jobsNamed finds two items or runs with a name. Names are often reused, so open ones win over those that have ended.
 func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Entity, name string) (ids []string, _ error) {
+	id, err := rd.idByTaskID(ctx, by, entity, name)
+	if err != nil || id != "" {
+		return []string{id}, err
+	}
+
 	late := false
-	err := rd.query(ctx, by, func(v *snapshot) {
+	err = rd.query(ctx, by, func(v *snapshot) {
 		seesKeys := rd.RoleOf(by.User).SeesContents()
 		named := selection{runs: entity == eventlog.EntityRun}.that(func(e *projection.Entry) bool { return e.Name == name && (seesKeys || !e.NamedByKey) })
 		for _, of := range []selection{named.only(open()...), named.only(ended()...)} {

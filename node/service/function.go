@@ -105,8 +105,13 @@ func (h *functions) withCode(ctx context.Context, r *request, name string, old, 
 	if err != nil {
 		return nil, err
 	}
-	if version != nil && (version.Task != eventlog.Task{} || old.IsTask() && version.Code == "") {
-		version = nil // it has no code to check; the decision refuses a function with both or neither
+	if version != nil && version.Task != (eventlog.Task{}) {
+		version = nil // it has no code to check
+	}
+	if version != nil && old.IsTask() && len(past) == 0 {
+		if err := h.checkEndOfTask(ctx, r, read); err != nil {
+			return nil, err
+		}
 	}
 
 	var note, lockNote string
@@ -147,6 +152,18 @@ func (h *functions) withCode(ctx context.Context, r *request, name string, old, 
 		f.Note = strings.TrimSpace(f.Note + "\n" + f.SecretNote)
 	}
 	return answer, err
+}
+
+// checkEndOfTask tries the update that replaces a task by code. The code check would blame executors for missing code, or
+// for a pool that only tasks may have.
+func (h *functions) checkEndOfTask(ctx context.Context, r *request, read func(command.Body) (command.Command, error)) error {
+	c, refusal := read(r.body)
+	if refusal != nil {
+		return refusal
+	}
+
+	err := h.scheduler.Read(ctx, func(st *projection.State) { _, refusal = command.Decide(st, c) })
+	return cmp.Or(err, refusal)
 }
 
 // changesSettings says that new code has other keys for belfry apply than the old code.

@@ -22,6 +22,9 @@ func (n Entity[R]) ColumnsFor(records []R) []render.Column[R] {
 	if n.KeyOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.KeyOf(r) != "" }) {
 		after("NAME", render.Column[R]{Head: "KEY", Cell: n.KeyOf})
 	}
+	if n.ModuleOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.ModuleOf(r) != "" }) {
+		after("NAME", render.Column[R]{Head: "MODULE", Cell: n.ModuleOf})
+	}
 	if n.WaitOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.WaitOf(r) != nil }) {
 		after("STATUS", describe.WaitColumns(n.WaitOf)...)
 	}

@@ -25,6 +25,8 @@ type Entity[R any] struct {
 	Columns  []render.Column[R]
 	// KeyOf returns the key of an item or a run. It is nil for other records.
 	KeyOf func(R) string
+	// ModuleOf returns the module of a function that is a task. It is nil for other records.
+	ModuleOf func(R) string
 	// WaitOf returns what an item or a run waits for, if it does. It is nil for other records.
 	WaitOf func(R) *api.Wait
 	// HeldOf returns why a due item or run does not start, if it is held. It is nil for other records.

@@ -17,9 +17,10 @@ import (
 
 // Command is belfry function. rehearse comes from servercmd, since it runs Python.
 func Command(rehearse cmdkit.Command) cmdkit.Command {
-	n := crud.Of[api.Function](eventlog.EntityFunction, nil)
+	n := crud.Of[api.Function](eventlog.EntityFunction, limitCells())
 	opts := bindForm(n.Form)
 	n.InWords = inWords
+	n.ModuleOf = func(f api.Function) string { return f.Task.Module }
 	n.AfterRow = notePause
 	n.AfterChange = func(_ context.Context, s *cmdkit.Session, f api.Function) {
 		cmdkit.NoteWarnings(s, f.Note)
@@ -54,6 +55,7 @@ func notePause(term *terminal.Terminal, f api.Function) {
 func inWords(f api.Function) map[string]string {
 	shown := map[string]string{}
 	maps.Copy(shown, filesInWords(f))
+	maps.Copy(shown, taskInWords(f))
 
 	if p := f.Paused; p != nil {
 		shown["paused"] = strings.TrimSuffix("since "+render.Time(p.Since)+" by "+render.Printable(p.By+": "+p.Reason), ": ")

@@ -71,12 +71,34 @@ func changesOf(before, v api.FunctionVersion) (parts []string) {
 	return parts
 }
 
+func linesCell(v api.FunctionVersion) string {
+	if v.Task.Name != "" {
+		return ""
+	}
+	return strconv.Itoa(linesOf(v.Code))
+}
+
+// taskColumn is nil unless a version is a task.
+func taskColumn(versions []api.FunctionVersion) []render.Column[api.FunctionVersion] {
+	if !slices.ContainsFunc(versions, func(v api.FunctionVersion) bool { return v.Task.Name != "" }) {
+		return nil
+	}
+
+	cell := func(v api.FunctionVersion) string {
+		if v.Task.Name == "" {
+			return ""
+		}
+		return v.Task.Name + "(" + v.Task.Signature + ")"
+	}
+	return []render.Column[api.FunctionVersion]{{Head: "TASK", Cell: cell}}
+}
+
 func functionVersions(argument, example string) cmdkit.Command {
 	columns := []render.Column[api.FunctionVersion]{
 		{Head: "VERSION", Cell: func(v api.FunctionVersion) string { return strconv.Itoa(v.Version) }},
 		{Head: "MODIFIED", Cell: func(v api.FunctionVersion) string { return render.Time(v.ModifiedDate) }},
 		{Head: "BY", Cell: func(v api.FunctionVersion) string { return v.ModifiedBy }},
-		{Head: "LINES", Cell: func(v api.FunctionVersion) string { return strconv.Itoa(linesOf(v.Code)) }},
+		{Head: "LINES", Cell: linesCell},
 	}
 	return cmdkit.Command{
 		Name: "versions", Usage: "list all versions of the code of one function; -o json shows the code, the files and the lock", Argument: argument,
@@ -94,7 +116,7 @@ func functionVersions(argument, example string) cmdkit.Command {
 				return s.Term.PrintAsJSON(answer)
 			}
 			defer s.Term.NoteHistory(answer.HistorySince)
-			return s.Term.Print(render.Table(append(columns, changedColumn(answer.Versions)...), answer.Versions, true))
+			return s.Term.Print(render.Table(slices.Concat(columns, changedColumn(answer.Versions), taskColumn(answer.Versions)), answer.Versions, true))
 		},
 	}
 }

@@ -1,0 +1,131 @@
+package service
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/testing/memlog"
+)
+
+const createMailTask = `function.create {"name":"mail","task":{"name":"shop.mail","module":"shop.tasks","signature":"to, /, *cc, copies: int = 1"}}`
+
+func TestTasksAreFunctions(t *testing.T) {
+	tell(t, map[string]story{
+		"a task has no limits by default": createMailTask + ` => {"code":"","timeout":"0s","memory_limit":"0B","process_limit":0,"file_limit":0,"keep_worker":true}
+			function.update {"id":"mail","timeout":"1m","memory_limit":"1GiB","cpu_limit":"9s"} => {"timeout":"1m","memory_limit":"1GiB","version":1}
+			function.update {"id":"mail","timeout":null,"memory_limit":null,"keep_worker":null} => {"timeout":"0s","memory_limit":"0B","keep_worker":true}
+			function.update {"id":"hello","timeout":"0s"} => invalid timeout`,
+		"it needs no executor, and its pool may be named like a queue": `
+			function.create {"id":"fun_0000000000000000","name":"t","task":{"name":"t"},"pool":"High_priority.v2"}
+			function.create {"id":"fun_0000000000000000","name":"t","task":{"name":"t"},"pool":"High_priority.v2"} => =
+			function.update {"id":"t","pool":"other:1"} => {"pool":"other:1"}
+			function.update {"id":"t","pool":"a,b"} => invalid pool
+			function.update {"id":"t","pool":"*"} => invalid pool
+			function.update {"id":"hello","pool":"High"} => invalid pool`,
+		"it refuses code, and settings without an effect": createMailTask + `
+			function.create {"name":"t","task":{"name":"t"},"code":"pass"} => invalid code
+			function.create {"name":"t","task":{}} => invalid code
+			function.create {"name":"t","task":{"module":"m"}} => invalid task.name
+			function.create {"name":"t","task":{"name":"a\nb"}} => invalid task.name
+			function.create {"name":"t","task":{"name":"t","signature":"` + story(strings.Repeat("a", 17_000)) + `"}} => too_large task.signature
+			function.run_draft {"id":"mail","code":"pass"} => invalid id
+			function.update {"id":"mail","task":{"module":"m"}} => invalid task.name
+			function.update {"id":"mail","code":"pass"} => invalid code
+			function.update {"id":"mail","files":{"a.py":""}} => invalid files
+			function.update {"id":"mail","lock":"a==1"} => invalid lock
+			function.update {"id":"mail","env":["A"]} => invalid env
+			function.update {"id":"mail","sandbox":"isolated"} => invalid sandbox
+			function.update {"id":"mail","keep_worker":false} => invalid keep_worker
+			function.update {"id":"mail","memory_limit":"1B"} => invalid memory_limit
+			function.update {"id":"mail","code":"","files":{},"env":[]} => =`,
+		"its signature gives the parameters": createMailTask + ` => {"data_fields":[{"name":"to","required":true},{"name":"copies","type":"integer"}]}
+			item.create {"name":"a","after":"1h","function":"mail"} => {"note":"the function mail needs \"to\"…"}
+			item.create {"name":"b","after":"1h","function":"mail","data":{"_celery":{"id":"b","args":["ann"]},"copies":2}} => {"note":null}
+			item.list {"name":"b"} => {"records":[{"about":"copies: 2"}]}
+			function.update {"id":"mail","task":{"name":"shop.mail"}} => {"version":2,"data_fields":null}
+			item.create {"name":"a","after":"1h","function":"mail"} => {"note":null}`,
+		"stored code becomes a task and back": `
+			function.update {"id":"hello","env":["A?"],"timeout":"1m"}
+			function.update {"id":"hello","task":{"name":"t"},"pool":"High"} => {"code":"","env":[],"timeout":"1m","memory_limit":"0B","version":2}
+			function.update {"id":"hello","task":null} => invalid code
+			function.update {"id":"hello","task":null,"code":"pass"} => invalid pool
+			function.update {"id":"hello","task":null,"code":"pass","pool":null} => {"task":null,"memory_limit":"512MiB","process_limit":64,"isolation":"warm","keep_worker":null}
+			function.versions {"name":"hello"} => {"versions":[{"task":null},{"code":"","task":{"name":"t"}},{"code":"pass"}]}`,
+		"unfinished work keeps its kind of executor": createMailTask + `
+			function.run_draft {"id":"hello","code":"unsaved"}
+			function.update {"id":"hello","task":{"name":"t"}} => in_use task
+			item.create {"name":"a","after":"1h","function":"mail","pool":"High"}
+			function.update {"id":"mail","task":null,"code":"pass"} => in_use task`,
+		"only the item of a task has a pool and a timeout": createMailTask + `
+			item.create {"name":"a","after":"1h","function":"hello","pool":"gpu"} => invalid pool
+			item.create {"name":"a","after":"1h","function":"hello","timeout":"1s"} => invalid timeout
+			item.create {"name":"a","after":"1h","function":"mail","pool":"a b"} => invalid pool
+			item.create {"name":"a","after":"1h","function":"mail","timeout":"8d"} => invalid timeout
+			item.create {"name":"a","key":"k","after":"1h","function":"mail","pool":"High","timeout":"9s"}
+			item.create {"name":"a","key":"k","after":"1h","function":"mail","pool":"High","timeout":"9s"} => =
+			item.update {"id":"a","priority":1} => {"pool":"High","timeout":"9s"}
+			item.update {"id":"a","pool":"Low","timeout":"1m"} => {"pool":"Low","timeout":"1m"}
+			item.update {"id":"a","function":"hello"} => invalid pool
+			item.update {"id":"a","function":"hello","pool":null,"timeout":null} => {"pool":null,"timeout":null}`,
+	})
+}
+
+func TestThePoolAndTheTimeoutOfAnItemSurvivePruningAndARerun(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(createMailTask)
+		item := r.must("a", "item.create", "", `{"name":"a","after":"0s","function":"mail","pool":"High","timeout":"9s"}`)
+
+		r.mark()
+		r.cut()
+		r.start("c", memlog.Faults{})
+		shortPause()
+		r.wantPart("c", "item.get", `{"name":"a"}`, `"pool":"High","timeout":"9s"`)
+		r.wantPart("c", "function.get", `{"name":"mail"}`, `"process_limit":0`)
+
+		r.testCluster.end(item, command.EndedFailed)
+		r.id = eventlog.RunOfItem(item)
+		rerun := r.must("a", "run.retry", "", `{"id":"`+r.id+`"}`)
+		r.look(func(st *projection.State) {
+			if l := st.Job(rerun).Live; l.Pool != "High" || l.TimeoutOr(0).String() != "9s" {
+				t.Errorf("the rerun has the pool %q and the timeout %v", l.Pool, l.Timeout)
+			}
+		})
+
+		r.tellAll(`
+			run.cancel {"id":"` + rerun + `"}
+			function.update {"id":"mail","task":null,"code":"pass"}
+			run.retry {"id":"$r"} => {"pool":null}`)
+	})
+}
+
+func TestATaskIDNamesItsNewestRun(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(createMailTask)
+		send := func(function, name, nonce string) string {
+			time.Sleep(time.Millisecond)
+			return r.must("a", "item.create", "", `{"name":"`+name+`","key":"`+name+`/`+nonce+`","after":"0s","function":"`+function+`"}`)
+		}
+
+		first := send("mail", "t1", "z")
+		shortPause()
+		r.wantRefusal("run.get", `{"name":"t1"}`, api.NotFound, "name", first)
+
+		r.testCluster.end(first, command.EndedFailed)
+		second := send("mail", "t1", "a")
+		r.testCluster.end(second, command.EndedFailed)
+		r.tell(`item.get {"name":"t1"} => {"id":"` + second + `"}`)
+		r.tell(`run.get {"name":"t1"} => {"source":{"id":"` + second + `"}}`)
+
+		r.tell(`run.retry {"id":"t1"}`)
+		r.tell(`run.get {"name":"t1"} => {"retry_of":"` + eventlog.RunOfItem(second) + `"}`)
+
+		send("hello", "stored", "1")
+		send("hello", "stored", "2")
+		r.tell(`item.cancel {"id":"stored"} => ambiguous id`)
+	})
+}
