@@ -15,7 +15,7 @@ type control struct {
 }
 
 func controls() []control {
-	return slices.Concat(logControls(), ownerControls(), leaderControls(), scheduleControls(), runControls(), journalControls(), clientControls(), nodeControls(), rareControls(), ruleControls(), stepControls(), holdControls(), limitControls(), identityControls(), tokenControls(), handOverControls(), secretControls())
+	return slices.Concat(logControls(), ownerControls(), leaderControls(), scheduleControls(), runControls(), journalControls(), clientControls(), nodeControls(), rareControls(), ruleControls(), stepControls(), holdControls(), limitControls(), identityControls(), tokenControls(), handOverControls(), secretControls(), abortControls())
 }
 
 // logControls are errors in the order and the bytes of the log.

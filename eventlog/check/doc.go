@@ -85,6 +85,8 @@
 //	R6  Lines: each line has a claim and begins after it, each attempt has one line, and each
 //	    completed run of a function has one. Journal: the same by counts alone.
 //	R8  AllEnded: each item and run has exactly one end.
+//	R9  A cancel or an unrecorded failure of a task has one item of its on_abort in the same commit. Such
+//	    an item has none itself, nor has a queued job of a schedule or a rule.
 //
 // Of keys, messages and rules, judged by Commit:
 //
@@ -196,6 +198,7 @@
 //	keys       the open items and runs with a key
 //	limits     the current revision of each limit, with its open attempts and last claims
 //	expiries   the start_within of the jobs that have not begun
+//	aborts     the on_abort of each task, and the reports that the current commit needs
 //	rules      the current revision of each rule
 //	messages   what rules can act on in the current commit
 //	effects    the events that have to follow the current message
@@ -211,7 +214,7 @@
 // # A log without its beginning
 //
 // The judge begins at the first mark, and takes its seal and its leader on trust. It adopts older records from their
-// restatements. Newer records get all properties but those of rules, M1 to M7 and Q6: the log restates a rule only long
+// restatements. Newer records get all properties but those of rules, M1 to M7, Q6 and R9: the log restates a rule only long
 // after the rule has acted. These get fewer, besides L3, L6, L7, R1 and H1 to H3:
 //
 //	an older job, and one that it has scheduled, called or given its steps   C1, R2, R3, R4, R8, K1

@@ -121,6 +121,10 @@ type Facts struct {
 	Token string   `json:"token"` // the id of a narrowed token
 	Only  []string `json:"only"`  // its operations
 
+	Task     json.RawMessage `json:"task"`
+	Recorded bool            `json:"recorded"`
+	AbortOf  string          `json:"abort_of"`
+
 	LimitFacts
 	HistoryFacts
 
@@ -235,7 +239,7 @@ func (d *Facts) parent() string {
 	if d.CalledBy != nil {
 		return d.CalledBy.Run
 	}
-	return cmp.Or(d.ScheduledBy, d.RetryOf)
+	return cmp.Or(d.ScheduledBy, d.RetryOf, d.AbortOf)
 }
 
 // resolvedUntil is the sequence of the last commit whose failures are resolved; 0 if there are none.

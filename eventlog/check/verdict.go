@@ -47,6 +47,7 @@ type Verdict struct {
 	hold       *hold
 	drains     *drains
 	expiries   *expiries
+	aborts     *aborts
 	seal       *seal
 	statements *statements
 	past       *past
@@ -93,6 +94,7 @@ func New() *Verdict {
 		functions: functions, jobs: jobs, schedules: schedules, faults: &faults{settings: settings},
 		keys: keys, rules: rules, messages: messages, hooks: hooks{}, identities: identities, tokens: tokens, effects: effects, hold: hold, drains: drains,
 		expiries: &expiries{findings: findings, within: map[*Job]time.Duration{}},
+		aborts:   newAborts(findings, past),
 		seal:     &seal{findings: findings}, past: past,
 		statements: &statements{
 			findings: findings, chains: chains, jobs: jobs, functions: functions, triggers: schedules.triggers, past: past, others: map[key]uint64{},
@@ -157,6 +159,7 @@ func (v *Verdict) Commit(c Commit) {
 	v.effects.judgeMessage()
 	v.messages.judgeCommit(c.Seq)
 	v.rules.judgeCommit(c.Seq)
+	v.aborts.judgeCommit()
 }
 
 func (v *Verdict) event(e *Event) {
@@ -174,6 +177,7 @@ func (v *Verdict) event(e *Event) {
 	}
 	v.hold.judge(e, v.jobs.get(e.Subject))
 	v.drains.judge(e)
+	v.aborts.event(e, v.jobs)
 	entity := v.chains.judge(e)
 	effect := v.effects.take(e)
 	var ledBy []string

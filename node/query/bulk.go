@@ -63,11 +63,35 @@ func (v *snapshot) find(s selection, of ordered, dryRun bool, see func(*projecti
 func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, dryRun bool, see func(*projection.Job) bool) (found Found, _ error) {
 	in.Status = api.Queued
 	s, err := rd.selectItems(ctx, by, in)
+	if err == nil {
+		s, err = rd.withoutAbortReports(ctx, by, s)
+	}
 	if err != nil {
 		return found, err
 	}
 	err = rd.query(ctx, by, func(v *snapshot) { found = v.find(s, v.newestFirst(s, projection.Cursor{}), dryRun, see) })
 	return found, err
+}
+
+// withoutAbortReports spares the jobs of each eventlog.Task.OnAbort, unless the selection names them or their function.
+// Otherwise a second "cancel all" would hide the first one from the application.
+func (rd *Reader) withoutAbortReports(ctx context.Context, by Caller, s selection) (selection, error) {
+	if s.target != "" || s.ids != nil {
+		return s, nil
+	}
+
+	handlers := map[string]bool{}
+	err := rd.Read(ctx, by, func(st *projection.State) {
+		for _, r := range st.Records(eventlog.EntityFunction) {
+			if handler := st.FunctionByRef(r.(*projection.Function).Task.OnAbort, false); handler != nil {
+				handlers[handler.ID] = true
+			}
+		}
+	})
+	if len(handlers) == 0 {
+		return s, err
+	}
+	return s.that(func(e *projection.Entry) bool { return !handlers[e.Target] }), err
 }
 
 // CountOpenRuns counts the open runs that fit a filter of items and are no queued items. It is bounded as find is.
@@ -122,6 +146,9 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, co
 	f, err := rd.selectRuns(ctx, by, in.RunList)
 	if err == nil && in.IDs != nil {
 		f.all, err = f.all.withIDs(*in.IDs, eventlog.PrefixRun)
+	}
+	if err == nil {
+		f.all, err = rd.withoutAbortReports(ctx, by, f.all)
 	}
 	if err != nil {
 		return found, nil, err

@@ -131,8 +131,8 @@ func (d *decider) gather(events []eventlog.Event) error {
 	if err != nil {
 		return api.Errorf(api.Internal, "", "%v", err)
 	}
-	if size > eventlog.EventBytesMax {
-		return api.Errorf(api.TooLarge, "", "the record has %d bytes as an event, more than %d: make it smaller", size, eventlog.EventBytesMax)
+	if limit := bytesMaxOf(events); size > limit {
+		return api.Errorf(api.TooLarge, "", "the record has %d bytes as an event, more than %d: make it smaller", size, limit)
 	}
 	if c.size+size > eventlog.CommitBytesMax && len(c.events) > 0 {
 		d.commits.filling = nil
@@ -151,6 +151,15 @@ func (d *decider) gather(events []eventlog.Event) error {
 		_ = d.restate(d.state.JournalRestatements(c.events[own:])) // a step always fits an event
 	}
 	return nil
+}
+
+// bytesMaxOf bounds the events of one command. An abort report copies the data of its job, so it may use the room of rules.
+// Otherwise a job with large data and a large error could never end.
+func bytesMaxOf(events []eventlog.Event) int {
+	if last, ok := events[len(events)-1].Data.(*eventlog.ItemCreated); ok && last.AbortOf != "" {
+		return eventlog.CommitWithRulesBytesMax - command.NoRoomBytesMax
+	}
+	return eventlog.EventBytesMax
 }
 
 // restate adds restatements to the open commits. Unlike the events of a command, they need not share one.

@@ -53,7 +53,7 @@ func storeFailed(s *store.Store, failure *projection.StoreError) error {
 	return errNoStore()
 }
 
-// runCommand calls command.Decide. Decide is pure, so a panic makes only this command fail.
+// runCommand calls command.Decide, and adds the abort reports. Both are pure, so a panic makes only this command fail.
 func (d *decider) runCommand(c command.Command) (events []eventlog.Event, failed error) {
 	defer d.onDefect(func(err error) { events, failed = nil, err })
 	if entity, id := c.Target(); entity == eventlog.EntityTrigger {
@@ -64,6 +64,8 @@ func (d *decider) runCommand(c command.Command) (events []eventlog.Event, failed
 	if events, failed = command.Decide(d.state, c); failed != nil {
 		return nil, failed
 	}
+
+	events = append(events, command.AbortReports(d.state, events)...)
 	return d.withinLevel(events)
 }
 

@@ -144,6 +144,14 @@ func exportReasons() map[string]string {
 		"node/scheduler/fair.Queue.Parked":     "only the scheduler knows the tasks and pools of executors",
 		"node/scheduler/fair.Queue.Turns":      "only the scheduler knows the tasks and pools of executors",
 
+		"node/command.AbortReports":      "the scheduler adds them to each decision",
+		"node/command.Reported.Recorded": "the scheduler sets it",
+		"exec/wire.AbortPool":            "applications and the scheduler share it",
+		"exec/wire.Outcome.Recorded":     "executors send it to the leader as JSON",
+		"eventlog/check.Facts.Task":      "the log verifier decodes it from JSON",
+		"eventlog/check.Facts.Recorded":  "the log verifier decodes it from JSON",
+		"eventlog/check.Facts.AbortOf":   "the log verifier decodes it from JSON",
+
 		"eventlog/check.Facts.Delivery":            "the log verifier decodes it from JSON",
 		"eventlog/check.Facts.Headers":             "the log verifier decodes it from JSON",
 		"node/command.Delivery":                    "node/service shares one among the messages of a batch",

@@ -24,13 +24,12 @@ func expectWarmRuns(t *testing.T, f function, want any) {
 // Debian's SQLAlchemy loads libstdc++ through greenlet, and nothing constructs std::cout. Flushing it would crash.
 func TestDebiansSQLAlchemy(t *testing.T) {
 	begin(t)
-	const debians = "/usr/bin/python3"
-	err := exec.Command(debians, "-c", "import greenlet, sqlalchemy").Run()
+	err := exec.Command(debiansPython, "-c", "import greenlet, sqlalchemy").Run()
 	if err != nil {
-		cluster.Missing(t, fmt.Errorf("%s cannot import sqlalchemy (%w): install python3-sqlalchemy", debians, err))
+		cluster.Missing(t, fmt.Errorf("%s cannot import sqlalchemy (%w): install python3-sqlalchemy", debiansPython, err))
 	}
 
-	expectWarmRuns(t, startWorkers(t, debians, nil).function("query", `
+	expectWarmRuns(t, startWorkers(t, debiansPython, nil).function("query", `
 import sqlalchemy
 
 engine = sqlalchemy.create_engine("sqlite://")

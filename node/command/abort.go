@@ -1,0 +1,108 @@
+package command
+
+import (
+	"time"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// abort is the data of an abort report. It has a copy of the job's data, since the job may be pruned while the report waits.
+type abort struct {
+	Task     string         `json:"task"`
+	Run      string         `json:"run"`
+	Cause    string         `json:"cause"` // failed, canceled, expired, or stopped for a cancel during an attempt
+	Error    string         `json:"error,omitzero"`
+	Reason   string         `json:"reason"`
+	Pool     string         `json:"pool,omitzero"`
+	Priority int            `json:"priority,omitzero"`
+	Timeout  float64        `json:"timeout,omitzero"` // in seconds
+	Data     jsontext.Value `json:"data,omitzero"`
+}
+
+// AbortReports returns an item of eventlog.Task.OnAbort for each job that the events of one command abort. Call it before
+// the events are folded, and store the items in their commit.
+func AbortReports(state *projection.State, events []eventlog.Event) (reports []eventlog.Event) {
+	for n := range events {
+		e := &events[n]
+		if !isAbort(e) {
+			continue
+		}
+
+		job := state.Job(e.Subject)
+		if job == nil || !needsReport(job) {
+			continue
+		}
+
+		f := state.FunctionOf(job)
+		if f == nil || f.Task.OnAbort == "" {
+			continue
+		}
+
+		if handler := state.FunctionByRef(f.Task.OnAbort, false); handler != nil {
+			reports = append(reports, abortReport(state, e, job, handler))
+		}
+	}
+	return reports
+}
+
+func isAbort(e *eventlog.Event) bool {
+	switch d := e.Data.(type) {
+	case *eventlog.Canceled:
+		return true
+	case *eventlog.Failed:
+		return !d.Recorded
+	}
+	return false
+}
+
+func needsReport(job *projection.Job) bool {
+	// No sender waits for the queued jobs of a schedule or a rule. One command cancels hundreds, whose reports would not fit.
+	if job.Kind == projection.KindTrigger || job.Rule != "" {
+		return job.Status == projection.Processing
+	}
+
+	isReport := job.Kind == projection.KindItem && job.Live.CreatedBy == eventlog.System
+	return !isReport
+}
+
+func abortReport(state *projection.State, end *eventlog.Event, job *projection.Job, handler *projection.Function) eventlog.Event {
+	item := &eventlog.ItemCreated{Name: "Abort of " + job.ID, AbortOf: job.ID}
+	item.Function, _ = record.Target(state, handler.ID)
+	item.RunDateTime = end.Time
+	item.RunningUser = eventlog.UserID(job.Live.Runner())
+	item.LedBy = job.Live.LedBy
+	item.Data, _ = json.Marshal(describeAbort(end, job, state.FunctionOf(job)), jsontext.AllowInvalidUTF8(true)) // stored data is valid
+
+	id := derivedID(eventlog.PrefixItem, end.Time, "abort", job.ID)
+	return BySystem(end.Time).event(eventlog.EntityItem, id, 1, item)
+}
+
+func describeAbort(end *eventlog.Event, job *projection.Job, f *projection.Function) abort {
+	a := abort{
+		Task: f.Task.Name, Run: job.RunID(), Data: job.Live.Data,
+		Pool: job.Live.Pool, Priority: job.Live.Priority, Timeout: time.Duration(job.Live.TimeoutOr(f.Timeout)).Seconds(),
+	}
+
+	if failed, ok := end.Data.(*eventlog.Failed); ok {
+		a.Cause = "failed"
+		a.Error = failed.Error.Type
+		a.Reason = failed.Error.Message
+		return a
+	}
+
+	a.Reason = end.Data.(*eventlog.Canceled).Reason
+	switch {
+	case end.Actor == eventlog.System && a.Reason == eventlog.ReasonExpired:
+		a.Cause = "expired"
+	case job.Status == projection.Processing:
+		a.Cause = "stopped"
+	default:
+		a.Cause = "canceled"
+	}
+	return a
+}
