@@ -58,6 +58,10 @@ type Result struct {
 // Apply makes Belfry agree with the project. It checks all before it writes, and returns what it refuses as Faults. It stores the
 // functions one by one, and then all other changes in one commit. Another Apply finishes one that was interrupted.
 func (p *Project) Apply(ctx context.Context, belfry Belfry, options Options) (Result, error) {
+	if p.app.module != "" && !p.app.imported { // all tasks would count as removed
+		return Result{}, errors.New("the application is not imported: call ImportApp before Apply")
+	}
+
 	a := &applier{project: p, belfry: belfry, options: options}
 	var seen string
 	var failure error
@@ -171,6 +175,10 @@ func (a *applier) compare(m *pairing) (changes, kept []*Change, faults Faults) {
 			if !a.options.Overwrite {
 				faults = append(faults, lostByDeletion(r, m, a.options.ReleasePaused)...)
 			}
+		case r.app() != "" && a.project.app.module == "":
+			faults = append(faults, faultf(manifest, 0, api.Conflict, `the project has records of an application: write app = %q above all tables, or delete them with --prune`, r.app()))
+		case r.app() != "":
+			faults = append(faults, faultf(r.Applied.File, 0, api.Conflict, "%v is gone from the application: delete it with --prune", r))
 		default:
 			faults = append(faults, faultf(r.Applied.File, 0, api.Conflict, `%v is gone from the files: delete it with --prune; if it has a new name, add was = %q there`, r, r.Name))
 		}

@@ -73,6 +73,10 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 	if r == nil {
 		return c
 	}
+	if x.builtin {
+		return nil
+	}
+
 	c.request["if_revision"] = api.JSON(r.Revision)
 	last, adopts := cmp.Or(r.Applied, new(api.Applied)), r.Applied == nil
 	sent := essentials(x.wanted)
@@ -86,7 +90,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 		}
 		writes = writes || inFile
 		switch {
-		case field == "lock" && x.wanted[field] == nil && (last.Sent[field] == "" || x.function.hasPackages()): // Belfry makes or keeps one
+		case field == "lock" && x.wanted[field] == nil && (last.Sent[field] == "" || x.function != nil && x.function.hasPackages()): // Belfry makes or keeps one
 			if inFile {
 				c.warn(x.function.LockFile + " is gone: this Belfry keeps its versions, and a new one takes the newest; run belfry lock")
 			}
@@ -127,7 +131,7 @@ func (x *pair) settable() []string {
 	return slices.DeleteFunc(api.Settable(x.entity), func(field string) bool {
 		r := x.record
 		isStored := r != nil && (r.fields[field] != nil || r.Applied != nil && r.Applied.Sent[field] != "")
-		return slices.Contains([]string{"signal", "keep_worker", "kill_after"}, field) && x.wanted[field] == nil && !isStored
+		return slices.Contains([]string{"signal", "keep_worker", "kill_after", "task"}, field) && x.wanted[field] == nil && !isStored
 	})
 }
 
@@ -170,7 +174,9 @@ func (c *Change) settle(m *pairing) {
 	if c.Paused {
 		stored["active"] = hashOf(true)
 	}
-	c.request["applied"] = api.JSON(api.Applied{Project: m.project.Name, File: c.File, Was: c.formerNames(), Sent: essentials(c.pair.wanted), Stored: stored})
+	if !c.pair.builtin {
+		c.request["applied"] = api.JSON(api.Applied{Project: m.project.Name, File: c.File, Was: c.formerNames(), Sent: essentials(c.pair.wanted), Stored: stored})
+	}
 	if lock := c.after.fields["lock"]; lock != nil { // the index may have newer versions by now
 		c.request["lock"] = lock
 		c.warn(c.after.Note) // only the dry run says how the lock was chosen

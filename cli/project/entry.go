@@ -23,7 +23,11 @@ type entry struct {
 	fields   api.Fields // with references as they are written
 	doc      *document
 	path     string    // of its table in doc
-	function *Function // nil for other kinds
+	function *Function // nil for tasks and for other kinds
+
+	// Of what an application defines:
+	ofApp   bool
+	builtin bool // all applications have this task. The first apply creates it, and no project owns it
 
 	// Of a function:
 	settings  *settings
@@ -47,6 +51,8 @@ func (e *entry) file() string {
 // fault is one of a field, or of the whole entry if field is "".
 func (e *entry) fault(field string, code api.Code, format string, args ...any) Fault {
 	switch {
+	case e.ofApp && e.doc.file != manifest: // no line tells which one is meant
+		return faultf(e.doc.file, 0, code, "%s: %s", e.name, fmt.Sprintf(format, args...))
 	case e.function != nil && field == "code":
 		return faultf(e.function.File, 0, code, format, args...)
 	case field == "lock" && slices.Contains(e.inherited, field):
@@ -77,11 +83,19 @@ func ownKeys(entity eventlog.Entity, inBlock bool) []string {
 	return []string{"was"}
 }
 
-// isVersion says whether a field is part of a function's version. Those come from files, not from keys.
-func isVersion(field string) bool { return field == "code" || field == "files" || field == "lock" }
+// isVersion says whether a field is part of a function's version. Those come from files or an application, not from keys.
+func isVersion(field string) bool {
+	return field == "code" || field == "files" || field == "lock" || field == "task"
+}
 
-// readEntry reads the table of a record. name is its default.
+// readEntry adds the table of a record to the project. name is its default.
 func (p *Project) readEntry(entity eventlog.Entity, doc *document, path string, table map[string]any, name string) *entry {
+	e := p.newEntry(entity, doc, path, table, name)
+	p.entries = append(p.entries, e)
+	return e
+}
+
+func (p *Project) newEntry(entity eventlog.Entity, doc *document, path string, table map[string]any, name string) *entry {
 	e := &entry{entity: entity, doc: doc, path: path, fields: api.Fields{}}
 	own, settable := ownKeys(entity, doc.file != manifest), slices.DeleteFunc(api.Settable(entity), isVersion)
 	for key, value := range table {
@@ -105,7 +119,6 @@ func (p *Project) readEntry(entity eventlog.Entity, doc *document, path string, 
 	if e.fields["name"] = api.JSON(e.name); e.name == "" && table["name"] == nil {
 		p.faults = append(p.faults, e.fault("", api.Invalid, `name is missing: add name = "…" to the %s`, entity))
 	}
-	p.entries = append(p.entries, e)
 	return e
 }
 

@@ -72,7 +72,7 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	defer t.close()
 	fresh := !t.has(manifest)
 	if fresh {
-		t.edits[manifest] = keyLine("project", api.JSON(cmp.Or(options.Project, nameFor(dir, rs)))) + "\n"
+		t.edits[manifest] = newManifest(cmp.Or(options.Project, nameFor(dir, rs)), rs)
 	}
 	p, err := read(t)
 	switch {
@@ -93,6 +93,7 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 			x.notef("%v of %s does not exist in Belfry: apply creates it, unless you remove it from the file", pair.entry, pair.file())
 		}
 	}
+	x.takeApp(p, fresh, options.Overwrite)
 	x.add(x.lacking(p, fresh, options))
 	if err := x.faults.orNil(); err != nil {
 		return Exported{}, err
@@ -102,6 +103,14 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	}
 	files, err := t.save()
 	return Exported{p.Name, files, x.notes}, err
+}
+
+func newManifest(project string, rs *records) string {
+	text := keyLine("project", api.JSON(project)) + "\n"
+	if module := appOf(project, rs); module != "" {
+		text += keyLine(appKey, api.JSON(module)) + "\n"
+	}
+	return text
 }
 
 var notInName = regexp.MustCompile(`[^A-Za-z0-9_]+`)
@@ -136,7 +145,8 @@ func (x *exporter) lacking(p *Project, fresh bool, options ExportOptions) (added
 	free, foreign := 0, 0
 	for _, r := range x.records.all {
 		switch {
-		case x.pairing.byID[r.ID] != nil:
+		case x.pairing.byID[r.ID] != nil, r.app() != "":
+		case r.isTask(): // it is built in or was made by hand, and no file can define it
 		case r.pruned() && fresh:
 			x.notef("%v is left out: it was pruned, and stays only while it is in use", r)
 		case fresh && (options.Project == "" || r.Applied == nil || p.owns(r)), options.All && r.Applied == nil:
@@ -180,6 +190,8 @@ func (x *exporter) notePause(r *record, fresh bool) {
 func (x *exporter) runsAsExporter(r *record) bool {
 	return r.CreatedBy == x.user && idOf(r.fields["running_user"]) == x.user
 }
+
+const changedTwice = "%s of %v was changed both here and manually: commit the file, then let the manual change win with --overwrite"
 
 const pausedByHandNote = "%v was paused manually: write active = false if it should be paused everywhere"
 
@@ -241,7 +253,7 @@ func (x *exporter) takeEdits(p *pair, overwrite bool) {
 		case field == "active" && isPaused(r.fields):
 			x.notef(pausedByHandNote, r)
 		case sent[field] != r.Applied.Sent[field] && !overwrite:
-			x.faults = append(x.faults, p.fault(field, api.Conflict, "%s of %v was changed both here and manually: commit the file, then let the manual change win with --overwrite", field, r))
+			x.faults = append(x.faults, p.fault(field, api.Conflict, changedTwice, field, r))
 		default:
 			edited = append(edited, field)
 		}

@@ -22,10 +22,14 @@ func faultf(file string, line int, code api.Code, format string, args ...any) Fa
 }
 
 func (f Fault) Error() string {
+	return fmt.Sprintf("%s: %s: %s", f.place(), f.Code, f.Message)
+}
+
+func (f Fault) place() string {
 	if f.Line == 0 {
-		return fmt.Sprintf("%s: %s: %s", f.File, f.Code, f.Message)
+		return f.File
 	}
-	return fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message)
+	return fmt.Sprintf("%s:%d", f.File, f.Line)
 }
 
 // Faults are all that one check has found, in the order of the files.

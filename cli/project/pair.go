@@ -96,7 +96,11 @@ func deriveID(project string, e *entry, counter int) string {
 
 // choose pairs an entry with the candidate that is still free, if there is one.
 func (m *pairing) choose(x *pair, candidates []*record) {
-	free := slices.DeleteFunc(slices.Clone(candidates), func(r *record) bool { return m.byID[r.ID] != nil || x.givenID != "" && !m.project.owns(r) })
+	free := slices.DeleteFunc(slices.Clone(candidates), func(r *record) bool {
+		// Triggers may share a name, and a framework gives some names to every application.
+		ofOtherApp := x.entity == eventlog.EntityTrigger && x.ofApp && r.app() != ""
+		return m.byID[r.ID] != nil || (x.givenID != "" || ofOtherApp) && !m.project.owns(r)
+	})
 	if len(free) > 1 {
 		m.faults = append(m.faults, x.fault("name", api.Ambiguous, `%d schedules have this name: delete the spare ones, or choose one with id = %q`, len(free), free[0].ID))
 	}

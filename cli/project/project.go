@@ -23,6 +23,7 @@ type Project struct {
 	Name    string
 	was     string // its former name, or ""
 	entries []*entry
+	app     app
 
 	dir      string
 	settings *settings
@@ -35,7 +36,14 @@ type Project struct {
 }
 
 // Open reads the project in a directory. It returns the mistakes in its files as Faults.
-func Open(dir string, decode Decode) (*Project, error) {
+func Open(dir string, decode Decode) (*Project, error) { return OpenWithApp(dir, "", decode) }
+
+// OpenWithApp is Open with an application in place of the manifest's, unless module is "". The manifest may then be missing.
+func OpenWithApp(dir, module string, decode Decode) (*Project, error) {
+	if module != "" && !appName.MatchString(module) {
+		return nil, fmt.Errorf("%q is not a module: %s", module, appAdvice)
+	}
+
 	t, err := openTree(dir, decode)
 	if err != nil {
 		return nil, err
@@ -46,9 +54,17 @@ func Open(dir string, decode Decode) (*Project, error) {
 		if above := dirOf(inside); above != filepath.Dir(inside) {
 			return nil, fmt.Errorf("%s is only a part of a project: name %s, which contains %s", dir, above, manifest)
 		}
+		if module != "" {
+			return ofAppAlone(t, module), nil
+		}
 		return nil, fmt.Errorf(`%s has no %s: create it with the line project = "NAME", or let belfry export write it`, dir, manifest)
 	}
-	return read(t)
+
+	p, err := read(t)
+	if err == nil && module != "" {
+		p.app.module = module
+	}
+	return p, err
 }
 
 func newProject(t *tree, s *settings) *Project {
@@ -106,12 +122,13 @@ func (p *Project) readTables() {
 		p.faults = append(p.faults, top.fault("project", api.Invalid, `the project needs a name: write project = "NAME" above all tables, and %s`, nameAdvice))
 	}
 	p.was = p.text(top, doc.values, "was")
+	p.readApp(top)
 	for _, key := range doc.keys("", doc.values) {
 		entity := eventlog.Entity(key)
 		switch {
-		case slices.Contains([]string{"project", "was", sourceRootKey, excludeKey, defaultsTable}, key):
+		case slices.Contains([]string{"project", "was", appKey, taskTable, sourceRootKey, excludeKey, defaultsTable}, key):
 		case !slices.Contains(api.Ownable(), entity):
-			p.faults = append(p.faults, top.fault(key, api.Invalid, "a project has no %q: use source_root, exclude, [defaults], [[trigger]], [[rule]], [[limit]], [[calendar]], [[automation]] or [[function]]", key))
+			p.faults = append(p.faults, top.fault(key, api.Invalid, "a project has no %q: use app, source_root, exclude, [defaults], [[task]], [[trigger]], [[rule]], [[limit]], [[calendar]], [[automation]] or [[function]]", key))
 		default:
 			p.eachTable(doc, key, doc.values[key], func(path string, table map[string]any) {
 				if entity == eventlog.EntityFunction {
@@ -161,7 +178,7 @@ func (p *Project) checkNames() {
 		other := seen[named{e.entity, name}]
 		if other != nil && other != e && (key != "name" || e.givenID == "" || other.givenID == "") {
 			at := other.fault("", "", "")
-			p.faults = append(p.faults, e.fault(key, api.AlreadyExists, "the %s in %s:%d has %q too: %s", e.entity, at.File, at.Line, name, advice))
+			p.faults = append(p.faults, e.fault(key, api.AlreadyExists, "the %s in %s has %q too: %s", e.entity, at.place(), name, advice))
 		} else if name != "" {
 			seen[named{e.entity, name}] = e
 		}

@@ -29,6 +29,7 @@ type record struct {
 	Paused       jsontext.Value `json:"paused"` // of a limit or a function
 	PausedGroups jsontext.Value `json:"paused_groups"`
 	Note         string         `json:"note"`
+	Task         eventlog.Task  `json:"task"`
 	Hidden       []string       `json:"hidden"`
 
 	entity eventlog.Entity
@@ -50,7 +51,7 @@ func decodeRecord(entity eventlog.Entity, raw jsontext.Value) (*record, error) {
 
 // complete reads a function anew, since lists leave out its files and its lock.
 func (r *record) complete(ctx context.Context, belfry Belfry) error {
-	if r == nil || r.entity != eventlog.EntityFunction {
+	if r == nil || r.entity != eventlog.EntityFunction || r.isTask() {
 		return nil
 	}
 	raw, err := belfry.Ask(ctx, string(r.entity), "get", api.Get{ID: r.ID})
@@ -63,6 +64,8 @@ func (r *record) complete(ctx context.Context, belfry Belfry) error {
 	}
 	return err
 }
+
+func (r *record) isTask() bool { return r.Task.Name != "" }
 
 func (r *record) changedByHand(field string) bool { return slices.Contains(r.ChangedByHand, field) }
 

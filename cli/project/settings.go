@@ -70,7 +70,7 @@ func (p *Project) readDefaults() {
 		encoded := s.doc.appendJSON(nil, at, value)
 		switch {
 		case slices.Contains(own, key):
-		case key == sourceRootKey || key == excludeKey:
+		case key == appKey || key == sourceRootKey || key == excludeKey:
 			p.faults = append(p.faults, s.fault(at, api.Invalid, "%s concerns the whole project: move it above all tables", key))
 		case !slices.Contains(settable, key):
 			p.faults = append(p.faults, s.fault(at, api.Invalid, "there is no key %q for [defaults]: use %s", key, strings.Join(slices.Concat(settable, own), ", ")))

@@ -17,7 +17,8 @@ import (
 // It leaves out the joiners and the wide space, which emoji and several languages need.
 var hiddenCharacter = regexp.MustCompile(`[\x{a0}\x{ad}\x{2000}-\x{200b}\x{202f}\x{2060}\x{feff}\x{300}-\x{36f}\x{3099}\x{309a}]`)
 
-// Warnings lists the places at which valid files likely say something else than their author sees.
+// Warnings lists the places at which valid files likely say something else than their author sees, and the settings of
+// the application that Belfry does not support.
 func (p *Project) Warnings() (warnings []string) {
 	found := slices.Concat(p.settings.doc.warnings, p.missingData())
 	for _, e := range p.entries {
@@ -39,9 +40,9 @@ func (p *Project) Warnings() (warnings []string) {
 	}
 
 	for _, f := range found {
-		warnings = append(warnings, fmt.Sprintf("%s:%d: %s", f.File, f.Line, f.Message))
+		warnings = append(warnings, fmt.Sprintf("%s: %s", f.place(), f.Message))
 	}
-	return warnings
+	return append(warnings, p.app.warnings...)
 }
 
 // checkString warns of a hidden character. The value stays as TOML defines it, since stored records may have that very name.

@@ -29,6 +29,11 @@ func exportReasons() map[string]string {
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
 		"node/query.Reader.Health":           "node/service serves it",
 
+		"cli/project.OpenWithApp":        "belfry apply and belfry dev pass --app on",
+		"cli/project.Project.ImportApp":  "belfry apply and belfry dev call it; Open starts no Python, as released",
+		"cli/project.Project.App":        "belfry dev starts the application's executor",
+		"cli/project.Project.SourceRoot": "belfry dev starts the application's executor",
+
 		"node/command.TaskDefaults": "cli/project compares the settings of a task with them",
 		"projection.Version.Task":   "a field of rows",
 

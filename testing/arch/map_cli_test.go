@@ -17,6 +17,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/cmdkit", imports: "cli/internal/bind cli/internal/cmderr cli/internal/connection cli/internal/lenient cli/internal/terminal cli/internal/textfile node/api node/client", sentence: "parses a command line and runs its command"},
 		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
 		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile internal/usertext node/zone", sentence: "reads the closed days of an iCalendar file"},
+		{path: "cli/internal/application", imports: "exec/python/shim node/api", sentence: "imports an application in a local Python, and returns its tasks"},
 		{path: "cli/internal/runwait", imports: commandKit + " exec/ansi node/manual", sentence: "waits for a run and follows its output"},
 		{path: "cli/internal/crud", imports: commandKit + " cli/internal/runwait", sentence: "derives create, get, list, update and delete from a kind of record in node/api"},
 		{path: "cli/internal/bulk", imports: commandKit, sentence: "counts, confirms and repeats a change of all items or runs that match a filter"},

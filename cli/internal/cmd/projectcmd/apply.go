@@ -1,6 +1,7 @@
 package projectcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
@@ -28,15 +30,18 @@ const faultsShownMax = 50
 // Apply is belfry apply.
 func Apply() cmdkit.Command {
 	var options project.Options
+	var module, python string
 	return cmdkit.Command{
-		Name: "apply", Usage: "deploy a project: create and update records to match its files", Argument: "DIR",
+		Name: "apply", Usage: "deploy a project: create and update records to match its files", Argument: "[DIR]",
 		Notes: `DIR contains belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
 In belfry.toml, [defaults] has settings for all functions, source_root names the folder of your packages, and exclude leaves files out.
+With app = "MODULE" or --app, apply imports a Celery application, and stores its tasks, rate limits and beat entries.
+With --app, belfry.toml may be missing, and DIR defaults to the current directory.
 Apply checks everything first, and stores nothing if a file has an error.
 It stores the functions, and then all other changes in one commit. If it is interrupted, run it again.
 To roll back, apply the old files with --prune. A record that unfinished work needs stays until a later apply.
 Manual changes stay. If the file has changed the same field, apply refuses. A pause always stays.`,
-		Example: "belfry apply . --dry-run\nbelfry apply .\nbelfry apply . --prune",
+		Example: "belfry apply . --dry-run\nbelfry apply .\nbelfry apply . --prune\nbelfry apply --app shop.celery --python .venv/bin/python",
 		Flags: bind.Flags{
 			bind.Bool(&options.DryRun, "dry-run", "only check, and show the differences and their effects on live work"),
 			bind.Bool(&options.Prune, "prune", "delete the project's records that are no longer in the files"),
@@ -44,13 +49,22 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 			bind.Bool(&options.ReleasePaused, "release-paused", "allow changes that take a function out of a paused limit, or replace a paused record by an active one"),
 			bind.Bool(&options.BreakWaiting, "break-waiting", "allow changes by which a waiting run may fail or be lost"),
 			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and schedules that affect each other"),
+			bind.String(&module, "app", "the `MODULE` of a Celery application, such as shop.celery").NotEmpty().DefaultText("app in belfry.toml"),
+			bind.String(&python, "python", "`PROGRAM` that imports the application").Default("python3"),
 		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, options) },
+		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, module, python, options) },
 	}
 }
 
-func apply(ctx context.Context, s *cmdkit.Session, options project.Options) error {
-	p, err := project.Open(s.Arg(), usertext.ToUTF8)
+func apply(ctx context.Context, s *cmdkit.Session, module, python string, options project.Options) error {
+	if s.Arg() == "" && module == "" {
+		return cmderr.Usagef("DIR is missing: name the project's directory, as in belfry apply ., or give --app")
+	}
+
+	p, err := project.OpenWithApp(cmp.Or(s.Arg(), "."), module, usertext.ToUTF8)
+	if err == nil {
+		err = p.ImportApp(ctx, python, nil)
+	}
 	if err != nil {
 		return reportFaults(s, err, "nothing was stored")
 	}

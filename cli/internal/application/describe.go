@@ -1,0 +1,140 @@
+package application
+
+import (
+	"context"
+	_ "embed" // for the script
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/exec/python/shim"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// outputBytesMax is how much an error shows of the last output of a Python that has crashed.
+const outputBytesMax = 4 << 10
+
+// The files in the temporary directory. The result has its own, since applications print.
+const (
+	scriptFile = "describe.py"
+	resultFile = "result.json"
+	outputFile = "output.txt"
+)
+
+//go:embed describe.py
+var script []byte
+
+// Config says what to import, and how.
+type Config struct {
+	Module     string
+	Python     string
+	Dir        string   // the working directory, which is first on sys.path
+	SourceRoot string   // an absolute path, which is second on sys.path
+	Env        []string // is added to our own environment
+}
+
+// Description is the part of describe in valstorm/_application.py that becomes records.
+type Description struct {
+	Tasks     []Task       `json:"tasks"`
+	Schedules []api.Fields `json:"schedules"` // of triggers
+	Warnings  []string     `json:"warnings"`
+}
+
+// Task is one task of an application.
+type Task struct {
+	Name        string     `json:"name"`
+	Module      string     `json:"module"`
+	Signature   string     `json:"signature"`
+	Description string     `json:"description"`
+	OnAbort     string     `json:"on_abort"`
+	Builtin     bool       `json:"builtin"`  // the framework gives it to every application
+	Settings    api.Fields `json:"settings"` // of its function
+	Rate        string     `json:"rate"`     // of its limit; "" for none
+}
+
+type result struct {
+	Description Description `json:"description"`
+	Error       string      `json:"error"`
+	Traceback   string      `json:"traceback"`
+}
+
+// Describe imports the application. The lines after the first one of an error are Python's traceback.
+func Describe(ctx context.Context, cfg Config) (Description, error) {
+	temp, err := os.MkdirTemp("", "belfry-apply-")
+	if err != nil {
+		return Description{}, fmt.Errorf("the application cannot be imported: %w: set TMPDIR to a writable directory", err)
+	}
+	defer os.RemoveAll(temp)
+
+	cmd, err := cfg.command(ctx, temp)
+	if err != nil {
+		return Description{}, err
+	}
+
+	r, err := run(cmd, temp)
+	switch {
+	case ctx.Err() != nil:
+		return Description{}, ctx.Err()
+	case err != nil:
+		return Description{}, fmt.Errorf("%s cannot be imported: %w", cfg.Module, err)
+	case r.Error != "":
+		summary, _, _ := strings.Cut(r.Error, "\n")
+		return Description{}, fmt.Errorf("%s cannot be imported by %s: %s; fix the application, set the variables that it needs, or name its Python with --python\n%s",
+			cfg.Module, cmd.Path, summary, strings.TrimSpace(r.Traceback))
+	}
+	return r.Description, nil
+}
+
+func (cfg Config) command(ctx context.Context, temp string) (*exec.Cmd, error) {
+	python, err := exec.LookPath(cfg.Python)
+	if err == nil {
+		python, err = filepath.Abs(python) // it starts in another directory
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s cannot be imported, since there is no program %q: name the application's Python with --python", cfg.Module, cfg.Python)
+	}
+
+	// -B keeps bytecode out of the project.
+	cmd := exec.CommandContext(ctx, python, "-B", filepath.Join(temp, scriptFile), cfg.Module, cfg.SourceRoot, filepath.Join(temp, resultFile))
+	cmd.Dir = cfg.Dir
+	cmd.Env = append(cmd.Environ(), cfg.Env...)
+	cmd.Env = append(cmd.Env, "PYTHONSAFEPATH=") // it would hide our valstorm from the script
+	return cmd, nil
+}
+
+// run unpacks the script and valstorm into temp, and waits for the result.
+func run(cmd *exec.Cmd, temp string) (r result, _ error) {
+	err := errors.Join(os.CopyFS(temp, shim.Files), os.WriteFile(filepath.Join(temp, scriptFile), script, 0o600))
+	if err != nil {
+		return r, err
+	}
+
+	output, err := os.Create(filepath.Join(temp, outputFile)) // a child of the application could keep a pipe open
+	if err != nil {
+		return r, err
+	}
+	defer output.Close()
+
+	cmd.Stdout = output
+	cmd.Stderr = output
+	err = cmd.Run()
+	if cmd.ProcessState == nil {
+		return r, err
+	}
+
+	written, err := os.ReadFile(filepath.Join(temp, resultFile))
+	if err != nil {
+		printed, _ := os.ReadFile(output.Name()) // the error is useful without it
+		last := string(printed[max(0, len(printed)-outputBytesMax):])
+		return r, fmt.Errorf("%s ended without a result (%v): check that it is Python 3.9 or later, and can import the module\n%s", cmd.Path, cmd.ProcessState, strings.TrimSpace(last))
+	}
+
+	err = json.Unmarshal(written, &r, jsontext.AllowInvalidUTF8(true))
+	return r, err
+}

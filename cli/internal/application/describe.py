@@ -1,0 +1,32 @@
+"""Imports an application, and writes its description or its error into a file."""
+
+import json
+import os
+import sys
+import traceback
+from typing import Any
+
+
+def failure(error: BaseException) -> dict[str, Any]:
+    return {"error": f"{type(error).__name__}: {error}", "traceback": traceback.format_exc()}
+
+
+def main() -> None:
+    module, source_root, result_file = sys.argv[1:]
+    sys.argv = ["belfry"]
+
+    from valstorm._application import load  # the copy beside this file
+
+    sys.path[:1] = [os.getcwd(), source_root]
+    try:
+        result = json.dumps({"description": load(module).describe()})
+    except BaseException as error:  # settings may call sys.exit
+        result = json.dumps(failure(error))
+
+    with open(result_file, "w", encoding="utf-8") as file:
+        file.write(result)
+    os._exit(0)  # threads of the application must not keep us waiting
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,2 @@
+// Package application imports an installed application in a local Python, and returns its tasks and schedules.
+package application

@@ -1,0 +1,207 @@
+package project
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/cli/internal/application"
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+const (
+	appKey    = "app"
+	taskTable = "task"
+
+	// appFilePrefix and the module stand in place of the file of a record that an application defines alone.
+	appFilePrefix = "app:"
+
+	appAdvice = "write it like shop.celery or shop.celery:app"
+)
+
+var appName = regexp.MustCompile(`^[\pL\pN_-]+([.:][\pL\pN_-]+)*$`)
+
+// taskKeys are the fields of a function that [[task]] may set.
+func taskKeys() []string {
+	return []string{"name", "description", "timeout", "kill_after", "memory_limit", "output_limit", "retry", "on_executor_loss", "pool"}
+}
+
+// app is the installed application of a project. The zero value is that of a project without one.
+type app struct {
+	module   string
+	tables   []*entry // [[task]]. ImportApp completes them, and adds them to the project's entries
+	imported bool
+	warnings []string
+}
+
+// App returns the module of the project's application, or "".
+func (p *Project) App() string { return p.app.module }
+
+// SourceRoot returns the absolute path of the folder that contains the project's packages.
+func (p *Project) SourceRoot() string {
+	root, _ := filepath.Abs(filepath.Join(p.dir, p.settings.sourceRoot)) // the directory was opened before
+	return root
+}
+
+// ofAppAlone is the project of a directory without a manifest. It is named after the application's package.
+func ofAppAlone(t *tree, module string) *Project {
+	p := newProject(t, &settings{doc: new(document)})
+	p.app.module = module
+
+	top, _, _ := strings.Cut(strings.ReplaceAll(module, ":", "."), ".")
+	p.Name = slug(top, "app")
+	return p
+}
+
+// readApp reads the key app, and the tables of its tasks.
+func (p *Project) readApp(top *entry) {
+	doc := top.doc
+	module := p.text(top, doc.values, appKey)
+	if module != "" && !appName.MatchString(module) {
+		p.faults = append(p.faults, top.fault(appKey, api.Invalid, "%q is not a module: %s", module, appAdvice))
+	}
+	p.app.module = module
+
+	keys := append(taskKeys(), "was")
+	p.eachTable(doc, taskTable, doc.values[taskTable], func(path string, table map[string]any) {
+		for key := range table {
+			if !slices.Contains(keys, key) {
+				p.faults = append(p.faults, top.fault(join(path, key), api.Invalid, "there is no key %q for tasks: use %s", key, strings.Join(keys, ", ")))
+				delete(table, key)
+			}
+		}
+
+		e := p.newEntry(eventlog.EntityFunction, doc, path, table, "")
+		if e.name != "" && p.app.tableOf(e.name) != nil {
+			p.faults = append(p.faults, e.fault("name", api.AlreadyExists, "the task %q has two tables: merge them", e.name))
+		}
+		p.app.tables = append(p.app.tables, e)
+	})
+}
+
+// tableOf returns the [[task]] of a name, or nil.
+func (a *app) tableOf(name string) *entry {
+	for _, e := range a.tables {
+		if e.name == name {
+			return e
+		}
+	}
+	return nil
+}
+
+// ImportApp runs a Python that imports the application, and adds its tasks, limits and schedules to the project. env is added to
+// the environment. A project with an application needs one call before Apply.
+func (p *Project) ImportApp(ctx context.Context, python string, env []string) error {
+	if p.app.module == "" && len(p.app.tables) > 0 {
+		return Faults{p.app.tables[0].fault("", api.Invalid, `a task needs an application: write app = "MODULE" above all tables`)}
+	}
+	if p.app.module == "" {
+		return nil
+	}
+
+	described, err := application.Describe(ctx, application.Config{Module: p.app.module, Python: python, Dir: p.dir, SourceRoot: p.SourceRoot(), Env: env})
+	if err != nil {
+		return err
+	}
+
+	p.app.warnings = described.Warnings
+	limits := p.limitsByFunction()
+	for _, task := range described.Tasks {
+		p.addTask(task)
+		p.addRate(task, limits[task.Name])
+	}
+	for _, fields := range described.Schedules {
+		p.addOfApp(&entry{entity: eventlog.EntityTrigger, name: textOf(fields["name"]), fields: fields})
+	}
+
+	p.checkTaskTables()
+	p.checkNames()
+	p.app.imported = len(p.faults) == 0
+	return p.faults.orNil()
+}
+
+func (p *Project) addOfApp(e *entry) {
+	e.ofApp = true
+	e.doc = cmp.Or(e.doc, &document{file: appFilePrefix + p.app.module})
+	e.fields["name"] = api.JSON(e.name)
+	p.entries = append(p.entries, e)
+}
+
+// addTask adds a function. The keys of its table win over the application.
+func (p *Project) addTask(task application.Task) {
+	e := cmp.Or(p.app.tableOf(task.Name), &entry{entity: eventlog.EntityFunction, name: task.Name, fields: api.Fields{}})
+	e.builtin = task.Builtin
+
+	spec := eventlog.Task{Name: task.Name, Module: task.Module, Signature: task.Signature, OnAbort: task.OnAbort}
+	if !task.Builtin {
+		spec.App = p.app.module
+	}
+	e.fields["task"] = api.JSON(spec)
+
+	if e.fields["description"] == nil && task.Description != "" {
+		e.fields["description"] = api.JSON(task.Description)
+	}
+	for key, value := range task.Settings {
+		if e.fields[key] == nil {
+			e.fields[key] = value
+		}
+	}
+	p.addOfApp(e)
+}
+
+// addRate adds the limit of a task with a rate. A function has at most one limit, so one in the files replaces it.
+func (p *Project) addRate(task application.Task, inFiles *entry) {
+	switch {
+	case task.Rate == "":
+	case inFiles == nil:
+		p.addOfApp(&entry{entity: eventlog.EntityLimit, name: task.Name, fields: api.Fields{
+			"description": api.JSON("The rate limit of the task. It counts the runs of all executors together."),
+			"functions":   api.JSON([]string{task.Name}),
+			"rate":        api.JSON(task.Rate),
+		}})
+	case inFiles.fields["rate"] == nil:
+		p.app.warnings = append(p.app.warnings, fmt.Sprintf("%v replaces the rate limit of %s: add rate = %q to it in %s", inFiles, task.Name, task.Rate, manifest))
+	}
+}
+
+func (p *Project) limitsByFunction() map[string]*entry {
+	limits := map[string]*entry{}
+	for _, e := range p.entries {
+		var functions []api.RefInput
+		_ = json.Unmarshal(e.fields["functions"], &functions) // only limits have them
+
+		for _, function := range functions {
+			limits[function.IDOrName] = e
+		}
+	}
+	return limits
+}
+
+func (p *Project) checkTaskTables() {
+	for _, e := range p.app.tables {
+		switch {
+		case !e.ofApp:
+			p.faults = append(p.faults, e.fault("name", api.NotFound, "%s has no task %q: give its full name, such as shop.tasks.mail, or remove the table", p.app.module, e.name))
+		case e.builtin:
+			p.faults = append(p.faults, e.fault("name", api.Invalid, "all applications share the task %q: remove the table, and use belfry function update", e.name))
+		}
+	}
+}
+
+// app returns the module of the application from which apply has made the record, or "".
+func (r *record) app() string {
+	switch {
+	case r.Applied == nil:
+		return ""
+	case strings.HasPrefix(r.Applied.File, appFilePrefix):
+		return strings.TrimPrefix(r.Applied.File, appFilePrefix)
+	}
+	return r.Task.App
+}

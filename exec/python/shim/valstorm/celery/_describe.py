@@ -1,0 +1,46 @@
+"""Describes a Celery application in Belfry's terms, for belfry apply and for executors."""
+
+from __future__ import annotations
+
+import inspect
+from typing import Any
+
+from valstorm.celery import _beat, _settings
+from valstorm.celery._signature import signature_of
+
+_DESCRIPTION_LENGTH_MAX = 1000
+
+
+def describe(app: Any) -> dict[str, Any]:
+    """Needs an application whose task modules are imported. It may register further tasks."""
+    app.finalize()  # add_periodic_task may wait for this
+    schedules, warnings = _beat.schedules_of(app)
+    conf = app.conf
+
+    return {
+        "tasks": [_describe_task(name, task) for name, task in sorted(app.tasks.items())],
+        "schedules": schedules,
+        "pools": sorted({_settings.pool_of(queue) for queue in _configured_queues(app)}),
+        "workers": int(conf.worker_concurrency or 0),
+        "runs_per_process": int(conf.worker_max_tasks_per_child or 0),
+        "memory_per_process": int(conf.worker_max_memory_per_child or 0) * 1024,
+        "warnings": warnings,
+    }
+
+
+def _configured_queues(app: Any) -> list[str]:
+    # app.amqp.queues also has each queue to which this process has routed a task.
+    return list(app.amqp.Queues(app.conf.task_queues))
+
+
+def _describe_task(name: str, task: Any) -> dict[str, Any]:
+    summary = inspect.cleandoc(task.__doc__ or "").partition("\n\n")[0]
+    return {
+        "name": name,
+        "module": task.__module__,
+        "signature": signature_of(task.run),
+        "description": " ".join(summary.split())[:_DESCRIPTION_LENGTH_MAX],
+        "builtin": _settings.is_builtin(task),
+        "settings": _settings.settings_of(task),
+        "rate": _settings.rate_of(task),
+    }
