@@ -1,6 +1,8 @@
 package eventlog
 
 import (
+	"strings"
+
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/internal/envlist"
@@ -76,8 +78,9 @@ func (e *Event) ofJobRoles() bool {
 	return ok && (d.Role == RoleAuditor || d.Role == RoleOperator || d.Role == RoleMaintainer)
 }
 
-// movesBack says whether an event gives a trigger OnClosedPrevious. An older leader would skip its closed days.
-func (e *Event) movesBack() bool {
+// hasNewDayRules says whether an event gives a trigger OnClosedPrevious, or a + before its day of the week. An older leader would
+// skip its closed days, or fail to read its expression.
+func (e *Event) hasNewDayRules() bool {
 	if e.Entity != EntityTrigger {
 		return false
 	}
@@ -89,7 +92,7 @@ func (e *Event) movesBack() bool {
 	case *Updated:
 		_ = json.Unmarshal(d.Changes, &t, lenient()) // a field that cannot be read sets nothing
 	}
-	return t.OnClosed == OnClosedPrevious
+	return t.OnClosed == OnClosedPrevious || strings.Contains(t.CronSchedule, "+") && !strings.HasPrefix(t.CronSchedule, "@")
 }
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
@@ -133,7 +136,7 @@ func (e *Event) Level() int {
 	if d, ok := e.Data.(*MessageSent); ok && d.Rule != "" {
 		return LevelRuns
 	}
-	if e.movesBack() {
+	if e.hasNewDayRules() {
 		return levelKeptWorkers
 	}
 	if e.ofJobRoles() {

@@ -136,10 +136,12 @@ func TestPatternsOptionalNamesAndLongEnvNeedTheLevelOfVariables(t *testing.T) {
 	}
 }
 
-func TestMovingBackNeedsMoreThanTheLevelOfCalendars(t *testing.T) {
+func TestNewDayRulesNeedMoreThanTheLevelOfCalendars(t *testing.T) {
 	for _, data := range []eventlog.Payload{
 		&eventlog.TriggerCreated{TriggerSpec: eventlog.TriggerSpec{OnClosed: eventlog.OnClosedPrevious, Applied: &eventlog.Applied{}}},
 		&eventlog.Updated{Changes: []byte(`{"on_closed":"previous"}`)},
+		&eventlog.TriggerCreated{TriggerSpec: eventlog.TriggerSpec{CronSchedule: "0 0 2-8 * +WED", Applied: &eventlog.Applied{}}},
+		&eventlog.Updated{Changes: []byte(`{"cron_schedule":"0 0 13 * +5"}`)},
 	} {
 		if e := sample(0, payloadOf{eventlog.EntityTrigger, data}); e.Level() != 100 {
 			t.Errorf("%s has the level %d, want 100", e.Type(), e.Level())

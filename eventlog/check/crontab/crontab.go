@@ -24,6 +24,10 @@ func OccurrencesBy(clocks Clocks, expression string, after, until time.Time) ([]
 	if err != nil {
 		return nil, err
 	}
+
+	weekdays, both := strings.CutPrefix(words[5], "+")
+	words[5] = weekdays
+
 	var sets [6][]int
 	for n, bounds := range [6][2]int{{0, 59}, {0, 59}, {0, 23}, {1, 31}, {1, 12}, {0, 7}} {
 		words[n] = strings.ToUpper(words[n])
@@ -38,7 +42,7 @@ func OccurrencesBy(clocks Clocks, expression string, after, until time.Time) ([]
 	var found []time.Time
 	first, last := clocks.local(after, until)
 	for day := first.Truncate(24 * time.Hour); !day.After(last); day = day.AddDate(0, 0, 1) {
-		if !matchesDay(day, words, sets) {
+		if !matchesDay(day, words, sets, both) {
 			continue
 		}
 		for _, hour := range sets[2] {
@@ -84,14 +88,14 @@ func fieldsOf(expression string) ([]string, error) {
 }
 
 // matchesDay returns whether the expression has occurrences on a day.
-func matchesDay(day time.Time, words []string, sets [6][]int) bool {
+func matchesDay(day time.Time, words []string, sets [6][]int, both bool) bool {
 	if !slices.Contains(sets[4], int(day.Month())) {
 		return false
 	}
 	weekday := int(day.Weekday())
 	byDate := slices.Contains(sets[3], day.Day()) || moves(day, words[3], isDate)
 	byWeekday := slices.Contains(sets[5], weekday) || weekday == 0 && slices.Contains(sets[5], 7) || moves(day, words[5], isWeekday)
-	if words[3][0] != '*' && words[5][0] != '*' {
+	if !both && words[3][0] != '*' && words[5][0] != '*' {
 		return byDate || byWeekday
 	}
 	return byDate && byWeekday

@@ -4,7 +4,8 @@
 // are also the macros @yearly to @hourly, and @every <duration>. If both day fields are restricted,
 // a day must match only one of them. If one of them begins with *, such as */2, a day must match
 // both, as in Vixie cron. Ranges do not wrap around. L, L-3, LW, 15W, FRIL and FRI#2 mean the same
-// as in Quartz, and may stand in lists. But Sunday is always 0.
+// as in Quartz, and may stand in lists. But Sunday is always 0. A + before the day of the week,
+// as in croner, also makes a day match both fields.
 //
 // A step that is longer than its field is refused: */90 in the minutes would run
 // every hour. Triggers that have one from earlier versions keep their times.

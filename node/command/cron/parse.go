@@ -192,6 +192,12 @@ func parseFields(expression string) (*Schedule, *Error) {
 		}
 		return nil, &Error{Position: len(expression), Message: message}
 	}
+
+	weekdays, both := strings.CutPrefix(list[dayOfWeek].text, "+")
+	if both {
+		list[dayOfWeek] = word{weekdays, list[dayOfWeek].at + 1}
+	}
+
 	var sets [places]uint64
 	var days relative
 	for n, f := range fields() {
@@ -201,7 +207,7 @@ func parseFields(expression string) (*Schedule, *Error) {
 		}
 	}
 	sets[dayOfWeek] = sets[dayOfWeek]&^(1<<7) | sets[dayOfWeek]>>7&1 // 7 is Sunday
-	either := list[dayOfMonth].text[0] != '*' && list[dayOfWeek].text[0] != '*'
+	either := !both && list[dayOfMonth].text[0] != '*' && list[dayOfWeek].text[0] != '*'
 	s := &Schedule{
 		spec: &cronlib.SpecSchedule{
 			Second: sets[second], Minute: sets[minute], Hour: sets[hour],

@@ -45,6 +45,7 @@ func TestWords(t *testing.T) {
 		"0 0 13 1 FRI":            "at 00:00 UTC on day 13 of January and also on Fridays in January (one of the two day fields is enough)",
 		"0 0 1-31 * FRI":          "at 00:00 UTC every day",
 		"0 0 */100,1-7 * MON":     "at 00:00 UTC on Mondays, but only on days 1 to 7 of the month",
+		"0 0 2-8 * +WED":          "at 00:00 UTC on Wednesdays, but only on days 2 to 8 of the month",
 		"0 0 */2 * 1":             "at 00:00 UTC on Mondays, but only on days 1, 3, 5, 7, 9, 11, 13, 15, 17, 19, 21, 23, 25, 27, 29 and 31 of the month",
 		"0 0 29 2 *":              "at 00:00 UTC on day 29 of February",
 		"0 8 * * 1 0":             "at minute 8 of every hour on Sundays in January",

@@ -32,7 +32,7 @@ const dayNames = ["sunday", "monday", "tuesday", "wednesday", "thursday", "frida
 export function runsOn(cron: string, name: string): boolean {
   const day = dayNames.indexOf(name.replace(/s$/, ""))
   const [date, , weekday = ""] = fieldsOf(cron).slice(-3)
-  return day >= 0 && (date === "*" || weekday !== "*") && !!numbersOf(weekday, 0, 6, weekdays)?.some(n => n % 7 === day)
+  return day >= 0 && (date === "*" || weekday !== "*") && !!numbersOf(weekday.replace("+", ""), 0, 6, weekdays)?.some(n => n % 7 === day)
 }
 
 /** "1-5,7" */
