@@ -48,7 +48,8 @@ def data_of_call(
     """Returns data without a task id, for a schedule."""
     content_type, encoding, body = serialization.dumps((args, kwargs, {}), serializer or task.serializer)
     message = {"body": body, "content-type": content_type, "content-encoding": encoding}
-    data = _first_that_fits(task.name, _forms(task, message, {"headers": headers or {}, "properties": properties or {}}))
+    envelope = {"headers": headers or {}, "properties": properties or {}}
+    data = _first_that_fits(task.name, _forms(task, message, envelope))
 
     if data == {**kwargs, ENVELOPE: {}}:
         del data[ENVELOPE]
