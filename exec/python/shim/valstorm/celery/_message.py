@@ -39,6 +39,9 @@ REPRS = ("argsrepr", "kwargsrepr")
 _JSON = "application/json"
 _RESERVED = frozenset((ENVELOPE, "current_user"))
 _NO_CANVAS = dict.fromkeys(("callbacks", "errbacks", "chain", "chord"))
+_TYPES = {
+    "positional": list, "args": list, "kwargs": dict, "canvas": dict, "headers": dict, "properties": dict, "body": str,
+}
 
 
 def data_of_call(
@@ -70,6 +73,8 @@ def data_of_message(task: Any, message: Record) -> Record:
 def bare_request(name: str, data: Record, run_id: str) -> Record:
     """Returns a request without arguments and canvas."""
     envelope = data.get(ENVELOPE, {})
+    _check(envelope)
+
     parts = [envelope.get("id", run_id), envelope.get("headers", {}), envelope.get("properties", {})]
     task_id, headers, properties = kombu_json.loads(compact(parts))
 
@@ -101,6 +106,16 @@ def request_of(app: Any, name: str, data: Record, run_id: str) -> Record:
         route = app.amqp.router.route(dict(task._get_exec_options()), name, args, kwargs, task)
         request["delivery_info"]["routing_key"] = route.get("queue", app.amqp.default_queue).name
     return request
+
+
+def _check(envelope: Any) -> None:
+    """People edit data. Unknown fields pass, since a newer sender may add some."""
+    if not isinstance(envelope, dict):
+        raise TypeError("_celery in the data is not an object: remove it, and give the arguments by name")
+
+    for name, value in envelope.items():
+        if not isinstance(value, _TYPES.get(name, object)):
+            raise TypeError("_celery.%s in the data is not a %s: correct or remove it" % (name, _TYPES[name].__name__))
 
 
 def _default_headers(name: str, task_id: str) -> Record:
