@@ -7,6 +7,7 @@ import { type Members, readMembers, straightened, writeMembers } from "./json-te
 import { missingIn, useParameters } from "./parameters"
 import { ErrorNote, Field, json, tryRead } from "./parts"
 import type { Parameter } from "./records"
+import { envelopeField } from "./task-message"
 
 const othersMax = 100 // fields for keys that the code does not name; more would slow down typing
 
@@ -74,7 +75,7 @@ function Rows({ members, parameters, templates, write }: { members: Members; par
   const [added, setAdded] = useState<{ name: string }>()
   const rows = useRef<HTMLDivElement>(null)
   const named = new Set(parameters.map(({ name }) => name))
-  const others = [...new Set([...kept, ...members.keys()])].filter(name => !named.has(name))
+  const others = [...new Set([...kept, ...members.keys()])].filter(name => !named.has(name) && name !== envelopeField)
   const shown = [...parameters, ...others.slice(0, othersMax).map(name => ({ name, required: false }))]
 
   const set = (name: string, value?: string) => {
@@ -98,6 +99,7 @@ function Rows({ members, parameters, templates, write }: { members: Members; par
   return <div class="data-rows" ref={rows}>
     {shown.map(parameter => <DataRow key={parameter.name} parameter={parameter} known={named.has(parameter.name)} json={members.get(parameter.name)}
       templates={templates} change={value => set(parameter.name, value)} />)}
+    {members.has(envelopeField) && <p class="soft">The JSON also has the rest of the message, with any arguments that were sent without a name.</p>}
     {others.length > othersMax && <p class="soft">The JSON has {others.length - othersMax} more.</p>}
     {others.length < othersMax && <AddField add={add} />}
   </div>

@@ -6,6 +6,7 @@ import { isInManual, useManualHits } from "./manual"
 import { addressOf, Dialog } from "./parts"
 import { go } from "./route"
 import { may, seesContents } from "./session"
+import { envelopeOf } from "./task-message"
 
 const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
@@ -35,11 +36,14 @@ export function Find({ close }: { close: () => void }) {
   const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed)
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
   const hits = useManualHits(words)
+  const messages = items.value?.records.filter(item => item.name.startsWith(words) && envelopeOf(item.data)) ?? [] // by their task id
+  const isOther = (r: Meta) => !messages.some(({ id }) => id === r.id)
   const results: [string, string, string][] = [
     ...(addressOf(words) ? [["Open", words, addressOf(words)] as [string, string, string]] : []),
     ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): [string, string, string] => ["Page", name, to]),
-    ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map((r): [string, string, string] => [kind, r.name, addressOf(r.id)])),
-    ...withKey.map((r): [string, string, string] => [r.status, `${r.key} · ${r.name}`, addressOf(r.id)]),
+    ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).filter(isOther).map((r): [string, string, string] => [kind, r.name, addressOf(r.id)])),
+    ...messages.map((r): [string, string, string] => [r.status, `${r.name} · ${r.function?.name}`, addressOf(r.run ?? r.id)]),
+    ...withKey.filter(isOther).map((r): [string, string, string] => [r.status, `${r.key} · ${r.name}`, addressOf(r.id)]),
     ...(items.value?.next ? [["Page", `All items with the key ${keyed!.key}`, "/items?key=" + encodeURIComponent(keyed!.key)] as [string, string, string]] : []),
   ]
   const isSearchingRecords = [...found.map(([, answer]) => answer), ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)

@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks"
 
 /** The files of node/manual that forms link to, with or without a heading. A test checks that each one exists. */
 export type ManualPage =
+  | "applications"
   | "approvals#answer-a-request"
   | "audit-log#detect-tampering"
   | "authentication"

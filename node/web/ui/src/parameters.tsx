@@ -3,6 +3,7 @@ import type { Automation, Data, Func, Ref } from "./api"
 import { useAnswer } from "./live"
 import { hides } from "./parts"
 import type { Parameter } from "./records"
+import { envelopeField } from "./task-message"
 
 /** Undefined while they load, and for a role that does not see code. */
 export function useParameters(id = ""): Parameter[] | undefined {
@@ -12,6 +13,8 @@ export function useParameters(id = ""): Parameter[] | undefined {
 
 /** The required parameters that are not among some keys, in words; "" if there are none. */
 export function missingIn(keys: string[], parameters: Parameter[] = []): string {
+  if (keys.includes(envelopeField)) return "" // it may contain them
+
   return parameters.filter(({ name, required }) => required && !keys.includes(name)).map(({ name }) => `“${name}”`).join(", ")
 }
 

@@ -47,7 +47,7 @@ export function FunctionList() {
             <th>Used by</th><th>Changed</th>
           </tr></thead>
           <tbody>{sorted.list.slice(0, rows).map(f => <tr key={f.id}>
-            <td><a href={"/functions/" + f.id} data-row>{f.name}</a>{f.paused && <> <small class="differs">paused</small></>}{f.description && <div><small>{f.description}</small></div>}</td>
+            <td><a href={"/functions/" + f.id} data-row>{f.name}</a>{f.task && <> <small>task</small></>}{f.paused && <> <small class="differs">paused</small></>}{f.description && <div><small>{f.description}</small></div>}</td>
             <HealthCells view={health.view} row={health.byFunction.get(f.id)} />
             <td data-label="used by"><Uses id={f.id} referrers={referrers} /></td>
             <td><When at={f.modified_date} /><div><small>by {f.modified_by}, version {f.version}</small></div></td>

@@ -16,6 +16,7 @@ import { PauseNote, PauseOrResume } from "./function-pause"
 import { LimitOf } from "./limits"
 import { Settings, SettingsView } from "./settings"
 import { Stats } from "./stats"
+import { TaskSource } from "./task"
 import { LoadTemplate, SendTest, useTemplates } from "./templates"
 import { Try } from "./try"
 import { UsedBy, useReferrers, Uses } from "./uses"
@@ -29,9 +30,11 @@ export function FunctionPage({ id }: { id: string }) {
   const f = saved && saved.revision > (answer.value?.revision ?? 0) ? saved : answer.value
   useHeading(f?.name)
   if (!f) return <Empty answer={answer} what="such function" />
+
+  const Editor = f.task ? EditTask : Edit
   return <>
     {answer.error?.code === "not_found" && <ErrorNote error={answer.error} />}
-    {place.value.query.has("version") && may("function.versions") ? <Versions f={f} saved={keep} /> : may("function.update") ? <Edit f={f} saved={keep} /> : <About f={f} />}
+    {place.value.query.has("version") && may("function.versions") ? <Versions f={f} saved={keep} /> : may("function.update") ? <Editor f={f} saved={keep} /> : <About f={f} />}
   </>
 }
 
@@ -48,10 +51,35 @@ function About({ f }: { f: Func }) {
     <Owner of={f} />
     {f.description && <p>{f.description}</p>}
     <Advice f={f} />
-    {seesContents()
-      ? <><Code text={f.code} readOnly label={`Code of ${f.name}`} /><FilesAndPackages of={f} /><SettingsView f={f} /></>
-      : <div class="sheet pad"><h2>Code</h2><Hidden /></div>}
+    <Source f={f} />
+    {seesContents() && <SettingsView f={f} />}
     <Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} />
+  </>
+}
+
+function Source({ f }: { f: Func }) {
+  if (f.task) return <TaskSource task={f.task} />
+  if (!seesContents()) return <div class="sheet pad"><h2>Code</h2><Hidden /></div>
+  return <><Code text={f.code} readOnly label={`Code of ${f.name}`} /><FilesAndPackages of={f} /></>
+}
+
+function EditTask({ f, saved }: { f: Func; saved: (f: Func) => void }) {
+  const referrers = useReferrers(f.id)
+
+  return <>
+    <div class="head">
+      <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} referrers={referrers} live /></span><span class="grow" />
+      <Help page="applications" />
+      <PauseOrResume f={f} />
+      <Action act={() => setQuery({ version: String(f.version) })}>Versions</Action>
+    </div>
+    <PauseNote f={f} />
+    <Owner of={f} form />
+    {f.description && <p class="soft">{f.description}</p>}
+    <div class="two">
+      <div><Source f={f} /><Settings f={f} saved={saved} /></div>
+      <div><Try f={f} /><Stats filter={{ function: f.id }} /><LimitOf f={f} /><UsedBy f={f} referrers={referrers} /></div>
+    </div>
   </>
 }
 

@@ -6,10 +6,11 @@ import { changed, checkDue, draftOf, FunctionField, More, NameField, Options, Pr
 import { now } from "../live"
 import { Field, type Fields, Form, InputField, readData, say, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
+import { envelopeOf, onlyArguments } from "../task-message"
 import { fromInput, relative, stepOf, toInput, utc } from "../time"
 import { shownZone } from "../zones"
 
-const rare = ["again", "description", "priority", "start_within", "retry", "running_user"]
+const rare = ["again", "description", "priority", "start_within", "pool", "timeout", "retry", "running_user"]
 const hour = 3_600_000
 
 /** What the form says, as the API takes it. null gives a field its default. */
@@ -18,6 +19,7 @@ function read(fields: Fields): object {
     name: fields.name, description: fields.description, run_date_time: fromInput(fields.run_date_time, fields.time_zone), data: readData(fields.data!),
     ...readTarget(fields), running_user: fields.running_user ? { id: fields.running_user } : null,
     priority: fields.priority ? Number(fields.priority) : null, start_within: fields.start_within!.trim() || null, retry: readRetry(fields), ...(fields.key && { key: fields.key, again: fields.again }),
+    ...(fields.pool !== undefined && { pool: fields.pool.trim() || null, timeout: fields.timeout!.trim() || null }),
   }
 }
 
@@ -53,12 +55,16 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
       <NameField of={of} copy={like?.status === "Queued"} error={error} />
       <FunctionField of={of} error={error} />
       <TimeField at={item?.run_date_time ?? planned} zone={of?.time_zone} error={error} />
-      <DataField data={of?.data} target={of ? (of.function ?? of.automation)?.id : place.value.query.get("function")} error={error} />
-      {!item && <InputField label="Key" name="key" error={error} hint="An optional idempotency key, such as lead/42/follow-up. Only one unfinished item or run can have it." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule ? like.key?.replace(/~\d+$/, "") : ""} />}
+      <DataField data={item ? item.data : onlyArguments(like?.data)} target={of ? (of.function ?? of.automation)?.id : place.value.query.get("function")} error={error} />
+      {!item && <InputField label="Key" name="key" error={error} hint="An optional idempotency key, such as lead/42/follow-up. Only one unfinished item or run can have it." class="mono" autocomplete="off" spellcheck={false} defaultValue={like?.finished_date && !like.rule && !envelopeOf(like.data) ? like.key?.replace(/~\d+$/, "") : ""} />}
       <More error={error} names={rare}>
         {!item && <Field label="If an unfinished item has that key" name="again" error={error}><select name="again"><Options of={{ refuse: "refuse this one", keep: "keep that one", replace: "replace that one" }} /></select></Field>}
         <InputField label="Description" name="description" error={error} defaultValue={of?.description ?? ""} />
         <div class="pair"><PriorityField of={of} error={error} /><StartWithinField of={of} error={error} /></div>
+        {(of?.pool || of?.timeout) && <div class="pair">
+          <InputField label="Pool" name="pool" error={error} hint="Empty: that of the task." defaultValue={of.pool ?? ""} />
+          <InputField label="Timeout" name="timeout" error={error} hint="Such as 90s. Empty: that of the task." defaultValue={of.timeout ?? ""} />
+        </div>}
         <RetryFields retry={of?.retry} error={error} />
         <UserField of={of} error={error} />
       </More>

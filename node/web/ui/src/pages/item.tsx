@@ -5,6 +5,7 @@ import { now, useAnswer } from "../live"
 import { MissingData } from "../parameters"
 import { Action, askFirst, Change, count, Dialog, Empty, type Fields, Form, Hidden, hides, reasonField, RefLink, say, StatusMark, statusOf, useHeading, When } from "../parts"
 import { place, setQuery } from "../route"
+import { isEncoded } from "../task-message"
 import { fromInput, momentIn } from "../time"
 import { useHeld, WhyHeld } from "./held"
 import { cancelReason, History, verbsOfSteps } from "./history"
@@ -42,7 +43,7 @@ export function ItemPage({ id }: { id: string }) {
       </>}
       {(item.status === "Queued" || item.status === "Processing") && <Action needs="item.cancel" shortcut="c" act={() => askCancel(item)}>Cancel…</Action>}
       {item.run && item.finished_date && <Action needs="run.retry" shortcut="r" act={() => setOpen("again")}>Rerun…</Action>}
-      <Action needs="item.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>
+      {!isEncoded(item.data) && <Action needs="item.create" act={() => setQuery({ copy: "1" })}>Copy…</Action>}
     </div>
     {pending && <OthersWork user={item.running_user} />}
     {item.held ? <WhyHeld of={item} /> : item.rule && pending && <RulePaused by={item.rule} />}
@@ -112,6 +113,8 @@ function Settings({ item }: { item: Item }) {
     ["Run", item.run && <><a class="text" href={"/runs/" + item.run}>{item.automation || item.waiting ? "Open the run" : "Output and attempts"}</a>{item.started_date && <> <small>{item.waiting ? "for" : "took"} <Took run={item} /></small></>}</>],
     ["Canceled", item.status === "Canceled" && <>by {item.canceled_by}{item.cancel_reason && `: “${cancelReason(item)}”`}</>],
     ["Must start within", item.start_within && lengthInWords(item.start_within)],
+    ["Pool", item.pool],
+    ["Timeout", item.timeout && lengthInWords(item.timeout)],
     ["Priority", item.priority || undefined],
     ["If it fails", item.retry && retryWords(item.retry)],
     ["Created", <><When at={item.created_date} away={false} /> by {item.created_by}</>],

@@ -14,6 +14,7 @@ import { ImportItems } from "./import"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
 import { Origin } from "./origin"
+import { TaskIDHits } from "./task"
 import { WaitingFor } from "./waiting"
 import { HistoryBegins } from "./retention"
 
@@ -66,6 +67,7 @@ function ItemList() {
       {query.get("due") === "between" && <><Bound name="due_after" label="from" /><Bound name="due_before" label="to" end /></>}
     </div>
     {filters.status !== "Queued" && <HistoryBegins />}
+    <TaskIDHits text={filters.text} />
     <div class="sheet">
       {rows.list.length
         ? <table {...rows.hold}>

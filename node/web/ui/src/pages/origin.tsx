@@ -3,10 +3,11 @@ import type { Ref, Rule } from "../api"
 import { useAnswer } from "../live"
 import { count, RefLink } from "../parts"
 import type { CalledBy } from "../records"
+import { hasTaskID } from "../task-message"
 
 /** Under a name in a list. */
-export function Origin({ of: { key, rule, count: n = 1, called_by: caller } }: { of: { key?: string; rule?: Ref; count?: number; called_by?: CalledBy } }) {
-  if (!key && !rule && !caller) return null
+export function Origin({ of: { name, key, rule, count: n = 1, called_by: caller } }: { of: { name: string; key?: string; rule?: Ref; count?: number; called_by?: CalledBy } }) {
+  if (!key && !rule && !caller || hasTaskID({ name, key })) return null
   const own = key?.split("~")[0] === rule?.id // a rule without a key uses its id, which tells people nothing
   const parts = [key && !own && <code>{key}</code>, rule && <>rule <RefLink to={rule} /></>, n > 1 && count(n, "message"), caller && <a href={"/runs/" + caller.run}>{caller.step ? `step “${caller.step}”` : "its caller"}</a>].filter(Boolean)
   return <div class="soft">{parts.map((part, at) => <>{at > 0 && " · "}{part}</>)}</div>

@@ -1,8 +1,10 @@
 // The error, the data and the result of a run or an item.
 import type { Item, Run } from "../api"
 import { Hidden, hides, json } from "../parts"
+import { envelopeOf } from "../task-message"
 import { Result } from "./result"
 import { ErrorInFull } from "./run-error"
+import { TaskArguments } from "./task"
 import { ProblemsOf } from "./variables"
 
 export function Failed({ of }: { of: Run | Item }) {
@@ -17,7 +19,7 @@ export function Failed({ of }: { of: Run | Item }) {
 
 export function DataAndResult({ of }: { of: Run | Item }) {
   return <>
-    <h2>Data</h2>{hides(of, "data") ? <Hidden /> : <pre>{json(of.data ?? {})}</pre>}
+    {envelopeOf(of.data) ? <TaskArguments of={of} /> : <><h2>Data</h2>{hides(of, "data") ? <Hidden /> : <pre>{json(of.data ?? {})}</pre>}</>}
     {hides(of, "result") && <><h2 class="later">Result</h2><Hidden /></>}
     {of.result != null && <><h2 class="later">Result</h2><Result of={of} /></>}
   </>

@@ -112,6 +112,7 @@ function Story({ run }: { run: Run }) {
     <When at={run.scheduled_for} seconds />.{" "}
     {run.started_date && <>It {run.status === "Processing" ? "has run for" : run.waiting ? "has lasted" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{!run.steps && <>{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}</>}. </>}
     {run.rule && <>The rule <RefLink to={run.rule} /> made it{messages > 1 && ` for ${count(messages, "message")}`}. </>}
+    {run.pool && <>Its pool is <span class="mono">{run.pool}</span>. </>}
     {run.key && <>Its key is <KeyLink to="runs" name={run.key} />. </>}
     {run.retry_at && run.status === "Queued" && !run.held && <>The next attempt begins <When at={run.retry_at} seconds />. </>}
     {run.cancel_reason && <>Canceled by {run.canceled_by}: {cancelReason(run)}. </>}

@@ -4,6 +4,7 @@ import { ask, type Page, type Run } from "../api"
 import { now, useAnswer } from "../live"
 import { count, Empty } from "../parts"
 import { may } from "../session"
+import { hasTaskID } from "../task-message"
 import { RunningFor } from "./run"
 import { WaitingFor } from "./waiting"
 
@@ -17,7 +18,7 @@ export function RunningNow() {
   const long = all.slice(0, shownMax), more = all.length > shownMax || runs.value?.next
   return <div class="sheet pad"><h2>Running now</h2>
     {long.map(run => <div class="line" key={run.id}>
-      <a href={"/runs/" + run.id} data-row>{run.name} <small>{run.about}</small></a><RunningFor since={run.started_date ?? run.scheduled_for} />
+      <a href={"/runs/" + run.id} data-row>{hasTaskID(run) ? run.function?.name : run.name} <small>{run.about}</small></a><RunningFor since={run.started_date ?? run.scheduled_for} />
       {may("run.logs") && <LastLine id={run.id} />}
     </div>)}
     {more && <p><a class="text" href="/runs?status=Processing">All current runs</a></p>}

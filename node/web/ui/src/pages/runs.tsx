@@ -17,6 +17,7 @@ import { HistoryBegins } from "./retention"
 import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
 import { askCancelRuns } from "./runs-cancel"
+import { TaskIDHits } from "./task"
 import { WaitingFor } from "./waiting"
 
 export function Runs() {
@@ -52,6 +53,7 @@ export function Runs() {
       <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, manual runs</Only><Only name="in_stats">Without canceled runs, reruns and test runs</Only><Only name="failure">With the same error</Only><Only name="batch">Reruns of one batch</Only>
     </div>
     <HistoryBegins />
+    <TaskIDHits text={filters.text} />
     <NewRows list={list} noun="run" />
     <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={unfinishedSearch(list.answer) ?? (filters.text || filters.name || filters.key ? "No run matches." : undefined)} />
     <Pages list={list} />

@@ -6,15 +6,19 @@ import { Action, askToDelete, count, Field, type Fields, Form, InputField, say }
 import { CallersWarning } from "./callers"
 import { EnvField, offerToStore, readEnv } from "./settings-env"
 
-/** The settings as text, as the form has them. */
+/** A task runs in the workers of its application, and refuses these. */
+const ofStoredCode = ["isolation", "keep_worker", "slots", "sandbox", "process_limit", "file_limit", "file_size_limit", "env"]
+
+/** The settings that apply, as text, as the form has them. */
 function valuesOf(f: Func): Fields {
-  return {
+  const all = {
     name: f.name, description: f.description ?? "", timeout: f.timeout, memory_limit: f.memory_limit, pool: f.pool,
     max_attempts: String(f.retry.max_attempts), backoff: f.retry.backoff, multiplier: String(f.retry.multiplier), max_backoff: f.retry.max_backoff,
     on_executor_loss: f.on_executor_loss, isolation: f.isolation, keep_worker: String(f.keep_worker ?? false), kill_after: f.kill_after ?? "0s",
     slots: String(f.slots ?? 0), sandbox: f.sandbox, cpu_limit: f.cpu_limit,
     process_limit: String(f.process_limit), file_limit: String(f.file_limit), file_size_limit: f.file_size_limit, output_limit: f.output_limit, env: (f.env ?? []).join(" "),
   }
+  return Object.fromEntries(Object.entries(all).filter(([name]) => !f.task || !ofStoredCode.includes(name)))
 }
 
 /** Where a changed form is kept until the settings are saved, here or by others. A new version of the code leaves it alone. */
@@ -52,11 +56,18 @@ export function SettingsView({ f }: { f: Func }) {
   </div>
 }
 
+function summaryOf(f: Func): string {
+  const time = f.timeout === "0s" ? "no timeout" : `${f.timeout} at most`
+  const memory = f.memory_limit === "0B" ? "no memory limit" : f.memory_limit
+  const variables = f.env?.length ? count(f.env.length, "variable") : "no variables"
+  return [time, memory, count(f.retry.max_attempts, "attempt"), `pool ${f.pool}`, ...f.task ? [] : [variables]].join(", ")
+}
+
 export function Settings({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const [open, setOpen] = useState(() => sessionStorage.getItem(draftOf(f)) !== null)
   return <div class="sheet pad later">
     <details open={open} onToggle={event => setOpen(event.currentTarget.open)}>
-      <summary>Settings <small>{f.timeout} at most, {f.memory_limit}, {count(f.retry.max_attempts, "attempt")}, pool {f.pool}, {f.env?.length ? count(f.env.length, "variable") : "no variables"}</small></summary>
+      <summary>Settings <small>{summaryOf(f)}</small></summary>
       {open && <SettingsForm f={f} saved={saved} />}
       <p class="buttons"><Action danger act={() => askToDelete("function", f, <><CallersWarning id={f.id} />Its versions and runs stay in the audit log. This works only if no active schedule and no unfinished item uses it.</>)}>Delete {f.name}…</Action></p>
     </details>
@@ -70,7 +81,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   const update = useUpdate("function", f)
   const env = useRef<HTMLInputElement>(null)
   const send = async (fields: Fields) => {
-    await offerToStore(env.current!, shown)
+    if (env.current) await offerToStore(env.current, shown)
 
     const input = changes(values, fields)
     if (!Object.keys(input).length) return say("Nothing has changed")
@@ -80,18 +91,18 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     say("The settings are saved. They apply from the next run on.")
   }
   const text = (name: string, label: string, error?: ApiError, hint?: string) =>
-    <InputField label={label} name={name} error={error} hint={hint} defaultValue={values[name]} />
+    name in values && <InputField label={label} name={name} error={error} hint={hint} defaultValue={values[name]} />
   const choice = (name: string, label: string, error: ApiError | undefined, options: Record<string, string>) =>
-    <Field label={label} name={name} error={error}><select name={name}>
+    name in values && <Field label={label} name={name} error={error}><select name={name}>
       {Object.entries(options).map(([value, says]) => <option key={value} value={value} selected={value === values[name]}>{says}</option>)}
     </select></Field>
-  return <Form manual="retries" send={send} of={shown} submit="Save the settings" draft={draftOf(shown)}>{error => <><EnvField f={shown} field={env} error={error} /><div class="fields">
+  return <Form manual="retries" send={send} of={shown} submit="Save the settings" draft={draftOf(shown)}>{error => <>{"env" in values && <EnvField f={shown} field={env} error={error} />}<div class="fields">
     {text("name", "Name", error)}
     {text("description", "Description", error)}
-    {text("timeout", "Timeout", error, "Such as 90s, 5m or 1h30m.")}
+    {text("timeout", "Timeout", error, "Such as 90s, 5m or 1h30m." + (f.task ? " 0s: no limit." : ""))}
     {text("kill_after", "Kill after", error, "Time to clean up after a timeout or a cancel. 0s: one second.")}
-    {text("memory_limit", "Memory", error, "Resident memory of each process of a run, such as 512MiB.")}
-    {text("max_attempts", "Maximum attempts", error, "1: a failed run is not retried.")}
+    {text("memory_limit", "Memory", error, "Resident memory of each process of a run, such as 512MiB." + (f.task ? " 0B: no limit." : ""))}
+    {text("max_attempts", "Maximum attempts", error, f.task ? "1: only the task itself decides about retries." : "1: a failed run is not retried.")}
     {text("backoff", "First retry delay", error)}
     {text("multiplier", "Backoff multiplier", error)}
     {text("max_backoff", "Longest retry delay", error)}

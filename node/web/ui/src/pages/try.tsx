@@ -9,6 +9,7 @@ import { useAnswer } from "../live"
 import { Help } from "../manual"
 import { Action, json, readData, StatusMark, statusOf, When } from "../parts"
 import type { Parameter } from "../records"
+import { isEncoded, onlyArguments } from "../task-message"
 import { HeldBriefly, useHeld } from "./held"
 import { Output } from "./output"
 import { Result } from "./result"
@@ -22,7 +23,7 @@ interface TryProps {
   /** The code of the editor, if it is not saved. */
   draft?: string
   /** Gets the place at which some code has failed. */
-  failed: (problem: Problem | undefined, code: string) => void
+  failed?: (problem: Problem | undefined, code: string) => void
 }
 
 const typingPause = 400 // ms
@@ -54,7 +55,8 @@ export function Try({ f, draft, failed }: TryProps) {
   const form = useRef<HTMLFormElement>(null)
   const parameters = useDraftParameters(f, draft)
   const data = typed ?? "{}" // never that of a real run unasked: a try would mail its customer again
-  const offered = last && Object.keys(last.data ?? {}).length > 0 && json(last.data)
+  const lastData = onlyArguments(last?.data)
+  const offered = last && !isEncoded(last.data) && Object.keys(lastData).length > 0 && json(lastData)
   const run = async () => {
     setTried(undefined)
     if (!form.current!.reportValidity()) return
@@ -65,7 +67,7 @@ export function Try({ f, draft, failed }: TryProps) {
       const { id } = await startTest(f, input, draft)
       setTried({ id, code })
     } catch (error) {
-      failed(problemOf(failure(error)), code)
+      failed?.(problemOf(failure(error)), code)
       throw error
     }
   }
@@ -85,7 +87,7 @@ export function Try({ f, draft, failed }: TryProps) {
         {data === offered ? "This is the data of a real run" : "The last run"}: <a class="text" href={"/runs/" + last.id}>{last.name}</a>, <When at={last.scheduled_for} away={false} seconds={false} />.
       </p>}
     </div>
-    {tried && <Tried key={tried.id} id={tried.id} failed={problem => failed(problem, tried.code)} />}
+    {tried && <Tried key={tried.id} id={tried.id} failed={problem => failed?.(problem, tried.code)} />}
   </div>
 }
 

@@ -6,6 +6,7 @@ import { Action, Empty, say, When } from "../parts"
 import { place, setQuery } from "../route"
 import type { FunctionVersion, FunctionVersions } from "../records"
 import { type Beside, FilesAndPackages } from "./files"
+import { TaskSource } from "./task"
 
 /** All pages of the versions, the newest first. */
 async function allVersions(name: string, input: object, signal: AbortSignal): Promise<FunctionVersion[]> {
@@ -36,11 +37,11 @@ export function Versions({ f, saved }: { f: Func; saved: (f: Func) => void }) {
   return <>
     <div class="head">
       <h1>{f.name}</h1><span class="soft">versions</span><span class="grow" />
-      {shown && !same(shown, f) && <Action needs="function.update" act={bringBack}>Restore version {shown.version}</Action>}
-      <Action main act={() => setQuery({ version: "", with: "" })}>Back to the code</Action>
+      {shown && !shown.task && !f.task && !same(shown, f) && <Action needs="function.update" act={bringBack}>Restore version {shown.version}</Action>}
+      <Action main act={() => setQuery({ version: "", with: "" })}>Back to the {f.task ? "task" : "code"}</Action>
     </div>
     {!shown ? <Empty answer={answer} what="versions" /> : <div class="two wide versions">
-      <div>
+      {shown.task ? <div><p>Version {shown.version}</p><TaskSource task={shown.task} /></div> : <div>
         <p class="buttons">Version {shown.version}{before && before !== shown ? ", compared with" : ""}
           {answer.value!.length > 1 && <select class="short" aria-label="Compare with" value={before?.version ?? ""} onChange={event => setQuery({ with: event.currentTarget.value })}>
             {!before && <option value="">nothing</option>}
@@ -49,7 +50,7 @@ export function Versions({ f, saved }: { f: Func; saved: (f: Func) => void }) {
           {before && same(before, shown) && <span class="soft">They are the same.</span>}</p>
         <Code key={`${shown.version} ${before?.version}`} text={shown.code} before={before?.code} readOnly label={`Code of version ${shown.version}`} />
         <FilesAndPackages of={shown} before={before} />
-      </div>
+      </div>}
       <div class="sheet pad"><h2>Versions</h2>
         {answer.value!.map(v => <div class="line" key={v.version}>
           <button type="button" class="link" data-row aria-current={v === shown ? "true" : undefined} onClick={() => setQuery({ version: String(v.version), with: "" })}>Version {v.version}</button>
