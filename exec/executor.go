@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 // Executor executes runs. Its connection needs only these rights: to publish the subjects
@@ -29,8 +31,17 @@ func New(cfg Config, nc *nats.Conn, runtime Runtime) (*Executor, error) {
 // NewOn is like New, but works on any Bus.
 func NewOn(cfg Config, bus Bus, runtime Runtime) (*Executor, error) {
 	cfg = cfg.WithDefaults()
+	app, isApp := runtime.(application)
+	if isApp {
+		cfg.Slots = app.Slots()
+		cfg.defaultSlots = 0
+	}
 	if err := cfg.Validate(); err != nil {
 		return nil, err
+	}
+
+	if isApp {
+		cfg.Pool = wire.AppPool
 	}
 	return &Executor{cfg: cfg, bus: bus, runtime: runtime}, nil
 }

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"strings"
 
 	"github.com/nats-io/nats.go"
 
@@ -34,14 +35,27 @@ func (r *reloads) begin(msg *nats.Msg) {
 		return
 	}
 
-	r.life.Go(func(context.Context) {
+	// A stop does not wait for the reload, since the import of an application may hang until its runtime is closed.
+	outcome := make(chan error, 1)
+	go func() { outcome <- r.variables.Reload() }()
+
+	r.life.Go(func(ctx context.Context) {
 		defer func() { <-r.places }()
 
-		var answer wire.Reloaded
-		if err := r.variables.Reload(); err != nil {
-			answer.Error = err.Error()
+		select {
+		case err := <-outcome:
+			r.answer(msg, err)
+		case <-ctx.Done():
 		}
-		r.announce()
-		r.conn.answer(msg, &answer)
 	})
+}
+
+func (r *reloads) answer(msg *nats.Msg, err error) {
+	var answer wire.Reloaded
+	if err != nil {
+		answer.Error, _, _ = strings.Cut(err.Error(), "\n") // the log has the traceback
+	}
+
+	r.announce()
+	r.conn.answer(msg, &answer)
 }

@@ -22,6 +22,13 @@ type Runtime interface {
 	Run(ctx context.Context, spec *wire.RunSpec, do Callbacks) wire.Outcome
 }
 
+// application is a Runtime that runs the tasks of an installed application. It replaces Config.Pool and Config.Slots.
+type application interface {
+	Slots() int
+	Tasks() *wire.App
+	TasksChanged() <-chan struct{}
+}
+
 // sandboxGaps returns wire.Heartbeat.SandboxGaps, or "" for a Runtime that does not report them.
 func sandboxGaps(runtime Runtime) string {
 	if sandboxed, ok := runtime.(interface{ SandboxGaps() string }); ok {

@@ -85,9 +85,24 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	if work.self.Packages {
 		life.Go(preparing.sweep)
 	}
+	if work.app != nil {
+		life.Go(s.announceTasks)
+	}
 	s.slots.add()
 	log.Info("this executor has started", "pool", cfg.Pool, "slots", cfg.Slots, "automatic_slots", cfg.automatic())
 	return s, nil
+}
+
+// announceTasks tells the nodes at once when the tasks of the application change.
+func (s *session) announceTasks(ctx context.Context) {
+	for {
+		select {
+		case <-s.work.app.TasksChanged():
+			s.work.announce()
+		case <-ctx.Done():
+			return
+		}
+	}
 }
 
 // keepTime scales the slots, sends heartbeats, repeats reports and hands back attempts when they are due.

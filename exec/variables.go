@@ -22,7 +22,7 @@ type Variables struct {
 	names   atomic.Pointer[[]string]       // of the values that the runtime has
 
 	mu     sync.Mutex // one reload at a time, so that older values never replace newer ones
-	apply  func(env, secrets map[string]string)
+	apply  func(env, secrets map[string]string) error
 	missed bool // a reload came before OnReload
 	count  int  // of reloads
 }
@@ -56,13 +56,23 @@ func NewVariables(env, secrets map[string]string, read ReadVariables, log *slog.
 // OnReload sets the function that gives a runtime new values and retires its workers. If a reload came while the runtime
 // started, OnReload calls apply at once.
 func (v *Variables) OnReload(apply func(env, secrets map[string]string)) {
+	v.OnCheckedReload(func(env, secrets map[string]string) error {
+		apply(env, secrets)
+		return nil
+	})
+}
+
+// OnCheckedReload is OnReload for a runtime that may refuse a reload.
+func (v *Variables) OnCheckedReload(apply func(env, secrets map[string]string) error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
 	v.apply = apply
 	if v.missed {
 		values := v.current.Load()
-		apply(values.env, values.secrets)
+		if err := apply(values.env, values.secrets); err != nil {
+			v.logFailure(err)
+		}
 	}
 }
 
@@ -82,20 +92,34 @@ func (v *Variables) Reload() error {
 	defer v.mu.Unlock()
 
 	v.count++
-	if err := v.reread(); err != nil {
-		v.log.Error("the reload has failed, so the old variables and workers stay: fix the cause, and reload again", "reload", v.count, "error", err)
+	before := v.current.Load()
+	if err := v.rereadAndApply(); err != nil {
+		v.current.Store(before)
+		v.logFailure(err)
 		return err
 	}
 
 	values := v.current.Load()
-	if v.apply == nil {
-		v.missed = true
-	} else {
-		v.apply(values.env, values.secrets)
-	}
 	v.names.Store(new(values.names()))
 	v.log.Info("reloaded", "reload", v.count, "variables", len(values.env)+len(values.secrets))
 	return nil
+}
+
+func (v *Variables) rereadAndApply() error {
+	if err := v.reread(); err != nil {
+		return err
+	}
+
+	if v.apply == nil {
+		v.missed = true
+		return nil
+	}
+	values := v.current.Load()
+	return v.apply(values.env, values.secrets)
+}
+
+func (v *Variables) logFailure(err error) {
+	v.log.Error("the reload has failed, so the old variables and workers stay: fix the cause, and reload again", "reload", v.count, "error", err)
 }
 
 func (v *Variables) reread() error {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/packages"
+	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/broker"
@@ -111,6 +112,8 @@ type Config struct {
 	Protected []string
 	// Packages says where the node's own executor gets the packages of functions, and where it keeps them.
 	Packages packages.Config
+	// App gives the node a second executor, for the tasks of this application. Slots applies to each. Defaults to none.
+	App python.AppConfig
 	// Slots is how many runs the node's own executor runs at a time. Defaults to automatic slots
 	// (see exec.Config).
 	Slots int
@@ -308,7 +311,7 @@ func (c Config) Validate() error {
 	if c.Slots < 0 {
 		return fmt.Errorf("--slots %d: use 1 or more", c.Slots)
 	}
-	return c.validateBackups()
+	return cmp.Or(c.validateApp(), c.validateBackups())
 }
 
 func (c *ClusterConfig) validate(raft string) error {

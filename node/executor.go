@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/belfryhq/belfry/exec"
@@ -47,7 +48,7 @@ func (n *Node) startPython() (exec.Runtime, error) {
 // code.
 func (n *Node) startExecutor(ctx context.Context, runtime exec.Runtime) error {
 	if !n.cfg.NoExec {
-		if err := n.startOwnExecutor(ctx, runtime); err != nil {
+		if err := n.startOwnExecutor(ctx, n.executorConfig(), runtime); err != nil {
 			return err
 		}
 	}
@@ -57,41 +58,52 @@ func (n *Node) startExecutor(ctx context.Context, runtime exec.Runtime) error {
 	return n.scheduler.WaitHeartbeats(ctx)
 }
 
-func (n *Node) startOwnExecutor(ctx context.Context, runtime exec.Runtime) error {
-	conn, err := n.ExecutorConn()
+func (n *Node) executorConfig() exec.Config {
+	return exec.Config{
+		Prefix: wire.Prefix(n.cfg.Prefix), Name: n.cfg.name(), Slots: n.cfg.Slots, Grace: n.cfg.Grace, NoGrace: n.cfg.NoGrace, HeartbeatEvery: n.cfg.Idle, LeaderSilence: leaderIdles * n.cfg.Idle, Stopping: n.life.Done(), Logger: n.cfg.Logger,
+		Variables: n.variables, FlushMax: wire.LastReportsWait,
+	}
+}
+
+func (n *Node) startOwnExecutor(ctx context.Context, cfg exec.Config, runtime exec.Runtime) error {
+	conn, err := n.nats.ExecutorConn(cfg.Name)
 	if err != nil {
 		return err
 	}
-	executor, err := exec.New(exec.Config{
-		Prefix: wire.Prefix(n.cfg.Prefix), Name: n.cfg.name(), Slots: n.cfg.Slots, Grace: n.cfg.Grace, NoGrace: n.cfg.NoGrace, HeartbeatEvery: n.cfg.Idle, LeaderSilence: leaderIdles * n.cfg.Idle, Stopping: n.life.Done(), Logger: n.cfg.Logger,
-		Variables: n.variables, FlushMax: wire.LastReportsWait,
-	}, conn, runtime)
+	executor, err := exec.New(cfg, conn, runtime)
 	if err != nil {
 		return err
 	}
 	if err := executor.Start(ctx); err != nil {
 		return err
 	}
-	n.executor = executor
-	n.onStop(n.stopExecutor)
+	n.executors = append(n.executors, executor)
+	n.onStop(n.stopExecutors)
 	waiting, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
-	if err := n.scheduler.WaitExecutor(waiting, n.cfg.name()); err != nil {
+	if err := n.scheduler.WaitExecutor(waiting, cfg.Name); err != nil {
 		return fmt.Errorf("the node's own executor did not join: %w", err)
 	}
 	return nil
 }
 
-// stopExecutor gives the runs of the node's own executor their grace. A second call does nothing.
-func (n *Node) stopExecutor() {
-	if n.executor == nil {
-		return
-	}
-
+// stopExecutors gives the runs of the node's own executors their grace. A second call does nothing.
+func (n *Node) stopExecutors() {
 	ctx, cancel := context.WithTimeout(context.Background(), n.cfg.grace()+executorTimeout)
 	defer cancel()
-	if err := n.executor.Stop(ctx); err != nil {
-		n.cfg.Logger.Warn("some runs did not end before the stop: they will start again", "error", err)
+
+	var stopping sync.WaitGroup
+	for _, executor := range n.executors {
+		stopping.Go(func() {
+			if err := executor.Stop(ctx); err != nil {
+				n.cfg.Logger.Warn("some runs did not end before the stop: they will start again", "error", err)
+			}
+		})
+	}
+	stopping.Wait()
+
+	if n.app != nil {
+		n.app.Close() // while its shutdown code can still enqueue
 	}
 }
 

@@ -53,7 +53,7 @@ func (n *Node) startNATS(ctx context.Context) (err error) {
 func (n *Node) startBroker(ctx context.Context) (err error) {
 	cfg := broker.Config{
 		Name: n.cfg.name(), Prefix: n.cfg.Prefix, Addr: n.cfg.NATSAddr, DontListen: n.cfg.DontListen, StoreDir: n.dir.Store(),
-		Executors: []string{n.cfg.name()}, PingEvery: pingIdles * n.cfg.Idle, Logger: n.cfg.Logger,
+		Executors: n.cfg.executorNames(), PingEvery: pingIdles * n.cfg.Idle, Logger: n.cfg.Logger,
 		Unsynced:    n.cfg.Cluster == nil && n.cfg.Restore != nil,
 		Logins:      n.logins,
 		ServiceDeny: service.KnownSubjects(wire.Prefix(n.cfg.Prefix), n.cfg.serviceName()),

@@ -18,6 +18,8 @@ import (
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/exec/machine"
+	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/internal/appexec"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/clusterkey"
@@ -80,10 +82,13 @@ type Node struct {
 	fileUsage   fileUsage
 	forecast    *health.Forecast
 	health      *health.Monitor
-	executor    *exec.Executor       // nil with Config.NoExec
+	executors   []*exec.Executor     // none with Config.NoExec
 	backupNotes func() []string      // set before the service starts
 	backups     *autobackup.Schedule // nil without Config.BackupDir
 	service     *service.Service
+
+	app          *python.App     // nil without Config.App
+	appVariables *exec.Variables // of its own, so that a reload of all executors imports it once
 
 	foundersStream string // the id of the event stream that a deprecated Founder brings
 
@@ -107,6 +112,7 @@ func New(cfg Config) (*Node, error) {
 	n.waits = waits{single: cfg.Cluster == nil, phase: n.phase, log: cfg.Logger}
 	n.metrics = n.newMetrics()
 	n.variables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger)
+	n.appVariables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger.With("executor", appexec.Name(cfg.name())))
 	n.secretsKey = cfg.newSecretsRing()
 	return n, given.Validate()
 }
@@ -223,7 +229,9 @@ func (n *Node) start(ctx context.Context) error {
 	n.startChecks()
 	n.life.Go(n.runBackups)
 	n.life.Go(n.sweepFiles)
-	return nil
+
+	// 9. Start the application. Its startup code may call this node.
+	return n.startApp(ctx)
 }
 
 // prepareMachine is the second step of start. The runtime is nil with Config.NoExec.
@@ -243,6 +251,9 @@ func (n *Node) prepareMachine(ctx context.Context) (exec.Runtime, error) {
 
 	runtime, err := n.startPython()
 	if err != nil {
+		return nil, err
+	}
+	if err := n.loadApp(ctx); err != nil {
 		return nil, err
 	}
 
@@ -358,7 +369,16 @@ func (n *Node) Status(ctx context.Context) api.ClusterStatus {
 
 // Reload rereads the variables and retires the warm workers, without interrupting a run. It logs its outcome. After an
 // error nothing has changed. Any goroutine may call it, also during Start.
-func (n *Node) Reload() error { return n.variables.Reload() }
+//
+// It first imports Config.App again. The traceback of a failed import follows the first line of the error.
+func (n *Node) Reload() error {
+	if n.cfg.hasApp() {
+		if err := n.appVariables.Reload(); err != nil {
+			return err
+		}
+	}
+	return n.variables.Reload()
+}
 
 // Ready returns the text of the line "ready …": the addresses at which callers reach the node.
 func (n *Node) Ready() string {

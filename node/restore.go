@@ -12,6 +12,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/internal/filestream"
@@ -26,6 +27,7 @@ const answerTimeout = 5 * time.Second
 // or have an unfinished restore of the same backup. No node starts there before Restore has returned nil.
 func Restore(ctx context.Context, cfg Config) error {
 	cfg.DontListen, cfg.NoExec = true, true
+	cfg.App = python.AppConfig{}
 	n, err := New(cfg)
 	if err != nil {
 		return err

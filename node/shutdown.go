@@ -31,7 +31,7 @@ func (n *Node) windDown(ctx context.Context) {
 		n.candidate.leave()
 	}
 
-	n.stopExecutor()
+	n.stopExecutors()
 
 	if n.candidate != nil {
 		// Nodes that got their signal at the same moment must hear of each other. Load balancers see /readyz meanwhile.

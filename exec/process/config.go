@@ -34,6 +34,8 @@ type Config struct {
 	Executor exec.Config
 	// Python configures the runtime.
 	Python python.Config
+	// App makes the executor run the tasks of an application, and no stored code. Executor.Pool is then ignored.
+	App python.AppConfig
 	// ReadVariables gives a reload new values for Python.Env and Python.Secrets. Defaults to keeping them.
 	ReadVariables exec.ReadVariables
 	// Logger is used by the process, the executor and the runtime. Defaults to slog.Default().
@@ -73,6 +75,9 @@ func (c Config) Validate() error {
 	}
 	if _, err := credential.Pin(c.Fingerprint); err != nil && c.Fingerprint != "" {
 		return fmt.Errorf("--fingerprint: %w", err)
+	}
+	if err := c.App.Validate(); err != nil {
+		return err
 	}
 	return c.Executor.Validate()
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/exec/lifecycle"
-	"github.com/belfryhq/belfry/exec/python"
 )
 
 // joinWarnAfter is how long Start waits for a node before it logs a warning. After that it waits on.
@@ -21,13 +20,16 @@ type Process struct {
 	life  *lifecycle.Life
 	undo  []func(context.Context) error // Stop calls them in reverse order
 	ready string                        // see Ready
+
+	appSlots int // Config.Executor.Slots without its default
 }
 
 // New makes a process. It does nothing until Start.
 func New(cfg Config) (*Process, error) {
+	appSlots := cfg.Executor.Slots
 	cfg = cfg.WithDefaults()
 	cfg.Executor.Variables = exec.NewVariables(cfg.Python.Env, cfg.Python.Secrets, cfg.ReadVariables, cfg.Logger)
-	return &Process{cfg: cfg, life: lifecycle.New()}, cfg.Validate()
+	return &Process{cfg: cfg, life: lifecycle.New(), appSlots: appSlots}, cfg.Validate()
 }
 
 // Start finds Python, connects, and returns once a node has asked for the state of the executor.
@@ -38,12 +40,10 @@ func (p *Process) Start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	runtime, err := python.New(p.cfg.Python)
+	runtime, offer, err := p.startRuntime(ctx)
 	if err != nil {
 		return err
 	}
-	p.onStop(func(context.Context) error { return runtime.Close() })
-	p.cfg.Executor.Variables.OnReload(runtime.Reload)
 
 	// 2. Connect. The node may start later.
 	nc, err := connect(ctx, p.cfg, credentials)
@@ -65,7 +65,7 @@ func (p *Process) Start(ctx context.Context) error {
 		return err
 	}
 	cfg := p.cfg.Executor
-	p.ready = fmt.Sprintf("name=%s pool=%s slots=%d python=%s nats=%s", cfg.Name, cfg.Pool, cfg.Slots, runtime.Version(), address.Shown(nc.ConnectedUrl()))
+	p.ready = fmt.Sprintf("name=%s %s python=%s nats=%s", cfg.Name, offer, runtime.Version(), address.Shown(nc.ConnectedUrl()))
 
 	// 4. End if another executor takes the name. This can happen after a node has restarted, if the other executor's
 	// heartbeat reaches it first.

@@ -42,7 +42,7 @@ func (w *worker) requestFor(c *call, further []*wire.RunSpec) request {
 		r.Spec.Files = spec.Files
 	}
 
-	if _, has := w.functions[spec.Function]; !has {
+	if _, has := w.functions[spec.Function]; !has && spec.Task == "" {
 		r.Spec.Code = spec.Code
 		w.functions[spec.Function] = revisionOf(spec)
 		w.loaded = time.Time{}

@@ -18,7 +18,7 @@ type process struct {
 	number uint64        // identifies it in messages to the parent
 	pid    int           // set before forked is closed
 	forked chan struct{} // closed once the parent has reported pid
-	dir    string
+	dir    string        // "" if it has none
 	pipes  *pipes
 
 	end     exit          // set before ended is closed
@@ -63,10 +63,32 @@ func newProcess(p *parent, work string, limits *workerLimits, log *slog.Logger, 
 	}
 	limits.Dir = dir
 	limits.Env["HOME"], limits.Env["TMPDIR"] = home, temporary
-	w := &process{dir: dir, pipes: pipes, forked: make(chan struct{}), ended: make(chan struct{}), freed: make(chan struct{}), cleanUp: cleanUp}
-	if err = p.fork(w, limits, append(childEnds[:5:5], pipes.tickets.read)); err != nil {
+	return forkWith(p, limits, pipes, childEnds, cleanUp)
+}
+
+// forkProcess asks the parent of an application for a worker, which has neither limits nor a directory.
+func forkProcess(g *generation, log *slog.Logger, cleanUp func()) (_ *process, err error) {
+	pipes, childEnds, err := openPipes(log)
+	defer func() {
+		closeAll(childEnds)
+		if err != nil {
+			closeAll(pipes.files)
+		}
+	}()
+	if err != nil {
+		return nil, fmt.Errorf("python: no pipes for a worker: %w", err)
+	}
+
+	pipes.out.background.secrets = g.mask // it may print before its first run
+	return forkWith(g.parent, &workerLimits{}, pipes, childEnds, cleanUp)
+}
+
+func forkWith(p *parent, limits *workerLimits, pipes *pipes, childEnds []*os.File, cleanUp func()) (*process, error) {
+	w := &process{dir: limits.Dir, pipes: pipes, forked: make(chan struct{}), ended: make(chan struct{}), freed: make(chan struct{}), cleanUp: cleanUp}
+	if err := p.fork(w, limits, append(childEnds[:5:5], pipes.tickets.read)); err != nil {
 		return nil, err
 	}
+
 	pipes.follow()
 	return w, nil
 }

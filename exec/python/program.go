@@ -61,10 +61,9 @@ func (g program) probe() (*parent, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s is no Python that Belfry can use (%w): %s", g.python, err, install)
 	}
-	var major, minor int
-	if _, err := fmt.Sscanf(p.hello.Python, "%d.%d", &major, &minor); err != nil || major != 3 || minor < 9 {
+	if err := p.hello.checkVersion(g.python); err != nil {
 		p.close()
-		return nil, &SettingError{fmt.Errorf("%s is Python %s, which is too old: %s", g.python, p.hello.Python, install)}
+		return nil, err
 	}
 	return p, nil
 }
@@ -72,30 +71,47 @@ func (g program) probe() (*parent, error) {
 // start starts the parent of workers, and waits for its hello. If that fails, the error is the text that Python has
 // printed, if there is any.
 func (g program) start(ctx context.Context) (*parent, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, g.startMax, errSilent)
+	config, err := json.Marshal(g.sandbox)
+	if err != nil {
+		return nil, err
+	}
+
+	var printed head
+	// Not -I, with which Python ignores the seed. The environment has no other variable for Python.
+	cmd := exec.Command(g.python, "-s", "-X", "utf8", g.entry, "3")
+	cmd.Stdin = bytes.NewReader(config) // it names the files of keys, and everybody can read a command line
+	cmd.Dir = "/"
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", hashSeed}
+	cmd.Stdout = &printed
+	if g.users != nil {
+		cmd.ExtraFiles = []*os.File{g.users.lock}
+	}
+
+	p, err := startParent(ctx, cmd, g.startMax)
+	if text := strings.Join(strings.Fields(printed.String()), " "); err != nil && text != "" && !errors.Is(err, errSilent) {
+		return nil, errors.New(text)
+	}
+	return p, err
+}
+
+// startParent runs cmd with a socket as its descriptor 3, and waits for its hello. cmd.Stdout gets all output.
+func startParent(ctx context.Context, cmd *exec.Cmd, startMax time.Duration) (*parent, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, startMax, errSilent)
 	defer cancel()
 	conn, childEnd, err := socketPair()
 	if err != nil {
 		return nil, fmt.Errorf("python: no socket for the parent of workers: %w", err)
 	}
-	config, err := json.Marshal(g.sandbox)
-	if err != nil {
-		return nil, errors.Join(err, childEnd.Close(), conn.Close())
+
+	cmd.Stderr = cmd.Stdout
+	cmd.WaitDelay = exitMax // programs that it has started may keep its output open
+	cmd.ExtraFiles = append([]*os.File{childEnd}, cmd.ExtraFiles...)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that Ctrl-C in a terminal interrupts only us
+
+	p := &parent{
+		cmd: cmd, conn: conn, workers: map[uint64]*process{},
+		started: make(chan appFailure, 1), ended: make(chan struct{}), over: make(chan struct{}),
 	}
-	var printed head
-	p := &parent{conn: conn, workers: map[uint64]*process{}, ended: make(chan struct{}), over: make(chan struct{})}
-	// Not -I, with which Python ignores the seed. The environment has no other variable for Python.
-	p.cmd = exec.Command(g.python, "-s", "-X", "utf8", g.entry, "3")
-	p.cmd.Stdin = bytes.NewReader(config) // it names the files of keys, and everybody can read a command line
-	p.cmd.Dir = "/"
-	p.cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", hashSeed}
-	p.cmd.Stdout, p.cmd.Stderr = &printed, &printed
-	p.cmd.WaitDelay = exitMax // if g.python is a script, programs that it has started may keep its output open
-	p.cmd.ExtraFiles = []*os.File{childEnd}
-	if g.users != nil {
-		p.cmd.ExtraFiles = append(p.cmd.ExtraFiles, g.users.lock)
-	}
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that Ctrl-C in a terminal interrupts only us
 	err = p.cmd.Start()
 	_ = childEnd.Close() // so that we see when the parent closes its end
 	if err != nil {
@@ -118,9 +134,6 @@ func (g program) start(ctx context.Context) (*parent, error) {
 		p.kill()
 		<-p.ended
 		_ = conn.Close()
-		if text := strings.Join(strings.Fields(printed.String()), " "); text != "" && !errors.Is(err, errSilent) {
-			err = errors.New(text)
-		}
 		return nil, err
 	}
 	go p.listen()

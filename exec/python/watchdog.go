@@ -1,6 +1,7 @@
 package python
 
 import (
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -68,6 +69,30 @@ func (d *watchdog) watch() {
 	}
 }
 
+// limitMemory enforces a limit until end is called, in a worker whose runs have different ones. 0 means no limit.
+func (d *watchdog) limitMemory(limit int64) (end func()) {
+	if limit == 0 {
+		return func() {}
+	}
+
+	over := make(chan struct{})
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for left := limit; !within(pauseWith(left), over); {
+			left = limit + inheritedBy(d.proc.id()) - treeOf(d.proc.id(), 0).largest
+			if left < 0 {
+				d.kill(errorMemory, memoryLimitText(limit))
+				return
+			}
+		}
+	})
+
+	return func() {
+		close(over)
+		watching.Wait()
+	}
+}
+
 // measure returns the memory of the largest process. What a worker inherits from its parent does not count against the limit.
 func (d *watchdog) measure() (bytes int64, threads int) {
 	tree := treeOf(d.proc.id(), d.processes)
@@ -95,7 +120,12 @@ func (d *watchdog) pauseAt(used int64) time.Duration {
 	if d.memory == 0 {
 		return lookMax
 	}
-	return min(max(milliseconds((d.memory-used)/growthPerMS), lookMin), lookMax)
+	return pauseWith(d.memory - used)
+}
+
+// pauseWith returns the pause before the next look at a process that may still take so many bytes.
+func pauseWith(left int64) time.Duration {
+	return min(max(milliseconds(left/growthPerMS), lookMin), lookMax)
 }
 
 func (d *watchdog) kill(kind, message string) {

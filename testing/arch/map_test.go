@@ -168,14 +168,14 @@ func packages() []entry {
 		{path: "node/web", imports: "internal/itemfile node/internal/resultcsv node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.
-			path: "node", imports: "node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",
+			path: "node", imports: "internal/appexec node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",
 			sentence: "builds a node from its parts and runs it",
 		},
 
 		{path: "exec/wire", sentence: "the messages of executors"},
 		{path: "exec", imports: "exec/internal/resources exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
 		// exec/wire: it has the types of results, errors and output.
-		{path: "exec/python", imports: "internal/envlist exec exec/wire exec/python/shim exec/ansi exec/internal/resources exec/machine exec/packages", sentence: "runs functions in Python"},
+		{path: "exec/python", imports: "internal/envlist exec exec/lifecycle exec/wire exec/python/shim exec/ansi exec/internal/resources exec/machine exec/packages", sentence: "runs functions in Python"},
 		// A package of its own, since the command line writes the wheel on Windows, too.
 		{path: "exec/python/shim", sentence: "the Python files of workers, and the wheel valstorm"},
 		{path: "exec/packages", imports: "exec/lock exec/wire", sentence: "resolves and installs the packages of functions, with uv"},

@@ -3,7 +3,9 @@ package cmdkit
 import (
 	"context"
 	"errors"
+	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
@@ -19,6 +21,12 @@ const (
 // listHint is the advice of a node whose record is not found. It names an operation of the API.
 var listHint = regexp.MustCompile(`: see ([a-z]+)\.list\b`)
 
+// tracedError has a traceback of Python at the end of its text.
+type tracedError interface {
+	error
+	Traceback() string
+}
+
 // Report prints an error and returns the exit status.
 func Report(t *terminal.Terminal, err error) int {
 	if err == nil {
@@ -29,6 +37,11 @@ func Report(t *terminal.Terminal, err error) int {
 	if errors.Is(err, context.Canceled) {
 		text = "interrupted: the request may have been carried out"
 	}
+	if traced, ok := errors.AsType[tracedError](err); ok && traced.Traceback() != "" {
+		_, _ = fmt.Fprintln(t.Errs, traced.Traceback())
+		text = strings.Replace(text, "\n"+traced.Traceback(), "", 1)
+	}
+
 	t.Note("%s", text)
 	if noted, ok := errors.AsType[*cmderr.NotedError](err); ok && noted.Note != "" {
 		t.Note("%s", noted.Note)

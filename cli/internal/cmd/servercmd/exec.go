@@ -28,6 +28,10 @@ type execOptions struct {
 	workers workerOptions
 	runtime runtimeOptions
 	log     logOptions
+
+	poolGiven  bool
+	graceGiven bool
+	given      []bind.Given
 }
 
 // execCommand runs an executor, and has the subcommand check.
@@ -35,24 +39,26 @@ func execCommand() cmdkit.Command {
 	var opts execOptions
 	return cmdkit.Command{
 		Name: "exec", Usage: "run a standalone executor for a node that is already running, until interrupted",
-		Example: "belfry exec --data /var/lib/belfry --pool reports --python /opt/reports/bin/python",
+		Example: "belfry exec --data /var/lib/belfry --pool reports --python /opt/reports/bin/python\nbelfry exec --data /var/lib/belfry --app shop.celery --pool default,mail --slots 8",
 		Flags: slices.Concat(
 			bind.Flags{
 				bind.String(&opts.cfg.Executor.Name, "name", "`NAME` of the executor; it must be unique").DefaultText("the host name"),
-				bind.String(&opts.cfg.Executor.Pool, "pool", "`POOL` whose functions it runs").Default("default"),
+				appFlag(&opts.cfg.App.Module),
+				bind.String(&opts.cfg.Executor.Pool, "pool", "`POOL` whose functions it runs; with --app, several with commas, or * for all").
+					Default("default").DefaultText("default, or the queues of --app").Given(&opts.poolGiven),
 				bind.Int(&opts.workers.baseSlots, "base-slots", "begin with `N` slots, and add more while long runs occupy them").
 					DefaultText("one for each processor, at least 4"),
 			},
 			opts.workers.flags(), opts.runtime.pythonFlags(), opts.runtime.variables.flags(),
 			bind.Flags{
-				graceFlag(&opts.cfg.Executor.Grace),
+				graceFlag(&opts.cfg.Executor.Grace).Given(&opts.graceGiven),
 				bind.String(&opts.cfg.Credentials, "credentials", "`FILE` with the secret of the node's executors").
 					Env("BELFRY_EXEC_CREDENTIALS").DefaultText("executors.key in --data"),
 				bind.String(&opts.dataDir, "data", "the node's data `DIR`, where the credentials are").Default("./belfry-data"),
 				bind.Bool(&opts.cfg.External, "external", "--nats is an external NATS, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
 			},
 			opts.log.flags(), opts.runtime.paths.flags(), opts.runtime.packages.flags(),
-		),
+		).Record(&opts.given),
 		Run:         opts.run,
 		Subcommands: []cmdkit.Command{checkCommand()},
 	}
@@ -99,8 +105,19 @@ func (o *execOptions) config(conn connection.Options, log *slog.Logger) (cfg exe
 	cfg.Executor.Prefix = wire.Prefix(conn.Prefix)
 	cfg.Executor.Slots = o.workers.slots
 	cfg.Executor.BaseSlots = o.workers.baseSlots
+	cfg.Executor.Grace = graceFor(cfg.App, cfg.Executor.Grace, o.graceGiven)
 	cfg.Executor.NoGrace = cfg.Executor.Grace == 0
 	cfg.Executor.GraceForReports = true
+
+	if cfg.App.Module != "" {
+		if err := refuseStoredCodeFlags(o.given); err != nil {
+			return cfg, err
+		}
+		if o.poolGiven {
+			cfg.App.Pools = bind.Value{Text: cfg.Executor.Pool}.List()
+		}
+		cfg.Executor.Pool = ""
+	}
 
 	cfg.Python, err = o.runtime.config(log, cfg.Credentials, cfg.Creds)
 	cfg.Python.IdleConnected = o.workers.idleConnected()

@@ -71,7 +71,8 @@ func (o *workerOptions) flags() bind.Flags {
 }
 
 func slotsFlag(field *int) bind.Flag {
-	return bind.Int(field, "slots", "execute at most `N` runs at a time; 0 chooses a number for this machine, and adds slots while long runs occupy them").DefaultText("0")
+	return bind.Int(field, "slots", "execute at most `N` runs at a time; 0 chooses a number for this machine, and adds slots while long runs occupy them; "+
+		"with --app also the number of its workers, where 0 means its own setting, or one for each processor").DefaultText("0")
 }
 
 func readIdleWorkers(v bind.Value) (*int, error) {
@@ -90,5 +91,6 @@ func (o *workerOptions) idleConnected() *int {
 }
 
 func graceFlag(field *time.Duration) bind.Flag {
-	return bind.Duration(field, "grace", "when stopped, wait `DURATION` for runs to end and their results to be stored; longer runs start again later").Default("5s")
+	return bind.Duration(field, "grace", "when stopped, wait `DURATION` for runs to end and their results to be stored; longer runs start again later").
+		Default("5s").DefaultText("5s, or 1h with --app")
 }

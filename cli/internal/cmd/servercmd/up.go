@@ -28,7 +28,7 @@ func upCommand() cmdkit.Command {
 	var opts upOptions
 	return cmdkit.Command{
 		Name: "up", Usage: "run all of Belfry in this process, until interrupted",
-		Example: "belfry up --data /var/lib/belfry",
+		Example: "belfry up --data /var/lib/belfry\nbelfry up --app shop.celery --python .venv/bin/python",
 		Flags: slices.Concat(
 			bind.Flags{opts.server.dataFlag()},
 			opts.server.flags(),
@@ -59,6 +59,7 @@ func (o *upOptions) run(ctx context.Context, s *cmdkit.Session) error {
 type serverOptions struct {
 	cfg           node.Config // the fields that are just a flag
 	natsAddrGiven bool
+	graceGiven    bool
 	given         []bind.Given
 
 	backups backupOptions
@@ -93,10 +94,10 @@ func (o *serverOptions) flags() bind.Flags {
 	}
 
 	return slices.Concat(
-		listeners, o.runtime.pythonFlags(), o.workers.flags(),
+		listeners, appFlags(&o.cfg.App), o.runtime.pythonFlags(), o.workers.flags(),
 		bind.Flags{bind.Bool(&o.cfg.NoExec, "no-exec", "start no executor in this process; see belfry exec")},
 		o.runtime.variables.flags(),
-		bind.Flags{graceFlag(&o.cfg.Grace), verifyMemoryFlag(&o.cfg.VerifyMemory)},
+		bind.Flags{graceFlag(&o.cfg.Grace).Given(&o.graceGiven), verifyMemoryFlag(&o.cfg.VerifyMemory)},
 		o.backups.flags(&o.cfg), fileFlags(&o.cfg),
 		o.log.flags(), o.runtime.paths.flags(), o.runtime.packages.flags(), o.oidc.flags(),
 	)
@@ -128,6 +129,7 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 
 	cfg.Slots = o.workers.slots
 	cfg.IdleConnected = o.workers.idleConnected()
+	cfg.Grace = graceFor(cfg.App, cfg.Grace, o.graceGiven)
 	cfg.NoGrace = cfg.Grace == 0
 
 	cfg.Python = runtime.Python

@@ -8,6 +8,10 @@ paths            the files that a worker can open in its sandbox
 allowed          notices when the entries around protected paths change
 user             the name of a worker's user
 
+app_parent       imports an application, and forks its workers
+task_worker      a worker for the tasks of an application
+hosting          how such a worker lives
+
 serve            a worker: one run or check after the other
 channel          the messages between the runtime and a worker
 files            the files of a function: written, imported, the same for each run

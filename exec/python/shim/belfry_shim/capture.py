@@ -27,6 +27,10 @@ class Output:
         self._lock = threading.RLock()
         os.register_at_fork(after_in_child=self._forked)
 
+    def attach(self, channel, in_background):
+        self.channel = channel
+        self._in_background = in_background
+
     def begin(self):
         self._open = True
 
@@ -175,6 +179,10 @@ class Capture:
         handler = Handler(self._output)
         root.addHandler(handler)
         logging.basicConfig = _giving_way(handler, logging.basicConfig)
+
+    def attach(self, channel, in_background):
+        """Leads the streams that a worker has inherited to its own channel."""
+        self._output.attach(channel, in_background)
 
     def begin(self):
         self._output.begin()

@@ -129,6 +129,9 @@ class Channel:
             os._exit(70)
 
     def _forked(self):
+        if not self.open:  # a fork of a fork, in which the numbers may belong to other files
+            return
+
         self.open = False
         for fd in self._fds:
             try:

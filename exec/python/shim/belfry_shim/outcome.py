@@ -23,7 +23,7 @@ def describe(error, filename, hints):
         message = "the exception has no readable message"
     if isinstance(error, MemoryError):
         kind = "MemoryLimitExceeded"  # the runtime words the message
-    hint = _try(lambda: hints.hint(error))
+    hint = hints and _try(lambda: hints.hint(error))
     if hint:
         message = "%s: %s" % (message, hint)
     trace = _try(lambda: _traceback(error, filename))
@@ -63,7 +63,10 @@ def _traceback(error, filename):
 
 
 def _is_own(path, filename):
-    """Whether a frame is of the function's code, or of one of its files. Only those have relative paths."""
+    """Whether a frame is of the function's code, or of one of its files. Only those have relative paths.
+    Without a filename, all code but Belfry's counts."""
+    if filename is None:
+        return not path.startswith(_OURS)
     return path == filename or not path.startswith(("/", "<"))
 
 

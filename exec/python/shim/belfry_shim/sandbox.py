@@ -334,6 +334,10 @@ def children():
 def _tie_to_parent():
     """Makes the kernel kill this worker when its parent ends. The worker also adopts its orphans."""
     subreaper()
+    die_with_parent()
+
+
+def die_with_parent():
     if _libc is not None and sys.platform == "linux":
         _libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
 

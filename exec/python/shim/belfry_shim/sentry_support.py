@@ -25,3 +25,9 @@ def open_scope() -> ExitStack | None:
     opened = ExitStack()
     opened.enter_context(scope).clear_breadcrumbs()
     return opened
+
+
+def flush() -> None:
+    """Sends the queued events of a worker that runs none of its parent's exit handlers."""
+    if "sentry_sdk" in sys.modules:
+        sys.modules["sentry_sdk"].flush()

@@ -1,0 +1,46 @@
+//go:build !windows
+
+package servercmd
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/belfryhq/belfry/cli/internal/bind"
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/exec/python"
+)
+
+// appGrace is the default of --grace with --app. It is long, because most tasks are not repeated after a stop.
+const appGrace = time.Hour
+
+// graceFor returns the value of --grace, or its default for an application.
+func graceFor(app python.AppConfig, grace time.Duration, isGiven bool) time.Duration {
+	if app.Module == "" || isGiven {
+		return grace
+	}
+	return appGrace
+}
+
+func appFlag(field *string) bind.Flag {
+	return bind.String(field, "app", "run the tasks of the installed application in `MODULE`, such as shop.celery, as this user and without a sandbox").NotEmpty()
+}
+
+// appFlags are those of a node's application executor.
+func appFlags(app *python.AppConfig) bind.Flags {
+	return bind.Flags{
+		appFlag(&app.Module),
+		bind.Lists(&app.Pools, "pool", "`POOLS` whose tasks --app runs, separated by commas, or * for all").DefaultText("the application's queues"),
+	}
+}
+
+// refuseStoredCodeFlags returns an error for a flag of belfry exec that would have no effect beside --app.
+func refuseStoredCodeFlags(given []bind.Given) error {
+	for _, flag := range given {
+		if slices.Contains([]string{"sandbox", "read", "write", "base-slots", "idle-workers"}, flag.Name) || strings.HasPrefix(flag.Name, "package-") {
+			return cmderr.Usagef("--%s applies only to stored code, which an executor with --app does not run: leave it out", flag.Name)
+		}
+	}
+	return nil
+}

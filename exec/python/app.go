@@ -1,0 +1,181 @@
+package python
+
+import (
+	"cmp"
+	"context"
+	"runtime"
+	"sync"
+	"time"
+
+	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// An application that cannot start is tried again after appRetryMin. The pause doubles up to appRetryMax.
+const (
+	appRetryMin = time.Second
+	appRetryMax = 30 * time.Second
+)
+
+// App is the runtime of an installed application. It runs only the application's tasks, without a sandbox.
+type App struct {
+	cfg      Config
+	app      AppConfig
+	python   string // path of the interpreter
+	executor string // its name
+	workers  *appWorkers
+	memory   *memoryGuard
+	calls    calls
+	life     *lifecycle.Life // has a goroutine for each generation
+	changed  chan struct{}
+
+	loading sync.Mutex // one import at a time
+}
+
+var _ exec.Runtime = (*App)(nil)
+
+// LoadApp imports an application for the executor with this name. With 0 slots, the application chooses their number, or
+// else there is one for each processor. Of cfg, only Python, Env, Secrets, StopMax, ExitMax and Logger apply.
+//
+// After an exception, the traceback follows the first line of the error. So it does for Start and Reload.
+func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, slots int) (*App, error) {
+	cfg = cfg.WithDefaults()
+	cfg.Logger = cfg.Logger.With("app", app.Module)
+
+	python, err := find(cfg.Python)
+	if err != nil {
+		return nil, &SettingError{err}
+	}
+	first, err := loadGeneration(ctx, python, app, &variables{cfg.Env, cfg.Secrets}, cfg.Logger)
+	if err != nil {
+		return nil, err
+	}
+
+	slots = cmp.Or(slots, max(first.parent.hello.App.Workers, 0), runtime.NumCPU())
+	return &App{
+		cfg: cfg, app: app, python: python, executor: executor, workers: newAppWorkers(cfg, slots, first),
+		memory: startMemoryGuard(func() {}), life: lifecycle.New(), changed: make(chan struct{}, 1),
+	}, nil
+}
+
+// Start runs the application's startup code, which may enqueue tasks. Call it once, before Run and Reload.
+func (a *App) Start(ctx context.Context) error {
+	g := a.workers.generation()
+	if err := g.start(ctx, a.executor); err != nil {
+		return err
+	}
+
+	a.adopt(g)
+	return nil
+}
+
+// Version returns the version of Python.
+func (a *App) Version() string { return a.workers.generation().parent.hello.Python }
+
+// Slots returns the most workers that exist at a time.
+func (a *App) Slots() int { return cap(a.workers.places) }
+
+// Tasks returns wire.Heartbeat.App. It has no tasks while the parent process is dead, so that runs wait or go elsewhere.
+func (a *App) Tasks() *wire.App {
+	g := a.workers.generation()
+	if g.parent.isOver() {
+		return wire.NewApp(g.offer.Module, g.offer.Pools, nil)
+	}
+	return g.offer
+}
+
+// TasksChanged gets a value when Tasks may have changed.
+func (a *App) TasksChanged() <-chan struct{} { return a.changed }
+
+// Reload imports the application again, with these values in place of Config.Env and Config.Secrets. Runs in progress
+// finish with the old code. After an error nothing has changed.
+func (a *App) Reload(env, secrets map[string]string) error {
+	a.loading.Lock()
+	defer a.loading.Unlock()
+	return a.load(&variables{env, secrets})
+}
+
+// load replaces the current generation. The caller holds the lock.
+func (a *App) load(vars *variables) error {
+	ctx := a.life.Context()
+	g, err := loadGeneration(ctx, a.python, a.app, vars, a.cfg.Logger)
+	if err != nil {
+		return err
+	}
+	if err := g.start(ctx, a.executor); err != nil {
+		g.close()
+		return err
+	}
+
+	a.workers.replace(g)
+	a.adopt(g)
+	return nil
+}
+
+func (a *App) adopt(g *generation) {
+	g.logLoaded(a.cfg.Logger)
+	a.life.Go(func(ctx context.Context) { a.supervise(ctx, g) })
+	a.announce()
+}
+
+func (a *App) announce() {
+	select {
+	case a.changed <- struct{}{}:
+	default:
+	}
+}
+
+// supervise replaces a generation if its parent dies, and closes it after its last run.
+func (a *App) supervise(ctx context.Context, g *generation) {
+	defer g.close()
+
+	select {
+	case <-g.parent.over:
+		a.revive(ctx, g)
+	case <-g.replaced:
+		stop := context.AfterFunc(ctx, g.close)
+		defer stop()
+		g.workers.Wait()
+	case <-ctx.Done():
+	}
+}
+
+// revive imports the application until a dead generation has a successor.
+func (a *App) revive(ctx context.Context, dead *generation) {
+	a.cfg.Logger.Warn("the process that starts the application's workers has ended: starting another", "how", dead.parent.cmd.ProcessState.String())
+	a.announce()
+
+	for pause := appRetryMin; !within(pause, ctx.Done()); pause = min(2*pause, appRetryMax) {
+		err := a.succeed(dead)
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		a.cfg.Logger.Error("this executor runs no tasks until the application loads again", "error", err)
+	}
+}
+
+// succeed replaces a generation, unless a reload has done so.
+func (a *App) succeed(g *generation) error {
+	a.loading.Lock()
+	defer a.loading.Unlock()
+
+	if a.workers.generation() != g {
+		return nil
+	}
+	return a.load(g.variables)
+}
+
+// Close lets the idle workers and the application stop, and kills busy workers. It may be called more than once.
+func (a *App) Close() {
+	a.calls.close()
+	a.memory.close()
+	a.workers.close()
+	a.life.Stop()
+
+	a.loading.Lock()
+	defer a.loading.Unlock()
+
+	a.workers.generation().close() // it may have had no supervisor yet
+	a.calls.open.Wait()
+}

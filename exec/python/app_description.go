@@ -1,0 +1,71 @@
+package python
+
+import (
+	"log/slog"
+	"slices"
+	"strings"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// appDescription is what an executor needs of Application.describe in shim/valstorm/_application.py.
+type appDescription struct {
+	Tasks []struct {
+		Name     string `json:"name"`
+		Builtin  bool   `json:"builtin"`
+		Settings struct {
+			Pool string `json:"pool"`
+		} `json:"settings"`
+	} `json:"tasks"`
+	Pools    []string `json:"pools"`
+	Workers  int      `json:"workers"`
+	Warnings []string `json:"warnings"`
+}
+
+// offer returns what the executor tells the nodes.
+func (d *appDescription) offer(cfg AppConfig) *wire.App {
+	var names []string
+	for _, task := range d.Tasks {
+		names = append(names, task.Name)
+	}
+
+	if len(cfg.Pools) > 0 {
+		return wire.NewApp(cfg.Module, cfg.Pools, names)
+	}
+	return wire.NewApp(cfg.Module, d.Pools, names)
+}
+
+// unserved returns the pools that tasks are routed to, without those in served.
+func (d *appDescription) unserved(served []string) (pools []string) {
+	if slices.Contains(served, wire.AllPools) {
+		return nil
+	}
+
+	for _, task := range d.Tasks {
+		pool := task.Settings.Pool
+		if pool == "" {
+			pool = "default"
+		}
+		if !task.Builtin && pool != wire.AbortPool && !slices.Contains(served, pool) {
+			pools = append(pools, pool)
+		}
+	}
+
+	slices.Sort(pools)
+	return slices.Compact(pools)
+}
+
+// logLoaded tells the operator what the executor runs, and what it leaves out.
+func (g *generation) logLoaded(log *slog.Logger) {
+	description := g.parent.hello.App
+	log.Info("the application is loaded, and runs without a sandbox",
+		"tasks", len(g.offer.Tasks), "pools", strings.Join(g.offer.Pools, ","), "python", g.parent.hello.Python)
+
+	for _, warning := range description.Warnings {
+		log.Warn("Belfry does not support a setting of the application", "do", g.mask.text(warning))
+	}
+	if pools := description.unserved(g.offer.Pools); len(pools) > 0 {
+		log.Warn("some tasks are routed to pools that this executor does not serve: add them to --pool, unless another executor has them",
+			"pools", strings.Join(pools, ","))
+	}
+}

@@ -1,0 +1,144 @@
+package python
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// appLoadMax bounds the import of an application, and also its start. Some load large models.
+const appLoadMax = 10 * time.Minute
+
+// generation is one import of an application: a parent process with its own copy of the shim.
+type generation struct {
+	parent    *parent
+	dir       string // has the shim
+	variables *variables
+	mask      mask
+	offer     *wire.App
+
+	workers  sync.WaitGroup // added to only while this is the current generation
+	replaced chan struct{}  // closed when it no longer is
+}
+
+// appFailure is an exception in the parent process. It is zero after a success.
+type appFailure struct {
+	Error     string `json:"error"`
+	Traceback string `json:"traceback"`
+}
+
+// loadGeneration imports the application in a new parent process.
+func loadGeneration(ctx context.Context, python string, cfg AppConfig, vars *variables, log *slog.Logger) (_ *generation, err error) {
+	g := &generation{variables: vars, mask: newMask(vars.secrets), replaced: make(chan struct{})}
+	g.dir, err = makeDir("")
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			g.close()
+		}
+	}()
+
+	entry, err := unpackShim(g.dir)
+	if err != nil {
+		return nil, err
+	}
+
+	cmd := exec.Command(python, entry, "3", cfg.Module, g.dir)
+	cmd.Dir = cfg.Dir
+	cmd.Env = vars.appEnvironment()
+	cmd.Stdout = &parentOutput{lines: splitter{secrets: g.mask}, log: log}
+
+	g.parent, err = startParent(ctx, cmd, appLoadMax)
+	if err != nil {
+		return nil, fmt.Errorf("%s has not loaded the application %s (%s): see its output in the log, and check --python", python, cfg.Module, err.Error())
+	}
+
+	hello := g.parent.hello
+	if err := hello.checkVersion(python); err != nil {
+		return nil, err
+	}
+	if hello.App == nil {
+		remedy := "fix that, or start Belfry in the application's directory with its Python in --python, which now is " + python
+		return nil, g.errorOf(hello.Failure, "cannot import the application "+cfg.Module, remedy)
+	}
+
+	g.offer = hello.App.offer(cfg)
+	if err := g.offer.Check(); err != nil {
+		return nil, err
+	}
+	return g, nil
+}
+
+// start calls the application's start. Workers can be forked afterwards.
+func (g *generation) start(ctx context.Context, hostname string) error {
+	g.parent.tell(command{Start: hostname})
+
+	var failure appFailure
+	select {
+	case answer, answered := <-g.parent.started:
+		failure = answer
+		if !answered {
+			failure.Error = "its process has ended"
+		}
+	case <-time.After(appLoadMax):
+		failure.Error = errSilent.Error()
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+
+	if failure.Error != "" {
+		return g.errorOf(failure, "cannot start the application "+g.offer.Module, "fix the code that runs when a worker starts")
+	}
+	return nil
+}
+
+// appError has one line, which the traceback follows.
+type appError struct{ line, traceback string }
+
+func (e *appError) Error() string { return strings.TrimSpace(e.line + "\n" + e.traceback) }
+
+// Traceback lets the command line print it on lines of its own.
+func (e *appError) Traceback() string { return e.traceback }
+
+func (g *generation) errorOf(f appFailure, what, remedy string) error {
+	cause := strings.Join(strings.Fields(g.mask.errorText(f.Error)), " ")
+	return &appError{fmt.Sprintf("%s (%s): %s", what, cause, remedy), strings.TrimSpace(g.mask.errorText(f.Traceback))}
+}
+
+func (g *generation) has(task string) bool {
+	_, found := slices.BinarySearch(g.offer.Tasks, task)
+	return found
+}
+
+// close kills the workers that are left, and lets the application stop.
+func (g *generation) close() {
+	if g.parent != nil {
+		g.parent.close()
+	}
+	_ = removeAll(g.dir)
+}
+
+// parentOutput logs what the parent process prints.
+type parentOutput struct {
+	lines splitter
+	log   *slog.Logger
+}
+
+// Write implements io.Writer.
+func (o *parentOutput) Write(text []byte) (int, error) {
+	o.lines.write(time.Now(), text, func(line wire.LogLine) {
+		if line.Text != "" {
+			o.log.Info("the application printed outside of a run", "printed", line.Text)
+		}
+	})
+	return len(text), nil
+}

@@ -1,0 +1,98 @@
+package python
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"time"
+
+	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+const errorNotATask = "NotATask"
+
+var errOnlyTasks = errors.New("this executor runs only the tasks of its application: start one without --app for stored code")
+
+// Check refuses all code.
+func (a *App) Check(context.Context, wire.Check) (wire.Checked, error) {
+	return wire.Checked{}, errOnlyTasks
+}
+
+// Run executes one attempt of a task; see exec.Runtime. The timeout begins once a worker is ready.
+//
+// An attempt that no worker has got is handed back, since a lost one may not be repeated. That includes a task that the
+// application does not have: the leader may have claimed it just before a reload.
+func (a *App) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) wire.Outcome {
+	if spec.Task == "" || spec.Code != "" || spec.Files != "" || spec.Lock != "" {
+		o := failed(errorNotATask, errOnlyTasks.Error())
+		o.Finished = time.Now()
+		return o
+	}
+
+	if !a.calls.begin() {
+		return handedBack()
+	}
+	defer a.calls.open.Done()
+
+	for began := time.Now(); ; {
+		w, found := a.workerFor(ctx, spec)
+		if !found {
+			return handedBack()
+		}
+
+		c := newCall(ctx, spec, do)
+		c.began = began
+		o, err := a.serve(w, &c)
+		c.end()
+		if err == nil {
+			return o
+		}
+		a.cfg.Logger.Warn("an idle Python worker ended: the next run starts another", "function", spec.Function, "run", spec.Run)
+	}
+}
+
+func handedBack() wire.Outcome { return wire.Outcome{Kind: wire.HandedBack, Finished: time.Now()} }
+
+// workerFor returns a worker whose import has the task.
+func (a *App) workerFor(ctx context.Context, spec *wire.RunSpec) (_ appWorker, found bool) {
+	for {
+		w, err := a.workers.take(ctx)
+		switch {
+		case errors.Is(err, errParent), err != nil && ctx.Err() != nil:
+			return w, false
+		case err != nil:
+			a.cfg.Logger.Error("cannot start a worker of the application, so its runs wait: see what it has printed", "error", err)
+			within(appRetryMin, ctx.Done())
+			return w, false
+		case !w.generation.has(spec.Task):
+			a.workers.put(w)
+			return w, false
+		case w.runs > 0 && spec.MemoryLimit > 0 && memoryOf(w.proc.id()) > spec.MemoryLimit/2: // earlier runs have left that
+			w.exit()
+			a.workers.discard(w, wire.ColdRecycled)
+		default:
+			return w, true
+		}
+	}
+}
+
+// serve executes a call, and releases its worker. After an error, the attempt has not begun.
+func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
+	w.key.memory = c.spec.MemoryLimit
+	endLimit := w.watchdog.limitMemory(c.spec.MemoryLimit)
+	a.memory.runBegins(w.worker)
+
+	o, state, err := w.serve(c, math.MaxInt) // the worker counts its runs itself
+
+	a.memory.runEnds(w.worker)
+	endLimit()
+
+	if state == workerIdle && w.watchdog.exceeded.Load() == nil {
+		a.workers.put(w)
+	} else {
+		a.workers.discard(w, cmp.Or(w.retiredFor, wire.ColdFailure))
+	}
+	return o, err
+}

@@ -1,0 +1,155 @@
+package python
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// appWorkers are the workers of an application. Each serves all tasks, and waits for runs without a time limit.
+// Its methods are safe for concurrent use.
+type appWorkers struct {
+	cfg     Config
+	census  *census
+	places  chan struct{}  // holds a value for each process, until that is dead
+	idle    chan appWorker // of the current generation; sent to with mu held
+	exiting sync.WaitGroup // retired workers
+
+	mu      sync.Mutex
+	current *generation
+	closed  bool
+}
+
+type appWorker struct {
+	*worker
+	generation *generation
+}
+
+func newAppWorkers(cfg Config, slots int, first *generation) *appWorkers {
+	return &appWorkers{cfg: cfg, census: newCensus(), places: make(chan struct{}, slots), idle: make(chan appWorker, slots), current: first}
+}
+
+func (s *appWorkers) generation() *generation {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.current
+}
+
+// take returns an idle worker, or else a new one. The caller passes it to put or discard.
+func (s *appWorkers) take(ctx context.Context) (appWorker, error) {
+	select {
+	case w := <-s.idle:
+		return w, nil
+	default:
+	}
+
+	select {
+	case w := <-s.idle:
+		return w, nil
+	case s.places <- struct{}{}:
+		return s.start(ctx)
+	case <-ctx.Done():
+		return appWorker{}, context.Cause(ctx)
+	}
+}
+
+// start forks a worker for the caller's place, and waits until the application has set it up.
+func (s *appWorkers) start(ctx context.Context) (appWorker, error) {
+	s.mu.Lock()
+	g := s.current
+	g.workers.Add(1)
+	s.mu.Unlock()
+
+	free := func() {
+		g.workers.Done()
+		<-s.places
+	}
+	proc, err := forkProcess(g, s.cfg.Logger, free)
+	if err != nil {
+		free()
+		return appWorker{}, err
+	}
+
+	keepAlive := context.AfterFunc(ctx, proc.kill)
+	w := &worker{
+		key: workerKey{level: LevelNone}, proc: proc, watchdog: startWatchdog(proc, 0, 0), mask: g.mask, guard: newGuard(""),
+		stopMax: s.cfg.StopMax, exitMax: s.cfg.ExitMax, ready: true, loadedIn: 1,
+	}
+
+	_, err = w.receive() // its hello
+	isAlive := keepAlive()
+	if err != nil || !isAlive {
+		how, _ := proc.exit()
+		return appWorker{}, fmt.Errorf("%w: %s", errNoWorker, how)
+	}
+
+	proc.pipes.drain() // this output belongs to no run
+	w.loaded = time.Now()
+	w.startedFor = s.census.add(workerKey{})
+	return appWorker{w, g}, nil
+}
+
+var errNoWorker = errors.New("the worker ended before its first run")
+
+// put lets a worker wait for the next run, unless it has an earlier import.
+func (s *appWorkers) put(w appWorker) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	switch {
+	case s.closed:
+		s.discard(w, wire.ColdIdle)
+	case w.generation != s.current:
+		s.retire(w)
+	default:
+		s.idle <- w
+	}
+}
+
+// discard kills a worker, unless it has exited.
+func (s *appWorkers) discard(w appWorker, reason wire.ColdReason) {
+	s.census.remove(workerKey{}, reason)
+	w.proc.stop()
+}
+
+// replace makes next the generation of all later runs.
+func (s *appWorkers) replace(next *generation) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	close(s.current.replaced)
+	s.current = next
+	s.retireIdle()
+}
+
+// close lets the idle workers exit, and waits for that.
+func (s *appWorkers) close() {
+	s.mu.Lock()
+	s.closed = true
+	s.retireIdle()
+	s.mu.Unlock()
+
+	s.exiting.Wait()
+}
+
+// The callers of the following methods hold the lock.
+
+func (s *appWorkers) retireIdle() {
+	for {
+		select {
+		case w := <-s.idle:
+			s.retire(w)
+		default:
+			return
+		}
+	}
+}
+
+func (s *appWorkers) retire(w appWorker) {
+	s.census.remove(workerKey{}, wire.ColdReload)
+	s.exiting.Go(w.exit)
+}
