@@ -15,6 +15,8 @@ type Deploy struct {
 	By
 	// Mentions are the places in code that name a record which the deploy prunes or renames.
 	Mentions []Mention
+	// LiveTasks has the ids of the pruned tasks that an executor still has. The release that sends them is still running.
+	LiveTasks map[string]bool
 	// Outcome is set by each decision. Its results have no records.
 	Outcome *api.Deployed
 

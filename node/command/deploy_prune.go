@@ -158,6 +158,10 @@ func (d *deployment) openWorkOf(id string) string {
 		return fmt.Sprintf("it has unfinished items or runs (%d); see belfry item list --function %s", open, id)
 	}
 
+	if d.deploy.LiveTasks[id] {
+		return "an executor still has this task; see belfry cluster status"
+	}
+
 	if callers := d.before.PendingCallers(id); len(callers) > 0 {
 		return fmt.Sprintf("unfinished runs of %s will still call it", describeRecord(eventlog.EntityAutomation, d.before.AutomationByRef(callers[0], true)))
 	}

@@ -56,6 +56,11 @@ func (h *deploys) newDeploy(ctx context.Context, r *request, in api.Deploy) (com
 		return c, err
 	}
 
+	c.LiveTasks, err = h.liveTasks(ctx, in, c.IDs())
+	if err != nil {
+		return c, err
+	}
+
 	c.Mentions, err = h.mentions(ctx, in, c.IDs())
 	return c, err
 }
@@ -119,6 +124,20 @@ func (h *deploys) noteMissingData(rec record.Record) {
 	if f, isFunction := target.(*projection.Function); !isFunction || !inSameProject(f.Applied, useOf(rec).applied) {
 		h.changer.signatures.noteMissingData(rec, target)
 	}
+}
+
+// liveTasks finds the tasks that a deploy prunes while an executor has them.
+func (h *deploys) liveTasks(ctx context.Context, in api.Deploy, ids []string) (map[string]bool, error) {
+	live := map[string]bool{}
+	err := h.scheduler.Read(ctx, func(st *projection.State) {
+		for n, id := range ids {
+			f := st.FunctionByRef(id, true)
+			if f != nil && f.IsTask() && in.Changes[n].Prune != nil {
+				live[id] = h.scheduler.Live().AppWith(f.Task.Name) != ""
+			}
+		}
+	})
+	return live, err
 }
 
 // mentions finds the callers of the records that a deploy prunes or renames.

@@ -29,6 +29,7 @@ func exportReasons() map[string]string {
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
 		"node/query.Reader.Health":           "node/service serves it",
 
+		"node/command.Deploy.LiveTasks":  "node/service knows the executors",
 		"cli/project.OpenWithApp":        "belfry apply and belfry dev pass --app on",
 		"cli/project.Project.ImportApp":  "belfry apply and belfry dev call it; Open starts no Python, as released",
 		"cli/project.Project.App":        "belfry dev starts the application's executor",

@@ -13,7 +13,8 @@ from celery import beat, signals
 from celery.backends.base import DisabledBackend
 from celery.schedules import crontab
 
-from valstorm.celery import _cron, _settings
+from valstorm.celery import _cron, _item, _message, _settings
+from valstorm.celery._receivers import receivers_of
 
 _log = logging.getLogger("celery.beat")
 
@@ -21,40 +22,51 @@ _SWITCH = "belfry_schedules"
 _OWN_SCHEDULERS = ("celery.beat.PersistentScheduler", "celery.beat.Scheduler")
 _EVERY_EXECUTOR = "belfry"  # the pool that all executors of applications serve
 
-# Belfry's bounds, in characters and seconds.
-_NAME_LENGTH_MAX = 200
+# The bounds of catch_up_window and start_within, in seconds.
 _WINDOW_MIN = 60
 _WINDOW_MAX = timedelta(days=366).total_seconds()
+
+_CUSTOM_SCHEDULER = (
+    "beat_scheduler: Belfry creates no schedules for a custom scheduler: "
+    f"keep celery beat running, and set {_SWITCH} = False to hide this warning"
+)
+_DATABASE = (
+    "django_celery_beat: Belfry fires only beat_schedule, and does not see changes in Django's admin: "
+    f"if you run celery beat -S django, keep it and set {_SWITCH} = False; otherwise set it to True"
+)
+_SKIPPED = (
+    "beat skips the entries that Belfry fires: %s. "
+    f"To fire them here, set {_SWITCH} = False and run belfry apply --prune"
+)
 
 
 def schedules_of(app: Any) -> tuple[list[dict[str, Any]], list[str]]:
     """Returns the fields of the triggers, and warnings."""
-    if not _belfry_fires(app):
-        if app.conf.get(_SWITCH) is not None:
-            return [], []
-        return [], [f"beat_scheduler: Belfry creates no schedules for a custom scheduler: keep celery beat running; {_SWITCH} = False hides this warning"]
+    undecided = app.conf.get(_SWITCH) is None
+    if not belfry_fires(app):
+        return [], [_CUSTOM_SCHEDULER] if undecided else []
 
     triggers = []
     warnings = []
-    for entry in _entries(app):
+    for name, fields in _entries(app).items():
+        setting = f"beat_schedule[{name!r}]"
         try:
+            entry = _read_entry(app, name, dict(fields))
             triggers.append(_trigger(app, entry))
         except _cron.Unsupported as kind:
-            warnings.append(f"beat_schedule[{entry.name!r}]: Belfry does not fire {kind}: change it, or keep celery beat running for this entry")
+            warnings.append(f"{setting}: Belfry does not fire {kind}: change it, or keep celery beat running for it")
             continue
 
         if getattr(entry.schedule, "relative", False):
-            warnings.append(f"beat_schedule[{entry.name!r}]: relative has no effect, so the interval counts from the first apply: use a crontab")
+            warnings.append(f"{setting}: the interval counts from the first apply, despite relative: use a crontab")
+        if entry.task not in app.tasks:
+            warnings.append(f"{setting}: it fails unless another application has {entry.task}: check the name")
 
     if triggers and not app.conf.timezone and not app.conf.enable_utc:
         warnings.append("enable_utc: schedules use UTC, not the zone of the machine: set timezone")
 
-    has_database = any(name.startswith("django_celery_beat") for name in app.conf.get("INSTALLED_APPS") or ())
-    if has_database and app.conf.get(_SWITCH) is None:
-        warnings.append(
-            "django_celery_beat: Belfry fires only beat_schedule, and does not see changes in Django's admin: "
-            f"if you run celery beat -S django, keep it and set {_SWITCH} = False; otherwise set it to True"
-        )
+    if undecided and any(name.startswith("django_celery_beat") for name in app.conf.get("INSTALLED_APPS") or ()):
+        warnings.append(_DATABASE)
     return triggers, warnings
 
 
@@ -72,35 +84,48 @@ def leave_to_belfry(scheduler: Any) -> None:
             send(entry, *args, **kwargs)
 
     scheduler.apply_entry = apply_entry
-    _log.warning("beat skips the entries that Belfry fires: %s. To fire them here, set %s = False and run belfry apply --prune", sorted(names), _SWITCH)
+    _log.warning(_SKIPPED, ", ".join(sorted(names)))
 
 
-def _belfry_fires(app: Any) -> bool:
+def belfry_fires(app: Any) -> bool:
     choice = app.conf.get(_SWITCH)
     if choice is None:
         scheduler = app.conf.beat_scheduler
-        return scheduler in (beat.PersistentScheduler, beat.Scheduler) or str(scheduler).replace(":", ".") in _OWN_SCHEDULERS
+        name = f"{scheduler.__module__}.{scheduler.__name__}" if isinstance(scheduler, type) else str(scheduler)
+        return name.replace(":", ".") in _OWN_SCHEDULERS
 
     if not isinstance(choice, bool):
         raise ValueError(f"{_SWITCH} is {choice!r}: set it to True or False")
     return choice
 
 
-def _entries(app: Any) -> list[Any]:
-    scheduler = beat.Scheduler(app, lazy=True)
-    if not isinstance(app.backend, DisabledBackend):  # else celery.backend_cleanup has nothing to delete
-        scheduler.install_default_entries({})
+def _entries(app: Any) -> dict[str, Any]:
+    """Adds what Scheduler.install_default_entries does, without creating the backend."""
+    entries = dict(app.conf.beat_schedule or {})
 
-    for name, entry in (app.conf.beat_schedule or {}).items():
-        if not isinstance(entry, beat.ScheduleEntry) and (not entry.get("task") or entry.get("schedule") is None):
-            raise ValueError(f"beat_schedule[{name!r}] is incomplete: give it a task and a schedule")
-        scheduler.update_from_dict({name: entry})
-    return list(scheduler.schedule.values())
+    backend = _settings.backend_class(app)
+    if app.conf.result_expires and backend is not DisabledBackend and not backend.supports_autoexpire:
+        cleanup = "celery.backend_cleanup"
+        entries.setdefault(cleanup, {"task": cleanup, "schedule": crontab(0, 4), "options": {"expires": 12 * 3600}})
+    return entries
+
+
+def _read_entry(app: Any, name: str, fields: dict[str, Any]) -> Any:
+    if not fields.get("task") or fields.get("schedule") is None:
+        raise ValueError(f"beat_schedule[{name!r}] is incomplete: give it a task and a schedule")
+
+    unknown = fields.keys() - {"task", "schedule", "args", "kwargs", "options", "relative", "name"}
+    if unknown:  # other schedulers have keys such as enabled
+        raise _cron.Unsupported("an entry with " + ", ".join(sorted(unknown)))
+    return beat.ScheduleEntry(**dict(fields, name=name, app=app))
 
 
 def _trigger(app: Any, entry: Any) -> dict[str, Any]:
     # After an outage of any length, beat sends one message. It never looks at earlier runs.
-    trigger = {"name": _record_name(entry.name), "cron_schedule": _cron.expression_of(entry.schedule), "overlap": "allow", "catch_up_window": "366d"}
+    trigger = {
+        "name": _record_name(entry.name), "cron_schedule": _cron.expression_of(entry.schedule),
+        "overlap": "allow", "catch_up_window": "366d",
+    }
 
     if isinstance(entry.schedule, crontab):
         trigger["time_zone"] = str(app.conf.timezone or "UTC")
@@ -121,32 +146,34 @@ def _direct_call(app: Any, entry: Any) -> dict[str, Any] | None:
 
     args = list(entry.args or ())
     kwargs = dict(entry.kwargs or {})
-    if not _is_json([args, kwargs]) or "_celery" in kwargs or entry.options.keys() - {"queue", "priority", "expires"}:
+    if not _is_json([args, kwargs]) or entry.options.keys() - {"queue", "priority", "expires"}:
         return None
 
     options = _settings.route(task, entry.options, args, kwargs)
-    pool = _settings.settings_of(task).get("pool", "default")
-    if not options.get("queue") or _settings.pool_of(options["queue"].name) != pool or options.keys() & {"exchange", "routing_key"}:
+    queue = options.get("queue")
+    if not queue or options.keys() & {"exchange", "routing_key"}:
+        return None
+    if _item.pool_of(queue.name) != _settings.settings_of(task).get("pool", "default"):
         return None
 
     expiry = _start_within(options.get("expires"))
     if options.get("expires") and not expiry:
         return None
 
-    call: dict[str, Any] = {"function": entry.task, **expiry}
-    if args:
-        kwargs["_celery"] = {"args": args}
-    if kwargs:
-        call["data"] = kwargs
-    if options.get("priority"):
-        call["priority"] = int(options["priority"])
-    return call
+    priority = options.get("priority")
+    properties = {"priority": priority} if priority else {}  # for its retries
+    call = {
+        "function": entry.task,
+        "data": _message.data_of_call(task, args, kwargs, properties=properties, serializer="json"),
+        "priority": _item.priority_of(priority, app.conf.broker_transport_options or {}),
+    }
+    return {field: value for field, value in call.items() if value} | expiry
 
 
 def _has_hooks(task: Any) -> bool:
     """Says whether code of the application sees the task's messages, for example to add a header or take a lock."""
     observed = (signals.before_task_publish, signals.after_task_publish, signals.task_sent)
-    return task.__class__.apply_async is not celery.Task.apply_async or any(signal.has_listeners(task.name) for signal in observed)
+    return task.__class__.apply_async is not celery.Task.apply_async or any(map(receivers_of, observed))
 
 
 def _start_within(expires: Any) -> dict[str, str]:
@@ -167,7 +194,7 @@ def _is_json(value: Any) -> bool:
 
 
 def _register_sender(app: Any, entry: Any) -> str:
-    """Adds a task that sends the entry as beat does. Each entry has its own, so its runs wait for an executor that knows it."""
+    """Adds a task that sends the entry as beat does. With one for each entry, runs wait for executors that have it."""
 
     def send() -> Any:
         result = beat.Scheduler(app, lazy=True).apply_async(entry, advance=False)
@@ -175,16 +202,16 @@ def _register_sender(app: Any, entry: Any) -> str:
 
     send.__doc__ = f"Sends {entry.task} for an entry of beat_schedule, and returns the task id."
     name = _record_name(f"belfry.beat.{app.main or 'app'}.{entry.name}")
-    register = app.task(name=name, base=celery.Task, shared=False, lazy=False, ignore_result=True, belfry_settings={"pool": _EVERY_EXECUTOR, "on_executor_loss": "fail"})
-    register(send)
+    settings = {"pool": _EVERY_EXECUTOR, "on_executor_loss": "fail"}
+    app.task(send, name=name, base=celery.Task, shared=False, lazy=False, ignore_result=True, belfry_settings=settings)
     return name
 
 
 def _record_name(name: Any) -> str:
     """Shortens a name. add_periodic_task makes one of the whole call."""
     text = str(name)
-    if len(text) <= _NAME_LENGTH_MAX:
+    if len(text) <= _item.NAME_LENGTH_MAX:
         return text
 
     suffix = "…" + hashlib.sha256(text.encode()).hexdigest()[:8]
-    return text[: _NAME_LENGTH_MAX - len(suffix)] + suffix
+    return text[:_item.NAME_LENGTH_MAX - len(suffix)] + suffix

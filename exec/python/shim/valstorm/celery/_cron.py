@@ -16,7 +16,7 @@ _LEAP_YEAR = 2000
 
 
 class Unsupported(Exception):
-    """Names the kind of a schedule that has no cron expression."""
+    """Names the kind of a schedule that Belfry cannot fire."""
 
 
 def expression_of(schedule: Any) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from typing import Any
 
-from valstorm.celery import _beat, _settings
+from valstorm.celery import _beat, _item, _settings, _unsupported
 from valstorm.celery._signature import signature_of
 
 _DESCRIPTION_LENGTH_MAX = 1000
@@ -20,17 +20,12 @@ def describe(app: Any) -> dict[str, Any]:
     return {
         "tasks": [_describe_task(name, task) for name, task in sorted(app.tasks.items())],
         "schedules": schedules,
-        "pools": sorted({_settings.pool_of(queue) for queue in _configured_queues(app)}),
+        "pools": sorted({_item.pool_of(queue) for queue in _settings.queues_of(app)}),
         "workers": int(conf.worker_concurrency or 0),
         "runs_per_process": int(conf.worker_max_tasks_per_child or 0),
         "memory_per_process": int(conf.worker_max_memory_per_child or 0) * 1024,
-        "warnings": warnings,
+        "warnings": warnings + _unsupported.warnings_of(app),
     }
-
-
-def _configured_queues(app: Any) -> list[str]:
-    # app.amqp.queues also has each queue to which this process has routed a task.
-    return list(app.amqp.Queues(app.conf.task_queues))
 
 
 def _describe_task(name: str, task: Any) -> dict[str, Any]:

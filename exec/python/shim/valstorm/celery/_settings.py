@@ -1,4 +1,4 @@
-"""The options of a task, as settings of its function."""
+"""The options of an application and its tasks, in Belfry's terms."""
 
 from __future__ import annotations
 
@@ -7,9 +7,12 @@ from datetime import timedelta
 from fractions import Fraction
 from typing import Any
 
+from celery.app import backends
 from celery.utils.time import rate
 
-TIMEOUT_MAX = timedelta(days=7).total_seconds()
+from valstorm.celery import _item
+
+TIMEOUT_MAX = _item.TIMEOUT_MAX.total_seconds()
 _STARTS_MAX = 1_000_000  # of a limit's rate
 _PERIOD_MAX = int(timedelta(days=366).total_seconds())
 
@@ -19,17 +22,22 @@ def is_builtin(task: Any) -> bool:
     return bool(task.__module__ == "celery.app.builtins")
 
 
+def is_ours(task: Any) -> bool:
+    """Says whether this package has added the task. The application's defaults do not apply to it."""
+    return hasattr(task, "belfry_settings")
+
+
 def settings_of(task: Any) -> dict[str, Any]:
     """Returns the fields of the function that differ from a task's defaults."""
     if is_builtin(task):  # applications share its function, so it has the settings of none
         return {"on_executor_loss": "fail"}
-    if hasattr(task, "belfry_settings"):  # one of our own
+    if is_ours(task):
         return dict(task.belfry_settings)
 
     settings = {"on_executor_loss": "retry" if task.acks_late else "fail"}
 
     queue = route(task, {}).get("queue")
-    pool = pool_of(queue.name if queue else task.app.conf.task_default_queue)
+    pool = _item.pool_of(queue.name if queue else task.app.conf.task_default_queue)
     if pool != "default":
         settings["pool"] = pool
 
@@ -51,26 +59,33 @@ def route(task: Any, options: dict[str, Any], args: Any = (), kwargs: Any = None
         return {}
 
 
-def pool_of(queue: str) -> str:
-    return "default" if queue == "celery" else queue
+def queues_of(app: Any) -> dict[str, Any]:
+    """Returns the queues that celery worker consumes. app.amqp.queues also has each one that a route has named."""
+    return dict(app.amqp.Queues(app.conf.task_queues))
+
+
+def backend_class(app: Any) -> Any:
+    """An instance may connect to its server, which belfry apply need not reach."""
+    found, _ = backends.by_url(app.backend_cls or app.conf.result_backend, app.loader)
+    return found
 
 
 def rate_of(task: Any) -> str:
     """Returns rate_limit as the rate of a limit, which has a whole number of starts, or ""."""
-    if is_builtin(task) or hasattr(task, "belfry_settings") or task.app.conf.worker_disable_rate_limits:
+    if is_builtin(task) or is_ours(task) or task.app.conf.worker_disable_rate_limits:
         return ""
 
     try:
         per_second = Fraction(rate(task.rate_limit)).limit_denominator(_PERIOD_MAX)
     except (KeyError, TypeError, ValueError):
-        raise ValueError(f"{task.name} has the rate_limit {task.rate_limit!r}: write it like '10/s', '100/m' or '5/h'") from None
+        raise ValueError(f"{task.name} has the rate_limit {task.rate_limit!r}: write it like '100/m'") from None
     if per_second <= 0:
         return ""
 
-    for period, seconds in (("1s", 1), ("1m", 60), ("1h", 3600), (f"{per_second.denominator}s", per_second.denominator)):
+    for seconds in (1, 60, 3600, per_second.denominator):
         starts = per_second * seconds
         if starts.denominator == 1 and starts <= _STARTS_MAX:
-            return f"{starts}/{period}"
+            return f"{starts}/{duration(seconds)}"
     return f"{_STARTS_MAX}/{duration(max(1.0, float(_STARTS_MAX / per_second)))}"
 
 

@@ -45,7 +45,7 @@ def _type_name(annotation: Any) -> str:
 
     if isinstance(annotation, str):
         return " ".join(annotation.split())
-    if annotation is None or annotation is type(None):
+    if annotation in (None, type(None)):
         return "None"
     if annotation is ...:
         return "..."
