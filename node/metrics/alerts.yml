@@ -62,7 +62,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The pool {{ $labels.pool }} has no executor, so its runs wait.
-          action: Start one with "belfry exec --pool {{ $labels.pool }}".
+          action: Start one with "belfry exec --pool {{ reReplaceAll "^app:(.*)" "$1 --app MODULE" $labels.pool }}".
       - alert: BelfryRunsWait
         expr: max by (job, namespace) (belfry_oldest_ready_seconds and on (job, namespace, instance) (belfry_ready == 1)) > 60
         for: 1m

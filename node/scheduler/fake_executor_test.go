@@ -35,6 +35,7 @@ type executor struct {
 	silent           bool                  // it sends no heartbeats
 	reconnects       int                   // how often it has reconnected
 	unanswered       int                   // how many of the next questions it leaves unanswered
+	app              *wire.App             // nil if it runs stored code
 	stops            []func()
 	quit             chan struct{}
 	killed           sync.Once
@@ -102,7 +103,10 @@ func (e *executor) sendHeartbeats() {
 }
 
 // heartbeat encodes the present heartbeat. The caller holds mu.
-func (e *executor) heartbeat() []byte {
+func (e *executor) heartbeat() []byte { return e.describe(false) }
+
+// describe lists the tasks only in an answer.
+func (e *executor) describe(isAnswer bool) []byte {
 	a := wire.Heartbeat{
 		Version: wire.Version, Name: e.name, Incarnation: e.incarnation, Pool: "default", Slots: max(1, e.slots),
 		Windows: map[string]int{"local": e.slots, "n1": e.slots, "n2": e.slots}, Reconnects: e.reconnects, Secrets: e.knowsSecrets.Load(),
@@ -110,6 +114,13 @@ func (e *executor) heartbeat() []byte {
 	}
 	for _, h := range e.held {
 		a.Attempts = append(a.Attempts, h)
+	}
+	if e.app != nil {
+		a.Pool = wire.AppPool
+		a.App = new(*e.app)
+		if !isAnswer {
+			a.App.Tasks = nil
+		}
 	}
 	if e.changeHeartbeat != nil {
 		e.changeHeartbeat(&a)
@@ -124,7 +135,7 @@ func (e *executor) ask(body []byte) {
 	_ = json.Unmarshal(body, &a)
 	e.mu.Lock()
 	e.questions = append(e.questions, a)
-	answer, unanswered := e.heartbeat(), e.unanswered
+	answer, unanswered := e.describe(true), e.unanswered
 	e.unanswered = max(0, unanswered-1)
 	e.mu.Unlock()
 	if unanswered > 0 {

@@ -43,6 +43,8 @@ type network struct {
 	lacks     []string // modules that the executor's Python does not find
 	// onPackages, if set, answers the questions about dependencies and locks.
 	onPackages func(executor, verb string) wire.Resolved
+	// answers has the heartbeats with which executors answer an Ask, by subject.
+	answers sync.Map
 }
 
 func newNetwork() *network {
@@ -51,7 +53,11 @@ func newNetwork() *network {
 
 func (w *network) Publish(string, []byte) error { return nil }
 
-func (w *network) Request(ctx context.Context, _ string, _ []byte) ([]byte, error) {
+func (w *network) Request(ctx context.Context, subject string, _ []byte) ([]byte, error) {
+	if answer, ok := w.answers.Load(subject); ok {
+		return json.Marshal(answer)
+	}
+
 	<-ctx.Done()
 	return nil, ctx.Err()
 }
