@@ -22,6 +22,12 @@ type openAttempt struct {
 	job, run, target string // ids
 	claimed          eventlog.Time
 	uses             []capacity
+	endless          bool // it has no timeout
+}
+
+func attemptOf(job *projection.Job) openAttempt {
+	run := job.Live.Run
+	return openAttempt{job: job.ID, run: job.RunID(), target: job.Target, claimed: run.Claimed, endless: job.Live.TimeoutOr(run.Timeout) == 0}
 }
 
 // findHung fills s.hung.
@@ -44,7 +50,7 @@ func (s *survey) findHung(ctx context.Context) error {
 	for _, a := range attempts {
 		for _, c := range a.uses {
 			switch oldest, known := s.hung[c]; {
-			case !s.exceeds(a.claimed, s.usual[a.target].codeMS):
+			case !s.runsTooLong(a):
 				draining = append(draining, c)
 			case !known, a.claimed < oldest.claimed, a.claimed == oldest.claimed && a.job < oldest.job:
 				s.hung[c] = a
@@ -68,7 +74,9 @@ func openAttempts(st *projection.State) (all []openAttempt) {
 			)
 		}
 
-		all = append(all, openAttempt{job: job.ID, run: job.RunID(), target: job.Target, claimed: job.Live.Run.Claimed, uses: uses})
+		a := attemptOf(job)
+		a.uses = uses
+		all = append(all, a)
 	})
 	return all
 }

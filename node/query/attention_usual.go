@@ -57,6 +57,15 @@ func (s *survey) exceeds(began eventlog.Time, longestMS int64) bool {
 	return longestMS > 0 && began <= s.overdue && s.now-began >= 2*eventlog.Time(longestMS)
 }
 
+// runsTooLong is exceeds for an attempt. With neither a comparable run nor a timeout, it could keep its slot unnoticed.
+func (s *survey) runsTooLong(a openAttempt) bool {
+	usual, known := s.usual[a.target]
+	if known && usual.codeMS == 0 && a.endless {
+		return s.now-a.claimed >= firstRunPatience*(s.now-s.overdue)
+	}
+	return s.exceeds(a.claimed, usual.codeMS)
+}
+
 // outlastsPatience replaces exceeds for a waiting run that has no comparable one.
 func (s *survey) outlastsPatience(job *projection.Job) bool {
 	return s.now-job.FirstClaimed >= firstRunPatience*(s.now-s.overdue)
@@ -68,7 +77,7 @@ func (s *survey) seemsHung(job *projection.Job) bool {
 
 	switch {
 	case job.Status == projection.Processing:
-		return s.exceeds(job.Live.Run.Claimed, usual.codeMS)
+		return s.runsTooLong(attemptOf(job))
 	case !known, job.Waiting() == nil, job.Live.Due <= s.now:
 		return false
 	case usual.totalMS > 0:

@@ -220,7 +220,7 @@ func TestALostExecutorFailsOnlyTheTasksThatHadASlot(t *testing.T) {
 
 		h.burst("add", "a", 50, inPool("a"))
 		h.burst("add", "b", 50, inPool("b"))
-		time.Sleep(10 * time.Millisecond)
+		time.Sleep(10500 * time.Microsecond) // in the middle of a run
 		e.kill()
 		time.Sleep(time.Minute)
 
