@@ -61,6 +61,10 @@ func rareControls() []control {
 		{"L2", "an item of a run with a wrong id", setScheduled("name", "another")},
 		{"L2", "an item of a step with an id that lacks the step", setScheduled("scheduled_in", "follow up")},
 		{"L2", "an item of a run that runs as another user", setScheduled("running_user", "bob")},
+		{"L2", "an item that a run enqueues for another user", func(g *validLog) {
+			setScheduled("running_user", "bob")(g)
+			g.find("item.created", 1).envelope["cause"] = "from-a-run"
+		}},
 		{"L2", "an item of a run that another user created", func(g *validLog) { g.find("item.created", 1).envelope["actor"] = "bob" }},
 		{"L2", "a run that repeats an unknown run", setRepeated("retry_of", "run_none")},
 		{"L2", "a run that repeats a run that has not ended", func(g *validLog) { g.moveAfter(g.addRepeat(), g.find("item.claimed", 1)) }},

@@ -54,6 +54,9 @@ func (r *requests) judge(e *Event) {
 	if _, known := r.first[e.Cause]; !known {
 		r.first[e.Cause] = e.Seq
 	}
+	if e.Data.ScheduledBy != "" {
+		delete(r.first, e.Cause) // a run has sent it, so no client has it in its history
+	}
 	index := ""
 	if e.CauseIndex != nil {
 		index = strconv.Itoa(*e.CauseIndex)

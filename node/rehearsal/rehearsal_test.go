@@ -53,6 +53,13 @@ func TestVerdicts(t *testing.T) {
 		{name: "objects that each process has anew do not count", lines: []string{"thing = object()", `step("a", int)`, `step("b", bool, thing)`}, want: `^passed: \[\]`},
 		{name: "an item is the same in both plays", lines: []string{`step("a", int)`, `return valstorm.schedule("other", after="1d").id`}, want: `^passed: \[\]`},
 		{name: "an item has a time zone", lines: []string{`step("a", int)`, `return valstorm.schedule("other", after="1d", time_zone="Asia/Tokyo").id`}, want: `^passed: \[\]`},
+		{
+			name: "the client enqueues without a node", want: `^passed: \[\]`,
+			lines: []string{
+				"from valstorm.client import Client", `assert "executor" in repr(Client())`, `step("a", lambda: Client().enqueue("f", n=1)["data"]["n"])`,
+				`good, bad = Client().item.create_many(items=[{"name": "n", "function": "f", "after": "1d"}, {}])["results"]`, `assert good["id"] and bad["error"]`,
+			},
+		},
 		{name: "both plays read a file", lines: []string{`f = step("a", valstorm.attach, "a", bytes(600000))`, `return len(valstorm.open(f).read())`}, want: `^passed: \[\]`},
 		{
 			name: "each step has items of its own", want: `^passed: \[\]`,

@@ -225,13 +225,19 @@ func (r *runtime) run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 
 // next schedules an item from within a run. It returns the id of the item, or "" if that fails.
 func (r *runtime) next(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks, rng *random) string {
+	name := fmt.Sprintf("step-%d", rng.number(2))
+	after := rng.between(0, 10*r.h.w.plan.scale).Milliseconds()
 	item := wire.Item{
-		Name: fmt.Sprintf("step-%d", rng.number(2)), Function: jsontext.Value(fmt.Sprintf(`{"id":%q}`, spec.Function)),
-		After: fmt.Sprintf("%dms", rng.between(0, 10*r.h.w.plan.scale).Milliseconds()),
+		Name: name, Function: jsontext.Value(fmt.Sprintf(`{"id":%q}`, spec.Function)),
+		After: fmt.Sprintf("%dms", after),
 	}
 	if rng.oneIn(4) {
 		item.Key, item.Again = drawKey(rng), "replace"
 	}
+	if after%3 == 0 {
+		return enqueue(ctx, spec, do, item)
+	}
+
 	answer, err := do.Schedule(ctx, item)
 	if err != nil || answer.Error != nil {
 		return ""

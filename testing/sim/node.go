@@ -41,6 +41,7 @@ type process struct {
 	disk      *disk
 	*scheduler.Scheduler
 	service     *service.Service
+	serves      atomic.Bool // service is set
 	stopService sync.Once
 	cancelStart context.CancelFunc // ends a start that is under way
 	keeper      *leader.Keeper     // sends heartbeats if plan.keepers is set
@@ -79,7 +80,7 @@ func (n *node) startProcess() *process {
 		Node: n.name, Process: c.name, Version: "sim", Log: log, Stream: stream,
 		Bus: bus, Store: p.disk.dir(w.plan.storeMemory), SaveRows: w.plan.saveRows,
 		Housekeeping: w.plan.scale, HeartbeatEvery: w.plan.scale,
-		AuditEvery: 8, Clock: n.clock, Logger: w.logger(n.name),
+		AuditEvery: 8, Enqueue: p.enqueue, Clock: n.clock, Logger: w.logger(n.name),
 		CutGrace: w.plan.cutGrace, Purge: func(ctx context.Context, before uint64) error { return w.purge(ctx, c, before) },
 	})
 	w.raft.join(p, bus)
@@ -127,6 +128,7 @@ func (p *process) serve(log eventlog.Log) error {
 		Name: name, Node: wire, Listen: wire.ListenMsg, Scheduler: p.Scheduler, Log: log, Logger: w.logger(name),
 		Status: func(context.Context, *api.ClusterStatus) {},
 	})
+	p.serves.Store(true)
 	return p.service.Start()
 }
 

@@ -15,7 +15,7 @@ import unittest
 from datetime import datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 from valstorm.client import AsyncClient, BelfryError, Client
 from valstorm.testing import Enqueued, FakeAsyncClient, FakeClient
@@ -92,6 +92,48 @@ class Blocking(unittest.TestCase):
         self.assertEqual(error.code, code, error)
         self.assertNotIn(TOKEN, repr(error) + "".join(traceback.format_exception(type(error), error, None)))
         return error
+
+    def in_run(self, answer, server):
+        """Returns the executor's mock, which gives the answer. The server has the default address."""
+        executor = Mock(**{"send.return_value": answer})
+        for name, value in (("_scheduler._enqueuer", executor), ("client._settings.DEFAULT_ADDRESS", server.url)):
+            patched = patch("valstorm." + name, value)
+            patched.start()
+            self.addCleanup(patched.stop)
+        return executor
+
+    def test_in_a_run_only_plain_items_of_a_client_without_settings_go_through_the_executor(self):
+        server = self.serve(reply({"via": "http"}))
+        executor = self.in_run({"response": {"body": {"via": "executor"}}}, server)
+        client = self.client(timeout=30)
+
+        for via, request in (
+            ("executor", lambda: client.enqueue("f", wait="1s", automation="a")),
+            ("executor", lambda: client.item.create_many(items=[{}])),
+            ("http", lambda: client.item.create_many(items=[{}, {"automation": "a"}])),
+            ("http", lambda: client.item.create(wait="1s")),
+            ("http", lambda: client.schedule("f", user="bob")),
+            ("http", lambda: client.item.get("sci_1")),
+            ("http", lambda: self.client(server.url).enqueue("f")),
+            ("http", lambda: self.client(token=TOKEN).enqueue("f")),
+            ("http", lambda: self.client(user="bob").enqueue("f")),
+        ):
+            self.assertEqual(self.finish(request()), {"via": via})
+
+        with patch.dict(os.environ, BELFRY_SERVER=server.url):
+            self.assertEqual(self.finish(self.client().enqueue("f")), {"via": "http"})
+
+        executor.serves_caller.return_value = False
+        self.assertEqual(self.finish(client.enqueue("f")), {"via": "http"})
+
+    def test_in_a_run_only_a_pending_upgrade_falls_back_to_http(self):
+        error = {"code": "timeout", "message": "no"}
+        self.in_run({"error": error}, self.serve(refusal("unauthorized", 401)))
+        client = self.client()
+        self.assertTrue(self.refused("timeout", lambda: client.enqueue("f")).may_be_stored)
+
+        error["code"] = "upgrade_pending"
+        self.assertIn("an address and a token", str(self.refused("unauthorized", lambda: client.enqueue("f"))))
 
     def test_a_verb_is_a_method(self):
         server = self.serve(reply({"id": "x"}))
