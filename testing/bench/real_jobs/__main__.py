@@ -17,6 +17,7 @@ import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 
+from .application import OnBelfry, OnRedis
 from .mock import Mock
 from .processes import Processes
 from .scenarios import SCENARIOS, Scenario
@@ -75,7 +76,11 @@ def started(scenario: Scenario, system_name: str, user: str, options: argparse.N
 
     with closing(Processes(user)) as processes:
         system: System
-        if system_name == "belfry":
+        if scenario.application and system_name == "belfry":
+            system = OnBelfry(processes, scenario, code, os.path.abspath(options.belfry))
+        elif scenario.application:
+            system = OnRedis(processes, scenario, code, system_name)
+        elif system_name == "belfry":
             system = Belfry(processes, scenario, code, os.path.abspath(options.belfry))
         else:
             system = Celery(processes, scenario, code, system_name)

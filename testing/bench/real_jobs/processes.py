@@ -36,23 +36,23 @@ class Processes:
     def __init__(self, user: str) -> None:
         self.dir = Path(tempfile.mkdtemp(prefix="real-jobs-"))
         self.dir.chmod(0o755)
+        self.env = {"PATH": os.environ["PATH"], "HOME": str(self.dir), "TMPDIR": str(self.dir), "LANG": "C.UTF-8"}
         self.peak_pss_mib = 0
         self._next_sample = 0.0
         self._programs: list[subprocess.Popen[bytes]] = []
-        self._identity: dict[str, Any] = {}
+        self._options: dict[str, Any] = {"cwd": self.dir, "env": self.env}
 
         account = pwd.getpwnam(user)
         if account.pw_uid != os.getuid():
             os.chown(self.dir, account.pw_uid, account.pw_gid)
-            self._identity = {"user": account.pw_uid, "group": account.pw_gid, "extra_groups": []}
+            self._options.update(user=account.pw_uid, group=account.pw_gid, extra_groups=[])
 
     def start(self, command: list[str], ready: str) -> None:
         """Returns when the program has printed `ready`."""
         log = self.dir / f"{len(self._programs)}.log"
-        env = {"PATH": os.environ["PATH"], "HOME": str(self.dir), "TMPDIR": str(self.dir), "LANG": "C.UTF-8"}
         with log.open("wb") as out:
             try:
-                program = subprocess.Popen(command, cwd=self.dir, env=env, stdout=out, stderr=out, **self._identity)
+                program = subprocess.Popen(command, stdout=out, stderr=out, **self._options)
             except OSError as error:
                 sys.exit(f"{error}: install the program where each --user may execute it")
         self._programs.append(program)
@@ -60,6 +60,22 @@ class Processes:
         waiting.until(lambda: ready in log.read_text() or program.poll() is not None, START_SECONDS_MAX)
         if ready not in log.read_text():
             sys.exit(f"{shlex.join(command)} did not start:\n{log.read_text()[-2000:]}")
+
+    def run(self, command: list[str], stdin: str = "") -> str:
+        """Returns the output of a program that is no part of the measured system."""
+        done = subprocess.run(command, input=stdin, capture_output=True, text=True, **self._options)
+        if done.returncode:
+            sys.exit(f"{shlex.join(command)} failed:\n{done.stderr[-2000:]}")
+        return str(done.stdout)
+
+    def processor_seconds(self) -> float:
+        """The time that the programs have used so far, including their children that have ended."""
+        ticks = 0
+        for pid in self._pids():
+            with suppress(OSError):  # the process has ended
+                fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+                ticks += sum(map(int, fields[11:15]))  # utime, stime, cutime, cstime
+        return ticks / os.sysconf("SC_CLK_TCK")
 
     def sample_memory(self) -> None:
         began = time.thread_time()

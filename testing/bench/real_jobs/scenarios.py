@@ -33,8 +33,10 @@ import sentry_sdk
 sentry_sdk.init("http://key@MOCK/1")
 """
 
+DJANGO_JOB = 'Engine().from_string("Hello {{ user }}").render(Context({"user": User(username="ann")}))'
 PANDAS_JOB = 'pandas.DataFrame({"a": [1, 1, 2], "b": [3, 4, 5]}).groupby("a").sum()'
 PLANNED_FAILURE = "a planned failure"
+THREE_IN_TEN_FAIL = f'if number % 10 < 3: raise ValueError("{PLANNED_FAILURE}")'
 
 
 @dataclass(frozen=True)
@@ -45,6 +47,8 @@ class Scenario:
     before: str = "pass"  # code of each run, before its request to the mock
     after: str = "pass"
 
+    application: bool = False  # both systems run the job as a Celery task
+    acks_late: bool = False
     functions: int = 1
     users: int = 1
     shared: bool = False  # Belfry's isolation
@@ -74,12 +78,22 @@ class Scenario:
         )
 
 
+def application(failures: bool, acks_late: bool) -> Scenario:
+    return Scenario(
+        f"a Celery application with Django, {30 if failures else 0} % fail" + (", `acks_late`" if acks_late else ""),
+        imports=DJANGO,
+        before=DJANGO_JOB,
+        after=THREE_IN_TEN_FAIL if failures else "pass",
+        application=True, acks_late=acks_late, planned_failures=failures, warm_up_jobs=100, warm_jobs=1000,
+    )
+
+
 SCENARIOS = {
     "W1": Scenario("200 jobs at once that wait 1 s", slots=200, wait=1, cold_jobs=200, warm_jobs=800),
     "W2": Scenario(
         "Django, 100 users, `shared`",
         imports=DJANGO,
-        before='Engine().from_string("Hello {{ user }}").render(Context({"user": User(username="ann")}))',
+        before=DJANGO_JOB,
         users=100, shared=True, cold_jobs=100, warm_jobs=1000,
     ),
     "W3": Scenario(
@@ -109,8 +123,12 @@ SCENARIOS = {
         "as W3, but 30 % of the jobs fail, `shared` and `keep_worker`",
         imports=DJANGO + "import pandas",
         before=PANDAS_JOB,
-        after=f'if number % 10 < 3: raise ValueError("{PLANNED_FAILURE}")',
+        after=THREE_IN_TEN_FAIL,
         functions=40, shared=True, keep_worker=True, planned_failures=True,
         cold_jobs=40, warm_up_jobs=200, warm_jobs=800,
     ),
+    "A0": application(failures=False, acks_late=False),
+    "A30": application(failures=True, acks_late=False),
+    "A0-late": application(failures=False, acks_late=True),
+    "A30-late": application(failures=True, acks_late=True),
 }

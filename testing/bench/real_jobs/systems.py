@@ -38,6 +38,29 @@ class System(Protocol):
         """Ends the client."""
 
 
+class Node:
+    """`belfry up` on free ports."""
+
+    def __init__(self) -> None:
+        self.http, nats, raft = (f"127.0.0.1:{port}" for port in free_ports(3))
+        self._addresses = ["--http-addr", self.http, "--nats-addr", nats, "--raft-addr", raft]
+        self._connection = HTTPConnection(self.http, timeout=60)
+
+    def start(self, processes: Processes, program: str, *flags: str) -> None:
+        command = [program, "up", "--data", "data", "--python", sys.executable, *self._addresses, *flags]
+        processes.start(command, "\nready")
+
+    def request(self, operation: str, **fields: Any) -> Any:
+        self._connection.request("POST", "/api/" + operation, json.dumps(fields), {"Content-Type": "application/json"})
+        response = self._connection.getresponse()
+        body = response.read().decode()
+        self._connection.close()  # the node closes idle connections; the next request opens a new one
+
+        if response.status >= 400:
+            sys.exit(f"{operation}: {body}")
+        return json.loads(body)
+
+
 class Belfry:
     BATCH_ITEMS = 500
     # Items are due so far ahead that an idle machine has stored them by then.
@@ -45,10 +68,8 @@ class Belfry:
     AHEAD_SECONDS_PER_ITEM = 0.0002
 
     def __init__(self, processes: Processes, scenario: Scenario, code: str, program: str) -> None:
-        http, nats, raft = (f"127.0.0.1:{port}" for port in free_ports(3))
-        addresses = ["--http-addr", http, "--nats-addr", nats, "--raft-addr", raft]
-        processes.start([program, "up", "--data", "data", "--python", sys.executable, *addresses], "\nready")
-        self._connection = HTTPConnection(http, timeout=60)
+        self._node = Node()
+        self._node.start(processes, program)
 
         settings: dict[str, Any] = {"timeout": "15m"}
         if scenario.slots:
@@ -59,9 +80,9 @@ class Belfry:
             settings["keep_worker"] = True
 
         for n in range(scenario.users):
-            self._request("user/create", id=f"user{n}", name=f"User {n}")
+            self._node.request("user/create", id=f"user{n}", name=f"User {n}")
         for n in range(scenario.functions):
-            self._request("function/create", name=f"job{n}", code=f"{code}# {n}\n", **settings)
+            self._node.request("function/create", name=f"job{n}", code=f"{code}# {n}\n", **settings)
 
     def release(self, jobs: list[Job]) -> float:
         due = time.time() + self.AHEAD_SECONDS + self.AHEAD_SECONDS_PER_ITEM * len(jobs)
@@ -71,7 +92,7 @@ class Belfry:
             for job in jobs
         ]
         for first in range(0, len(items), self.BATCH_ITEMS):
-            self._request("item/create_many", items=items[first:first + self.BATCH_ITEMS])
+            self._node.request("item/create_many", items=items[first:first + self.BATCH_ITEMS])
 
         late = time.time() - due
         if late > 0:
@@ -79,24 +100,25 @@ class Belfry:
         return due
 
     def each_second(self, job: Job) -> None:
-        self._request("trigger/create", name="tick", cron_schedule="* * * * * *", function=job.function, data=job.data)
+        self._node.request(
+            "trigger/create", name="tick", cron_schedule="* * * * * *", function=job.function, data=job.data,
+        )
 
     def errors(self) -> list[str]:
-        return [str(run["error"]) for run in self._request("run/list", status="Failed")["records"]]
+        return [str(run["error"]) for run in self._node.request("run/list", status="Failed")["records"]]
 
     def close(self) -> None:
-        self._connection.close()
+        pass
 
-    def _request(self, operation: str, **fields: Any) -> Any:
-        self._connection.request("POST", "/api/" + operation, json.dumps(fields), {"Content-Type": "application/json"})
-        response = self._connection.getresponse()
-        body = response.read().decode()
-        self._connection.close()  # the node closes idle connections; the next request opens a new one
 
-        if response.status >= 400:
-            sys.exit(f"{operation}: {body}")
-        return json.loads(body)
+def start_redis(processes: Processes) -> str:
+    (port,) = free_ports(1)
+    url = f"redis://127.0.0.1:{port}"
+    processes.start(["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", ""], "Ready to accept")
+    return url
 
+
+CELERY_WORKER = [sys.executable, "-m", "celery", "-A", "tasks", "worker", "--without-mingle", "--without-gossip"]
 
 CELERY_APP = """\
 import importlib, os
@@ -113,16 +135,13 @@ class Celery:
     """Its worker starts with the first jobs, so that their time includes the imports."""
 
     def __init__(self, processes: Processes, scenario: Scenario, code: str, pool: str) -> None:
-        (port,) = free_ports(1)
-        url = f"redis://127.0.0.1:{port}"
-        processes.start(["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", ""], "Ready to accept")
+        url = start_redis(processes)
 
         for n in range(scenario.functions):
             (processes.dir / f"job{n}.py").write_text(code)
         (processes.dir / "tasks.py").write_text(CELERY_APP.format(url=url, functions=scenario.functions))
 
-        self._command = [sys.executable, "-m", "celery", "-A", "tasks", "worker", "--pool", pool]
-        self._command += ["--without-mingle", "--without-gossip"]
+        self._command = [*CELERY_WORKER, "--pool", pool]
         if scenario.slots:
             self._command += ["--concurrency", str(scenario.slots)]
 

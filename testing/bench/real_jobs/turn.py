@@ -7,6 +7,7 @@ import time
 from dataclasses import dataclass, field
 
 from . import waiting
+from .application import Application
 from .mock import Mock, Phase
 from .processes import Processes
 from .scenarios import PLANNED_FAILURE, Scenario
@@ -35,8 +36,11 @@ class Turn:
             self._measure_schedule()
             return
 
-        self._measure_cold()
+        if self.scenario.cold_jobs:
+            self._measure_cold()
         self._measure_warm()
+        if isinstance(self.system, Application):
+            self._measure_delay(sorted(self.system.delay_seconds))
         if self.scenario.sentry_jobs:
             self._measure_sentry()
 
@@ -51,10 +55,19 @@ class Turn:
             self._run("warm-up", Phase(), self.scenario.warm_up_jobs)
 
         phase = Phase(wait=self.scenario.wait)
+        before = self.processes.processor_seconds()
         due = self._run("warm", phase, self.scenario.warm_jobs)
+        time.sleep(QUIET_SECONDS)  # the system stores the last results
+        used = self.processes.processor_seconds() - before
+
         self._check_errors()
         self.figures["warm: runs/s"] = self.scenario.warm_jobs / (phase.responded[-1] - due)
         self.figures["peak PSS, MiB"] = self.processes.peak_pss_mib
+        self.figures["processor time per run, ms"] = 1000 * used / self.scenario.warm_jobs
+
+    def _measure_delay(self, seconds: list[float]) -> None:
+        for percentile in (50, 99):
+            self.figures[f"`.delay()` p{percentile}, ms"] = 1000 * seconds[len(seconds) * percentile // 100]
 
     def _measure_sentry(self) -> None:
         # Sentry's client drops events when its queue is full. A system that drops more has less work.
