@@ -7,7 +7,11 @@ import re
 from valstorm.client._network import Stream
 
 LINE_BYTES_MAX = 64 << 10
+FIELDS_BYTES_MAX = 1 << 20
 ANSWER_BYTES_MAX = 64 << 20  # Belfry's answers have a few MB at most
+
+_EMPTY_LINE = re.compile(rb"\n\r?\n")
+_FRAMING_FIELD = re.compile(rb"\n(connection|content-length|transfer-encoding):(.*)")
 
 
 class NotHTTP(Exception):
@@ -55,11 +59,14 @@ class Connection:
         return int(found[1]), await self._fields()
 
     async def _fields(self) -> dict[bytes, bytes]:
-        fields = {}
-        while line := await self._line():
-            name, _, value = line.lower().partition(b":")
-            fields[name] = value.strip()
-        return fields
+        """Reads all fields at once, and returns those that frame the body. Each enqueue pays for this."""
+        while not (end := _EMPTY_LINE.search(b"\n" + self._buffer)):
+            if len(self._buffer) > FIELDS_BYTES_MAX:
+                raise NotHTTP
+            await self._more()
+
+        lines = b"\n" + await self._take(end.end() - 1)
+        return dict(_FRAMING_FIELD.findall(lines.lower()))
 
     async def _line(self) -> bytes:
         while (end := self._buffer.find(b"\n")) < 0:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 import keyword
+import os
 import re
-import uuid
 from datetime import datetime, timedelta
 from math import inf
 from typing import Any
@@ -31,7 +31,7 @@ class Request:
         fields = {name[:-1] if name.endswith("_") and keyword.iskeyword(name[:-1]) else name: value
                   for name, value in fields.items()}
         own = fields.pop("request_id", None)
-        self.verb, self.id = verb, uuid.uuid4().hex if own is None else header("request_id", own).strip()
+        self.verb, self.id = verb, os.urandom(16).hex() if own is None else header("request_id", own).strip()
         if not self.id:
             raise BelfryError("invalid", "request_id is empty: give one, or leave it out", "request_id")
         try:
@@ -55,7 +55,8 @@ def _warn_of_local_times(name: str, value: object) -> None:
             _warn_of_local_times(name, element)
     elif isinstance(value, dict) and name not in ("data", "where") and not value.get("time_zone"):
         for field, inner in value.items():
-            _warn_of_local_times(field, inner)
+            if not isinstance(inner, (str, int)):  # saves a call for nearly all fields
+                _warn_of_local_times(field, inner)
 
 
 def _form(value: object) -> Any:
