@@ -15,9 +15,8 @@ type ItemSpec struct {
 	StartWithin Duration       `json:"start_within,omitzero"` // after RunDateTime; later it is canceled as expired
 	Key         string         `json:"key,omitzero"`          // the caller's own name for it: no other open item or run has it
 
-	// Pool and Timeout replace those of the function, which must be a Task.
-	Pool    string   `json:"pool,omitzero"`
-	Timeout Duration `json:"timeout,omitzero"`
+	// Pool replaces that of the function, which must be a Task.
+	Pool string `json:"pool,omitzero"`
 
 	ScheduledBy string `json:"scheduled_by,omitzero"` // the run whose code created the item
 	Rule        RuleID `json:"rule,omitzero"`         // that made the item
@@ -44,6 +43,8 @@ type Merged struct {
 type ItemCreated struct {
 	Name string `json:"name"`
 	ItemSpec
+	// Timeout replaces that of the function, which must be a Task.
+	Timeout Duration `json:"timeout,omitzero"`
 	// ScheduledIn is the step of the run ScheduledBy that created the item; "" outside of steps.
 	ScheduledIn string `json:"scheduled_in,omitzero"`
 	// TimeZone is the zone that the request has named; "" is UTC.

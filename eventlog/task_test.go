@@ -16,7 +16,7 @@ func taskSamples() []payloadOf {
 		{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "mail", FunctionSpec: eventlog.FunctionSpec{Task: task}}},
 		{eventlog.EntityFunction, &eventlog.Updated{Changes: jsontext.Value(`{"task":{"name":"shop.mail"}}`)}},
 		{eventlog.EntityItem, &eventlog.ItemCreated{Name: "t1", ItemSpec: eventlog.ItemSpec{Data: data, Pool: "High"}}},
-		{eventlog.EntityItem, &eventlog.ItemCreated{Name: "t2", ItemSpec: eventlog.ItemSpec{Data: data, Timeout: 90e9}}},
+		{eventlog.EntityItem, &eventlog.ItemCreated{Name: "t2", ItemSpec: eventlog.ItemSpec{Data: data}, Timeout: 90e9}},
 		{eventlog.EntityItem, &eventlog.Updated{Changes: jsontext.Value(`{"pool":"High"}`)}},
 		{eventlog.EntityItem, &eventlog.Updated{Changes: jsontext.Value(`{"timeout":"1m"}`)}},
 		{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_14", Name: "t1", Pool: "High"}},

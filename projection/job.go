@@ -102,7 +102,7 @@ type LiveJob struct {
 	// Progress is nil for a job without steps and signals.
 	Progress *Progress          `json:"progress" cbor:"progress,omitempty"`
 	CalledBy *eventlog.CalledBy `json:"called_by" cbor:"called_by,omitempty"`
-	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's. It replaces that of ItemSpec, which stays 0.
+	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's
 	// Continues, FirstCaller and CallerKey are those of the run's eventlog.RunCreated.
 	Continues   string            `json:"continues,omitzero" cbor:"continues,omitempty"`
 	FirstCaller string            `json:"first_caller,omitzero" cbor:"first_caller,omitempty"`
@@ -320,7 +320,6 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.ID, job.Created, job.Status, job.Scheduled = e.Subject, e.Time, Queued, d.ScheduledBy != ""
 	job.Live.Name, job.Live.ItemSpec, job.Live.CreatedBy = d.Name, d.ItemSpec, e.Actor
 	job.Live.Timeout = d.Timeout
-	job.Live.ItemSpec.Timeout = 0
 	job.Live.TimeZone = d.TimeZone
 	job.Live.Merged = d.Merged
 	job.Live.DataFrom = d.DataFrom

@@ -132,6 +132,7 @@ func rareRuns() []control {
 			g.find("run.failed", 0).data["function_version"] = 1
 		}},
 		{"C6", "another lock in the same version", func(g *validLog) { g.add("A", "function.updated", "fun_1", 9.1, fields{"lock": ""}) }},
+		{"C6", "another task in the same version", func(g *validLog) { g.add("A", "function.updated", "fun_1", 9.1, fields{"task": fields{"name": "t"}}) }},
 		{"C6", "a new life whose code versions begin anew", func(g *validLog) {
 			g.addLives()
 			g.find("function.created", 1).data["version"] = 1

@@ -37,8 +37,8 @@ func (f *functions) event(e *Event) {
 	}
 	next := e.Data.version()
 	if next == 0 {
-		if d := e.Data; d.Code || d.Files || d.Lock {
-			f.findings.fail("C6", e.place(), "function %s gets other code, files or another lock at %d, and keeps version %d", e.Subject, e.Seq, known.version)
+		if d := e.Data; d.Code || d.Files || d.Lock || d.Task != nil {
+			f.findings.fail("C6", e.place(), "function %s gets other code, files, another lock or another task at %d, and keeps version %d", e.Subject, e.Seq, known.version)
 		}
 		return
 	}

@@ -20,7 +20,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"User": "email organization_id organization_name permissions",
 		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note secret_note",
 		"Held": "group error", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
-		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason", "FunctionPaused": "reason",
+		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason", "FunctionPaused": "reason", "Task": "signature",
 	}
 	for of, declared := range harmless() {
 		var all []string

@@ -13,9 +13,10 @@ type Item struct {
 	Meta
 	Status Status `json:"status"`
 	eventlog.ItemSpec
-	TimeZone    string       `json:"time_zone,omitzero"`
-	RunningUser eventlog.Ref `json:"running_user"`
-	Rule        eventlog.Ref `json:"rule,omitzero"` // that made it
+	Timeout     eventlog.Duration `json:"timeout,omitzero"`
+	TimeZone    string            `json:"time_zone,omitzero"`
+	RunningUser eventlog.Ref      `json:"running_user"`
+	Rule        eventlog.Ref      `json:"rule,omitzero"` // that made it
 
 	Run       string          `json:"run,omitzero"`
 	Waiting   *Wait           `json:"waiting,omitzero"`

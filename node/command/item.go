@@ -18,7 +18,8 @@ type itemDraft struct {
 	header
 	Status api.Status `json:"status"`
 	eventlog.ItemSpec
-	TimeZone string `json:"time_zone"`
+	Timeout  eventlog.Duration `json:"timeout"`
+	TimeZone string            `json:"time_zone"`
 	// Requests have these, records do not. check turns After into RunDateTime.
 	After *eventlog.Duration `json:"after"`
 	Again eventlog.Again     `json:"again"`
@@ -35,9 +36,8 @@ func (i *itemDraft) askedAt(now eventlog.Time) *itemDraft {
 
 // draftOfItem is a stored item, ready to be changed. Its Live must be set.
 func draftOfItem(job *projection.Job) *itemDraft {
-	d := &itemDraft{header: header{Name: job.Live.Name}, ItemSpec: job.Live.ItemSpec, TimeZone: job.Live.TimeZone}
+	d := &itemDraft{header: header{Name: job.Live.Name}, ItemSpec: job.Live.ItemSpec, Timeout: job.Live.Timeout, TimeZone: job.Live.TimeZone}
 	d.Function, d.Automation = refsOf(job.Target)
-	d.Timeout = job.Live.Timeout
 	return d
 }
 
@@ -55,7 +55,7 @@ func (i *itemDraft) normalize(creator string) {
 }
 
 func (i *itemDraft) created() eventlog.Payload {
-	return &eventlog.ItemCreated{Name: i.Name, ItemSpec: i.ItemSpec, TimeZone: i.TimeZone}
+	return &eventlog.ItemCreated{Name: i.Name, ItemSpec: i.ItemSpec, Timeout: i.Timeout, TimeZone: i.TimeZone}
 }
 
 func (i *itemDraft) check(by By, old draft) []error {

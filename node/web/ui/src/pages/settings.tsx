@@ -97,7 +97,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
       {Object.entries(options).map(([value, says]) => <option key={value} value={value} selected={value === values[name]}>{says}</option>)}
     </select></Field>
   return <Form manual="retries" send={send} of={shown} submit="Save the settings" draft={draftOf(shown)}>{error => <>{"env" in values && <EnvField f={shown} field={env} error={error} />}<div class="fields">
-    {text("name", "Name", error)}
+    {text("name", "Name", error, f.task && "The application sends its messages to the function with the name of the task.")}
     {text("description", "Description", error)}
     {text("timeout", "Timeout", error, "Such as 90s, 5m or 1h30m." + (f.task ? " 0s: no limit." : ""))}
     {text("kill_after", "Kill after", error, "Time to clean up after a timeout or a cancel. 0s: one second.")}
@@ -107,7 +107,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     {text("multiplier", "Backoff multiplier", error)}
     {text("max_backoff", "Longest retry delay", error)}
     {choice("on_executor_loss", "If its executor is lost", error, { retry: "Retry the run", fail: "Let the run fail" })}
-    {text("pool", "Pool of executors", error)}
+    {text("pool", "Pool of executors", error, f.task && "A message goes to the pool of its own queue.")}
     {choice("isolation", "Process", error, { warm: "warm: reused for one version and user", shared: "shared: reused across functions and users", fresh: "fresh: a new one for each run" })}
     {choice("keep_worker", "Keep the worker", error, { false: "No: reset it after each run, and replace it after an exception", true: "Yes: undo nothing, and keep it after an exception" })}
     {text("slots", "Slots", error, "Runs at once on each executor. 0: the executor's base slots.")}

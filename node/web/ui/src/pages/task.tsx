@@ -26,7 +26,7 @@ export function TaskArguments({ of: { data = {}, function: target, name, key } }
     <h2>Arguments</h2>
     {(!isEncoded(data) || Object.keys(named).length > 0) && <pre>{json(named)}</pre>}
     {isEncoded(data) && <><pre>{describedArguments(data)}</pre><p class="soft">The exact arguments are encoded in the body of the message.</p></>}
-    <details><summary>The rest of the message</summary><pre>{json(envelopeOf(data))}</pre></details>
+    <details class="later"><summary>The rest of the message</summary><pre>{json(envelopeOf(data))}</pre></details>
     {key?.startsWith(name + "/") && <p><AllOfTask id={name} /></p>}
   </>
 }
@@ -42,14 +42,16 @@ export function TaskIDHits({ text = "" }: { text?: string }) {
   const id = text.trim()
   const page = useAnswer<Page<Item>>("item.list", id && seesContents() ? { key: id + "/*", limit: hitsMax } : undefined, ["item"]).value
   const items = page?.records.filter(item => item.name === id && envelopeOf(item.data))
-  if (!items?.length) return null
+  const run = useAnswer<Run>("run.get", id.startsWith("run_") ? { id } : undefined).value // without a message, its id is the task id
+  if (!items?.length && !run) return null
 
   return <div class="sheet pad before">
-    <h2>With this task id</h2>
-    {items.map(item => <p class="buttons" key={item.id}>
+    <h2>With this {run ? "id" : "task id"}</h2>
+    {run && <p class="buttons"><StatusMark status={statusOf(run)} /><a class="text" href={"/runs/" + run.id}>{run.name}</a></p>}
+    {items?.map(item => <p class="buttons" key={item.id}>
       <StatusMark status={statusOf(item)} /><RefLink to={item.function} /><When at={item.run_date_time} />
       <a class="text" href={item.run ? "/runs/" + item.run : "/items/" + item.id}>Open the {item.run ? "run" : "item"}</a>
     </p>)}
-    {page!.next && <p><AllOfTask id={id} /></p>}
+    {page?.next && <p><AllOfTask id={id} /></p>}
   </div>
 }
