@@ -28,9 +28,6 @@ func fieldsOfStoredCode() []string {
 	}
 }
 
-// TaskDefaults is Defaults for a function with a task.
-func TaskDefaults() any { return functionDefaults(true) }
-
 func functionDefaults(ofTask bool) *functionDraft {
 	f := newFunctionDraft()
 	if ofTask {

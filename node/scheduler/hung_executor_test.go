@@ -249,3 +249,26 @@ func TestKillAfterExtendsTheWaitForAnExecutor(t *testing.T) {
 		})
 	}
 }
+
+func TestATaskTimesOutOnlyIfItsItemHasATimeout(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createTasks("slow")
+		e := h.startExecutor("app", "i1", 2, succeed(1000*time.Hour), func(e *executor) {
+			e.hung = true
+			e.load("shop", "default", "slow")
+		})
+		defer e.kill()
+
+		h.do(h.newItem("endless", "slow", 0), h.newItem("limited", "slow", 0, func(in *api.ItemInput) { in.Timeout = new("10s") }))
+		time.Sleep(2 * grace)
+		h.restart(time.Second)
+		time.Sleep(timeout + 2*grace)
+
+		if h.status("endless") != projection.Processing || h.status("limited") != projection.Failed {
+			t.Errorf("got %v and %v, want Processing and Failed", h.status("endless"), h.status("limited"))
+		}
+		if sent := e.runs(); sent["run_endless"][0].TimeoutMS != 0 || sent["run_limited"][0].TimeoutMS != 10_000 {
+			t.Errorf("the executor got %+v, want no timeout and 10s", sent)
+		}
+	})
+}

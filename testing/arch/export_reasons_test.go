@@ -55,8 +55,7 @@ func exportReasons() map[string]string {
 		"exec/process.Config.App":        "the command line sets it",
 		"node.Config.App":                "the command line sets it",
 
-		"node/command.TaskDefaults": "cli/project compares the settings of a task with them",
-		"projection.Version.Task":   "a field of rows",
+		"projection.Version.Task": "a field of rows",
 
 		"exec/wire.Item.Operation":          "executors send it to the leader as JSON",
 		"exec/wire.Item.RequestID":          "executors send it to the leader as JSON",
