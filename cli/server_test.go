@@ -64,3 +64,18 @@ func TestASecretFromSystemdNeedsNoWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestServersRefuseFlagsThatContradictAnApplication(t *testing.T) {
+	for line, want := range map[string]string{
+		"up --pool mail":                       "name that with --app",
+		"up --app shop --no-exec":              "leave one out",
+		"up --app shop/celery.py":              "is not a module",
+		"exec --app shop --sandbox restricted": "--sandbox applies only to stored code",
+		"exec --app shop --pool ,":             "--pool is empty",
+	} {
+		status, _, errs := run(t, append(strings.Fields(line), "--data", t.TempDir(), "--python", "/missing")...)
+		if status != cmdkit.ExitUsage || !strings.Contains(errs, want) {
+			t.Errorf("belfry %s: got status %d and %q, want %q", line, status, errs, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package python
 
 import (
+	"cmp"
 	"log/slog"
 	"slices"
 	"strings"
@@ -42,10 +43,7 @@ func (d *appDescription) unserved(served []string) (pools []string) {
 	}
 
 	for _, task := range d.Tasks {
-		pool := task.Settings.Pool
-		if pool == "" {
-			pool = "default"
-		}
+		pool := cmp.Or(task.Settings.Pool, "default")
 		if !task.Builtin && pool != wire.AbortPool && !slices.Contains(served, pool) {
 			pools = append(pools, pool)
 		}

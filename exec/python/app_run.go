@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"syscall"
 	"time"
 
 	"github.com/belfryhq/belfry/exec"
@@ -88,6 +89,10 @@ func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 
 	a.memory.runEnds(w.worker)
 	endLimit()
+
+	if state == workerGone && err == nil && w.proc.diedWithParent() {
+		_ = syscall.Kill(-w.proc.id(), syscall.SIGKILL) // its programs would work beside a retry
+	}
 
 	if state == workerIdle && w.watchdog.exceeded.Load() == nil {
 		a.workers.put(w)

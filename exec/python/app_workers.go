@@ -2,7 +2,6 @@ package python
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -84,7 +83,7 @@ func (s *appWorkers) start(ctx context.Context) (appWorker, error) {
 	isAlive := keepAlive()
 	if err != nil || !isAlive {
 		how, _ := proc.exit()
-		return appWorker{}, fmt.Errorf("%w: %s", errNoWorker, how)
+		return appWorker{}, fmt.Errorf("the worker ended before its first run: %s", how)
 	}
 
 	proc.pipes.drain() // this output belongs to no run
@@ -92,8 +91,6 @@ func (s *appWorkers) start(ctx context.Context) (appWorker, error) {
 	w.startedFor = s.census.add(workerKey{})
 	return appWorker{w, g}, nil
 }
-
-var errNoWorker = errors.New("the worker ended before its first run")
 
 // put lets a worker wait for the next run, unless it has an earlier import.
 func (s *appWorkers) put(w appWorker) {

@@ -166,6 +166,16 @@ func (p *process) exit() (how string, killed bool) {
 	return p.end.String(), p.end.killed()
 }
 
+// diedWithParent says whether the process was forked, and has ended without a parent to clean up after it.
+func (p *process) diedWithParent() bool {
+	select {
+	case <-p.ended:
+		return p.pid != 0 && p.end.why != ""
+	default:
+		return false
+	}
+}
+
 // terminated says whether a signal of a service manager has ended the process.
 func (p *process) terminated() bool {
 	select {

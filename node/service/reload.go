@@ -88,6 +88,9 @@ func (h *reloads) reloadExecutors(ctx context.Context, st scheduler.Status) []ap
 		}
 
 		reply, err := h.peers.conn.RequestMsgWithContext(ctx, nats.NewMsg(h.peers.prefix.ExecSubject(e.Name, wire.VerbReload)))
+		if err != nil && e.App != "" {
+			return api.ReloadResult{Name: e.Name, Status: api.ReloadNoAnswer, Error: "it may still be importing its application: its log will have the outcome"}
+		}
 		if err != nil {
 			return reloadUnanswered(e.Name)
 		}

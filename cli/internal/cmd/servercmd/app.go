@@ -29,10 +29,26 @@ func appFlag(field *string) bind.Flag {
 
 // appFlags are those of a node's application executor.
 func appFlags(app *python.AppConfig) bind.Flags {
+	pool := bind.StringFlag("pool", "`POOLS` whose tasks --app runs, separated by commas, or * for all").DefaultText("the application's queues")
 	return bind.Flags{
 		appFlag(&app.Module),
-		bind.Lists(&app.Pools, "pool", "`POOLS` whose tasks --app runs, separated by commas, or * for all").DefaultText("the application's queues"),
+		bind.Into(&app.Pools, pool, readPools),
 	}
+}
+
+func readPools(v bind.Value) ([]string, error) {
+	pools := v.List()
+	if len(pools) == 0 {
+		return nil, cmderr.Usagef("--pool is empty: name pools, or leave it out for the application's queues")
+	}
+	return pools, nil
+}
+
+func (o *execOptions) appPools() ([]string, error) {
+	if !o.poolGiven {
+		return nil, nil
+	}
+	return readPools(bind.Value{Text: o.cfg.Executor.Pool})
 }
 
 // refuseStoredCodeFlags returns an error for a flag of belfry exec that would have no effect beside --app.

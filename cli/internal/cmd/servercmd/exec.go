@@ -110,11 +110,9 @@ func (o *execOptions) config(conn connection.Options, log *slog.Logger) (cfg exe
 	cfg.Executor.GraceForReports = true
 
 	if cfg.App.Module != "" {
-		if err := refuseStoredCodeFlags(o.given); err != nil {
+		cfg.App.Pools, err = o.appPools()
+		if err := cmp.Or(err, refuseStoredCodeFlags(o.given)); err != nil {
 			return cfg, err
-		}
-		if o.poolGiven {
-			cfg.App.Pools = bind.Value{Text: cfg.Executor.Pool}.List()
 		}
 		cfg.Executor.Pool = ""
 	}

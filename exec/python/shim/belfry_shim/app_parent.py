@@ -4,7 +4,7 @@ It speaks the protocol of parent.py, with these differences:
 
     requests   {"start": hostname}, once, before the first fork
                {"fork": n}, whose limits mean nothing
-    responses  {"python", "app": what describe returns} or {"python", "error", "traceback"}, as the hello
+    responses  {"python", "app": what describe returns} or {"python", "failure": {"error", "traceback"}}, as the hello
                {"started": {}} or {"started": {"error", "traceback"}}
 
 The machine, the user and the working directory are the application's. So this parent removes only the shim, and kills
@@ -199,6 +199,13 @@ def _failure(error: BaseException) -> dict[str, str]:
 @contextmanager
 def _dying_with(sock: socket.socket) -> Iterator[None]:
     """Has SIGIO end this process if the executor dies while the application's code hangs."""
+
+    def end_if_closed(*_: object) -> None:
+        with suppress(BlockingIOError):  # a late signal for the last request
+            if not sock.recv(1, socket.MSG_PEEK | socket.MSG_DONTWAIT):
+                os._exit(1)
+
+    signal.signal(signal.SIGIO, end_if_closed)
     flags = fcntl.fcntl(sock, fcntl.F_GETFL)
     fcntl.fcntl(sock, fcntl.F_SETOWN, os.getpid())
     fcntl.fcntl(sock, fcntl.F_SETFL, flags | os.O_ASYNC)
@@ -206,6 +213,7 @@ def _dying_with(sock: socket.socket) -> Iterator[None]:
         yield
     finally:
         fcntl.fcntl(sock, fcntl.F_SETFL, flags)
+        signal.signal(signal.SIGIO, _ignore)
 
 
 def _close_inherited() -> None:
@@ -223,7 +231,7 @@ def _host(sock: socket.socket, module: str) -> None:
             parent = AppParent(sock, module)
         _send(sock, python=version, app=parent.description)
     except BaseException as error:
-        _send(sock, python=version, **_failure(error))
+        _send(sock, python=version, failure=_failure(error))
         return
 
     try:
