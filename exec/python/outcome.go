@@ -113,6 +113,7 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 				Traceback: cut(answer.Error.Traceback, wire.TracebackBytesMax),
 			},
 		}
+		o.Recorded = answer.Recorded
 		if slices.Contains([]wire.Snooze{wire.SnoozeGroup, wire.SnoozeLimit, wire.SnoozeRun}, answer.Snooze) {
 			o.Snooze = answer.Snooze
 		}

@@ -22,6 +22,7 @@ type abort struct {
 	Priority int            `json:"priority,omitzero"`
 	Timeout  float64        `json:"timeout,omitzero"` // in seconds
 	Data     jsontext.Value `json:"data,omitzero"`
+	DataFrom string         `json:"data_from,omitzero"`
 }
 
 // AbortReports returns an item of eventlog.Task.OnAbort for each job that the events of one command abort. Call it before
@@ -84,7 +85,7 @@ func abortReport(state *projection.State, end *eventlog.Event, job *projection.J
 
 func describeAbort(end *eventlog.Event, job *projection.Job, f *projection.Function) abort {
 	a := abort{
-		Task: f.Task.Name, Run: job.RunID(), Data: job.Live.Data,
+		Task: f.Task.Name, Run: job.RunID(), Data: job.Live.Data, DataFrom: job.Live.DataFrom,
 		Pool: job.Live.Pool, Priority: job.Live.Priority, Timeout: time.Duration(job.Live.TimeoutOr(f.Timeout)).Seconds(),
 	}
 

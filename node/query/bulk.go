@@ -76,7 +76,7 @@ func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, 
 // withoutAbortReports spares the jobs of each eventlog.Task.OnAbort, unless the selection names them or their function.
 // Otherwise a second "cancel all" would hide the first one from the application.
 func (rd *Reader) withoutAbortReports(ctx context.Context, by Caller, s selection) (selection, error) {
-	if s.target != "" || s.ids != nil {
+	if s.target != "" || s.ids != nil || s.key != "" { // reports have no key
 		return s, nil
 	}
 

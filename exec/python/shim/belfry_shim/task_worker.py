@@ -8,7 +8,7 @@ import traceback
 from types import FrameType
 from typing import Any
 
-from valstorm._application import Application
+from valstorm._application import Application, is_recorded
 from valstorm._hooks import Hooks
 
 from belfry_shim import origin, sentry_support
@@ -65,6 +65,9 @@ class TaskWorker(Worker):
 
     def open_scope(self) -> None:
         pass
+
+    def failure(self, error: BaseException, final: bool) -> dict[str, Any]:
+        return {**super().failure(error, final), "recorded": is_recorded(error)}
 
     def clean_up(self, began: int, done: dict[str, Any]) -> str:
         if not self.channel.is_ours():  # a fork has returned from the task

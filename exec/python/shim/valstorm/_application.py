@@ -27,6 +27,16 @@ class Application(Protocol):
         """Called once, in the process that has called start."""
 
 
+def mark_recorded(error: BaseException) -> BaseException:
+    """Marks an error of Application.run that the framework has recorded. Belfry reports other ends to task.on_abort."""
+    vars(error)["_belfry_recorded"] = True
+    return error
+
+
+def is_recorded(error: BaseException) -> bool:
+    return "_belfry_recorded" in vars(error)
+
+
 def load(name: str) -> Application:
     """Imports the application that --app names."""
     from valstorm.celery._application import CeleryApplication

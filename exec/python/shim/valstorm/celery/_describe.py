@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from typing import Any
 
-from valstorm.celery import _beat, _item, _settings, _unsupported
+from valstorm.celery import _aborted, _beat, _item, _settings, _unsupported
 from valstorm.celery._signature import signature_of
 
 _DESCRIPTION_LENGTH_MAX = 1000
@@ -14,6 +14,7 @@ _DESCRIPTION_LENGTH_MAX = 1000
 def describe(app: Any) -> dict[str, Any]:
     """Needs an application whose task modules are imported. It may register further tasks."""
     app.finalize()  # add_periodic_task may wait for this
+    _aborted.register(app)
     schedules, warnings = _beat.schedules_of(app)
     conf = app.conf
 
@@ -37,5 +38,6 @@ def _describe_task(name: str, task: Any) -> dict[str, Any]:
         "description": " ".join(summary.split())[:_DESCRIPTION_LENGTH_MAX],
         "builtin": _settings.is_builtin(task),
         "settings": _settings.settings_of(task),
+        "on_abort": _settings.on_abort_of(task),
         "rate": _settings.rate_of(task),
     }

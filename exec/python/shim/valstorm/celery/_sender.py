@@ -32,10 +32,14 @@ def app_of(task: str) -> Any:
     return next((app for app in apps() if task in app._tasks), current)
 
 
+def apps_of(connection: Any) -> list[Any]:
+    """Returns the applications that use the broker of a connection."""
+    return [app for app in apps() if app.configured and connection.hostname in (app.conf.broker_write_url or "")]
+
+
 def queues_of(connection: Any) -> list[Any]:
     """Returns the queues of the applications that use the broker of a connection."""
-    senders = [app for app in apps() if app.configured and connection.hostname in (app.conf.broker_write_url or "")]
-    return [queue for app in senders for queue in list(app.amqp.queues.values())]
+    return [queue for app in apps_of(connection) for queue in list(app.amqp.queues.values())]
 
 
 def with_hidden_marked(app: Any, message: Record) -> Record:

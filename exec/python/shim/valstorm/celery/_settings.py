@@ -11,6 +11,7 @@ from celery.app import backends
 from celery.utils.time import rate
 
 from valstorm.celery import _item
+from valstorm.celery._aborted import SHARED_HANDLER, handler_of
 
 TIMEOUT_MAX = _item.TIMEOUT_MAX.total_seconds()
 _STARTS_MAX = 1_000_000  # of a limit's rate
@@ -18,8 +19,14 @@ _PERIOD_MAX = int(timedelta(days=366).total_seconds())
 
 
 def is_builtin(task: Any) -> bool:
-    """Says whether Celery gives this task to every application."""
-    return bool(task.__module__ == "celery.app.builtins")
+    """Says whether every application has this task."""
+    return bool(task.__module__ == "celery.app.builtins" or task.name == SHARED_HANDLER)
+
+
+def on_abort_of(task: Any) -> str:
+    if is_ours(task):  # no caller waits for one of our own
+        return ""
+    return SHARED_HANDLER if is_builtin(task) else handler_of(task.app)
 
 
 def is_ours(task: Any) -> bool:
@@ -29,10 +36,10 @@ def is_ours(task: Any) -> bool:
 
 def settings_of(task: Any) -> dict[str, Any]:
     """Returns the fields of the function that differ from a task's defaults."""
-    if is_builtin(task):  # applications share its function, so it has the settings of none
-        return {"on_executor_loss": "fail"}
     if is_ours(task):
         return dict(task.belfry_settings)
+    if is_builtin(task):  # applications share its function, so it has the settings of none
+        return {"on_executor_loss": "fail"}
 
     settings = {"on_executor_loss": "retry" if task.acks_late else "fail"}
 

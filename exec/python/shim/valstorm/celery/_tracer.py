@@ -14,10 +14,13 @@ from celery.exceptions import Reject
 from celery.worker.request import Request
 
 from valstorm import _json
+from valstorm._application import mark_recorded
 from valstorm._retry import Snooze
 from valstorm._run import run
+from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._item import time_of
 from valstorm.celery._message import request_of
+from valstorm.celery._revoke import is_revoked
 from valstorm.celery._soft_limit import SoftLimit
 from valstorm.client._request import Record
 
@@ -38,12 +41,14 @@ class Tracer:
         task = self._app.tasks[name]
         request = request_of(self._app, name, data, run.id)
         request["hostname"] = self._worker.hostname
-        request["delivery_info"]["redelivered"] = run.attempt > 1
+        request["delivery_info"]["redelivered"] = run.attempt > 1 or "redeliveries" in request["properties"]
 
         if request["expires"] and _is_rerun():
             request["expires"] = None
         if request["expires"] and time_of(request["expires"]) < datetime.now(timezone.utc):
-            return _expire(task, request)
+            return _discard(task, request, "expired")
+        if not _is_rerun() and is_revoked(self._app.backend, request):
+            return _discard(task, request, "revoked")
 
         if signals.task_received.receivers:
             self._send_received(task, request)
@@ -57,7 +62,7 @@ class Tracer:
             return _state(states.IGNORED, str(info.retval) or "the task raised Ignore")
         if info.state == states.REJECTED and info.retval.requeue and task.acks_late:  # as on Celery
             raise Snooze("the task raised Reject with requeue", after=0, hold=None)
-        raise info.retval
+        raise mark_recorded(info.retval)
 
     def _trace(self, task: Any, request: Record) -> Any:
         if task.__trace__ is None:  # Sentry replaces build_tracer in its module
@@ -88,12 +93,9 @@ def _is_rerun() -> bool:
     return run.first_scheduled_for != run.scheduled_for
 
 
-def _expire(task: Any, request: Record) -> Record:
-    context = Context(request)
-    store_result = not request["ignore_result"] or task.store_errors_even_if_ignored
-    task.backend.mark_as_revoked(context.id, "expired", request=context, store_result=store_result)
-    signals.task_revoked.send(task, request=context, terminated=False, signum=None, expired=True)
-    return _state(states.REVOKED, "expired")
+def _discard(task: Any, request: Record, reason: str) -> Record:
+    announce_revoked(task, Context(request), reason)
+    return _state(states.REVOKED, reason)
 
 
 def _state(state: str, reason: str) -> Record:

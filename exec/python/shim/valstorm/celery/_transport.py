@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-from collections import deque
 from functools import cached_property
 from queue import Empty
 from typing import Any
@@ -11,7 +10,7 @@ from typing import Any
 from celery import signals
 from kombu.transport import virtual
 
-from valstorm.celery import _sender
+from valstorm.celery import _control, _sender
 from valstorm.celery._broker import Broker
 from valstorm.celery._item import item_of, priority_of
 from valstorm.celery._message import data_of_message
@@ -37,16 +36,18 @@ class Channel(virtual.Channel):
         exchange = exchange or ""
         if "task" in message["headers"] and "id" in message["headers"]:
             self._publish_task(message, exchange, routing_key)
-        elif exchange.startswith("reply.") and exchange.endswith(".pidbox"):
-            super().basic_publish(message, exchange, routing_key, **options)
         elif exchange.endswith(".pidbox"):
-            raise NotImplementedError("Belfry does not support remote control")
+            _control.handle(self.connection, message)
         elif not _is_for_events(exchange):  # events have no consumer, so any broker would drop them
             raise NotImplementedError(_NO_TASK)
 
     def basic_consume(self, queue: str, *args: Any, **options: Any) -> None:
         _check_is_for_replies(queue)
         super().basic_consume(queue, *args, **options)
+
+    def after_reply_message_received(self, queue: str) -> None:
+        _control.replies.pop(queue, None)
+        super().after_reply_message_received(queue)
 
     def typeof(self, exchange: str, default: str = "direct") -> Any:
         try:
@@ -93,26 +94,23 @@ class Channel(virtual.Channel):
         return queues
 
     def _new_queue(self, queue: str, **_: Any) -> None:
-        self.connection.queues.setdefault(queue, deque())
+        self.connection.queues.add(queue)
 
     def _has_queue(self, queue: str, **_: Any) -> bool:
         """kombu asks this for a passive declaration, with which programs read the length of a queue."""
         raise NotImplementedError("Belfry has no queues to measure: use belfry item count --status queued")
 
     def _delete(self, queue: str, *_: Any, **__: Any) -> None:
-        self.connection.queues.pop(queue, None)
+        self.connection.queues.discard(queue)
 
     def _purge(self, queue: str) -> int:
-        raise NotImplementedError("Belfry has no queues to purge: use belfry item cancel")
-
-    def _put(self, queue: str, message: Record, **_: Any) -> None:
-        self.connection.queues.setdefault(queue, deque()).append(message)
+        raise _control.unsupported("purge")
 
     def _get(self, queue: str, timeout: float | None = None) -> Record:
         _check_is_for_replies(queue)
-        if not self.connection.queues.get(queue):
+        if not _control.replies.get(queue):
             raise Empty
-        return self.connection.queues[queue].popleft()
+        return _control.replies[queue].pop(0)
 
 
 class Transport(virtual.Transport):
@@ -125,7 +123,7 @@ class Transport(virtual.Transport):
 
     def __init__(self, client: Any, **options: Any) -> None:
         super().__init__(client, **options)
-        self.queues: dict[str, deque[Record]] = {}
+        self.queues: set[str] = set()
 
     @cached_property
     def broker(self) -> Broker:

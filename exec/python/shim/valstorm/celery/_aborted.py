@@ -1,0 +1,193 @@
+"""Tells the result backend of the ends that Celery's tracer has not seen, as the parent of a prefork worker does.
+
+For each such end, the leader creates an item of a task that `register` adds. node/command/abort.go has its data.
+"""
+
+from __future__ import annotations
+
+import signal
+from typing import Any
+
+from billiard.einfo import ExceptionInfo
+from celery import Task, signals, states
+from celery.app.task import Context
+from celery.backends.base import DisabledBackend
+from celery.exceptions import ChordError, TaskError, TaskRevokedError, TimeLimitExceeded, WorkerLostError
+
+from valstorm._retry import Fail
+from valstorm._run import run
+from valstorm.celery._item import NAME_LENGTH_MAX
+from valstorm.celery._message import ENVELOPE, bare_request, request_of
+from valstorm.client._executor import create_in_run
+from valstorm.client._request import Record
+
+SHARED_HANDLER = "belfry.aborted"  # for Celery's built-in tasks, which all applications share
+
+# Every application executor serves this pool. The retries outlast a backend that is down for most of a day.
+_SETTINGS = {
+    "pool": "belfry", "timeout": "5m", "on_executor_loss": "retry",
+    "retry": {"max_attempts": 100, "backoff": "1s", "multiplier": 2, "max_backoff": "15m"},
+}
+
+_CRASHES = ("WorkerCrashed", "WorkerExited", "MemoryLimitExceeded", "ProcessLimitExceeded")
+_REDELIVERIES_MAX = 3  # as after lost executors; Celery would repeat a crashing task forever
+
+
+def register(app: Any) -> None:
+    def aborted(**report: Any) -> Record:
+        """Tells the result backend that a task has timed out, crashed or was canceled."""
+        return _handle(app, report)
+
+    for name in (handler_of(app), SHARED_HANDLER):
+        app.task(
+            aborted, name=name, base=Task, shared=False, lazy=False, ignore_result=True,
+            store_errors_even_if_ignored=False, belfry_settings=_SETTINGS,
+        )
+
+
+def handler_of(app: Any) -> str:
+    """Each application has its own, since each has its own backend."""
+    return "%s.%s" % (SHARED_HANDLER, app.main or "app")
+
+
+def announce_revoked(task: Any, context: Any, reason: str) -> None:
+    """reason is revoked, terminated or expired."""
+    # Unlike mark_as_revoked, this also ends the rest of a chain, for whose last task the caller waits.
+    _store(task, context, TaskRevokedError(reason), states.REVOKED)
+
+    terminated = reason == "terminated"
+    signum = signal.SIGTERM if terminated else None
+    signals.task_revoked.send(task, request=context, terminated=terminated, signum=signum, expired=reason == "expired")
+
+
+def _handle(app: Any, report: Record) -> Record:
+    if "message" in (report.get("data_from"), run.data_from):  # its sender must not choose errbacks, or send a pickle
+        report["data"].pop(ENVELOPE, None)
+
+    task = app.tasks.get(report["task"]) or _stand_in(app, report["task"])
+    context = Context(_request(app, report), hostname=app.current_task.request.hostname, called_directly=False)
+    error = _exception(report)
+
+    if task.name == "celery.chord_unlock":
+        return _fail_chord(app, app.signature(context.args[1]), error)
+
+    state = _recorded_state(task.backend, context.id, error)
+    if state:
+        return {"task_id": context.id, "state": state, "unchanged": True}
+
+    if isinstance(error, TaskRevokedError):
+        announce_revoked(task, context, str(error))
+        return {"task_id": context.id, "state": states.REVOKED}
+
+    if _wants_redelivery(task, context, report):
+        return {"task_id": context.id, "redelivered_as": _redeliver(context, report)}
+
+    _announce_failure(task, context, error)
+    return {"task_id": context.id, "state": states.FAILURE}
+
+
+def _stand_in(app: Any, name: str) -> Any:
+    """Stands for a task that only another version of the application has."""
+    unknown: Any = type("Unknown", (Task,), {"name": name})
+    unknown.bind(app)
+    return unknown()
+
+
+def _request(app: Any, report: Record) -> Record:
+    """Reads as much as it can, since unreadable data may be why the task has failed."""
+    name = report["task"]
+    data = report.get("data") or {}
+    try:
+        return request_of(app, name, data, report["run"])
+    except Exception:
+        pass
+
+    try:
+        request = {**bare_request(name, data, report["run"]), **data[ENVELOPE].get("canvas", {})}
+    except Exception:
+        request = bare_request(name, {}, report["run"])
+    return {**request, "args": [], "kwargs": {}}
+
+
+def _exception(report: Record) -> Exception:
+    if report["cause"] != "failed":
+        return TaskRevokedError({"stopped": "terminated", "expired": "expired"}.get(report["cause"], "revoked"))
+    if report["error"] == "Timeout":
+        return TimeLimitExceeded(report.get("timeout"))
+
+    kind = WorkerLostError if report["error"] in (*_CRASHES, "ExecutorLost") else TaskError
+    return kind("%s: %s" % (report["error"], report["reason"]))
+
+
+def _recorded_state(backend: Any, task_id: str, error: Exception) -> str | None:
+    """Returns the final state that the task has reached before its abort. A chord has counted that state already."""
+    if isinstance(backend, DisabledBackend):
+        return None
+
+    meta = backend.get_task_meta(task_id, cache=False)
+    if run.attempt > 1 and repr(meta["result"]) == repr(error):  # the last attempt has stored it, and failed before the chord
+        return None
+    return meta["status"] if meta["status"] in states.READY_STATES else None
+
+
+def _store(task: Any, context: Any, error: Exception, state: str) -> None:
+    store_result = not (task.ignore_result and context.ignore_result) or task.store_errors_even_if_ignored
+    task.backend.mark_as_failure(
+        context.id, error, request=context, store_result=store_result, call_errbacks=False, state=state,
+    )
+
+
+def _announce_failure(task: Any, context: Any, error: Exception) -> None:
+    try:
+        raise error  # backends and receivers read the current exception
+    except Exception:
+        info = ExceptionInfo()
+        _store(task, context, error, states.FAILURE)
+        signals.task_failure.send(
+            task, task_id=context.id, exception=error, args=context.args, kwargs=context.kwargs,
+            traceback=error.__traceback__, einfo=info,
+        )
+
+    try:
+        if context.errbacks:
+            task.backend._call_task_errbacks(context, error, None)
+    except Exception as failure:  # a retry would repeat all of the above
+        raise Fail("an errback of %s has raised %r" % (task.name, failure)) from failure
+
+
+def _fail_chord(app: Any, body: Any, cause: Exception) -> Record:
+    """Without the task that polls its header, a chord would never send its body."""
+    error = ChordError("celery.chord_unlock has ended with %r" % cause)
+    state = _recorded_state(app.backend, body.id, error)
+    if state:
+        return {"task_id": body.id, "state": state, "unchanged": True}
+
+    try:
+        raise error
+    except ChordError:
+        app.backend.chord_error_from_stack(body, error)
+    return {"task_id": body.id, "state": states.FAILURE}
+
+
+def _wants_redelivery(task: Any, context: Any, report: Record) -> bool:
+    """The leader itself retries after a lost executor."""
+    if not (task.acks_late and task.reject_on_worker_lost):
+        return False
+    return report["error"] in _CRASHES and context.properties.get("redeliveries", 0) < _REDELIVERIES_MAX
+
+
+def _redeliver(context: Any, report: Record) -> str | None:
+    data = report.get("data") or {}
+    properties = data.setdefault(ENVELOPE, {}).setdefault("properties", {})
+    properties["redeliveries"] = properties.get("redeliveries", 0) + 1
+
+    fields = {
+        "function": report["task"], "name": str(context.id)[:NAME_LENGTH_MAX], "after": "0s", "data": data,
+        "key": "%s/%s" % (context.id, report["run"]), "again": "keep", "request_id": run.id,
+        **{name: report[name] for name in ("pool", "priority") if name in report},
+    }
+    if "timeout" in report:
+        fields["timeout"] = "%dms" % round(report["timeout"] * 1000)
+
+    item = create_in_run(fields)
+    return item["id"] if item else None

@@ -1,0 +1,254 @@
+"""What a caller sees of the tasks in shop.py. celery_ends_test.go runs each class."""
+
+import sqlite3
+import time
+import unittest
+from collections import Counter
+from contextlib import contextmanager
+from pathlib import Path
+
+import shop
+from celery import chord
+from celery.exceptions import ChordError, TaskError, TaskRevokedError, TimeLimitExceeded, WorkerLostError
+from shop import app, echo, end, gate
+from valstorm.client import BelfryError, Client
+
+PATIENCE = 120
+DAY = 86400
+HANDLER = "belfry.aborted.shop"
+
+belfry = Client()
+has_redis = str(app.conf.result_backend).startswith("redis")
+
+
+def until(is_true):
+    deadline = time.monotonic() + PATIENCE
+    while not is_true():
+        assert time.monotonic() < deadline, "timed out"
+        time.sleep(0.05)
+
+
+def journal():
+    Path("journal").touch()
+    return [line.split() for line in Path("journal").read_text().splitlines()]
+
+
+def notes(result):
+    return [what for task_id, what in journal() if task_id == result.id]
+
+
+def begun(result):
+    until(lambda: notes(result))
+    return result
+
+
+def get(result):
+    return result.get(timeout=PATIENCE, interval=0.05)
+
+
+def item_of(result):
+    return next(item for item in belfry.each("item.list", key=result.id + "/*") if item["name"] == result.id)
+
+
+def reports(result):
+    return list(belfry.each("item.list", function=HANDLER, where={"data._celery.id": result.id}))
+
+
+def settle(result):
+    """Waits for the task's last item and for its reports, which it returns."""
+    belfry.wait(item_of(result), PATIENCE)
+    return [belfry.wait(report, PATIENCE)["status"] for report in reports(result)]
+
+
+@contextmanager
+def backend_refuses_writes():
+    if has_redis:
+        app.backend.client.config_set("maxmemory", 1)
+        yield
+        app.backend.client.config_set("maxmemory", 0)
+        return
+
+    database = sqlite3.connect("results.db", timeout=PATIENCE)
+    database.execute("create trigger outage before insert on celery_taskmeta begin select raise(fail, 'down'); end")
+    yield
+    database.execute("drop trigger outage")
+    database.close()
+
+
+class Case(unittest.TestCase):
+    def expect(self, result, error, *noted):
+        self.assertRaises(error, get, result)
+        self.assertLessEqual(set(settle(result)), {"Completed"})
+        self.assertEqual(notes(result), list(noted))
+
+
+class Ends(Case):
+    def test_ordinary_ends_have_no_report(self):
+        self.assertEqual(settle(echo.delay()), [])
+        self.assertEqual(settle(end.delay("raise")), [])
+
+    def test_a_crash_fails_once(self):
+        for how in ("exit", "sys.exit", "segfault"):
+            with self.subTest(how):
+                result = end.apply_async([how], link_error=shop.errback.s())
+                self.expect(result, WorkerLostError, "began", "failure:WorkerLostError", "errback:WorkerLostError")
+
+    def test_a_timeout(self):
+        for result in [end.apply_async([how], time_limit=1) for how in ("hang", "hang in C")]:
+            self.assertRaises(TimeLimitExceeded, get, result)
+
+    def test_the_memory_limit(self):
+        self.assertRaises((WorkerLostError, MemoryError), get, shop.grow.delay())
+
+    def test_a_cancel_in_a_pool_without_executors_with_the_largest_data(self):
+        result = echo.apply_async(["x" * 261_700], queue="unserved")
+        belfry.item.cancel(item_of(result)["id"])
+        self.expect(result, TaskRevokedError, "revoked")
+
+    def test_an_expiry(self):
+        self.expect(echo.apply_async(queue="unserved", expires=1), TaskRevokedError, "expired")
+
+    def test_a_message_that_the_application_does_not_accept(self):
+        self.expect(echo.apply_async(serializer="pickle"), TaskError, "failure:TaskError")
+
+    def test_the_sender_of_a_rules_message_chooses_no_task_id(self):
+        belfry.rule.create(name="outside", subject="outside", function="shop.end")
+        belfry.message.send(subject="outside", data={"how": "exit", "_celery": {"id": "chosen"}})
+
+        item = belfry.wait(next(belfry.each("item.list", rule="outside")), PATIENCE)
+
+        self.assertRaises((TaskError, WorkerLostError), get, app.AsyncResult(item["run"]))
+        self.assertEqual(app.AsyncResult("chosen").state, "PENDING")
+
+    def test_a_crash_ends_a_chain_a_chord_and_a_built_in_task(self):
+        self.assertRaises(WorkerLostError, get, app.AsyncResult((end.s("exit") | echo.s())().id))
+        self.assertRaises(ChordError, get, app.AsyncResult(chord([end.s("exit"), echo.s()])(echo.s()).id))
+        self.assertRaises(WorkerLostError, get, end.map(["exit"]).delay())
+
+    def test_a_cancel_of_everything_ends_chains_and_chords(self):
+        later = echo.s().set(countdown=DAY)
+        chained = (later.clone() | echo.s())()
+        joined = chord([later.clone(), later.clone()])(echo.s())
+
+        belfry.item.cancel_many(status="Queued")
+
+        self.assertRaises(TaskRevokedError, get, app.AsyncResult(chained.id))
+        self.assertRaises(ChordError, get, app.AsyncResult(joined.id))
+
+    def test_a_success_stays_and_counts_once_in_its_chord(self):
+        joined = chord([echo.s("crash afterwards"), gate.s()])(echo.s())
+        crashed, other = joined.parent.results
+
+        self.assertEqual(settle(crashed), ["Completed"])
+        Path(other.id).touch()
+
+        self.assertEqual(get(joined), ["crash afterwards", "open"])
+
+    def test_a_report_outlasts_an_outage_of_the_backend(self):
+        result = echo.apply_async(countdown=DAY)
+        with backend_refuses_writes():
+            belfry.item.cancel(item_of(result)["id"])
+            until(lambda: any(run["attempt"] > 1 for run in belfry.each("run.list", function=HANDLER)))
+
+        self.expect(result, TaskRevokedError, "revoked")
+
+    def test_reject_on_worker_lost_repeats_a_crash_three_times(self):
+        self.assertEqual(get(shop.idempotent.delay("exit")), "redelivered")
+        self.expect(shop.idempotent.delay("exit", always=True), WorkerLostError, *["began"] * 4, "failure:WorkerLostError")
+
+
+class Control(Case):
+    def test_revoke_reaches_exactly_its_ids(self):
+        a, b, other = [echo.apply_async(task_id=name, countdown=DAY) for name in ("a", "b", "a/b")]
+
+        app.control.revoke(["a", "b"])
+
+        self.expect(a, TaskRevokedError, "revoked")
+        self.expect(b, TaskRevokedError, "revoked")
+        self.assertEqual(item_of(other)["status"], "Queued")
+        other.revoke()
+
+    def test_a_task_revokes_one_that_waits_for_a_retry(self):
+        result = shop.retry_tomorrow.delay()
+        until(lambda: result.state == "RETRY")
+
+        get(shop.revoke.delay(result.id))
+
+        self.expect(result, TaskRevokedError, "began", "revoked")
+
+    def test_terminate(self):
+        result = begun(gate.delay())
+        result.revoke(terminate=True)
+        self.expect(result, TaskRevokedError, "began", "terminated")
+
+    def test_terminate_a_run_without_a_message(self):
+        result = begun(app.AsyncResult(belfry.function.run("shop.gate")["id"]))
+        app.control.terminate(result.id)
+        self.assertRaises(TaskRevokedError, get, result)
+
+    def test_without_terminate_a_task_continues_but_does_not_retry(self):
+        finishing = begun(gate.delay())
+        retrying = begun(gate.delay(then_retry=True))
+
+        for result in (finishing, retrying):
+            with self.assertLogs("valstorm.celery"):
+                result.revoke()
+            Path(result.id).touch()
+
+        self.assertEqual(get(finishing), "open")
+        self.expect(retrying, TaskRevokedError, "began", "revoked")
+
+    def test_revoke_a_later_task_of_a_chain(self):
+        last = (gate.s() | echo.s() | echo.s())()
+
+        last.parent.revoke()
+        Path(last.parent.parent.id).touch()
+
+        self.assertRaises(TaskRevokedError, get, app.AsyncResult(last.id))
+        self.expect(last.parent, TaskRevokedError, "revoked")
+
+    def test_ping(self):
+        (name, reply), = app.control.inspect(limit=1).ping().items()
+
+        self.assertEqual(reply, {"ok": "pong"})
+        self.assertEqual(app.control.ping([name]), [{name: reply}])
+        self.assertEqual(app.control.ping(["celery@other"], timeout=0.01), [])
+
+    def test_other_commands_name_their_equivalent(self):
+        self.assertRaisesRegex(NotImplementedError, "belfry run list", app.control.inspect().active)
+        self.assertRaisesRegex(NotImplementedError, "belfry item cancel-many", app.control.purge)
+        self.assertRaisesRegex(NotImplementedError, "SIGUSR1", app.control.terminate, "x", signal="USR1")
+
+
+class WithoutBackend(Case):
+    def test_revoke(self):
+        result = echo.apply_async(countdown=DAY)
+        result.revoke()
+
+        self.assertEqual(item_of(result)["status"], "Canceled")
+        self.assertRaisesRegex(BelfryError, "result_backend", app.control.revoke, "unsent")
+
+
+class BeforeKill(Case):
+    def test_begin_two_tasks(self):
+        begun(end.apply_async(["hang"], task_id="early"))
+        begun(shop.idempotent.apply_async(["hang"], task_id="late"))
+
+    @unittest.skipUnless(has_redis, "they use no backend")
+    def test_countdowns(self):
+        for n in range(1000):
+            echo.apply_async(task_id=f"countdown-{n}", countdown=DAY, ignore_result=True)
+
+
+class AfterKill(Case):
+    def test_only_acks_late_repeats(self):
+        self.expect(app.AsyncResult("early"), WorkerLostError, "began", "failure:WorkerLostError")
+        self.assertEqual(get(app.AsyncResult("late")), "redelivered")
+
+    @unittest.skipUnless(has_redis, "they use no backend")
+    def test_each_countdown_runs_once(self):
+        belfry.item.update_many(key="countdown-*", set={"by": "-24h"})
+        until(lambda: belfry.item.count(key="countdown-*", status="Completed")["count"] == 1000)
+
+        runs = Counter(task_id for task_id, _ in journal() if task_id.startswith("countdown-"))
+        self.assertEqual(runs, {f"countdown-{n}": 1 for n in range(1000)})

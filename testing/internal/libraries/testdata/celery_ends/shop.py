@@ -1,0 +1,98 @@
+"""Tasks that end in every way. They write what happens into a journal."""
+
+import ctypes
+import os
+import signal
+import sys
+import time
+from pathlib import Path
+
+import valstorm.celery  # noqa: F401
+from celery import Celery, signals
+
+app = Celery("shop")
+
+
+def note(task_id, what):
+    with open("journal", "a") as journal:
+        journal.write(f"{task_id} {what}\n")
+
+
+@signals.task_prerun.connect
+def began(task_id, **_):
+    note(task_id, "began")
+
+
+@signals.task_failure.connect
+def failed(task_id, exception, **_):
+    note(task_id, f"failure:{type(exception).__name__}")
+
+
+@signals.task_revoked.connect
+def revoked(request, terminated, expired, **_):
+    note(request.id, "terminated" if terminated else "expired" if expired else "revoked")
+
+
+@signals.task_postrun.connect
+def crash_afterwards(retval, **_):
+    if retval == "crash afterwards":
+        os._exit(1)
+
+
+@app.task
+def echo(value=None):
+    return value
+
+
+@app.task
+def errback(request, error, traceback):
+    note(request.id, f"errback:{type(error).__name__}")
+
+
+@app.task
+def end(how):
+    if how == "exit":
+        os._exit(1)
+    if how == "sys.exit":
+        sys.exit(0)
+    if how == "segfault":
+        ctypes.string_at(0)
+    if how == "hang in C":
+        signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+        ctypes.PyDLL(None).pause()
+    if how == "hang":
+        time.sleep(3600)
+    raise ValueError(how)
+
+
+@app.task
+def grow():
+    ballast = b"x" * (400 << 20)
+    time.sleep(3600)
+    return len(ballast)
+
+
+@app.task(bind=True)
+def gate(self, then_retry=False):
+    while not Path(self.request.id).exists():
+        time.sleep(0.05)
+    if then_retry:
+        raise self.retry(countdown=0)
+    return "open"
+
+
+@app.task(bind=True)
+def retry_tomorrow(self):
+    raise self.retry(countdown=86400)
+
+
+@app.task(bind=True, acks_late=True, reject_on_worker_lost=True)
+def idempotent(self, how, always=False):
+    if always or not self.request.delivery_info["redelivered"]:
+        end(how)
+    return "redelivered"
+
+
+@app.task
+def revoke(task_id):
+    app.control.revoke(task_id)
