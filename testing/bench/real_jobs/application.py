@@ -78,13 +78,14 @@ class OnBelfry(Application):
         super().__init__(processes, scenario, code)
         self._node = Node()
         self.configure("belfry://" + self._node.http, "valstorm.celery:Transport")
-        (processes.dir / "belfry.toml").write_text('name = "bench"\napp = "tasks"\n')
+        (processes.dir / "belfry.toml").write_text('project = "bench"\napp = "tasks"\n')
 
         wheel = processes.run([program, "sdk", "wheels"]).strip()
         processes.env["PYTHONPATH"] = str(processes.dir / wheel)
 
         self._node.start(processes, program, "--app", "tasks")
-        processes.run([program, "apply", "--server", "http://" + self._node.http, "--python", sys.executable, "."])
+        processes.env["BELFRY_SERVER"] = "http://" + self._node.http
+        processes.run([program, "apply", "--python", sys.executable, "."])
 
     def release(self, jobs: list[Job]) -> float:
         self._node.request("function/pause", id="job0")
