@@ -114,8 +114,8 @@ func (p *Project) ImportApp(ctx context.Context, python string, env []string) er
 	p.app.warnings = described.Warnings
 	limits := p.limitsByFunction()
 	for _, task := range described.Tasks {
-		p.addTask(task)
-		p.addRate(task, limits[task.Name])
+		function := p.addTask(task)
+		p.addRate(function, task.Rate, limits[task.Name])
 	}
 	for _, fields := range described.Schedules {
 		p.addOfApp(&entry{entity: eventlog.EntityTrigger, name: textOf(fields["name"]), fields: fields})
@@ -135,7 +135,7 @@ func (p *Project) addOfApp(e *entry) {
 }
 
 // addTask adds a function. The keys of its table win over the application.
-func (p *Project) addTask(task application.Task) {
+func (p *Project) addTask(task application.Task) *entry {
 	e := cmp.Or(p.app.tableOf(task.Name), &entry{entity: eventlog.EntityFunction, name: task.Name, fields: api.Fields{}})
 	e.builtin = task.Builtin
 
@@ -153,21 +153,23 @@ func (p *Project) addTask(task application.Task) {
 			e.fields[key] = value
 		}
 	}
+
 	p.addOfApp(e)
+	return e
 }
 
 // addRate adds the limit of a task with a rate. A function has at most one limit, so one in the files replaces it.
-func (p *Project) addRate(task application.Task, inFiles *entry) {
+func (p *Project) addRate(task *entry, rate string, inFiles *entry) {
 	switch {
-	case task.Rate == "":
+	case rate == "":
 	case inFiles == nil:
-		p.addOfApp(&entry{entity: eventlog.EntityLimit, name: task.Name, fields: api.Fields{
+		p.addOfApp(&entry{entity: eventlog.EntityLimit, name: task.name, was: task.was, fields: api.Fields{
 			"description": api.JSON("The rate limit of the task. It counts the runs of all executors together."),
-			"functions":   api.JSON([]string{task.Name}),
-			"rate":        api.JSON(task.Rate),
+			"functions":   api.JSON([]string{task.name}),
+			"rate":        api.JSON(rate),
 		}})
 	case inFiles.fields["rate"] == nil:
-		p.app.warnings = append(p.app.warnings, fmt.Sprintf("%v replaces the rate limit of %s: add rate = %q to it in %s", inFiles, task.Name, task.Rate, manifest))
+		p.app.warnings = append(p.app.warnings, fmt.Sprintf("%v replaces the rate limit of %s: add rate = %q to it in %s", inFiles, task.name, rate, manifest))
 	}
 }
 

@@ -1,0 +1,125 @@
+package libraries_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/node/command/cron"
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// typesAndSees runs commands that must succeed, and print each of the texts.
+func (a *celeryApp) typesAndSees(commands string, texts ...string) {
+	a.t.Helper()
+	printed := a.types(commands)
+	for _, text := range texts {
+		if !strings.Contains(printed, text) {
+			a.t.Fatalf("%s does not print %q:\n%s", commands, text, printed)
+		}
+	}
+}
+
+func TestCelerysSettingsAreTranslatedOrListed(t *testing.T) {
+	forEachCelery(t, func(t *testing.T, python string) {
+		newCeleryApp(t, python, "testdata/celery_describe").types("python3 -m unittest test_describe")
+	})
+}
+
+func TestACrontabIsDueWhenCelerySaysSo(t *testing.T) {
+	begin(t)
+	a := newCeleryApp(t, interpreter(t), "testdata/celery_describe")
+
+	var cases []struct {
+		Crontab, Expression string
+		Times               []time.Time
+	}
+	must(t, json.Unmarshal([]byte(a.types("python3 crontabs.py")), &cases))
+
+	for _, c := range cases {
+		schedule, wrong := cron.Parse(c.Expression)
+		if wrong != nil {
+			t.Fatalf("%s as %q: %v", c.Crontab, c.Expression, wrong)
+		}
+
+		for n, want := range c.Times[1:] {
+			if got := schedule.Next(time.Time{}, c.Times[n]); !got.Equal(want) {
+				t.Errorf("%s as %q: after %v comes %v, want %v", c.Crontab, c.Expression, c.Times[n], got, want)
+			}
+		}
+	}
+}
+
+func TestApplyDeploysACeleryApplication(t *testing.T) {
+	forEachCelery(t, func(t *testing.T, python string) {
+		a := newCeleryApp(t, python, "testdata/celery_apply")
+		must(t, os.Remove(a.path("belfry.toml")))
+
+		a.save("broken.py", "import shop\nraise SystemExit('SECRET_KEY is missing')")
+		a.typesAndSees("! belfry apply --app broken", "SECRET_KEY is missing", "--python", "\nTraceback", `broken.py", line 2`)
+		if files, _ := filepath.Glob(a.path("*")); len(files) != 2 {
+			t.Errorf("apply has written files: %v", files)
+		}
+
+		a.start("--slots", "1", "--pool", "default,other")
+		a.typesAndSees("PYTHONPATH= WITH_THREAD=1 belfry apply --app shop", `created limit "shop.note"`)
+		if again := a.types("belfry apply --app shop"); strings.ContainsAny(again, ",\n") {
+			t.Errorf("a second apply changes something, or warns:\n%s", again)
+		}
+
+		for entry, want := range map[string]string{"direct": "1 celery\n", "sent": "1.50 other\n"} {
+			a.types("belfry trigger run --wait " + entry)
+			wait.Until(t, "the task of the entry "+entry+" has run", func() bool {
+				journal, _ := os.ReadFile(a.path(entry))
+				return string(journal) == want
+			})
+		}
+
+		// A rolling deploy: the old release still runs.
+		a.typesAndSees("TASK=shop.new belfry apply --app shop --prune", `created function "shop.new"`, "an executor still has this task")
+		a.typesAndSees("belfry function run shop.old --wait", "done")
+	})
+}
+
+func TestEitherBeatOrBelfryFiresAnEntry(t *testing.T) {
+	begin(t)
+	a := newCeleryApp(t, debiansCelery(t), "testdata/celery_beat")
+	a.python("shop.fill_database()")
+	a.startNode()
+
+	sent := func(task string) int { return strings.Count(a.types("belfry item list --function "+task), "Queued") }
+	beat := func(flags string) (stop func()) {
+		cmd := a.server("python3 -m celery -A shop beat " + flags)
+		must(t, cmd.Start())
+
+		stop = sync.OnceFunc(func() {
+			_ = cmd.Process.Kill()
+			_ = cmd.Wait()
+		})
+		t.Cleanup(stop)
+		return stop
+	}
+
+	// Only beat's command line names the scheduler.
+	a.typesAndSees("belfry apply .", "warning: django_celery_beat:", `created trigger "often"`)
+	a.typesAndSees("belfry trigger get yearly", "Asia/Tokyo")
+
+	stop := beat("-S django")
+	wait.Until(t, "beat has sent the entry of the database three times", func() bool { return sent("shop.of_database") >= 3 })
+	stop()
+	if n := sent("shop.of_settings"); n != 0 {
+		t.Errorf("beat has sent an entry that Belfry fires %d times", n)
+	}
+
+	// The settings name it.
+	a.env = append(a.env, "SCHEDULER=django")
+	a.typesAndSees("belfry apply . --prune", "warning: beat_scheduler:", `deleted trigger "often"`)
+
+	beat("")
+	wait.Until(t, "beat has sent the entry of the settings", func() bool { return sent("shop.of_settings") > 0 })
+}
