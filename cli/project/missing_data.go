@@ -7,6 +7,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	noderecord "github.com/belfryhq/belfry/node/record"
 )
@@ -18,6 +19,12 @@ func (p *Project) missingData() (found []Fault) {
 	for _, e := range p.entries {
 		if e.function != nil {
 			parameters[e.name] = noderecord.DataFields(e.function.Code)
+		}
+
+		var spec eventlog.FunctionSpec
+		_ = json.Unmarshal(e.fields["task"], &spec.Task) // only tasks have it
+		if spec.IsTask() {
+			parameters[e.name] = signature.Of(&spec).Fields
 		}
 	}
 

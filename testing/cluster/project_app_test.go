@@ -52,11 +52,11 @@ timeout = "2m"
 	r.has("function", "shop.mail", "pool", `"Mail"`)
 	r.has("limit", "shop.mail", "rate", `"10/1m"`)
 
-	r.edit("described.json", `"signature": "to"`, `"signature": "to, cc=None"`)
-	r.run(0, apply, "(belfry.toml): task\n", "1 updated")
+	r.edit("described.json", `"signature": "to"`, `"signature": "to, cc"`)
+	r.run(0, apply, "(belfry.toml): task\n", "1 updated", `needs "cc"`)
 
 	for _, step := range []func(*repo, string){
-		refusesWrongTasks, exportsTheSettingsOfTasks, sharesOnlyBuiltinTasks, retainsARemovedTask, replacesARateLimit,
+		refusesWrongTasks, exportsTheSettingsOfTasks, sharesOnlyBuiltinTasks, retainsARemovedTask, replacesARateLimit, replacesStoredCode,
 	} {
 		step(r, apply)
 	}
@@ -119,7 +119,7 @@ func sharesOnlyBuiltinTasks(r *repo, apply string) {
 }
 
 func retainsARemovedTask(r *repo, apply string) {
-	r.run(0, "item create --id queued --name queued --function shop.old --after 1h")
+	r.run(0, "item create --id queued --name queued --function shop.old --in 1h")
 	r.edit("described.json", "shop.old", "shop.new")
 	r.refuses(apply, "is gone from the application")
 	r.run(0, apply+" --prune", `retained function "shop.old"`, `retained limit "shop.old"`)
@@ -128,11 +128,25 @@ func retainsARemovedTask(r *repo, apply string) {
 	r.run(0, "item cancel queued")
 	r.run(0, apply+" --prune", "2 deleted")
 
-	r.run(0, "item create --name moved --function shop.new --after 1h")
+	r.run(0, "item create --name moved --function shop.new --in 1h")
 	r.edit("described.json", "shop.new", "shop.newer")
 	r.write("belfry.toml", r.read("belfry.toml")+"[[task]]\nname = 'shop.newer'\nwas = 'shop.new'\n")
 	r.run(0, apply, "2 updated")
 	r.run(0, "item list --function shop.newer", "moved")
+}
+
+func replacesStoredCode(r *repo, apply string) {
+	r.edit("described.json", `"tasks": [`, `"tasks": [{"name": "report"},`)
+	r.refuses(apply, `has "report" too`)
+
+	r.write("report.py", returnsOne)
+	r.run(0, apply, `updated function "report" (app:shop.celery)`)
+	r.has("function", "report", "timeout", `"0s"`)
+
+	r.edit("described.json", `{"name": "report"},`, "")
+	r.write("report.py", inBlock())
+	r.run(0, apply, `updated function "report" (report.py)`)
+	r.run(0, "function run report --wait")
 }
 
 func replacesARateLimit(r *repo, apply string) {

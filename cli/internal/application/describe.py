@@ -8,7 +8,11 @@ from typing import Any
 
 
 def failure(error: BaseException) -> dict[str, Any]:
-    return {"error": f"{type(error).__name__}: {error}", "traceback": traceback.format_exc()}
+    report = traceback.TracebackException.from_exception(error)
+    hidden = (os.path.dirname(__file__), "<frozen importlib")  # our own files are temporary
+    report.stack[:] = [frame for frame in report.stack if not frame.filename.startswith(hidden)]
+
+    return {"error": f"{type(error).__name__}: {error}", "traceback": "".join(report.format())}
 
 
 def main() -> None:

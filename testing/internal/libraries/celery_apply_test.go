@@ -61,7 +61,7 @@ func TestApplyDeploysACeleryApplication(t *testing.T) {
 		must(t, os.Remove(a.path("belfry.toml")))
 
 		a.save("broken.py", "import shop\nraise SystemExit('SECRET_KEY is missing')")
-		a.typesAndSees("! belfry apply --app broken", "SECRET_KEY is missing", "--python", "\nTraceback", `broken.py", line 2`)
+		a.typesAndSees("! belfry apply --app broken", "SECRET_KEY is missing", "--python", "broken.py\", line 2, in <module>\n")
 		if files, _ := filepath.Glob(a.path("*")); len(files) != 2 {
 			t.Errorf("apply has written files: %v", files)
 		}
@@ -94,7 +94,7 @@ func TestEitherBeatOrBelfryFiresAnEntry(t *testing.T) {
 
 	sent := func(task string) int { return strings.Count(a.types("belfry item list --function "+task), "Queued") }
 	beat := func(flags string) (stop func()) {
-		cmd := a.server("python3 -m celery -A shop beat " + flags)
+		cmd := a.server("python3 -m celery --quiet -A shop beat " + flags)
 		must(t, cmd.Start())
 
 		stop = sync.OnceFunc(func() {

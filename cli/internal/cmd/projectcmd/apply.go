@@ -63,7 +63,7 @@ func apply(ctx context.Context, s *cmdkit.Session, module, python string, option
 
 	p, err := project.OpenWithApp(cmp.Or(s.Arg(), "."), module, usertext.ToUTF8)
 	if err == nil {
-		err = p.ImportApp(ctx, python, nil)
+		err = printTraceback(s.Term, p.ImportApp(ctx, python, nil))
 	}
 	if err != nil {
 		return reportFaults(s, err, "nothing was stored")
@@ -98,6 +98,19 @@ func apply(ctx context.Context, s *cmdkit.Session, module, python string, option
 		s.Term.Note(unfinished)
 	}
 	return reportFaults(s, err, unfinished)
+}
+
+// printTraceback prints the further lines of an import's error, and returns the first one.
+func printTraceback(term *terminal.Terminal, err error) error {
+	if err == nil || !strings.Contains(err.Error(), "\n") {
+		return err
+	}
+
+	first, traceback, _ := strings.Cut(err.Error(), "\n")
+	for line := range strings.Lines(traceback) {
+		_, _ = fmt.Fprintln(term.Errs, ansi.Plain(strings.TrimRight(line, "\r\n"))) // a failure cannot be reported elsewhere
+	}
+	return errors.New(first)
 }
 
 // warnOfIgnored names the files that git ignores, since the log keeps each version of a function.

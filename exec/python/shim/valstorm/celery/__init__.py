@@ -9,8 +9,10 @@ The setting `broker_transport = "valstorm.celery:Transport"` works in place of t
 
 from kombu.transport import TRANSPORT_ALIASES
 
+from valstorm.celery import _beat_guard
 from valstorm.celery._transport import Transport
 
 __all__ = ["Transport"]
 
 TRANSPORT_ALIASES.update(belfry="valstorm.celery:Transport", belfrys="valstorm.celery:Transport")
+_beat_guard.install()

@@ -1,9 +1,8 @@
-"""Turns the entries of beat_schedule into Belfry's schedules, and keeps celery beat from firing them too."""
+"""Turns the entries of beat_schedule into Belfry's schedules."""
 
 from __future__ import annotations
 
 import hashlib
-import logging
 import math
 from datetime import timedelta
 from typing import Any
@@ -13,10 +12,8 @@ from celery import beat, signals
 from celery.backends.base import DisabledBackend
 from celery.schedules import crontab
 
-from valstorm.celery import _cron, _item, _message, _settings
+from valstorm.celery import _beat_guard, _cron, _item, _message, _settings
 from valstorm.celery._receivers import receivers_of
-
-_log = logging.getLogger("celery.beat")
 
 _SWITCH = "belfry_schedules"
 _OWN_SCHEDULERS = ("celery.beat.PersistentScheduler", "celery.beat.Scheduler")
@@ -33,10 +30,6 @@ _CUSTOM_SCHEDULER = (
 _DATABASE = (
     "django_celery_beat: Belfry fires only beat_schedule, and does not see changes in Django's admin: "
     f"if you run celery beat -S django, keep it and set {_SWITCH} = False; otherwise set it to True"
-)
-_SKIPPED = (
-    "beat skips the entries that Belfry fires: %s. "
-    f"To fire them here, set {_SWITCH} = False and run belfry apply --prune"
 )
 
 
@@ -68,23 +61,6 @@ def schedules_of(app: Any) -> tuple[list[dict[str, Any]], list[str]]:
     if undecided and any(name.startswith("django_celery_beat") for name in app.conf.get("INSTALLED_APPS") or ()):
         warnings.append(_DATABASE)
     return triggers, warnings
-
-
-def leave_to_belfry(scheduler: Any) -> None:
-    """Makes the scheduler of celery beat skip the entries that Belfry fires."""
-    triggers, _ = schedules_of(scheduler.app)
-    names = {trigger["name"] for trigger in triggers}
-    if not names:
-        return
-
-    send = scheduler.apply_entry
-
-    def apply_entry(entry: Any, *args: Any, **kwargs: Any) -> None:
-        if _record_name(entry.name) not in names:
-            send(entry, *args, **kwargs)
-
-    scheduler.apply_entry = apply_entry
-    _log.warning(_SKIPPED, ", ".join(sorted(names)))
 
 
 def belfry_fires(app: Any) -> bool:
@@ -123,7 +99,7 @@ def _read_entry(app: Any, name: str, fields: dict[str, Any]) -> Any:
 def _trigger(app: Any, entry: Any) -> dict[str, Any]:
     # After an outage of any length, beat sends one message. It never looks at earlier runs.
     trigger = {
-        "name": _record_name(entry.name), "cron_schedule": _cron.expression_of(entry.schedule),
+        "name": record_name(entry.name), "cron_schedule": _cron.expression_of(entry.schedule),
         "overlap": "allow", "catch_up_window": "366d",
     }
 
@@ -197,17 +173,17 @@ def _register_sender(app: Any, entry: Any) -> str:
     """Adds a task that sends the entry as beat does. With one for each entry, runs wait for executors that have it."""
 
     def send() -> Any:
-        result = beat.Scheduler(app, lazy=True).apply_async(entry, advance=False)
+        result = _beat_guard.send_entry(beat.Scheduler(app, lazy=True), entry, advance=False)
         return getattr(result, "id", None)
 
     send.__doc__ = f"Sends {entry.task} for an entry of beat_schedule, and returns the task id."
-    name = _record_name(f"belfry.beat.{app.main or 'app'}.{entry.name}")
+    name = record_name(f"belfry.beat.{app.main or 'app'}.{entry.name}")
     settings = {"pool": _EVERY_EXECUTOR, "on_executor_loss": "fail"}
     app.task(send, name=name, base=celery.Task, shared=False, lazy=False, ignore_result=True, belfry_settings=settings)
     return name
 
 
-def _record_name(name: Any) -> str:
+def record_name(name: Any) -> str:
     """Shortens a name. add_periodic_task makes one of the whole call."""
     text = str(name)
     if len(text) <= _item.NAME_LENGTH_MAX:

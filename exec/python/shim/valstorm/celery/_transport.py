@@ -139,14 +139,6 @@ def _check_is_for_replies(queue: str) -> None:
         raise NotImplementedError(_NO_CONSUMER)
 
 
-@signals.beat_init.connect
-def _share_entries_with_beat(sender: Any, **_: Any) -> None:
-    from valstorm.celery import _beat  # other senders need not load it
-
-    if isinstance(sender.app.connection_for_write().transport, Transport):
-        _beat.leave_to_belfry(sender.scheduler)
-
-
 @signals.worker_init.connect
 def _refuse_celery_worker(sender: Any = None, **_: Any) -> None:
     connection = getattr(sender, "_conninfo", None)

@@ -9,6 +9,7 @@ MIGRATION_MODULES = {"django_celery_beat": None}
 USE_TZ = True
 TIME_ZONE = "Asia/Tokyo"
 
+CELERY_TIMEZONE = TIME_ZONE  # Celery 5.2 does not read that one
 CELERY_BROKER_TRANSPORT = "valstorm.celery:Transport"
 CELERY_BEAT_SCHEDULE = {
     "often": {"task": "shop.of_settings", "schedule": 1},

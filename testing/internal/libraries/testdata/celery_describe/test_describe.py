@@ -117,6 +117,10 @@ class Schedules(Case):
         app = application(timezone="Asia/Tokyo", beat_cron_starting_deadline=300, **entry(schedule=times))
         self.has(self.only(app), cron_schedule="*/15 9-17,20 2-8 * +3", time_zone="Asia/Tokyo", catch_up_window="5m")
 
+    def test_djangos_zone_counts_where_beat_uses_it(self):
+        app = application(TIME_ZONE="Asia/Tokyo", **entry(schedule=crontab()))
+        self.has(self.only(app), time_zone=str(app.timezone))
+
     def test_periodic_tasks_count_with_any_name(self):
         app = application()
 
