@@ -119,13 +119,13 @@ func sharesOnlyBuiltinTasks(r *repo, apply string) {
 }
 
 func retainsARemovedTask(r *repo, apply string) {
-	r.run(0, "item create --id queued --name queued --function shop.old --in 1h")
+	r.run(0, "item create --id sci_0123456789abcdef --name queued --function shop.old --in 1h")
 	r.edit("described.json", "shop.old", "shop.new")
 	r.refuses(apply, "is gone from the application")
 	r.run(0, apply+" --prune", `retained function "shop.old"`, `retained limit "shop.old"`)
 	r.has("item", "queued", "status", `"Queued"`)
 
-	r.run(0, "item cancel queued")
+	r.run(0, "item cancel sci_0123456789abcdef")
 	r.run(0, apply+" --prune", "2 deleted")
 
 	r.run(0, "item create --name moved --function shop.new --in 1h")
