@@ -137,6 +137,16 @@ type LogLine struct {
 	Time   Time   `json:"time"`
 	Stream string `json:"stream"`
 	Text   string `json:"text"`
+	// Extra is an object with the `extra` fields of Python's logging. It is a pointer, so that lines stay comparable.
+	Extra *jsontext.Value `json:"extra,omitzero"`
+}
+
+// ExtraJSON returns Extra, or nil.
+func (l LogLine) ExtraJSON() jsontext.Value {
+	if l.Extra == nil {
+		return nil
+	}
+	return *l.Extra
 }
 
 // Error is why an attempt failed.

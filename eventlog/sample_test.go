@@ -204,6 +204,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "form", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, DataFrom: "message"}},
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_13", Name: "form", DataFrom: "message"}})
 	payloads = append(payloads, taskSamples()...)
+	payloads = append(payloads, extraSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -438,4 +439,11 @@ func coldStartSamples(head eventlog.RunAttempt) (payloads []payloadOf) {
 		}
 	}
 	return payloads
+}
+
+// extraSamples have a line of output with extra fields.
+func extraSamples(head eventlog.RunAttempt) []payloadOf {
+	line := eventlog.LogLine{Stream: "log", Text: "INFO root: paid", Extra: new(jsontext.Value(`{"order":"A-4711"}`))}
+	end := eventlog.Ended{Logs: []eventlog.LogLine{line}}
+	return []payloadOf{{eventlog.EntityRun, &eventlog.Completed{RunAttempt: head, Ended: end, Result: jsontext.Value(`1`)}}}
 }

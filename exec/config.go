@@ -79,6 +79,8 @@ type Config struct {
 	CheckMax time.Duration
 	// Variables are reloaded when a node asks for it. Defaults to nil: the executor refuses reloads.
 	Variables *Variables
+	// Observer sees the output and the outcome of each attempt. Optional.
+	Observer Observer
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 

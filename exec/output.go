@@ -68,7 +68,7 @@ func newOutput(publish, replace func([]byte), limit int64) *output {
 	}
 }
 
-func costOf(l wire.LogLine) int { return max(len(l.Text)+1, lineCost) }
+func costOf(l wire.LogLine) int { return max(len(l.Text)+len(l.ExtraJSON())+1, lineCost) }
 
 // add takes a line. It rounds the line's time down to a millisecond.
 func (o *output) add(l wire.LogLine) {
@@ -129,7 +129,7 @@ func (o *output) close() (inline []wire.LogLine, truncated bool) {
 // send adds a line to the unsent ones. It sends a chunk if they get too long.
 func (o *output) send(l wire.LogLine) {
 	// In the worst case JSON writes each byte as \u00xx.
-	bytes := 6*(len(l.Text)+len(l.Stream)) + 100
+	bytes := 6*(len(l.Text)+len(l.Stream)) + len(l.ExtraJSON()) + 100
 	if o.unsentBytes+bytes > chunkBytesMax {
 		o.publishChunk()
 	}

@@ -36,7 +36,7 @@ func (s *series) begin(ctx context.Context, a *attempt) Callbacks {
 	s.present, s.run, s.ctx, s.cancel, s.out = a, a.run, ctx, a.cancel, s.slots.conn.outputOf(a.run)
 	questions := s.slots.questions
 	return Callbacks{
-		Log: s.out.add, Unfinished: s.out.begin, Schedule: questions.ofRun(s.run), Step: questions.stepsOf(s.run),
+		Log: observed(s.out.add, s.slots.observer, a.run), Unfinished: s.out.begin, Schedule: questions.ofRun(s.run), Step: questions.stepsOf(s.run),
 		File: questions.filesOf(s.run), Stopping: s.slots.stopping, GraceOver: s.slots.graceOver, Series: s,
 	}
 }
@@ -54,6 +54,10 @@ func (s *series) report(o wire.Outcome) report {
 	if s.slots.stoppedWithExecutor(s.ctx, &o) {
 		o.Kind = wire.Lost
 		o.Error = &wire.Error{Type: wire.ErrorExecutorStopped, Message: errStopping.Error()}
+	}
+
+	if s.slots.observer != nil && !o.Unstarted() {
+		s.slots.observer.Ended(&s.run.RunSpec, o)
 	}
 	return s.slots.reporter.report(s.run, o)
 }

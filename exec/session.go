@@ -77,7 +77,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 		},
 		slots: &slots{
 			runtime: runtime, conn: conn, work: work, questions: questions, reporter: reporter, life: life,
-			stopping: make(chan struct{}), graceOver: make(chan struct{}), stoppingAround: cfg.Stopping,
+			stopping: make(chan struct{}), graceOver: make(chan struct{}), stoppingAround: cfg.Stopping, observer: cfg.Observer,
 		},
 	}
 	life.Go(s.receiver.receive)

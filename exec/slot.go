@@ -17,6 +17,7 @@ type slots struct {
 	work      *workload
 	questions *questions
 	reporter  reporter
+	observer  Observer // may be nil
 	life      *lifecycle.Life
 	idle      atomic.Int32 // goroutines of serve without a run
 

@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os/exec"
+	osexec "os/exec"
 	"time"
 
+	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/packages"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/api"
@@ -125,7 +126,7 @@ type Config struct {
 	NoGrace bool
 	// Judge makes the command of a process that checks the event log for audit.verify: one that calls judge.Serve with its
 	// standard input and output. Without it, audit.verify takes the memory of this process, without a limit.
-	Judge func() *exec.Cmd
+	Judge func() *osexec.Cmd
 	// VerifyMemory limits the memory of that process, in bytes. Defaults to a quarter of the machine's memory.
 	VerifyMemory int64
 	// Flags are those of the command that runs the node, without secrets. cluster.settings shows them to superusers, and they
@@ -133,6 +134,8 @@ type Config struct {
 	Flags []api.NodeFlag
 	// Version of the program, a semantic version. Defaults to 0.0.0.
 	Version string
+	// RunObserver sees the output and the outcome of each attempt on the node's own executors. Optional.
+	RunObserver exec.Observer
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 }

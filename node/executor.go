@@ -61,7 +61,7 @@ func (n *Node) startExecutor(ctx context.Context, runtime exec.Runtime) error {
 func (n *Node) executorConfig() exec.Config {
 	return exec.Config{
 		Prefix: wire.Prefix(n.cfg.Prefix), Name: n.cfg.name(), Slots: n.cfg.Slots, Grace: n.cfg.Grace, NoGrace: n.cfg.NoGrace, HeartbeatEvery: n.cfg.Idle, LeaderSilence: leaderIdles * n.cfg.Idle, Stopping: n.life.Done(), Logger: n.cfg.Logger,
-		Variables: n.variables, FlushMax: wire.LastReportsWait,
+		Variables: n.variables, FlushMax: wire.LastReportsWait, Observer: n.cfg.RunObserver,
 	}
 }
 

@@ -92,9 +92,12 @@ func readLines(r *cborReader) []eventlog.LogLine {
 	lines := make([]eventlog.LogLine, r.length())
 	for n := range lines {
 		for range r.length() {
-			if string(r.bytes()) == "text" {
+			switch string(r.bytes()) {
+			case "text":
 				lines[n].Text = string(r.bytes())
-			} else {
+			case "extra":
+				r.decode(&lines[n].Extra)
+			default:
 				r.skip()
 			}
 		}

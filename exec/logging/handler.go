@@ -31,6 +31,9 @@ func Fold(to slog.Handler) *Handler {
 	return &Handler{to: to, table: &table{series: map[string]*series{}, count: map[string]int{}}}
 }
 
+// Unfolded returns the handler to which h passes its lines.
+func (h *Handler) Unfolded() slog.Handler { return h.to }
+
 // Enabled implements slog.Handler. It is true for all lines from Info on, because even a line that is
 // not written can end an alarm.
 func (h *Handler) Enabled(ctx context.Context, level slog.Level) bool {

@@ -16,6 +16,7 @@ type splitter struct {
 	secrets mask
 	rest    []byte    // Invariant: holds no newline, and less than lineBytesMax
 	since   time.Time // when the first text of rest came
+	record  logRecord // that the text belongs to
 	last    string    // the last line of the run that may say why it fails
 }
 
@@ -69,7 +70,12 @@ func (s *splitter) cut(line func(wire.LogLine)) {
 
 func (s *splitter) emit(n int, line func(wire.LogLine)) {
 	l := wire.LogLine{Time: s.since.UTC(), Stream: s.stream, Text: s.shown(s.rest[:n])}
+	l.Level = s.record.level
+	l.Extra = s.secrets.extra(s.record.extra)
+
+	s.record.extra = nil
 	s.rest = append(s.rest[:0], s.rest[n:]...)
+
 	telling := s.stream != "log" || !strings.HasPrefix(l.Text, "INFO ") && !strings.HasPrefix(l.Text, ownWarning)
 	if telling && strings.TrimSpace(l.Text) != "" {
 		s.last = l.Text

@@ -75,6 +75,9 @@ type response struct {
 	Hung      string          `json:"hung"`      // with Done: where the code was when it got TimedOut
 	Outdated  bool            `json:"outdated"`  // with Done: the run has not begun, and needs another worker
 
+	Level int            `json:"level"` // with Log: see wire.LogLine
+	Extra jsontext.Value `json:"extra"` // with Log: of its first line
+
 	File *wire.FileRequest `json:"file"` // a chunk to store or to read; the worker waits for the answer
 }
 

@@ -141,12 +141,16 @@ func (o *output) unfinished(run int) (lines []wire.LogLine) {
 }
 
 // take adds text that Python has captured.
-func (o *output) take(stream, text string) error {
+func (o *output) take(stream, text string, record logRecord) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	s := o.captured[stream]
 	if s == nil {
 		return errors.New("output of an unknown stream")
+	}
+
+	if len(s.rest) == 0 { // else this continues a long message
+		s.record = record
 	}
 	o.write(s, []byte(text))
 	return nil
@@ -156,7 +160,9 @@ func (o *output) take(stream, text string) error {
 const ownWarning = "WARNING belfry: "
 
 // warn adds a warning of the runtime itself.
-func (o *output) warn(text string) { _ = o.take("log", ownWarning+text+"\n") }
+func (o *output) warn(text string) {
+	_ = o.take("log", ownWarning+text+"\n", logRecord{level: levelWarning})
+}
 
 // pauseRaw keeps the followers of the raw pipes from reading, or lets them go on.
 func (o *output) pauseRaw(paused bool) {

@@ -17,7 +17,7 @@ func (w *worker) exit() {
 		if err != nil {
 			break
 		}
-		_ = pipes.out.take(r.Stream, r.Log) // other messages mean nothing any more
+		_ = pipes.out.take(r.Stream, r.Log, logRecord{level: r.Level, extra: r.Extra}) // other messages mean nothing any more
 	}
 	pipes.drain()
 

@@ -99,6 +99,7 @@ func (s *steps) log(line wire.LogLine) {
 	for _, step := range s.working {
 		if room := wire.StepLogBytesMax - step.logBytes; room > 0 {
 			short := line
+			short.Extra = nil // the output of the attempt has them
 			if len(line.Text) > room {
 				short.Text = cut(line.Text, room) + "…"
 			}

@@ -136,6 +136,9 @@ type Error struct {
 	Traceback string `json:"traceback,omitzero"`
 }
 
+// ExtraBytesMax bounds LogLine.Extra.
+const ExtraBytesMax = 4 << 10
+
 // LogLine is one line that code printed or logged.
 type LogLine struct {
 	Time   time.Time `json:"time"`
@@ -149,4 +152,16 @@ type LogLine struct {
 	// They say how much that was. Line numbers do not count what was left out.
 	LeftOut      int   `json:"left_out,omitzero"`
 	LeftOutBytes int64 `json:"left_out_bytes,omitzero"`
+	// Extra is an object with the `extra` fields of Python's logging. It is a pointer, so that lines stay comparable.
+	Extra *jsontext.Value `json:"extra,omitzero"`
+	// Level is that of Python's logging, such as 30 for a warning. 0 counts as INFO. It stays in the executor.
+	Level int `json:"-"`
+}
+
+// ExtraJSON returns Extra, or nil.
+func (l LogLine) ExtraJSON() jsontext.Value {
+	if l.Extra == nil {
+		return nil
+	}
+	return *l.Extra
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -370,12 +371,23 @@ func cut(s string, most int) string {
 	return s[:most] + "…"
 }
 
+// isStorableExtra says whether an event can contain the extra fields of a line. The size also bounds how deeply they nest.
+func isStorableExtra(extra jsontext.Value) bool {
+	return extra.Kind() == '{' && len(extra) <= wire.ExtraBytesMax && extra.IsValid()
+}
+
 func boundedLogs(lines []eventlog.LogLine, truncated bool) ([]eventlog.LogLine, bool) {
 	size := 0
 	lines = slices.Clone(lines) // the command must not change
 	for n, line := range lines {
-		if size += len(line.Text) + len(line.Stream) + logLineBytes; size > logBytesMax {
+		extra := line.ExtraJSON()
+		size += len(line.Text) + len(line.Stream) + len(extra) + logLineBytes
+		if size > logBytesMax {
 			return lines[:n], true
+		}
+
+		if !isStorableExtra(extra) {
+			lines[n].Extra = nil
 		}
 		lines[n].Text, lines[n].Stream = strings.ToValidUTF8(line.Text, "\uFFFD"), strings.ToValidUTF8(line.Stream, "\uFFFD")
 	}

@@ -48,12 +48,12 @@ func (p *logPage) take(l wire.LogLine) bool {
 }
 
 func logLine(l wire.LogLine) eventlog.LogLine {
-	return eventlog.LogLine{Time: eventlog.TimeOf(l.Time), Stream: l.Stream, Text: l.Text}
+	return eventlog.LogLine{Time: eventlog.TimeOf(l.Time), Stream: l.Stream, Text: l.Text, Extra: l.Extra}
 }
 
 // lineSize returns the maximum size of a line as JSON, where a control character takes six bytes.
 func lineSize(line eventlog.LogLine) int {
-	size := len(line.Text) + 100
+	size := len(line.Text) + len(line.ExtraJSON()) + 100
 	for n := range len(line.Text) {
 		switch c := line.Text[n]; {
 		case c < ' ':
@@ -70,7 +70,7 @@ func lineSize(line eventlog.LogLine) int {
 func (p *logPage) fill(ctx context.Context, rd *Reader, of Printed, ended *attemptEnd) (whole bool) {
 	if ended != nil {
 		for n, line := range ended.Logs {
-			if !p.take(wire.LogLine{Time: line.Time.Std(), Stream: line.Stream, Text: line.Text, N: n + 1}) {
+			if !p.take(wire.LogLine{Time: line.Time.Std(), Stream: line.Stream, Text: line.Text, Extra: line.Extra, N: n + 1}) {
 				return false
 			}
 		}

@@ -116,9 +116,12 @@ func (rd *Reader) readOutput(ctx context.Context, run *api.Run, view *runView) e
 	size := 0
 	_, _, err = rd.output.Read(ctx, of, OutputPlace{}, func(l wire.LogLine) bool {
 		number, line := l.N, logLine(l)
-		size += len(line.Text) + runLineCost
+		size += len(line.Text) + len(line.ExtraJSON()) + runLineCost
 		fits := size <= runOutputMax && number == len(run.Logs)+1
-		if !fits && number == 1 {
+		if !fits {
+			line.Extra = nil
+		}
+		if len(line.Text)+runLineCost > runOutputMax {
 			line.Text = strings.ToValidUTF8(line.Text[:runOutputMax-runLineCost], "") + "…"
 		}
 		if fits || number == 1 {

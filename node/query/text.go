@@ -127,7 +127,7 @@ func (t *textSearch) inError(failure *eventlog.Error) *api.TextMatch {
 
 func (t *textSearch) inLines(lines []eventlog.LogLine) *api.TextMatch {
 	for _, line := range lines {
-		if match := t.inLine(line.Text); match != nil {
+		if match := t.inLine(line.Text, line.ExtraJSON()); match != nil {
 			return match
 		}
 	}
@@ -135,7 +135,10 @@ func (t *textSearch) inLines(lines []eventlog.LogLine) *api.TextMatch {
 }
 
 // inLine ignores colours, which may change in the middle of the text.
-func (t *textSearch) inLine(line string) *api.TextMatch {
+func (t *textSearch) inLine(line string, extra jsontext.Value) *api.TextMatch {
+	if extra != nil {
+		line += "  " + string(extra)
+	}
 	return t.inString("output", ansi.Plain(line))
 }
 

@@ -162,14 +162,14 @@ func (t *textSearch) inAttempt(ctx context.Context, attempt searchedAttempt) (*a
 		}
 
 		for _, line := range live {
-			if match := t.inLine(line.Text); match != nil {
+			if match := t.inLine(line.Text, line.ExtraJSON()); match != nil {
 				return match, nil
 			}
 		}
 	}
 
 	_, complete, err := output.Read(ctx, attempt.of, OutputPlace{}, func(line wire.LogLine) bool {
-		match = t.inLine(line.Text)
+		match = t.inLine(line.Text, line.ExtraJSON())
 		return match == nil
 	})
 	if match == nil && err == nil && end.reported && !complete && time.Since(end.at.Std()).Abs() < outputLate {

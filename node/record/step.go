@@ -56,7 +56,7 @@ func Steps(job *projection.Job, ended []projection.Step) (steps []api.RunStep) {
 	for n, size := len(steps)-1, 0; n >= 0; n-- {
 		step := &steps[n]
 		for _, line := range step.Logs {
-			size += len(line.Text) + len(`{"time":"2026-01-01T00:00:00.000Z","stream":"stdout","text":""},`)
+			size += len(line.Text) + len(line.ExtraJSON()) + len(`{"time":"2026-01-01T00:00:00.000Z","stream":"stdout","text":""},`)
 		}
 		if step.Error != nil {
 			size += len(step.Error.Traceback)

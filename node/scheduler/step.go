@@ -71,7 +71,7 @@ func StepOf(s wire.Step) eventlog.RunStep {
 
 func linesOf(lines []wire.LogLine) (all []eventlog.LogLine) {
 	for _, l := range lines {
-		all = append(all, eventlog.LogLine{Time: eventlog.TimeOf(l.Time), Stream: l.Stream, Text: l.Text})
+		all = append(all, eventlog.LogLine{Time: eventlog.TimeOf(l.Time), Stream: l.Stream, Text: l.Text, Extra: l.Extra})
 	}
 	return all
 }

@@ -55,6 +55,19 @@ func exportReasons() map[string]string {
 		"exec/process.Config.App":        "the command line sets it",
 		"node.Config.App":                "the command line sets it",
 
+		"cli/project.Project.DependsOn":   "belfry dev watches those files",
+		"cli/project.Project.IgnorePools": "belfry dev has one executor for stored code",
+		"eventlog.LogLine.Extra":          "a field of events and of the API",
+		"eventlog.LogLine.ExtraJSON":      "nodes and the command line read that optional field",
+		"exec/wire.LogLine.Extra":         "executors send it to the leader as JSON",
+		"exec/wire.LogLine.ExtraJSON":     "executors and nodes read that optional field",
+		"exec/wire.LogLine.Level":         "the runtime passes it to an exec.Observer",
+		"exec/wire.ExtraBytesMax":         "executors and the leader enforce it",
+		"exec.Observer":                   "--log-output and belfry dev implement it",
+		"exec.Config.Observer":            "belfry exec and the node set it",
+		"node.Config.RunObserver":         "belfry up and belfry dev set it",
+		"exec/logging.Handler.Unfolded":   "--log-output keeps repeated lines",
+
 		"projection.Version.Task": "a field of rows",
 
 		"exec/wire.Item.Operation":          "executors send it to the leader as JSON",

@@ -40,7 +40,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/cmd/rulecmd", imports: commandKit + " cli/internal/cmd/itemcmd cli/internal/crud", sentence: "implements belfry rule"},
 		{path: "cli/internal/cmd/runcmd", imports: commandKit + " cli/internal/bulk cli/internal/crud cli/internal/runwait exec/wire", sentence: "implements belfry run"},
 		// internal/envlist: it knows which names of an env file no function gets.
-		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/project exec exec/atomicfile exec/credential exec/lock exec/logging exec/machine exec/packages exec/process exec/python exec/script exec/wire internal/envlist node node/backup node/clusterkey node/command node/datadir node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
+		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/project exec exec/ansi exec/atomicfile exec/credential exec/lock exec/logging exec/machine exec/packages exec/process exec/python exec/script exec/wire internal/envlist node node/backup node/clusterkey node/command node/datadir node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
 		{path: "cli/internal/cmd/triggercmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry trigger"},
 		{path: "cli/internal/cmd/usercmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry user"},
 

@@ -53,9 +53,9 @@ func (t *Terminal) PrintAsJSON(v any) error {
 	return t.PrintJSON(raw)
 }
 
-// PrintLine writes a line of a function's output with its time and stream.
+// PrintLine writes a line of a function's output with its time, stream and extra fields.
 func (t *Terminal) PrintLine(line eventlog.LogLine) error {
-	return t.Print(fmt.Sprintf("%s  %-6s  %s\n", line.Time, line.Stream, t.Shown(line.Text)))
+	return t.Print(fmt.Sprintf("%s  %-6s  %s%s\n", line.Time, line.Stream, t.Shown(line.Text), render.Extra(line.ExtraJSON())))
 }
 
 // PrintText writes a line of a function's output without its time.

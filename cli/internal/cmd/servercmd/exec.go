@@ -57,7 +57,7 @@ func execCommand() cmdkit.Command {
 				bind.String(&opts.dataDir, "data", "the node's data `DIR`, where the credentials are").Default("./belfry-data"),
 				bind.Bool(&opts.cfg.External, "external", "--nats is an external NATS, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
 			},
-			opts.log.flags(), opts.runtime.paths.flags(), opts.runtime.packages.flags(),
+			opts.log.flags(), bind.Flags{opts.log.outputFlag()}, opts.runtime.paths.flags(), opts.runtime.packages.flags(),
 		).Record(&opts.given),
 		Run:         opts.run,
 		Subcommands: []cmdkit.Command{checkCommand()},
@@ -108,6 +108,7 @@ func (o *execOptions) config(conn connection.Options, log *slog.Logger) (cfg exe
 	cfg.Executor.Grace = graceFor(cfg.App, cfg.Executor.Grace, o.graceGiven)
 	cfg.Executor.NoGrace = cfg.Executor.Grace == 0
 	cfg.Executor.GraceForReports = true
+	cfg.Executor.Observer = o.log.observer
 
 	if cfg.App.Module != "" {
 		cfg.App.Pools, err = o.appPools()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/logging"
 )
 
@@ -17,6 +18,9 @@ import (
 type logOptions struct {
 	level  string
 	format string
+	output bool
+
+	observer exec.Observer // open sets it, with output
 }
 
 func (o *logOptions) flags() bind.Flags {
@@ -24,6 +28,11 @@ func (o *logOptions) flags() bind.Flags {
 		bind.String(&o.level, "log-level", "`LEVEL` of what is logged to standard error: debug, info, warn or error").Default("info"),
 		bind.String(&o.format, "log-format", "`FORMAT` of the log: text, or json with one object per line").Default(logging.Formats()[0]),
 	}
+}
+
+// outputFlag is for the commands that have an executor.
+func (o *logOptions) outputFlag() bind.Flag {
+	return bind.Bool(&o.output, "log-output", "also copy the output and the errors of runs to the log, with the extra fields of Python's logging")
 }
 
 // open logs to standard error until closeLog is called. The server continues when the reader of its output has ended.
@@ -48,8 +57,24 @@ func (o *logOptions) open(errs io.Writer) (_ *slog.Logger, closeLog func(), _ er
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 
 	log = slog.New(handler)
+	closeOutput := o.openOutput(errs, level, log)
 	return log, func() {
+		closeOutput()
 		handler.Flush()
 		queue.Close()
 	}, nil
+}
+
+// openOutput gives the output of runs a queue of its own, so that a flood of it displaces no other line.
+func (o *logOptions) openOutput(errs io.Writer, level slog.Level, log *slog.Logger) (closeOutput func()) {
+	if !o.output {
+		return func() {}
+	}
+
+	queue := logging.NewQueue(errs, func(lines int) {
+		log.Warn("output of runs is missing from the log: the reader of the log was too slow", "lines", lines)
+	})
+	handler, _ := logging.New(queue, o.format, level) // open has checked the format
+	o.observer = outputLog{log: slog.New(handler.Unfolded())}
+	return queue.Close
 }

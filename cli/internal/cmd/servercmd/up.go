@@ -99,7 +99,7 @@ func (o *serverOptions) flags() bind.Flags {
 		o.runtime.variables.flags(),
 		bind.Flags{graceFlag(&o.cfg.Grace).Given(&o.graceGiven), verifyMemoryFlag(&o.cfg.VerifyMemory)},
 		o.backups.flags(&o.cfg), fileFlags(&o.cfg),
-		o.log.flags(), o.runtime.paths.flags(), o.runtime.packages.flags(), o.oidc.flags(),
+		o.log.flags(), bind.Flags{o.log.outputFlag()}, o.runtime.paths.flags(), o.runtime.packages.flags(), o.oidc.flags(),
 	)
 }
 
@@ -125,6 +125,7 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 	cfg.Flags = describeFlags(o.given)
 	cfg.Version = s.Version
 	cfg.Logger = log
+	cfg.RunObserver = o.log.observer
 	cfg.Judge = judgeCommand
 
 	cfg.Slots = o.workers.slots

@@ -27,6 +27,7 @@ enclosed         would the code notice an exception?
 outcome          an exception as type, message, traceback
 hints            what to do about errors that come from sandboxes
 capture          print and logging as messages
+log_record       the level and the extra fields of a log record
 restore          undoes what a run has changed in the process, or ends the worker
 settings         reads and writes variables, logging, rounding and other settings
 calls            notes calls that change the process

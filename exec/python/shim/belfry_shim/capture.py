@@ -12,6 +12,7 @@ import threading
 from functools import wraps
 
 from belfry_shim.buffers import Buffers
+from belfry_shim.log_record import details_of
 
 PART_LENGTH_MAX = 32 << 10
 
@@ -38,8 +39,8 @@ class Output:
         with self._lock:
             self._open = False
 
-    def send(self, stream, fd, text):
-        """Sends text in UTF-8."""
+    def send(self, stream, fd, text, **details):
+        """Sends text in UTF-8. details are the level and the extra fields of a log record."""
         if not self.channel.open:  # a forked child writes to the inherited descriptor instead
             try:
                 os.write(fd, text)
@@ -50,12 +51,13 @@ class Output:
             if not self._open or self._in_background():
                 self.channel.send_background(text)
                 return
-            if text.endswith(b"\n") and len(text) <= PART_LENGTH_MAX:
+            if text.endswith(b"\n") and len(text) <= PART_LENGTH_MAX and not details:
                 self.channel.send_lines(stream, text)
                 return
             text = text.decode()
             for start in range(0, len(text), PART_LENGTH_MAX):
-                self.channel.send(stream=stream, log=text[start : start + PART_LENGTH_MAX])
+                self.channel.send(stream=stream, log=text[start : start + PART_LENGTH_MAX], **details)
+                details.pop("extra", None)
 
     def _forked(self):
         self._lock = threading.RLock()
@@ -141,7 +143,7 @@ class Handler(logging.Handler):
         except Exception:
             self.handleError(record)
             return
-        self._output.send("log", 2, text + b"\n")
+        self._output.send("log", 2, text + b"\n", **details_of(record))
 
 
 def _printed(record):
@@ -191,7 +193,7 @@ class Capture:
         sys.stdout, sys.stderr = sys.__stdout__, sys.__stderr__ = self._own
 
     def warn(self, text):
-        self._output.send("log", 2, b"WARNING belfry: %s\n" % text.encode())
+        self._output.send("log", 2, b"WARNING belfry: %s\n" % text.encode(), level=logging.WARNING)
 
     def end(self, background):
         """Ends the output of the run. background says that threads stay."""

@@ -6,7 +6,7 @@ fourth takes the output that belongs to no run.
                        {"scheduled": {"id", "run_date_time"} or {"error"}}
     from the worker    {"hello": why the worker could not enter its sandbox, or ""}
                        {"loaded": when the code of the function was loaded, in nanoseconds}
-                       {"stream": "stdout", "stderr" or "log", "log": text}
+                       {"stream": "stdout", "stderr" or "log", "log": text, "level", "extra"}
                        1, 2 or 3, and the text of a whole line: the same for stdout, stderr and log, but cheaper
                        {"schedule": {"name", "function", "at" or "after", "data", "step"}}, answered by "scheduled"
                        {"schedule": {"operation", "request_id", "data"}}, answered with "response" and "request_id"

@@ -86,10 +86,19 @@ export function Log({ lines, live, leftOut, missing, follow }: LogProps) {
   </>
 }
 
+/** A line without colours, followed by its extra fields. */
+export function lineText(line: Line): string {
+  return plain(line.text) + extraText(line)
+}
+
+function extraText({ extra }: Line): string {
+  return extra === undefined ? "" : "  " + JSON.stringify(extra)
+}
+
 /** The lines as they are searched. Lines that have come before are not read again. */
 function useTexts(lines: Line[]): string[] {
   const texts = useRef<string[]>([])
-  for (let n = texts.current.length; n < lines.length; n++) texts.current.push(plain(lines[n]!.text).toLowerCase())
+  for (let n = texts.current.length; n < lines.length; n++) texts.current.push(lineText(lines[n]!).toLowerCase())
   return texts.current
 }
 
@@ -109,7 +118,10 @@ function Hidden({ from, to, leftOut, open }: { from: number; to: number; leftOut
 function Row({ line, sought, current }: { line: Line; sought: string; current?: boolean }) {
   return <div aria-current={current || undefined}>
     <span>{timeOfDay(new Date(line.time), true)}.{line.time.slice(20, 23)}</span>
-    <span title={line.stream}>{pieces(line.text).map(({ text, look }) => look ? <span class={look}>{marked(text, sought)}</span> : marked(text, sought))}</span>
+    <span title={line.stream}>
+      {pieces(line.text).map(({ text, look }) => look ? <span class={look}>{marked(text, sought)}</span> : marked(text, sought))}
+      {line.extra !== undefined && <span class="soft" title="Extra fields">{marked(extraText(line), sought)}</span>}
+    </span>
   </div>
 }
 

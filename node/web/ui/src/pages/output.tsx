@@ -1,5 +1,4 @@
 import { useEffect, useState } from "preact/hooks"
-import { plain } from "../ansi"
 import { type ApiError, ask, type Failure, type Line, type Run } from "../api"
 import { copy } from "../copy"
 import { useAnswer } from "../live"
@@ -7,7 +6,7 @@ import { count, ErrorNote, say, When } from "../parts"
 import { fileName, saveFile } from "../save-file"
 import { search } from "./audit-search"
 import type { Events } from "./history"
-import { Log } from "./log"
+import { lineText, Log } from "./log"
 import { HistoryBegins } from "./retention"
 import type { LeftOut, RunLogs } from "../records"
 
@@ -71,7 +70,7 @@ export function Output({ run }: { run: Run }) {
   const { attempt, lines, live, missing, failure, error } = printed
   const open = run.status === "Queued" || run.status === "Processing"
   const copyLines = async () => {
-    await copy([...lines, ...live].map(line => plain(line.text) + "\n").join(""))
+    await copy([...lines, ...live].map(line => lineText(line) + "\n").join(""))
     say(`${count(lines.length + live.length, "line")} copied`)
   }
   return <>
@@ -106,7 +105,7 @@ function CopyAndDownload({ copy, download }: { copy: () => Promise<void>; downlo
 
 /** Saves the output as a text file, as `belfry run logs` prints it. */
 function save(run: Run, { attempt, lines, live }: Printed): void {
-  const text = [...lines, ...live].map(line => `${line.time}  ${line.stream.padEnd(6)}  ${plain(line.text)}\n`)
+  const text = [...lines, ...live].map(line => `${line.time}  ${line.stream.padEnd(6)}  ${lineText(line)}\n`)
   saveFile(`${fileName(run.name)}-${run.id}${run.steps?.length ? "" : "-attempt-" + attempt}.txt`, new Blob(text, { type: "text/plain" }))
 }
 
