@@ -11,6 +11,7 @@ import (
 func guides() map[string]string {
 	return map[string]string{
 		"up":         "deploy",
+		"dev":        "develop",
 		"node":       "high-availability",
 		"exec":       "executors",
 		"restore":    "backup",

@@ -29,10 +29,11 @@ type Project struct {
 	settings *settings
 	unlocked Faults // why locks are missing or outdated. They stop an apply, but not belfry lock
 
-	// These serve only while it is read.
-	tree     *tree
 	included map[string]map[string]string // the files of each included path
-	faults   Faults
+
+	// These serve only while it is read.
+	tree   *tree
+	faults Faults
 }
 
 // Open reads the project in a directory. It returns the mistakes in its files as Faults.

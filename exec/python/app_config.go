@@ -19,6 +19,8 @@ type AppConfig struct {
 	Pools []string
 	// Dir is the working directory of the application. Defaults to that of this process.
 	Dir string
+	// Env has entries such as NAME=value, which win over all other variables. Optional.
+	Env []string
 }
 
 var moduleName = regexp.MustCompile(`^[\pL\pN_][\pL\pN_.:-]*$`)

@@ -54,7 +54,7 @@ func loadGeneration(ctx context.Context, python string, cfg AppConfig, vars *var
 
 	cmd := exec.Command(python, entry, "3", cfg.Module, g.dir)
 	cmd.Dir = cfg.Dir
-	cmd.Env = vars.appEnvironment()
+	cmd.Env = append(vars.appEnvironment(), cfg.Env...)
 	cmd.Stdout = &parentOutput{lines: splitter{secrets: g.mask}, log: log}
 
 	g.parent, err = startParent(ctx, cmd, appLoadMax)

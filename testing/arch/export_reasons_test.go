@@ -57,6 +57,7 @@ func exportReasons() map[string]string {
 
 		"cli/project.Project.DependsOn":   "belfry dev watches those files",
 		"cli/project.Project.IgnorePools": "belfry dev has one executor for stored code",
+		"exec/python.AppConfig.Env":       "belfry dev points the application at its node",
 		"eventlog.LogLine.Extra":          "a field of events and of the API",
 		"eventlog.LogLine.ExtraJSON":      "nodes and the command line read that optional field",
 		"exec/wire.LogLine.Extra":         "executors send it to the leader as JSON",

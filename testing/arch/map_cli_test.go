@@ -18,6 +18,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
 		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile internal/usertext node/zone", sentence: "reads the closed days of an iCalendar file"},
 		{path: "cli/internal/application", imports: "exec/python/shim node/api", sentence: "imports an application in a local Python, and returns its tasks"},
+		{path: "cli/internal/watch", sentence: "notices when source files are saved, added or deleted"},
 		{path: "cli/internal/runwait", imports: commandKit + " exec/ansi node/manual", sentence: "waits for a run and follows its output"},
 		{path: "cli/internal/crud", imports: commandKit + " cli/internal/runwait", sentence: "derives create, get, list, update and delete from a kind of record in node/api"},
 		{path: "cli/internal/bulk", imports: commandKit, sentence: "counts, confirms and repeats a change of all items or runs that match a filter"},
@@ -40,7 +41,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/cmd/rulecmd", imports: commandKit + " cli/internal/cmd/itemcmd cli/internal/crud", sentence: "implements belfry rule"},
 		{path: "cli/internal/cmd/runcmd", imports: commandKit + " cli/internal/bulk cli/internal/crud cli/internal/runwait exec/wire", sentence: "implements belfry run"},
 		// internal/envlist: it knows which names of an env file no function gets.
-		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/project exec exec/ansi exec/atomicfile exec/credential exec/lock exec/logging exec/machine exec/packages exec/process exec/python exec/script exec/wire internal/envlist node node/backup node/clusterkey node/command node/datadir node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
+		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/internal/watch cli/project exec exec/address exec/ansi exec/atomicfile exec/credential exec/lock exec/logging exec/machine exec/packages exec/process exec/python exec/script exec/wire internal/envlist node node/backup node/clusterkey node/command node/datadir node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
 		{path: "cli/internal/cmd/triggercmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry trigger"},
 		{path: "cli/internal/cmd/usercmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry user"},
 

@@ -11,7 +11,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
-// Flags are the flags of a command, in the order of its help. Only cmdkit calls their methods.
+// Flags are the flags of a command, in the order of its help.
 type Flags []Flag
 
 // Declare returns the flags for the parser.
@@ -21,6 +21,11 @@ func (flags Flags) Declare() []cli.Flag {
 		declared = append(declared, f.declare())
 	}
 	return declared
+}
+
+// Only returns the flags with these names.
+func (flags Flags) Only(names ...string) Flags {
+	return slices.DeleteFunc(slices.Clone(flags), func(f Flag) bool { return !slices.Contains(names, f.name) })
 }
 
 // Missing returns the name of the first required flag that is absent, or "".

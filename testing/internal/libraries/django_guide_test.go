@@ -53,7 +53,7 @@ func TestTheDjangoGuide(t *testing.T) {
 	mocks := startVendors(t)
 	site := port.Free(t, 1)[0]
 
-	text := examples.Page(t, "migrate-from-celery.md")
+	text := examples.Page(t, "django.md")
 	for pattern, ours := range map[string]string{
 		`PGHOST=.*`:      "PGHOST=" + db.host,
 		`PGPORT=.*`:      "PGPORT=" + db.port,
@@ -139,13 +139,6 @@ func TestTheDjangoGuide(t *testing.T) {
 	report := u.types(manage + "test shop.tests")
 	if !strings.Contains(report, "Ran 1 test") {
 		t.Errorf("Django has not run the view's test: %s", report)
-	}
-
-	// 8. The entry of beat becomes a schedule.
-	u.types(apply)
-	schedules := u.types("belfry trigger list")
-	if !strings.Contains(schedules, "0 9 * * 1-5") {
-		t.Errorf("the periodic task has no schedule: %s", schedules)
 	}
 
 	if len(g.blocks) > 0 {

@@ -25,9 +25,13 @@ type logOptions struct {
 
 func (o *logOptions) flags() bind.Flags {
 	return bind.Flags{
-		bind.String(&o.level, "log-level", "`LEVEL` of what is logged to standard error: debug, info, warn or error").Default("info"),
+		o.levelFlag().Default("info"),
 		bind.String(&o.format, "log-format", "`FORMAT` of the log: text, or json with one object per line").Default(logging.Formats()[0]),
 	}
+}
+
+func (o *logOptions) levelFlag() bind.Flag {
+	return bind.String(&o.level, "log-level", "`LEVEL` of what is logged to standard error: debug, info, warn or error")
 }
 
 // outputFlag is for the commands that have an executor.
