@@ -33,6 +33,12 @@ func TestTheCeleryGuide(t *testing.T) {
 	u.types(send)
 	sees(`Thank you  {"order":7}`, `: "sent"`)
 
+	u.types("belfry function run shop.tasks.send_receipt") // without its argument
+	sees("failed after", "TypeError")
+	if runs := u.types("belfry run search 'raised unexpected' -o json"); strings.Contains(runs, "send_receipt") {
+		t.Errorf("the output repeats the run's error: %s", runs)
+	}
+
 	u.save("shop/templates/receipt.txt", "On its way")
 	sees("applied")
 	u.types(send)

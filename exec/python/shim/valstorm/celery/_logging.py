@@ -6,7 +6,7 @@ import copy
 import logging
 from typing import Any
 
-from celery import signals
+from celery import current_task, signals
 from celery.app.log import Logging
 
 
@@ -18,6 +18,8 @@ def set_up(app: Any, handlers: list[logging.Handler]) -> None:
 
     tracer = logging.getLogger("celery.app.trace")
     tracer.setLevel(tracer.level or logging.WARNING)  # the run already says that the task has succeeded
+    for handler in handlers:
+        handler.addFilter(_adds_to_outcome)
 
     receivers = signals.setup_logging.send(format=app.conf.worker_log_format, **options)
     if receivers:
@@ -43,3 +45,9 @@ def set_up(app: Any, handlers: list[logging.Handler]) -> None:
 def _add(logger: logging.Logger, handlers: list[logging.Handler]) -> None:
     for handler in handlers:
         logger.addHandler(handler)
+
+
+def _adds_to_outcome(record: logging.LogRecord) -> bool:
+    """Is false for the tracer's report of an exception that becomes the run's error. An eager task has no run."""
+    reports_exception = record.name == "celery.app.trace" and record.exc_info and hasattr(record, "data")
+    return not reports_exception or not current_task or current_task.request.is_eager
