@@ -12,7 +12,8 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-const errorNotATask = "NotATask"
+// errorInternal is for stored code, which only a faulty leader sends here.
+const errorInternal = "Internal"
 
 var errOnlyTasks = errors.New("this executor runs only the tasks of its application: start one without --app for stored code")
 
@@ -27,7 +28,7 @@ func (a *App) Check(context.Context, wire.Check) (wire.Checked, error) {
 // application does not have: the leader may have claimed it just before a reload.
 func (a *App) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) wire.Outcome {
 	if spec.Task == "" || spec.Code != "" || spec.Files != "" || spec.Lock != "" {
-		o := failed(errorNotATask, errOnlyTasks.Error())
+		o := failed(errorInternal, errOnlyTasks.Error())
 		o.Finished = time.Now()
 		return o
 	}

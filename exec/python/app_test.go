@@ -111,7 +111,7 @@ func TestHowATaskEnds(t *testing.T) {
 		"another task and user": {text: "1", change: func(s *wire.RunSpec) { s.Function, s.UserID = "fun_2", "ada" }, kind: wire.Completed},
 		"an exception":          {text: "1 / 0", kind: wire.Failed, errorType: "ZeroDivisionError"},
 		"a service's signal":    {text: "[os.kill(pid, n) for pid in (os.getpid(), os.getppid()) for n in (1, 2, 15)]", kind: wire.Completed},
-		"sys.exit":              {text: "sys.exit(0)", kind: wire.Failed, errorType: "WorkerExited", newWorker: true},
+		"sys.exit":              {text: "sys.exit(0)", kind: wire.Failed, errorType: "WorkerCrashed", newWorker: true},
 		"a crash":               {text: "os._exit(0)", kind: wire.Failed, errorType: "WorkerCrashed", newWorker: true},
 		"a timeout": {
 			text: "time.sleep(600)", change: func(s *wire.RunSpec) { s.TimeoutMS = 50 },
@@ -121,8 +121,8 @@ func TestHowATaskEnds(t *testing.T) {
 			text: "b'x' * (48 << 20), time.sleep(600)", change: func(s *wire.RunSpec) { s.MemoryLimit = 32 << 20 },
 			kind: wire.Failed, errorType: "MemoryLimitExceeded", newWorker: true,
 		},
-		"stored code":      {change: func(s *wire.RunSpec) { s.Task, s.Code = "", getpid }, kind: wire.Failed, errorType: "NotATask"},
-		"a task with code": {change: func(s *wire.RunSpec) { s.Code = getpid }, kind: wire.Failed, errorType: "NotATask"},
+		"stored code":      {change: func(s *wire.RunSpec) { s.Task, s.Code = "", getpid }, kind: wire.Failed, errorType: "Internal"},
+		"a task with code": {change: func(s *wire.RunSpec) { s.Code = getpid }, kind: wire.Failed, errorType: "Internal"},
 		"an unlisted task": {change: func(s *wire.RunSpec) { s.Task = "os.getpid" }, kind: wire.HandedBack},
 	} {
 		before := a.pid("os.getpid()")

@@ -84,6 +84,8 @@ type Config struct {
 	// restricted and isolated, functions may read the former, and read and change the latter.
 	Read  []string
 	Write []string
+	// OnDemand saves the memory of Python until the first run or check, which then waits for its start. Defaults to false.
+	OnDemand bool
 	// StartMax is how long Python may take to start. Defaults to 1m: a machine is slow while many
 	// processes start at once.
 	StartMax time.Duration

@@ -16,7 +16,7 @@ type parents struct {
 	starting sync.Mutex // one start at a time
 	mu       sync.Mutex // guards the rest; free while Python starts, so that close does not wait for that
 	closed   bool
-	current  *parent
+	current  *parent // nil before the first worker, with Config.OnDemand
 }
 
 // live returns the parent of workers. If it was killed, live starts another one.
@@ -29,10 +29,13 @@ func (s *parents) live(ctx context.Context) (*parent, error) {
 	switch {
 	case closed:
 		return nil, errClosed
+	case p == nil:
 	case !p.isOver():
 		return p, nil
+	default:
+		s.log.Warn("the process that starts Python workers was killed: starting another")
 	}
-	s.log.Warn("the process that starts Python workers was killed: starting another")
+
 	p, err := s.program.start(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("python: no parent for workers: %w", err)
@@ -60,5 +63,8 @@ func (s *parents) close() {
 	s.closed = true
 	p := s.current
 	s.mu.Unlock()
-	p.close()
+
+	if p != nil {
+		p.close()
+	}
 }

@@ -53,6 +53,7 @@ func exportReasons() map[string]string {
 		"exec/python.App.TasksChanged":   "the executor calls it",
 		"exec.Variables.OnCheckedReload": "node and exec/process run an application",
 		"exec/process.Config.App":        "the command line sets it",
+		"exec/python.Config.OnDemand":    "a node with an application sets it",
 		"node.Config.App":                "the command line sets it",
 
 		"cli/project.Project.DependsOn":   "belfry dev watches those files",

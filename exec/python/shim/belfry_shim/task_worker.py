@@ -22,7 +22,7 @@ from belfry_shim.serve import Worker
 EXIT_RETIRED = 155
 
 
-class WorkerExited(Exception):
+class WorkerCrashed(Exception):
     """A task has called sys.exit."""
 
 
@@ -41,7 +41,7 @@ class Task:
         try:
             return self._app.run(self.name, data)
         except SystemExit as error:
-            raise WorkerExited("the task has called sys.exit(%r): return or raise instead" % error.code) from error
+            raise WorkerCrashed("the task has called sys.exit(%r): return or raise instead" % error.code) from error
 
 
 class TaskWorker(Worker):
@@ -73,7 +73,7 @@ class TaskWorker(Worker):
         if not self.channel.is_ours():  # a fork has returned from the task
             self.exit()
 
-        is_broken = any(isinstance(error, (MemoryError, WorkerExited)) for error in self.errors)
+        is_broken = any(isinstance(error, (MemoryError, WorkerCrashed)) for error in self.errors)
         self.errors.clear()
         answered = self.answered()
         if self.stop or is_broken:

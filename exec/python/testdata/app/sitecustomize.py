@@ -1,4 +1,4 @@
-"""Replaces Celery with a test double. An application is a module with TASKS, and optionally DESCRIPTION and on(event)."""
+"""Replaces Celery with a test double. An application is a module with TASKS, and maybe DESCRIPTION and on(event)."""
 
 import importlib
 import sys
