@@ -29,7 +29,7 @@ _SETTINGS = {
     "retry": {"max_attempts": 100, "backoff": "1s", "multiplier": 2, "max_backoff": "15m"},
 }
 
-_CRASHES = ("WorkerCrashed", "WorkerExited", "MemoryLimitExceeded", "ProcessLimitExceeded")
+_CRASHES = ("WorkerCrashed", "MemoryLimitExceeded", "ProcessLimitExceeded")
 _REDELIVERIES_MAX = 3  # as after lost executors; Celery would repeat a crashing task forever
 
 
