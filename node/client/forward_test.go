@@ -69,3 +69,16 @@ func TestForwardWithoutANodeIsUnavailable(t *testing.T) {
 		}
 	})
 }
+
+func TestForwardEndsWhenItsConnectionCloses(t *testing.T) {
+	inBubble(t, func(int, *nats.Msg) *nats.Msg { return nil }, func(t *testing.T, b *belfry) {
+		c := b.client()
+		time.AfterFunc(time.Second, func() { c.Close() })
+
+		started := time.Now()
+		_, err := c.Forward(t.Context(), "tab", "run", "get", []byte(`{"id":"run_1","wait":"2m"}`))
+		if took := time.Since(started); err == nil || took > time.Minute {
+			t.Errorf("got the error %v after %v, want one before the wait is over", err, took)
+		}
+	})
+}

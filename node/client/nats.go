@@ -57,13 +57,31 @@ func (t *natsTransport) request(ctx context.Context, msg *nats.Msg, from string)
 	inbox := t.nc.NewInbox()
 	last := strings.LastIndexByte(inbox, '.')
 	msg.Reply = inbox[:last+1] + from + inbox[last:]
-	sub, err := t.nc.SubscribeSync(msg.Reply)
+
+	replies := make(chan *nats.Msg, 1) // SubscribeSync would allocate 512 KiB for each request
+	sub, err := t.nc.ChanSubscribe(msg.Reply, replies)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = sub.Unsubscribe() }() // fails only when the connection is closed
+
+	open, markClosed := context.WithCancel(context.Background())
+	defer markClosed()
+	sub.SetClosedHandler(func(string) { markClosed() })
+
 	if err := t.nc.PublishMsg(msg); err != nil {
 		return nil, err
 	}
-	return sub.NextMsgWithContext(ctx)
+
+	select {
+	case reply := <-replies:
+		if len(reply.Data) == 0 && reply.Header.Get("Status") == "503" {
+			return nil, nats.ErrNoResponders
+		}
+		return reply, nil
+	case <-open.Done():
+		return nil, nats.ErrConnectionClosed
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 }
