@@ -188,7 +188,9 @@ def _displayable(body: bytes) -> list[Any] | None:
         return None
 
     is_exact = isinstance(parts, list) and json.dumps(parts).encode() == body
-    return parts if is_exact and not _deeper_than(DEPTH_MAX - 1, parts) else None
+    may_be_deep = body.count(b"[") + body.count(b"{") >= DEPTH_MAX
+    is_too_deep = may_be_deep and _deeper_than(DEPTH_MAX - 1, parts)
+    return parts if is_exact and not is_too_deep else None
 
 
 def _named(task: Any, parts: list[Any], envelope: Record) -> Record:

@@ -4,45 +4,70 @@ from __future__ import annotations
 
 import signal
 import threading
+from math import inf
+from time import monotonic
 from types import FrameType
+from typing import Any, Callable
 
 from celery.exceptions import SoftTimeLimitExceeded
 
 _SIGNAL = signal.SIGURG  # exists on all systems, and is ignored by default
 _REPEAT_SECONDS = 0.005
+_WAIT_SECONDS_MAX = 24 * 3600  # a lock takes no infinite timeout
 
 # The task may catch the exception and continue, so it must not cut a message to or from the executor in two.
 _UNINTERRUPTED = ("belfry_shim.channel", __name__)
 
 
 class SoftLimit:
-    """Raises SoftTimeLimitExceeded once in a with block of the main thread, also during a system call."""
+    """One thread serves all tasks of a worker. Starting or waking it for each would cost more than a short task."""
 
-    def __init__(self, seconds: float) -> None:
-        self._timer = threading.Thread(target=self._wait, args=(seconds, threading.get_ident()), daemon=True)
-        self._left = threading.Event()
-        self._is_active = True
-        self._is_expired = False
-
-    def __enter__(self) -> None:
-        signal.signal(_SIGNAL, self._interrupt)
-        self._timer.start()
-
-    def __exit__(self, *_: object) -> None:
+    def __init__(self) -> None:
+        self._timer: threading.Thread | None = None
+        self._changed = threading.Condition(threading.Lock())
+        self._deadline = 0.0  # of the latest task, which may have ended
+        self._wakes_at = inf
         self._is_active = False
-        self._left.set()
-        self._timer.join()
 
-    def _wait(self, seconds: float, thread: int) -> None:
-        while not self._left.wait(seconds) and self._is_active:
-            self._is_expired = True
-            signal.pthread_kill(thread, _SIGNAL)
-            seconds = _REPEAT_SECONDS
+    def call(self, seconds: float | None, function: Callable[..., Any], *args: Any) -> Any:
+        """Raises SoftTimeLimitExceeded once in the function, also during a system call. Needs the main thread."""
+        if not seconds:
+            return function(*args)
+
+        if self._timer is None:
+            signal.signal(_SIGNAL, self._interrupt)
+            self._timer = threading.Thread(target=self._watch, args=[threading.get_ident()], daemon=True)
+            self._timer.start()
+
+        with self._changed:
+            self._deadline = monotonic() + seconds
+            self._is_active = True
+            if self._deadline < self._wakes_at:
+                self._changed.notify()
+
+        try:
+            return function(*args)
+        finally:
+            self._is_active = False
+
+    def _watch(self, main_thread: int) -> None:
+        with self._changed:
+            while True:
+                now = monotonic()
+                if now < self._deadline:
+                    self._wakes_at = self._deadline
+                elif self._is_active:
+                    signal.pthread_kill(main_thread, _SIGNAL)
+                    self._wakes_at = now + _REPEAT_SECONDS
+                else:
+                    self._wakes_at = inf
+
+                self._changed.wait(min(self._wakes_at - now, _WAIT_SECONDS_MAX))
 
     def _interrupt(self, number: int, frame: FrameType | None) -> None:
         if frame and frame.f_globals.get("__name__") in _UNINTERRUPTED:
             return
 
-        if self._is_active and self._is_expired:
+        if self._is_active and monotonic() >= self._deadline:
             self._is_active = False
             raise SoftTimeLimitExceeded()

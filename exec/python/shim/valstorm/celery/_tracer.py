@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext
 from datetime import datetime, timezone
 from types import SimpleNamespace
 from typing import Any
@@ -19,7 +18,7 @@ from valstorm._retry import Snooze
 from valstorm._run import run
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._item import time_of
-from valstorm.celery._message import request_of
+from valstorm.celery._message import ENVELOPE, request_of
 from valstorm.celery._revoke import is_revoked
 from valstorm.celery._soft_limit import SoftLimit
 from valstorm.client._request import Record
@@ -36,8 +35,12 @@ class Tracer:
     def __init__(self, worker: Any) -> None:
         self._worker = worker
         self._app = worker.app
+        self._soft_limit = SoftLimit()
 
     def run(self, name: str, data: Record) -> Any:
+        if run.data_from == "message" and ENVELOPE in data:  # a webhook could name any task as a callback
+            raise mark_recorded(TypeError("a rule's message may not contain _celery: send only keyword arguments"))
+
         task = self._app.tasks[name]
         request = request_of(self._app, name, data, run.id)
         request["hostname"] = self._worker.hostname
@@ -70,9 +73,9 @@ class Tracer:
 
         _, seconds = request["timelimit"] or (None, None)
         seconds = seconds or task.soft_time_limit or self._worker.soft_time_limit
+        arguments = (request["id"], request["args"], request["kwargs"], request)
         try:
-            with SoftLimit(seconds) if seconds else nullcontext():
-                return task.__trace__(request["id"], request["args"], request["kwargs"], request)
+            return self._soft_limit.call(seconds, task.__trace__, *arguments)
         except Reject as rejection:  # of the tracer itself
             return None, trace.TraceInfo(states.REJECTED, rejection), None, None
 

@@ -89,7 +89,7 @@ class Channel(virtual.Channel):
 
         queues = sorted(self._lookup(exchange, routing_key))
         if not queues:
-            message = "no queue has the routing key %r at the exchange %r: add one to task_queues"
+            message = "no queue has the routing key %r at %r, and Belfry does not broadcast: add one to task_queues"
             raise BelfryError("not_found", message % (routing_key, exchange), "routing_key")
         return queues
 

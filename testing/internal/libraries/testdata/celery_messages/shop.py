@@ -1,0 +1,126 @@
+import logging
+import os
+import signal
+import time
+
+from celery import Celery, signals
+from celery.exceptions import Ignore, Reject, SoftTimeLimitExceeded
+from celery.utils.log import get_task_logger
+from django.db import connection
+from kombu import Exchange, Queue
+
+try:
+    import sentry_sdk
+    from sentry_sdk.integrations.celery import CeleryIntegration
+except ImportError:
+    sentry_sdk = None
+
+os.environ["DJANGO_SETTINGS_MODULE"] = "settings"
+
+app = Celery("shop")
+app.conf.update(
+    broker_transport="valstorm.celery:Transport",
+    broker_transport_options={"enqueue_timeout": 120},
+    accept_content=["json", "pickle"],
+    result_serializer="pickle",
+    task_send_sent_event=True,
+    task_queues=[
+        Queue("celery"),
+        Queue("feeds", Exchange("news", "topic"), "feed.#"),
+        Queue("audit", Exchange("news", "topic"), "#.delete"),
+    ],
+)
+
+reports = []
+if sentry_sdk:
+    sentry_sdk.init(
+        transport=lambda _: None, before_send=lambda event, _: reports.append(event),
+        default_integrations=False, integrations=[CeleryIntegration(propagate_traces=False)],
+    )
+
+
+def note_signal(signal, **_):
+    with open("signals.txt", "a") as file:
+        print(signal.name, file=file)
+
+
+for name in """celeryd_init worker_init after_setup_logger after_setup_task_logger celeryd_after_setup worker_ready
+        worker_process_init worker_process_shutdown worker_shutting_down worker_shutdown""".split():
+    getattr(signals, name).connect(note_signal)
+
+
+@signals.task_received.connect
+def note_received(request, **_):
+    request.request_dict["received"] = request.name
+
+
+@app.task
+def add(x, y):
+    return x + y
+
+
+@app.task(bind=True)
+def echo(self, first=None, current_user=None, *args, **kwargs):
+    return ascii((list(self.request.args), self.request.kwargs))
+
+
+@app.task(bind=True)
+def request(self, *names):
+    return [self.request.get(name) for name in names]
+
+
+@app.task(bind=True)
+def retry_once(self, secret=None):
+    if not self.request.retries:
+        raise self.retry(exc=OSError("busy"), countdown=0)
+    return self.request.id
+
+
+@app.task(bind=True)
+def replaced(self):
+    return self.replace(add.s(1, 2))
+
+
+@app.task
+def ignore():
+    raise Ignore()
+
+
+@app.task(bind=True, acks_late=True)
+def reject(self, requeue):
+    if not self.request.delivery_info["redelivered"]:
+        raise Reject("not now", requeue=requeue)
+    return "redelivered"
+
+
+@app.task
+def unstorable(large):
+    return "x" * 300_000 if large else Ellipsis
+
+
+@app.task
+def log():
+    get_task_logger(__name__).info("of the task logger")
+    logging.getLogger("plain").info("of another logger")
+    print("printed")
+
+
+@app.task
+def slow():
+    try:
+        signal.alarm(1000)
+        time.sleep(500)
+    except SoftTimeLimitExceeded:
+        return signal.alarm(0) > 0
+
+
+@app.task
+def connect():
+    was_connected = connection.connection is not None
+    connection.ensure_connection()
+    return was_connected
+
+
+@app.task
+def reported(task_id):
+    return [event["transaction"] for event in reports if event["tags"]["celery_task_id"] == task_id]

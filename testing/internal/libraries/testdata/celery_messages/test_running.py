@@ -1,0 +1,101 @@
+import json
+import unittest
+
+from celery import chord
+
+import shop
+from records import PATIENCE, belfry, ended_runs
+
+
+def run_directly(task, data):
+    return belfry.wait(belfry.function.run(task.name, data=data), PATIENCE)
+
+
+class Outcomes(unittest.TestCase):
+    def test_the_result_is_the_return_value_or_else_its_repr(self):
+        calls = [(shop.add.s([1], [2]), [1, 2]), (shop.unstorable.s(False), "Ellipsis")]
+        for call, expected in calls:
+            self.assertEqual(ended_runs(call.delay())[0]["result"], expected)
+
+        large = shop.unstorable.delay(True)
+        self.assertEqual(ended_runs(large)[0]["status"], "Completed")
+        self.assertEqual(len(large.get(PATIENCE)), 300_000)
+
+    def test_a_failure_is_that_of_the_task(self):
+        result = shop.add.delay(1, "a")
+        error = ended_runs(result)[0]["error"]
+
+        self.assertEqual(error["type"], "TypeError")
+        self.assertIn("shop.py", error["traceback"])
+        self.assertNotIn("valstorm", error["traceback"])
+        self.assertRaises(TypeError, result.get, PATIENCE)
+
+    def test_a_retry_is_another_item_in_the_same_pool(self):
+        result = shop.retry_once.apply_async(queue="mail")
+        result.get(PATIENCE)
+
+        outcomes = [(run["pool"], run["result"]) for run in ended_runs(result)]
+        retry = {"state": "RETRY", "reason": "Retry in 0s: OSError('busy')"}
+        self.assertCountEqual(outcomes, [("mail", retry), ("mail", result.id)])
+
+    def test_ignore_leaves_the_state(self):
+        result = shop.ignore.delay()
+        self.assertEqual(ended_runs(result)[0]["result"]["state"], "IGNORED")
+        self.assertEqual(result.state, "PENDING")
+
+    def test_reject_requeues_or_fails(self):
+        self.assertEqual(shop.reject.delay(True).get(PATIENCE), "redelivered")
+        self.assertEqual(ended_runs(shop.reject.delay(False))[0]["error"]["type"], "Reject")
+
+    def test_a_chord_waits_for_a_replaced_task(self):
+        self.assertEqual(chord([shop.replaced.s(), shop.add.s(2, 2)], shop.add.s([5]))().get(PATIENCE), [3, 4, 5])
+
+    def test_a_soft_limit_leaves_the_alarm_to_the_task(self):
+        self.assertEqual(shop.add.apply_async((1, 2), soft_time_limit=3600).get(PATIENCE), 3)
+        for seconds in (0.2, 2, 20):  # on a busy machine, the limit may end before the task begins
+            if shop.slow.apply_async(soft_time_limit=seconds).get(PATIENCE, propagate=False) is True:
+                return
+        self.fail("the task has not caught SoftTimeLimitExceeded with its alarm set")
+
+
+class WithoutMessage(unittest.TestCase):
+    def test_the_run_gives_the_task_its_id(self):
+        run = run_directly(shop.retry_once, {"secret": 1})
+        self.assertEqual(shop.app.AsyncResult(run["id"]).get(PATIENCE), run["id"])
+
+    def test_a_rerun_starts_an_expired_task(self):
+        envelope = {"id": "expired", "headers": {"expires": "2001-01-01T00:00:00"}}
+        run = run_directly(shop.add, {"x": 1, "y": 2, "_celery": envelope})
+        self.assertEqual(shop.app.AsyncResult("expired").state, "REVOKED")
+
+        self.assertEqual(belfry.wait(belfry.run.retry(run["id"]), PATIENCE)["result"], 3)
+        self.assertEqual(shop.app.AsyncResult("expired").result, 3)
+
+    def test_the_sender_of_a_rule_gives_only_keyword_arguments(self):
+        belfry.rule.create(name="add", subject=["add"], function="shop.add", key="{{ event.x }}/rule")
+        belfry.message.send(subject="add", data={"x": "plain", "y": "!"})
+        belfry.message.send(subject="add", data={"x": "enveloped", "y": "!", "_celery": {}})
+
+        self.assertEqual(ended_runs(shop.app.AsyncResult("plain"))[0]["result"], "plain!")
+        self.assertIn("may not contain _celery", ended_runs(shop.app.AsyncResult("enveloped"))[0]["error"]["message"])
+
+    def test_a_damaged_envelope_is_named(self):
+        for envelope in ("text", {"args": 1}, {"positional": ["x"]}):
+            self.assertIn("_celery", run_directly(shop.echo, {"_celery": envelope})["error"]["message"])
+
+
+class Integrations(unittest.TestCase):
+    def test_the_output_has_each_line_once(self):
+        (run,) = ended_runs(shop.log.delay())
+        output = json.dumps(belfry.run.logs(run["id"]))
+        counts = [output.count(text) for text in ("of the task logger", "of another logger", "printed", "succeeded")]
+        self.assertEqual(counts, [1, 1, 1, 0], output)
+
+    def test_django_closes_its_connections(self):
+        self.assertEqual([shop.connect.delay().get(PATIENCE) for _ in range(2)], [False, False])
+
+    @unittest.skipUnless(shop.sentry_sdk, "only the Python of conda-forge has Sentry")
+    def test_sentry_gets_a_failure_once(self):
+        result = shop.add.delay(1, "a")
+        ended_runs(result)
+        self.assertEqual(shop.reported.delay(result.id).get(PATIENCE), ["shop.add"])
