@@ -40,7 +40,7 @@ def time_of(header: str | datetime) -> datetime:
     return maybe_make_aware(maybe_iso8601(header)).astimezone(timezone.utc)
 
 
-def item_of(headers: Record, queue: str, nonce: str) -> Record:
+def item_of(app: Any, headers: Record, queue: str, nonce: str) -> Record:
     """Returns the fields of item.create, except data and priority. Task ids recur, so the key has a nonce."""
     task_id = str(headers["id"])
     item = {
@@ -49,6 +49,8 @@ def item_of(headers: Record, queue: str, nonce: str) -> Record:
     }
 
     time_limit, _ = headers.get("timelimit") or (None, None)
+    if not time_limit and headers["task"].startswith("celery."):  # applications share the functions of built-in tasks
+        time_limit = app.conf.task_time_limit
     if time_limit and time_limit <= TIMEOUT_MAX.total_seconds():
         item["timeout"] = _duration(time_limit)
     return item

@@ -74,7 +74,7 @@ class Channel(virtual.Channel):
             "data": data_of_message(app._tasks.get(headers["task"]), _sender.with_hidden_marked(app, message)),
             "priority": priority_of(message["properties"]["priority"], self.connection.client.transport_options),
         }
-        return [{**item_of(headers, queue, os.urandom(10).hex()), **common} for queue in queues]
+        return [{**item_of(app, headers, queue, os.urandom(10).hex()), **common} for queue in queues]
 
     def _route(self, exchange: str, routing_key: str) -> list[str]:
         if not exchange:

@@ -23,6 +23,7 @@ app.conf.update(
     broker_transport_options={"enqueue_timeout": 120},
     accept_content=["json", "pickle"],
     result_serializer="pickle",
+    task_time_limit=3600,
     task_send_sent_event=True,
     task_queues=[
         Queue("celery"),

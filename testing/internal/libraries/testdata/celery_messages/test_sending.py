@@ -103,6 +103,9 @@ class Options(unittest.TestCase):
         fields = [stored[name] for name in ("run_date_time", "start_within", "priority", "pool", "timeout")]
         self.assertEqual(fields, ["%d-01-01T00:00:00.001Z" % eta.year, "1h", 7, "Mail.v2", "30s"])
 
+    def test_a_built_in_task_gets_the_time_limit_of_the_application(self):
+        self.assertEqual(item(shop.add.starmap([(1, 2)]).apply_async())["timeout"], "1h")
+
     def test_priorities_can_count_as_on_redis(self):
         self.assertEqual(item(send_by(URL, {"priority_order": "low_first"}, priority=7))["priority"], -7)
 
