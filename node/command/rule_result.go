@@ -9,6 +9,8 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -49,6 +51,10 @@ func namesResult(state *projection.State, target string) bool {
 	f := state.FunctionByRef(target, true)
 	if f == nil {
 		return false
+	}
+
+	if f.IsTask() {
+		return slices.ContainsFunc(signature.Of(&f.FunctionSpec).Fields, func(p api.Parameter) bool { return p.Name == "result" })
 	}
 
 	for _, source := range f.Files {
