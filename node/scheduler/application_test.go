@@ -170,13 +170,16 @@ func TestALimitHoldsWhileTheQueueForgetsIdlePools(t *testing.T) {
 		h.createLimit(`"functions":["slow"],"concurrency":1`)
 		h.serveApp("a", "a", "slow")
 		h.serveApp("b", "b", "slow")
+		time.Sleep(1500 * time.Millisecond) // so a run is open at each housekeeping
 		h.burst("slow", "slowa", 5, inPool("a"))
 		h.burst("slow", "slowb", 5, inPool("b"))
 
+		var items []command.Command
 		for n := range 1100 {
 			name := fmt.Sprint("p", n)
-			h.do(h.newItem(name, "add", 0, inPool(name), func(in *api.ItemInput) { in.StartWithin = new("1s") }))
+			items = append(items, h.newItem(name, "add", 0, inPool(name), func(in *api.ItemInput) { in.StartWithin = new("1s") }))
 		}
+		h.do(items...)
 		time.Sleep(30 * time.Second)
 
 		if slow := h.claims("slow"); len(slow) != 10 || slow.mostAtOnce() != 1 {
