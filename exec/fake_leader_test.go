@@ -89,6 +89,12 @@ const stream = "stream-1"
 // inBubble runs a test in simulated time. The leader is node-a since epoch 10, and the executor has joined it.
 func inBubble(t *testing.T, cfg exec.Config, test func(h *harness)) {
 	t.Helper()
+	inBubbleWith(t, cfg, func(r *fakeRuntime) exec.Runtime { return r }, test)
+}
+
+// inBubbleWith is inBubble with a runtime that wraps the fake one.
+func inBubbleWith(t *testing.T, cfg exec.Config, wrap func(*fakeRuntime) exec.Runtime, test func(h *harness)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		h := &harness{t: t, srv: serve(t), runtime: &fakeRuntime{}, messages: make(chan *nats.Msg, 65536)}
 		h.execNC, h.nc = connect(t, h.srv, "exec"), connect(t, h.srv, "node")
@@ -101,7 +107,7 @@ func inBubble(t *testing.T, cfg exec.Config, test func(h *harness)) {
 		cfg.Name = name
 		cfg.Logger = slog.New(&h.ignored)
 		var err error
-		if h.exec, err = exec.New(cfg, h.execNC, h.runtime); err != nil {
+		if h.exec, err = exec.New(cfg, h.execNC, wrap(h.runtime)); err != nil {
 			t.Fatal(err)
 		}
 		if err = h.exec.Start(h.t.Context()); err != nil {

@@ -65,3 +65,25 @@ func TestInvalidConfigsAreRejected(t *testing.T) {
 		}
 	}
 }
+
+// fakeApp is a runtime with one task.
+type fakeApp struct{ *fakeRuntime }
+
+func (fakeApp) Tasks() *wire.App { return wire.NewApp("shop", []string{"default"}, []string{"add"}) }
+
+func (fakeApp) TasksChanged() <-chan struct{} { return nil }
+
+func (fakeApp) Slots() int { return 1 }
+
+func TestOnlyAnAnswerListsTheTasks(t *testing.T) {
+	withApp := func(r *fakeRuntime) exec.Runtime { return fakeApp{r} }
+	inBubbleWith(t, exec.Config{Slots: 1}, withApp, func(h *harness) {
+		h.sleep(2 * wire.HeartbeatEvery)
+		brief := h.heartbeat.App
+
+		whole := h.sendAsk(wire.Ask{Owner: "standby", Stream: stream}).App
+		if len(brief.Tasks) != 0 || len(whole.Tasks) != 1 || brief.Digest != whole.Digest {
+			h.t.Errorf("the heartbeat has %+v and the answer %+v, want one digest, and the task only in the answer", brief, whole)
+		}
+	})
+}
