@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import signal
+import sys
 import threading
 from math import inf
 from time import monotonic
@@ -12,7 +13,7 @@ from typing import Any, Callable
 from celery.exceptions import SoftTimeLimitExceeded
 
 _SIGNAL = signal.SIGURG  # exists on all systems, and is ignored by default
-_REPEAT_SECONDS = 0.005
+_REPEAT_SECONDS = 0.05  # a signal just before a system call does not interrupt it
 _WAIT_SECONDS_MAX = 24 * 3600  # a lock takes no infinite timeout
 
 # The task may catch the exception and continue, so it must not cut a message to or from the executor in two.
@@ -65,9 +66,21 @@ class SoftLimit:
                 self._changed.wait(min(self._wakes_at - now, _WAIT_SECONDS_MAX))
 
     def _interrupt(self, number: int, frame: FrameType | None) -> None:
-        if frame and frame.f_globals.get("__name__") in _UNINTERRUPTED:
-            return
+        if _may_interrupt(frame):
+            self._raise_if_due()
+        elif sys.getprofile() is None:  # in a task that prints all the time, the next signals would land there too
+            sys.setprofile(self._interrupt_at_return)
 
+    def _interrupt_at_return(self, frame: FrameType, event: str, value: object) -> None:
+        if event == "return" and _may_interrupt(frame):
+            sys.setprofile(None)
+            self._raise_if_due()
+
+    def _raise_if_due(self) -> None:
         if self._is_active and monotonic() >= self._deadline:
             self._is_active = False
             raise SoftTimeLimitExceeded()
+
+
+def _may_interrupt(frame: FrameType | None) -> bool:
+    return frame is None or frame.f_globals.get("__name__") not in _UNINTERRUPTED

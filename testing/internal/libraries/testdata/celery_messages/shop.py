@@ -107,9 +107,11 @@ def log():
 
 
 @app.task
-def slow():
+def slow(prints):
     try:
         signal.alarm(1000)
+        while prints:
+            print("x" * 30_000)
         time.sleep(500)
     except SoftTimeLimitExceeded:
         return signal.alarm(0) > 0

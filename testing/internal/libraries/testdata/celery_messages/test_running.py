@@ -52,10 +52,10 @@ class Outcomes(unittest.TestCase):
 
     def test_a_soft_limit_leaves_the_alarm_to_the_task(self):
         self.assertEqual(shop.add.apply_async((1, 2), soft_time_limit=3600).get(PATIENCE), 3)
-        for seconds in (0.2, 2, 20):  # on a busy machine, the limit may end before the task begins
-            if shop.slow.apply_async(soft_time_limit=seconds).get(PATIENCE, propagate=False) is True:
-                return
-        self.fail("the task has not caught SoftTimeLimitExceeded with its alarm set")
+        for prints in (False, True):
+            limits = (0.2, 2, 20)  # on a busy machine, a limit may end before the task begins
+            results = (shop.slow.apply_async([prints], soft_time_limit=seconds) for seconds in limits)
+            self.assertTrue(any(result.get(PATIENCE, propagate=False) is True for result in results))
 
 
 class WithoutMessage(unittest.TestCase):
