@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import signal
 from typing import Any
 from uuid import uuid4
@@ -12,9 +13,12 @@ from kombu import matcher, serialization
 from kombu.exceptions import OperationalError
 
 from valstorm.celery import _sender
+from valstorm.celery._broker import Broker
 from valstorm.celery._revoke import revoke
 from valstorm.client import BelfryError, Client
 from valstorm.client._request import Record
+
+_logger = logging.getLogger("valstorm.celery")
 
 _EQUIVALENTS = {
     ("active",): "belfry run list --status Processing",
@@ -41,7 +45,7 @@ replies: dict[str, list[Record]] = {}
 
 def unsupported(command: str) -> NotImplementedError:
     equivalent = next((use for names, use in _EQUIVALENTS.items() if command in names), "belfry cluster status")
-    return NotImplementedError("Belfry's remote control has only revoke and ping: for %s, use %s" % (command, equivalent))
+    return NotImplementedError("Belfry supports only revoke and ping: for %s, use %s" % (command, equivalent))
 
 
 def handle(transport: Any, message: Record) -> None:
@@ -73,19 +77,28 @@ def _revoke(transport: Any, command: Record) -> Record:
     task_ids = [str(one) for one in (given if isinstance(given, (list, tuple, set)) else [given])]
     backends = [app.backend for app in _sender.apps_of(transport.client)]
 
-    revoke(transport.broker.client, backends, task_ids, terminate)
+    try:
+        revoke(transport.broker.client, backends, task_ids, terminate)
+    except BelfryError as error:
+        if not Broker.own_nodes:  # this process is no worker
+            raise
+
+        # Celery itself revokes the body of a failed chord. After an exception, it would not store that failure.
+        _logger.error("Belfry could not revoke %.500s through the broker URL: %s", ", ".join(task_ids), error)
+        return {"error": str(error)}
+
     return {"ok": "tasks %s flagged as revoked" % ", ".join(task_ids)}
 
 
 def _check_signal(given: str | int) -> None:
     name = signal.Signals(signals.signum(given)).name
     if name not in _STOP_SIGNALS:
-        raise NotImplementedError("Belfry cannot send %s to a task: leave signal out, and catch valstorm.Canceled" % name)
+        raise NotImplementedError("Belfry cannot send %s: leave signal out, and catch valstorm.Canceled" % name)
 
 
 def _addressed_workers(client: Client, command: Record) -> list[str]:
     executors = client.ask("cluster.status")["executors"]
-    names = [default_nodename(executor["name"]) for executor in executors if executor["alive"] and executor.get("tasks")]
+    names = [default_nodename(each["name"]) for each in executors if each["alive"] and each.get("tasks")]
 
     if command["destination"]:
         return [name for name in names if name in command["destination"]]

@@ -19,7 +19,7 @@ from valstorm._run import run
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ENVELOPE, request_of
-from valstorm.celery._revoke import is_revoked
+from valstorm.celery._revoke import is_revoked, restore_revoked
 from valstorm.celery._soft_limit import SoftLimit
 from valstorm.client._request import Record
 
@@ -60,6 +60,7 @@ class Tracer:
         if info is None:
             return _storable(value, text)
         if info.state == states.RETRY:
+            restore_revoked(self._app.backend, request["id"])
             return _state(states.RETRY, str(info.retval))
         if info.state == states.IGNORED:
             return _state(states.IGNORED, str(info.retval) or "the task raised Ignore")

@@ -154,7 +154,9 @@ class Ends(Case):
 
     def test_reject_on_worker_lost_repeats_a_crash_three_times(self):
         self.assertEqual(get(shop.idempotent.delay("exit")), "redelivered")
-        self.expect(shop.idempotent.delay("exit", always=True), WorkerLostError, *["began"] * 4, "failure:WorkerLostError")
+
+        result = shop.idempotent.delay("exit", always=True)
+        self.expect(result, WorkerLostError, *["began"] * 4, "failure:WorkerLostError")
 
 
 class Control(Case):
@@ -188,7 +190,7 @@ class Control(Case):
 
     def test_without_terminate_a_task_continues_but_does_not_retry(self):
         finishing = begun(gate.delay())
-        retrying = begun(gate.delay(then_retry=True))
+        retrying = begun(gate.delay(retry_in=0))
 
         for result in (finishing, retrying):
             with self.assertLogs("valstorm.celery"):
@@ -197,6 +199,20 @@ class Control(Case):
 
         self.assertEqual(get(finishing), "open")
         self.expect(retrying, TaskRevokedError, "began", "revoked")
+
+    def test_a_retry_does_not_hide_a_revoke(self):
+        result = begun(gate.delay(retry_in=DAY))
+        result.revoke()
+        Path(result.id).touch()
+
+        self.assertRaises(TaskRevokedError, get, result)
+
+        belfry.item.cancel(item_of(result)["id"])
+        self.expect(result, TaskRevokedError, "began", "revoked")
+
+    def test_a_failed_revoke_raises_only_outside_of_workers(self):
+        self.assertRaises(BelfryError, shop.revoke_with_a_wrong_url)
+        get(shop.revoke_with_a_wrong_url.delay())
 
     def test_revoke_a_later_task_of_a_chain(self):
         last = (gate.s() | echo.s() | echo.s())()

@@ -73,11 +73,11 @@ def grow():
 
 
 @app.task(bind=True)
-def gate(self, then_retry=False):
+def gate(self, retry_in=None):
     while not Path(self.request.id).exists():
         time.sleep(0.05)
-    if then_retry:
-        raise self.retry(countdown=0)
+    if retry_in is not None:
+        raise self.retry(countdown=retry_in)
     return "open"
 
 
@@ -96,3 +96,9 @@ def idempotent(self, how, always=False):
 @app.task
 def revoke(task_id):
     app.control.revoke(task_id)
+
+
+@app.task
+def revoke_with_a_wrong_url():
+    with app.connection_for_write(app.conf.broker_url + "?unknown=1") as connection:
+        app.control.Mailbox("celery", type="fanout")(connection).abcast("revoke", {"task_id": "x"})
