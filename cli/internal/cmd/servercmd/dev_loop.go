@@ -89,16 +89,15 @@ func (l *devLoop) update(ctx context.Context, fail context.CancelCauseFunc) erro
 		}
 	}
 
-	options := project.Options{Prune: true, Overwrite: true, ReleasePaused: true, BreakWaiting: true, AllowSplit: true}
-	result, err := l.project.Apply(ctx, l.node.client, options)
+	result, err := l.node.apply(ctx, l.project)
+	if err == nil && !needsStart { // after the apply, so that a fault in any file keeps the old workers too
+		err = l.node.reload(ctx)
+	}
+	if err == nil {
+		result, err = l.node.pruneRetained(ctx, l.project, result)
+	}
 	if err != nil {
 		return err
-	}
-
-	if !needsStart { // after the apply, so that a fault in any file keeps the old workers too
-		if err := l.node.reload(ctx); err != nil {
-			return err
-		}
 	}
 
 	l.console.applied(result)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/api"
@@ -56,6 +57,23 @@ func startDevNode(ctx context.Context, cfg node.Config, fail func(error)) (*devN
 // runs says whether the node was started for this application.
 func (d *devNode) runs(app python.AppConfig) bool {
 	return app.Module == d.cfg.App.Module && slices.Equal(app.Env, d.cfg.App.Env)
+}
+
+// apply lets the files win in every conflict.
+func (d *devNode) apply(ctx context.Context, p *project.Project) (project.Result, error) {
+	return p.Apply(ctx, d.client, project.Options{Prune: true, Overwrite: true, ReleasePaused: true, BreakWaiting: true, AllowSplit: true})
+}
+
+// pruneRetained applies again after a reload, since the first apply retains the tasks that the old workers have.
+func (d *devNode) pruneRetained(ctx context.Context, p *project.Project, first project.Result) (project.Result, error) {
+	isRetained := func(c *project.Change) bool { return c.Action == project.Retain }
+	if !slices.ContainsFunc(first.Changes, isRetained) {
+		return first, nil
+	}
+
+	second, err := d.apply(ctx, p)
+	second.Changes = append(slices.DeleteFunc(first.Changes, isRetained), second.Changes...)
+	return second, err
 }
 
 // reload returns when ctx ends, even if the import hangs. stop then ends the import.
