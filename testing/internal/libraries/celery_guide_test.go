@@ -3,8 +3,10 @@ package libraries_test
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/internal/examples"
@@ -27,34 +29,38 @@ func TestTheCeleryGuide(t *testing.T) {
 	u.env = append(u.env, strings.TrimPrefix(g.next("export"), "export "))
 
 	// 2. Run it, and change it.
-	sees, stop := startInTerminal(u, g.next("belfry dev"))
-	sees("ready", "belfry://"+u.node.HTTP)
+	dev := startInTerminal(u, g.next("belfry dev"))
+	dev.sees("ready", "belfry://"+u.node.HTTP)
 	send := g.next("delay(7)")
 	u.types(send)
-	sees(`Thank you  {"order":7}`, `: "sent"`)
+	dev.sees(`Thank you  {"order":7}`, `: "sent"`)
 
 	u.types("belfry function run shop.tasks.send_receipt") // without its argument
-	sees("failed after", "TypeError")
+	dev.sees("failed after", "TypeError")
 	if runs := u.types("belfry run search 'raised unexpected' -o json"); strings.Contains(runs, "send_receipt") {
 		t.Errorf("the output repeats the run's error: %s", runs)
 	}
 
 	u.save("shop/templates/receipt.txt", "On its way")
-	sees("applied")
+	dev.sees("applied")
 	u.types(send)
-	sees("On its way")
-	stop()
+	dev.sees("On its way")
+	dev.stop()
 
 	// 3. Go to production, and deploy again.
-	sees, _ = startInTerminal(u, g.next("belfry up"))
-	sees("ready nats=")
+	up := startInTerminal(u, g.next("belfry up"))
+	up.sees("ready nats=")
 	deploy := g.next("belfry apply")
-	for _, receipt := range []string{"Packed", "Delivered"} {
-		u.save("shop/templates/receipt.txt", receipt)
-		u.types(deploy)
-		u.types(send)
-		sees(receipt + `" extra.order=7`)
-	}
+	u.types(deploy)
+	u.types(send)
+	up.sees(`On its way" extra.order=7`)
+
+	u.save("shop/templates/receipt.txt", "Delivered")
+	u.types(deploy)
+	must(t, up.cmd.Process.Signal(syscall.SIGHUP))
+	up.sees("msg=reloaded")
+	u.types(send)
+	up.sees("Delivered")
 
 	if schedules := u.types("belfry trigger list"); !strings.Contains(schedules, "daily report") {
 		t.Errorf("the beat entry has no schedule: %s", schedules)
@@ -66,32 +72,40 @@ func TestTheCeleryGuide(t *testing.T) {
 	// 4. The commands of the table work.
 	const task = "0b1e7c52-5d0a-4c57-9a53-1c2f6f1f4e11"
 	u.types(strings.Replace(send, "delay(7)", `apply_async([8], task_id="`+task+`")`, 1))
-	sees("extra.order=8")
+	up.sees("extra.order=8")
 	for _, command := range regexp.MustCompile("belfry (run|item) [^`]+").FindAllString(text, -1) {
 		u.types(strings.NewReplacer("TASK_ID", task, "cancel-many", "cancel-many --yes").Replace(command))
 	}
 }
 
-// startInTerminal starts a node at the user's addresses. sees waits for texts in its output, each after the last one.
-func startInTerminal(u *user, command string) (sees func(...string), stop func()) {
+// terminal runs a node at the user's addresses.
+type terminal struct {
+	t    *testing.T
+	cmd  *exec.Cmd
+	stop func()
+	read int // bytes of its output
+}
+
+func startInTerminal(u *user, command string) *terminal {
 	t := u.t
 	t.Helper()
 	cmd := u.server(fmt.Sprintf("%s --nats-addr %s --http-addr %s --raft-addr %s", command, strings.TrimPrefix(u.node.URL, "nats://"), u.node.HTTP, u.node.Raft))
-	stop = serve(t, cmd, u.node.HTTP, os.Interrupt)
 
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("%s has printed:\n%s", command, cmd.Stderr)
 		}
 	})
+	return &terminal{t: t, cmd: cmd, stop: serve(t, cmd, u.node.HTTP, os.Interrupt)}
+}
 
-	read := 0
-	unread := func() string { return fmt.Sprint(cmd.Stderr)[read:] }
-	return func(texts ...string) {
-		t.Helper()
-		for _, text := range texts {
-			wait.Until(t, "the terminal shows "+text, func() bool { return strings.Contains(unread(), text) })
-			read += strings.Index(unread(), text) + len(text)
-		}
-	}, stop
+// sees waits for these texts, in this order, after those that were seen before.
+func (m *terminal) sees(texts ...string) {
+	m.t.Helper()
+	unread := func() string { return fmt.Sprint(m.cmd.Stderr)[m.read:] }
+
+	for _, text := range texts {
+		wait.Until(m.t, "the terminal shows "+text, func() bool { return strings.Contains(unread(), text) })
+		m.read += strings.Index(unread(), text) + len(text)
+	}
 }
