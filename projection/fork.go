@@ -115,7 +115,7 @@ func (f *Fork) Name(entity eventlog.Entity, id, name string) {
 // Vacate lets LimitOf ignore some limits until the next event of a limit. So two limits can exchange functions.
 func (f *Fork) Vacate(limits map[string]bool) {
 	s := f.view
-	s.limitOf = map[string]*Limit{}
+	s.limitOf = make(map[string]*Limit, len(s.limitOf))
 
 	for id, r := range s.definitions[eventlog.EntityLimit].byID.inMemory() {
 		if limits[id] {

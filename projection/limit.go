@@ -116,12 +116,18 @@ func (s *State) dropEndedPauses(now eventlog.Time) {
 	s.listLimits()
 }
 
-// listLimits must follow each change of a limit, as that replaces its value.
+// listLimits must follow each change of a limit, as that replaces its value. It sorts nothing, since each of thousands of tasks
+// may have a limit.
 func (s *State) listLimits() {
-	s.limitOf = map[string]*Limit{}
-	for _, r := range s.Records(eventlog.EntityLimit) {
-		for _, f := range r.(*Limit).Functions {
-			s.limitOf[f.ID] = r.(*Limit)
+	s.limitOf = make(map[string]*Limit, len(s.limitOf))
+	for _, r := range s.definitions[eventlog.EntityLimit].byID.inMemory() {
+		l := r.(*Limit)
+		for _, f := range l.Functions {
+			// Between the events of a deploy, two limits may name a function. The older one has it.
+			other := s.limitOf[f.ID]
+			if other == nil || newestFirst(other, l) < 0 {
+				s.limitOf[f.ID] = l
+			}
 		}
 	}
 }

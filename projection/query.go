@@ -125,11 +125,12 @@ func (s *State) Records(entity eventlog.Entity) []Record {
 			list = append(list, r)
 		}
 	}
-	slices.SortFunc(list, func(a, b Record) int {
-		x, y := a.Header(), b.Header()
-		return cmp.Or(cmp.Compare(y.CreatedDate, x.CreatedDate), cmp.Compare(y.ID, x.ID))
-	})
+	slices.SortFunc(list, newestFirst)
 	return list
+}
+
+func newestFirst(a, b Record) int {
+	return cmp.Or(cmp.Compare(b.Header().CreatedDate, a.Header().CreatedDate), cmp.Compare(b.Header().ID, a.Header().ID))
 }
 
 // Referrer finds a definition that refers to a record, and the part that does; nil if there is none.

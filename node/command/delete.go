@@ -39,7 +39,7 @@ func (c Delete) decide(state *projection.State) ([]eventlog.Event, error) {
 	m := r.Header()
 	if u, ok := r.(*projection.User); ok {
 		err = userInUse(state, u)
-	} else {
+	} else if c.Entity != eventlog.EntityLimit { // nothing refers to a limit, and the search reads all records
 		err = inUse(state, c.Entity.Noun()+" "+show(m.Name), m.ID)
 	}
 	if err != nil {
