@@ -204,6 +204,7 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "form", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, DataFrom: "message"}},
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_13", Name: "form", DataFrom: "message"}})
 	payloads = append(payloads, taskSamples()...)
+	payloads = append(payloads, abortSamples()...)
 	payloads = append(payloads, extraSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {

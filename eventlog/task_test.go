@@ -39,3 +39,12 @@ func TestOnlyTheFieldsOfTasksNeedTheirLevel(t *testing.T) {
 		}
 	}
 }
+
+// abortSamples need no level of their own, since only a stored task leads to them.
+func abortSamples() []payloadOf {
+	return []payloadOf{
+		{eventlog.EntityItem, &eventlog.ItemCreated{Name: "abort", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, AbortOf: "sci_1"}},
+		{eventlog.EntityItem, &eventlog.Failed{Recorded: true}},
+		{eventlog.EntityRun, &eventlog.Failed{Recorded: true}},
+	}
+}
