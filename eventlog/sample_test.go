@@ -204,8 +204,8 @@ func samples() []eventlog.Event {
 		payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "form", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, DataFrom: "message"}},
 		payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_13", Name: "form", DataFrom: "message"}})
 	payloads = append(payloads, taskSamples()...)
-	payloads = append(payloads, abortSamples()...)
 	payloads = append(payloads, extraSamples(head)...)
+	payloads = append(payloads, abortSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -41,10 +41,10 @@ func TestOnlyTheFieldsOfTasksNeedTheirLevel(t *testing.T) {
 }
 
 // abortSamples need no level of their own, since only a stored task leads to them.
-func abortSamples() []payloadOf {
+func abortSamples(head eventlog.RunAttempt) []payloadOf {
 	return []payloadOf{
 		{eventlog.EntityItem, &eventlog.ItemCreated{Name: "abort", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, AbortOf: "sci_1"}},
-		{eventlog.EntityItem, &eventlog.Failed{Recorded: true}},
-		{eventlog.EntityRun, &eventlog.Failed{Recorded: true}},
+		{eventlog.EntityItem, &eventlog.Failed{RunAttempt: head, Recorded: true}},
+		{eventlog.EntityRun, &eventlog.Failed{RunAttempt: head, Recorded: true}},
 	}
 }
