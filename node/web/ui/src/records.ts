@@ -211,6 +211,8 @@ export interface ExecStatus {
   alive: boolean
   python: string
   drained?: boolean
+  app?: string
+  tasks?: number
 }
 
 export interface FailedRule {
@@ -263,13 +265,13 @@ export interface FailuresView {
 export interface Function extends Meta {
   /** a description for people, at most 10,000 characters */
   description: string
-  /** Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB */
+  /** Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB; a create needs this or `task` */
   code: string
-  /** the version of the code, files and lock, from 1 */
+  /** the version of the code, files and lock, or of `task`, from 1 */
   version: number
-  /** how long each attempt may take; at most `7d` */
+  /** how long each attempt may take; at most `7d`. A task may have `0s` for no limit, which is its default */
   timeout: string
-  /** the most resident memory of each process of a run; at least `16MiB` */
+  /** the most resident memory of each process of a run; at least `16MiB`. A task may have `0B` for no limit, which is its default */
   memory_limit: string
   /** how failed attempts are retried */
   retry: Retry
@@ -303,13 +305,15 @@ export interface Function extends Meta {
   files?: Record<string, string>
   /** the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists */
   lock?: string
+  /** the task of an application that it runs, in place of `code`; absent for stored code */
+  task?: Task
   /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
   /** warnings, one to a line: names in `env` without a value, an API key in the code, modules that the pool's Python is missing, clocks and random numbers outside of steps, and waiting runs that keep the old code; only in the response to a change */
   note?: string
   /** the lines of `note` whose problems `secret.check` reports too */
   secret_note?: string
-  /** the parameters of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported */
+  /** the parameters of `execute` or of the task, each with `name` and `required`; absent if it has none, or is decorated or imported */
   parameters?: Parameter[]
   /** the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs` */
   data_fields?: Parameter[]
@@ -356,6 +360,7 @@ export interface FunctionVersion {
   modified_by: string
   files?: Record<string, string>
   lock?: string
+  task?: Task
 }
 
 export interface FunctionVersions {
@@ -524,12 +529,16 @@ export interface Item extends Meta {
   start_within?: string
   /** the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes */
   key?: string
+  /** the pool that runs it; absent for that of the function. Only for the task of an application */
+  pool?: string
   /** the id of the run whose code created it */
   scheduled_by?: string
   /** how many messages of the rule it stands for */
   count?: number
   /** the ids of the rules that led to it; these rules do not match its events */
   led_by?: string[]
+  /** how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application */
+  timeout?: string
   /** the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset */
   time_zone?: string
   /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */
@@ -743,6 +752,7 @@ export interface LogLine {
   time: string
   stream: string
   text: string
+  extra?: unknown
 }
 
 export interface Mask {
@@ -1004,6 +1014,8 @@ export interface Run extends Meta {
   attempt: number
   /** the priority of its item, its schedule, its caller or the run that it reruns; absent if 0 */
   priority?: number
+  /** the pool that its item has chosen; absent for that of the function */
+  pool?: string
   /** `true` for a manual run of a schedule */
   manual?: boolean
   /** `true` for a run of a backfill, which is also `manual` */
@@ -1271,6 +1283,14 @@ export interface StreamStatus {
   meta_leader?: string
 }
 
+export interface Task {
+  name: string
+  app?: string
+  module?: string
+  signature?: string
+  on_abort?: string
+}
+
 export interface TestedItem {
   name: string
   description: string
@@ -1283,6 +1303,7 @@ export interface TestedItem {
   automation?: Ref
   start_within?: string
   key?: string
+  pool?: string
   scheduled_by?: string
   rule?: string
   count?: number

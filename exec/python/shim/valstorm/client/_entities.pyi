@@ -13,7 +13,7 @@ class FunctionOperations:
         self, id: _String | None = ..., *,
         name: _String,
         description: _String | None = ...,
-        code: _String,
+        code: _String | None = ...,
         timeout: _Duration | None = ...,
         memory_limit: _String | None = ...,
         retry: RetryInput | _Object | None = ...,
@@ -32,6 +32,7 @@ class FunctionOperations:
         kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
+        task: TaskInput | _Object | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -43,9 +44,9 @@ class FunctionOperations:
             id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
             name: a name that no other function has
             description: a description for people, at most 10,000 characters
-            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
-            timeout: how long each attempt may take; at most `7d`
-            memory_limit: the most resident memory of each process of a run; at least `16MiB`
+            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB; a create needs this or `task`
+            timeout: how long each attempt may take; at most `7d`. A task may have `0s` for no limit, which is its default
+            memory_limit: the most resident memory of each process of a run; at least `16MiB`. A task may have `0B` for no limit, which is its default
             retry: how failed attempts are retried
             on_executor_loss: whether a run is retried or fails when its executor is lost
             pool: the pool of executors that may run it
@@ -62,6 +63,7 @@ class FunctionOperations:
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
+            task: the task of an application that it runs, in place of `code`; absent for stored code
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -135,6 +137,7 @@ class FunctionOperations:
         kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
+        task: TaskInput | _Object | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -148,9 +151,9 @@ class FunctionOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             name: a name that no other function has
             description: a description for people, at most 10,000 characters
-            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
-            timeout: how long each attempt may take; at most `7d`
-            memory_limit: the most resident memory of each process of a run; at least `16MiB`
+            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB; a create needs this or `task`
+            timeout: how long each attempt may take; at most `7d`. A task may have `0s` for no limit, which is its default
+            memory_limit: the most resident memory of each process of a run; at least `16MiB`. A task may have `0B` for no limit, which is its default
             retry: how failed attempts are retried
             on_executor_loss: whether a run is retried or fails when its executor is lost
             pool: the pool of executors that may run it
@@ -167,6 +170,7 @@ class FunctionOperations:
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
+            task: the task of an application that it runs, in place of `code`; absent for stored code
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -672,6 +676,8 @@ class ItemOperations:
         priority: int | None = ...,
         retry: RetryInput | _Object | None = ...,
         start_within: _Duration | None = ...,
+        pool: _String | None = ...,
+        timeout: _Duration | None = ...,
         wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> Item:
@@ -694,6 +700,8 @@ class ItemOperations:
             priority: among the items that are due, those with the highest number run first
             retry: how failed attempts are retried; default: as the function says
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            pool: the pool that runs it; absent for that of the function. Only for the task of an application
+            timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             wait: how long the response to a create may wait for the end of the item, such as 30s
         """
     def create_many(
@@ -856,6 +864,8 @@ class ItemOperations:
         priority: int | None = ...,
         retry: RetryInput | _Object | None = ...,
         start_within: _Duration | None = ...,
+        pool: _String | None = ...,
+        timeout: _Duration | None = ...,
         scheduled_by: _String | None = ...,
         count: int | None = ...,
         led_by: Sequence[_String] | None = ...,
@@ -880,6 +890,8 @@ class ItemOperations:
             priority: among the items that are due, those with the highest number run first
             retry: how failed attempts are retried; default: as the function says
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            pool: the pool that runs it; absent for that of the function. Only for the task of an application
+            timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             scheduled_by: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted
@@ -3214,7 +3226,7 @@ class AsyncFunctionOperations:
         self, id: _String | None = ..., *,
         name: _String,
         description: _String | None = ...,
-        code: _String,
+        code: _String | None = ...,
         timeout: _Duration | None = ...,
         memory_limit: _String | None = ...,
         retry: RetryInput | _Object | None = ...,
@@ -3233,6 +3245,7 @@ class AsyncFunctionOperations:
         kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
+        task: TaskInput | _Object | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -3244,9 +3257,9 @@ class AsyncFunctionOperations:
             id: the id, which Belfry generates. A create may give its own: the prefix of the kind, such as `sci_` for items, and 16 to 36 letters and digits
             name: a name that no other function has
             description: a description for people, at most 10,000 characters
-            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
-            timeout: how long each attempt may take; at most `7d`
-            memory_limit: the most resident memory of each process of a run; at least `16MiB`
+            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB; a create needs this or `task`
+            timeout: how long each attempt may take; at most `7d`. A task may have `0s` for no limit, which is its default
+            memory_limit: the most resident memory of each process of a run; at least `16MiB`. A task may have `0B` for no limit, which is its default
             retry: how failed attempts are retried
             on_executor_loss: whether a run is retried or fails when its executor is lost
             pool: the pool of executors that may run it
@@ -3263,6 +3276,7 @@ class AsyncFunctionOperations:
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
+            task: the task of an application that it runs, in place of `code`; absent for stored code
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -3336,6 +3350,7 @@ class AsyncFunctionOperations:
         kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
+        task: TaskInput | _Object | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -3349,9 +3364,9 @@ class AsyncFunctionOperations:
             if_revision: the request is a `conflict` if the record has changed since this revision
             name: a name that no other function has
             description: a description for people, at most 10,000 characters
-            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB
-            timeout: how long each attempt may take; at most `7d`
-            memory_limit: the most resident memory of each process of a run; at least `16MiB`
+            code: Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB; a create needs this or `task`
+            timeout: how long each attempt may take; at most `7d`. A task may have `0s` for no limit, which is its default
+            memory_limit: the most resident memory of each process of a run; at least `16MiB`. A task may have `0B` for no limit, which is its default
             retry: how failed attempts are retried
             on_executor_loss: whether a run is retried or fails when its executor is lost
             pool: the pool of executors that may run it
@@ -3368,6 +3383,7 @@ class AsyncFunctionOperations:
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
+            task: the task of an application that it runs, in place of `code`; absent for stored code
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -3873,6 +3889,8 @@ class AsyncItemOperations:
         priority: int | None = ...,
         retry: RetryInput | _Object | None = ...,
         start_within: _Duration | None = ...,
+        pool: _String | None = ...,
+        timeout: _Duration | None = ...,
         wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> Item:
@@ -3895,6 +3913,8 @@ class AsyncItemOperations:
             priority: among the items that are due, those with the highest number run first
             retry: how failed attempts are retried; default: as the function says
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            pool: the pool that runs it; absent for that of the function. Only for the task of an application
+            timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             wait: how long the response to a create may wait for the end of the item, such as 30s
         """
     async def create_many(
@@ -4057,6 +4077,8 @@ class AsyncItemOperations:
         priority: int | None = ...,
         retry: RetryInput | _Object | None = ...,
         start_within: _Duration | None = ...,
+        pool: _String | None = ...,
+        timeout: _Duration | None = ...,
         scheduled_by: _String | None = ...,
         count: int | None = ...,
         led_by: Sequence[_String] | None = ...,
@@ -4081,6 +4103,8 @@ class AsyncItemOperations:
             priority: among the items that are due, those with the highest number run first
             retry: how failed attempts are retried; default: as the function says
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            pool: the pool that runs it; absent for that of the function. Only for the task of an application
+            timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             scheduled_by: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted

@@ -675,7 +675,7 @@ class ExecStatus(TypedDict):
     name: str
     """the name of the executor"""
     pool: str
-    """the pool whose functions it runs"""
+    """the pool whose functions it runs; with an application, its pools, separated by commas"""
     slots: int
     """how many runs it executes at once"""
     busy: int
@@ -686,6 +686,10 @@ class ExecStatus(TypedDict):
     """the version of its `python`"""
     drained: NotRequired[bool]
     """true if it gets no new runs: see cluster.drain"""
+    app: NotRequired[str]
+    """the application whose tasks it runs, in place of stored code"""
+    tasks: NotRequired[int]
+    """how many tasks that application has"""
 
 class FailedRule(TypedDict):
     """FailedRule is a rule that could not act on a message."""
@@ -800,13 +804,13 @@ class Function(TypedDict):
     description: str
     """a description for people, at most 10,000 characters"""
     code: str
-    """Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB"""
+    """Python code that defines `execute(current_user, **kwargs)`, at most 256 KiB; a create needs this or `task`"""
     version: int
-    """the version of the code, files and lock, from 1"""
+    """the version of the code, files and lock, or of `task`, from 1"""
     timeout: str
-    """how long each attempt may take; at most `7d`"""
+    """how long each attempt may take; at most `7d`. A task may have `0s` for no limit, which is its default"""
     memory_limit: str
-    """the most resident memory of each process of a run; at least `16MiB`"""
+    """the most resident memory of each process of a run; at least `16MiB`. A task may have `0B` for no limit, which is its default"""
     retry: Retry
     """how failed attempts are retried"""
     on_executor_loss: Literal["retry", "fail"]
@@ -839,6 +843,8 @@ class Function(TypedDict):
     """modules and data beside the code, as an object from path to content; absent if empty, and in lists"""
     lock: NotRequired[str]
     """the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists"""
+    task: NotRequired[Task]
+    """the task of an application that it runs, in place of `code`; absent for stored code"""
     applied: NotRequired[Applied]
     """the project and the file that own the record; `null` detaches it from the project"""
     changed_by_hand: NotRequired[list[str]]
@@ -848,7 +854,7 @@ class Function(TypedDict):
     secret_note: NotRequired[str]
     """the lines of `note` whose problems `secret.check` reports too"""
     parameters: NotRequired[list[Parameter]]
-    """the parameters of `execute`, each with `name` and `required`; absent if it has none, or is decorated or imported"""
+    """the parameters of `execute` or of the task, each with `name` and `required`; absent if it has none, or is decorated or imported"""
     data_fields: NotRequired[list[Parameter]]
     """the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs`"""
     advice: NotRequired[str]
@@ -939,6 +945,8 @@ class FunctionVersion(TypedDict):
     """modules and data beside the code, by path"""
     lock: NotRequired[str]
     """the packages that it needs"""
+    task: NotRequired[Task]
+    """the task of an application, in place of code"""
 
 class FunctionVersions(TypedDict):
     """FunctionVersions is the response of function.versions, oldest first. A page has at most `524288` bytes. `next` is "" on the last page."""
@@ -1006,7 +1014,7 @@ class Held(TypedDict):
     until: NotRequired[str]
     """when this reason ends, if that is known. Under a rate, another run may be the one that starts then"""
     error: NotRequired[str]
-    """says why the packages cannot be installed, or which secret cannot be decrypted"""
+    """says why the packages cannot be installed, which secret cannot be decrypted, or which task is missing"""
     behind: NotRequired[str]
     """the id of the item or the run for which one_at_a_time waits. If that has ended, its calls have not"""
 
@@ -1238,12 +1246,16 @@ class Item(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     key: NotRequired[str]
     """the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes"""
+    pool: NotRequired[str]
+    """the pool that runs it; absent for that of the function. Only for the task of an application"""
     scheduled_by: NotRequired[str]
     """the id of the run whose code created it"""
     count: NotRequired[int]
     """how many messages of the rule it stands for"""
     led_by: NotRequired[list[str]]
     """the ids of the rules that led to it; these rules do not match its events"""
+    timeout: NotRequired[str]
+    """how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application"""
     time_zone: NotRequired[str]
     """the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"""
     running_user: Ref
@@ -1313,6 +1325,10 @@ class ItemCreateRequest(TypedDict):
     """how failed attempts are retried; default: as the function says"""
     start_within: NotRequired[_Duration | None]
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
+    pool: NotRequired[_String | None]
+    """the pool that runs it; absent for that of the function. Only for the task of an application"""
+    timeout: NotRequired[_Duration | None]
+    """how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application"""
     wait: NotRequired[_String | None]
     """how long the response to a create may wait for the end of the item, such as 30s"""
 
@@ -1376,12 +1392,16 @@ class ItemResult(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     key: NotRequired[str]
     """the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes"""
+    pool: NotRequired[str]
+    """the pool that runs it; absent for that of the function. Only for the task of an application"""
     scheduled_by: NotRequired[str]
     """the id of the run whose code created it"""
     count: NotRequired[int]
     """how many messages of the rule it stands for"""
     led_by: NotRequired[list[str]]
     """the ids of the rules that led to it; these rules do not match its events"""
+    timeout: NotRequired[str]
+    """how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application"""
     time_zone: NotRequired[str]
     """the zone that its run sees as `run.time_zone`; absent for UTC. In a request, also the zone of a `run_date_time` without an offset"""
     running_user: NotRequired[Ref]
@@ -1809,6 +1829,8 @@ class LogLine(TypedDict):
     """where the code wrote it: `stdout`, `stderr` or `log`"""
     text: str
     """the line"""
+    extra: NotRequired[Any]
+    """an object with the `extra` fields that the code gave to `logging`"""
 
 class Mask(TypedDict):
     """Mask says that a result shows `***` in place of stored secrets, and has the encrypted rest of the true result."""
@@ -2383,6 +2405,8 @@ class Run(_RunKeywords):
     """the number of the last attempt, from 1; 0 before the first"""
     priority: NotRequired[int]
     """the priority of its item, its schedule, its caller or the run that it reruns; absent if 0"""
+    pool: NotRequired[str]
+    """the pool that its item has chosen; absent for that of the function"""
     manual: NotRequired[bool]
     """`true` for a manual run of a schedule"""
     backfill: NotRequired[bool]
@@ -2829,6 +2853,34 @@ class StreamStatus(TypedDict):
     meta_leader: NotRequired[str]
     """the node whose NATS server leads JetStream's meta group, which places streams. It is "" with an external NATS, on a single node, and while it is unknown"""
 
+class Task(TypedDict):
+    """Task is a function that an installed application defines. Only executors that were started with --app run it."""
+    name: str
+    """its name in the application; executors find it by this alone"""
+    app: NotRequired[str]
+    """the application, such as shop.celery"""
+    module: NotRequired[str]
+    """the module that defines it"""
+    signature: NotRequired[str]
+    """its parameters as Python writes them, such as "order_id, notify=False"
+    """
+    on_abort: NotRequired[str]
+    """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
+
+class TaskInput(TypedDict):
+    """TaskInput is a function that an installed application defines. Only executors that were started with --app run it."""
+    name: _String
+    """its name in the application; executors find it by this alone"""
+    app: NotRequired[_String | None]
+    """the application, such as shop.celery"""
+    module: NotRequired[_String | None]
+    """the module that defines it"""
+    signature: NotRequired[_String | None]
+    """its parameters as Python writes them, such as "order_id, notify=False"
+    """
+    on_abort: NotRequired[_String | None]
+    """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
+
 class TestedItem(TypedDict):
     """TestedItem is an item that is not stored."""
     name: str
@@ -2853,6 +2905,8 @@ class TestedItem(TypedDict):
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     key: NotRequired[str]
     """the idempotency key, at most 500 characters: no other unfinished item or run has it. It never changes"""
+    pool: NotRequired[str]
+    """the pool that runs it; absent for that of the function. Only for the task of an application"""
     scheduled_by: NotRequired[str]
     """the id of the run whose code created it"""
     rule: NotRequired[str]
