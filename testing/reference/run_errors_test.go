@@ -80,6 +80,7 @@ func typesOutsideTheCatalogue() map[string]string {
 		"TimedOut":           interrupts,
 		"ExecutorStopped":    "the leader stores an interruption or ExecutorLost instead",
 		"OwnError":           "it is only a base class",
+		"Unsupported":        "it becomes a warning about a beat entry, outside of runs",
 	}
 }
 

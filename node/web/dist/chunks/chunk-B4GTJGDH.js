@@ -1,1 +1,0 @@
-import{a as o,c as s}from"./chunk-TTI37GPK.js";function x(r,u,t=1e3){let[n,c]=s(u),e=r.length-n,h=e>0&&o("p",null,o("button",{type:"button",class:"link text",onClick:()=>c(n+t)},"Show ",e>t&&`${t.toLocaleString("en")} of `,e.toLocaleString("en")," more"));return{shown:r.slice(0,n),more:h}}export{x as a};

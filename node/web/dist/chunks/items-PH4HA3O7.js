@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-RZGUELVW.js";import"./chunk-55EQCZ24.js";import"./chunk-QSWCGP4S.js";import"./chunk-JNTAP4LL.js";import"./chunk-TLX5DAVS.js";import"./chunk-JN6F7CEZ.js";import"./chunk-R5MQ5JNE.js";import"./chunk-56YXFRT3.js";import"./chunk-I2OTWGPL.js";import"./chunk-B4GTJGDH.js";import"./chunk-TTI37GPK.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-MV2RHGJB.js";

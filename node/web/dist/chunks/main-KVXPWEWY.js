@@ -1,1 +1,0 @@
-import"./chunk-TTI37GPK.js";

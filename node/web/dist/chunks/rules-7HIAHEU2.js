@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-XIKL7Y2I.js";import"./chunk-WBLMK64A.js";import"./chunk-C2RZY3NL.js";import"./chunk-P7PST7FL.js";import"./chunk-2LH5E55Q.js";import"./chunk-R5MQ5JNE.js";import"./chunk-56YXFRT3.js";import"./chunk-I2OTWGPL.js";import"./chunk-B4GTJGDH.js";import"./chunk-TTI37GPK.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-PFLSDUX7.js";import"./chunk-JNTAP4LL.js";import"./chunk-TLX5DAVS.js";import"./chunk-2LH5E55Q.js";import"./chunk-56YXFRT3.js";import"./chunk-I2OTWGPL.js";import"./chunk-B4GTJGDH.js";import"./chunk-TTI37GPK.js";export{m as RunTable,r as Runs,p as Took};
