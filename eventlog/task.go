@@ -1,6 +1,9 @@
 package eventlog
 
-import "regexp"
+import (
+	"regexp"
+	"unicode/utf8"
+)
 
 // levelTasks is the first Schema with tasks. An earlier leader would run a task as empty code, and ignore the pool of an item.
 const levelTasks = levelKeptWorkers
@@ -20,10 +23,15 @@ type Task struct {
 func (f FunctionSpec) IsTask() bool { return f.Task.Name != "" }
 
 // taskPool allows the usual names of queues. They need no quotes in a printed command, and lists separate them by commas.
-var taskPool = regexp.MustCompile(`^[\pL\pN_.:@/+={}-]{1,200}$`)
+var taskPool = regexp.MustCompile(`^[\pL\pN_.:@/+={}-]+$`)
+
+// taskPoolMax bounds such a name, in characters. As a count in taskPool, it would take 8 MB in each process.
+const taskPoolMax = 200
 
 // IsTaskPool says whether tasks may have a pool of this name. The pools of stored code have stricter names.
-func IsTaskPool(name string) bool { return taskPool.MatchString(name) }
+func IsTaskPool(name string) bool {
+	return utf8.RuneCountInString(name) <= taskPoolMax && taskPool.MatchString(name)
+}
 
 // ofTasks says whether an event has fields that came with tasks.
 func (e *Event) ofTasks() bool {
