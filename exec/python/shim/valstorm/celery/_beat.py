@@ -138,9 +138,13 @@ def _direct_call(app: Any, entry: Any) -> dict[str, Any] | None:
 
     priority = options.get("priority")
     properties = {"priority": priority} if priority else {}  # for its retries
+    data = _message.data_of_call(task, args, kwargs, properties=properties, serializer="json")
+    if expiry:  # a task may compute its due time from request.expires
+        data.setdefault(_message.ENVELOPE, {})["expires_after"] = math.ceil(options["expires"])
+
     call = {
         "function": entry.task,
-        "data": _message.data_of_call(task, args, kwargs, properties=properties, serializer="json"),
+        "data": data,
         "priority": _item.priority_of(priority, app.conf.broker_transport_options or {}),
     }
     return {field: value for field, value in call.items() if value} | expiry

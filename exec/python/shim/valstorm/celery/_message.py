@@ -41,6 +41,7 @@ _RESERVED = frozenset((ENVELOPE, "current_user"))
 _NO_CANVAS = dict.fromkeys(("callbacks", "errbacks", "chain", "chord"))
 _TYPES = {
     "positional": list, "args": list, "kwargs": dict, "canvas": dict, "headers": dict, "properties": dict, "body": str,
+    "expires_after": int,
 }
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from types import SimpleNamespace
 from typing import Any
 
@@ -52,6 +52,10 @@ class Tracer:
             return _discard(task, request, "expired")
         if not _is_rerun() and is_revoked(self._app.backend, request):
             return _discard(task, request, "revoked")
+
+        seconds = data.get(ENVELOPE, {}).get("expires_after")  # of a schedule, whose start_within enforces it
+        if seconds:
+            request["expires"] = (run.scheduled_for + timedelta(seconds=seconds)).isoformat()
 
         if signals.task_received.receivers:
             self._send_received(task, request)

@@ -111,6 +111,7 @@ class Schedules(Case):
         self.has(trigger, function="shop.mail", cron_schedule="@every 90s", priority=-3, start_within="30s")
         self.has(trigger, overlap="allow", catch_up_window="366d")
         self.has(trigger["data"], to="Ann")
+        self.has(trigger["data"]["_celery"], expires_after=30)
 
     def test_a_crontab_has_the_zone_and_the_deadline(self):
         times = crontab("*/15", "9-17,20", day_of_week="wed", day_of_month="2-8")

@@ -127,3 +127,8 @@ def connect():
 @app.task
 def reported(task_id):
     return [event["transaction"] for event in reports if event["tags"]["celery_task_id"] == task_id]
+
+
+@app.task(bind=True)
+def expiry(self):
+    return self.request.expires

@@ -1,5 +1,6 @@
 import json
 import unittest
+from datetime import datetime, timedelta
 
 from celery import chord
 
@@ -62,6 +63,11 @@ class WithoutMessage(unittest.TestCase):
     def test_the_run_gives_the_task_its_id(self):
         run = run_directly(shop.retry_once, {"secret": 1})
         self.assertEqual(shop.app.AsyncResult(run["id"]).get(PATIENCE), run["id"])
+
+    def test_the_expiry_of_a_schedule_counts_from_the_due_time(self):
+        run = run_directly(shop.expiry, {"_celery": {"expires_after": 30}})
+        due = datetime.fromisoformat(run["scheduled_for"].replace("Z", "+00:00"))
+        self.assertEqual(datetime.fromisoformat(run["result"]), due + timedelta(seconds=30))
 
     def test_a_rerun_starts_an_expired_task(self):
         envelope = {"id": "expired", "headers": {"expires": "2001-01-01T00:00:00"}}
