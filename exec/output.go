@@ -41,6 +41,7 @@ type output struct {
 	mu        sync.Mutex
 	lines     int            // that were printed
 	cost      int            // of all lines up to the limit, and of the first one beyond
+	extra     int            // bytes of the extra fields that are kept; counted apart, so that they displace no text
 	inline    []wire.LogLine // travels with the report. Invariant: costs at most wire.InlineLogBytesMax
 	truncated bool           // there are more lines than inline
 	last      lastLines      // beyond the limit
@@ -68,7 +69,7 @@ func newOutput(publish, replace func([]byte), limit int64) *output {
 	}
 }
 
-func costOf(l wire.LogLine) int { return max(len(l.Text)+len(l.ExtraJSON())+1, lineCost) }
+func costOf(l wire.LogLine) int { return max(len(l.Text)+1, lineCost) }
 
 // add takes a line. It rounds the line's time down to a millisecond.
 func (o *output) add(l wire.LogLine) {
@@ -79,11 +80,17 @@ func (o *output) add(l wire.LogLine) {
 	if o.cost <= o.limit {
 		o.cost += costOf(l)
 	}
+
+	if o.extra+len(l.ExtraJSON()) > o.limit {
+		l.Extra = nil
+	}
+	o.extra += len(l.ExtraJSON())
+
 	switch {
 	case o.cost > o.limit:
 		o.truncated = true
 		o.last.add(l)
-	case !o.truncated && o.cost <= wire.InlineLogBytesMax:
+	case !o.truncated && max(o.cost, o.extra) <= wire.InlineLogBytesMax:
 		o.inline = append(o.inline, l)
 		o.send(l)
 	default:

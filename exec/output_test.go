@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-json-experiment/json/jsontext"
+
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"
 )
@@ -37,6 +39,28 @@ func TestShortOutputIsInTheReport(t *testing.T) {
 		h.sleep(time.Minute)
 		if len(h.logs) != 0 || h.outputEnds != 0 {
 			t.Errorf("got %d chunks and %d ends in the log stream, want none", len(h.logs), h.outputEnds)
+		}
+	})
+}
+
+func TestExtraFieldsDisplaceNoText(t *testing.T) {
+	inBubble(t, exec.Config{Slots: 1}, func(h *harness) {
+		const printed = 500
+		extra := jsontext.Value(`{"a":"` + strings.Repeat("x", 4000) + `"}`)
+		h.runtime.onRun = func(_ *wire.RunSpec, callbacks exec.Callbacks) wire.Outcome {
+			for range printed {
+				callbacks.Log(wire.LogLine{Time: time.Now(), Stream: "log", Text: "paid", Extra: &extra})
+			}
+			return success()
+		}
+
+		h.send(h.run("r1", 100))
+		h.wantReport(wire.Completed)
+
+		lines := slices.Concat(h.logs...)
+		withFields := slices.IndexFunc(lines, func(l wire.LogLine) bool { return l.Extra == nil })
+		if want := wire.OutputBytesMax / len(extra); len(lines) != printed || withFields != want {
+			t.Errorf("got %d lines, %d with fields; want %d and %d", len(lines), withFields, printed, want)
 		}
 	})
 }

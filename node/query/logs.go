@@ -113,12 +113,14 @@ func (rd *Reader) readOutput(ctx context.Context, run *api.Run, view *runView) e
 		return err
 	}
 
-	size := 0
+	var size, extra int
 	_, _, err = rd.output.Read(ctx, of, OutputPlace{}, func(l wire.LogLine) bool {
 		number, line := l.N, logLine(l)
-		size += len(line.Text) + len(line.ExtraJSON()) + runLineCost
+		size += len(line.Text) + runLineCost
+		extra += len(line.ExtraJSON())
+
 		fits := size <= runOutputMax && number == len(run.Logs)+1
-		if !fits {
+		if extra > runOutputMax {
 			line.Extra = nil
 		}
 		if len(line.Text)+runLineCost > runOutputMax {
