@@ -368,7 +368,7 @@ var operations = []Operation{
 		"Returns the drains, and the runs for which they still wait."),
 	row[ClusterResume, Resumed]("cluster.resume", superuser, 0,
 		"Ends the recovery mode that follows a restore."),
-	row[struct{}, Reloaded]("cluster.reload", superuser, trait.Slow,
+	row[ClusterReload, Reloaded]("cluster.reload", superuser, waits|trait.Slow,
 		"Makes all nodes and executors read their secrets again."),
 	row[Backup, Backup]("cluster.backup", superuser, read,
 		"Sends a stream to a NATS inbox, as a part of a backup.").

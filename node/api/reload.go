@@ -1,5 +1,10 @@
 package api
 
+// ClusterReload is the request of cluster.reload.
+type ClusterReload struct {
+	Wait string `json:"wait,omitzero"` // how long executors may take to import their applications; default: 3 seconds
+}
+
 // Reloaded is the response of cluster.reload. Executors reread their variables and retire their warm workers. Nodes reread
 // the secrets with which webhooks check signatures.
 type Reloaded struct {

@@ -50,11 +50,17 @@ type reloads struct {
 	reader    *query.Reader
 	scheduler *scheduler.Scheduler
 	peers     *peers
+	waits     *waitSlots
 	secrets   SecretSource
 	addStatus func(context.Context, *api.ClusterStatus)
 }
 
-func (h *reloads) reload(ctx context.Context, r *request, _ struct{}) (any, error) {
+func (h *reloads) reload(ctx context.Context, r *request, in api.ClusterReload) (any, error) {
+	wait, err := parseWait(in.Wait)
+	if err != nil {
+		return nil, err
+	}
+
 	if err := h.reader.CatchUp(ctx, r.caller()); err != nil {
 		return nil, err
 	}
@@ -69,9 +75,22 @@ func (h *reloads) reload(ctx context.Context, r *request, _ struct{}) (any, erro
 	ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
 	defer cancel()
 
+	importing := ctx
+	if wait > reloadTimeout {
+		over, leave, err := h.waits.take(r)
+		if err != nil {
+			return nil, err
+		}
+		defer leave()
+
+		waiting, stop := context.WithTimeout(over, wait)
+		defer stop()
+		importing = waiting
+	}
+
 	var answer api.Reloaded
 	var asked sync.WaitGroup
-	asked.Go(func() { answer.Executors = h.reloadExecutors(ctx, st) })
+	asked.Go(func() { answer.Executors = h.reloadExecutors(ctx, importing, st) })
 	answer.Nodes = h.reloadNodes(ctx)
 	asked.Wait()
 
@@ -80,14 +99,20 @@ func (h *reloads) reload(ctx context.Context, r *request, _ struct{}) (any, erro
 	return answer, nil
 }
 
-func (h *reloads) reloadExecutors(ctx context.Context, st scheduler.Status) []api.ReloadResult {
+// reloadExecutors waits for application executors until importing ends, and for the others until ctx ends.
+func (h *reloads) reloadExecutors(ctx, importing context.Context, st scheduler.Status) []api.ReloadResult {
 	executors := slices.DeleteFunc(st.Executors, func(e api.ExecStatus) bool { return st.Draining[e.Name] }) // they start no more runs
 	return reloadEach(executors, func(e api.ExecStatus) api.ReloadResult {
 		if !st.CanReload[e.Name] {
 			return reloadUnsupported(e.Name)
 		}
 
-		reply, err := h.peers.conn.RequestMsgWithContext(ctx, nats.NewMsg(h.peers.prefix.ExecSubject(e.Name, wire.VerbReload)))
+		waiting := ctx
+		if e.App != "" {
+			waiting = importing
+		}
+
+		reply, err := h.peers.conn.RequestMsgWithContext(waiting, nats.NewMsg(h.peers.prefix.ExecSubject(e.Name, wire.VerbReload)))
 		if err != nil && e.App != "" {
 			return api.ReloadResult{Name: e.Name, Status: api.ReloadNoAnswer, Error: "it may still be importing its application: its log will have the outcome"}
 		}

@@ -24,6 +24,9 @@ func (w reloadingNetwork) RequestMsgWithContext(ctx context.Context, m *nats.Msg
 	case "belfry.exec.frozen.reload":
 		<-ctx.Done()
 		return nil, ctx.Err()
+	case "belfry.exec.importing.reload":
+		time.Sleep(2 * deadline)
+		return &nats.Msg{Data: api.JSON(wire.Reloaded{})}, ctx.Err()
 	case "belfry.exec.wordy.reload":
 		return &nats.Msg{Data: api.JSON(wire.Reloaded{Error: strings.Repeat("ü", 100_000)})}, ctx.Err()
 	}
@@ -45,8 +48,13 @@ func TestAReloadNamesThoseThatHaveNotReloaded(t *testing.T) {
 		defer asked.Stop()
 
 		time.Sleep(2 * wire.HeartbeatEvery)
-		for _, name := range []string{"frozen", "good", "stopped", "wordy", "x1"} {
+		for _, name := range []string{"frozen", "good", "importing", "stopped", "wordy", "x1"} {
 			h := wire.Heartbeat{Version: wire.Version, Name: name, Incarnation: "i1", Pool: "default", Slots: 1, Reloads: name != "x1", Draining: name == "stopped"}
+			if name == "importing" {
+				h.Pool = wire.AppPool
+				h.App = wire.NewApp("shop", []string{"default"}, nil)
+			}
+
 			for _, handle := range c.onHeartbeat {
 				handle(wire.DefaultPrefix.HeartbeatSubject(name), api.JSON(h))
 			}
@@ -54,7 +62,7 @@ func TestAReloadNamesThoseThatHaveNotReloaded(t *testing.T) {
 		synctest.Wait()
 
 		var answer api.Reloaded
-		raw, _, err := asked.Ask(t.Context(), "cluster.reload", api.Admin, "", []byte(`{}`))
+		raw, _, err := asked.Ask(t.Context(), "cluster.reload", api.Admin, "", []byte(`{"wait":"10s"}`))
 		if err != nil || json.Unmarshal(raw, &answer) != nil {
 			t.Fatal(err)
 		}
@@ -62,7 +70,7 @@ func TestAReloadNamesThoseThatHaveNotReloaded(t *testing.T) {
 		for _, r := range slices.Concat(answer.Executors, answer.Nodes) {
 			got += fmt.Sprintf("%s:%s ", r.Name, r.Status)
 		}
-		want := "frozen:no_answer good:reloaded wordy:failed x1:unsupported a:reloaded b:reloaded down:no_answer old:unsupported "
+		want := "frozen:no_answer good:reloaded importing:reloaded wordy:failed x1:unsupported a:reloaded b:reloaded down:no_answer old:unsupported "
 		if got != want || answer.Complete || len(raw) > 2000 {
 			t.Errorf("got %s in %d bytes, complete: %v; want %s", got, len(raw), answer.Complete, want)
 		}

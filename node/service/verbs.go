@@ -79,7 +79,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 	deploys := &deploys{scheduler: sched, reader: reader, changer: changer}
 	add("project", map[string]verb{"deploy": decoded(reader, deploys.deploy)})
 
-	reloads := &reloads{reader: reader, scheduler: sched, peers: cluster.peers, secrets: cfg.secretSource(), addStatus: cfg.Status}
+	reloads := &reloads{reader: reader, scheduler: sched, peers: cluster.peers, waits: waits, secrets: cfg.secretSource(), addStatus: cfg.Status}
 	add(access.Cluster, map[string]verb{"reload": decoded(reader, reloads.reload)})
 	return table
 }

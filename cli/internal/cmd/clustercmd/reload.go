@@ -11,12 +11,18 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
+// importWait is how long executors may take to import their applications.
+const importWait = "5m"
+
 func reloadCommand() cmdkit.Command {
 	return cmdkit.Command{
 		Name: "reload", Usage: "retire warm workers and reread --env-file and --secrets-file everywhere, without interrupting a run",
 		Example: "belfry cluster reload",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			raw, err := s.Conn.Ask(ctx, "cluster", "reload", struct{}{})
+			raw, err := s.Conn.Ask(ctx, "cluster", "reload", api.ClusterReload{Wait: importWait})
+			if api.Is(err, api.UpgradePending) { // nodes up to 0.5.0 take no wait
+				raw, err = s.Conn.Ask(ctx, "cluster", "reload", api.ClusterReload{})
+			}
 			if err != nil {
 				return err
 			}

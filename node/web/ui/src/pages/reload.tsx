@@ -10,7 +10,7 @@ export function ExecutorsHead({ children }: { children: ComponentChildren }) {
   const [outcome, setOutcome] = useState<Reloaded>()
   const reload = async () => {
     setOutcome(undefined)
-    setOutcome(await ask<Reloaded>("cluster.reload", {}))
+    setOutcome(await ask<Reloaded>("cluster.reload", { wait: "5m" }))
   }
   const askReload = () => askFirst({
     manual: "workers#reload-workers",
