@@ -5,6 +5,7 @@ import (
 	"context"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/belfryhq/belfry/exec"
@@ -29,6 +30,7 @@ type App struct {
 	calls    calls
 	life     *lifecycle.Life // has a goroutine for each generation
 	changed  chan struct{}
+	paused   atomic.Bool // a worker has failed to start, and none has been ready since
 
 	loading sync.Mutex // one import at a time
 }
@@ -76,10 +78,10 @@ func (a *App) Version() string { return a.workers.generation().parent.hello.Pyth
 // Slots returns the most workers that exist at a time.
 func (a *App) Slots() int { return cap(a.workers.places) }
 
-// Tasks returns wire.Heartbeat.App. It has no tasks while the parent process is dead, so that runs wait or go elsewhere.
+// Tasks returns wire.Heartbeat.App. It has no tasks while workers cannot start, so that runs wait or go elsewhere.
 func (a *App) Tasks() *wire.App {
 	g := a.workers.generation()
-	if g.parent.isOver() {
+	if g.parent.isOver() || a.paused.Load() {
 		return wire.NewApp(g.offer.Module, g.offer.Pools, nil)
 	}
 	return g.offer
@@ -152,6 +154,42 @@ func (a *App) revive(ctx context.Context, dead *generation) {
 			return
 		}
 		a.cfg.Logger.Error("this executor runs no tasks until the application loads again", "error", err)
+	}
+}
+
+// pause withdraws the tasks until a worker is ready. Otherwise the leader would claim the same runs again and again.
+func (a *App) pause() {
+	wasPaused := a.paused.Swap(true)
+	if wasPaused {
+		return
+	}
+
+	a.announce()
+	a.life.Go(func(ctx context.Context) {
+		a.awaitWorker(ctx)
+		a.paused.Store(false)
+		a.announce()
+	})
+}
+
+// awaitWorker returns when a worker is ready, or after a reload.
+func (a *App) awaitWorker(ctx context.Context) {
+	replaced := a.workers.generation().replaced
+
+	for backoff := appRetryMin; ; backoff = min(2*backoff, appRetryMax) {
+		select {
+		case <-time.After(backoff):
+		case <-replaced:
+			return
+		case <-ctx.Done():
+			return
+		}
+
+		w, err := a.workers.take(ctx)
+		if err == nil {
+			a.workers.put(w)
+			return
+		}
 	}
 }
 

@@ -66,7 +66,7 @@ func (a *App) workerFor(ctx context.Context, spec *wire.RunSpec) (_ appWorker, f
 			return w, false
 		case err != nil:
 			a.cfg.Logger.Error("cannot start a worker of the application, so its runs wait: see what it has printed", "error", err)
-			within(appRetryMin, ctx.Done())
+			a.pause()
 			return w, false
 		case !w.generation.has(spec.Task):
 			a.workers.put(w)

@@ -270,7 +270,14 @@ func TestARunWaitsIfNoWorkerStarts(t *testing.T) {
 	}
 	wantAll(t, a.read("log"), "AssertionError: no model", "cannot start a worker")
 
+	if tasks := a.Tasks().Tasks; len(tasks) > 0 {
+		t.Errorf("the executor still offers %v", tasks)
+	}
+
 	a.write("fixed", "")
+	for len(a.Tasks().Tasks) == 0 {
+		<-a.TasksChanged()
+	}
 	a.check("True")
 }
 

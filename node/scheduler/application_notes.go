@@ -43,8 +43,27 @@ func (d *dispatcher) checkApplications(now time.Time) {
 	}
 }
 
-// ApplicationNotes tell the operator of tasks that no function names, and of pools that two applications serve.
-func (l Live) ApplicationNotes() (notes []string) {
+// ApplicationNotes tell the operator what keeps tasks from running as intended.
+func (l Live) ApplicationNotes() []string {
+	notes := slices.Concat(l.workerNotes(), l.taskNotes())
+	slices.Sort(notes)
+
+	notes = slices.Compact(notes)
+	return notes[:min(len(notes), applicationNotesMax)]
+}
+
+// workerNotes name the executors that have withdrawn their tasks.
+func (l Live) workerNotes() (notes []string) {
+	for _, e := range l.dispatcher.executors.byName {
+		if e.app.module != "" && len(e.app.tasks) == 0 && !e.app.outdated && l.isAlive(e) {
+			notes = append(notes, fmt.Sprintf("executor %s cannot start workers of %s, so it takes no tasks: fix the error in its log", e.id.name, e.app.module))
+		}
+	}
+	return notes
+}
+
+// taskNotes name tasks without a function, and pools that two applications serve.
+func (l Live) taskNotes() (notes []string) {
 	all := l.applicationExecutors()
 	if len(all) == 0 {
 		return nil
@@ -61,10 +80,7 @@ func (l Live) ApplicationNotes() (notes []string) {
 				min(e.app.module, other), max(e.app.module, other), pool))
 		}
 	}
-
-	slices.Sort(notes)
-	notes = slices.Compact(notes)
-	return notes[:min(len(notes), applicationNotesMax)]
+	return notes
 }
 
 // applicationExecutors lists the live executors whose tasks are known, by name.

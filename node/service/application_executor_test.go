@@ -64,6 +64,9 @@ func TestTheStatusShowsApplications(t *testing.T) {
 
 		c.wantAtEachNode("cluster.status", `{}`, `"pool":"default,mail"`, `"app":"shop.celery","tasks":2`,
 			`1 of the tasks of shop.celery, such as \"shop.new\"`, `blog and shop.celery serve the pool \"mail\"`)
+
+		c.announceApp("b1", "blog", "mail")
+		c.wantAtEachNode("cluster.status", `{}`, "executor b1 cannot start workers of blog")
 	})
 }
 
