@@ -16,14 +16,19 @@ const (
 
 // enqueue forwards a request of the Python client to the leader. It keeps nothing, so a run may send any number.
 func (q *questions) enqueue(ctx context.Context, r *wire.Run, item wire.Item) (wire.CallbackResult, error) {
-	item = wire.Item{Operation: item.Operation, RequestID: item.RequestID, Data: item.Data}
+	timeout := enqueueTimeout
+	if item.TimeoutMS > 0 {
+		timeout = min(timeout, time.Duration(item.TimeoutMS)*time.Millisecond)
+	}
+
+	item = wire.Item{Operation: item.Operation, RequestID: item.RequestID, Data: item.Data, HasNetwork: item.HasNetwork}
 
 	bytes := len(item.Operation) + len(item.RequestID) + len(item.Data)
 	if bytes > enqueueBytesMax {
 		return refuse("too_large", "the request has %d bytes, more than %d: send less at a time", bytes, enqueueBytesMax), nil
 	}
 
-	sending, cancel := context.WithTimeout(ctx, enqueueTimeout)
+	sending, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	number, answer := q.begin(map[string]bool{}, item.RequestID)
@@ -31,7 +36,7 @@ func (q *questions) enqueue(ctx context.Context, r *wire.Run, item wire.Item) (w
 
 	switch {
 	case err != nil && ctx.Err() == nil:
-		return refuse("timeout", "the leader has not responded for %v: look whether the item exists before you create it again", enqueueTimeout), nil
+		return refuse("timeout", "the leader has not responded for %v: look whether the item exists before you create it again", timeout), nil
 	case result.Response == nil && result.Error != nil && result.Error.Field == "at": // an older leader sees an item without a time
 		return refuse("upgrade_pending", "the leader's release of Belfry takes no requests from runs: upgrade all nodes"), nil
 	}

@@ -58,3 +58,17 @@ func TestRetriesEndBeforeTheLeaderForgetsARequestID(t *testing.T) {
 		h.wantRefusal("timeout")
 	})
 }
+
+func TestRetriesEndAtTheTimeoutOfTheClient(t *testing.T) {
+	inSchedulingBubble(t, func(h *schedulingHarness) {
+		request := clientRequest(1)
+		request.TimeoutMS = 2000
+		h.schedule(h.t.Context(), request)
+
+		h.sleep(3 * time.Second)
+		if h.isWaiting() {
+			h.t.Fatal("the executor still sends the request")
+		}
+		h.wantRefusal("timeout")
+	})
+}

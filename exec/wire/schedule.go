@@ -37,9 +37,13 @@ type Item struct {
 	TimeZone string `json:"time_zone,omitzero"`
 
 	// Operation is item.create or item.create_many if the Python client sends that request. Data is then its body, and
-	// RequestID identifies it. The other fields and ScheduleMax do not apply.
+	// RequestID identifies it. The fields above and ScheduleMax do not apply.
 	Operation string `json:"operation,omitzero"`
 	RequestID string `json:"request_id,omitzero"`
+	// TimeoutMS ends the executor's retries of that request early.
+	TimeoutMS int64 `json:"timeout_ms,omitzero"`
+	// HasNetwork says that the sandbox would let the code send that request over HTTP. The runtime sets it.
+	HasNetwork bool `json:"has_network,omitzero"`
 }
 
 // Identity is the same for two items of a run if they mean the same item.

@@ -72,13 +72,14 @@ func (s *Service) requestOfRun(from command.RunningAttempt, item wire.Item) (*re
 	}
 
 	r.fromRun = &from
+	r.ownItemsOnly = !s.cfg.AuthOff || !item.HasNetwork
 	return r, nil
 }
 
 // visibleToRun hides the payloads of an item that a run has not created, but only found by its key or id.
 func (ch *changer) visibleToRun(r *request, answer any) (any, error) {
 	item, isItem := answer.(*api.Item)
-	if r.fromRun == nil || !isItem || item.ScheduledBy == r.fromRun.Run {
+	if !r.ownItemsOnly || !isItem || item.ScheduledBy == r.fromRun.Run {
 		return answer, nil
 	}
 	return withoutContents(ch.reader, "item.create", item)

@@ -91,6 +91,26 @@ func TestTheRunOfAViewerEnqueuesButReadsNoOtherItem(t *testing.T) {
 	})
 }
 
+func TestARunReadsAnotherItemOnlyIfItCouldOverHTTP(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.must("a", "item.create", "", `{`+itemTomorrow+`,"key":"k","data":{"to":"private"}}`)
+		r.claim()
+
+		from := command.RunningAttempt{Run: r.id, Attempt: r.attempt, Executor: "x1", Incarnation: "i1"}
+		keep := []byte(`{` + itemTomorrow + `,"key":"k","again":"keep"}`)
+
+		for name, given := range map[string]struct{ authOff, hasNetwork, reads bool }{
+			"open": {true, true, true}, "isolated": {true, false, false}, "authenticated": {false, true, false},
+		} {
+			r.leader.cfg.AuthOff = given.authOff
+			got, err := r.leader.Enqueue(r.t.Context(), from, wire.Item{Operation: "item.create", RequestID: name, Data: keep, HasNetwork: given.hasNetwork})
+			if err != nil || strings.Contains(string(got), "private") != given.reads {
+				t.Errorf("%s: got %s, %v", name, got, err)
+			}
+		}
+	})
+}
+
 // A successor would enqueue the same key again, without end.
 func TestARunThatEnqueuesItsOwnKeyGetsNoSuccessor(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {

@@ -31,6 +31,8 @@ type request struct {
 	machine    string // the actor of a token, in place of user: see onMachine
 	// fromRun is set if the code of a run has sent the request through its executor.
 	fromRun *command.RunningAttempt
+	// ownItemsOnly says that this code could not read other items over HTTP.
+	ownItemsOnly bool
 	// memory is the lease for decoding the body. A request returns it before a long wait.
 	memory *budget.Lease
 	// hook is set if the request sends the message of a delivery.

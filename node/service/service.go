@@ -66,6 +66,8 @@ type Config struct {
 	Issuer string
 	// Logins notes refusals, and knows who has connected without a token; optional.
 	Logins *login.Gate
+	// AuthOff says that callers need no token.
+	AuthOff bool
 	// PrivateInboxes says that each caller reads only the inbox of its user. The service then answers no other.
 	PrivateInboxes bool
 	// Status adds to cluster.status what the scheduler does not know.

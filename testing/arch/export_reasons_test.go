@@ -73,6 +73,9 @@ func exportReasons() map[string]string {
 		"projection.Version.Task": "a field of rows",
 
 		"exec/wire.Item.Operation":          "executors send it to the leader as JSON",
+		"exec/wire.Item.TimeoutMS":          "workers send it to the executor as JSON",
+		"exec/wire.Item.HasNetwork":         "executors send it to the leader as JSON",
+		"node/service.Config.AuthOff":       "the node sets it",
 		"exec/wire.Item.RequestID":          "executors send it to the leader as JSON",
 		"exec/wire.CallbackResult.Response": "the leader sends it to executors as JSON",
 		"exec/wire.Response":                "the leader sends it to executors as JSON",

@@ -25,11 +25,11 @@ class Enqueuer:
         is_running = worker.running and worker.channel.is_ours()
         return bool(is_running and worker.threads.may_schedule() and worker.exit_thread != threading.get_ident())
 
-    def send(self, operation: str, request_id: str, body: bytes) -> dict[str, Any]:
+    def send(self, operation: str, request_id: str, body: bytes, timeout_ms: int) -> dict[str, Any]:
         """Returns a CallbackResult of exec/wire. It also works after an exception has interrupted a question, since a
         job may enqueue the rest of its work when it is stopped."""
         worker = self._worker
-        item = {"name": operation, "operation": operation, "request_id": request_id}
+        item = {"name": operation, "operation": operation, "request_id": request_id, "timeout_ms": timeout_ms}
         self._warn_of_replay()
 
         with worker.asking:

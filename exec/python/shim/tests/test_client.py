@@ -126,14 +126,23 @@ class Blocking(unittest.TestCase):
         executor.serves_caller.return_value = False
         self.assertEqual(self.finish(client.enqueue("f")), {"via": "http"})
 
-    def test_in_a_run_only_a_pending_upgrade_falls_back_to_http(self):
+    def test_in_a_run_only_a_refusal_falls_back_to_http(self):
         error = {"code": "timeout", "message": "no"}
         self.in_run({"error": error}, self.serve(refusal("unauthorized", 401)))
         client = self.client()
         self.assertTrue(self.refused("timeout", lambda: client.enqueue("f")).may_be_stored)
 
-        error["code"] = "upgrade_pending"
-        self.assertIn("an address and a token", str(self.refused("unauthorized", lambda: client.enqueue("f"))))
+        for code in ("upgrade_pending", "forbidden"):
+            error["code"] = code
+            self.assertIn("refused it too: no", str(self.refused("unauthorized", lambda: client.enqueue("f"))))
+
+        self.assertIn("an address and a token", str(self.refused("unauthorized", lambda: client.item.get("sci_1"))))
+
+    def test_the_executor_gets_an_enqueue_timeout_that_is_given(self):
+        executor = self.in_run({"response": {"body": {}}}, self.serve(reply({})))
+        for options, timeout_ms in (({}, 0), ({"enqueue_timeout": "2s"}, 2000)):
+            self.finish(self.client(**options).enqueue("f"))
+            self.assertEqual(executor.send.call_args.args[-1], timeout_ms)
 
     def test_a_verb_is_a_method(self):
         server = self.serve(reply({"id": "x"}))

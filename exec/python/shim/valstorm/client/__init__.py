@@ -51,12 +51,12 @@ class _Client:
         allow_unencrypted: bool | None = None,
         timeout: str | float | timedelta = 15,
         retry_for: str | float | timedelta = 60,
-        enqueue_timeout: str | float | timedelta = 5,
+        enqueue_timeout: str | float | timedelta | None = None,
     ) -> None:
         """The client connects at its first request.
 
         Inside a run, a client without an address, a token and a user creates items through the run's executor, as the
-        run's user. It then waits for up to nine minutes during an outage.
+        run's user.
 
         - `address`: the URL of a node's HTTP port, or several as a list or separated by commas. Defaults to
           `BELFRY_HTTP`, else `BELFRY_SERVER`, else `http://127.0.0.1:8420`. If only `BELFRY_NATS` is set, you must give
@@ -68,12 +68,13 @@ class _Client:
         - `allow_unencrypted`: send the token to another machine without TLS. Defaults to `BELFRY_ALLOW_UNENCRYPTED`.
         - `timeout`: the seconds that one try may take, in addition to the request's `wait`.
         - `retry_for`: for how many seconds a request is retried, in addition to its `wait`. At most 540.
-        - `enqueue_timeout`: the seconds after which `enqueue` and `schedule` give up, including all retries.
+        - `enqueue_timeout`: the seconds after which `enqueue` and `schedule` give up, including all retries. Defaults
+          to 5, and to nine minutes through an executor.
         """
         timeout, retry_for = seconds("timeout", timeout), seconds("retry_for", retry_for)
         settings = Settings(
             address, token, user, fingerprint, ca_file, allow_unencrypted, timeout, retry_for,
-            seconds("enqueue_timeout", enqueue_timeout),
+            None if enqueue_timeout is None else seconds("enqueue_timeout", enqueue_timeout),
         )
         self._session = Session(settings, type(self)._network())
 

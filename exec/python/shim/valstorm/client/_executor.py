@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from math import ceil
+
 from valstorm._run import run
 from valstorm._schedule import scheduler
 from valstorm.client._error import BelfryError
@@ -49,13 +51,13 @@ def _needs_token(item: object) -> bool:
 
 
 def send(request: Request) -> Record:
-    """Returns the response. The executor retries during an outage."""
+    """Returns the response. The executor retries during an outage, within `request.executor_timeout`."""
     size = len(request.verb) + len(request.id) + len(request.body)
     if size > REQUEST_BYTES_MAX:
         message = "the request has %d bytes, more than %d: send less at a time" % (size, REQUEST_BYTES_MAX)
         raise BelfryError("too_large", message, "", request.id)
 
-    answer = scheduler._enqueuer.send(request.verb, request.id, request.body)
+    answer = scheduler._enqueuer.send(request.verb, request.id, request.body, ceil(request.executor_timeout * 1000))
     error = answer.get("error")
     if error:
         raise BelfryError(error["code"], error["message"], error.get("field", ""), request.id)

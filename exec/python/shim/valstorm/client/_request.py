@@ -44,6 +44,7 @@ class Request:
         self.fields = fields
         self.wait = _wait(fields.get("wait"))
         self.deadline = inf  # a time.monotonic() at which even a try in progress ends
+        self.executor_timeout = 0.0  # seconds for which the executor of a run retries; 0 for as long as it can
 
 
 def _warn_of_local_times(name: str, value: object) -> None:

@@ -51,6 +51,7 @@ class Session:
 
     async def enqueue(self, request: Request) -> Record:
         request.deadline = monotonic() + self.settings.enqueue_timeout
+        request.executor_timeout = self.settings.executor_timeout
         try:
             return await self._send(request, request.deadline)
         except BelfryError as error:
@@ -88,18 +89,20 @@ class Session:
         if not self.settings.are_default or not _executor.in_worker():
             return await self._repeat(request, end)
 
+        advice = _executor.ADVICE
         if _executor.takes(request):
             try:
                 return await self.network.blocking(lambda: _executor.send(request))
             except BelfryError as error:
-                if error.code != "upgrade_pending":  # else nothing is stored, and HTTP may work as before the upgrade
+                if error.code not in ("upgrade_pending", "forbidden"):  # else nothing is stored, and HTTP may work
                     raise
+                advice = "the executor has refused it too: " + error.message
 
         try:
             return await self._repeat(request, end)
         except BelfryError as error:
             if error.code in ("unavailable", "unauthorized"):
-                error.message += "; " + _executor.ADVICE
+                error.message += "; " + advice
             raise
 
     async def _repeat(self, request: Request, end: float = inf) -> Record:

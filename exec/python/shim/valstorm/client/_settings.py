@@ -15,6 +15,7 @@ from valstorm._times import parse_duration
 from valstorm.client._error import BelfryError
 
 DEFAULT_ADDRESS = "http://127.0.0.1:8420"
+ENQUEUE_TIMEOUT = 5  # seconds
 REPEAT_MAX = 540  # seconds; Belfry remembers the id of a request for ten minutes
 
 
@@ -48,7 +49,7 @@ class Settings:
     def __init__(
         self, address: str | Sequence[str] | None, token: str | None, user: str | None, fingerprint: str | None,
         ca_file: str | None, allow_unencrypted: bool | None, timeout: float, retry_for: float,
-        enqueue_timeout: float = 5,
+        enqueue_timeout: float | None = None,
     ) -> None:
         self.nodes = _nodes(address)
         self.token = header("token", _given(token, "BELFRY_TOKEN"))
@@ -56,8 +57,9 @@ class Settings:
         self.fingerprint = _fingerprint(_given(fingerprint, "BELFRY_FINGERPRINT"))
         self.are_default = not (address or _address_in_environment() or self.token or self.user)
         self.timeout, self.retry_for = timeout, retry_for
-        self.enqueue_timeout = enqueue_timeout
-        if not 0 < enqueue_timeout <= REPEAT_MAX:
+        self.enqueue_timeout = ENQUEUE_TIMEOUT if enqueue_timeout is None else enqueue_timeout
+        self.executor_timeout = enqueue_timeout or 0  # by default, a job outlasts a failover
+        if not 0 < self.enqueue_timeout <= REPEAT_MAX:
             message = "enqueue_timeout must be seconds above 0, at most %d" % REPEAT_MAX
             raise BelfryError("invalid", message, "enqueue_timeout")
         if not 0 < timeout <= REPEAT_MAX:
