@@ -19,7 +19,7 @@ def main() -> None:
     module, source_root, result_file = sys.argv[1:]
     sys.argv = ["belfry"]
 
-    from valstorm._application import load  # the copy beside this file
+    from valstorm._frameworks import load  # the copy beside this file
 
     sys.path[:1] = [os.getcwd(), source_root]
     try:

@@ -28,7 +28,7 @@ from contextlib import contextmanager, suppress
 from types import SimpleNamespace
 from typing import Any, Iterator, NoReturn
 
-from valstorm import _application
+from valstorm import _frameworks
 
 from belfry_shim import limits, outcome, sandbox, task_worker
 from belfry_shim.capture import Capture
@@ -50,7 +50,7 @@ class AppParent:
 
         # Before the import, so that the streams which the application keeps lead to the runs later.
         self._capture = Capture(SimpleNamespace(open=False), lambda: False)
-        self._app = _application.load(module)
+        self._app = _frameworks.load(module)
         self.description = self._app.describe()
 
     def serve(self) -> None:

@@ -35,10 +35,3 @@ def mark_recorded(error: BaseException) -> BaseException:
 
 def is_recorded(error: BaseException) -> bool:
     return "_belfry_recorded" in vars(error)
-
-
-def load(name: str) -> Application:
-    """Imports the application that --app names."""
-    from valstorm.celery._application import CeleryApplication
-
-    return CeleryApplication(name)
