@@ -59,7 +59,10 @@ class SoftLimit:
                     self._wakes_at = self._deadline
                 elif self._is_active:
                     signal.pthread_kill(main_thread, _SIGNAL)
-                    self._wakes_at = now + _REPEAT_SECONDS
+
+                    # The pauses double. C code such as psycopg's restarts its timed wait at each signal,
+                    # and lets Python handle signals only when that wait ends.
+                    self._wakes_at = now + max(_REPEAT_SECONDS, now - self._deadline)
                 else:
                     self._wakes_at = inf
 
