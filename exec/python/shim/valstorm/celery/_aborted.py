@@ -5,6 +5,7 @@ For each such end, the leader creates an item of a task that `register` adds. no
 
 from __future__ import annotations
 
+import logging
 import signal
 from typing import Any
 
@@ -32,6 +33,8 @@ _SETTINGS = {
 
 _CRASHES = ("WorkerCrashed", "MemoryLimitExceeded", "ProcessLimitExceeded")
 _REDELIVERIES_MAX = 3  # as after lost executors; Celery would repeat a crashing task forever
+
+_log = logging.getLogger("celery.worker.request")  # where Celery reports these failures, and Sentry finds them
 
 
 def register(app: Any) -> None:
@@ -81,6 +84,7 @@ def _handle(app: Any, report: Record) -> Record:
         return {"task_id": context.id, "state": states.REVOKED}
 
     if _wants_redelivery(task, context, report):
+        _log.error("Task %s[%s] crashed, and is sent again: %r", task.name, context.id, error)
         return {"task_id": context.id, "redelivered_as": _redeliver(context, report)}
 
     _announce_failure(task, context, error)
@@ -146,6 +150,7 @@ def _announce_failure(task: Any, context: Any, error: Exception) -> None:
     except Exception:
         info = ExceptionInfo()
         _store(task, context, error, states.FAILURE)
+        _log.error("Task %s[%s] failed: %r", task.name, context.id, error, exc_info=(type(error), error, None))
         signals.task_failure.send(
             task, task_id=context.id, exception=error, args=context.args, kwargs=context.kwargs,
             traceback=error.__traceback__, einfo=info,

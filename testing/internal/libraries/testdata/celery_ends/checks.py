@@ -97,6 +97,13 @@ class Ends(Case):
         for result in [end.apply_async([how], time_limit=1) for how in ("hang", "hang in C")]:
             self.assertRaises(TimeLimitExceeded, get, result)
 
+    def test_a_crash_is_logged_for_error_trackers(self):
+        result = end.delay("exit")
+        settle(result)
+
+        lines = belfry.run.get(reports(result)[0]["run"])["logs"]
+        self.assertIn(f"ERROR celery.worker.request: Task shop.end[{result.id}] failed: WorkerLostError", str(lines))
+
     def test_the_memory_limit(self):
         self.assertRaises((WorkerLostError, MemoryError), get, shop.grow.delay())
 
