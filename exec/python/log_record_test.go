@@ -19,6 +19,8 @@ func TestALogLineKeepsItsLevelAndExtraFields(t *testing.T) {
 		{"values become strings", `info("", extra={"d": decimal.Decimal("1.10"), "f": float("nan"), "s": "\ud800"})`, "0 INFO root:  {\"d\":\"1.10\",\"f\":\"nan\",\"s\":\"\uFFFD\"};"},
 		{"no code of an object runs", `info("", extra={"o": type("Lazy", (), {"__repr__": exit})()})`, `0 INFO root:  {"o":"<Lazy>"};`},
 		{"bad values are counted", `a = []; a += [a] * 99; info("", extra={"a": a, "b": "x" * 2000, "c": 1})`, `0 INFO root:  {"c":1,"_left_out":2};`},
+		{"private fields are skipped", `info("", extra={"_logger": 1})`, `0 INFO root:  ;`},
+		{"the code's handler prints", `import logging, sys; logging.basicConfig(); error("a", extra={"n": 1}); print("b", file=sys.stderr)`, `40 ERROR:root:a {"n":1};0 b ;`},
 		{"secrets are masked", `info("", extra={"hunter2-xyzzy": ["is hunter2-xyzzy", 987654]})`, `0 INFO root:  {"***":["is ***","***"]};`},
 	} {
 		j := jobFor("import decimal; from logging import info, error; " + c.body)

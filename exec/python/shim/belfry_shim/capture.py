@@ -12,7 +12,7 @@ import threading
 from functools import wraps
 
 from belfry_shim.buffers import Buffers
-from belfry_shim.log_record import details_of
+from belfry_shim.log_record import details_of, details_of_writer
 
 PART_LENGTH_MAX = 32 << 10
 
@@ -99,7 +99,7 @@ class _Bytes(io.RawIOBase):
     def write(self, data):
         data = bytes(data)
         text = data if data.isascii() else data.decode("utf-8", "backslashreplace").encode()
-        self._output.send(self._stream, self._fd, text)
+        self._output.send(self._stream, self._fd, text, **details_of_writer(sys._getframe().f_back))
         return len(data)
 
     def close(self):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import logging
 import math
 from enum import Enum
+from types import FrameType
 from typing import Any
 
 from valstorm._json import compact
@@ -22,6 +23,15 @@ _STANDARD = {*vars(logging.makeLogRecord({})), "message", "asctime"}
 # Other objects appear as their class. Their str() may do anything: that of a QuerySet queries the database.
 _MODULES_OF_VALUES = ("datetime", "decimal", "fractions", "ipaddress", "pathlib", "uuid", "zoneinfo")
 
+_EMIT = getattr(logging.StreamHandler.emit, "__code__", None)
+
+
+def details_of_writer(frame: FrameType | None) -> dict[str, Any]:
+    """frame writes to a stream. If it is a StreamHandler's, as after basicConfig, the text is that of its record."""
+    if frame is None or frame.f_code is not _EMIT or "record" not in frame.f_locals:
+        return {}
+    return details_of(frame.f_locals["record"])
+
 
 def details_of(record: logging.LogRecord) -> dict[str, Any]:
     """Returns the fields that the message to the runtime needs besides the text."""
@@ -31,13 +41,18 @@ def details_of(record: logging.LogRecord) -> dict[str, Any]:
     if isinstance(level, int) and level != logging.INFO:
         details["level"] = min(max(level, logging.DEBUG), logging.CRITICAL)
 
-    if not _STANDARD.issuperset(vars(record)):
-        details["extra"] = _extra_of(record)
+    given = [(name, value) for name, value in vars(record).items() if name not in _STANDARD and not _is_private(name)]
+    if given:
+        details["extra"] = _extra_of(given)
     return details
 
 
-def _extra_of(record: logging.LogRecord) -> dict[str, Any]:
-    given = [(name, value) for name, value in vars(record).items() if name not in _STANDARD]
+def _is_private(name: object) -> bool:
+    """structlog, for example, passes its logger to its formatter in such a field."""
+    return isinstance(name, str) and name.startswith("_")
+
+
+def _extra_of(given: list[tuple[str, Any]]) -> dict[str, Any]:
     extra: dict[str, Any] = {}
     room = EXTRA_BYTES_MAX
 
