@@ -72,7 +72,7 @@ func needsReport(job *projection.Job) bool {
 }
 
 func abortReport(state *projection.State, end *eventlog.Event, job *projection.Job, handler *projection.Function) eventlog.Event {
-	item := &eventlog.ItemCreated{Name: "Abort of " + job.ID, AbortOf: job.ID}
+	item := &eventlog.ItemCreated{Name: "Abort report", AbortOf: job.ID}
 	item.Function, _ = record.Target(state, handler.ID)
 	item.RunDateTime = end.Time
 	item.RunningUser = eventlog.UserID(job.Live.Runner())

@@ -18,6 +18,12 @@ const (
 	aboutBytesMax   = 4 << 10
 )
 
+// A task's argument that JSON has no type for, such as a UUID or a date, is an object with these fields.
+const (
+	typeField  = "__type__"
+	valueField = "__value__"
+)
+
 // about tells a called run from the others of its step, which have the same name.
 func about(l *projection.LiveJob) string {
 	if l.CalledBy == nil {
@@ -45,9 +51,21 @@ func Summary(data jsontext.Value) string {
 
 		if kind := token.Kind(); !isName && (kind == '"' || kind == '0') {
 			value := token.String()
-			name := d.StackPointer().LastToken()
-			fields = append(fields, api.Cut(name, aboutLettersMax)+": "+api.Cut(value, aboutLettersMax))
+			if name := nameAt(d.StackPointer()); name != typeField {
+				fields = append(fields, api.Cut(name, aboutLettersMax)+": "+api.Cut(value, aboutLettersMax))
+			}
 		}
 	}
 	return strings.Join(strings.Fields(strings.Join(fields, ", ")), " ")
+}
+
+// nameAt returns the name of the value at a pointer. The parts of a typed argument have the name of that argument.
+func nameAt(pointer jsontext.Pointer) (name string) {
+	for token := range pointer.Tokens() {
+		if token == valueField {
+			break
+		}
+		name = token
+	}
+	return name
 }

@@ -61,7 +61,7 @@ func compress(plain []byte) []byte {
 	return b.Bytes()
 }
 
-// page serves the files of the page. All other paths without a file ending are the page's own, so they get its index.
+// page serves the files of the page. All other paths are the page's own, so they get its index.
 func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		w.Header().Set("Allow", "GET, HEAD")
@@ -69,7 +69,7 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	name := strings.TrimPrefix(path.Clean(r.URL.Path), "/")
-	if path.Ext(name) == "" {
+	if !isFilePath(name) {
 		name = index
 	}
 	f, ok := s.files()[name]
@@ -88,6 +88,12 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 		h.Set("ETag", `"`+f.tag+`-gzip"`)
 	}
 	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))
+}
+
+// isFilePath is false for a path such as functions/shop.tasks.pay, whose dots belong to a name.
+func isFilePath(name string) bool {
+	dir := path.Dir(name)
+	return path.Ext(name) != "" && (dir == "." || dir == chunksDir)
 }
 
 // cacheControl lets browsers keep chunks. The web UI relies on that: it downloads a chunk with retries, then imports it from the cache.

@@ -18,7 +18,7 @@ func TestPathsOfThePageAnswerWithItsIndex(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range []string{"/", "/runs/run_1", "/index.html", "/functions/"} {
+	for _, path := range []string{"/", "/runs/run_1", "/index.html", "/functions/", "/functions/shop.tasks.pay"} {
 		answer := p.request(http.MethodGet, path, "")
 		if html := text(t, answer); answer.StatusCode != 200 || !strings.HasPrefix(answer.Header.Get("Content-Type"), "text/html") || html != string(index) {
 			t.Errorf("%s: the answer is %s with %d bytes, want index.html", path, answer.Status, len(html))

@@ -5,6 +5,11 @@ import { count, RefLink } from "../parts"
 import type { CalledBy } from "../records"
 import { hasTaskID } from "../task-message"
 
+/** A name in a list. A task id takes one line, and leaves room for the error. */
+export function RowName({ of }: { of: { name: string; key?: string } }) {
+  return hasTaskID(of) ? <span class="task-id" title={of.name}>{of.name}</span> : <>{of.name}</>
+}
+
 /** Under a name in a list. */
 export function Origin({ of: { name, key, rule, count: n = 1, called_by: caller } }: { of: { name: string; key?: string; rule?: Ref; count?: number; called_by?: CalledBy } }) {
   if (!key && !rule && !caller || hasTaskID({ name, key })) return null

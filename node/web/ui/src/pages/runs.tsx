@@ -12,7 +12,7 @@ import { age, span } from "../time"
 import { useCalled } from "./called"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
-import { Origin } from "./origin"
+import { Origin, RowName } from "./origin"
 import { HistoryBegins } from "./retention"
 import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
@@ -111,7 +111,7 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
       <td><StatusMark status={statusOf(run)} /></td>
       {!of && <>
         <td>
-          <a href={"/runs/" + run.id} data-row>{run.name}{run.called_by && run.about && <span class="about"> {run.about}</span>}</a>{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
+          <a href={"/runs/" + run.id} data-row><RowName of={run} />{run.called_by && run.about && <span class="about"> {run.about}</span>}</a>{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
           <Contents of={run.called_by ? { match: run.match } : run} />
           {run.called && <button type="button" class="link fold" aria-expanded={open} onClick={() => setOpen(!open)}>
             {count(run.called.runs, "called run")}{run.called.failed > 0 && <span class="bad">, {run.called.failed.toLocaleString("en")} failed</span>}
