@@ -373,8 +373,10 @@ class Steps:
 
     def store_entry(self, name: str, entry: Any) -> bool:
         """Adds something to the journal that is no step of the code. Returns False if the leader refuses it."""
+        result = encode(entry)
         self.worker.question(begin={"name": name, "thread": True})
-        return "error" not in self._send({"name": name, "thread": True}, encode(entry))
+        answer = self._send({"name": name, "thread": True}, result)
+        return "error" not in answer.get("step", answer)
 
     def _store_before(self, work: Work) -> None:
         """Stores what timing has decided for the code that has come to a new step."""

@@ -19,7 +19,6 @@ from valstorm._retry import Fail
 from valstorm._run import run
 from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ENVELOPE, bare_request, request_of
-from valstorm.celery._revoke import BEFORE_RETRY
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
 
@@ -130,8 +129,6 @@ def _recorded_state(backend: Any, task_id: str, error: Exception) -> str | None:
         return None
 
     meta = backend.get_task_meta(task_id, cache=False)
-    if meta["status"] == states.REVOKED and str(meta["result"]) == BEFORE_RETRY:
-        return None
     if run.attempt > 1 and repr(meta["result"]) == repr(error):  # the last attempt stored it, but not in the chord
         return None
     return meta["status"] if meta["status"] in states.READY_STATES else None

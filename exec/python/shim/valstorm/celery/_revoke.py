@@ -13,9 +13,6 @@ from valstorm.client._request import Record
 
 _logger = logging.getLogger("valstorm.celery")
 
-# The reason of a REVOKED that no chord has counted yet. The end of the retry's message does that.
-BEFORE_RETRY = "revoked before its retry"
-
 _MARKER = "revoked-%s"  # a retry would overwrite the state of the task itself
 _OPEN = ("Queued", "Processing")
 
@@ -48,16 +45,10 @@ def revoke(client: Client, backends: list[Any], task_ids: list[str], terminate: 
 def is_revoked(backend: Any, request: Record) -> bool:
     """Asks the backend only about messages from tasks, so that an ordinary call costs no request."""
     is_from_task = request["parent_id"] or request["retries"] or request["delivery_info"]["redelivered"]
-    return bool(is_from_task) and _has_marker(backend, request["id"])
+    return bool(is_from_task) and has_marker(backend, request["id"])
 
 
-def restore_revoked(backend: Any, task_id: str) -> None:
-    """Celery stores RETRY after it has sent the retry, which another worker may have discarded by then."""
-    if _has_marker(backend, task_id):
-        backend.mark_as_revoked(task_id, BEFORE_RETRY)
-
-
-def _has_marker(backend: Any, task_id: str) -> bool:
+def has_marker(backend: Any, task_id: str) -> bool:
     if isinstance(backend, DisabledBackend):
         return False
 

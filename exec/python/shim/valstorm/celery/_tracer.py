@@ -9,17 +9,19 @@ from typing import Any
 from celery import signals, states
 from celery.app import trace
 from celery.app.task import Context
-from celery.exceptions import Reject
+from celery.exceptions import Reject, Retry
 from celery.worker.request import Request
 
 from valstorm import _json
 from valstorm._application import mark_recorded
-from valstorm._retry import Snooze
+from valstorm._retry import Fail, Snooze
 from valstorm._run import run
+from valstorm._steps import is_failed_step
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ENVELOPE, request_of
-from valstorm.celery._revoke import is_revoked, restore_revoked
+from valstorm.celery._retries import Retries
+from valstorm.celery._revoke import has_marker, is_revoked
 from valstorm.celery._soft_limit import SoftLimit
 from valstorm.client._request import Record
 
@@ -27,6 +29,19 @@ _TEXT_LENGTH_MAX = 4096  # of a reason, or of a repr in place of a result
 
 _RESULT = _json.Value("result", _json.RESULT.bytes_max, ValueError, ValueError, "")
 _RESULT.warn = lambda _: None  # the result backend has the exact value
+
+
+class _TraceInfo(trace.TraceInfo):
+    """Makes a RETRY of a failure after which Belfry continues the run. A FAILURE would end get() and call errbacks."""
+
+    def __init__(self, state: str, retval: Any = None) -> None:
+        self.retried_error = None
+        if state == states.FAILURE and _has_next_attempt(retval):
+            self.retried_error = retval
+            state = states.RETRY
+            retval = Retry("Belfry retries after %r" % retval, exc=retval)
+
+        super().__init__(state, retval)
 
 
 class Tracer:
@@ -42,16 +57,20 @@ class Tracer:
             raise mark_recorded(TypeError("a rule's message may not contain _celery: send only keyword arguments"))
 
         task = self._app.tasks[name]
-        request = request_of(self._app, name, data, run.id)
+        retries = Retries(data)
+        request = request_of(self._app, name, retries.data, run.id)
         request["hostname"] = self._worker.hostname
-        request["delivery_info"]["redelivered"] = run.attempt > 1 or "redeliveries" in request["properties"]
+        is_redelivered = run.attempt > retries.first_attempt or "redeliveries" in request["properties"]
+        request["delivery_info"]["redelivered"] = is_redelivered
 
-        if request["expires"] and _is_rerun():
+        is_retry = retries.first_attempt > 1
+        discard = _discard_retry if is_retry else _discard
+        if request["expires"] and not is_retry and _is_rerun():
             request["expires"] = None
         if request["expires"] and time_of(request["expires"]) < datetime.now(timezone.utc):
-            return _discard(task, request, "expired")
-        if not _is_rerun() and is_revoked(self._app.backend, request):
-            return _discard(task, request, "revoked")
+            return discard(task, request, "expired")
+        if (is_retry or not _is_rerun()) and is_revoked(self._app.backend, request):
+            return discard(task, request, "revoked")
 
         seconds = data.get(ENVELOPE, {}).get("expires_after")  # of a schedule, whose start_within enforces it
         if seconds:
@@ -60,11 +79,20 @@ class Tracer:
         if signals.task_received.receivers:
             self._send_received(task, request)
 
-        value, info, _, text = self._trace(task, request)
+        with retries.intercepting(request):
+            value, info, _, text = self._trace(task, request)
+
+        if info and info.state == states.RETRY:
+            if has_marker(self._app.backend, request["id"]):
+                return _discard_retry(task, request, "revoked")
+            retries.snooze(str(info.retval))
+        retries.send()  # also if the task has caught Celery's Retry
+
         if info is None:
             return _storable(value, text)
+        if info.retried_error is not None:
+            raise info.retried_error
         if info.state == states.RETRY:
-            restore_revoked(self._app.backend, request["id"])
             return _state(states.RETRY, str(info.retval))
         if info.state == states.IGNORED:
             return _state(states.IGNORED, str(info.retval) or "the task raised Ignore")
@@ -74,7 +102,9 @@ class Tracer:
 
     def _trace(self, task: Any, request: Record) -> Any:
         if task.__trace__ is None:  # Sentry replaces build_tracer in its module
-            task.__trace__ = trace.build_tracer(task.name, task, hostname=self._worker.hostname, app=self._app)
+            task.__trace__ = trace.build_tracer(
+                task.name, task, hostname=self._worker.hostname, app=self._app, Info=_TraceInfo,
+            )
 
         _, seconds = request["timelimit"] or (None, None)
         seconds = seconds or task.soft_time_limit or self._worker.soft_time_limit
@@ -82,7 +112,7 @@ class Tracer:
         try:
             return self._soft_limit.call(seconds, task.__trace__, *arguments)
         except Reject as rejection:  # of the tracer itself
-            return None, trace.TraceInfo(states.REJECTED, rejection), None, None
+            return None, _TraceInfo(states.REJECTED, rejection), None, None
 
     def _send_received(self, task: Any, request: Record) -> None:
         canvas = {name: request[name] for name in ("callbacks", "errbacks", "chain", "chord")}
@@ -97,6 +127,13 @@ class Tracer:
         request.update(received.request_dict)
 
 
+def _has_next_attempt(error: BaseException) -> bool:
+    """If the leader fails the run all the same, its abort report tells the backend."""
+    if isinstance(error, Fail) or is_failed_step(error):
+        return False
+    return isinstance(error, Snooze) or (run.attempt or 0) < (run.max_attempts or 0)
+
+
 def _is_rerun() -> bool:
     return run.first_scheduled_for != run.scheduled_for
 
@@ -104,6 +141,12 @@ def _is_rerun() -> bool:
 def _discard(task: Any, request: Record, reason: str) -> Record:
     announce_revoked(task, Context(request), reason)
     return _state(states.REVOKED, reason)
+
+
+def _discard_retry(task: Any, request: Record, reason: str) -> Record:
+    """The task has begun and has not succeeded, so its run must not complete."""
+    _discard(task, request, reason)
+    raise mark_recorded(Fail("the retry of the task is " + reason))
 
 
 def _state(state: str, reason: str) -> Record:

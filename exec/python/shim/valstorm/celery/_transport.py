@@ -10,7 +10,7 @@ from typing import Any
 from celery import signals
 from kombu.transport import virtual
 
-from valstorm.celery import _control, _sender
+from valstorm.celery import _control, _retries, _sender
 from valstorm.celery._broker import Broker
 from valstorm.celery._item import item_of, priority_of
 from valstorm.celery._message import data_of_message
@@ -63,6 +63,10 @@ class Channel(virtual.Channel):
         if _ITEMS not in properties:
             properties["delivery_info"] = {"exchange": exchange, "routing_key": routing_key}
             properties[_ITEMS] = self._items(message, self._route(exchange, routing_key))
+
+        is_retry = _retries.intercept(self.connection.broker, message["headers"], properties[_ITEMS])
+        if is_retry:
+            return
 
         for item in properties[_ITEMS]:
             self.connection.broker.create(item)

@@ -212,9 +212,6 @@ class Control(Case):
         result.revoke()
         Path(result.id).touch()
 
-        self.assertRaises(TaskRevokedError, get, result)
-
-        belfry.item.cancel(item_of(result)["id"])
         self.expect(result, TaskRevokedError, "began", "revoked")
 
     def test_a_failed_revoke_raises_only_outside_of_workers(self):

@@ -3,6 +3,7 @@ import os
 import signal
 import time
 
+import valstorm
 from celery import Celery, signals
 from celery.exceptions import Ignore, Reject, SoftTimeLimitExceeded
 from celery.utils.log import get_task_logger
@@ -75,6 +76,36 @@ def retry_once(self, secret=None):
     if not self.request.retries:
         raise self.retry(exc=OSError("busy"), countdown=0)
     return self.request.id
+
+
+@app.task(bind=True)
+def retry_with(self, *options, **kwargs):
+    retries = self.request.retries
+    print("retries:", retries)
+    if retries < len(options):
+        self.retry(countdown=0, **options[retries])
+
+    delivery = self.request.delivery_info
+    return {"retries": retries, "queue": delivery["routing_key"], "redelivered": delivery["redelivered"], **kwargs}
+
+
+@app.task(bind=True)
+def grow_and_retry(self, text):
+    if self.request.retries < 2:
+        raise self.retry([text + "x"], countdown=0)
+    return len(text)
+
+
+@app.task(autoretry_for=[OSError], max_retries=1, default_retry_delay=0)
+def always_busy():
+    raise OSError("busy in attempt %d" % valstorm.run.attempt)
+
+
+@app.task(bind=True)
+def second_attempt(self, snoozes):
+    if valstorm.run.attempt == 1:
+        raise valstorm.Snooze(after=0) if snoozes else OSError("busy")
+    return self.AsyncResult(self.request.id).state
 
 
 @app.task(bind=True)

@@ -31,14 +31,6 @@ class Outcomes(unittest.TestCase):
         self.assertNotIn("valstorm", error["traceback"])
         self.assertRaises(TypeError, result.get, PATIENCE)
 
-    def test_a_retry_is_another_item_in_the_same_pool(self):
-        result = shop.retry_once.apply_async(queue="mail")
-        result.get(PATIENCE)
-
-        outcomes = [(run["pool"], run["result"]) for run in ended_runs(result)]
-        retry = {"state": "RETRY", "reason": "Retry in 0s: OSError('busy')"}
-        self.assertCountEqual(outcomes, [("mail", retry), ("mail", result.id)])
-
     def test_ignore_leaves_the_state(self):
         result = shop.ignore.delay()
         self.assertEqual(ended_runs(result)[0]["result"]["state"], "IGNORED")
@@ -57,6 +49,49 @@ class Outcomes(unittest.TestCase):
             limits = (0.2, 2, 20)  # on a busy machine, a limit may end before the task begins
             results = (shop.slow.apply_async([prints], soft_time_limit=seconds) for seconds in limits)
             self.assertTrue(any(result.get(PATIENCE, propagate=False) is True for result in results))
+
+
+class Retries(unittest.TestCase):
+    def test_a_retry_continues_the_run_and_its_output(self):
+        result = shop.retry_with.apply_async([{}, {}], queue="mail")
+
+        (run,) = ended_runs(result)
+        self.assertEqual(run["result"], {"retries": 2, "queue": "mail", "redelivered": False})
+        self.assertIn("retries: 2", json.dumps(belfry.run.logs(run["id"])))
+
+    def test_a_run_fails_with_its_last_retry_and_a_rerun_begins_again(self):
+        run = run_directly(shop.always_busy, {})
+        rerun = belfry.wait(belfry.run.retry(run["id"], keep_steps=True), PATIENCE)
+
+        for failed in (run, rerun):
+            self.assertEqual(failed["error"]["message"], "busy in attempt 2")
+
+    def test_changed_arguments_last_through_further_retries(self):
+        value = "x" * 150_000  # a run has no room to store it twice
+        (run,) = ended_runs(shop.retry_with.delay({"args": [{}, {}, {}], "kwargs": {"value": value}}))
+        self.assertEqual(run["result"]["value"], value)
+
+    def test_a_retry_that_its_run_cannot_take_is_another_item(self):
+        for options in ({"queue": "mail"}, {"time_limit": 500}, {"throw": False}):
+            result = shop.retry_with.delay(options)
+            ended_runs(result)
+            self.assertEqual(ended_runs(result)[1]["result"]["retries"], 1, options)
+
+    def test_a_run_without_room_passes_the_retry_to_an_item(self):
+        result = shop.grow_and_retry.delay("x" * 150_000)
+        self.assertEqual(result.get(PATIENCE), 150_002)
+        self.assertEqual(len(ended_runs(result)), 2)
+
+    def test_an_expired_retry_fails_the_run(self):
+        (run,) = ended_runs(shop.retry_with.delay({"expires": -1}))
+        self.assertIn("expired", run["error"]["message"])
+
+    def test_the_backend_gets_no_failure_while_belfry_continues(self):
+        self.assertEqual(shop.second_attempt.delay(snoozes=True).get(PATIENCE), "RETRY")
+
+        belfry.function.update("shop.second_attempt", retry={"max_attempts": 2, "backoff": "100ms"})
+        self.assertEqual(shop.second_attempt.delay(snoozes=False).get(PATIENCE), "RETRY")
+        self.assertRaises(TypeError, shop.app.send_task("shop.second_attempt").get, PATIENCE)
 
 
 class WithoutMessage(unittest.TestCase):

@@ -1,0 +1,136 @@
+"""Keeps Celery's retries in one run, so that the run ends when its task does.
+
+The transport hands over the message that self.retry publishes. The run stores it as a step, and snoozes until its eta.
+The next attempt runs that message.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from time import time
+
+from valstorm import _steps
+from valstorm._json import ResultTooLarge, compact
+from valstorm._retry import AFTER_MAX, Snooze
+from valstorm._run import run
+from valstorm.celery._broker import Broker
+from valstorm.celery._item import pool_of, time_of
+from valstorm.celery._message import ENVELOPE, bare_request
+from valstorm.client._request import Record
+
+_STEP = "Celery retry "  # and a number
+
+_current: ContextVar[Retries | None] = ContextVar("retries", default=None)
+
+
+class Retries:
+    """The retries of a run, as one attempt sees them."""
+
+    def __init__(self, data: Record) -> None:
+        self.data = data  # of the latest message
+        self.first_attempt = 1  # of that message
+        self._request: Record = {}
+        self._published: tuple[Broker, Record] | None = None
+
+        entries = _take_entries()
+        self._count = len(entries)
+        for entry in entries:
+            if entry and entry["run"] == run.id:  # a rerun may have kept the steps of another run
+                self.data = _with_headers(entry.get("data", self.data), entry["headers"])
+                self.first_attempt = entry["attempt"] + 1
+
+    @contextmanager
+    def intercepting(self, request: Record) -> Iterator[None]:
+        self._request = request
+        token = _current.set(self)
+        try:
+            yield
+        finally:
+            _current.reset(token)
+
+    def intercept(self, broker: Broker, headers: Record, item: Record) -> bool:
+        request = self._request
+        is_same_task = headers["id"] == request["id"] and headers["task"] == request["task"]
+        if self._published or not is_same_task or headers.get("retries") != request["retries"] + 1:
+            return False
+
+        self._published = (broker, item)
+        return True
+
+    def snooze(self, reason: str) -> None:
+        """Raises Snooze, unless the retry needs an item of its own."""
+        if self._published is None:
+            return
+
+        _, item = self._published
+        retry = bare_request(item["function"], item["data"], run.id)
+        due = time_of(retry["eta"]).timestamp() if retry["eta"] else 0
+        if due - time() > AFTER_MAX or not _has_same_settings(self._request, retry, item["pool"]):
+            return
+
+        is_stored = self._store(item["data"])
+        if is_stored:
+            raise Snooze(reason, after=max(0, due - time()), hold=None)
+
+    def send(self) -> None:
+        """Stores the intercepted retry, if any, as an item."""
+        if self._published:
+            broker, item = self._published
+            broker.create(item)
+
+    def _store(self, data: Record) -> bool:
+        """Returns False if the run has no room. Usually only the headers change, so the rest is not stored again."""
+        entry = {"run": run.id, "attempt": run.attempt, "headers": data[ENVELOPE]["headers"]}
+        rest = _with_headers(data, {})
+        if ENVELOPE not in self.data or compact(rest) != compact(_with_headers(self.data, {})):
+            entry["data"] = rest
+
+        try:
+            return bool(_steps._running().store_entry(_STEP + str(self._count + 1), entry))
+        except ResultTooLarge:
+            return False
+
+
+def intercept(broker: Broker, headers: Record, items: list[Record]) -> bool:
+    """Takes a message if it is the retry of the running task."""
+    retries = _current.get()
+    if retries is None or len(items) != 1 or broker.nodes != Broker.own_nodes:
+        return False
+    if headers["task"] == "celery.chord_unlock":  # it polls each second, and each attempt would read all its steps
+        return False
+    return retries.intercept(broker, headers, items[0])
+
+
+def _take_entries() -> list[Record | None]:
+    """Removes the retries from the journal, since the task's own steps must replay without them."""
+    journal = run._spec.pop("steps", ())
+    others = [step for step in journal if not step["name"].startswith(_STEP)]
+    if others:
+        run._spec["steps"] = others
+    elif journal:
+        _steps._running().worker.unmute()
+
+    return [step.get("result") for step in journal if step["name"].startswith(_STEP)]
+
+
+def _with_headers(data: Record, headers: Record) -> Record:
+    return {**data, ENVELOPE: {**data.get(ENVELOPE, {}), "headers": headers}}
+
+
+def _has_same_settings(request: Record, retry: Record, pool: str) -> bool:
+    """A run cannot change its pool, priority or timeout."""
+    old = request["delivery_info"]
+    new = retry["delivery_info"]
+    if old["exchange"]:
+        is_same_queue = old["exchange"] == new["exchange"] and old["routing_key"] == new["routing_key"]
+    else:
+        is_same_queue = pool_of(old["routing_key"]) == pool
+
+    return is_same_queue and old["priority"] == new["priority"] and _time_limit(request) == _time_limit(retry)
+
+
+def _time_limit(request: Record) -> float | None:
+    seconds, _ = request["timelimit"] or (None, None)
+    return seconds
