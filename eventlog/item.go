@@ -50,6 +50,7 @@ type ItemCreated struct {
 	// TimeZone is the zone that the request has named; "" is UTC.
 	TimeZone string `json:"time_zone,omitzero"`
 	// DataFrom is "rule" if the item's rule had data, and "message" if it passed on its message. Earlier releases leave it out.
+	// It is "code" for a task that a run has scheduled or called.
 	DataFrom string `json:"data_from,omitzero"`
 	// AbortOf is the item or run whose end this item reports: see Task.OnAbort.
 	AbortOf string `json:"abort_of,omitzero"`

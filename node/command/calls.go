@@ -97,6 +97,7 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 		}
 		runcontext.Inherit(call, caller)
 		call.InheritedUser = departed
+		call.DataFrom = dataFromCode(state, asked.Function.ID)
 
 		size += inheritedBytes(departed)
 		size += continueCall(state, call, state.Run(asked.List[n].Run))

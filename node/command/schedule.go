@@ -133,7 +133,9 @@ func (c ScheduleItem) create(state *projection.State, job *projection.Job) ([]ev
 	events, err := Decide(state, createByCode{c.item})
 	for _, e := range events {
 		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
-			if created.ScheduledIn = c.step; stopped {
+			created.ScheduledIn = c.step
+			created.DataFrom = dataFromCode(state, created.Function.ID)
+			if stopped {
 				created.Key = numbered(key, state.KeyedJobs(key))
 				events = append(events, BySystem(c.Now).event(eventlog.EntityItem, e.Subject, e.Revision+1, &eventlog.Canceled{Reason: job.Live.Stopping}))
 			}

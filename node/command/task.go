@@ -141,3 +141,12 @@ func isTask(state *projection.State, id string) bool {
 	f := state.FunctionByRef(id, true)
 	return f != nil && f.IsTask()
 }
+
+// dataFromCode returns the eventlog.ItemCreated.DataFrom of a job that code calls or schedules. Code may pass on a webhook's
+// data, which an application must not take for a message of its own framework.
+func dataFromCode(state *projection.State, function string) string {
+	if isTask(state, function) {
+		return "code"
+	}
+	return ""
+}

@@ -91,6 +91,7 @@ class Run:
     @property
     def data_from(self) -> "str | None":
         """`"rule"` if that rule had `data` when it created the item, or `"message"` if it passed on a sender's message.
+        `"code"` for a task of an application that `call` or `schedule` has started.
         Edits and reruns keep the value. `None` for other runs, and for items from before 0.6.0."""
         return self._spec.get("data_from")
 

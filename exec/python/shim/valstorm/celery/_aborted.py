@@ -18,7 +18,7 @@ from celery.exceptions import ChordError, TaskError, TaskRevokedError, TimeLimit
 from valstorm._retry import Fail
 from valstorm._run import run
 from valstorm.celery._item import NAME_LENGTH_MAX
-from valstorm.celery._message import ENVELOPE, bare_request, request_of
+from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, request_of
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
 
@@ -64,8 +64,8 @@ def announce_revoked(task: Any, context: Any, reason: str) -> None:
 
 
 def _handle(app: Any, report: Record) -> Record:
-    if "message" in (report.get("data_from"), run.data_from):  # its sender must not choose errbacks, or send a pickle
-        report["data"].pop(ENVELOPE, None)
+    if ARGUMENTS_ONLY & {report.get("data_from"), run.data_from}:
+        (report.get("data") or {}).pop(ENVELOPE, None)
 
     task = app.tasks.get(report["task"]) or _stand_in(app, report["task"])
     context = Context(_request(app, report), hostname=app.current_task.request.hostname, called_directly=False)

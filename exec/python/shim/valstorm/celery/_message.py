@@ -36,6 +36,9 @@ ENVELOPE = "_celery"
 HIDDEN = "hidden_arguments"  # a property: the sender has replaced argsrepr or kwargsrepr
 REPRS = ("argsrepr", "kwargsrepr")
 
+# Data with such a run.data_from may be a webhook's. With an envelope, it could name any task, or send a pickle.
+ARGUMENTS_ONLY = frozenset(("message", "code"))
+
 _JSON = "application/json"
 _RESERVED = frozenset((ENVELOPE, "current_user"))
 _NO_CANVAS = dict.fromkeys(("callbacks", "errbacks", "chain", "chord"))

@@ -21,6 +21,7 @@ from valstorm.celery._message import ENVELOPE, bare_request
 from valstorm.client._request import Record
 
 _STEP = "Celery retry "  # and a number
+_REASON_LENGTH_MAX = 200  # all steps of a run share 256 KiB
 
 _current: ContextVar[Retries | None] = ContextVar("retries", default=None)
 
@@ -70,7 +71,7 @@ class Retries:
         if due - time() > AFTER_MAX or not _has_same_settings(self._request, retry, item["pool"]):
             return
 
-        is_stored = self._store(item["data"])
+        is_stored = self._store(item["data"], reason)
         if is_stored:
             raise Snooze(reason, after=max(0, due - time()), hold=None)
 
@@ -80,9 +81,13 @@ class Retries:
             broker, item = self._published
             broker.create(item)
 
-    def _store(self, data: Record) -> bool:
+    def _store(self, data: Record, reason: str) -> bool:
         """Returns False if the run has no room. Usually only the headers change, so the rest is not stored again."""
-        entry = {"run": run.id, "attempt": run.attempt, "headers": data[ENVELOPE]["headers"]}
+        entry = {
+            "reason": reason[:_REASON_LENGTH_MAX], "run": run.id, "attempt": run.attempt,
+            "headers": data[ENVELOPE]["headers"],
+        }
+
         rest = _with_headers(data, {})
         if ENVELOPE not in self.data or compact(rest) != compact(_with_headers(self.data, {})):
             entry["data"] = rest

@@ -19,7 +19,7 @@ from valstorm._run import run
 from valstorm._steps import is_failed_step
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._item import time_of
-from valstorm.celery._message import ENVELOPE, request_of
+from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, request_of
 from valstorm.celery._retries import Retries
 from valstorm.celery._revoke import has_marker, is_revoked
 from valstorm.celery._soft_limit import SoftLimit
@@ -53,8 +53,9 @@ class Tracer:
         self._soft_limit = SoftLimit()
 
     def run(self, name: str, data: Record) -> Any:
-        if run.data_from == "message" and ENVELOPE in data:  # a webhook could name any task as a callback
-            raise mark_recorded(TypeError("a rule's message may not contain _celery: send only keyword arguments"))
+        if run.data_from in ARGUMENTS_ONLY and ENVELOPE in data:
+            message = "data from a rule's message, a call or valstorm.schedule may not contain _celery: remove it"
+            raise mark_recorded(TypeError(message))
 
         task = self._app.tasks[name]
         retries = Retries(data)
@@ -85,7 +86,7 @@ class Tracer:
         if info and info.state == states.RETRY:
             if has_marker(self._app.backend, request["id"]):
                 return _discard_retry(task, request, "revoked")
-            retries.snooze(str(info.retval))
+            retries.snooze(_text(str(info.retval)))
         retries.send()  # also if the task has caught Celery's Retry
 
         if info is None:

@@ -120,6 +120,19 @@ class WithoutMessage(unittest.TestCase):
         self.assertEqual(ended_runs(shop.app.AsyncResult("plain"))[0]["result"], "plain!")
         self.assertIn("may not contain _celery", ended_runs(shop.app.AsyncResult("enveloped"))[0]["error"]["message"])
 
+    def test_code_passes_on_only_keyword_arguments(self):
+        code = """import valstorm
+def execute(current_user, **data):
+    valstorm.schedule("shop.echo", data=data, after="0s", key="passed/on")
+    valstorm.call("shop.echo", data)
+"""
+        belfry.function.create(name="pass on", code=code)
+        caller = belfry.wait(belfry.function.run("pass on", data={"_celery": {}}), PATIENCE)
+
+        (scheduled,) = ended_runs(shop.app.AsyncResult("passed"))
+        for run in (caller, scheduled):
+            self.assertIn("may not contain _celery", run["error"]["message"])
+
     def test_a_damaged_envelope_is_named(self):
         for envelope in ("text", {"args": 1}, {"positional": ["x"]}):
             self.assertIn("_celery", run_directly(shop.echo, {"_celery": envelope})["error"]["message"])

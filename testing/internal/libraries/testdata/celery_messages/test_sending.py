@@ -90,7 +90,8 @@ class Arguments(unittest.TestCase):
         result.get(PATIENCE)
 
         stored = items(result.id) + items(result.parent.id) + items(result.parent.parent.id)
-        self.assertEqual(len(stored), 5)
+        stored += ended_runs(result) + ended_runs(result.parent)
+        self.assertIn("Celery retry 1", json.dumps(stored))
         self.assertNotIn("swordfish", json.dumps(stored))
 
 
