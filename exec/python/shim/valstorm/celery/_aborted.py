@@ -64,7 +64,7 @@ def announce_revoked(task: Any, context: Any, reason: str) -> None:
 
 
 def _handle(app: Any, report: Record) -> Record:
-    if ARGUMENTS_ONLY & {report.get("data_from"), run.data_from}:
+    if report.get("data_from") in ARGUMENTS_ONLY or run.data_from in ARGUMENTS_ONLY:
         (report.get("data") or {}).pop(ENVELOPE, None)
 
     task = app.tasks.get(report["task"]) or _stand_in(app, report["task"])

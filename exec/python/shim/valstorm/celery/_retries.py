@@ -21,6 +21,7 @@ from valstorm.celery._message import ENVELOPE, bare_request
 from valstorm.client._request import Record
 
 _STEP = "Celery retry "  # and a number
+_METADATA = ("headers", "properties")
 _REASON_LENGTH_MAX = 200  # all steps of a run share 256 KiB
 
 _current: ContextVar[Retries | None] = ContextVar("retries", default=None)
@@ -39,7 +40,7 @@ class Retries:
         self._count = len(entries)
         for entry in entries:
             if entry and entry["run"] == run.id:  # a rerun may have kept the steps of another run
-                self.data = _with_headers(entry.get("data", self.data), entry["headers"])
+                self.data = _with_metadata(entry.get("data", self.data), entry["metadata"])
                 self.first_attempt = entry["attempt"] + 1
 
     @contextmanager
@@ -82,14 +83,14 @@ class Retries:
             broker.create(item)
 
     def _store(self, data: Record, reason: str) -> bool:
-        """Returns False if the run has no room. Usually only the headers change, so the rest is not stored again."""
+        """Returns False if the run has no room. Usually only metadata changes, so the rest is not stored again."""
         entry = {
             "reason": reason[:_REASON_LENGTH_MAX], "run": run.id, "attempt": run.attempt,
-            "headers": data[ENVELOPE]["headers"],
+            "metadata": {name: data[ENVELOPE].get(name, {}) for name in _METADATA},
         }
 
-        rest = _with_headers(data, {})
-        if ENVELOPE not in self.data or compact(rest) != compact(_with_headers(self.data, {})):
+        rest = _with_metadata(data, {})
+        if ENVELOPE not in self.data or compact(rest) != compact(_with_metadata(self.data, {})):
             entry["data"] = rest
 
         try:
@@ -120,8 +121,8 @@ def _take_entries() -> list[Record | None]:
     return [step.get("result") for step in journal if step["name"].startswith(_STEP)]
 
 
-def _with_headers(data: Record, headers: Record) -> Record:
-    return {**data, ENVELOPE: {**data.get(ENVELOPE, {}), "headers": headers}}
+def _with_metadata(data: Record, metadata: Record) -> Record:
+    return {**data, ENVELOPE: {**data.get(ENVELOPE, {}), **{name: metadata.get(name, {}) for name in _METADATA}}}
 
 
 def _has_same_settings(request: Record, retry: Record, pool: str) -> bool:

@@ -54,8 +54,7 @@ class Tracer:
 
     def run(self, name: str, data: Record) -> Any:
         if run.data_from in ARGUMENTS_ONLY and ENVELOPE in data:
-            message = "data from a rule's message, a call or valstorm.schedule may not contain _celery: remove it"
-            raise mark_recorded(TypeError(message))
+            raise TypeError("the data of a rule's message, call() or schedule() may not contain _celery: remove it")
 
         task = self._app.tasks[name]
         retries = Retries(data)
