@@ -12,7 +12,7 @@ from celery import beat, signals
 from celery.backends.base import DisabledBackend
 from celery.schedules import crontab
 
-from valstorm.celery import _beat_guard, _cron, _item, _message, _settings
+from valstorm.celery import _cron, _item, _message, _settings
 from valstorm.celery._receivers import receivers_of
 
 _SWITCH = "belfry_schedules"
@@ -31,6 +31,8 @@ _DATABASE = (
     "django_celery_beat: Belfry fires only beat_schedule, and does not see changes in Django's admin: "
     f"if you run celery beat -S django, keep it and set {_SWITCH} = False; otherwise set it to True"
 )
+
+send_entry = beat.Scheduler.apply_async  # Celery's own, before _beat_guard.py replaces it
 
 
 def schedules_of(app: Any) -> tuple[list[dict[str, Any]], list[str]]:
@@ -177,7 +179,7 @@ def _register_sender(app: Any, entry: Any) -> str:
     """Adds a task that sends the entry as beat does. With one for each entry, runs wait for executors that have it."""
 
     def send() -> Any:
-        result = _beat_guard.send_entry(beat.Scheduler(app, lazy=True), entry, advance=False)
+        result = send_entry(beat.Scheduler(app, lazy=True), entry, advance=False)
         return getattr(result, "id", None)
 
     send.__doc__ = f"Sends {entry.task} for an entry of beat_schedule, and returns the task id."

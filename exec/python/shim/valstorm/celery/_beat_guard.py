@@ -8,6 +8,7 @@ from typing import Any
 
 from celery import beat
 
+from valstorm.celery._beat import record_name, schedules_of, send_entry
 from valstorm.celery._transport import Transport
 
 _log = logging.getLogger("celery.beat")
@@ -17,8 +18,6 @@ _SKIPPED = (
     "To fire them here, set belfry_schedules = False and run belfry apply --prune"
 )
 
-send_entry = beat.Scheduler.apply_async
-
 
 def install() -> None:
     """The signal beat_init would not do: celery --quiet beat loads broker_transport only for its first message."""
@@ -26,8 +25,6 @@ def install() -> None:
 
 
 def _send_unless_belfry_fires(scheduler: Any, entry: Any, producer: Any = None, advance: bool = True, **kw: Any) -> Any:
-    from valstorm.celery._beat import record_name  # other senders need not load it
-
     if record_name(entry.name) not in _fired_by_belfry(scheduler.app):
         return send_entry(scheduler, entry, producer, advance, **kw)
 
@@ -38,8 +35,6 @@ def _send_unless_belfry_fires(scheduler: Any, entry: Any, producer: Any = None, 
 
 @functools.cache
 def _fired_by_belfry(app: Any) -> set[str]:
-    from valstorm.celery._beat import schedules_of
-
     if not isinstance(app.connection_for_write().transport, Transport):
         return set()
 

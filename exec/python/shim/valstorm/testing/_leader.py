@@ -75,7 +75,8 @@ class Leader:
         return entry
 
     def schedule(self, item: Message, data: Message | None) -> Message:
-        identity = item.get("request_id") or item.get("step", ""), item["name"]
+        scope: str = item.get("request_id", "") or item.get("step", "")
+        identity = scope, item["name"]
         if identity not in self.items:
             try:
                 at = _moment(item["at"]) if "at" in item else self.now + _length(item["after"])
