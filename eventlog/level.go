@@ -151,6 +151,11 @@ func (e *Event) Level() int {
 	if e.ofProjects() {
 		return LevelProjects
 	}
+	return e.levelOfPolicies()
+}
+
+// levelOfPolicies is that of limits if the event has a field that came with them, and else that of its type.
+func (e *Event) levelOfPolicies() int {
 	var p policies
 	until, priority := Time(0), false
 	switch d := e.Data.(type) {

@@ -71,5 +71,5 @@ func (e enqueuer) create(requestID string, body jsontext.Value) (*api.Item, erro
 // showItem adds an enqueued item to the timeline.
 func (a *attempt) showItem(item *api.Item) {
 	a.takeOutput(wire.Step{})
-	a.play.tell(a.run, Entry{What: Scheduled, Name: item.Name, Until: new(a.play.report.since(item.RunDateTime)), Result: jsontext.Value(item.Data)})
+	a.play.tell(a.run, Entry{What: Scheduled, Name: item.Name, Until: new(a.play.report.since(item.RunDateTime)), Result: item.Data})
 }

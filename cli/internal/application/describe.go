@@ -70,7 +70,7 @@ func Describe(ctx context.Context, cfg Config) (Description, error) {
 	if err != nil {
 		return Description{}, fmt.Errorf("the application cannot be imported: %w: set TMPDIR to a writable directory", err)
 	}
-	defer os.RemoveAll(temp)
+	defer func() { _ = os.RemoveAll(temp) }()
 
 	cmd, err := cfg.command(ctx, temp)
 	if err != nil {
@@ -119,7 +119,7 @@ func run(cmd *exec.Cmd, temp string) (r result, _ error) {
 	if err != nil {
 		return r, err
 	}
-	defer output.Close()
+	defer func() { _ = output.Close() }()
 
 	cmd.Stdout = output
 	cmd.Stderr = output
