@@ -2902,9 +2902,14 @@ class ClusterOperations:
         """
     def reload(
         self, *,
+        wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> Reloaded:
-        """Makes all nodes and executors read their secrets again."""
+        """Makes all nodes and executors read their secrets again.
+
+        Args:
+            wait: how long executors may take to import their applications; default: 3 seconds
+        """
     def backup(
         self, *,
         stream: _String,
@@ -6115,9 +6120,14 @@ class AsyncClusterOperations:
         """
     async def reload(
         self, *,
+        wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> Reloaded:
-        """Makes all nodes and executors read their secrets again."""
+        """Makes all nodes and executors read their secrets again.
+
+        Args:
+            wait: how long executors may take to import their applications; default: 3 seconds
+        """
     async def backup(
         self, *,
         stream: _String,

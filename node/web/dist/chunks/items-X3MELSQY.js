@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-LDQJTJ76.js";import"./chunk-IDP7ZE4Z.js";import"./chunk-HFLI3I6V.js";import"./chunk-64KEY3ZR.js";import"./chunk-TEHRWKOX.js";import"./chunk-JN6HT2WT.js";import"./chunk-PDIAT3B4.js";import"./chunk-H2IUNL55.js";import"./chunk-YD3AZNTD.js";import"./chunk-MV2RHGJB.js";export{r as Items,m as Says};

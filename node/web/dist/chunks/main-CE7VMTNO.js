@@ -1,0 +1,1 @@
+import"./chunk-F6VXSKIC.js";

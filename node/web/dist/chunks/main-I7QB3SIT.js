@@ -1,1 +1,0 @@
-import"./chunk-MV2RHGJB.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-EB6IQWMN.js";import"./chunk-7OBKRMRL.js";import"./chunk-ZFSTPGDJ.js";import"./chunk-KG2ZI5FY.js";import"./chunk-WDWLW7JC.js";import"./chunk-PDIAT3B4.js";import"./chunk-H2IUNL55.js";import"./chunk-YD3AZNTD.js";import"./chunk-MV2RHGJB.js";export{r as Rules,m as counted};

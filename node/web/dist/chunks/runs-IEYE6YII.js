@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-MTL44Q6T.js";import"./chunk-64KEY3ZR.js";import"./chunk-TEHRWKOX.js";import"./chunk-WDWLW7JC.js";import"./chunk-H2IUNL55.js";import"./chunk-YD3AZNTD.js";import"./chunk-MV2RHGJB.js";export{m as RunTable,r as Runs,p as Took};
