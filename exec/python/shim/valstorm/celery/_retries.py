@@ -22,7 +22,6 @@ from valstorm.client._request import Record
 
 _STEP = "Celery retry "  # and a number
 _METADATA = ("headers", "properties")
-_REASON_LENGTH_MAX = 200  # all steps of a run share 256 KiB
 
 _current: ContextVar[Retries | None] = ContextVar("retries", default=None)
 
@@ -72,7 +71,7 @@ class Retries:
         if due - time() > AFTER_MAX or not _has_same_settings(self._request, retry, item["pool"]):
             return
 
-        is_stored = self._store(item["data"], reason)
+        is_stored = self._store(item["data"])
         if is_stored:
             raise Snooze(reason, after=max(0, due - time()), hold=None)
 
@@ -82,10 +81,10 @@ class Retries:
             broker, item = self._published
             broker.create(item)
 
-    def _store(self, data: Record, reason: str) -> bool:
+    def _store(self, data: Record) -> bool:
         """Returns False if the run has no room. Usually only metadata changes, so the rest is not stored again."""
         entry = {
-            "reason": reason[:_REASON_LENGTH_MAX], "run": run.id, "attempt": run.attempt,
+            "run": run.id, "attempt": run.attempt,
             "metadata": {name: data[ENVELOPE].get(name, {}) for name in _METADATA},
         }
 

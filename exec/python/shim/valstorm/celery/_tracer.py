@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from datetime import datetime, timedelta, timezone
 from types import SimpleNamespace
 from typing import Any
@@ -29,6 +30,8 @@ _TEXT_LENGTH_MAX = 4096  # of a reason, or of a repr in place of a result
 
 _RESULT = _json.Value("result", _json.RESULT.bytes_max, ValueError, ValueError, "")
 _RESULT.warn = lambda _: None  # the result backend has the exact value
+
+_logger = logging.getLogger("valstorm.celery")
 
 
 class _TraceInfo(trace.TraceInfo):
@@ -85,6 +88,8 @@ class Tracer:
         if info and info.state == states.RETRY:
             if has_marker(self._app.backend, request["id"]):
                 return _discard_retry(task, request, "revoked")
+
+            _logger.info("%s", info.retval)  # an exception may quote a secret, which steps and results would not mask
             retries.snooze(_text(str(info.retval)))
         retries.send()  # also if the task has caught Celery's Retry
 
@@ -93,7 +98,7 @@ class Tracer:
         if info.retried_error is not None:
             raise info.retried_error
         if info.state == states.RETRY:
-            return _state(states.RETRY, str(info.retval))
+            return _state(states.RETRY, "the task raised Retry")
         if info.state == states.IGNORED:
             return _state(states.IGNORED, str(info.retval) or "the task raised Ignore")
         if info.state == states.REJECTED and info.retval.requeue and task.acks_late:  # as on Celery

@@ -83,7 +83,7 @@ def retry_with(self, *options, **kwargs):
     retries = self.request.retries
     print("retries:", retries)
     if retries < len(options):
-        self.retry(countdown=0, **options[retries])
+        self.retry(**{"countdown": 0, **options[retries]})
 
     delivery = self.request.delivery_info
     return {"retries": retries, "queue": delivery["routing_key"], "redelivered": delivery["redelivered"], **kwargs}

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 from celery import chord
 
 import shop
-from records import PATIENCE, belfry, ended_runs
+from records import PATIENCE, belfry, ended_runs, items
 
 
 def run_directly(task, data):
@@ -59,6 +59,12 @@ class Retries(unittest.TestCase):
         self.assertEqual(run["result"], {"retries": 2, "queue": "mail", "redelivered": False})
         self.assertIn("retries: 2", json.dumps(belfry.run.logs(run["id"])))
 
+    def test_the_exception_goes_to_the_output_where_secrets_are_masked(self):
+        (run,) = ended_runs(shop.retry_once.delay())
+
+        self.assertIn("OSError('busy')", json.dumps(belfry.run.logs(run["id"])))
+        self.assertNotIn("busy", json.dumps(run["steps"][0]["result"]))
+
     def test_a_run_fails_with_its_last_retry_and_a_rerun_begins_again(self):
         run = run_directly(shop.always_busy, {})
         rerun = belfry.wait(belfry.run.retry(run["id"], keep_steps=True), PATIENCE)
@@ -72,7 +78,7 @@ class Retries(unittest.TestCase):
         self.assertEqual(run["result"]["value"], value)
 
     def test_a_retry_that_its_run_cannot_take_is_another_item(self):
-        for options in ({"queue": "mail"}, {"time_limit": 500}, {"throw": False}):
+        for options in ({"queue": "mail"}, {"time_limit": 500}, {"priority": 3}, {"throw": False}):
             result = shop.retry_with.delay(options)
             ended_runs(result)
             self.assertEqual(ended_runs(result)[1]["result"]["retries"], 1, options)
@@ -81,6 +87,15 @@ class Retries(unittest.TestCase):
         result = shop.grow_and_retry.delay("x" * 150_000)
         self.assertEqual(result.get(PATIENCE), 150_002)
         self.assertEqual(len(ended_runs(result)), 2)
+
+    def test_a_retry_waits_for_its_eta(self):
+        for days, count in ((2, 1), (40, 2)):  # a snooze has at most 30 days
+            result = shop.retry_with.delay({"countdown": days * 86400})
+            ended_runs(shop.add.delay(1, 2))  # the only worker takes this one later
+
+            stored = items(result.id)
+            self.assertEqual(len(stored), count)
+            self.assertEqual(belfry.item.get(stored[-1]["id"], wait="300ms")["status"], "Queued")
 
     def test_an_expired_retry_fails_the_run(self):
         (run,) = ended_runs(shop.retry_with.delay({"expires": -1}))
