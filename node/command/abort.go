@@ -7,6 +7,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -23,6 +24,7 @@ type abort struct {
 	Timeout  float64        `json:"timeout,omitzero"` // in seconds
 	Data     jsontext.Value `json:"data,omitzero"`
 	DataFrom string         `json:"data_from,omitzero"`
+	Steps    jsontext.Value `json:"steps,omitzero"` // of a failed run
 }
 
 // AbortReports returns an item of eventlog.Task.OnAbort for each job that the events of one command abort. Call it before
@@ -77,13 +79,14 @@ func abortReport(state *projection.State, end *eventlog.Event, job *projection.J
 	item.RunDateTime = end.Time
 	item.RunningUser = eventlog.UserID(job.Live.Runner())
 	item.LedBy = job.Live.LedBy
-	item.Data, _ = json.Marshal(describeAbort(end, job, state.FunctionOf(job)), jsontext.AllowInvalidUTF8(true)) // stored data is valid
+	item.Data, _ = json.Marshal(describeAbort(state, end, job), jsontext.AllowInvalidUTF8(true)) // stored data is valid
 
 	id := derivedID(eventlog.PrefixItem, end.Time, "abort", job.ID)
 	return BySystem(end.Time).event(eventlog.EntityItem, id, 1, item)
 }
 
-func describeAbort(end *eventlog.Event, job *projection.Job, f *projection.Function) abort {
+func describeAbort(state *projection.State, end *eventlog.Event, job *projection.Job) abort {
+	f := state.FunctionOf(job)
 	a := abort{
 		Task: f.Task.Name, Run: job.RunID(), Data: job.Live.Data, DataFrom: job.Live.DataFrom,
 		Pool: job.Live.Pool, Priority: job.Live.Priority, Timeout: time.Duration(job.Live.TimeoutOr(f.Timeout)).Seconds(),
@@ -93,6 +96,7 @@ func describeAbort(end *eventlog.Event, job *projection.Job, f *projection.Funct
 		a.Cause = "failed"
 		a.Error = failed.Error.Type
 		a.Reason = failed.Error.Message
+		a.Steps = stepResults(state, job)
 		return a
 	}
 
@@ -106,4 +110,18 @@ func describeAbort(end *eventlog.Event, job *projection.Job, f *projection.Funct
 		a.Cause = "canceled"
 	}
 	return a
+}
+
+// stepResults tells how far a run has come. It returns nil unless they fit beside the data, since the commit must have room.
+func stepResults(state *projection.State, job *projection.Job) jsontext.Value {
+	var steps []eventlog.RunStep
+	for _, step := range state.Steps(job) {
+		steps = append(steps, eventlog.RunStep{Name: step.Name, Kind: step.Kind, Result: step.Result})
+	}
+
+	encoded, err := json.Marshal(steps, jsontext.AllowInvalidUTF8(true))
+	if err != nil || len(steps) == 0 || len(job.Live.Data)+len(encoded) > api.DataBytesMax {
+		return nil
+	}
+	return encoded
 }

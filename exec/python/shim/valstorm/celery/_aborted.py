@@ -19,6 +19,7 @@ from valstorm._retry import Fail
 from valstorm._run import run
 from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, request_of
+from valstorm.celery._retries import latest_message
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
 
@@ -66,6 +67,8 @@ def announce_revoked(task: Any, context: Any, reason: str) -> None:
 def _handle(app: Any, report: Record) -> Record:
     if report.get("data_from") in ARGUMENTS_ONLY or run.data_from in ARGUMENTS_ONLY:
         (report.get("data") or {}).pop(ENVELOPE, None)
+    if run.data_from not in ARGUMENTS_ONLY:  # steps contain envelopes too
+        report["data"], _ = latest_message(report.get("data") or {}, report.get("steps", []), report["run"])
 
     task = app.tasks.get(report["task"]) or _stand_in(app, report["task"])
     context = Context(_request(app, report), hostname=app.current_task.request.hostname, called_directly=False)

@@ -30,17 +30,12 @@ class Retries:
     """The retries of a run, as one attempt sees them."""
 
     def __init__(self, data: Record) -> None:
-        self.data = data  # of the latest message
-        self.first_attempt = 1  # of that message
         self._request: Record = {}
         self._published: tuple[Broker, Record] | None = None
 
-        entries = _take_entries()
-        self._count = len(entries)
-        for entry in entries:
-            if entry and entry["run"] == run.id:  # a rerun may have kept the steps of another run
-                self.data = _with_metadata(entry.get("data", self.data), entry["metadata"])
-                self.first_attempt = entry["attempt"] + 1
+        steps = _take_steps()
+        self._count = len(steps)
+        self.data, self.first_attempt = latest_message(data, steps, run.id)
 
     @contextmanager
     def intercepting(self, request: Record) -> Iterator[None]:
@@ -108,7 +103,19 @@ def intercept(broker: Broker, headers: Record, items: list[Record]) -> bool:
     return retries.intercept(broker, headers, items[0])
 
 
-def _take_entries() -> list[Record | None]:
+def latest_message(data: Record, steps: list[Record], run_id: str) -> tuple[Record, int]:
+    """Returns the data of a run's last retry, or else its own, and the first attempt with that data."""
+    first_attempt = 1
+    for step in steps:
+        entry = step.get("result")
+        if step["name"].startswith(_STEP) and entry and entry["run"] == run_id:  # a rerun may keep the original's steps
+            data = _with_metadata(entry.get("data", data), entry["metadata"])
+            first_attempt = entry["attempt"] + 1
+
+    return data, first_attempt
+
+
+def _take_steps() -> list[Record]:
     """Removes the retries from the journal, since the task's own steps must replay without them."""
     journal = run._spec.pop("steps", ())
     others = [step for step in journal if not step["name"].startswith(_STEP)]
@@ -117,7 +124,7 @@ def _take_entries() -> list[Record | None]:
     elif journal:
         _steps._running().worker.unmute()
 
-    return [step.get("result") for step in journal if step["name"].startswith(_STEP)]
+    return [step for step in journal if step["name"].startswith(_STEP)]
 
 
 def _with_metadata(data: Record, metadata: Record) -> Record:

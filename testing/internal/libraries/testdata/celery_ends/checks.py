@@ -165,6 +165,9 @@ class Ends(Case):
         result = shop.idempotent.delay("exit", always=True)
         self.expect(result, WorkerLostError, *["began"] * 4, "failure:WorkerLostError")
 
+    def test_a_crash_repeats_only_the_last_retry(self):
+        self.assertEqual(get(shop.crash_on_page_two.delay(1)), {"page": 2, "retries": 1})
+
 
 class Control(Case):
     def test_revoke_reaches_exactly_its_ids(self):

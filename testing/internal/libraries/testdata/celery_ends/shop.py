@@ -93,6 +93,15 @@ def idempotent(self, how, always=False):
     return "redelivered"
 
 
+@app.task(bind=True, acks_late=True, reject_on_worker_lost=True)
+def crash_on_page_two(self, page):
+    if self.request.delivery_info["redelivered"]:
+        return {"page": page, "retries": self.request.retries}
+    if page == 1:
+        raise self.retry([2], countdown=0)
+    os._exit(1)
+
+
 @app.task
 def revoke(task_id):
     app.control.revoke(task_id)
