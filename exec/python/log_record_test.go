@@ -12,6 +12,7 @@ func TestALogLineKeepsItsLevelAndExtraFields(t *testing.T) {
 	t.Parallel()
 	r := open(t, python.Config{Secrets: map[string]string{"TOKEN": "hunter2-xyzzy", "PIN": "987654"}})
 	jobFor := warmJobs(t)
+	const ownFormatter = `logging.root.handlers[0].setFormatter(type("Redacting", (logging.Formatter,), {})()); error("a", extra={"n": 1})`
 
 	for _, c := range []struct{ name, body, want string }{
 		{"the text stays", `info("paid", extra={"order": "A", "n": 2**70, "at": [{1: None}]})`, `0 INFO root: paid {"order":"A","n":1180591620717411303424,"at":[{"1":null}]};`},
@@ -21,6 +22,8 @@ func TestALogLineKeepsItsLevelAndExtraFields(t *testing.T) {
 		{"bad values are counted", `a = []; a += [a] * 99; info("", extra={"a": a, "b": "x" * 2000, "c": 1})`, `0 INFO root:  {"c":1,"_left_out":2};`},
 		{"private fields are skipped", `info("", extra={"_logger": 1})`, `0 INFO root:  ;`},
 		{"the code's handler prints", `import logging, sys; logging.basicConfig(); error("a", extra={"n": 1}); print("b", file=sys.stderr)`, `40 ERROR:root:a {"n":1};0 b ;`},
+		{"a formatter class decides", `import logging; logging.basicConfig(); ` + ownFormatter, `40 a ;`},
+		{"also in Belfry's handler", `import logging; ` + ownFormatter, `40 a ;`},
 		{"secrets are masked", `info("", extra={"hunter2-xyzzy": ["is hunter2-xyzzy", 987654]})`, `0 INFO root:  {"***":["is ***","***"]};`},
 	} {
 		j := jobFor("import decimal; from logging import info, error; " + c.body)

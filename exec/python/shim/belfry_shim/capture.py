@@ -143,7 +143,7 @@ class Handler(logging.Handler):
         except Exception:
             self.handleError(record)
             return
-        self._output.send("log", 2, text + b"\n", **details_of(record))
+        self._output.send("log", 2, text + b"\n", **details_of(record, self.formatter))
 
 
 def _printed(record):

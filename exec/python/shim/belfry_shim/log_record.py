@@ -30,16 +30,19 @@ def details_of_writer(frame: FrameType | None) -> dict[str, Any]:
     """frame writes to a stream. If it is a StreamHandler's, as after basicConfig, the text is that of its record."""
     if frame is None or frame.f_code is not _EMIT or "record" not in frame.f_locals:
         return {}
-    return details_of(frame.f_locals["record"])
+    return details_of(frame.f_locals["record"], getattr(frame.f_locals.get("self"), "formatter", None))
 
 
-def details_of(record: logging.LogRecord) -> dict[str, Any]:
+def details_of(record: logging.LogRecord, formatter: logging.Formatter | None) -> dict[str, Any]:
     """Returns the fields that the message to the runtime needs besides the text."""
     details: dict[str, Any] = {}
 
     level = record.levelno
     if isinstance(level, int) and level != logging.INFO:
         details["level"] = min(max(level, logging.DEBUG), logging.CRITICAL)
+
+    if formatter is not None and type(formatter) is not logging.Formatter:  # it may redact the fields, or print them
+        return details
 
     given = [(name, value) for name, value in vars(record).items() if name not in _STANDARD and not _is_private(name)]
     if given:
