@@ -88,7 +88,7 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 		if pair.record != nil && p.owns(pair.record) {
 			x.takeEdits(pair, options.Overwrite)
 		} else if pair.record != nil {
-			x.notef("%v is in %s, but the record in Belfry does not belong to this project, so it is left out: see belfry apply --dry-run", pair.entry, pair.file())
+			x.notef("%v is in %s, but the record in Belfry does not belong to this project, so it is left out: see belfry apply DIR --dry-run", pair.entry, pair.file())
 		} else {
 			x.notef("%v of %s does not exist in Belfry: apply creates it, unless you remove it from the file", pair.entry, pair.file())
 		}

@@ -45,7 +45,7 @@ func (x *exporter) takeApp(p *Project, fresh, overwrite bool) {
 // takeTask writes the settings that were changed by hand. table may be nil.
 func (x *exporter) takeTask(r *record, table *entry, fresh, overwrite bool) {
 	if r.changedByHand("name") || r.changedByHand("task") {
-		x.notef("%v was renamed or redefined manually, which is left out: belfry apply --overwrite undoes it", r)
+		x.notef("%v was renamed or redefined manually, which is left out: belfry apply DIR --overwrite undoes it", r)
 	}
 
 	hadTable := fresh && r.Applied.File == manifest

@@ -34,7 +34,7 @@ func (d *dispatcher) checkApplications(now time.Time) {
 	e.app.checkAt = time.Time{}
 
 	if tasks := e.app.unapplied(appliedTasks(d.decider.state)); len(tasks) > 0 {
-		d.cfg.Logger.Warn("an executor has tasks that are not functions yet, so they cannot be enqueued: run belfry apply",
+		d.cfg.Logger.Warn("an executor has tasks that are not functions yet, so they cannot be enqueued: run belfry apply --app MODULE",
 			"executor", e.id.name, "task", tasks[0], "more_tasks", len(tasks)-1)
 	}
 	if other, pool := e.app.sharesPool(all); other != "" {
@@ -72,7 +72,7 @@ func (l Live) taskNotes() (notes []string) {
 	applied := appliedTasks(l.dispatcher.decider.state)
 	for _, e := range all {
 		if tasks := e.app.unapplied(applied); len(tasks) > 0 {
-			notes = append(notes, fmt.Sprintf(`no function names %d of the tasks of %s, such as %.200q, so they cannot be enqueued: run "belfry apply" in its project`,
+			notes = append(notes, fmt.Sprintf(`no function names %d of the tasks of %s, such as %.200q, so they cannot be enqueued: run "belfry apply --app %[2]s" in its project`,
 				len(tasks), e.app.module, tasks[0]))
 		}
 		if other, pool := e.app.sharesPool(all); other != "" {

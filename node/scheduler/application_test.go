@@ -249,7 +249,7 @@ func TestTheLogWarnsOfMistakesInADeploy(t *testing.T) {
 		e.load("blog", wire.AllPools, "publish")
 		h.do(h.newItem("mail", "mail", 5*time.Second))
 		time.Sleep(time.Minute)
-		for _, want := range []string{`belfry apply" executor=new task=publish`, "pool=default app=blog other_app=shop", "task=mail pool=default"} {
+		for _, want := range []string{`belfry apply --app MODULE" executor=new task=publish`, "pool=default app=blog other_app=shop", "task=mail pool=default"} {
 			if !logged.have(want) {
 				t.Errorf("%q is missing in the log:\n%s", want, logged)
 			}

@@ -15,7 +15,7 @@ _log = logging.getLogger("celery.beat")
 
 _SKIPPED = (
     "beat skips the entries that Belfry fires: %s. "
-    "To fire them here, set belfry_schedules = False and run belfry apply --prune"
+    "To fire them here, set belfry_schedules = False and run belfry apply --app MODULE --prune"
 )
 
 

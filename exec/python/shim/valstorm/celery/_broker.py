@@ -52,8 +52,10 @@ class Broker:
             if error.code in ("unavailable", "timeout"):
                 raise OperationalError(str(error)) from error
             if error.code == "not_found" and error.field == "function":
-                message = "Belfry has no task %r: run belfry apply in the project that defines it" % item["function"]
+                message = "Belfry has no task %r: run belfry apply --app MODULE in its project" % item["function"]
                 raise BelfryError(error.code, message, error.field) from None
+            if error.code == "unauthorized":
+                error.message += "; a broker URL takes the token as in belfrys://:TOKEN@HOST:PORT"
             raise
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Mapping
 from datetime import datetime, timedelta, timezone
 from math import ceil
@@ -53,6 +54,8 @@ def item_of(app: Any, headers: Record, queue: str, nonce: str) -> Record:
         time_limit = app.conf.task_time_limit
     if time_limit and time_limit <= TIMEOUT_MAX.total_seconds():
         item["timeout"] = _duration(time_limit)
+    elif time_limit:
+        warnings.warn("a time_limit above 7 days has no effect on %s: shorten it" % headers["task"])
     return item
 
 

@@ -83,7 +83,7 @@ def _parse(path: Path, text: str) -> Table:
     try:
         return parse(text)
     except ValueError:
-        raise ValueError("%s has invalid TOML: belfry apply --dry-run names the line" % path) from None
+        raise ValueError("%s has invalid TOML: belfry apply DIR --dry-run names the line" % path) from None
 
 
 def _read(path: Path) -> str:

@@ -107,6 +107,10 @@ class Options(unittest.TestCase):
     def test_a_built_in_task_gets_the_time_limit_of_the_application(self):
         self.assertEqual(item(shop.add.starmap([(1, 2)]).apply_async())["timeout"], "1h")
 
+    def test_a_time_limit_without_effect_gets_a_warning(self):
+        with self.assertWarnsRegex(UserWarning, "above 7 days"):
+            shop.add.apply_async((1, 2), time_limit=8 * 86400)
+
     def test_priorities_can_count_as_on_redis(self):
         self.assertEqual(item(send_by(URL, {"priority_order": "low_first"}, priority=7))["priority"], -7)
 
@@ -164,6 +168,11 @@ class Refusals(unittest.TestCase):
             with self.assertRaisesRegex(BelfryError, "the broker URL") as raised:
                 send_by(url % host)
             self.assertNotIn("swordfish", str(raised.exception))
+
+    def test_a_refused_token_shows_its_place_in_the_url(self):
+        refusal = BelfryError("unauthorized", "a token is needed")  # this node needs none
+        with mock.patch("valstorm.client._session.Session.enqueue", side_effect=refusal):
+            self.assertRaisesRegex(BelfryError, "belfrys://:TOKEN@", send_by, URL)
 
     def test_belfrys_needs_tls(self):
         with self.assertRaisesRegex(BelfryError, "does not encrypt"):
