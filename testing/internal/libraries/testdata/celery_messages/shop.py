@@ -96,6 +96,14 @@ def grow_and_retry(self, text):
     return len(text)
 
 
+@app.task(bind=True)
+def work_and_retry(self):
+    first = valstorm.step("first", lambda: self.request.retries)
+    if not self.request.retries:
+        raise self.retry(countdown=0, headers={"child": add.delay(1, 2).id})
+    return {"first": first, "child": self.request.child}
+
+
 @app.task(autoretry_for=[OSError], max_retries=1, default_retry_delay=0)
 def always_busy():
     raise OSError("busy in attempt %d" % valstorm.run.attempt)

@@ -88,6 +88,12 @@ class Retries(unittest.TestCase):
         self.assertEqual(result.get(PATIENCE), 150_002)
         self.assertEqual(len(ended_runs(result)), 2)
 
+    def test_a_retry_keeps_the_steps_and_other_messages_of_its_task(self):
+        (run,) = ended_runs(shop.work_and_retry.delay())
+
+        self.assertEqual(run["result"]["first"], 0)
+        self.assertEqual(shop.app.AsyncResult(run["result"]["child"]).get(PATIENCE), 3)
+
     def test_a_retry_waits_for_its_eta(self):
         for days, count in ((2, 1), (40, 2)):  # a snooze has at most 30 days
             result = shop.retry_with.delay({"countdown": days * 86400})
