@@ -25,7 +25,7 @@ func (f FunctionSpec) IsTask() bool { return f.Task.Name != "" }
 // taskPool allows the usual names of queues. They need no quotes in a printed command, and lists separate them by commas.
 var taskPool = regexp.MustCompile(`^[\pL\pN_.:@/+={}-]+$`)
 
-// taskPoolMax bounds such a name, in characters. As a count in taskPool, it would take 8 MB in each process.
+// taskPoolMax bounds such a name, in characters. As a count in taskPool, it would allocate 8 MB at each start.
 const taskPoolMax = 200
 
 // IsTaskPool says whether tasks may have a pool of this name. The pools of stored code have stricter names.
