@@ -107,7 +107,8 @@ func inBubbleWith(t *testing.T, cfg exec.Config, wrap func(*fakeRuntime) exec.Ru
 		cfg.Name = name
 		cfg.Logger = slog.New(&h.ignored)
 		var err error
-		if h.exec, err = exec.New(cfg, h.execNC, wrap(h.runtime)); err != nil {
+		h.exec, err = exec.New(cfg, h.execNC, wrap(h.runtime))
+		if err != nil {
 			t.Fatal(err)
 		}
 		if err = h.exec.Start(h.t.Context()); err != nil {

@@ -135,7 +135,8 @@ func (e *executor) ask(body []byte) {
 	_ = json.Unmarshal(body, &a)
 	e.mu.Lock()
 	e.questions = append(e.questions, a)
-	answer, unanswered := e.describe(true), e.unanswered
+	answer := e.describe(true)
+	unanswered := e.unanswered
 	e.unanswered = max(0, unanswered-1)
 	e.mu.Unlock()
 	if unanswered > 0 {
