@@ -8,6 +8,9 @@ import typing
 
 import valstorm
 
+# These import a library that this Python may not have. make libraries uses their names.
+INTEGRATIONS = {"valstorm.celery"}
+
 
 def public(thing):
     return [name for name in dir(thing) if not name.startswith("_") and not hasattr(BaseException, name)]
@@ -33,7 +36,7 @@ def show_call(path, function):
 
 modules = [valstorm]
 for found in pkgutil.iter_modules(valstorm.__path__, "valstorm."):
-    if "._" not in found.name:
+    if "._" not in found.name and found.name not in INTEGRATIONS:
         modules.append(importlib.import_module(found.name))
 for module in modules:
     for name in public(module):
