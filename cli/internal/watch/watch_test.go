@@ -33,7 +33,7 @@ func save(t *testing.T, text string, files ...string) {
 func TestWait(t *testing.T) {
 	for name, test := range map[string]struct {
 		edit func(*testing.T)
-		want string // what each call returns
+		want string // the result of each call
 	}{
 		"a file grows":          {func(t *testing.T) { save(t, "longer", "a.py") }, "[a.py]"},
 		"only the time changes": {func(t *testing.T) { must(t, os.Chtimes("a.py", time.Time{}, time.Unix(9e8, 0))) }, "[a.py]"},

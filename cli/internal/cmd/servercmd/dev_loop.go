@@ -171,7 +171,7 @@ func (l *devLoop) stopNode(ctx context.Context) error {
 func removeBytecode(files []string) {
 	for _, file := range files {
 		cache := filepath.Join(filepath.Dir(file), "__pycache__")
-		entries, _ := os.ReadDir(cache) // most often there is none
+		entries, _ := os.ReadDir(cache) // the directory may be missing
 
 		for _, entry := range entries {
 			module, _, _ := strings.Cut(entry.Name(), ".")

@@ -53,7 +53,7 @@ func levelOf(python int) slog.Level {
 // groupOf makes a group of extra fields, so that they cannot replace attributes such as run. slog omits an empty group.
 func groupOf(extra jsontext.Value) slog.Value {
 	var fields map[string]jsontext.Value
-	_ = json.Unmarshal(extra, &fields) // it fails only if there are none
+	_ = json.Unmarshal(extra, &fields) // a line without extra fields leaves fields empty
 
 	var attrs []slog.Attr
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
