@@ -8,6 +8,7 @@ dependencies:
   - celery=5.6
   - cryptography=50.0
   - django=6.0
+  - fastapi-core=0.135
   - grpcio=1.80
   - httpx=0.28
   - jinja2=3.1
@@ -38,4 +39,5 @@ dependencies:
   - sqlalchemy=2.1
   - structlog=25.5
   - tqdm=4.70
+  - uvicorn=0.48
   - xlsxwriter=3.2
