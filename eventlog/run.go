@@ -154,6 +154,8 @@ type Error struct {
 	Type      string `json:"type"`
 	Message   string `json:"message"`
 	Traceback string `json:"traceback,omitzero"`
+	// ClassPath is the module and the qualified name of the exception's class. Built-in exceptions and Belfry's own have none.
+	ClassPath string `json:"class_path,omitzero"`
 }
 
 // Interrupted ends an attempt without a result. The next attempt may follow at once.

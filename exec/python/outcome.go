@@ -111,6 +111,7 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 				Type:      cut(answer.Error.Type, errorTypeBytesMax),
 				Message:   cut(answer.Error.Message, wire.MessageBytesMax),
 				Traceback: cut(answer.Error.Traceback, wire.TracebackBytesMax),
+				ClassPath: cut(answer.Error.ClassPath, errorTypeBytesMax),
 			},
 		}
 		o.Recorded = answer.Recorded

@@ -263,3 +263,19 @@ func TestCancel(t *testing.T) {
 		t.Errorf("got outcome %s of a run that was canceled before its start, want canceled", outcome.Kind)
 	}
 }
+
+func TestAnErrorNamesTheModuleOfItsClass(t *testing.T) {
+	t.Parallel()
+	r, jobFor := borrow(t), warmJobs(t)
+
+	for body, want := range map[string]string{
+		"import imaplib; raise imaplib.IMAP4.abort": "imaplib.IMAP4.abort",
+		"import valstorm; raise valstorm.Fail":      "",
+		"raise KeyError":                            "",
+	} {
+		outcome, _ := run(t, r, jobFor(body))
+		if outcome.Error == nil || outcome.Error.ClassPath != want {
+			t.Errorf("%s: got %+v, want the class path %q", body, outcome.Error, want)
+		}
+	}
+}

@@ -134,6 +134,8 @@ type Error struct {
 	Type      string `json:"type"` // the exception's class, or a type of Belfry's: Timeout, WorkerCrashed, ResultNotJSON, ResultTooLarge …
 	Message   string `json:"message"`
 	Traceback string `json:"traceback,omitzero"`
+	// ClassPath is the module and the qualified name of the exception's class. Built-in exceptions and Belfry's own have none.
+	ClassPath string `json:"class_path,omitzero"`
 }
 
 // ExtraBytesMax bounds LogLine.Extra.

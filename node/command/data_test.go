@@ -119,7 +119,7 @@ func TestDeeplyNestedResultsFail(t *testing.T) {
 func TestInvalidUTF8InReportsIsReplaced(t *testing.T) {
 	s := given(functionID, function(), itemID, item(func(c *eventlog.ItemCreated) { c.Retry = &eventlog.Retry{MaxAttempts: 3, Multiplier: 1} }), claimed(1))
 	f := finish(1, command.EndedFailed)
-	f.Error = eventlog.Error{Type: "E\xff", Message: "\xffm", Traceback: strings.Repeat("\xff", 100_000)}
+	f.Error = eventlog.Error{Type: "E\xff", ClassPath: "m.E\xff", Message: "\xffm", Traceback: strings.Repeat("\xff", 100_000)}
 	f.Logs = []eventlog.LogLine{{Stream: "s\xff", Text: "t\xff"}}
 	events, _ := command.Decide(s.State, f)
 	if read := readBack(t, events[0]); !reflect.DeepEqual(read.Data, events[0].Data) {

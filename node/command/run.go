@@ -355,7 +355,12 @@ const (
 )
 
 func bounded(e eventlog.Error) eventlog.Error {
-	return eventlog.Error{Type: cut(e.Type, errorTypeMax), Message: cut(e.Message, messageMax), Traceback: cut(e.Traceback, tracebackMax)}
+	return eventlog.Error{
+		Type:      cut(e.Type, errorTypeMax),
+		Message:   cut(e.Message, messageMax),
+		Traceback: cut(e.Traceback, tracebackMax),
+		ClassPath: cut(e.ClassPath, errorTypeMax),
+	}
 }
 
 // cut shortens s to most bytes, at the end of a character, and appends "…". It replaces invalid

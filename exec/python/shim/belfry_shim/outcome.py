@@ -34,6 +34,7 @@ def describe(error, filename, hints):
         "type": _cut(kind, 200),
         "message": _cut(message, MESSAGE_BYTES_MAX),
         "traceback": _cut(trace, TRACEBACK_BYTES_MAX),
+        "class_path": _cut(_try(lambda: _class_path(type(error))) or "", 200),
     }
 
 
@@ -48,6 +49,12 @@ def captured(error):
         return line.decode() if len(line) <= MESSAGE_BYTES_MAX else ""
 
     return _try(last) or ""
+
+
+def _class_path(kind):
+    if kind.__module__.partition(".")[0] in ("builtins", "belfry_shim", "valstorm"):
+        return ""
+    return "%s.%s" % (kind.__module__, kind.__qualname__)
 
 
 def _traceback(error, filename):
