@@ -193,3 +193,15 @@ func childrenOf(parent int) (pids []int) {
 	}
 	return pids
 }
+
+func TestAnAnnotationThatJSONCannotSatisfyIsAWarning(t *testing.T) {
+	t.Parallel()
+
+	const code = "from decimal import Decimal\ndef execute(current_user, price: Decimal, **kwargs): pass\n"
+	got, err := borrow(t).Check(t.Context(), wire.Check{Name: "f", Code: code})
+
+	want := []string{"line 2: price arrives as plain JSON, because annotations convert nothing: make the Decimal in the code"}
+	if err != nil || got.Error != nil || !slices.Equal(got.Warnings, want) {
+		t.Errorf("got %+v, want the warnings %q: %v", got, want, err)
+	}
+}

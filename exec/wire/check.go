@@ -22,7 +22,7 @@ type Checked struct {
 	// Missing has the modules that valid code imports and Python, the path of the interpreter, does not find.
 	Missing []string `json:"missing,omitzero"`
 	Python  string   `json:"python,omitzero"`
-	// Warnings name the lines of valid code that may keep a run with steps from going on as it began.
+	// Warnings name the lines of valid code that are probably mistakes, such as a clock outside of a step.
 	Warnings []string `json:"warnings,omitzero"`
 	// Unavailable says why the executor could not check the code.
 	Unavailable string `json:"unavailable,omitzero"`

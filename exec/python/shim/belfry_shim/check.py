@@ -20,7 +20,7 @@ def check(code, files=None):
     tree, flaw = _parse(MAIN, code)
     if flaw:
         return flaw
-    found = list(_executes(tree.body))
+    found = list(definitions(tree.body))
     if not found:
         return _flaw("there is no function execute; %s and put your code inside it, indented" % WRITE, 0, 0)
     if found[-1] is None:
@@ -108,7 +108,7 @@ def works(code):
     )
 
 
-def _executes(body):
+def definitions(body):
     """Yields each definition of execute in these statements, and in the branches of if, try, with …. For
     a function or lambda it yields the node. If execute is assigned, imported or decorated, it yields None."""
     for node in body:
@@ -124,10 +124,10 @@ def _executes(body):
                 yield node.value if isinstance(node.value, ast.Lambda) else None
         else:
             for branch in ("body", "orelse", "finalbody"):
-                yield from _executes(_statements(node, branch))
+                yield from definitions(_statements(node, branch))
             for part in ("handlers", "cases"):
                 for inner in getattr(node, part, ()):
-                    yield from _executes(inner.body)
+                    yield from definitions(inner.body)
 
 
 def _binds(target):

@@ -14,7 +14,7 @@ STEPS = {module + name for module in ("valstorm.", "valstorm.aio.") for name in 
 def call_names(module: Module) -> dict[ast.Call, str]:
     """The full name of each call of something imported; "" for other calls."""
     imported = imported_names(module)
-    return {node: _name(node.func, imported) for node in module.nodes if isinstance(node, ast.Call)}
+    return {node: full_name(node.func, imported) for node in module.nodes if isinstance(node, ast.Call)}
 
 
 @once
@@ -39,7 +39,7 @@ def imported_names(module: Module) -> dict[str, str]:
     return names
 
 
-def _name(node: ast.expr, imported: dict[str, str]) -> str:
+def full_name(node: ast.expr, imported: dict[str, str]) -> str:
     """The full name of something imported, such as datetime.datetime.now; "" for all else."""
     path = ""
     while isinstance(node, ast.Attribute):
