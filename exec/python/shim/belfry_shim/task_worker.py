@@ -10,6 +10,7 @@ from typing import Any
 
 from valstorm._application import Application, is_recorded
 from valstorm._hooks import Hooks
+from valstorm._tasks.lifespan import Lifespans
 
 from belfry_shim import origin, sentry_support
 from belfry_shim.capture import Capture
@@ -51,6 +52,7 @@ class TaskWorker(Worker):
         super().__init__(channel, last_stacks, life)
         self._app = app
         self._hooks = Hooks("", life.finish)
+        self.lifespans = Lifespans(life.loop.loops.finish)
         self._runs = 0
         self._runs_max = description.get("runs_per_process")
         self._bytes_max = description.get("memory_per_process")
@@ -88,11 +90,11 @@ class TaskWorker(Worker):
         return ""
 
     def shut_down(self, interrupted: bool) -> int:
-        try:
-            self._app.stop_worker()
-            sentry_support.flush()
-        except Exception:
-            traceback.print_exc()
+        for stop in (self.lifespans.close, self._app.stop_worker, sentry_support.flush):
+            try:
+                stop()
+            except Exception:
+                traceback.print_exc()
 
         super().shut_down(interrupted)
         return 0 if interrupted else EXIT_RETIRED
@@ -113,6 +115,7 @@ def main(fds: tuple[int, int, int, int], capture: Capture, app: Application, des
 
     worker.threads.loading = True
     app.start_worker()
+    worker.lifespans.open()
     worker.threads.loading = False
 
     worker.install()

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Any, Protocol
+from typing import Any
 
 
-class Application(Protocol):
+class Application:
     """One process loads the application, and forks the workers."""
 
     def describe(self) -> dict[str, Any]:
         """Returns its tasks, schedules and unsupported settings, as JSON values. It needs no start."""
+        raise NotImplementedError
 
     def start(self, hostname: str) -> None:
         """Called once, before the first fork."""
@@ -18,13 +19,62 @@ class Application(Protocol):
         """Called in each worker, before its first run."""
 
     def run(self, task: str, data: dict[str, Any]) -> Any:
-        """Runs a task that describe lists. Returns the result of the run, or raises its error."""
+        """Runs a task that describe lists. Returns its result or, for the worker's event loop, a coroutine."""
+        raise NotImplementedError
 
     def stop_worker(self) -> None:
         """Called in each worker that ends by itself."""
 
     def stop(self) -> None:
         """Called once, in the process that has called start."""
+
+
+class Combined(Application):
+    """An application with the tasks of several frameworks. Its parts may leave keys out of their descriptions."""
+
+    def __init__(self, parts: list[Application]) -> None:
+        self._parts = parts
+        self._by_task: dict[str, Application] = {}
+        self._description: dict[str, Any] = {"tasks": [], "schedules": [], "pools": [], "warnings": []}
+
+        for part in parts:
+            self._add(part)
+        self._description["pools"] = sorted(set(self._description["pools"]))
+
+    def _add(self, part: Application) -> None:
+        description = part.describe()
+        for task in description.get("tasks", ()):
+            if task["name"] in self._by_task:
+                raise ValueError("two tasks have the name %r: rename one" % task["name"])
+            self._by_task[task["name"]] = part
+
+        for key, value in description.items():
+            if isinstance(value, list):
+                self._description.setdefault(key, []).extend(value)
+            elif not self._description.get(key):
+                self._description[key] = value
+
+    def describe(self) -> dict[str, Any]:
+        return self._description
+
+    def start(self, hostname: str) -> None:
+        for part in self._parts:
+            part.start(hostname)
+
+    def start_worker(self) -> None:
+        for part in self._parts:
+            part.start_worker()
+
+    def run(self, task: str, data: dict[str, Any]) -> Any:
+        return self._by_task[task].run(task, data)
+
+    def stop_worker(self) -> None:
+        for part in reversed(self._parts):
+            part.stop_worker()
+
+    def stop(self) -> None:
+        for part in reversed(self._parts):
+            part.stop()
 
 
 def mark_recorded(error: BaseException) -> BaseException:

@@ -1,10 +1,53 @@
-"""Finds the framework that runs an application."""
+"""Imports an application, and finds the frameworks that define its tasks."""
 
-from valstorm._application import Application
+from __future__ import annotations
+
+import logging
+import sys
+from functools import reduce
+from importlib import import_module
+from importlib.util import find_spec
+
+from valstorm._application import Application, Combined
 
 
 def load(name: str) -> Application:
     """Imports the application that --app names."""
-    from valstorm.celery._application import CeleryApplication
+    log_handlers = list(logging.getLogger().handlers)  # the application may remove them
+    _import(name)
 
-    return CeleryApplication(name)
+    parts = _celery(name, log_handlers)
+
+    if not parts:
+        raise LookupError(
+            "%s has no tasks, and is not a Celery application: name a module that imports your tasks, such as"
+            " shop.tasks, or the Celery object, as in shop.celery:app" % name
+        )
+    return Combined(parts)
+
+
+def _import(name: str) -> None:
+    """Takes the names of celery -A: a module, an object after a colon or a dot, or the package of a celery.py."""
+    path, _, attribute = name.partition(":")
+    try:
+        module = import_module(path)
+    except ModuleNotFoundError as error:
+        parent, _, last = path.rpartition(".")
+        if error.name == path and hasattr(sys.modules.get(parent), last):
+            return
+        raise
+
+    if attribute:
+        reduce(getattr, attribute.split("."), module)  # raises for a misspelled name
+    elif hasattr(module, "__path__") and find_spec(path + ".celery") and not hasattr(module, "celery"):
+        import_module(path + ".celery")
+
+
+def _celery(name: str, log_handlers: list[logging.Handler]) -> list[Application]:
+    if "celery" not in sys.modules:
+        return []
+
+    from valstorm.celery._application import CeleryApplication, find
+
+    app = find(name)
+    return [] if app is None else [CeleryApplication(app, log_handlers)]

@@ -1,13 +1,12 @@
 """Replaces Celery with a test double. An application is a module with TASKS, and maybe DESCRIPTION and on(event)."""
 
-import importlib
 import sys
 import types
 
 
 class Application:
-    def __init__(self, name):
-        self.module = importlib.import_module(name)
+    def __init__(self, module, log_handlers):
+        self.module = module
         self.on = getattr(self.module, "on", lambda event: None)
 
     def describe(self):
@@ -21,4 +20,10 @@ class Application:
         return lambda *_: self.on(event)
 
 
-sys.modules["valstorm.celery._application"] = types.SimpleNamespace(CeleryApplication=Application)
+def find(name):
+    module = sys.modules[name]
+    return module if hasattr(module, "TASKS") else None
+
+
+sys.modules["celery"] = types.ModuleType("celery")
+sys.modules["valstorm.celery._application"] = types.SimpleNamespace(CeleryApplication=Application, find=find)

@@ -12,6 +12,7 @@ from celery.app import trace
 from celery.app.utils import find_app
 from celery.utils.nodenames import default_nodename
 
+from valstorm._application import Application
 from valstorm.celery import _logging
 from valstorm.celery._broker import Broker
 from valstorm.celery._tracer import Tracer
@@ -35,13 +36,12 @@ class Worker:
         self.soft_time_limit = app.conf.task_soft_time_limit
 
 
-class CeleryApplication:
-    """Implements valstorm._application.Application."""
+class CeleryApplication(Application):
+    def __init__(self, app: Any, log_handlers: list[logging.Handler]) -> None:
+        """`log_handlers` are those of the root logger before the import."""
+        self._log_handlers = log_handlers
 
-    def __init__(self, name: str) -> None:
-        self._log_handlers = list(logging.getLogger().handlers)  # the application may remove them
-
-        self.app = _find(name)
+        self.app = app
         self.app.set_current()
         self.app.set_default()
         self.app.loader.init_worker()
@@ -100,9 +100,10 @@ class CeleryApplication:
         return transport.broker if isinstance(transport, Transport) else None
 
 
-def _find(name: str) -> Any:
-    app = find_app(name)
-    if not isinstance(app, Celery):
-        message = "%s gives a %s, not a Celery application: name the object, as in shop.celery:app"
-        raise TypeError(message % (name, type(app).__name__))
-    return app
+def find(name: str) -> Any:
+    """Returns the Celery object that celery -A would find in an imported module, or None."""
+    try:
+        app = find_app(name)
+    except AttributeError:
+        return None
+    return app if isinstance(app, Celery) else None

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import inspect
 from typing import Any
 
+from valstorm._tasks.describe import summary_of
+from valstorm._tasks.signature import signature_of
 from valstorm.celery import _aborted, _beat, _item, _settings, _unsupported
-from valstorm.celery._signature import signature_of
-
-_DESCRIPTION_LENGTH_MAX = 1000
 
 
 def describe(app: Any) -> dict[str, Any]:
@@ -30,12 +28,11 @@ def describe(app: Any) -> dict[str, Any]:
 
 
 def _describe_task(name: str, task: Any) -> dict[str, Any]:
-    summary = inspect.cleandoc(task.__doc__ or "").partition("\n\n")[0]
     return {
         "name": name,
         "module": task.__module__,
         "signature": signature_of(task.run),
-        "description": " ".join(summary.split())[:_DESCRIPTION_LENGTH_MAX],
+        "description": summary_of(task),
         "builtin": _settings.is_builtin(task),
         "settings": _settings.settings_of(task),
         "on_abort": _settings.on_abort_of(task),

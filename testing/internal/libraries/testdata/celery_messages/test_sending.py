@@ -14,7 +14,8 @@ from celery import Celery
 from kombu.common import Broadcast
 from kombu.exceptions import OperationalError
 from kombu.utils import json as kombu_json
-from valstorm.celery import _application, _transport
+from valstorm._frameworks import load
+from valstorm.celery import _transport
 from valstorm.client import BelfryError
 
 import shop
@@ -183,7 +184,7 @@ class Refusals(unittest.TestCase):
         self.addCleanup(shop.app.set_default)
         shop.other = other_app()
         with mock.patch.dict(os.environ, CELERY_BROKER_URL="memory://"):
-            warnings = _application.CeleryApplication("shop:other").describe()["warnings"]
+            warnings = load("shop:other").describe()["warnings"]
         self.assertIn("does not name Belfry", warnings[0])
 
 

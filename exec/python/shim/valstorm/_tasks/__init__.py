@@ -1,0 +1,1 @@
+"""Typed tasks: functions of an application that @valstorm.task marks."""

@@ -1,0 +1,29 @@
+"""Describes the function of a task, for belfry apply and for executors."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Mapping
+from typing import Any, Callable
+
+from valstorm._tasks.signature import signature_of
+
+_DESCRIPTION_LENGTH_MAX = 1000
+
+
+def describe_task(name: str, function: Callable[..., Any], settings: Mapping[str, Any]) -> dict[str, Any]:
+    """`settings` are fields of function.create."""
+    return {
+        "name": name,
+        "module": function.__module__,
+        "signature": signature_of(function),
+        "description": summary_of(function),
+        "settings": dict(settings),
+        "is_async": inspect.iscoroutinefunction(function),
+    }
+
+
+def summary_of(function: object) -> str:
+    """Returns the first paragraph of a docstring, as one line."""
+    summary = inspect.cleandoc(function.__doc__ or "").partition("\n\n")[0]
+    return " ".join(summary.split())[:_DESCRIPTION_LENGTH_MAX]

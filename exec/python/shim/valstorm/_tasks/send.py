@@ -1,0 +1,34 @@
+"""Stores the item of a task: in Belfry, or in the outbox of the caller's transaction."""
+
+from __future__ import annotations
+
+from valstorm._tasks import clients
+from valstorm.client._entity import _finish
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record, Request
+from valstorm.client._session import Session
+
+
+def send(body: Record, client: clients.AnyClient | None = None, transaction: object = None) -> str:
+    """Takes the body of item.create, and returns the id of the item."""
+    if transaction is not None:
+        raise NotImplementedError("not yet")
+
+    return _finish(_create(clients.blocking(client), body))
+
+
+async def asend(body: Record, client: clients.AnyClient | None = None, transaction: object = None) -> str:
+    if transaction is not None:
+        raise NotImplementedError("not yet")
+
+    return await _create(clients.awaitable(client), body)
+
+
+async def _create(session: Session, body: Record) -> str:
+    try:
+        item = await session.enqueue(Request("item.create", body))
+    except BelfryError as error:
+        if error.code == "not_found" and error.field == "function":
+            error.message = "Belfry has no task %r: run belfry apply --app MODULE in its project" % body["function"]
+        raise
+    return str(item["id"])
