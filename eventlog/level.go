@@ -63,7 +63,7 @@ func (e *Event) levelOfWorkers() int {
 	switch {
 	case !envlist.AllRequired(f.Env) || len(f.Env) > envBeforeVariablesMax:
 		return Type("belfry.variable.deleted").Level()
-	case f.KeepWorker || f.KillAfter != 0:
+	case f.KeepsWorker() || f.KillAfter != 0:
 		return levelKeptWorkers
 	case f.Isolation == IsolationShared || f.Slots != 0:
 		return levelSharing
@@ -95,6 +95,20 @@ func (e *Event) hasNewDayRules() bool {
 	return t.OnClosed == OnClosedPrevious || strings.Contains(t.CronSchedule, "+") && !strings.HasPrefix(t.CronSchedule, "@")
 }
 
+// level is that of the newest field that an interruption has, or 0.
+func (d *Interrupted) level() int {
+	switch {
+	case d.SharedBy != 0:
+		return levelKeptWorkers
+	case d.Unstarted:
+		return LevelRuns
+	case d.Planned:
+		return LevelDrains
+	default:
+		return 0
+	}
+}
+
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
 	if e.ofTasks() {
@@ -112,11 +126,8 @@ func (e *Event) Level() int {
 	if d, ok := e.Data.(*RunCreated); ok && d.Draft != nil {
 		return d.Draft.level()
 	}
-	if d, ok := e.Data.(*Interrupted); ok && d.Unstarted {
-		return LevelRuns
-	}
-	if d, ok := e.Data.(*Interrupted); ok && d.Planned {
-		return LevelDrains
+	if d, ok := e.Data.(*Interrupted); ok && d.level() != 0 {
+		return d.level()
 	}
 	if d, ok := e.Data.(*ClusterResumed); ok && d.Overdue == OverdueSkip && d.Waiting > 0 {
 		return levelKeptWorkers

@@ -168,6 +168,10 @@ type Interrupted struct {
 	Recalled bool `json:"recalled,omitzero"`
 	// Planned says that the executor was lost because it was told to stop. That does not count towards the losses that fail a run.
 	Planned bool `json:"planned,omitzero"`
+	// SharedBy is set if only the worker was lost: it is how many runs that worker had. Such a loss does not count either.
+	SharedBy int `json:"shared_by,omitzero"`
+	// WorkerError is the type of the error with which that worker died, such as WorkerCrashed.
+	WorkerError string `json:"worker_error,omitzero"`
 	// Limited is set if the claim's start under a rate is refunded. It has the next starts without that claim.
 	Limited
 }

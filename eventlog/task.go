@@ -14,6 +14,7 @@ type Task struct {
 	App       string `json:"app,omitzero"`       // the application, such as shop.celery
 	Module    string `json:"module,omitzero"`    // the module that defines it
 	Signature string `json:"signature,omitzero"` // its parameters as Python writes them, such as "order_id, notify=False"
+	Async     bool   `json:"async,omitzero"`     // true for a task with async def, which may have runs_per_worker
 
 	// OnAbort names the function that tells the application of a cancel, or of a failure that it has not recorded.
 	OnAbort string `json:"on_abort,omitzero"`

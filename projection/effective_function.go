@@ -56,7 +56,24 @@ func withDraft(f *Function, draft *eventlog.Draft) *Function {
 	drafted.Lock = draft.Lock
 	drafted.Isolation = eventlog.IsolationFresh // live runs must not meet what a draft leaves in a process
 	drafted.KeepWorker = false
+	drafted.RunsPerWorker = min(drafted.RunsPerWorker, 1)
 	return &drafted
+}
+
+// separation is among how many workers the runs of a lost worker are divided. One of 1,000 is alone after three losses.
+const separation = 10
+
+// RunsPerWorker is how many runs may share the worker of the job's next attempt. f is its EffectiveFunction. It returns 0 for an
+// ordinary attempt: a run that got its steps before the function got the setting continues without it.
+func (job *Job) RunsPerWorker(f *Function) int {
+	if f.RunsPerWorker == 0 || job.HasSteps() || job.Progress().Steps > 0 {
+		return 0
+	}
+
+	if r := job.Live.Run; r != nil && r.LostAmong != 0 {
+		return min(f.RunsPerWorker, (r.LostAmong+separation-1)/separation)
+	}
+	return f.RunsPerWorker
 }
 
 // EarlierEnv returns the entries in the env of the earlier versions in which open runs continue, by the function's id.

@@ -154,6 +154,11 @@ type Execution struct {
 
 	// PlannedLosses counts those of the Losses whose executor was told to stop.
 	PlannedLosses int `json:"planned_losses" cbor:"42,keyasint,omitempty"`
+	// WorkerLosses counts those in which only a shared worker died. LostAmong is how many runs the last such worker had.
+	WorkerLosses int `json:"worker_losses,omitzero" cbor:"90,keyasint,omitempty"`
+	LostAmong    int `json:"lost_among,omitzero" cbor:"91,keyasint,omitempty"`
+	// RunsPerWorker is Job.RunsPerWorker at the last claim.
+	RunsPerWorker int `json:"runs_per_worker,omitzero" cbor:"92,keyasint,omitempty"`
 	// UnstartedClaims counts the claims that were handed back before their code began.
 	UnstartedClaims int        `json:"unstarted_claims" cbor:"40,keyasint,omitempty"`
 	Undo            *ClaimUndo `json:"undo" cbor:"41,keyasint,omitempty"` // of the open claim
@@ -429,6 +434,10 @@ func (job *Job) interrupted(e *eventlog.Event, d *eventlog.Interrupted) {
 	}
 	if d.Planned {
 		r.PlannedLosses++
+	}
+	if d.SharedBy != 0 {
+		r.WorkerLosses++
+		r.LostAmong = d.SharedBy
 	}
 	if r.Lateness == nil && (lost || job.Progress().Last >= r.Claimed) { // an attempt that has stored a step had begun
 		r.Lateness = new(job.ClaimLateness())

@@ -76,6 +76,7 @@ func (s *State) noteClaim(job *Job, beginsKey bool) {
 		f = withDraft(f, job.Live.Draft)
 		r.Timeout = f.Timeout
 		r.KillAfter = f.KillAfter
+		r.RunsPerWorker = job.RunsPerWorker(f)
 	}
 }
 

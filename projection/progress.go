@@ -132,6 +132,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	}
 	r.Failures, r.Losses, r.Snoozes, r.Error, r.RetryAt, r.Expires = 0, 0, 0, nil, 0, 0
 	r.PlannedLosses = 0
+	r.WorkerLosses = 0
 	if job.Status == Queued {
 		job.Live.Due = e.Time
 	} else {

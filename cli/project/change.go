@@ -131,7 +131,7 @@ func (x *pair) settable() []string {
 	return slices.DeleteFunc(api.Settable(x.entity), func(field string) bool {
 		r := x.record
 		isStored := r != nil && (r.fields[field] != nil || r.Applied != nil && r.Applied.Sent[field] != "")
-		return slices.Contains([]string{"signal", "keep_worker", "kill_after", "task"}, field) && x.wanted[field] == nil && !isStored
+		return slices.Contains([]string{"signal", "keep_worker", "runs_per_worker", "kill_after", "task"}, field) && x.wanted[field] == nil && !isStored
 	})
 }
 

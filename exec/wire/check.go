@@ -14,6 +14,8 @@ type Check struct {
 	Files Files `json:"files,omitzero"`
 	// Locked says that the code has a lock. It then lacks the packages of the executor's Python.
 	Locked bool `json:"locked,omitzero"`
+	// Async says that the function has runs_per_worker. It then needs async def, and cannot use steps.
+	Async bool `json:"async,omitzero"`
 }
 
 // Checked answers a Check. Error is nil if the code is valid.

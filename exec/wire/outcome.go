@@ -116,6 +116,9 @@ type Outcome struct {
 	RetryAfterMS int64 `json:"retry_after_ms,omitzero"`
 	// Snooze is set if the code has raised Snooze. The outcome is Failed, so a leader of an earlier release takes it for a Retry.
 	Snooze Snooze `json:"snooze,omitzero"`
+	// SharedBy is set if the attempt is Lost because its worker died: it is how many attempts that worker had, at least 2.
+	// Any of them may be the cause. Error says how the worker died.
+	SharedBy int `json:"shared_by,omitzero"`
 	// Preparing says that the attempt is HandedBack because the executor has yet to install its packages.
 	Preparing bool `json:"preparing,omitzero"`
 	// Signaled says that the attempt's process got a signal to end from another program. A service

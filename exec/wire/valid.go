@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -80,8 +81,8 @@ func (a *Heartbeat) Check() error {
 	case len(a.Preparing) > PreparingMax || slices.ContainsFunc(a.Preparing, func(p Preparing) bool { return len(p.Error) > PreparingErrorMax }):
 		return fmt.Errorf("it prepares more than %d versions, or has an error of more than %d bytes", PreparingMax, PreparingErrorMax)
 	}
-	for n := range a.Attempts {
-		if err := checkAttempt(a.Attempts[n].Run, a.Attempts[n].Attempt); err != nil {
+	for _, held := range a.AllAttempts() {
+		if err := checkAttempt(held.Run, held.Attempt); err != nil {
 			return err
 		}
 	}
@@ -90,7 +91,7 @@ func (a *Heartbeat) Check() error {
 			return err
 		}
 	}
-	return a.Auto.check()
+	return cmp.Or(a.Auto.check(), a.Async.check())
 }
 
 // Check returns the first mistake in a report, or nil. It accepts results, errors and output of any

@@ -26,8 +26,8 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Roles](): "roles",
 
 		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry on_executor_loss pool isolation
-			keep_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused task`,
-		reflect.TypeFor[eventlog.Task]():      "name app module on_abort", // the defaults in a signature are code
+			keep_worker runs_per_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused task`,
+		reflect.TypeFor[eventlog.Task]():      "name app module async on_abort", // the defaults in a signature are code
 		reflect.TypeFor[api.FunctionPaused](): "since by",
 		reflect.TypeFor[api.Automation]():     meta + owned + "description steps",
 		reflect.TypeFor[eventlog.Step]():      "name function automation continue_on_error retry timeout wait",
@@ -124,7 +124,7 @@ func harmlessInStatus() map[reflect.Type]string {
 			more_executors stream history items limits hold drained last_backup closed insecure without_token`,
 		reflect.TypeFor[api.Tokenless]():     "node door host name last connected",
 		reflect.TypeFor[api.NodeStatus]():    "name role alive partitions nats raft http version tzdata clock_offset_ms",
-		reflect.TypeFor[api.ExecStatus]():    "name pool slots busy alive python drained app tasks",
+		reflect.TypeFor[api.ExecStatus]():    "name pool slots busy alive python drained app tasks async_runs",
 		reflect.TypeFor[api.StreamStatus]():  "messages bytes last_seq replicas leader current_replicas meta_leader",
 		reflect.TypeFor[api.HistoryStatus](): "first_seq since bytes disk_bytes file_bytes file_bytes_max keep keep_bytes limited_by disk_full erasure",
 		reflect.TypeFor[api.Erasure]():       "seq cut_at done pending unchecked",

@@ -168,6 +168,8 @@ type ExecStatus struct {
 	App string `json:"app,omitzero"`
 	// Tasks is how many tasks that application has.
 	Tasks int `json:"tasks,omitzero"`
+	// AsyncRuns is how many runs with runs_per_worker it executes now. They use no slots.
+	AsyncRuns int `json:"async_runs,omitzero"`
 }
 
 // StreamStatus is the status of the event stream.

@@ -15,7 +15,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// LossesMax is how often a run is repeated after the loss of its executor. The next loss fails it. Planned stops do not count.
+// LossesMax is how often a run is repeated after the loss of its executor. The next loss fails it. Planned stops and
+// shared workers do not count.
 const LossesMax = 3
 
 // Types of errors that Belfry itself gives to a run.
@@ -82,6 +83,8 @@ type Reported struct {
 	Unstarted bool
 	// Planned says of EndedLost that the executor was told to stop. Set it only from eventlog.LevelDrains on.
 	Planned bool
+	// SharedBy says of EndedLost that only the worker has died, and how many runs it had.
+	SharedBy int
 	// Final rules out a retry: the code asked for that, or it did its work and only the result
 	// cannot be stored.
 	Final bool
@@ -269,9 +272,16 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 func (c FinishAttempt) lost(job *projection.Job, state *projection.State, noRetry bool) eventlog.Payload {
 	head, ended := attemptOf(job), c.ended(job)
 	f := state.EffectiveFunction(job)
-	losses := job.Live.Run.Losses - job.Live.Run.PlannedLosses
+	losses := job.Live.Run.Losses - job.Live.Run.PlannedLosses - job.Live.Run.WorkerLosses
 
 	mayRetry := !noRetry && (f == nil || f.OnExecutorLoss != eventlog.LossFail)
+
+	// The claim bounds the number, so it shrinks with each loss whatever the executor reports.
+	sharedBy := min(c.SharedBy, job.Live.Run.RunsPerWorker)
+	if sharedBy > 1 {
+		return c.lostWorker(job, sharedBy, mayRetry)
+	}
+
 	if mayRetry && (c.Planned || losses < LossesMax) {
 		return &eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionLost, Planned: c.Planned}
 	}
@@ -281,6 +291,18 @@ func (c FinishAttempt) lost(job *projection.Job, state *projection.State, noRetr
 		message = fmt.Sprintf("executor %s was stopped before the run ended: drain it before a stop, or give it a longer --grace", head.Executor)
 	}
 	return &eventlog.Failed{RunAttempt: head, Ended: ended, Error: eventlog.Error{Type: ErrorExecutorLost, Message: message}}
+}
+
+// lostWorker is lost for an attempt whose worker has died with several runs. Any of them may be the cause, so the loss counts
+// for none. See projection.Job.RunsPerWorker for the next attempt.
+func (c FinishAttempt) lostWorker(job *projection.Job, sharedBy int, mayRetry bool) eventlog.Payload {
+	cause := bounded(c.Error)
+	if mayRetry {
+		return &eventlog.Interrupted{RunAttempt: attemptOf(job), Reason: eventlog.InterruptionLost, SharedBy: sharedBy, WorkerError: cause.Type}
+	}
+
+	message := fmt.Sprintf("its worker died with %d runs, and any of them may be the cause: %s: %s", sharedBy, cause.Type, cause.Message)
+	return &eventlog.Failed{RunAttempt: attemptOf(job), Ended: c.ended(job), Error: eventlog.Error{Type: ErrorExecutorLost, Message: message}}
 }
 
 // failure is the event that ends an attempt whose code failed: either another attempt follows, or

@@ -33,7 +33,7 @@ func (rd *Reader) Function(ctx context.Context, by Caller, in api.Get) (any, err
 
 func mayShare(f *api.Function) bool { return f.Isolation == eventlog.IsolationWarm }
 
-func mayKeep(f *api.Function) bool { return !f.KeepWorker && f.Isolation != eventlog.IsolationFresh }
+func mayKeep(f *api.Function) bool { return !f.KeepsWorker() && f.Isolation != eventlog.IsolationFresh }
 
 func (rd *Reader) advice(ctx context.Context, by Caller, f *api.Function) string {
 	ctx, cancel := context.WithTimeout(ctx, adviceTimeout)

@@ -232,7 +232,7 @@ func coldStart(r *projection.Execution, f *projection.Function) *api.ColdStart {
 		return nil
 	}
 
-	keeps := f != nil && f.KeepWorker
+	keeps := f != nil && f.KeepsWorker()
 	return &api.ColdStart{ColdStart: *cold, Words: coldstart.Words(cold.Reason, keeps)}
 }
 

@@ -24,7 +24,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 		User: user, UserID: userID, Data: job.Live.Data,
 		TimeoutMS: time.Duration(job.Live.TimeoutOr(f.Timeout)).Milliseconds(), MaxAttempts: lastAttempt(job, f), MemoryLimit: int64(f.MemoryLimit),
 		Fresh: f.Isolation == eventlog.IsolationFresh, Shared: f.Isolation == eventlog.IsolationShared, Slots: f.Slots, Sandbox: string(f.Sandbox),
-		KeepWorker: f.KeepWorker, KillAfterMS: time.Duration(f.KillAfter).Milliseconds(),
+		KeepWorker: f.KeepsWorker(), RunsPerWorker: job.Live.Run.RunsPerWorker, KillAfterMS: time.Duration(f.KillAfter).Milliseconds(),
 		CPULimitMS:   time.Duration(f.CPULimit).Milliseconds(),
 		ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
 	}

@@ -61,7 +61,7 @@ func (c *codeChecker) check(ctx context.Context, name string, f *eventlog.Functi
 }
 
 func encodeCheck(name string, f *eventlog.FunctionSpec) ([]byte, error) {
-	check := wire.Check{Name: name, Code: f.Code, Locked: f.Lock != ""}
+	check := wire.Check{Name: name, Code: f.Code, Locked: f.Lock != "", Async: f.RunsPerWorker > 0}
 	if len(f.Files) == 0 {
 		return json.Marshal(check)
 	}
