@@ -1,5 +1,19 @@
 """The current run, for its code."""
 
+from contextvars import ContextVar
+
+
+class RunState:
+    """One of several runs in a worker with runs_per_worker."""
+
+    def __init__(self, spec: dict) -> None:
+        self.spec = spec
+        self.scheduled: tuple = ({}, {})  # its names and refusals: see Scheduler
+        self.scheduling = None  # an asyncio.Lock, from the first aio.schedule on
+
+
+current: "ContextVar[RunState | None]" = ContextVar("valstorm.run", default=None)  # other workers never set it
+
 
 def _attempt_number(spec: dict, field: str) -> "int | None":
     """The leader numbers all claims. A claim that was handed back before the code began is no attempt."""
@@ -34,10 +48,19 @@ class Run:
     All runs of a process use the same object, so you can write `from valstorm import run` at the top of a module.
     """
 
-    __slots__ = ("_spec",)
+    __slots__ = ("_of_process",)
 
     def __init__(self):
-        self._spec = {}
+        self._of_process = {}
+
+    @property
+    def _spec(self):
+        state = current.get()
+        return self._of_process if state is None else state.spec
+
+    @_spec.setter
+    def _spec(self, spec):
+        self._of_process = spec
 
     @property
     def id(self):

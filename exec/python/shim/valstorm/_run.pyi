@@ -1,6 +1,15 @@
 # The types within a run. Outside of one, all fields are None: code need not check for that.
+from asyncio import Lock
+from contextvars import ContextVar
 from datetime import datetime
 from typing import Any
+
+class RunState:
+    spec: dict[str, Any]
+    scheduling: Lock | None
+    def __init__(self, spec: dict[str, Any]) -> None: ...
+
+current: ContextVar[RunState | None]
 
 class Source:
     kind: str

@@ -3,7 +3,7 @@
 from math import ceil
 
 from valstorm._local_time import warn_if_local
-from valstorm._run import run
+from valstorm._run import current, run
 
 AFTER_MAX = 100 * 365 * 24 * 3600  # seconds; the node has the same limit
 NAME_MAX = 200  # characters; likewise
@@ -109,14 +109,15 @@ class Scheduler:
             name = shown
         elif not isinstance(name, str):
             raise TypeError("name must be a string, not %s" % type(name).__name__)
-        names, step = self._of_this_run(), self._step()
+        names, refusals = self._of_this_run()
+        step = self._step()
         if (step, name) in names and not (given and names[step, name]):
             who = "step" if step else "run"
             raise ValueError("this %s has scheduled %r before: give each item a name of its own" % (who, name))
         if isinstance(function, dict):
             function = {"id": shown}
         item = {"name": name, "function": function, "key": key or "", "again": again or ""}
-        item["try"] = self._refusals.get((step, name), 0) + 1
+        item["try"] = refusals.get((step, name), 0) + 1
         if step:
             item.update(step=step, also_outside=("", name) in names)
         if at is not None:
@@ -132,18 +133,21 @@ class Scheduler:
         answer = self._ask(item, data)
         error = answer.get("error")
         if error:
-            self._refusals[step, name] = item["try"]
+            refusals[step, name] = item["try"]
             raise ScheduleRefused(error["code"], error["message"], error.get("field", ""))
         names[step, name] = given
         return Scheduled(answer["id"], name, answer["run_date_time"])
 
     def _of_this_run(self):
-        """Returns the names that this run has used. They prevent a mistake: if code schedules a function
-        twice without names, the second item would count as the first, and never be stored."""
+        """Returns the names that this run has used, and its refusals. The names prevent a mistake: if code schedules a
+        function twice without names, the second item would count as the first, and never be stored."""
+        if state := current.get():
+            return state.scheduled
+
         if self._run != (run.id, run.attempt):
             self._run, self._names = (run.id, run.attempt), {}
             self._refusals = {}
-        return self._names
+        return self._names, self._refusals
 
 
 scheduler = Scheduler()

@@ -9,6 +9,7 @@ Any task may run steps, each with a unique name. Only the task of `execute` may 
 from __future__ import annotations
 
 from valstorm import _steps
+from valstorm._run import current as _current
 from valstorm._schedule import Scheduled, scheduler
 
 TYPE_CHECKING = False
@@ -61,8 +62,16 @@ async def now() -> datetime:
 
 async def schedule(function: str | dict[str, str], **item: Any) -> Scheduled:
     """Like `valstorm.schedule`."""
-    scheduled: Scheduled = scheduler.schedule(function, **item)
-    return scheduled
+    import asyncio
+
+    state = _current.get()
+    if state is None:
+        scheduled: Scheduled = scheduler.schedule(function, **item)
+        return scheduled
+
+    state.scheduling = state.scheduling or asyncio.Lock()
+    async with state.scheduling:  # a name counts as used only once its item is stored
+        return await asyncio.to_thread(scheduler.schedule, function, **item)  # other runs need the loop
 
 
 async def _wait(wait: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
