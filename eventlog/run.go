@@ -115,6 +115,14 @@ type Ended struct {
 	Stopped         Stop      `json:"stopped,omitzero"` // if it was canceled or timed out
 
 	ColdStart *ColdStart `json:"cold_start,omitzero" cbor:"cold_start,omitempty"` // nil if a warm worker served it
+	Progress  *Progress  `json:"progress,omitzero" cbor:"progress,omitempty"`     // nil if the code has reported none
+}
+
+// Progress is the last value that the code of a run has passed to valstorm.progress.
+type Progress struct {
+	Done  float64 `json:"done"`
+	Total float64 `json:"total,omitzero"` // 0 if unknown
+	Note  string  `json:"note,omitzero"`
 }
 
 // ColdStart says that a new worker had to load the function before an attempt could start.

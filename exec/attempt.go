@@ -26,6 +26,8 @@ type attempt struct {
 	recalled bool         // it is handed back instead of started
 	snoozes  *snoozeScope // set if its code has snoozed: see workload.snooze
 
+	progress progress
+
 	report   report        // set once ended
 	sent     time.Time     // when the report was last sent
 	unstored *list.Element // its place in attempts.unstored, once ended

@@ -61,6 +61,8 @@ type Callbacks struct {
 	// returns all such lines as they stand then, and nothing once Run has returned. Do not call it
 	// within Log or Unfinished.
 	Unfinished func(lines func() []wire.LogLine)
+	// Progress takes how far the code has come, and never blocks. It may be nil.
+	Progress func(wire.Progress)
 	// Schedule asks for an item to be stored, and waits for the answer. The only error is the
 	// cause for which ctx ended. Safe for concurrent use.
 	Schedule func(ctx context.Context, item wire.Item) (wire.CallbackResult, error)

@@ -37,7 +37,7 @@ func (s *series) begin(ctx context.Context, a *attempt) Callbacks {
 	questions := s.slots.questions
 	return Callbacks{
 		Log: observed(s.out.add, s.slots.observer, a.run), Unfinished: s.out.begin, Schedule: questions.ofRun(s.run), Step: questions.stepsOf(s.run),
-		File: questions.filesOf(s.run), Stopping: s.slots.stopping, GraceOver: s.slots.graceOver, Series: s,
+		File: questions.filesOf(s.run), Progress: a.progress.set, Stopping: s.slots.stopping, GraceOver: s.slots.graceOver, Series: s,
 	}
 }
 
@@ -51,6 +51,7 @@ func (s *series) report(o wire.Outcome) report {
 		s.out.keepInStream() // its event has no output
 	}
 	o.Logs, o.LogsTruncated = s.out.close()
+	o.Progress = s.present.progress.last.Load()
 	if s.slots.stoppedWithExecutor(s.ctx, &o) {
 		o.Kind = wire.Lost
 		o.Error = &wire.Error{Type: wire.ErrorExecutorStopped, Message: errStopping.Error()}

@@ -79,6 +79,8 @@ type response struct {
 	Extra jsontext.Value `json:"extra"` // with Log: of its first line
 
 	File *wire.FileRequest `json:"file"` // a chunk to store or to read; the worker waits for the answer
+
+	Progress *wire.Progress `json:"progress"`
 }
 
 var (

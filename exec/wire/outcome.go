@@ -86,6 +86,8 @@ type Outcome struct {
 	// stream has all of them.
 	Logs          []LogLine `json:"logs,omitzero"`
 	LogsTruncated bool      `json:"logs_truncated,omitzero"`
+	// Progress is the last value that the code has reported, or nil.
+	Progress *Progress `json:"progress,omitzero"`
 
 	Kind     OutcomeKind    `json:"kind"`
 	Started  time.Time      `json:"started,omitzero"` // when the function was called; zero if it never was

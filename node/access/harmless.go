@@ -64,11 +64,12 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
 		reflect.TypeFor[api.Item](): job + `status run_date_time time_zone priority retry scheduled_by rule count led_by run waiting
-			started_date finished_date canceled_by start_within pool timeout held cold_start`,
+			started_date finished_date canceled_by start_within pool timeout held progress cold_start`,
 		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by
-			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held cold_start history_since`,
+			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since`,
 		reflect.TypeFor[api.Source]():        "kind id",
 		reflect.TypeFor[api.ColdStart]():     "reason load_ms words",
+		reflect.TypeFor[eventlog.Progress](): "done total",
 		reflect.TypeFor[api.Called]():        "runs failed",
 		reflect.TypeFor[eventlog.CalledBy](): "run index depth",
 		reflect.TypeFor[api.Wait]():          "kind since until by in_place_of calls calls_left",

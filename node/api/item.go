@@ -18,14 +18,15 @@ type Item struct {
 	RunningUser eventlog.Ref      `json:"running_user"`
 	Rule        eventlog.Ref      `json:"rule,omitzero"` // that made it
 
-	Run       string          `json:"run,omitzero"`
-	Waiting   *Wait           `json:"waiting,omitzero"`
-	Held      *Held           `json:"held,omitzero"`
-	Started   eventlog.Time   `json:"started_date,omitzero"`
-	Finished  eventlog.Time   `json:"finished_date,omitzero"`
-	ColdStart *ColdStart      `json:"cold_start,omitzero"`
-	Result    jsontext.Value  `json:"result,omitzero"`
-	Error     *eventlog.Error `json:"error,omitzero"`
+	Run       string             `json:"run,omitzero"`
+	Waiting   *Wait              `json:"waiting,omitzero"`
+	Held      *Held              `json:"held,omitzero"`
+	Progress  *eventlog.Progress `json:"progress,omitzero"`
+	Started   eventlog.Time      `json:"started_date,omitzero"`
+	Finished  eventlog.Time      `json:"finished_date,omitzero"`
+	ColdStart *ColdStart         `json:"cold_start,omitzero"`
+	Result    jsontext.Value     `json:"result,omitzero"`
+	Error     *eventlog.Error    `json:"error,omitzero"`
 
 	CanceledBy   string `json:"canceled_by,omitzero"`
 	CancelReason string `json:"cancel_reason,omitzero"`
@@ -225,6 +226,7 @@ func endFields() []Field {
 		{Name: "started_date", Means: "when its run started"}, {Name: "finished_date", Means: "when it ended"}, {Name: "result", Means: "what the function returned"},
 		{Name: "error", Means: "why it failed"}, {Name: "canceled_by", Means: "the id of the user who canceled it"}, {Name: "cancel_reason", Means: "why it was canceled"},
 		{Name: "cold_start", Means: "set if the last attempt needed a new worker: see [cold starts](../workers.md)"},
+		{Name: "progress", Means: "how far the code has come: see [progress](../progress.md)"},
 	}
 }
 

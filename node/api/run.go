@@ -41,6 +41,7 @@ type Run struct {
 	Called          Called             `json:"called,omitzero"` // only in lists with TopLevel
 	Waiting         *Wait              `json:"waiting,omitzero"`
 	Held            *Held              `json:"held,omitzero"`
+	Progress        *eventlog.Progress `json:"progress,omitzero"`
 	Signals         []string           `json:"signals,omitzero"`   // the names of those that it has not taken
 	Steps           []RunStep          `json:"steps,omitzero"`     // not in lists
 	HasSteps        bool               `json:"has_steps,omitzero"` // so each wait has ended an attempt

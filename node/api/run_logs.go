@@ -32,6 +32,8 @@ type RunLogs struct {
 	// HasSteps says that each attempt continues where the last one ended. So a response has the lines of all attempts.
 	HasSteps bool  `json:"has_steps,omitzero"`
 	Waiting  *Wait `json:"waiting,omitzero"` // the step in which the run waits
+	// Progress is that of the run. A change of it ends a wait.
+	Progress *eventlog.Progress `json:"progress,omitzero"`
 	// Next is the field after of the next request, which gets the lines that follow.
 	Next string `json:"next"`
 	// Ended says that no more lines follow: the run has ended, or the attempt that was asked for.

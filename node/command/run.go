@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -79,6 +81,7 @@ type Reported struct {
 	Sandbox           eventlog.Sandbox
 	Stopped           eventlog.Stop
 	ColdStart         *eventlog.ColdStart
+	Progress          *eventlog.Progress
 	// Unstarted says of EndedHandedBack that the code never began. Set it only from eventlog.LevelRuns on.
 	Unstarted bool
 	// Planned says of EndedLost that the executor was told to stop. Set it only from eventlog.LevelDrains on.
@@ -329,6 +332,7 @@ func (c FinishAttempt) ended(job *projection.Job) eventlog.Ended {
 		Started:         eventlog.TimeOf(started), Finished: eventlog.TimeOf(finished),
 		Logs: c.Logs, LogsTruncated: c.LogsTruncated,
 		ColdStart: boundedColdStart(c.ColdStart, int64(c.Now-job.Live.Run.Claimed)),
+		Progress:  cmp.Or(c.Progress, record.Progress(job)),
 	}
 	switch {
 	case job.Live.Run.Lateness != nil:

@@ -11,7 +11,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// present adds to records what no event says: why a run does not start, and how a limit is used. It lasts for one view.
+// present adds to records what no event says: why a run does not start, how far it has come, and how a limit is used.
+// It lasts for one view.
 type present struct {
 	state *projection.State
 	live  scheduler.Live
@@ -32,8 +33,10 @@ func (p *present) complete(rec record.Record) record.Record {
 	switch r := rec.(type) {
 	case *api.Item:
 		r.Held = p.held(r.ID, r.Status)
+		r.Progress = cmp.Or(p.progress(r.ID, r.Status), r.Progress)
 	case *api.Run:
 		r.Held = p.held(r.ID, r.Status)
+		r.Progress = cmp.Or(p.progress(r.ID, r.Status), r.Progress)
 	case *api.Limit:
 		record.DropEndedPauses(r, p.now)
 		if r.Use = p.live.Use(r.ID); r.Use != nil {
@@ -45,6 +48,15 @@ func (p *present) complete(rec record.Record) record.Record {
 		}
 	}
 	return rec
+}
+
+// progress is that of the open attempt of an item or a run, or nil.
+func (p *present) progress(id string, shown api.Status) *eventlog.Progress {
+	if shown != api.Processing {
+		return nil
+	}
+
+	return p.live.Progress(p.state.JobOf(id))
 }
 
 // held says why an item or a run does not start. It is nil unless that is due, or has snoozed.

@@ -229,6 +229,7 @@ func (f *LogReader) Read(ctx context.Context) (api.RunLogs, error) {
 	}
 	answer := api.RunLogs{Lines: []eventlog.LogLine{}, Attempt: attempt, Status: run.status, Next: formatPlace(attempt, f.from)}
 	answer.HasSteps, answer.Waiting = run.hasSteps, record.Waiting(&run.job)
+	answer.Progress = run.progress
 	if attempt == 0 || attempt > run.attempts { // it has not begun
 		answer.Attempt, answer.Ended = run.attempts, run.final
 		answer.Next = formatPlace(max(attempt, 1), OutputPlace{})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -21,6 +22,7 @@ type runView struct {
 	open     bool             // the last of them has not ended
 	life     []eventlog.Event // nil until it is read
 	begins   beginning
+	progress *eventlog.Progress
 }
 
 // viewRun reads a run's state.
@@ -53,6 +55,7 @@ func (rd *Reader) viewOf(job *projection.Job, st *projection.State) *runView {
 		v.open = run.Open && !v.final
 	}
 	v.hasSteps = v.job.HasSteps()
+	v.progress = cmp.Or(rd.scheduler.Live().Progress(job), record.Progress(job))
 	return v
 }
 

@@ -174,6 +174,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
 		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)
 		r.ColdStart = coldStart(l.Run, names.FunctionOf(job))
+		r.Progress = Progress(job)
 	}
 	r.CanceledBy, r.CancelReason = canceled(job)
 	return r
@@ -236,6 +237,17 @@ func coldStart(r *projection.Execution, f *projection.Function) *api.ColdStart {
 	return &api.ColdStart{ColdStart: *cold, Words: coldstart.Words(cold.Reason, keeps)}
 }
 
+// Progress is the stored progress that still applies to a job, or nil. A run with steps continues in each attempt, while
+// other runs start over.
+func Progress(job *projection.Job) *eventlog.Progress {
+	run := job.Live.Run
+	if run != nil && (job.Status.Final() || run.RetryAt != 0 || job.HasSteps()) {
+		return run.Ended.Progress
+	}
+
+	return nil
+}
+
 // SourceOf says what caused a run: an item, a trigger or a call.
 func SourceOf(job *projection.Job) api.Source {
 	switch job.Kind {
@@ -264,6 +276,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
 		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasSteps(), FileCount: len(l.Files),
 		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped, ColdStart: coldStart(run, names.FunctionOf(job)),
+		Progress: Progress(job),
 	}
 	if l.Draft != nil {
 		r.Draft = true

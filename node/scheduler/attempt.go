@@ -26,6 +26,8 @@ type attempt struct {
 	user     *projection.User
 	// envNames are the names that its patterns matched when it was sent. A deleted name matches no longer.
 	envNames []string
+	// progress is from the last heartbeat, for an attempt that ends without a report.
+	progress *eventlog.Progress
 
 	// automation is set if the leader carries the attempt out itself: see attempts.carryOut.
 	automation *projection.Automation
@@ -207,6 +209,7 @@ func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 	}
 	what.Unstarted = what.Unstarted && t.undoesClaims()
 	what.Planned = (what.Planned || a.stopping) && t.notesPlannedStops()
+	what.Progress = cmp.Or(what.Progress, a.progress)
 
 	n, err := t.decider.decide(command.FinishAttempt{
 		By: by, ID: a.job, Attempt: a.n, Executor: a.executor.name, Incarnation: a.executor.incarnation,

@@ -53,8 +53,8 @@ func (w runWatchers) notifyAll() {
 	}
 }
 
-// WatchRun returns a channel that is closed when the next event of a run is stored, or the log was
-// read again. Watch first and then look at the run, so that no event is missed. After each event,
+// WatchRun returns a channel that is closed when the next event of a run is stored, its progress changes, or the log
+// was read again. Watch first and then look at the run, so that no event is missed. After each event,
 // watch again. Stop ends the watch.
 func (s *Scheduler) WatchRun(run string) (changed <-chan struct{}, stop func()) {
 	d, c := s.decider, make(chan struct{})

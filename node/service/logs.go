@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"reflect"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -9,7 +10,7 @@ import (
 	"github.com/belfryhq/belfry/node/query"
 )
 
-// logs returns the output of an attempt after a place. With wait, it waits for new output.
+// logs returns the output of an attempt after a place. With wait, it waits for new output or progress.
 func (h *runs) logs(ctx context.Context, r *request, in api.RunLogsInput) (any, error) {
 	var err error
 	if in.ID, err = h.reader.IDOf(ctx, r.caller(), eventlog.EntityRun, api.Get{ID: in.ID, Name: in.Name}); err != nil {
@@ -41,10 +42,12 @@ func (h *runs) logs(ctx context.Context, r *request, in api.RunLogsInput) (any, 
 	defer leave()
 	waiting, cancel := context.WithTimeout(over, timeout)
 	defer cancel()
+
+	progress := answer.Progress
 	for {
 		changed, stop := h.watch(in.ID)
 		answer, err := readAgain(ctx, f)
-		on := err == nil && !f.HasNews(answer) && await(waiting, changed, f.Late())
+		on := err == nil && !f.HasNews(answer) && reflect.DeepEqual(answer.Progress, progress) && await(waiting, changed, f.Late())
 		stop()
 		if !on {
 			return answer, err

@@ -14,6 +14,7 @@ fourth takes the output that belongs to no run.
                        {"step": {"name", "result"}}       it is done; answered by "scheduled", with "step" and "deadline"
                        {"file": a FileRequest of exec/wire}    answered by "scheduled", with "file"
                        {"live": true}                     the stored steps are passed, so output counts again
+                       {"progress": {"done", "total", "note"}}
                        {"checked": {"error": null or {"message", "line", "column"}}}
                        {"done": an Outcome of exec/wire, "warm": whether it can serve another run,
                         "retired": why not, "connected": whether it keeps a connection to a server,
@@ -29,6 +30,7 @@ import os
 import threading
 from fcntl import ioctl
 from os import read
+from select import POLLOUT, poll
 from termios import FIONREAD
 
 from valstorm._json import compact, decode
@@ -84,6 +86,12 @@ class Channel:
     def send_result(self, result, began, ended, goes_on, connected):
         """Is a faster `send` for the usual end of a run: it has a result, and the worker stays warm."""
         self._write(_RESULT % (_JSON[goes_on], _JSON[connected], began, ended, result))
+
+    def has_room(self):
+        """Whether a short message can be sent without waiting."""
+        pipe = poll()
+        pipe.register(self._fds[1], POLLOUT)
+        return bool(pipe.poll(0))
 
     def take_ticket(self):
         """Whether the next run of the request may begin: see series.go. It may not while output waits in the pipes 1 or 2."""

@@ -9,12 +9,14 @@
     from valstorm import aio          # the same calls for await
     from valstorm import before_run, after_run  # hooks around each attempt
     from valstorm import attach       # stores a file with the run; valstorm.open reads it
+    from valstorm import progress     # reports how far the run has come
 """
 
 from valstorm import aio  # noqa: F401
 from valstorm._file_error import FileError  # noqa: F401
 from valstorm._files import attach, open  # noqa: F401
 from valstorm._hooks import after_run, before_run  # noqa: F401
+from valstorm._progress import progress  # noqa: F401
 from valstorm._retry import Fail, Retry, Snooze  # noqa: F401
 from valstorm._run import run  # noqa: F401
 from valstorm._schedule import Scheduled, ScheduleRefused, scheduler as _scheduler  # noqa: F401

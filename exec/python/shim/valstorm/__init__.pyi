@@ -3,6 +3,7 @@ from valstorm import aio as aio, models as models
 from valstorm._file_error import FileError as FileError
 from valstorm._files import attach as attach, open as open
 from valstorm._hooks import after_run as after_run, before_run as before_run
+from valstorm._progress import progress as progress
 from valstorm._retry import Fail as Fail, Retry as Retry, Snooze as Snooze
 from valstorm._run import run as run
 from valstorm._schedule import Scheduled as Scheduled, ScheduleRefused as ScheduleRefused, scheduler as _scheduler

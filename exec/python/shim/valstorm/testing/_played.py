@@ -6,6 +6,8 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
+from valstorm._progress import Progress
+
 
 class PlayFailed(AssertionError):
     """Raised by `play` if the code is not deterministic, or if the run cannot end with what the test has given.
@@ -62,6 +64,7 @@ class Played:
     - `signals_left`: the signals that no `wait_for` has taken.
     - `elapsed`: the duration of the whole run.
     - `files`: the bytes of each file that the run has attached, by name. The last file of a name counts.
+    - `progress`: `(done, total, note)` for each call of `valstorm.progress`, without those of replays.
     """
 
     error: BaseException | None = None  # with which the run has failed
@@ -73,6 +76,7 @@ class Played:
     elapsed: timedelta = timedelta()
     _result: Any = field(default=None, repr=False)
     files: dict[str, bytes] = field(default_factory=dict, repr=False)
+    progress: list[Progress] = field(default_factory=list, repr=False)
 
     @property
     def result(self) -> Any:

@@ -11,7 +11,7 @@ from contextvars import copy_context
 from copy import deepcopy
 from typing import Any, Callable
 
-from valstorm import _files, _steps
+from valstorm import _files, _progress, _steps
 from valstorm._hooks import Hooks
 from valstorm._json import DATA, compact, decode, encode
 from valstorm._replay import choices, completion
@@ -45,6 +45,7 @@ class Worker:
         self.spec: Message = {}
         self.steps = Steps(self, loops)
         self.loaded = self.worked = self.calling = False
+        self.muted = False  # the code has not passed its stored steps yet
         self.errors: list[BaseException] = []
         self.stop: type[BaseException] | None = None
 
@@ -90,6 +91,7 @@ class Worker:
         """Calls execute once. Returns how that has ended: with a result, an error or a wait, or handed back."""
         self.spec = {**self.leader.spec(), "function_name": self.code.name, "key": self.key, "rehearsal": "real"}
         self.spec["user_id"] = self.leader.user
+        self.muted = any(not step["name"].startswith(choices.PREFIX) for step in self.spec.get("steps", ()))
         self.steps, self.loaded, self.worked = Steps(self, loops), False, False
         with self._current(), AttemptHooks() as hooks, self.code.loaded() as execute, hooks.of(execute):
             completion.replace_in(getattr(execute, "__globals__", {}))  # a test imports it before the play
@@ -131,12 +133,20 @@ class Worker:
             vars(scheduler).update(_enqueuer=Enqueuer(self.leader.run, self._schedule))
             ask_file = _files._ask
             _files._ask = self._ask_file
+            sink = _progress.sink
+            _progress.sink = self._report_progress
             try:
                 yield
             finally:
                 run._spec, _steps._steps = before[:2]
                 vars(scheduler).update(before[2])
                 _files._ask = ask_file
+                _progress.sink = sink
+
+    def _report_progress(self, done: float, total: float | None, note: str) -> None:
+        is_repeated = self.muted or self.stopped
+        if not is_repeated and (not self._over() or self.steps.step_name()):
+            self.leader.played.progress.append(_progress.Progress(done, total, note))
 
     def _ask_file(self, request: Message, chunk: bytes) -> Message:
         if self._over() and not self.steps.step_name():
@@ -198,7 +208,7 @@ class Worker:
         }
 
     def unmute(self) -> None:
-        pass
+        self.muted = False
 
     def warn(self, text: str) -> None:
         print("WARNING belfry: " + text, file=sys.stderr)
