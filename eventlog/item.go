@@ -56,6 +56,7 @@ type ItemCreated struct {
 	AbortOf string `json:"abort_of,omitzero"`
 
 	Merged
+	Provenance
 }
 
 func (*ItemCreated) verb() string { return "created" }

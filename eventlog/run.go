@@ -57,6 +57,8 @@ type RunCreated struct {
 
 	// Draft is set if the run tests unsaved code. Such a run is a Try, too.
 	Draft *Draft `json:"draft,omitzero"`
+
+	Provenance
 }
 
 // RuleKey is a key without its number, and the rule that gave it. A key from a request has no rule.

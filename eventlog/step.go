@@ -136,6 +136,8 @@ type Calls struct {
 	List       []Call   `json:"list"`
 
 	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"` // for the RunStep
+	// Trace is the W3C trace context of the span that calls. Without it, the calls get that of their caller.
+	Trace *Trace `json:"trace,omitzero" cbor:"trace,omitempty"`
 }
 
 // Call is one of Calls. It has Data, or the Result that it gave in the run that this one repeats: then it does not run.

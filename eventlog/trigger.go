@@ -120,6 +120,9 @@ type TriggerFired struct {
 	Backfill *BackfillStep `json:"backfill,omitzero"`
 	NextRun  Time          `json:"next_run,omitzero"`
 
+	// Trace is the W3C trace context of the request for a manual run.
+	Trace *Trace `json:"trace,omitzero"`
+
 	// Continues is the run whose finished work the run of a missing time keeps. The fields below are as in RunCreated.
 	Continues     string           `json:"continues,omitzero"`
 	Steps         []RunStep        `json:"steps,omitzero"`

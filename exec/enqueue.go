@@ -21,7 +21,7 @@ func (q *questions) enqueue(ctx context.Context, r *wire.Run, item wire.Item) (w
 		timeout = min(timeout, time.Duration(item.TimeoutMS)*time.Millisecond)
 	}
 
-	item = wire.Item{Operation: item.Operation, RequestID: item.RequestID, Data: item.Data, HasNetwork: item.HasNetwork}
+	item = wire.Item{Operation: item.Operation, RequestID: item.RequestID, Data: item.Data, HasNetwork: item.HasNetwork, Trace: item.Trace}
 
 	bytes := len(item.Operation) + len(item.RequestID) + len(item.Data)
 	if bytes > enqueueBytesMax {

@@ -77,6 +77,7 @@ type LiveJob struct {
 	Name string `json:"name"` // as Job.Name; here events can update it
 	eventlog.ItemSpec
 	eventlog.Merged
+	eventlog.Provenance
 	CreatedBy  string        `json:"created_by"`
 	ModifiedBy string        `json:"modified_by"`
 	Modified   eventlog.Time `json:"modified_date"`
@@ -327,6 +328,7 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.Live.Timeout = d.Timeout
 	job.Live.TimeZone = d.TimeZone
 	job.Live.Merged = d.Merged
+	job.Live.Provenance = d.Provenance
 	job.Live.DataFrom = d.DataFrom
 	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
@@ -359,6 +361,7 @@ func (job *Job) fired(e *eventlog.Event, d *eventlog.TriggerFired, seq uint64) {
 			Continues: d.Continues, Answers: d.Answers, InheritedUser: d.InheritedUser,
 		},
 	}
+	job.Live.Trace = d.Trace
 	job.countKeptSteps(d.Steps, nil, d.KeptCalls)
 }
 
@@ -374,6 +377,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.Pool = d.Pool
 	l.Draft = d.Draft
 	l.Merged = d.Merged
+	l.Provenance = d.Provenance
 	l.DataFrom = d.DataFrom
 	l.InheritedUser = d.InheritedUser
 	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy

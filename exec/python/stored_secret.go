@@ -78,10 +78,18 @@ func (g guard) check(what string, data any) *leakError {
 	return nil
 }
 
+// screenTrace drops a tracestate that contains a secret, such as the id of a vendor's account. It must not fail the run.
+func (g guard) screenTrace(trace *wire.Trace) {
+	if trace.State != "" && g.check("tracestate", trace.State) != nil {
+		trace.State = ""
+	}
+}
+
 // checkQuestion checks what a worker asks the leader to store during a run.
 func (g guard) checkQuestion(r *response) *leakError {
 	switch {
 	case r.Schedule != nil:
+		g.screenTrace(&r.Schedule.Trace)
 		return g.check("an item that the run schedules", r.Schedule)
 	case r.File != nil:
 		return g.check("the name of a file", r.File.Name)

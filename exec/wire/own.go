@@ -27,11 +27,12 @@ type Own struct {
 	Group             string         `json:"group,omitzero"`
 	Origins           []string       `json:"origins,omitzero"`
 	OriginsLeftOut    int            `json:"origins_left_out,omitzero"`
+	Trace             Trace          `json:"trace,omitzero"`
 }
 
 // Own returns what the attempt has of its own.
 func (s *RunSpec) Own() Own {
-	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut}
+	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace}
 }
 
 // With returns an attempt that is like s, with these own fields and without code, files and lock.
@@ -42,6 +43,7 @@ func (s RunSpec) With(o Own) RunSpec {
 	s.Group = o.Group
 	s.Origins = o.Origins
 	s.OriginsLeftOut = o.OriginsLeftOut
+	s.Trace = o.Trace
 	s.Code, s.Files, s.Lock = "", "", ""
 	return s
 }
@@ -50,7 +52,7 @@ func (s RunSpec) With(o Own) RunSpec {
 func (s *RunSpec) Like(other *RunSpec) bool {
 	return s.Function == other.Function && s.FunctionName == other.FunctionName && s.Version == other.Version &&
 		s.UserID == other.UserID && bytes.Equal(s.User, other.User) && s.Rule == other.Rule && s.AfterMS == other.AfterMS &&
-		s.DataFrom == other.DataFrom && s.Task == other.Task &&
+		s.DataFrom == other.DataFrom && s.Task == other.Task && s.StartedBy == other.StartedBy &&
 		s.TimeoutMS == other.TimeoutMS && s.MemoryLimit == other.MemoryLimit && s.CPULimitMS == other.CPULimitMS &&
 		s.ProcessLimit == other.ProcessLimit && s.FileLimit == other.FileLimit && s.FileSizeLimit == other.FileSizeLimit &&
 		s.OutputLimit == other.OutputLimit && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&

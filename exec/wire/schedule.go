@@ -44,6 +44,9 @@ type Item struct {
 	TimeoutMS int64 `json:"timeout_ms,omitzero"`
 	// HasNetwork says that the sandbox would let the code send that request over HTTP. The runtime sets it.
 	HasNetwork bool `json:"has_network,omitzero"`
+
+	// Trace is the context of the span that schedules the item, or that sends the request.
+	Trace Trace `json:"trace,omitzero"`
 }
 
 // Identity is the same for two items of a run if they mean the same item.

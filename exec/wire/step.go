@@ -75,6 +75,7 @@ type Wait struct {
 	Calls    []Call `json:"calls,omitzero"`
 
 	Fingerprint int64 `json:"fingerprint,omitzero"` // of Calls, as in Step
+	Trace       Trace `json:"trace,omitzero"`       // of the span that calls
 }
 
 // Approval has the signals of a Wait, and the ids of the users who may send them.

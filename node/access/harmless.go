@@ -20,6 +20,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[eventlog.Ref]():     "id name",
 		reflect.TypeFor[eventlog.Retry]():   "max_attempts backoff multiplier max_backoff",
 		reflect.TypeFor[eventlog.Applied](): "project file was pruned", // a hash would give a short value away
+		reflect.TypeFor[eventlog.Trace]():   "traceparent",             // a caller may put any text into tracestate
 		reflect.TypeFor[api.Counted]():      "count next searched history_since",
 
 		reflect.TypeFor[api.User]():  meta + "first_name last_name is_superuser",
@@ -63,9 +64,9 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.GroupUse]():    "running waiting held",
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
-		reflect.TypeFor[api.Item](): job + `status run_date_time time_zone priority retry scheduled_by rule count led_by run waiting
+		reflect.TypeFor[api.Item](): job + `status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
 			started_date finished_date canceled_by start_within pool timeout held progress cold_start`,
-		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by
+		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since`,
 		reflect.TypeFor[api.Source]():        "kind id",
 		reflect.TypeFor[api.ColdStart]():     "reason load_ms words",

@@ -17,6 +17,7 @@ type Item struct {
 	TimeZone    string            `json:"time_zone,omitzero"`
 	RunningUser eventlog.Ref      `json:"running_user"`
 	Rule        eventlog.Ref      `json:"rule,omitzero"` // that made it
+	Trace       *eventlog.Trace   `json:"trace,omitzero"`
 
 	Run       string             `json:"run,omitzero"`
 	Waiting   *Wait              `json:"waiting,omitzero"`
@@ -63,6 +64,8 @@ type ItemInput struct {
 	StartWithin *string        `json:"start_within,omitzero"`
 	Pool        *string        `json:"pool,omitzero"`
 	Timeout     *string        `json:"timeout,omitzero"`
+	// Trace replaces the headers traceparent and tracestate for this item. An update ignores it.
+	Trace *eventlog.Trace `json:"trace,omitzero"`
 	// Wait is how long the response to a create may wait for the end of the item, such as 30s.
 	Wait string `json:"wait,omitzero"`
 }
@@ -182,6 +185,7 @@ func itemKind() Kind {
 			Name: "key", Means: "the [idempotency key](../idempotency.md), at most 500 characters: no other unfinished item or run has it. It never changes",
 			Help: "its idempotency `KEY`, such as lead/42/follow-up: no other unfinished item or run has it",
 		},
+		Field{Name: "trace", Means: "its [W3C trace context](../tracing.md). In a create, it replaces the headers `traceparent` and `tracestate`. It never changes"},
 		Field{Name: "scheduled_by", Means: "the id of the run whose code created it"},
 		Field{Name: "rule", Means: "the rule that created it"},
 		Field{Name: "count", Means: "how many messages of the rule it stands for"},

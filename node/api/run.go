@@ -36,6 +36,7 @@ type Run struct {
 	Key             string             `json:"key,omitzero"`
 	Rule            eventlog.Ref       `json:"rule,omitzero"` // that made its item
 	CalledBy        *eventlog.CalledBy `json:"called_by,omitzero"`
+	Trace           *eventlog.Trace    `json:"trace,omitzero"`
 	About           string             `json:"about,omitzero"`  // in lists, and of a called run: the beginning of its data
 	Match           *TextMatch         `json:"match,omitzero"`  // only in searches
 	Called          Called             `json:"called,omitzero"` // only in lists with TopLevel
@@ -223,6 +224,7 @@ func runKind() Kind {
 			{Name: "backfill", Means: "`true` for a run of a backfill, which is also `manual`"},
 			{Name: "function", Means: "the function that it runs; absent for an automation"}, {Name: "automation", Means: "the automation that it runs; absent for a function"}, {Name: "function_version", Means: "the version of the code, once an attempt has ended"},
 			{Name: "data", Means: "the arguments; `run.list` returns them only on request"}, {Name: "running_user", Means: "the user as whom it runs"},
+			{Name: "trace", Means: "its [W3C trace context](../tracing.md)"},
 			{Name: "retry_of", Means: "the id of the run that this one reruns"}, {Name: "try", Means: "`true` for a test run"},
 			{Name: "draft", Means: "`true` if it tests unsaved code, which its event `belfry.run.created` contains; it then has no `function_version`"},
 			{Name: "key", Means: "the idempotency key of its item, or of the request that started it"}, {Name: "rule", Means: "the rule that created its item"},

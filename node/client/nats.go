@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/tracecontext"
 )
 
 // natsTransport sends requests on a NATS connection, which reconnects by itself.
@@ -32,6 +33,7 @@ func (t *natsTransport) send(ctx context.Context, q outgoing) (jsontext.Value, e
 	if q.id != "" {
 		msg.Header.Set(api.HeaderRequestID, q.id)
 	}
+	tracecontext.Write(msg.Header, tracecontext.From(ctx))
 
 	attempt, end := t.attempts.begin(ctx, msg.Subject, q.timeout+q.wait)
 	defer end()

@@ -6,7 +6,9 @@ import (
 
 	"github.com/nats-io/nuid"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/tracecontext"
 )
 
 type requestIDKey struct{}
@@ -15,6 +17,11 @@ type requestIDKey struct{}
 // minutes, Belfry answers with the first result and changes nothing. Use a new id for each write.
 func WithRequestID(ctx context.Context, id string) context.Context {
 	return context.WithValue(ctx, requestIDKey{}, id)
+}
+
+// WithTrace sends a W3C trace context with each request. The items and runs that they create get it. An invalid one is ignored.
+func WithTrace(ctx context.Context, traceparent, tracestate string) context.Context {
+	return tracecontext.With(ctx, tracecontext.Valid(eventlog.Trace{Parent: traceparent, State: tracestate}))
 }
 
 type progressKey struct{}

@@ -79,6 +79,7 @@ func abortReport(state *projection.State, end *eventlog.Event, job *projection.J
 	item.RunDateTime = end.Time
 	item.RunningUser = eventlog.UserID(job.Live.Runner())
 	item.LedBy = job.Live.LedBy
+	item.Trace = job.Live.Trace
 	item.Data, _ = json.Marshal(describeAbort(state, end, job), jsontext.AllowInvalidUTF8(true)) // stored data is valid
 
 	id := derivedID(eventlog.PrefixItem, end.Time, "abort", job.ID)

@@ -126,6 +126,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 
 	created := c.New
+	created.Trace = cmp.Or(c.Trace, created.Trace)
 	if err := resolveTarget(state, &created.Function, &created.Automation, eventlog.Ref{}, eventlog.Ref{}); err != nil {
 		if created.RetryOf != "" {
 			err = api.Errorf(api.NotFound, "id", "the function or automation of this run was deleted: use function.run to run another function")

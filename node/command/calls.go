@@ -96,10 +96,12 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 			call.CallerKey = &top
 		}
 		runcontext.Inherit(call, caller)
+		call.Trace = cmp.Or(asked.Trace, call.Trace)
+		call.StartedBy = c.inheritedStarter(caller)
 		call.InheritedUser = departed
 		call.DataFrom = dataFromCode(state, asked.Function.ID)
 
-		size += inheritedBytes(departed)
+		size += inheritedBytes(departed) + provenanceBytes(call.Provenance)
 		size += continueCall(state, call, state.Run(asked.List[n].Run))
 		if len(events) > 0 && size >= startBytesMax { // kept work may need a whole commit
 			break

@@ -24,6 +24,7 @@ type By struct {
 	CauseIndex int    // of eventlog.Event
 	Digest     string // of the request; "" if it has no id
 	Zones      Zones
+	Trace      *eventlog.Trace // of the request; nil without one
 	FromRun    *RunningAttempt // whose code has sent the request through its executor; only for the Create of an item
 }
 

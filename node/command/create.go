@@ -32,6 +32,7 @@ func NewCreate(by By, entity eventlog.Entity, request jsontext.Value, id string)
 // NewCreateOf reads a request to create a record. It uses id if the request has none.
 func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create, error) {
 	c := Create{By: by, Entity: entity, ID: id, record: newDraft(entity)}
+	request = c.takeTrace(request)
 	request, err := by.Zones.applyZone(entity, request)
 	if err != nil {
 		return c, err

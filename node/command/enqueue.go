@@ -29,6 +29,7 @@ func (c Create) enqueue(state *projection.State) ([]eventlog.Event, error) {
 		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
 			created.ScheduledBy = from.Run
 			created.LedBy = job.Live.LedBy
+			created.StartedBy = c.inheritedStarter(job)
 		}
 	}
 	return events, err

@@ -104,6 +104,7 @@ func (c Create) item(state *projection.State, created eventlog.Event, item *item
 		return nil, err
 	}
 	created.Data.(*eventlog.ItemCreated).Key = key
+	created.Data.(*eventlog.ItemCreated).Trace = c.Trace
 	return append(events, created), nil
 }
 
@@ -120,6 +121,10 @@ func (i *itemDraft) resolve(who runner, state *projection.State, old draft) erro
 
 // NewUpdateItem reads a request to change an item. It is a CancelJob if its status says so.
 func NewUpdateItem(by By, request Body) (Command, error) {
+	if request.Has("trace") { // a caller may send the whole record back
+		request = request.With(nil, "trace")
+	}
+
 	c, err := NewUpdate(by, eventlog.EntityItem, request, "")
 	if err != nil {
 		return nil, err

@@ -151,8 +151,11 @@ func (c SendMessage) decide(state *projection.State) ([]eventlog.Event, error) {
 // match begins the decision. original is nil unless the message is a resend or a replay.
 func (c SendMessage) match(state *projection.State, original *projection.MissedMessage) *ruleMatch {
 	return &ruleMatch{
-		message: message{id: c.ID, subject: c.Message.Subject, data: c.Message.Data, original: original},
-		state:   state, book: c.Book, by: BySystem(c.Now), values: c.values, full: c.full,
+		message: message{
+			id: c.ID, subject: c.Message.Subject, data: c.Message.Data, original: original,
+			provenance: eventlog.Provenance{Trace: c.Trace, StartedBy: c.User},
+		},
+		state: state, book: c.Book, by: BySystem(c.Now), values: c.values, full: c.full,
 	}
 }
 

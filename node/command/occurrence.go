@@ -115,6 +115,7 @@ func (c RunTrigger) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	s, fired := newSeries(c.By, t), fire(t, c.Run, c.Now)
 	fired.Manual, fired.NextRun, fired.Overlap = true, s.t.NextRun, cmp.Or(c.Overlap, t.Overlap)
+	fired.Trace = c.Trace
 	if c.Data != nil {
 		fired.Data = c.Data
 	}

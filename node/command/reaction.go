@@ -22,6 +22,8 @@ type React struct {
 	trigger string
 	// failure is set if Event is a MessageSent: the effect of a rule that has failed on it.
 	failure *eventlog.Effect
+	// trace is that of the job that Event is about.
+	trace *eventlog.Trace
 }
 
 // Reactions returns a command for each event that a rule may match. Call it before the events are folded, as the state
@@ -44,7 +46,7 @@ func Reactions(state *projection.State, book *Rulebook, events []eventlog.Event,
 		if !mayMatch || !seenByRules(e.Type()) || ofATry(state, e) {
 			continue
 		}
-		r := React{Book: book, Event: e, LedBy: union(ledBy, ledByOf(state, e)...)}
+		r := React{Book: book, Event: e, LedBy: union(ledBy, ledByOf(state, e)...), trace: traceOf(state, e)}
 		if n > 0 && events[n-1].Subject == e.Subject { // the state lacks an item that ends as it is created
 			r.LedBy = union(r.LedBy, ledByOf(state, &events[n-1])...)
 		}
@@ -143,6 +145,7 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	m.data = c.Book.encode(seen)
 	m.origin = seen.origin()
+	m.provenance.Trace = c.trace
 
 	m.values = c.Book.evaluator(m.subject, m.data)
 	m.values.spent = c.Spent

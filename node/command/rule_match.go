@@ -41,7 +41,8 @@ type message struct {
 	masks       eventlog.Masks  // of the result in an event of Belfry
 	origin      eventlog.Merged // of an event of Belfry
 
-	original *projection.MissedMessage // of a resend or a replay
+	original   *projection.MissedMessage // of a resend or a replay
+	provenance eventlog.Provenance       // of its items
 }
 
 // ruleMatch is the decision about one message: what all rules do with it.
@@ -239,6 +240,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.RunningUser, item.Rule, item.Count, item.LedBy = eventlog.UserID(r.Runner()), eventlog.RuleID(r.ID), 1, union(m.ledBy, r.ID)
 	item.StartWithin = r.StartWithin
 	item.Merged = m.origin
+	item.Provenance = m.provenance
 	item.DataFrom = dataFrom(r)
 	if replacesItems(r) {
 		for _, job := range open {

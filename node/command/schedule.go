@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"time"
@@ -51,12 +52,14 @@ type ItemRequest struct {
 	Try             int    // 1, and one more after each refusal of the name in this attempt; 0 if unknown
 	TimeZone        string // "" for none
 	Zones           Zones  // needed with a TimeZone
+
+	Trace *eventlog.Trace // nil: that of the run
 }
 
 // NewScheduleItem makes the command. The item gets its id when the command is decided.
 func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (ScheduleItem, error) {
 	c := ScheduleItem{Run: by.Run, Attempt: by.Attempt, Executor: by.Executor, Incarnation: by.Incarnation, step: cut(in.Step, stepNameMax), alsoOutside: in.AlsoOutside}
-	c.By = By{Now: now, CauseIndex: -1, Zones: in.Zones}
+	c.By = By{Now: now, CauseIndex: -1, Zones: in.Zones, Trace: in.Trace}
 	c.terms = in.terms()
 	if in.Try > 0 { // without the time and the data, which may come from a clock
 		c.request = eventlog.AnswerHash(fmt.Sprintf("%d %q %q %q", in.Try, in.Function, in.Key, in.Again))
@@ -120,6 +123,7 @@ func (c ScheduleItem) create(state *projection.State, job *projection.Job) ([]ev
 		return nil, api.Errorf(api.AlreadyExists, "name", "the id that the item would get, %s, is taken: give the item another name", show(c.item.ID))
 	}
 	c.item.User = job.Live.Runner()
+	c.item.Trace = cmp.Or(c.Trace, job.Live.Trace)
 	item := c.item.record.copy().(*itemDraft)
 	item.Function = scheduledFunction(state, job, item.Function)
 	item.ScheduledBy, item.LedBy, c.item.record = c.Run, job.Live.LedBy, item
@@ -134,6 +138,7 @@ func (c ScheduleItem) create(state *projection.State, job *projection.Job) ([]ev
 	for _, e := range events {
 		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
 			created.ScheduledIn = c.step
+			created.StartedBy = c.item.inheritedStarter(job)
 			created.DataFrom = dataFromCode(state, created.Function.ID)
 			if stopped {
 				created.Key = numbered(key, state.KeyedJobs(key))

@@ -170,6 +170,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
 	r.TimeZone = l.TimeZone
 	r.Timeout = l.Timeout
+	r.Trace = l.Trace
 	if job.FirstClaimed != 0 {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
 		r.Result, r.Error, r.Waiting = l.Run.Result, l.Run.Error, Waiting(job)
@@ -285,6 +286,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 	}
 
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()
+	r.Trace = l.Trace
 	r.Function, r.Automation = Target(names, job.Target)
 	r.CanceledBy, r.CancelReason = canceled(job)
 	return r

@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/tracecontext"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -83,6 +84,7 @@ func waitOf(w *wire.Wait) command.WaitRequest {
 	}
 	wait.Calls.Function.Name = w.Function
 	wait.Calls.Fingerprint = w.Fingerprint
+	wait.Calls.Trace = tracecontext.Valid(eventlog.Trace(w.Trace))
 	for _, call := range w.Calls {
 		wait.Calls.List = append(wait.Calls.List, eventlog.Call{Data: call.Data})
 	}

@@ -1,10 +1,13 @@
 package service
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/base64"
+	"reflect"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/fileset"
 	"github.com/belfryhq/belfry/node/internal/trait"
 )
@@ -18,10 +21,40 @@ const digestBytes = 8
 func digest(verb string, body []byte) string {
 	text := []byte("{}")
 	if len(body) > 0 && !operationOf(verb).Has(trait.Confidential) {
-		text = fileset.Sorted(body) // invalid JSON is refused later
+		text = fileset.Sorted(withoutTraces(verb, body)) // invalid JSON is refused later
 	}
 	sum := sha256.Sum256(append([]byte(verb+" "), text...))
 	return base64.RawURLEncoding.EncodeToString(sum[:digestBytes])
+}
+
+// withoutTraces removes the field trace of new items, since a caller may retry a request in another span.
+func withoutTraces(verb string, body []byte) []byte {
+	if !bytes.Contains(body, []byte(`"trace"`)) {
+		return body
+	}
+
+	switch operationOf(verb).Request {
+	case reflect.TypeFor[api.ItemInput]():
+		return withoutTrace(body)
+	case reflect.TypeFor[api.ItemsInput]():
+		in, err := command.Decode[api.ItemsInput](body)
+		if err != nil {
+			return body
+		}
+
+		for n, item := range in.Items {
+			in.Items[n] = withoutTrace(item)
+		}
+		return api.JSON(in)
+	}
+	return body
+}
+
+func withoutTrace(item []byte) []byte {
+	if body := command.ReadBody(item); body.Has("trace") {
+		return body.With(nil, "trace").JSON
+	}
+	return item
 }
 
 // checkReuse returns an error if the caller used the request's id for another request. all has the events of

@@ -9,9 +9,11 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/micro"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/internal/tracecontext"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -38,6 +40,7 @@ func (s *Service) endpoint(name string) micro.Handler {
 			return
 		}
 
+		trace := tracecontext.Read(m.Headers())
 		size := messageSize(nats.Header(m.Headers()), data)
 		waits := mayWait(operation, data)
 		isPage := operation.Has(trait.Large) && !waits
@@ -45,7 +48,7 @@ func (s *Service) endpoint(name string) micro.Handler {
 			caller: callerOf(reply), size: size,
 			do: func() {
 				if !isPage || s.cfg.HasListener == nil || s.cfg.HasListener(reply) { // otherwise the caller is gone
-					s.answer(name, subject, reply, id, data)
+					s.answer(name, subject, reply, id, trace, data)
 				}
 			},
 			refuse: func(stopping bool) { s.refuse(subject, reply, stopping) },
@@ -139,7 +142,7 @@ func (s *Service) reply(subject, reply string, answer any, err error) {
 	}
 }
 
-func (s *Service) answer(name, subject, reply, id string, body []byte) {
+func (s *Service) answer(name, subject, reply, id string, trace *eventlog.Trace, body []byte) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
 
@@ -155,6 +158,7 @@ func (s *Service) answer(name, subject, reply, id string, body []byte) {
 	if err == nil {
 		r.memory = memory
 		r.reply = reply
+		r.trace = trace
 		answer, err = s.carryOut(ctx, r, wait)
 	}
 	if api.Is(err, api.Timeout) && id == "" {

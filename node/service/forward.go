@@ -19,6 +19,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/newfield"
+	"github.com/belfryhq/belfry/node/internal/tracecontext"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
@@ -86,6 +87,7 @@ func (p *peers) forward(ctx, kept context.Context, r *request, leader string, el
 	m.Header.Set(api.HeaderRequestID, r.id)
 	m.Header.Set(headerWithin, strconv.FormatInt(time.Until(until).Milliseconds(), 10))
 	m.Header.Set(headerElection, strconv.FormatUint(election, 10))
+	tracecontext.Write(m.Header, r.trace)
 	m.Data = r.body.JSON
 	reply, err := p.conn.RequestMsgWithContext(ctx, m)
 	switch {
@@ -160,6 +162,7 @@ func (p *peers) answer(m *nats.Msg, name string, do verb) {
 	if !strings.HasPrefix(id, eventlog.GeneratedCause) {
 		r.digest = digest(name, m.Data)
 	}
+	r.trace = tracecontext.Read(m.Header)
 	r.election, _ = strconv.ParseUint(m.Header.Get(headerElection), 10, 64)
 	answer, apiErr := recoverPanic(p.logger, r, func() (any, error) { return do(ctx, r) })
 	p.reply(m, answer, r.callerError(apiErr))

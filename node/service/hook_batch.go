@@ -54,7 +54,7 @@ func (h *hooks) sendElements(ctx context.Context, r *request, to *projection.Hoo
 		return err
 	}
 
-	shared := request{verb: r.verb, election: r.election, fullKeys: command.FullKeys{}, delivery: command.NewDelivery(delivery, len(elements))}
+	shared := request{verb: r.verb, election: r.election, trace: r.trace, fullKeys: command.FullKeys{}, delivery: command.NewDelivery(delivery, len(elements))}
 	for part := range slices.Chunk(elements, api.ManyMax) {
 		err := h.sendPart(ctx, shared, to, part, d)
 		if api.Is(err, api.Timeout) || err != nil && d.Matched {

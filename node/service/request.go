@@ -33,6 +33,8 @@ type request struct {
 	fromRun *command.RunningAttempt
 	// ownItemsOnly says that this code could not read other items over HTTP.
 	ownItemsOnly bool
+	// trace is from the headers; nil without a valid one.
+	trace *eventlog.Trace
 	// memory is the lease for decoding the body. A request returns it before a long wait.
 	memory *budget.Lease
 	// hook is set if the request sends the message of a delivery.

@@ -20,6 +20,7 @@ import (
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
 	"github.com/belfryhq/belfry/node/internal/settings"
+	"github.com/belfryhq/belfry/node/internal/tracecontext"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/login"
@@ -243,6 +244,7 @@ func (s *Service) Ask(ctx context.Context, name, user, id string, body []byte) (
 	if err != nil {
 		return nil, "", err
 	}
+	r.trace = tracecontext.From(ctx)
 
 	if r.operation().Has(trait.Delivery) && s.cfg.Name != "" {
 		r.setForwardID() // also at the leader, which may store the delivery and then lose its election

@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/hookvendor"
+	"github.com/belfryhq/belfry/node/internal/tracecontext"
 )
 
 // withHooks answers at the URLs of hooks, and passes all other requests on. A hook needs neither a login nor the guard: its
@@ -87,7 +88,8 @@ func (s *Server) takeDelivery(w http.ResponseWriter, r *http.Request, post api.H
 		delete(post.Header, login)
 	}
 	request, _ := json.Marshal(post, jsontext.AllowInvalidUTF8(true)) // strings and bytes only
-	answer, _, err := opened.Ask(r.Context(), "hook.deliver", "", "", request)
+	ctx := tracecontext.With(r.Context(), tracecontext.Read(r.Header))
+	answer, _, err := opened.Ask(ctx, "hook.deliver", "", "", request)
 	if err != nil {
 		return "", "", err
 	}

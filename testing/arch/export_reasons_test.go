@@ -92,6 +92,18 @@ func exportReasons() map[string]string {
 
 		"projection.Version.Task": "a field of rows",
 
+		"exec/wire.RunSpec.Trace":        "the leader sends it to executors as JSON",
+		"exec/wire.RunSpec.StartedBy":    "the leader sends it to executors as JSON",
+		"exec/wire.Own.Trace":            "the leader sends it to executors as JSON",
+		"exec/wire.Trace":                "the leader sends it to executors as JSON",
+		"exec/wire.Trace.Parent":         "the leader sends it to executors as JSON",
+		"exec/wire.Trace.State":          "the leader sends it to executors as JSON",
+		"exec/wire.Item.Trace":           "executors send it to the leader as JSON",
+		"exec/wire.Wait.Trace":           "executors send it to the leader as JSON",
+		"projection.LiveJob.Provenance":  "a field of rows",
+		"node/command.By.Trace":          "node/service sets it",
+		"node/command.ItemRequest.Trace": "the scheduler sets it",
+
 		"exec/wire.Item.Operation":          "executors send it to the leader as JSON",
 		"exec/wire.Item.TimeoutMS":          "workers send it to the executor as JSON",
 		"exec/wire.Item.HasNetwork":         "executors send it to the leader as JSON",

@@ -33,7 +33,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/tracecontext internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -72,6 +72,7 @@ func packages() []entry {
 		{path: "internal/signature", imports: "eventlog node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
 		{path: "node/internal/textmatch", pure: true, sentence: "finds a text in strings and in JSON"},
 		{path: "node/internal/samework", imports: "internal/work exec/script node/api projection eventlog", pure: true, sentence: "which calls do the same work, and why work may have been done"},
+		{path: "node/internal/tracecontext", imports: "eventlog", pure: true, sentence: "reads and writes the headers of W3C trace context"},
 		{path: "node/internal/rulekey", imports: "eventlog", pure: true, sentence: "what a new key of a rule does to its items"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
 		// A package of its own, since the node, its data directory and cli all need it.
@@ -97,7 +98,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
@@ -119,7 +120,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/tracecontext internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -156,7 +157,7 @@ func packages() []entry {
 		{path: "node/internal/csvcell", sentence: "makes the cells of an export safe for spreadsheets"},
 		{path: "node/internal/resultcsv", imports: "node/internal/csvcell node/api", sentence: "writes a list of records as CSV"},
 		{path: "node/internal/ledgercsv", imports: "node/internal/csvcell eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
-		{path: "node/client", imports: "node/internal/newfield node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
+		{path: "node/client", imports: "node/internal/tracecontext node/internal/newfield node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/internal/problem node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},
@@ -165,7 +166,7 @@ func packages() []entry {
 		{path: "node/internal/docs", sentence: "reads, searches and renders the pages of the manual"},
 		{path: "node/internal/docsite", imports: "node/api node/internal/docs", sentence: "serves the manual at /docs"},
 		{path: "node/manual", imports: "node/internal/docs", sentence: "the manual, for the web server and for cli"},
-		{path: "node/web", imports: "internal/itemfile node/internal/resultcsv node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
+		{path: "node/web", imports: "node/internal/tracecontext internal/itemfile node/internal/resultcsv node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.
 			path: "node", imports: "internal/appexec node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",

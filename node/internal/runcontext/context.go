@@ -16,6 +16,15 @@ func Inherit(run *eventlog.RunCreated, from *projection.Job) {
 	run.TimeZone = from.Live.TimeZone
 	run.Priority = from.Live.Priority
 	run.LedBy = from.Live.LedBy
+	run.Trace = from.Live.Trace
+}
+
+// StartedBy is the id of the user whose request has led to a job, or eventlog.System.
+func StartedBy(job *projection.Job) string {
+	if job.Kind == projection.KindTrigger && (job.Backfill || !job.Live.Manual) { // a user's update may fire a due time, too
+		return eventlog.System
+	}
+	return cmp.Or(job.Live.StartedBy, job.Live.CreatedBy)
 }
 
 // Describe sets the fields of an open attempt that functions and automations share. rule is the job's rule, or nil.
@@ -32,7 +41,11 @@ func Describe(spec *wire.RunSpec, job *projection.Job, rule *projection.Rule) {
 	spec.Count = job.Live.Count
 	spec.Origins = job.Live.Origins
 	spec.OriginsLeftOut = job.Live.OriginsLeftOut
+	spec.StartedBy = StartedBy(job)
 
+	if job.Live.Trace != nil {
+		spec.Trace = wire.Trace(*job.Live.Trace)
+	}
 	if rule != nil {
 		spec.Rule = rule.Name
 		spec.AfterMS = time.Duration(rule.After).Milliseconds()
@@ -42,6 +55,11 @@ func Describe(spec *wire.RunSpec, job *projection.Job, rule *projection.Rule) {
 // Fields returns what Python's valstorm.run reads from an attempt without a timeout, for expressions.
 func Fields(spec *wire.RunSpec) map[string]any {
 	sourceID := map[string]any{spec.Source.Kind: spec.Source.ID}
+
+	var trace any = spec.Trace
+	if spec.Trace.Parent == "" {
+		trace = map[string]any{}
+	}
 
 	return map[string]any{
 		"id":                  spec.Run,
@@ -65,6 +83,8 @@ func Fields(spec *wire.RunSpec) map[string]any {
 		"source":              spec.Source,
 		"trigger":             sourceID["trigger"],
 		"item":                sourceID["item"],
+		"started_by":          nilIfEmpty(spec.StartedBy),
+		"trace":               trace,
 	}
 }
 

@@ -30,7 +30,7 @@ from typing import Any, Iterator, NoReturn
 
 from valstorm import _frameworks
 
-from belfry_shim import limits, outcome, sandbox, task_worker
+from belfry_shim import limits, outcome, sandbox, task_worker, tracing
 from belfry_shim.capture import Capture
 from belfry_shim.parent import DESCRIPTORS, PACKET_BYTES_MAX
 from belfry_shim.service_signals import SIGNALS
@@ -148,6 +148,7 @@ class AppParent:
             signal.set_wakeup_fd(-1)
             signal.signal(signal.SIGCHLD, signal.SIG_DFL)
             atexit._clear()  # the handlers of the import would remove what other workers still use
+            atexit.register(tracing.flush)
 
             requests, responses, stdout, stderr, background, tickets = fds
             for number, fd in enumerate((stdout, stderr), 1):

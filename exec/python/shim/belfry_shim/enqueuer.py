@@ -25,7 +25,9 @@ class Enqueuer:
         is_running = worker.running and worker.channel.is_ours()
         return bool(is_running and worker.threads.may_schedule() and worker.exit_thread != threading.get_ident())
 
-    def send(self, operation: str, request_id: str, body: bytes, timeout_ms: int) -> dict[str, Any]:
+    def send(
+        self, operation: str, request_id: str, body: bytes, timeout_ms: int, trace: dict[str, str]
+    ) -> dict[str, Any]:
         """Returns a CallbackResult of exec/wire. It also works after an exception has interrupted a question, since a
         job may enqueue the rest of its work when it is stopped."""
         worker = self._worker
@@ -38,7 +40,7 @@ class Enqueuer:
 
             was_interrupted = worker.unanswered
             worker.unanswered = True
-            worker.channel.send(schedule=item, raw=(b"data", body))
+            worker.channel.send(schedule={**item, "trace": trace}, raw=(b"data", body))
             answer = self._receive(request_id)
             worker.unanswered = was_interrupted
             return answer

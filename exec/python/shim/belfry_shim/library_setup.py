@@ -15,7 +15,7 @@ from typing import Any, Awaitable
 
 from valstorm._hooks import registered
 
-from belfry_shim import django_support, origin, settings, spawned
+from belfry_shim import django_support, origin, settings, spawned, tracing
 from belfry_shim.importing import watch_imports
 from belfry_shim.restore import Process
 from belfry_shim.settings import DJANGO_SETTINGS, PATH
@@ -95,7 +95,7 @@ class LibrarySetup:
 
     def _note_variables(self, context: Context) -> None:
         for variable, value in context.items():
-            if variable.name in _PER_RUN or _is_unchanged(variable, value):
+            if variable.name in _PER_RUN or _is_unchanged(variable, value) or tracing.is_context(value):
                 continue
 
             if not isinstance(value, decimal.Context):

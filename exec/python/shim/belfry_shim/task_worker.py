@@ -32,6 +32,7 @@ class Task:
 
     filename = None
     idle = False
+    seed = None
 
     def __init__(self, app: Application, name: str, hooks: Hooks) -> None:
         self.name = name

@@ -181,6 +181,19 @@ class Run:
         """The id of the scheduled item that has started the run, or `None`."""
         return self._id_of("item")
 
+    @property
+    def started_by(self) -> "str | None":
+        """The id of the user who has created the item, asked for the run or the rerun, or sent the rule's message. It
+        is "belfry" for the due times of a schedule, and for rules on Belfry's events. Called, scheduled and enqueued
+        work inherits it. `None` if the node is too old to send it."""
+        return self._spec.get("started_by")
+
+    @property
+    def trace(self) -> "dict[str, str] | None":
+        """The W3C trace context that came with the run, as the headers `traceparent` and `tracestate`. It is empty
+        without a context."""
+        return dict(self._spec.get("trace", ())) if self._spec else None
+
     def _id_of(self, kind):
         source = self.source
         return source.id if source and source.kind == kind else None

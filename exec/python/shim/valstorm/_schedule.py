@@ -4,6 +4,7 @@ from math import ceil
 
 from valstorm._local_time import warn_if_local
 from valstorm._run import current, run
+from valstorm._trace import span_context
 
 AFTER_MAX = 100 * 365 * 24 * 3600  # seconds; the node has the same limit
 NAME_MAX = 200  # characters; likewise
@@ -130,6 +131,8 @@ class Scheduler:
                 raise ValueError("at has no offset: with time_zone, give a datetime with tzinfo=ZoneInfo(time_zone)")
         if data is not None and not isinstance(data, dict):
             raise TypeError("data must be a dict, not %s" % type(data).__name__)
+        if trace := span_context():
+            item["trace"] = trace
         answer = self._ask(item, data)
         error = answer.get("error")
         if error:

@@ -13,6 +13,7 @@ from math import ceil
 from valstorm._local_time import warn_if_local
 from valstorm._run import _time
 from valstorm._times import YEAR_MIN, is_short_duration, parse_duration, parse_time
+from valstorm._trace import span_context
 
 TYPE_CHECKING = False  # typing takes longer to import than all of valstorm
 if TYPE_CHECKING:
@@ -227,7 +228,9 @@ def _calls(kind: str, function: str, each: list[Mapping[str, Any] | None], name:
     for data in each:
         if data is not None and not isinstance(data, dict):
             raise TypeError("the data of a call must be a dict of arguments, not %s" % type(data).__name__)
-    wait = {"kind": kind, "function": function, "calls": [{"data": data} for data in each]}
+    wait: dict[str, Any] = {"kind": kind, "function": function, "calls": [{"data": data} for data in each]}
+    if trace := span_context():
+        wait["trace"] = trace
     return _result(_running().wait(function if name is None else _name(name), wait))
 
 

@@ -57,7 +57,8 @@ def send(request: Request) -> Record:
         message = "the request has %d bytes, more than %d: send less at a time" % (size, REQUEST_BYTES_MAX)
         raise BelfryError("too_large", message, "", request.id)
 
-    answer = scheduler._enqueuer.send(request.verb, request.id, request.body, ceil(request.executor_timeout * 1000))
+    timeout_ms = ceil(request.executor_timeout * 1000)
+    answer = scheduler._enqueuer.send(request.verb, request.id, request.body, timeout_ms, request.trace)
     error = answer.get("error")
     if error:
         raise BelfryError(error["code"], error["message"], error.get("field", ""), request.id)

@@ -13,6 +13,7 @@ from typing import Any
 from valstorm._forms import json_form
 from valstorm._local_time import warn_if_local
 from valstorm._times import parse_duration
+from valstorm._trace import current_context
 from valstorm.client._error import BelfryError
 from valstorm.client._filters import refuse_empty_filters
 from valstorm.client._settings import header
@@ -42,6 +43,7 @@ class Request:
         _warn_of_local_times("", fields)
 
         self.fields = fields
+        self.trace = current_context()
         self.wait = _wait(fields.get("wait"))
         self.deadline = inf  # a time.monotonic() at which even a try in progress ends
         self.executor_timeout = 0.0  # seconds for which the executor of a run retries; 0 for as long as it can

@@ -161,7 +161,7 @@ class Session:
         headers = {
             "Host": node.authority, "User-Agent": "valstorm", "Content-Type": "application/json",
             "Belfry-Request-Id": request.id, "Belfry-User": settings.user,
-            "Authorization": settings.token and "Bearer " + settings.token,
+            "Authorization": settings.token and "Bearer " + settings.token, **request.trace,
         }
         path, deadline = node.path + "/api/" + request.verb.replace(".", "/"), monotonic() + settings.timeout
         try:

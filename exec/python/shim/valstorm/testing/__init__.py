@@ -38,6 +38,7 @@ def play(
     max_attempts: int = 1,
     key: str | None = None,
     start: datetime | None = None,
+    started_by: str | None = None,
 ) -> Played:
     """Plays one run to its end, and replays it before and after each step, as after a crash. Steps really run, once.
 
@@ -52,6 +53,7 @@ def play(
     - `max_attempts`: as in the function's `retry` setting, with the default backoff.
     - `key`: the idempotency key of the run.
     - `start`: the time at which the simulated clock starts. Defaults to now.
+    - `started_by`: the value of `valstorm.run.started_by`. Defaults to the id of `user`.
 
     Raises `PlayFailed` if a replay differs, or if the run cannot end.
     """
@@ -62,7 +64,7 @@ def play(
         raise TypeError("data must be a dict of arguments, not %s" % type(data).__name__)
     user = User(id=user) if isinstance(user, str) else user
     sent = [Send(signal) if isinstance(signal, str) else signal for signal in signals]
-    leader = Leader(start or datetime.now(timezone.utc), user.id, sent, results or {}, max_attempts)
+    leader = Leader(start or datetime.now(timezone.utc), user.id, sent, results or {}, max_attempts, started_by)
     worker = Worker(Code(function), dict(data or {}), user, key, leader)
     if asyncio._get_running_loop() is None:
         return worker.play()

@@ -16,7 +16,9 @@ class Enqueuer:
     def serves_caller(self) -> bool:
         return True
 
-    def send(self, operation: str, request_id: str, body: bytes, timeout_ms: int) -> Message:
+    def send(
+        self, operation: str, request_id: str, body: bytes, timeout_ms: int, trace: dict[str, str]
+    ) -> Message:
         fields = json.loads(body)
         if operation == "item.create":
             response = self._create(request_id, fields)

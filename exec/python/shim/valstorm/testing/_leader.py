@@ -13,6 +13,7 @@ from valstorm._json import compact, decode, encode
 from valstorm._schedule import AFTER_MAX, _duration
 from valstorm._steps import CallsFailed
 from valstorm._times import parse_duration, parse_time
+from valstorm._trace import span_context
 from valstorm.testing._played import Item, Played, PlayFailed, Send, Step
 
 Message = dict[str, Any]
@@ -28,7 +29,8 @@ class StepCanceled(asyncio.CancelledError):
 
 class Leader:
     def __init__(
-        self, start: datetime, user: str, signals: list[Send], results: Mapping[str, Any], max_attempts: int
+        self, start: datetime, user: str, signals: list[Send], results: Mapping[str, Any], max_attempts: int,
+        started_by: str | None = None,
     ) -> None:
         start = datetime.fromisoformat(start.isoformat())  # also of a date
         start = start.astimezone(timezone.utc) if start.tzinfo else start.replace(tzinfo=timezone.utc)
@@ -37,6 +39,8 @@ class Leader:
         self.played = Played(signals_left=sorted(signals, key=self._arrival))
         self.run = "run_" + uuid.uuid4().hex[:26].upper()
         self.attempt = 1
+        self.started_by = started_by or user
+        self.trace = span_context()
         self.failures: dict[str, int] = {}  # by step; "" counts those outside of steps since the last step
         self.snoozes = 0
         self.stored: list[str] = []  # as JSON, since the code may change what a step has returned
@@ -47,7 +51,7 @@ class Leader:
         left = self.max_attempts - 1 - max(self.failures.values(), default=0)
         return {
             "run": self.run, "attempt": self.attempt, "max_attempts": self.attempt + left,
-            "step_tries": self.max_attempts,
+            "step_tries": self.max_attempts, "started_by": self.started_by, "trace": self.trace,
             "scheduled_for": _text(self.start), "source": {"kind": "call", "id": "fun_" + self.run[4:]},
             "function": "fun_" + self.run[4:], "function_version": 1,
             "link": "https://belfry.example/runs/" + self.run,

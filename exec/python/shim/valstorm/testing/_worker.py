@@ -221,6 +221,6 @@ def _point(ending: Message) -> str:
     """Describes a result or a wait, and gives "" for other endings."""
     if "wait" in ending:
         wait = ending["wait"]
-        rest = {name: value for name, value in wait.items() if name not in ("kind", "name", "fingerprint")}
+        rest = {name: value for name, value in wait.items() if name not in ("kind", "name", "fingerprint", "trace")}
         return 'comes to %s "%s" with %s' % (wait["kind"], wait["name"], compact(rest))
     return "returns " + ending["result"] if "result" in ending else ""
