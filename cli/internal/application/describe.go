@@ -53,6 +53,7 @@ type Task struct {
 	Signature   string     `json:"signature"`
 	Description string     `json:"description"`
 	OnAbort     string     `json:"on_abort"`
+	Async       bool       `json:"is_async"`
 	Builtin     bool       `json:"builtin"`  // the framework gives it to every application
 	Settings    api.Fields `json:"settings"` // of its function
 	Rate        string     `json:"rate"`     // of its limit; "" for none

@@ -39,8 +39,6 @@ importing        notices imports
 origin           whose code is this: the function's, a library's or Python's?
 threads          which threads may outlive a run
 event_loop       the event loop that all runs of a worker share
-django_support   closes Django's stale connections
-sentry_support   a Sentry scope for each run
 spawned          valstorm.run in children of multiprocessing
 shutdown         sys.excepthook, threads and exit handlers at the end of a worker
 heap             finds objects through the garbage collector

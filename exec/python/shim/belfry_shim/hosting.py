@@ -12,12 +12,48 @@ from belfry_shim.channel import Channel
 from belfry_shim.keeping import SameContext
 from belfry_shim.kept_threads import KeptThreads
 
+# The turns of the loop in which a connection gets its last data, sees the end, and tells its pool.
+_CATCH_UP_TURNS = 4
+
 
 class PlainLoop:
-    """Serves async hooks and steps. Their tasks stay."""
+    """Serves async tasks, hooks, steps and lifespans. Its asyncio tasks stay, unless their run fails or has steps."""
 
     def __init__(self) -> None:
-        self.loops = Loops(make=asyncio.new_event_loop, end=lambda loop: None)
+        self.loops = Loops(make=asyncio.new_event_loop, end=self._cancel_tasks_of_run)
+        self.has_canceled = False  # later runs may miss a task, such as the reader of a library's connection
+        self._earlier: set[asyncio.Task[Any]] = set()
+
+    def begin_run(self) -> None:
+        if self.loops.all:
+            self._earlier = {task for loop, _ in self.loops.all for task in asyncio.all_tasks(loop)}
+
+    def finish(self, value: Awaitable[Any]) -> Any:
+        """After a failure, the rest of a gather would do its work during a later run, and beside the retry."""
+        try:
+            return self.loops.finish(_after_catching_up(value))
+        except BaseException:
+            self.loops.close()
+            raise
+
+    def _cancel_tasks_of_run(self, loop: asyncio.AbstractEventLoop) -> None:
+        if loop.is_closed() or loop.is_running():
+            return
+
+        tasks = asyncio.all_tasks(loop) - self._earlier
+        for task in tasks:
+            task.cancel()
+
+        if tasks:
+            self.has_canceled = True
+            loop.run_until_complete(asyncio.gather(*tasks, return_exceptions=True))
+
+
+async def _after_catching_up(value: Awaitable[Any]) -> Any:
+    """The loop stands still between runs, so a pool would hand out connections that have closed meanwhile."""
+    for _ in range(_CATCH_UP_TURNS):
+        await asyncio.sleep(0)
+    return await value
 
 
 class Hosting:
@@ -37,9 +73,10 @@ class Hosting:
 
     def begin_run(self, function: object) -> None:
         self.threads.begin_run()
+        self.loop.begin_run()
 
     def finish(self, value: Awaitable[Any]) -> Any:
-        return self.loop.loops.finish(value)
+        return self.loop.finish(value)
 
     def disarm(self) -> None:
         pass

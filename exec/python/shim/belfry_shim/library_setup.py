@@ -15,7 +15,9 @@ from typing import Any, Awaitable
 
 from valstorm._hooks import registered
 
-from belfry_shim import django_support, origin, settings, spawned, tracing
+from valstorm import _django_support
+
+from belfry_shim import origin, settings, spawned, tracing
 from belfry_shim.importing import watch_imports
 from belfry_shim.restore import Process
 from belfry_shim.settings import DJANGO_SETTINGS, PATH
@@ -152,7 +154,7 @@ class LibrarySetup:
             self._process.globals.add_file(name, remember=self._watching)
 
         if name == "django":
-            django_support.keep_setup(sys.modules[name], self)
+            _django_support.keep_setup(sys.modules[name], self)
         elif name == "multiprocessing.process":
             spawned.pass_run_on(sys.modules[name])
 

@@ -8,11 +8,12 @@ import traceback
 from types import FrameType
 from typing import Any
 
+from valstorm import _sentry_support
 from valstorm._application import Application, is_recorded
 from valstorm._hooks import Hooks
 from valstorm._tasks.lifespan import Lifespans
 
-from belfry_shim import origin, sentry_support
+from belfry_shim import origin
 from belfry_shim.capture import Capture
 from belfry_shim.channel import Channel
 from belfry_shim.hosting import Hosting
@@ -81,7 +82,7 @@ class TaskWorker(Worker):
         answered = self.answered()
         if self.stop or is_broken:
             return "failure"
-        if not answered or not self.threads.may_stay():
+        if not answered or not self.threads.may_stay() or self.life.loop.has_canceled:
             return "leftovers"
         if self._is_worn():
             return "recycled"
@@ -91,7 +92,7 @@ class TaskWorker(Worker):
         return ""
 
     def shut_down(self, interrupted: bool) -> int:
-        for stop in (self.lifespans.close, self._app.stop_worker, sentry_support.flush):
+        for stop in (self.lifespans.close, self._app.stop_worker, _sentry_support.flush):
             try:
                 stop()
             except Exception:

@@ -10,6 +10,7 @@
     from valstorm import before_run, after_run  # hooks around each attempt
     from valstorm import attach       # stores a file with the run; valstorm.open reads it
     from valstorm import progress     # reports how far the run has come
+    from valstorm import task         # marks a typed task of an application
 """
 
 from valstorm import aio  # noqa: F401
@@ -30,3 +31,19 @@ __all__ = [  # noqa: F822
     "Canceled", "Fail", "Retry", "ScheduleRefused", "Scheduled", "Snooze", "Stopped", "TimedOut",
     "models", "run", "schedule",
 ]
+
+# These need the client, which would slow down the start of each worker. The values are modules of _tasks.
+_LAZY = {"task": "task", "Task": "task", "TaskFailed": "handle", "TaskHandle": "handle", "lifespan": "lifespan"}
+
+
+def __getattr__(name: str) -> object:
+    if name not in _LAZY:
+        raise AttributeError("module 'valstorm' has no attribute %r" % name)
+
+    from importlib import import_module
+
+    return getattr(import_module("valstorm._tasks." + _LAZY[name]), name)
+
+
+def __dir__() -> list[str]:
+    return [*globals(), *_LAZY]

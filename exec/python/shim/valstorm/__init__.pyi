@@ -12,6 +12,9 @@ from valstorm._steps import (
     now as now, sleep as sleep, step as step, wait_for as wait_for,
 )
 from valstorm._stop import Canceled as Canceled, Stopped as Stopped, TimedOut as TimedOut
+from valstorm._tasks.handle import TaskFailed as TaskFailed, TaskHandle as TaskHandle
+from valstorm._tasks.lifespan import lifespan as lifespan
+from valstorm._tasks.task import Task as Task, task as task
 
 schedule = _scheduler.schedule
 

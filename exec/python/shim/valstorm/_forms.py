@@ -73,4 +73,5 @@ _FORMS: dict[tuple[str, str], Callable[[Any], Any]] = {
     ("pathlib", "PurePath"): str,
     ("pydantic", "BaseModel"): _pydantic,
     ("uuid", "UUID"): str,
+    ("valstorm", "TaskHandle"): lambda handle: handle.id,
 }

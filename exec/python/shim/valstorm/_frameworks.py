@@ -17,6 +17,7 @@ def load(name: str) -> Application:
     _import(name)
 
     parts = _celery(name, log_handlers)
+    parts += _typed()  # last, since the other frameworks import further modules
 
     if not parts:
         raise LookupError(
@@ -51,3 +52,12 @@ def _celery(name: str, log_handlers: list[logging.Handler]) -> list[Application]
 
     app = find(name)
     return [] if app is None else [CeleryApplication(app, log_handlers)]
+
+
+def _typed() -> list[Application]:
+    if "valstorm._tasks.task" not in sys.modules:
+        return []
+
+    from valstorm._tasks.application import parts
+
+    return parts()

@@ -6,18 +6,30 @@ import asyncio
 import os
 from collections.abc import AsyncIterator
 from functools import lru_cache
-from typing import Union
+from typing import Callable, NamedTuple, Union
 from weakref import WeakKeyDictionary
 
 from valstorm.client import AsyncClient, Client
 from valstorm.client._entity import _finish
 from valstorm.client._network import AsyncNetwork, BlockingNetwork
+from valstorm.client._request import Record
 from valstorm.client._session import Session
 from valstorm.client._settings import Settings
 
 AnyClient = Union[Client, AsyncClient]
 
 _VARIABLES = ("HTTP", "SERVER", "NATS", "TOKEN", "USER", "FINGERPRINT", "ALLOW_UNENCRYPTED")
+
+
+class StandIn(NamedTuple):
+    """Replaces Belfry within valstorm.testing.inline."""
+
+    blocking: Session
+    awaitable: Session
+    outbox: Callable[[Record], str]
+
+
+stand_in: StandIn | None = None  # for all threads, since test clients run a web server in their own
 
 
 class _Sessions:
@@ -60,6 +72,8 @@ _of_clients: WeakKeyDictionary[AnyClient, _Sessions] = WeakKeyDictionary()
 
 def blocking(client: AnyClient | None = None) -> Session:
     """Returns a session whose coroutines never suspend."""
+    if stand_in:
+        return stand_in.blocking
     if client is not None and (isinstance(client, Client) or _is_fake(client)):
         return client._session
     return _sessions(client).blocking
@@ -67,6 +81,8 @@ def blocking(client: AnyClient | None = None) -> Session:
 
 def awaitable(client: AnyClient | None = None) -> Session:
     """Returns a session for the running event loop."""
+    if stand_in:
+        return stand_in.awaitable
     if client is not None and _is_fake(client):
         return client._session
     return _sessions(client).of_running_loop()

@@ -64,15 +64,22 @@ class Lifespans:
     def _enter(self, manager: Any) -> None:
         """No lifespan gets the error of another one, which would skip the code after its yield."""
         if hasattr(manager, "__aenter__"):
-            close = self._finish(_enter_in_task(manager))
-            self._opened.callback(lambda: self._finish(close()))
+            self._opened.callback(self._exit, *self._finish(_enter_in_task(manager)))
         else:
             manager.__enter__()
             self._opened.callback(manager.__exit__, None, None, None)
 
+    def _exit(self, task: asyncio.Task[None], closing: asyncio.Event) -> None:
+        loop = task.get_loop()
+        if loop.is_running() or loop.is_closed():  # a durable wait ends the worker from within the loop
+            return
 
-async def _enter_in_task(manager: Any) -> Callable[[], Awaitable[None]]:
-    """Returns the function that exits. A task group or a cancel scope needs the same task for both."""
+        closing.set()
+        self._finish(task)
+
+
+async def _enter_in_task(manager: Any) -> tuple[asyncio.Task[None], asyncio.Event]:
+    """The event lets the task exit. A task group or a cancel scope must enter and exit in the same task."""
     opened = asyncio.get_running_loop().create_future()
     closing = asyncio.Event()
 
@@ -81,12 +88,8 @@ async def _enter_in_task(manager: Any) -> Callable[[], Awaitable[None]]:
             opened.set_result(None)
             await closing.wait()
 
-    async def close() -> None:
-        closing.set()
-        await task
-
     task = asyncio.create_task(keep_open())
     await asyncio.wait((opened, task), return_when=asyncio.FIRST_COMPLETED)
     if task.done():
         task.result()  # raises its error
-    return close
+    return task, closing

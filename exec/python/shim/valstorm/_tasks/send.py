@@ -11,17 +11,25 @@ from valstorm.client._session import Session
 
 def send(body: Record, client: clients.AnyClient | None = None, transaction: object = None) -> str:
     """Takes the body of item.create, and returns the id of the item."""
-    if transaction is not None:
-        raise NotImplementedError("not yet")
+    if transaction is None:
+        return _finish(_create(clients.blocking(client), body))
+    if clients.stand_in:
+        return clients.stand_in.outbox(body)
 
-    return _finish(_create(clients.blocking(client), body))
+    from valstorm.outbox._writer import add
+
+    return add(body, transaction)
 
 
 async def asend(body: Record, client: clients.AnyClient | None = None, transaction: object = None) -> str:
-    if transaction is not None:
-        raise NotImplementedError("not yet")
+    if transaction is None:
+        return await _create(clients.awaitable(client), body)
+    if clients.stand_in:
+        return clients.stand_in.outbox(body)
 
-    return await _create(clients.awaitable(client), body)
+    from valstorm.outbox._writer import aadd
+
+    return await aadd(body, transaction)
 
 
 async def _create(session: Session, body: Record) -> str:

@@ -3,7 +3,7 @@
     played = play("campaign.py", {"email": "ann@example.com"}, signals=["replied"])
     assert list(played.steps) == ["hello", "wait for replied"]
 
-`FakeClient` replaces a client in the tests of a web application.
+`FakeClient` replaces a client in the tests of a web application, and `inline` runs the typed tasks that it enqueues.
 """
 
 from __future__ import annotations
@@ -17,15 +17,21 @@ from datetime import datetime, timezone
 from types import ModuleType
 from typing import Any, Callable
 
+from valstorm._tasks.task import Task
 from valstorm.models import User
 from valstorm.testing._client import Enqueued, FakeAsyncClient, FakeClient
 from valstorm.testing._code import Code
 from valstorm.testing._files import file
+from valstorm.testing._inline import Inline, inline
+from valstorm.testing._inline_queue import Job
 from valstorm.testing._leader import Leader
 from valstorm.testing._played import Item, Played, PlayFailed, Send, Step
 from valstorm.testing._worker import Worker
 
-__all__ = ["Enqueued", "FakeAsyncClient", "FakeClient", "Item", "PlayFailed", "Played", "Send", "Step", "file", "play"]
+__all__ = [
+    "Enqueued", "FakeAsyncClient", "FakeClient", "Inline", "Item", "Job", "PlayFailed", "Played", "Send", "Step",
+    "file", "inline", "play",
+]
 
 
 def play(
@@ -44,7 +50,7 @@ def play(
 
     - `function`: the path of a file, a module, or an `execute` function, which may be `async`. A file and the modules
       in its `include` are loaded again for each replay. A module keeps its globals and your mocks, so only a path
-      reveals code that relies on a global that a step has set.
+      reveals code that relies on a global that a step has set. It may also be a `Task`.
     - `data`: the keyword arguments of `execute`.
     - `user`: its `current_user`, as an id or a `User`.
     - `signals`: the signals that the run receives: names, or a `Send` for a signal with data, a user or a time.
@@ -65,7 +71,14 @@ def play(
     user = User(id=user) if isinstance(user, str) else user
     sent = [Send(signal) if isinstance(signal, str) else signal for signal in signals]
     leader = Leader(start or datetime.now(timezone.utc), user.id, sent, results or {}, max_attempts, started_by)
-    worker = Worker(Code(function), dict(data or {}), user, key, leader)
+
+    if isinstance(function, Task):
+        code = Code(function._definition)
+        data = function._definition.contract.data_of(data or {})
+    else:
+        code = Code(function)
+
+    worker = Worker(code, dict(data or {}), user, key, leader)
     if asyncio._get_running_loop() is None:
         return worker.play()
     with ThreadPoolExecutor(1) as pool:  # an async test: its loop occupies this thread

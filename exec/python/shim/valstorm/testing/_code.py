@@ -1,4 +1,4 @@
-"""The code that a test plays: a module, an execute, or a file."""
+"""The code that a test plays: a module, an execute, a task, or a file."""
 
 from __future__ import annotations
 
@@ -11,13 +11,14 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Any, Callable
 
+from valstorm._tasks.definition import Definition
 from valstorm.testing._helpers import Helpers
 
 MODULE = "belfry_function"  # as in a worker
 
 
 class Code:
-    def __init__(self, function: ModuleType | Callable[..., Any] | str | os.PathLike[str]) -> None:
+    def __init__(self, function: ModuleType | Callable[..., Any] | Definition | str | os.PathLike[str]) -> None:
         self.function = function
         self.compiled: CodeType | None = None
         if isinstance(function, (str, os.PathLike)):
@@ -26,9 +27,15 @@ class Code:
             wide = source.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
             self.compiled = compile(source.decode("utf-16") if wide else source, self.path, "exec", dont_inherit=True)
             self.helpers = Helpers(self.path)
+        elif isinstance(function, Definition):
+            self.name = function.name
         else:
             module = function.__name__ if isinstance(function, ModuleType) else getattr(function, "__module__", "")
             self.name = module.rpartition(".")[2]
+
+    def globals_of(self, execute: Callable[..., Any]) -> dict[str, Any]:
+        function = self.function.function if isinstance(self.function, Definition) else execute
+        return getattr(function, "__globals__", {})
 
     @contextmanager
     def loaded(self) -> Iterator[Callable[..., Any]]:
@@ -47,6 +54,9 @@ class Code:
 
 
 def _execute(module: object) -> Callable[..., Any]:
+    if isinstance(module, Definition):
+        return lambda current_user, /, **data: module.run(data)
+
     execute: Callable[..., Any] | None = getattr(module, "execute", None)
     if execute is None or not callable(execute):
         raise TypeError("%.200r has no execute: write def execute(current_user, **kwargs): in it" % (module,))

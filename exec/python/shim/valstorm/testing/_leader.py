@@ -90,8 +90,12 @@ class Leader:
 
             function = item["function"]["id"] if isinstance(item["function"], dict) else item["function"]
             self.played.scheduled.append(Item(function, item["name"], at, data, item["key"] or None))
-            self.items[identity] = {"id": "sci_%026d" % len(self.played.scheduled), "run_date_time": _text(at)}
+            self.items[identity] = {"id": self.new_item(function, item, data), "run_date_time": _text(at)}
         return self.items[identity]
+
+    def new_item(self, function: str, item: Message, data: Message | None) -> str:
+        """Returns the id of an item that the run has just scheduled."""
+        return "sci_%026d" % len(self.played.scheduled)
 
     def failed(self, ending: Message) -> bool:
         """Decides on an attempt that has failed or snoozed. Returns whether the run goes on."""

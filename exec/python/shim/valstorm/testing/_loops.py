@@ -5,14 +5,16 @@ from __future__ import annotations
 
 import asyncio
 import atexit
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import Any
 
 from valstorm._frames import is_library_file
 from valstorm._replay.loops import Loops
 
 _executors: dict[asyncio.AbstractEventLoop, ThreadPoolExecutor] = {}
+_kept: set[asyncio.Task[Any]] = set()  # of open lifespans
 
 
 def _make() -> asyncio.AbstractEventLoop:
@@ -27,7 +29,7 @@ def _end(loop: asyncio.AbstractEventLoop) -> None:
     if loop.is_closed():
         return
 
-    while left := [task for task in asyncio.all_tasks(loop) if not _is_of_library(task)]:
+    while left := [task for task in asyncio.all_tasks(loop) - _kept if not _is_of_library(task)]:
         for task in left:
             task.cancel()
         with suppress(BaseException):  # of a task: the steps have ended without it
@@ -52,3 +54,14 @@ def _is_of_library(task: asyncio.Task[Any]) -> bool:
 
 
 loops = Loops(_make, _end)
+
+
+@contextmanager
+def keeping_tasks() -> Iterator[None]:
+    """Lets the tasks that exist now outlast the plays within the block."""
+    tasks = {task for loop, _ in loops.all for task in asyncio.all_tasks(loop)} - _kept
+    _kept.update(tasks)
+    try:
+        yield
+    finally:
+        _kept.difference_update(tasks)

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from contextvars import copy_context
 from copy import deepcopy
-from typing import Any, Callable
+from typing import Any, Awaitable, Callable
 
 from valstorm import _files, _progress, _steps
 from valstorm._hooks import Hooks
@@ -94,7 +94,7 @@ class Worker:
         self.muted = any(not step["name"].startswith(choices.PREFIX) for step in self.spec.get("steps", ()))
         self.steps, self.loaded, self.worked = Steps(self, loops), False, False
         with self._current(), AttemptHooks() as hooks, self.code.loaded() as execute, hooks.of(execute):
-            completion.replace_in(getattr(execute, "__globals__", {}))  # a test imports it before the play
+            completion.replace_in(self.code.globals_of(execute))  # a test imports it before the play
             self.loaded, returned = True, False
             try:
                 value = copy_context().run(self._call, execute)
@@ -115,13 +115,17 @@ class Worker:
                 hooks.before()
                 value = execute(deepcopy(self.user), **data)
                 if hasattr(value, "__await__"):
-                    value = loops.finish(self.steps.execute(value))
+                    value = self.finish(value)
             except BaseException as error:
                 hooks.after(returned=exits_well(error))
                 raise
 
             hooks.after(returned=True)
             return value
+
+    def finish(self, value: Awaitable[Any]) -> Any:
+        """Awaits what an async execute has returned."""
+        return loops.finish(self.steps.execute(value))
 
     @contextmanager
     def _current(self) -> Iterator[None]:

@@ -6,7 +6,10 @@ Otherwise an event would carry the user, the tags and the breadcrumbs of earlier
 from __future__ import annotations
 
 import sys
-from contextlib import ExitStack
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+
+from valstorm._retry import Retry
 
 
 def open_scope() -> ExitStack | None:
@@ -25,6 +28,18 @@ def open_scope() -> ExitStack | None:
     opened = ExitStack()
     opened.enter_context(scope).clear_breadcrumbs()
     return opened
+
+
+@contextmanager
+def reporting() -> Iterator[None]:
+    """Encloses the run of a task, whose exception never reaches sys.excepthook."""
+    with open_scope() or ExitStack():
+        try:
+            yield
+        except Exception as error:
+            if "sentry_sdk" in sys.modules and not isinstance(error, Retry):
+                sys.modules["sentry_sdk"].capture_exception(error)
+            raise
 
 
 def flush() -> None:

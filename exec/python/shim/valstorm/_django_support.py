@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import sys
 from functools import wraps
 from typing import Any, ContextManager
@@ -23,24 +24,39 @@ def keep_setup(django: Any, lasting: ContextManager[None]) -> None:
 
 def close_stale_connections(ping: bool) -> None:
     """Closes database connections that are broken or older than CONN_MAX_AGE. `ping` also tests persistent ones."""
-    if "django.db" not in sys.modules or not sys.modules["django.conf"].settings.configured:
+    if not _has_databases():
         return
 
     _close_in_this_thread(ping)
-
-    # The async methods of the ORM run in a thread of asgiref, which has connections of its own.
-    sync_to_async = getattr(sys.modules.get("asgiref.sync"), "SyncToAsync", None)
-    pool: Any = getattr(sync_to_async, "single_thread_executor", None)
-    if getattr(pool, "_threads", None):
+    if pool := _pool_of_async_orm():
         pool.submit(_close_in_this_thread, ping).result()
 
 
-def _close_in_this_thread(ping: bool) -> None:
+async def aclose_stale_connections(ping: bool, in_use: bool) -> None:
+    """For async runs, which share their connections. While other runs have them `in_use`, only broken ones close."""
+    if _has_databases() and (pool := _pool_of_async_orm()):
+        await asyncio.wrap_future(pool.submit(_close_in_this_thread, ping, in_use))
+
+
+def _has_databases() -> bool:
+    return "django.db" in sys.modules and sys.modules["django.conf"].settings.configured
+
+
+def _pool_of_async_orm() -> Any:
+    """The async methods of the ORM run in a thread of asgiref, which has connections of its own. None before that."""
+    sync_to_async = getattr(sys.modules.get("asgiref.sync"), "SyncToAsync", None)
+    pool = getattr(sync_to_async, "single_thread_executor", None)
+    return pool if getattr(pool, "_threads", None) else None
+
+
+def _close_in_this_thread(ping: bool, in_use: bool = False) -> None:
     connections = sys.modules["django.db"].connections
     for alias in connections:
         # connections[alias] would load the driver of a database that the function never uses.
         database = getattr(connections._connections, alias, None)
         if database is None:
+            continue
+        if in_use and not (database.errors_occurred and database.connection and not database.is_usable()):
             continue
 
         database.queries_log.clear()

@@ -1,0 +1,121 @@
+"""What @valstorm.task has declared about a function, and the registry of these definitions."""
+
+from __future__ import annotations
+
+import inspect
+import json
+import sys
+from collections.abc import Mapping, Sequence
+from datetime import timedelta
+from functools import cached_property
+from pathlib import Path
+from typing import Any, Awaitable, Callable, Union
+
+from valstorm._schedule import NAME_MAX
+from valstorm._tasks.contract import Contract
+from valstorm._tasks.describe import describe_task
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record, Request
+
+Schedule = Union[str, Mapping[str, Any]]
+
+_DURATIONS = ("timeout", "kill_after", "cpu_limit", "start_within")
+
+# Only an application refuses two of one name, since tests define tasks again and again.
+registered: list[Definition] = []
+
+
+class Definition:
+    def __init__(
+        self, function: Callable[..., Any], name: str | None, schedule: Schedule | Sequence[Schedule] | None,
+        rate: str | None, settings: Record,
+    ) -> None:
+        if not inspect.isfunction(function):
+            raise TypeError('valstorm.task marks a function, not %.100r: give options such as name="…"' % (function,))
+
+        self.function = function
+        self.name = "%s.%s" % (_module_of(function), function.__qualname__) if name is None else name
+        self.is_async = inspect.iscoroutinefunction(function)
+        self.settings = settings
+        self._rate = rate
+        self._schedules: Sequence[Any] = [] if schedule is None else _as_list(schedule)
+        self._check()
+
+    def _check(self) -> None:
+        if not isinstance(self.name, str) or not 0 < len(self.name) <= NAME_MAX:
+            raise ValueError("the name of a task has 1 to %d characters, not %.300r" % (NAME_MAX, self.name))
+        if inspect.isgeneratorfunction(self.function) or inspect.isasyncgenfunction(self.function):
+            raise TypeError("%s yields, so its body would never run: return a list" % self.name)
+        if self.settings.get("runs_per_worker") and not self.is_async:
+            raise TypeError("%s has runs_per_worker, which needs an event loop: write async def" % self.name)
+
+        if not isinstance(self._rate, (str, type(None))):
+            raise TypeError('%s has the rate %.100r: write it like "100/1m"' % (self.name, self._rate))
+        for schedule in self._schedules:
+            if not isinstance(schedule, (str, Mapping)):
+                advice = 'write it like "0 7 * * *" or "@every 5m", or as a dict of the fields of a trigger'
+                raise TypeError("%s has the schedule %.100r: %s" % (self.name, schedule, advice))
+
+    @cached_property
+    def contract(self) -> Contract:
+        """It is made late, since annotations may name classes further down in the module."""
+        return Contract(self.name, self.function)
+
+    def describe(self) -> Record:
+        self.contract  # so that belfry apply refuses an annotation, and workers share the codecs
+
+        settings = self._as_json(self.settings)
+        description = describe_task(self.name, self.function, settings)
+        if "description" in settings:
+            del description["description"]  # that of the docstring
+        return {**description, "rate": self._rate or ""}
+
+    def triggers(self) -> list[Record]:
+        """Of several schedules, each is named after its expression, so that removing one changes no other."""
+        triggers = []
+        for schedule in self._schedules:
+            fields: Record = {"cron_schedule": schedule} if isinstance(schedule, str) else dict(schedule)
+            try:
+                fields["data"] = self.contract.data_of(fields.get("data", {}))
+            except TypeError as error:
+                raise TypeError('%s (in the "data" of its schedule)' % error) from None
+
+            name = self.name if len(self._schedules) == 1 else "%s %s" % (self.name, fields.get("cron_schedule"))
+            triggers.append(self._as_json({"name": name, **fields, "function": self.name}))
+        return triggers
+
+    def run(self, data: Record) -> Any:
+        """Returns the form of the result, or a coroutine that does."""
+        args, kwargs = self.contract.call_of(data)
+        value = self.function(*args, **kwargs)
+        return self._awaited(value) if inspect.isawaitable(value) else self.contract.encode_result(value)
+
+    async def _awaited(self, value: Awaitable[Any]) -> Any:
+        return self.contract.encode_result(await value)
+
+    def _as_json(self, fields: Record) -> Record:
+        try:
+            return dict(json.loads(Request("function.create", with_durations(fields)).body))
+        except BelfryError as error:
+            raise TypeError("%s: %s" % (self.name, error.message)) from None
+
+
+def with_durations(fields: Record) -> Record:
+    """Takes numbers as seconds, as `after` does, and leaves None out."""
+    return {
+        name: timedelta(seconds=value) if name in _DURATIONS and type(value) in (int, float) else value
+        for name, value in fields.items() if value is not None
+    }
+
+
+def _as_list(schedule: Any) -> Sequence[Any]:
+    return schedule if isinstance(schedule, (list, tuple)) else [schedule]
+
+
+def _module_of(function: Callable[..., Any]) -> str:
+    """The tasks of a script get the names that they have when an executor imports its file."""
+    if function.__module__ not in ("__main__", "__mp_main__"):
+        return function.__module__
+
+    script = sys.modules[function.__module__]
+    return script.__spec__.name if script.__spec__ else Path(getattr(script, "__file__", "__main__")).stem

@@ -1,0 +1,209 @@
+"""The decorator valstorm.task, and the object that it returns."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Coroutine, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from datetime import datetime, timedelta
+from functools import update_wrapper
+from types import GenericAlias
+from typing import TYPE_CHECKING, Any, Callable, Generic, Literal, Protocol, TypeVar, cast, overload
+
+from valstorm import _steps, aio
+from valstorm._schedule import scheduler
+from valstorm._tasks.clients import AnyClient
+from valstorm._tasks.definition import Definition, Schedule, registered, with_durations
+from valstorm._tasks.handle import TaskHandle
+from valstorm._tasks.item import build
+from valstorm._tasks.send import asend, send
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record
+
+if TYPE_CHECKING:
+    from typing_extensions import ParamSpec
+
+    P = ParamSpec("P")
+else:
+    P = TypeVar("P")  # Python 3.9 has no ParamSpec
+
+R = TypeVar("R", covariant=True)  # what a direct call returns: for an async task, a coroutine
+T = TypeVar("T")  # the result of a run
+
+_OPTIONS_OF_SCHEDULE = ("after", "at", "key", "again", "name", "time_zone")
+
+
+class Task(Generic[P, R, T]):
+    """A function with `@valstorm.task`. Calling it runs the function in the caller. `name` is its name in Belfry.
+
+    Its methods raise `TypeError`, and store nothing, unless each argument would arrive as its annotated type with an
+    equal value. The methods that begin with `a` are for `await`.
+    """
+
+    if not TYPE_CHECKING:
+        __class_getitem__ = classmethod(GenericAlias)  # Generic would refuse a list of parameters for P
+
+    def __init__(self, definition: Definition, options: Record) -> None:
+        update_wrapper(self, definition.function, updated=())
+        self.name: str = definition.name
+        self._definition = definition
+        self._options = options
+
+    def __repr__(self) -> str:
+        return "Task(%r)" % self.name
+
+    def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R:
+        return cast(R, self._definition.function(*args, **kwargs))
+
+    def using(
+        self, *, after: str | float | timedelta | None = None, at: datetime | str | None = None,
+        key: str | None = None, again: Literal["refuse", "keep", "replace"] | None = None,
+        priority: int | None = None, user: str | None = None, request_id: str | None = None, name: str | None = None,
+        pool: str | None = None, timeout: str | float | timedelta | None = None, retry: Mapping[str, Any] | None = None,
+        start_within: str | float | timedelta | None = None, time_zone: str | None = None,
+        transaction: object = None, client: AnyClient | None = None,
+    ) -> Task[P, R, T]:
+        """Returns a copy of the task with options for its items.
+
+        - `after`, `at`, `key`, `again`, `priority`, `user` and `request_id`: as for `Client.schedule`.
+        - `name`, `pool`, `timeout`, `retry`, `start_within` and `time_zone`: these fields of the item.
+        - `transaction`: a database connection or session. The item exists only if its transaction commits.
+        - `client`: a `Client` or an `AsyncClient`. Defaults to one from `BELFRY_HTTP` and `BELFRY_TOKEN`.
+        """
+        options = with_durations({
+            "after": after, "at": at, "key": key, "again": again, "priority": priority, "user": user,
+            "request_id": request_id, "name": name, "pool": pool, "timeout": timeout, "retry": retry,
+            "start_within": start_within, "time_zone": time_zone, "transaction": transaction, "client": client,
+        })
+        return Task(self._definition, {**self._options, **options})
+
+    def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
+        """Stores an item that runs the task, and returns its handle. It fails as `Client.enqueue` does."""
+        transaction = self._options.get("transaction")
+        id = send(self._body(args, kwargs), self._options.get("client"), transaction)
+        return self.handle(id, pending=transaction is not None)
+
+    async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
+        """Like `enqueue`."""
+        transaction = self._options.get("transaction")
+        id = await asend(self._body(args, kwargs), self._options.get("client"), transaction)
+        return self.handle(id, pending=transaction is not None)
+
+    def handle(self, id: str, *, pending: bool = False) -> TaskHandle[T]:
+        """Returns the handle of an item of this task. Any other id leads to a `BelfryError` with the code "not_found".
+
+        Give `pending=True` for an item from a transaction. An id that Belfry does not have is then "Pending".
+        """
+        if not isinstance(id, str) or not re.fullmatch("sci_[A-Za-z0-9]{16,36}", id):  # item.get also takes names
+            raise BelfryError("not_found", "%.100r is not the id of an item: give the id of a handle" % (id,), "id")
+        return TaskHandle(id, self._definition, self._options.get("client"), pending)
+
+    def schedule(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
+        """Like `valstorm.schedule`: enqueues from a run once for each `name` or `key` of `using`, despite retries."""
+        return self.handle(scheduler.schedule(self.name, **self._scheduled(args, kwargs)).id)
+
+    async def aschedule(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
+        """Like `schedule`."""
+        return self.handle((await aio.schedule(self.name, **self._scheduled(args, kwargs))).id)
+
+    def call(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        """Like `valstorm.call`, with typed arguments and a typed result. `using(name=…)` names the step."""
+        data = self._definition.contract.data_of_call(args, kwargs)
+        return self._typed(_steps.call(self.name, data, **self._only("call", "name")))
+
+    async def acall(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        """Like `call`."""
+        data = self._definition.contract.data_of_call(args, kwargs)
+        return self._typed(await aio.call(self.name, data, **self._only("acall", "name")))
+
+    def call_each(self, arguments: Iterable[Mapping[str, Any]]) -> list[T]:
+        """Like `valstorm.call_each`. Each dict has the typed arguments of one call, by name."""
+        each = list(map(self._definition.contract.data_of, arguments))
+        with self._typing_partial_results():
+            results = _steps.call_each(self.name, each, **self._only("call_each", "name"))
+        return list(map(self._typed, results))
+
+    async def acall_each(self, arguments: Iterable[Mapping[str, Any]]) -> list[T]:
+        """Like `call_each`."""
+        each = list(map(self._definition.contract.data_of, arguments))
+        with self._typing_partial_results():
+            results = await aio.call_each(self.name, each, **self._only("acall_each", "name"))
+        return list(map(self._typed, results))
+
+    def _body(self, args: tuple[Any, ...], kwargs: Record) -> Record:
+        fields = {name: value for name, value in self._options.items() if name not in ("client", "transaction")}
+        return build(self.name, self._definition.contract.data_of_call(args, kwargs), **fields)
+
+    def _scheduled(self, args: tuple[Any, ...], kwargs: Record) -> Record:
+        options = self._only("schedule", *_OPTIONS_OF_SCHEDULE)
+        due = {} if "at" in options else {"after": 0}
+        return {**due, **options, "data": self._definition.contract.data_of_call(args, kwargs)}
+
+    def _only(self, method: str, *names: str) -> Record:
+        """Returns the options, and refuses those that a method would ignore."""
+        for name in self._options:
+            if name not in names:
+                raise TypeError("%s has no option %s: leave it out, or use enqueue" % (method, name))
+        return self._options
+
+    def _typed(self, result: Any) -> T:
+        return cast(T, self._definition.contract.decode_result(result))
+
+    @contextmanager
+    def _typing_partial_results(self) -> Iterator[None]:
+        try:
+            yield
+        except _steps.CallsFailed as failed:
+            outcomes = zip(failed.results, failed.errors)
+            failed.results = [None if error else self._typed(result) for result, error in outcomes]
+            raise
+
+
+class _Decorator(Protocol):
+    @overload
+    def __call__(  # type: ignore[overload-overlap]
+        self, function: Callable[P, Coroutine[Any, Any, T]], /,
+    ) -> Task[P, Coroutine[Any, Any, T], T]: ...
+
+    @overload
+    def __call__(self, function: Callable[P, T], /) -> Task[P, T, T]: ...
+
+
+@overload
+def task(  # type: ignore[overload-overlap]
+    function: Callable[P, Coroutine[Any, Any, T]], /,
+) -> Task[P, Coroutine[Any, Any, T], T]: ...
+
+
+@overload
+def task(function: Callable[P, T], /) -> Task[P, T, T]: ...
+
+
+@overload
+def task(
+    *, name: str | None = None, schedule: Schedule | Sequence[Schedule] | None = None, rate: str | None = None,
+    **settings: Any,
+) -> _Decorator: ...
+
+
+def task(
+    function: Callable[..., Any] | None = None, /, *, name: str | None = None,
+    schedule: Schedule | Sequence[Schedule] | None = None, rate: str | None = None, **settings: Any,
+) -> Any:
+    """Marks a function of an application as a task, and returns a `Task`. See `belfry docs tasks.md`.
+
+        @valstorm.task(retry={"max_attempts": 5}, timeout="2m")
+        async def summarize(order: UUID, budget: Decimal) -> Summary: ...
+
+    - `name`: the name of its function in Belfry. Defaults to its full name, such as "shop.tasks.summarize".
+    - `schedule`: a cron expression, a dict with the fields of a trigger, or a list of these.
+    - `rate`: a rate limit for all executors together, such as "100/1m".
+    - `settings`: fields of a function, such as `retry`, `timeout`, `pool` or `runs_per_worker`.
+    """
+
+    def mark(function: Callable[..., Any]) -> Task[Any, Any, Any]:
+        definition = Definition(function, name, schedule, rate, settings)
+        registered.append(definition)
+        return Task(definition, {})
+
+    return mark if function is None else mark(function)

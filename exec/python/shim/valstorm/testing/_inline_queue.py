@@ -1,0 +1,116 @@
+"""Stands in for the items of a node, while tasks run inline."""
+
+from __future__ import annotations
+
+import traceback
+import uuid
+from collections import deque
+from dataclasses import dataclass, field
+from datetime import datetime, timezone
+from typing import Any
+
+from valstorm._progress import Progress
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record
+from valstorm.client._session import ENDED
+from valstorm.testing._leader import _described, _length, _moment
+from valstorm.testing._played import PlayFailed
+
+
+@dataclass
+class Job:
+    """A task that was enqueued within `inline`. `data` and `result` are JSON, and `at` is the due time."""
+
+    id: str
+    task: str
+    data: dict[str, Any]
+    at: datetime
+    key: str | None = None
+    status: str = "Queued"
+    result: Any = None
+    error: BaseException | None = None
+    _fields: Record = field(default_factory=dict, repr=False)  # of the item
+    _progress: list[Progress] = field(default_factory=list, repr=False)
+
+    def _record(self) -> Record:
+        record = {**self._fields, "id": self.id, "function": {"name": self.task}, "status": self.status}
+        record["result"] = self.result
+        if self._progress:
+            record["progress"] = self._progress[-1]._asdict()
+        if self.error:
+            lines = traceback.format_exception(type(self.error), self.error, self.error.__traceback__)
+            record["error"] = {**_described(self.error), "traceback": "".join(lines)}
+        return record
+
+
+class Queue:
+    def __init__(self, eager: bool) -> None:
+        self.jobs: list[Job] = []
+        self.due: deque[Job] = deque()  # may have jobs that have ended since
+        self._eager = eager
+        self._by_id: dict[str, Job] = {}
+        self._by_key: dict[str, Job] = {}
+
+    def add(self, body: Record) -> Job:
+        job = self.get(self.hold(body))
+        if self._eager and job.at <= datetime.now(timezone.utc):
+            self.release(job)
+        return job
+
+    def hold(self, body: Record) -> str:
+        """Stores the body of an item.create as a job that is not due. Returns the id."""
+        id = "sci_" + uuid.uuid4().hex
+        job = Job(id, body["function"], body.get("data") or {}, _due_time(body), body.get("key"), _fields=body)
+
+        other = self._by_key.get(job.key or "")
+        if other and other.status not in ENDED:
+            return self._merge(job, other).id
+        return self._store(job).id
+
+    def get(self, id: str) -> Job:
+        if id not in self._by_id:
+            raise BelfryError("not_found", "there is no item %s: enqueue it within this inline block" % id, "id")
+        return self._by_id[id]
+
+    def release(self, job: Job) -> None:
+        self.due.append(job)
+
+    def release_all(self) -> None:
+        self.due.extend(sorted((job for job in self.jobs if job.status == "Queued"), key=lambda job: job.at))
+
+    def cancel(self, job: Job, reason: str) -> None:
+        if job.status != "Queued":
+            raise PlayFailed("%s has started, and inline cannot stop it: test that with a node" % job.task)
+
+        job.status = "Canceled"
+        job._fields["cancel_reason"] = reason
+
+    def _merge(self, job: Job, other: Job) -> Job:
+        """Returns the job that has the key afterwards."""
+        again = job._fields.get("again")
+        if again == "replace":
+            if other.status == "Queued":
+                self.cancel(other, "replaced")
+            return self._store(job)
+
+        if again == "keep" or (job.task, job.data) == (other.task, other.data):
+            return other
+        raise BelfryError("already_exists", 'an unfinished item has the key: give again="keep" or "replace"', "key")
+
+    def _store(self, job: Job) -> Job:
+        self.jobs.append(job)
+        self._by_id[job.id] = job
+        if job.key:
+            self._by_key[job.key] = job
+        return job
+
+
+def _due_time(body: Record) -> datetime:
+    try:
+        if "run_date_time" in body:
+            return _moment(body["run_date_time"])
+        return datetime.now(timezone.utc) + _length(body["after"])
+    except PlayFailed as error:
+        if "run_date_time" in body:
+            raise BelfryError("invalid_time", str(error), "run_date_time") from None
+        raise BelfryError("invalid", str(error), "after") from None
