@@ -26,6 +26,7 @@ type App struct {
 	python   string // path of the interpreter
 	executor string // its name
 	workers  *appWorkers
+	loops    *loopPool
 	memory   *memoryGuard
 	calls    calls
 	life     *lifecycle.Life // has a goroutine for each generation
@@ -55,10 +56,13 @@ func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, sl
 	}
 
 	slots = cmp.Or(slots, max(first.parent.hello.App.Workers, 0), runtime.NumCPU())
-	return &App{
+	a := &App{
 		cfg: cfg, app: app, python: python, executor: executor, workers: newAppWorkers(cfg, slots, first),
-		memory: startMemoryGuard(func() {}), life: lifecycle.New(), changed: make(chan struct{}, 1),
-	}, nil
+		life: lifecycle.New(), changed: make(chan struct{}, 1),
+	}
+	a.loops = newLoopPool(cfg, a.startLoopWorker, func() {})
+	a.memory = a.loops.memory
+	return a, nil
 }
 
 // Start runs the application's startup code, which may enqueue tasks. Call it once, before Run and Reload.
@@ -111,6 +115,7 @@ func (a *App) load(vars *variables) error {
 	}
 
 	a.workers.replace(g)
+	a.loops.reload()
 	a.adopt(g)
 	return nil
 }
@@ -209,6 +214,7 @@ func (a *App) Close() {
 	a.calls.close()
 	a.memory.close()
 	a.workers.close()
+	a.loops.close()
 	a.life.Stop()
 
 	a.loading.Lock()

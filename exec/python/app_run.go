@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"syscall"
 	"time"
 
 	"github.com/belfryhq/belfry/exec"
@@ -38,6 +37,10 @@ func (a *App) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) wi
 	}
 	defer a.calls.open.Done()
 
+	if spec.RunsPerWorker > 0 {
+		return a.runOnLoop(ctx, spec, do)
+	}
+
 	for began := time.Now(); ; {
 		w, found := a.workerFor(ctx, spec)
 		if !found {
@@ -62,11 +65,8 @@ func (a *App) workerFor(ctx context.Context, spec *wire.RunSpec) (_ appWorker, f
 	for {
 		w, err := a.workers.take(ctx)
 		switch {
-		case errors.Is(err, errParent), err != nil && ctx.Err() != nil:
-			return w, false
 		case err != nil:
-			a.cfg.Logger.Error("cannot start a worker of the application, so its runs wait: see what it has printed", "error", err)
-			a.pause()
+			a.noteFailedStart(ctx, err)
 			return w, false
 		case !w.generation.has(spec.Task):
 			a.workers.put(w)
@@ -80,6 +80,16 @@ func (a *App) workerFor(ctx context.Context, spec *wire.RunSpec) (_ appWorker, f
 	}
 }
 
+// noteFailedStart withdraws the tasks, unless the parent has died or the worker is no longer wanted.
+func (a *App) noteFailedStart(ctx context.Context, err error) {
+	if errors.Is(err, errParent) || ctx.Err() != nil {
+		return
+	}
+
+	a.cfg.Logger.Error("cannot start a worker of the application, so its runs wait: see what it has printed", "error", err)
+	a.pause()
+}
+
 // serve executes a call, and releases its worker. After an error, the attempt has not begun.
 func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 	w.key.memory = c.spec.MemoryLimit
@@ -91,8 +101,8 @@ func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 	a.memory.runEnds(w.worker)
 	endLimit()
 
-	if state == workerGone && err == nil && w.proc.diedWithParent() {
-		_ = syscall.Kill(-w.proc.id(), syscall.SIGKILL) // its programs would work beside a retry
+	if state == workerGone && err == nil {
+		w.proc.killOrphans()
 	}
 
 	if state == workerIdle && w.watchdog.exceeded.Load() == nil {

@@ -56,40 +56,56 @@ func (s *appWorkers) take(ctx context.Context) (appWorker, error) {
 	}
 }
 
-// start forks a worker for the caller's place, and waits until the application has set it up.
+// start forks a worker for the caller's place.
 func (s *appWorkers) start(ctx context.Context) (appWorker, error) {
-	s.mu.Lock()
-	g := s.current
-	g.workers.Add(1)
-	s.mu.Unlock()
-
+	g := s.join()
 	free := func() {
 		g.workers.Done()
 		<-s.places
 	}
-	proc, err := forkProcess(g, s.cfg.Logger, free)
+
+	w, err := g.startWorker(ctx, s.cfg, workerKey{level: LevelNone}, free)
+	if err != nil {
+		return appWorker{}, err
+	}
+
+	w.startedFor = s.census.add(workerKey{})
+	return appWorker{w, g}, nil
+}
+
+// join adds a worker to the count of the current generation, and returns that.
+func (s *appWorkers) join() *generation {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.current.workers.Add(1)
+	return s.current
+}
+
+// startWorker forks a worker, and waits until the application has set it up. It calls free once no such process exists.
+func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey, free func()) (*worker, error) {
+	proc, err := forkProcess(g, key.runs, cfg.Logger, free)
 	if err != nil {
 		free()
-		return appWorker{}, err
+		return nil, err
 	}
 
 	keepAlive := context.AfterFunc(ctx, proc.kill)
 	w := &worker{
-		key: workerKey{level: LevelNone}, proc: proc, watchdog: startWatchdog(proc, 0, 0), mask: g.mask, guard: newGuard(""),
-		stopMax: s.cfg.StopMax, exitMax: s.cfg.ExitMax, ready: true, loadedIn: 1,
+		key: key, proc: proc, watchdog: startWatchdog(proc, key.memory, 0), mask: g.mask, guard: newGuard(""),
+		stopMax: cfg.StopMax, exitMax: cfg.ExitMax, ready: true, loadedIn: 1,
 	}
 
 	_, err = w.receive() // its hello
 	isAlive := keepAlive()
 	if err != nil || !isAlive {
 		how, _ := proc.exit()
-		return appWorker{}, fmt.Errorf("the worker ended before its first run: %s", how)
+		return nil, fmt.Errorf("the worker ended before its first run: %s", how)
 	}
 
 	proc.pipes.drain() // this output belongs to no run
 	w.loaded = time.Now()
-	w.startedFor = s.census.add(workerKey{})
-	return appWorker{w, g}, nil
+	return w, nil
 }
 
 // put lets a worker wait for the next run, unless it has an earlier import.

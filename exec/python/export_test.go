@@ -13,6 +13,8 @@ func (r *Runtime) FakeFreeMemory(free func() int64) {
 
 // ForgetWorkers ends all workers of an idle runtime, so that it is like a new one.
 func (r *Runtime) ForgetWorkers() {
+	r.loops.reload()
+	r.loops.living.Wait()
 	r.pool.evict()
 	r.pool.exiting.Wait()
 	r.pool.census = newCensus()
@@ -26,3 +28,6 @@ func (r *Runtime) FakeMemoryClock(step time.Duration) {
 		return now
 	}
 }
+
+// ErrTimeout makes a run time out, as the cause for which its context ends.
+var ErrTimeout = errTimeout

@@ -11,7 +11,7 @@ import (
 // can attach nothing that its sandbox hides.
 func (w *worker) transferChunk(ctx context.Context, do exec.Callbacks, file wire.FileRequest) {
 	if file.Chunk == 0 {
-		w.warn("the name of a file", file.Name)
+		w.screen().warn("the name of a file", file.Name)
 	}
 
 	asking, done := w.questionContext(ctx)

@@ -50,28 +50,6 @@ func (w *worker) maskStep(step *wire.Step) *leakError {
 	return nil
 }
 
-// maskOutcome masks the result of a run. It refuses a secret if the leader would give a caller the masked result.
-func (w *worker) maskOutcome(spec *wire.RunSpec, done *wire.Outcome) *leakError {
-	done.Unmasked = nil                                                                          // forged
-	if w.guard.mask.none() || len(done.Result) > wire.ResultBytesMax || !done.Result.IsValid() { // bounded refuses the last two
-		return nil
-	}
-
-	done.Result, done.Unmasked = w.guard.maskResult(done.Result)
-	if done.Unmasked == nil {
-		return nil
-	}
-
-	names := namesOf(done.Unmasked.Secrets)
-	if !spec.EncryptsResults && spec.Source.Kind == "call" {
-		return &leakError{what: "the result for the caller", names: names, needsUpgrade: true}
-	}
-
-	w.proc.pipes.out.warn("the result contains the secret " + names + ", so Belfry shows " + masked +
-		" in its place: if the value is not confidential, store it with belfry variable set")
-	return nil
-}
-
 // maskResult returns a result as people see it. If that differs from the true one, it also returns what the leader encrypts.
 func (g guard) maskResult(result jsontext.Value) (jsontext.Value, *wire.Unmasked) {
 	if g.mask.none() {

@@ -27,6 +27,7 @@ type workerKey struct {
 	user     string
 
 	keepWorker       bool
+	runs             int // that share a loopWorker; 0 for other workers
 	sources          wire.Files
 	lock             string
 	memory           int64

@@ -31,13 +31,13 @@ func processLimitText(limit int) string {
 
 // nameLimit adds to an error which limit has caused it, if any. Libraries wrap the error of the kernel, and programs only
 // print it, so their words are all that there is to go by. stderr is the last line that a program of the run has written there.
-func (k workerKey) nameLimit(e *wire.Error, stderr string) {
+func (k workerKey) nameLimit(e *wire.Error, stderr string) (named bool) {
 	if e.Type == errorMemory {
 		e.Message = memoryLimitText(k.memory)
-		return
+		return true
 	}
 	if k.level == LevelNone {
-		return
+		return false
 	}
 
 	text := strings.ToLower(e.Message + "\n" + e.Traceback + "\n" + stderr)
@@ -55,7 +55,8 @@ func (k workerKey) nameLimit(e *wire.Error, stderr string) {
 		says("resource temporarily unavailable") && says("fork", "spawn", "popen", "what():", "kind: wouldblock"): // a busy lock has this error, too
 		limit = processLimitText(k.processes)
 	default:
-		return
+		return false
 	}
 	e.Message = cut(e.Message, wire.MessageBytesMax-len(limit)-2) + ": " + limit
+	return true
 }

@@ -27,8 +27,8 @@ type output struct {
 	stacks     []byte               // takes the text of rawBackground unless it is nil: see collectStacks
 	log        *slog.Logger
 	function   string // the name of the function that ran last
-	buf        [4096]byte
-	paused     bool // the raw pipes may hold text of a later run: see series
+	buf        []byte // for the raw pipes; the runs of a loopWorker have none
+	paused     bool   // the raw pipes may hold text of a later run: see series
 	resumed    sync.Cond
 }
 
@@ -187,7 +187,7 @@ func (o *output) readRaw(which int, fd uintptr, follower bool) (int, error) {
 		}
 	}
 
-	n, err := syscall.Read(int(fd), o.buf[:])
+	n, err := syscall.Read(int(fd), o.buf)
 	switch {
 	case n <= 0:
 	case which != rawBackground || o.stacks == nil:

@@ -24,6 +24,7 @@ type pipes struct {
 // background output. After an error, the caller closes those that are open.
 func openPipes(log *slog.Logger) (p *pipes, childEnds []*os.File, err error) {
 	p = &pipes{out: newOutput(log)}
+	p.out.buf = make([]byte, 4096)
 	if p.tickets.read, p.tickets.write, err = os.Pipe(); err != nil {
 		return p, nil, err
 	}

@@ -214,7 +214,7 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	if errors.Is(context.Cause(ctx), errTimeout) { // the step has ignored TimedOut: it stays in progress, so that it counts as a try
 		return nil
 	}
-	w.warn("the result of the step "+strconv.Quote(done.Name), string(done.Result))
+	w.screen().warn("the result of the step "+strconv.Quote(done.Name), string(done.Result))
 	w.proc.pipes.drain()
 	begun := s.take(func(name string) bool { return name == done.Name })
 	if len(begun) != 1 || s.do.Step == nil || len(done.Result) > wire.ResultBytesMax {

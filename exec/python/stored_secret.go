@@ -101,8 +101,6 @@ func (g guard) checkQuestion(r *response) *leakError {
 
 // refuseEnqueue answers a request of the Python client. The run continues, since the client may still use HTTP.
 func (w *worker) refuseEnqueue(requestID string, leak *leakError) {
-	w.proc.pipes.out.warn("the client enqueues the secret " + leak.names + ": leave the value out, since readers of an item see its data")
-
-	refusal := wire.CallbackResult{Error: &wire.CallbackError{Code: "forbidden", Message: leak.Error()}}
+	refusal := w.screen().enqueueRefusal(leak)
 	_ = w.send(request{Scheduled: &stepAnswer{CallbackResult: refusal, RequestID: requestID}}) // the next receive has the error
 }

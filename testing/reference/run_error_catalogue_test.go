@@ -30,6 +30,18 @@ func runErrors() []runError {
 			guide:   "retries.md",
 		},
 		{
+			name:    "NotAsync",
+			meaning: "The function has `runs_per_worker`, but is not `async`. Belfry did not call it, and does not retry.",
+			remedy:  "Write `async def`, also for the wrappers of its decorators, or remove the setting.",
+			guide:   "async.md",
+		},
+		{
+			name:    "StepsUnavailable",
+			meaning: "The function has `runs_per_worker`, and used a step, a wait or a call. Belfry does not retry.",
+			remedy:  "Remove the setting, or move the steps to a function that calls this one.",
+			guide:   "async.md",
+		},
+		{
 			name:    "ExecuteMissing",
 			meaning: "After Belfry loaded the code, the name `execute` was missing or was not a function.",
 			remedy:  "Define `execute(current_user, **kwargs)` at the top level, and do not assign another value to that name.",

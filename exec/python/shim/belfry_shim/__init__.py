@@ -12,6 +12,15 @@ app_parent       imports an application, and forks its workers
 task_worker      a worker for the tasks of an application
 hosting          how such a worker lives
 
+loop_worker      a worker with runs_per_worker: many runs on one event loop
+loop_function    a stored function in such a worker
+loop_tasks       the tasks of an application there
+loop_channel     its messages, each for one run
+loop_run         a run there, with its tasks, threads and processes
+loop_hooks       the hooks around such a run
+loop_stop        ends one run, while the others continue
+loop_monitor     notices code that blocks the loop
+
 serve            a worker: one run or check after the other
 channel          the messages between the runtime and a worker
 files            the files of a function: written, imported, the same for each run

@@ -3,7 +3,7 @@
 It speaks the protocol of parent.py, with these differences:
 
     requests   {"start": hostname}, once, before the first fork
-               {"fork": n}, whose limits mean nothing
+               {"fork": n, "runs"}, whose limits mean nothing
     responses  {"python", "app": what describe returns} or {"python", "failure": {"error", "traceback"}}, as the hello
                {"started": {}} or {"started": {"error", "traceback"}}
 
@@ -30,7 +30,7 @@ from typing import Any, Iterator, NoReturn
 
 from valstorm import _frameworks
 
-from belfry_shim import limits, outcome, sandbox, task_worker, tracing
+from belfry_shim import limits, loop_tasks, outcome, sandbox, task_worker, tracing
 from belfry_shim.capture import Capture
 from belfry_shim.parent import DESCRIPTORS, PACKET_BYTES_MAX
 from belfry_shim.service_signals import SIGNALS
@@ -119,27 +119,27 @@ class AppParent:
 
     def _handle(self, request: dict[str, Any], fds: list[int]) -> None:
         if "fork" in request:
-            self._fork(request["fork"], fds)
+            self._fork(request["fork"], fds, request["runs"])
         elif request.get("kill") in self._workers:
             os.kill(self._workers[request["kill"]], signal.SIGKILL)
         elif request.get("signal") in self._workers:
             os.kill(self._workers[request["signal"]], request["number"])
 
-    def _fork(self, number: int, fds: list[int]) -> None:
+    def _fork(self, number: int, fds: list[int], runs: int) -> None:
         try:
             pid = os.fork()
         except OSError as error:
             _send(self._sock, ended=number, why="cannot fork: %s" % error)
         else:
             if pid == 0:
-                self._become_worker(fds)
+                self._become_worker(fds, runs)
             self._workers[number] = pid
             _send(self._sock, forked=number, pid=pid)
 
         for fd in fds:
             os.close(fd)
 
-    def _become_worker(self, fds: list[int]) -> NoReturn:
+    def _become_worker(self, fds: list[int], runs: int) -> NoReturn:
         """All descriptors of the application keep their numbers."""
         try:
             sandbox.die_with_parent()
@@ -155,7 +155,11 @@ class AppParent:
                 os.dup2(fd, number)
                 os.close(fd)
 
-            task_worker.main((requests, responses, tickets, background), self._capture, self._app, self.description)
+            channel = (requests, responses, tickets, background)
+            if runs:
+                loop_tasks.main(channel, self._capture, self._app, self.description, runs)
+            else:
+                task_worker.main(channel, self._capture, self._app, self.description)
         except BaseException:
             traceback.print_exc()
         finally:

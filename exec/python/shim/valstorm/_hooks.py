@@ -6,6 +6,8 @@ import sys
 import traceback
 from typing import Any, Awaitable, Callable, NamedTuple, TypeVar
 
+from valstorm._run import current
+
 Hook = TypeVar("Hook", bound=Callable[[], object])
 
 FUNCTION_MODULE = "belfry_function"  # the name of a function's module begins with this
@@ -46,8 +48,16 @@ def _register(when: str, hook: Callable[[], object]) -> None:
 
     caller = str(sys._getframe(2).f_globals.get("__name__"))
     registration = Registration(when, hook, caller if caller.startswith(FUNCTION_MODULE) else "", caller)
-    if registration not in registered:
+    state = current.get()
+    if state and registration.module:  # execute registers it, beside other runs
+        state.hooks.append(registration)
+    elif registration not in registered:
         registered.append(registration)
+
+
+def hooks_of(registrations: list[Registration], when: str) -> list[Callable[[], Any]]:
+    hooks = [found.hook for found in registrations if found.when == when]
+    return [hook for n, hook in enumerate(hooks) if hook not in hooks[:n]]  # two modules may register the same
 
 
 class Hooks:
@@ -90,8 +100,7 @@ class Hooks:
         return errors
 
     def _hooks(self, when: str) -> list[Callable[[], Any]]:
-        hooks = [found.hook for found in registered if found.when == when and found.module in ("", self._module)]
-        return [hook for n, hook in enumerate(hooks) if hook not in hooks[:n]]  # two modules may register the same
+        return hooks_of([found for found in registered if found.module in ("", self._module)], when)
 
     def _call(self, hook: Callable[[], Any]) -> None:
         value = hook()

@@ -8,6 +8,7 @@ class RunState:
 
     def __init__(self, spec: dict) -> None:
         self.spec = spec
+        self.hooks: list = []  # those that it has registered itself
         self.scheduled: tuple = ({}, {})  # its names and refusals: see Scheduler
         self.scheduling = None  # an asyncio.Lock, from the first aio.schedule on
 

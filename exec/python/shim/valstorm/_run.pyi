@@ -6,6 +6,7 @@ from typing import Any
 
 class RunState:
     spec: dict[str, Any]
+    hooks: list[Any]
     scheduling: Lock | None
     def __init__(self, spec: dict[str, Any]) -> None: ...
 

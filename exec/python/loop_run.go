@@ -1,0 +1,202 @@
+package python
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// loopRun is an attempt in a loopWorker.
+type loopRun struct {
+	number uint64
+	spec   *wire.RunSpec
+	do     exec.Callbacks
+	screen screen
+	sent   time.Time
+	ended  chan loopEnd            // gets one value
+	abort  context.CancelCauseFunc // stops it
+
+	// asking outlasts a timeout or a cancel, since code that cleans up may still schedule.
+	asking    context.Context //nolint:containedctx // the worker's reader starts the questions
+	questions sync.WaitGroup
+	transfer  sync.Mutex // one chunk of a file at a time
+
+	hasBlocked bool // it has got its warning; belongs to the worker's reader
+}
+
+// loopEnd has the worker's answer, or else the outcome of its death.
+type loopEnd struct {
+	answer *loopResponse
+	crash  *wire.Outcome // shared by all runs
+}
+
+// serve executes an attempt. Its timeout begins once the process has started. After an error, it has not begun.
+func (w *loopWorker) serve(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) (wire.Outcome, error) {
+	arrived := time.Now()
+	select {
+	case <-w.started:
+	case <-ctx.Done():
+	}
+
+	switch {
+	case ctx.Err() != nil:
+		return wire.Outcome{}, ctx.Err()
+	case w.startErr != nil:
+		return wire.Outcome{}, w.startErr
+	}
+
+	ctx, limit, endLimit := withTimeLimit(ctx, milliseconds(spec.TimeoutMS))
+	defer endLimit()
+	ctx, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	asking, stopAsking := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopAsking()
+
+	out := newOutput(w.pool.cfg.Logger)
+	out.begin(spec.FunctionName, do, w.base.mask)
+	defer out.end()
+
+	r := &loopRun{
+		spec: spec, do: do, screen: screen{w.base.mask, w.base.guard, out}, sent: time.Now(),
+		ended: make(chan loopEnd, 1), abort: abort, asking: asking,
+	}
+	if err := w.begin(r, limit.deadline); err != nil {
+		return wire.Outcome{}, err
+	}
+
+	end := w.await(ctx, r)
+	stopAsking()
+	r.questions.Wait()
+	if end.answer != nil && end.answer.Outdated {
+		return wire.Outcome{}, errStale
+	}
+
+	o := w.outcome(ctx, r, end)
+	w.complete(&o, r, end, arrived)
+	return o, nil
+}
+
+func (w *loopWorker) outcome(ctx context.Context, r *loopRun, end loopEnd) wire.Outcome {
+	r.screen.out.flush()
+	leak, leaks := errors.AsType[*leakError](context.Cause(ctx))
+
+	switch {
+	case leaks:
+		return leak.outcome()
+	case end.crash != nil && ctx.Err() != nil:
+		o := stopped(ctx, r.spec, response{}, errGone)
+		if o.Error != nil {
+			o.Error.Traceback = end.crash.Error.Traceback
+		}
+		return o
+	case end.crash != nil:
+		o := *end.crash
+		o.Error = new(*o.Error)
+		return o
+	case end.answer.Stopped != "" && ctx.Err() != nil: // else it had ended before it learned of the stop
+		o := stopped(ctx, r.spec, end.answer.response, nil)
+		if end.answer.Stopped == wire.StoppedKilled {
+			o.Stopped = wire.StoppedKilled
+		}
+		return o
+	}
+
+	done := end.answer.Done
+	done.Wait = nil // forged
+	r.screen.screenDone(r.spec, done)
+	r.screen.explain(end.answer.response)
+
+	o := bounded(done)
+	if o.Error != nil && w.key.nameLimit(o.Error, "") { // a leak would fail all later runs
+		w.pool.retire(w, wire.ColdRecycled)
+	}
+	return o
+}
+
+// complete adds to an outcome its times, its sandbox and its cold start, and masks its secrets.
+func (w *loopWorker) complete(o *wire.Outcome, r *loopRun, end loopEnd, arrived time.Time) {
+	w.mu.Lock()
+	loaded := w.loaded
+	block := w.block
+	w.mu.Unlock()
+
+	o.Finished = time.Now()
+	o.Sandbox = string(w.key.level)
+	if !loaded.IsZero() {
+		o.Started = r.sent
+	}
+	if end.answer != nil {
+		if began := time.Unix(0, end.answer.Began); began.After(r.sent) && began.Before(o.Finished) { // code can forge it
+			o.Started = began
+		}
+	}
+	if r.number == 1 {
+		o.ColdStart = &wire.ColdStart{Reason: w.startedFor, LoadMS: max(0, cmp.Or(loaded, o.Finished).Sub(arrived).Milliseconds())}
+	}
+
+	if o.Kind == wire.TimedOut && block.at.After(r.sent) {
+		o.Error.Message += ": " + block.by + " has blocked the worker's event loop meanwhile"
+	}
+	if o.Error != nil {
+		o.Error.Message = r.screen.mask.errorText(o.Error.Message)
+		o.Error.Traceback = r.screen.mask.errorText(o.Error.Traceback)
+	}
+}
+
+// ask passes a question to the leader, and answers it later. r is nil if its run has ended.
+func (w *loopWorker) ask(r *loopRun, m *loopResponse) {
+	reply := func(answer wire.CallbackResult) {
+		_ = w.requests.add(loopRequest{Of: m.Of, Question: m.Question, Scheduled: &answer}) // the answer came as JSON
+	}
+	refuse := func(code, message string) {
+		reply(wire.CallbackResult{Error: &wire.CallbackError{Code: code, Message: message}})
+	}
+
+	switch leak := w.base.guard.checkQuestion(&m.response); {
+	case r == nil, m.Schedule != nil && r.do.Schedule == nil, m.File != nil && r.do.File == nil:
+		refuse("unavailable", "the run that started this code has ended: wait for its tasks and threads before you return")
+	case leak != nil && m.Schedule != nil && m.Schedule.Operation != "":
+		reply(r.screen.enqueueRefusal(leak))
+	case leak != nil:
+		r.abort(leak)
+		refuse("forbidden", leak.Error())
+	case len(w.questions) == loopQuestionsMax:
+		refuse("unavailable", "too many requests of this worker wait for the leader: use fewer threads")
+	default:
+		w.questions <- struct{}{}
+		r.questions.Go(func() {
+			defer func() { <-w.questions }()
+
+			answer, err := r.forward(m, w.key.level)
+			if err != nil {
+				refuse("timeout", "the run has ended before the leader responded, so the request may have been carried out")
+				return
+			}
+			reply(answer)
+		})
+	}
+}
+
+func (r *loopRun) forward(m *loopResponse, level Level) (wire.CallbackResult, error) {
+	if item := m.Schedule; item != nil {
+		r.screen.warn("the name of an item that the run schedules", item.Name)
+		r.screen.warn("the data of the item "+strconv.Quote(item.Name), string(item.Data))
+
+		item.HasNetwork = item.Operation != "" && level != LevelIsolated
+		return r.do.Schedule(r.asking, *item)
+	}
+
+	if m.File.Chunk == 0 {
+		r.screen.warn("the name of a file", m.File.Name)
+	}
+
+	r.transfer.Lock()
+	defer r.transfer.Unlock()
+	return r.do.File(r.asking, *m.File)
+}
