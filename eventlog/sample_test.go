@@ -206,6 +206,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, taskSamples()...)
 	payloads = append(payloads, extraSamples(head)...)
 	payloads = append(payloads, abortSamples(head)...)
+	payloads = append(payloads, provenanceSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

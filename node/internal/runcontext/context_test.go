@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // printRun reads a RunSpec, and prints all public fields of valstorm.run.
@@ -53,6 +54,22 @@ func TestExpressionsSeeTheSameRunAsPython(t *testing.T) {
 				t.Errorf("expressions see\n%v\nand Python sees\n%v", got, want)
 			}
 		})
+	}
+}
+
+func TestOnlyAManualRunOfAScheduleIsStartedByAUser(t *testing.T) {
+	for name, c := range map[string]struct {
+		manual, backfill bool
+		want             string
+	}{
+		"a due time that an update fires": {want: "belfry"},
+		"the first run of a backfill":     {manual: true, backfill: true, want: "belfry"},
+		"a manual run":                    {manual: true, want: "ann"},
+	} {
+		job := projection.Job{Kind: projection.KindTrigger, Backfill: c.backfill, Live: &projection.LiveJob{CreatedBy: "ann", Manual: c.manual}}
+		if got := runcontext.StartedBy(&job); got != c.want {
+			t.Errorf("%s is started by %s, want %s", name, got, c.want)
+		}
 	}
 }
 

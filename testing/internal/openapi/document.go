@@ -78,6 +78,7 @@ func operation(op api.Operation, request, response *schema) object {
 	headers := []object{{"$ref": "#/components/parameters/User"}}
 	if !op.Has(api.TraitRead) {
 		headers = append(headers, object{"$ref": "#/components/parameters/RequestID"})
+		headers = append(headers, object{"$ref": "#/components/parameters/TraceParent"}, object{"$ref": "#/components/parameters/TraceState"})
 	}
 
 	return object{
@@ -131,8 +132,10 @@ func (d *Document) root() object {
 				"token": object{"type": "http", "scheme": "bearer", "description": "A token from `user.token_create`. It is optional while authentication is off."},
 			},
 			"parameters": object{
-				"User":      parameter("header", "Belfry-User", "string", "The calling user. Defaults to the user of the token, or to `admin` while authentication is off."),
-				"RequestID": parameter("header", api.HeaderRequestID, "string", "Makes a retry safe: for ten minutes, a duplicate with this id changes nothing."),
+				"User":        parameter("header", "Belfry-User", "string", "The calling user. Defaults to the user of the token, or to `admin` while authentication is off."),
+				"RequestID":   parameter("header", api.HeaderRequestID, "string", "Makes a retry safe: for ten minutes, a duplicate with this id changes nothing."),
+				"TraceParent": parameter("header", "traceparent", "string", "The W3C trace context for the items and runs that the request creates. An invalid one is ignored."),
+				"TraceState":  parameter("header", "tracestate", "string", "The entries of vendors that belong to `traceparent`."),
 			},
 			"responses": object{
 				"Error": object{

@@ -20,6 +20,7 @@ import { lengthInWords } from "./rule-words"
 import { retryWords } from "./retry-words"
 import { Steps } from "./steps"
 import { Waiting } from "./waiting"
+import { traceID } from "./trace"
 
 export function ItemPage({ id }: { id: string }) {
   const answer = useAnswer<Item>("item.get", { id }, [id])
@@ -117,6 +118,7 @@ function Settings({ item }: { item: Item }) {
     ["Timeout", item.timeout && lengthInWords(item.timeout)],
     ["Priority", item.priority || undefined],
     ["If it fails", item.retry && retryWords(item.retry)],
+    ["Trace", traceID(item)],
     ["Created", <><When at={item.created_date} away={false} /> by {item.created_by}</>],
   ]
   return <dl>{rows.map(([name, value]) => value ? <><dt>{name}</dt><dd>{value as string}</dd></> : null)}</dl>

@@ -23,6 +23,7 @@ import { Took } from "./runs"
 import { sent } from "./signal"
 import { Steps } from "./steps"
 import { Waiting } from "./waiting"
+import { Trace } from "./trace"
 
 const askAgain = 5000 // ms, for an approver whose role has no live changes
 
@@ -71,6 +72,7 @@ function Details({ run, open }: { run: Run; open: boolean }) {
   return <>
     <Story run={run} />
     <ColdStart run={run} />
+    <Trace run={run} />
     {!open && <Repetitions run={run} />}
     <Failed of={run} />
     <RunFiles run={run} />
