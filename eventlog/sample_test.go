@@ -207,6 +207,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, extraSamples(head)...)
 	payloads = append(payloads, abortSamples(head)...)
 	payloads = append(payloads, provenanceSamples()...)
+	payloads = append(payloads, asyncSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -14,10 +14,11 @@ type attempt struct {
 	run       *wire.Run // nil once ended
 	partition int
 	claimSeq  uint64
+	async     bool // see isAsync
 	state     wire.AttemptState
 	received  time.Time
 	cancel    context.CancelCauseFunc // set while running
-	slot      *slot                   // set once running
+	slot      *slot                   // set once running, unless it is async
 
 	reserved bool  // for a series, so it is queued but not in attempts.queue
 	cameBack bool  // a series has released it
@@ -46,20 +47,33 @@ func (a *attempt) stop(cause error) bool {
 
 // attempts holds all attempts on an executor.
 type attempts struct {
-	byID     map[wire.Attempt]*attempt
-	queue    []*attempt // in the order of arrival; some may have ended since
-	running  int
-	snoozed  map[snoozeScope]int // counts the attempts with snoozes
-	unstored list.List           // of *attempt that ended, sorted by when the report was last sent, oldest first
+	byID      map[wire.Attempt]*attempt
+	queue     []*attempt // in the order of arrival; some may have ended since
+	running   int
+	heldAsync int                 // the async ones in byID
+	async     int                 // those of the running ones that have no slot
+	snoozed   map[snoozeScope]int // counts the attempts with snoozes
+	unstored  list.List           // of *attempt that ended, sorted by when the report was last sent, oldest first
 }
 
 func (s *attempts) add(r *wire.Run, now time.Time) {
 	a := &attempt{
 		id: wire.Attempt{Run: r.Run, Attempt: r.Attempt}, run: r, partition: r.Partition, claimSeq: r.ClaimSeq,
-		state: wire.AttemptQueued, received: now, recalled: r.Recalled,
+		state: wire.AttemptQueued, received: now, recalled: r.Recalled, async: isAsync(r),
 	}
 	s.byID[a.id] = a
 	s.queue = append(s.queue, a)
+	if a.async {
+		s.heldAsync++
+	}
+}
+
+// isFullFor bounds async and ordinary attempts apart, so that neither kind crowds out the other.
+func (s *attempts) isFullFor(r *wire.Run) bool {
+	if isAsync(r) {
+		return s.heldAsync >= wire.HeldAttemptsMax-wire.OpenAttemptsMax
+	}
+	return len(s.byID)-s.heldAsync >= wire.OpenAttemptsMax
 }
 
 // head returns the queued attempt that has waited the longest, or nil.
@@ -76,14 +90,21 @@ func (s *attempts) head() *attempt {
 
 // begin marks a queued attempt as running.
 func (s *attempts) begin(a *attempt) {
-	s.running++
+	s.countRunning(a, 1)
 	a.state = wire.AttemptRunning
+}
+
+func (s *attempts) countRunning(a *attempt, change int) {
+	s.running += change
+	if a.async {
+		s.async += change
+	}
 }
 
 // end marks an attempt as ended. The caller sends the report now.
 func (s *attempts) end(a *attempt, r report, now time.Time) {
 	if a.state == wire.AttemptRunning {
-		s.running--
+		s.countRunning(a, -1)
 	}
 	a.state, a.report, a.sent = wire.AttemptEnded, r, now
 	a.run, a.cancel = nil, nil
@@ -93,7 +114,10 @@ func (s *attempts) end(a *attempt, r report, now time.Time) {
 // forget drops an attempt, whatever its state.
 func (s *attempts) forget(a *attempt) {
 	if a.state == wire.AttemptRunning {
-		s.running--
+		s.countRunning(a, -1)
+	}
+	if a.async {
+		s.heldAsync--
 	}
 	if a.unstored != nil {
 		s.unstored.Remove(a.unstored)

@@ -74,14 +74,19 @@ func (c *connection) sendReports(all ...report) {
 	}
 }
 
-func (c *connection) sendHeartbeat(h *wire.Heartbeat) {
-	brief := *h
-	if h.App != nil { // every node would decode thousands of names each second
-		brief.App = new(*h.App)
-		brief.App.Tasks = nil
+// brief packs a heartbeat, and leaves out its tasks. Every node would decode thousands of names each second.
+func brief(h wire.Heartbeat) *wire.Heartbeat {
+	if h.App != nil {
+		h.App = new(*h.App)
+		h.App.Tasks = nil
 	}
 
-	data, err := json.Marshal(&brief)
+	h.Pack()
+	return &h
+}
+
+func (c *connection) sendHeartbeat(h *wire.Heartbeat) {
+	data, err := json.Marshal(brief(*h))
 	if err != nil {
 		c.log.Error("a heartbeat could not be sent: trying again", "error", err)
 		return

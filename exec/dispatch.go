@@ -22,7 +22,9 @@ func (w *workload) next(ctx context.Context) (*attempt, context.Context) {
 		}
 
 		w.attempts.begin(a)
-		a.slot = w.occupancy.take(a.run, w.scaler.offer.Common, time.Now())
+		if !a.async {
+			a.slot = w.occupancy.take(a.run, w.scaler.offer.Common, time.Now())
+		}
 		ctx, a.cancel = context.WithCancelCause(ctx)
 
 		if due := w.nextScale(); !due.IsZero() {
@@ -90,13 +92,23 @@ func (w *workload) nextScale() time.Time {
 func (w *workload) scaleIsDue(now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.occupancy.automatic && now.Sub(w.scaler.scaled) >= scaleEvery
+
+	if !w.occupancy.automatic {
+		return now.Sub(w.measured) >= w.cfg.HeartbeatEvery
+	}
+	return now.Sub(w.scaler.scaled) >= scaleEvery
 }
 
-// scale adds or withdraws automatic slots, and tells the leader.
+// scale adds or withdraws automatic slots and async workers, and tells the leader.
 func (w *workload) scale(r reading, now time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
+	w.measured = now
+	w.asyncWorkers = asyncWorkers(w.cfg.Slots, r.memory)
+	if !w.occupancy.automatic {
+		return
+	}
 
 	before := w.scaler.offer
 	w.scaler.scale(&w.occupancy, r, now)

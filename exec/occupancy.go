@@ -43,6 +43,9 @@ func isScheduled(r *wire.Run) bool { return r.Source.Kind == "trigger" }
 
 // admits says whether a run may start now.
 func (o *occupancy) admits(r *wire.Run, limit wire.AutoSlots) bool {
+	if isAsync(r) {
+		return true
+	}
 	if !o.automatic {
 		return len(o.busy) < o.base
 	}

@@ -130,9 +130,19 @@ func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
 		}
 	}
 	closeOnce(r.joined)
-	if msg.Reply != "" {
-		r.conn.answer(msg, r.work.describe())
+	if msg.Reply == "" {
+		return nil
 	}
+
+	// Tasks and attempts may not fit one message. A node asks for the tasks without an epoch.
+	answer := r.work.describe()
+	if epoch == 0 && answer.App != nil {
+		answer.Attempts = nil
+		answer.Progress = nil
+	} else {
+		answer = brief(*answer)
+	}
+	r.conn.answer(msg, answer)
 	return nil
 }
 

@@ -159,7 +159,8 @@ func (s *session) awaitNodes(ctx context.Context, graceEnd time.Time) {
 func (s *session) stop(ctx context.Context) error {
 	close(s.slots.stopping)
 	s.conn.sendReports(s.work.drain(time.Now())...)
-	if busy := s.work.describe().Busy; busy > 0 {
+	state := s.work.describe()
+	if busy := state.Busy + state.Async.Running; busy > 0 {
 		s.log.Info("this executor stops, and waits for running code", "runs", busy, "grace", s.grace)
 	}
 

@@ -40,6 +40,11 @@ func (s *slots) serve(ctx context.Context) {
 			return
 		}
 
+		if a.async { // its goroutine ends with it, or thousands would stay idle
+			s.life.Go(func(context.Context) { s.runAsync(runCtx, a) })
+			continue
+		}
+
 		idle := s.idle.Add(-1)
 		if idle == 0 {
 			s.add()

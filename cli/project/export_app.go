@@ -91,6 +91,8 @@ func taskSetting(r *record, key string) jsontext.Value {
 		return r.fields[key]
 	case key == "kill_after": // the only duration that a record leaves out
 		return api.JSON("0s")
+	case key == "runs_per_worker":
+		return api.JSON(0)
 	}
 	return api.JSON("")
 }

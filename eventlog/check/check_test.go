@@ -52,6 +52,8 @@ func TestTheJudge(t *testing.T) {
 		want string
 	}{
 		"a valid log":                   {log(created, claimed, completed), ""},
+		"a separated retry":             {log(created, claimed, event("interrupted", 3, 2, "11", `{"run":"run_1","attempt":1,"executor":"local","shared_by":95}`), event("claimed", 4, 3, "12", attempt2), event("interrupted", 5, 4, "13", `{"run":"run_1","attempt":2,"executor":"local","shared_by":10}`)), ""},
+		"a retry among too many":        {log(created, claimed, event("interrupted", 3, 2, "11", `{"run":"run_1","attempt":1,"executor":"local","shared_by":95}`), event("claimed", 4, 3, "12", attempt2), event("interrupted", 5, 4, "13", `{"run":"run_1","attempt":2,"executor":"local","shared_by":11}`)), "R5"},
 		"a valid retry":                 {log(created, claimed, event("interrupted", 3, 2, "11", attempt1), event("claimed", 4, 3, "12", attempt2), event("failed", 5, 4, "13", attempt2)), ""},
 		"two events in one commit":      {log(created + "," + event("canceled", 2, 0, "02", noData)), ""},
 		"a gap":                         {[]check.Commit{log(created)[0], {Seq: 3, Subject: "belfry.events.local", Body: []byte("[" + claimed + "]")}}, "L3"},

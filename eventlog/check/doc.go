@@ -82,6 +82,7 @@
 //	    item, and later claims count it. For C5, C7, M2, M5, M6, Q3, Q6 and R6, it was never made.
 //	R4  Nothing follows the end.
 //	R5  No run is interrupted more than a hundred times within a minute, unless the leader recalls it.
+//	    Each shared worker that a run loses has several runs, and at most a tenth of those of the last, rounded up.
 //	R6  Lines: each line has a claim and begins after it, each attempt has one line, and each
 //	    completed run of a function has one. Journal: the same by counts alone.
 //	R8  AllEnded: each item and run has exactly one end.

@@ -124,6 +124,7 @@ type Facts struct {
 	Task     json.RawMessage `json:"task"`
 	Recorded bool            `json:"recorded"`
 	AbortOf  string          `json:"abort_of"`
+	SharedBy int             `json:"shared_by"`
 
 	LimitFacts
 	HistoryFacts

@@ -41,6 +41,7 @@ type Job struct {
 	stopping    bool      // a rule has ruled out another attempt
 	unstarted   int       // claims that were undone
 	interrupted int       // attempts in a row that ended without a result
+	lostAmong   int       // how many runs its last lost worker had
 	retry       time.Time // the earliest time of the next attempt
 	first       time.Time // when its work was first due; zero if that is its own time
 	priority    int
@@ -158,6 +159,7 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		}
 		j.judgeEnd(l, e)
 		j.judgeBackoff(l, e)
+		j.judgeSeparation(l, e)
 		l.Status, l.retry = queued, e.Data.RetryAt
 		if e.verb == "retry_scheduled" {
 			j.steps.retried = l
@@ -209,6 +211,19 @@ func (j *jobs) judgeBackoff(l *Job, e *Event) {
 		j.findings.fail("R5", e.place(), "%s %s was interrupted %d times within a minute, the last time at %d", l.Kind, l.ID, interruptedMax+1, e.Seq)
 		l.interrupted = 0 // report it once for each hundred
 	}
+}
+
+// judgeSeparation judges R5: the losses of shared workers count for no run, so they must come to an end.
+func (j *jobs) judgeSeparation(l *Job, e *Event) {
+	among := e.Data.SharedBy
+	if among == 0 {
+		return
+	}
+
+	if among < 2 || l.lostAmong != 0 && among > (l.lostAmong+9)/10 {
+		j.findings.fail("R5", e.place(), "%s %s has lost a worker with %d runs at %d, after one with %d", l.Kind, l.ID, among, e.Seq, l.lostAmong)
+	}
+	l.lostAmong = among
 }
 
 // judgeStatus judges R1: an event is allowed in the current status.

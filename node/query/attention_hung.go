@@ -15,6 +15,7 @@ type capacity struct {
 	limit, group   string
 	pool, function string
 	executor       string // of an application, whose pools share its slots
+	async          bool   // it is of shared workers, and not of slots
 }
 
 // openAttempt is an attempt with the capacities that it uses.
@@ -87,10 +88,12 @@ func slotsOf(st *projection.State, job *projection.Job, executor string) []capac
 	if f == nil {
 		return nil
 	}
+
+	async := job.RunsPerWorker(f) > 0
 	if f.IsTask() {
-		return []capacity{{reason: api.HeldSlots, executor: executor}}
+		return []capacity{{reason: api.HeldSlots, executor: executor, async: async}}
 	}
-	return []capacity{{reason: api.HeldSlots, function: f.ID}, {reason: api.HeldSlots, pool: f.Pool}}
+	return []capacity{{reason: api.HeldSlots, function: f.ID, async: async}, {reason: api.HeldSlots, pool: f.Pool, async: async}}
 }
 
 // explainConcurrency is explainHeld for a concurrency. It returns nil while the backlog drains.
@@ -138,7 +141,7 @@ func (s *survey) hungExecutor(p *present, job *projection.Job) (name string) {
 	}
 
 	for _, name = range p.live.For(f).Executors(poolOf(job, f)) {
-		if _, isHung := s.hung[capacity{reason: api.HeldSlots, executor: name}]; !isHung {
+		if _, isHung := s.hung[capacity{reason: api.HeldSlots, executor: name, async: job.RunsPerWorker(f) > 0}]; !isHung {
 			return ""
 		}
 	}

@@ -19,6 +19,7 @@ type attempt struct {
 	n         int
 	partition int
 	executor  executorID
+	kind      workerKind
 	claimSeq  uint64 // 0 until the claim is stored
 	// function and user are as they were at the claim, so that a run uses the newest code of
 	// that moment. Nil after a restart, until they are known again.
@@ -108,14 +109,16 @@ type attempts struct {
 }
 
 // begin begins an attempt with the claim of a job. It is sent when the claim is stored.
-func (t *attempts) begin(job *projection.Job) {
+func (t *attempts) begin(job *projection.Job) *attempt {
 	a := newAttempt(job)
 	a.function = t.decider.state.EffectiveFunction(job)
 	a.user = t.decider.state.CurrentUser(job)
+	a.kind = kindOf(job, a.function, job.Live.Run.RunsPerWorker)
 	a.takeAutomation(t.decider.state, job)
 	t.open[a.run] = a
 	c := t.decider.commits.last()
 	c.claimed = append(c.claimed, a)
+	return a
 }
 
 // stored does what waited for a commit: it sends claimed attempts, closes ended
@@ -177,6 +180,7 @@ func (t *attempts) takeOver() {
 	t.decider.state.OpenClaims(func(job *projection.Job) {
 		a := newAttempt(job)
 		a.inherited = true
+		a.kind = kindOf(job, t.decider.state.FunctionOf(job), job.Live.Run.RunsPerWorker)
 		a.claimSeq = job.Live.Run.ClaimSeq
 		a.openBefore = max(0, t.decider.now().Std().Sub(max(job.Live.Run.Claimed, job.Progress().Last).Std()))
 		t.open[a.run] = a
@@ -236,8 +240,7 @@ func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 	delete(t.open, a.run)
 	delete(t.cancels, a.run)
 	if e := t.executors.of(a); e != nil && e.known {
-		e.open--
-		e.shares.remove(a.target, how != command.EndedHandedBack && how != command.EndedCanceled)
+		e.remove(a, how != command.EndedHandedBack && how != command.EndedCanceled)
 	}
 	c := t.decider.commits.last()
 	c.ended = append(c.ended, a)

@@ -17,7 +17,7 @@ const passedMax = 16
 // round is what one call of claim has learned.
 type round struct {
 	passed map[string]int  // by function: see passedMax
-	full   map[string]bool // by pool: only spare and dedicated slots may be left
+	full   map[string]bool // by pool: only spare slots, dedicated slots and shared workers may be left
 }
 
 // claim gives what is due to executors that have room for it. The pools take turns, so that none uses up the turn of the loop.
@@ -31,6 +31,7 @@ func (d *dispatcher) claim() {
 
 	for _, e := range d.executors.byName {
 		e.awaited = false
+		e.async.awaited = false
 	}
 	d.executors.suspectLate(now)
 
@@ -53,13 +54,17 @@ func (d *dispatcher) first(pool string, r round, now time.Time) (_ fair.Choice, 
 	}
 
 	automatic := d.executors.automatic(pool)
-	if len(automatic) == 0 {
+	if len(automatic) == 0 && !d.decider.ready.HasAsync(pool) {
 		return fair.Choice{}, false
 	}
 
 	d.setBlockedAside(pool, now)
 	return d.decider.ready.FirstBypass(pool, func(next fair.Choice) bool {
 		d.stats.Examined.Add(1)
+		if d.kindOfNext(next).isAsync() {
+			return true // claimNext starts it, or sets it aside
+		}
+
 		next = d.limitPrefetch(next)
 		return slices.ContainsFunc(automatic, func(e *executor) bool { return e.room(next, now) > 0 })
 	})
@@ -95,7 +100,8 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 	}
 	passedOver = append(passedOver, d.executors.withoutRunFiles(pool, next.Due, passedOver)...)
 
-	e, avoided := d.executors.roomiest(pool, next, needs, passedOver, now)
+	kind := d.kindOfNext(next)
+	e, avoided := d.executors.roomiest(pool, next, kind, needs, passedOver, now)
 	if avoided { // other runs may go to the executors with free slots
 		if _, alone := d.executors.avoided[next.ID]; !alone { // else it says nothing about the others
 			r.passed[next.Target]++
@@ -109,6 +115,10 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 	}
 	if e == nil && d.executors.missTask(pool, next.Task) {
 		queue.Park(next)
+		return true
+	}
+	if e == nil && kind.isAsync() {
+		d.passAsync(pool, next, kind, now)
 		return true
 	}
 	if e == nil {
@@ -138,9 +148,7 @@ func (d *dispatcher) claimJob(next fair.Choice, e *executor, at eventlog.Time, n
 	}
 	n, err := d.decider.decide(command.ClaimJob{By: by, ID: next.ID, Executor: e.id.name, Incarnation: e.id.incarnation, Pool: next.Pool, Group: next.Group})
 	if job := d.decider.state.Job(next.ID); n > 0 && job.Status == projection.Processing {
-		d.attempts.begin(job)
-		e.open++
-		e.shares.add(next.Target, next.Slots, now)
+		e.add(d.attempts.begin(job), next.Slots, now)
 	}
 	return err
 }

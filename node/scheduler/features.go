@@ -6,7 +6,7 @@ import (
 )
 
 // features are what code may use, and executors of earlier releases lack. An executor with a later one has the earlier ones.
-type features struct{ steps, approvers, files, secrets, variables, choices bool }
+type features struct{ steps, approvers, files, secrets, variables, choices, async bool }
 
 // functionOfDue returns the function of a due job with the files, the lock and the env that the job gets; nil if there is none.
 // It reads the job only if these may differ from the saved ones.
@@ -32,8 +32,9 @@ func needsOf(state *projection.State, due *projection.Due) features {
 
 	// An earlier executor would mask a plain variable, and knows only required names.
 	needs := features{secrets: usesSecrets(state, f), variables: usesVariables(state, f)}
+	needs.async = f.RunsPerWorker > 0 && !due.NeedsSteps
 	if due.Draft { // its code may use any
-		return features{steps: true, approvers: true, files: true, secrets: needs.secrets, variables: needs.variables || !envlist.AllRequired(f.Env)}
+		return features{steps: true, approvers: true, files: true, async: needs.async, secrets: needs.secrets, variables: needs.variables || !envlist.AllRequired(f.Env)}
 	}
 
 	saved := state.FunctionByRef(f.ID, true) // requiredEnv translates the names of an earlier version
@@ -47,5 +48,6 @@ func needsOf(state *projection.State, due *projection.Due) features {
 
 func (f features) cover(needs features) bool {
 	return (f.steps || !needs.steps) && (f.approvers || !needs.approvers) && (f.files || !needs.files) &&
-		(f.secrets || !needs.secrets) && (f.variables || !needs.variables) && (f.choices || !needs.choices)
+		(f.secrets || !needs.secrets) && (f.variables || !needs.variables) && (f.choices || !needs.choices) &&
+		(f.async || !needs.async)
 }

@@ -30,7 +30,7 @@ func (d *dispatcher) hearProgress(e *executor, h *wire.Heartbeat) {
 		}
 	}
 
-	has := listed(h.Attempts)
+	has := listed(h.AllAttempts())
 	maps.DeleteFunc(e.progress, func(id wire.Attempt, _ *eventlog.Progress) bool { return !has[id] })
 }
 

@@ -60,6 +60,21 @@ func (c *codeChecker) check(ctx context.Context, name string, f *eventlog.Functi
 	return "", invalidCode(name, checked.Error)
 }
 
+func becomesAsync(old, next *eventlog.FunctionSpec) bool {
+	return old.RunsPerWorker == 0 && next.RunsPerWorker > 0
+}
+
+// checkSettings checks unchanged code against its new settings.
+func (c *codeChecker) checkSettings(ctx context.Context, name string, old, next *eventlog.FunctionSpec) (note string, _ error) {
+	if becomesAsync(old, next) {
+		_, err := c.check(ctx, name, next)
+		if err != nil || next.Pool == old.Pool {
+			return "", err
+		}
+	}
+	return c.checkMove(ctx, name, next)
+}
+
 func encodeCheck(name string, f *eventlog.FunctionSpec) ([]byte, error) {
 	check := wire.Check{Name: name, Code: f.Code, Locked: f.Lock != "", Async: f.RunsPerWorker > 0}
 	if len(f.Files) == 0 {

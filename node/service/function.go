@@ -64,7 +64,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 	var name string
 	var old eventlog.FunctionSpec
 	var revision uint64
-	var changed *eventlog.FunctionSpec // nil unless it is a new version, or moves to another pool
+	var changed *eventlog.FunctionSpec // nil unless it is a new version, moves to another pool, or becomes async
 	if err := h.scheduler.Read(ctx, func(st *projection.State) {
 		f := st.FunctionByRef(c.ID, true)
 		if f == nil {
@@ -72,7 +72,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		}
 		next := c.Function(f.FunctionSpec)
 		next.Pool = cmp.Or(next.Pool, api.DefaultPool) // null resets it
-		if name, old, revision = f.Name, f.FunctionSpec, f.Revision; !next.SameVersion(f.FunctionSpec) || next.Pool != f.Pool {
+		if name, old, revision = f.Name, f.FunctionSpec, f.Revision; !next.SameVersion(f.FunctionSpec) || next.Pool != f.Pool || becomesAsync(&old, &next) {
 			changed = &next
 		}
 	}); err != nil {
@@ -119,7 +119,7 @@ func (h *functions) withCode(ctx context.Context, r *request, name string, old, 
 	switch {
 	case version == nil || len(past) > 0:
 	case old.Code != "" && version.SameVersion(*old):
-		lockNote, err = h.checker.checkMove(ctx, name, version)
+		lockNote, err = h.checker.checkSettings(ctx, name, old, version)
 		if err != nil {
 			return nil, err
 		}

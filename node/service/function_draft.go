@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/go-json-experiment/json"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
@@ -63,6 +65,9 @@ func (h *functions) checkDraft(ctx context.Context, saved *projection.Function, 
 	next.Lock = *cmp.Or(in.Lock, &saved.Lock)
 	if len(next.Files) == 0 {
 		next.Files = nil
+	}
+	if own := in.Settings["runs_per_worker"]; own != nil {
+		_ = json.Unmarshal(own, &next.RunsPerWorker) // the command has checked it
 	}
 
 	next.Lock, _, err = h.checker.lockOf(ctx, saved.Name, &saved.FunctionSpec, &next, in.Lock != nil)

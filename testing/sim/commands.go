@@ -209,7 +209,9 @@ func (c *client) changeCalendar() {
 
 func (c *client) updateFunction() {
 	id := pick(c.random, c.w.functions)
-	c.ask(command{verb: "function.update", entity: "function", id: id, in: api.FunctionInput{ID: id, Code: text(c.w.nextName("code"))}})
+	code := c.w.nextName("code")
+	in := api.FunctionInput{ID: id, Code: &code, RunsPerWorker: new(pick(c.w.randomOf(code), []int{0, 0, 3, 200}))}
+	c.ask(command{verb: "function.update", entity: "function", id: id, in: in})
 }
 
 // readOne reads a random record of each kind.

@@ -205,6 +205,10 @@ func (r *runtime) run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks
 		return wire.Outcome{Kind: wire.Canceled, Started: began, Finished: time.Now()}
 	case <-time.After(w.plan.runTime(rng)):
 	}
+	if spec.RunsPerWorker > 1 && rng.oneIn(4) {
+		return wire.Outcome{Kind: wire.Lost, SharedBy: spec.RunsPerWorker, Started: began, Finished: time.Now(), Error: &wire.Error{Type: "WorkerCrashed"}}
+	}
+
 	w.journal.End(line, time.Now())
 	ended := wire.Outcome{Kind: wire.Completed, Started: began, Finished: time.Now(), Result: []byte(fmt.Sprintf(`{"version":%d}`, spec.Version))}
 	if rng.oneIn(8) {

@@ -31,7 +31,8 @@ func (q *Queue) noteFrequency(l *line, d *projection.Due) {
 }
 
 // FirstBypass is First for a pool whose first run waits for a slot. It returns the first run that fits, among the runs of
-// triggers and of functions that set their slots. Its cost grows with the functions that do not fit, so call SetClassesAside first.
+// triggers and of functions that set their slots or runs_per_worker. Its cost grows with the functions that do not fit,
+// so call SetClassesAside first.
 func (q *Queue) FirstBypass(pool string, fits func(Choice) bool) (first Choice, found bool) {
 	root := q.pools[pool]
 	if root == nil || q.behind {

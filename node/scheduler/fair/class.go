@@ -7,14 +7,15 @@ import "github.com/belfryhq/belfry/projection"
 
 // class is what lines have in common if they compete for the same slots.
 type class struct {
-	slots     int // the setting of the function
-	ofTrigger bool
-	short     bool // only of triggers
-	limited   bool // the function has a limit
+	slots         int // the setting of the function
+	runsPerWorker int // 1 for any value of that setting above 0
+	ofTrigger     bool
+	short         bool // only of triggers
+	limited       bool // the function has a limit
 }
 
-// mayBypass says that executors may have slots for this class alone: spare ones, or dedicated ones.
-func (c class) mayBypass() bool { return c.ofTrigger || c.slots > 0 }
+// mayBypass says that executors may have slots for this class alone: spare ones, dedicated ones, or shared workers.
+func (c class) mayBypass() bool { return c.ofTrigger || c.slots > 0 || c.runsPerWorker > 0 }
 
 // entry stands for a pool, a flow or a line in the index of one class. Entries form a tree of heaps as their nodes do.
 type entry struct {
@@ -88,6 +89,7 @@ func (n *node) entryOf(c class) *entry {
 // classify follows anything that may change the class of a line.
 func (l *line) classify() {
 	c := class{slots: l.slots, ofTrigger: l.ofTrigger, short: l.ofTrigger && l.short(), limited: l.parent.gate.flow.limit != nil}
+	c.runsPerWorker = min(l.runsPerWorker, 1)
 
 	if old := l.entries; old != nil {
 		if old.class == c {
@@ -102,7 +104,7 @@ func (l *line) classify() {
 }
 
 // SetClassesAside hides whole classes of runs from First and FirstBypass until Restore. It calls blocked with a sample for
-// each class that waits in a pool. A sample has only Slots, OfTrigger and Short.
+// each class that waits in a pool. A sample has only Slots, RunsPerWorker, OfTrigger and Short.
 //
 // First still returns the runs of limits, since their lines take turns across classes.
 func (q *Queue) SetClassesAside(pool string, blocked func(sample Choice) bool) {
@@ -116,12 +118,22 @@ func (q *Queue) SetClassesAside(pool string, blocked func(sample Choice) bool) {
 			continue
 		}
 
-		sample := Choice{Due: &projection.Due{OfTrigger: e.class.ofTrigger}, Short: e.class.short, Slots: e.class.slots}
+		sample := Choice{Due: &projection.Due{OfTrigger: e.class.ofTrigger}, Short: e.class.short, Slots: e.class.slots, RunsPerWorker: e.class.runsPerWorker}
 		if blocked(sample) {
 			e.aside = true
 			q.classesAside = append(q.classesAside, e)
 		}
 	}
+}
+
+// HasAsync says that a run with runs_per_worker could start in one of the pools of Turns.
+func (q *Queue) HasAsync(pool string) bool {
+	for e := q.pools[pool].entries; e != nil; e = e.sibling {
+		if e.class.runsPerWorker > 0 && len(e.kids) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // firstOfOtherClasses is First while classes are set aside.

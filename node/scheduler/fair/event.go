@@ -26,7 +26,7 @@ func (q *Queue) Applied(e *eventlog.Event) {
 		q.userChanged(e, now)
 	case eventlog.EntityFunction, eventlog.EntityAutomation:
 		q.readGate(e.Subject, nil, now)
-		if change, updated := e.Data.(*eventlog.Updated); !updated || change.Has("pool") || change.Has("slots") || change.Has("task") {
+		if change, updated := e.Data.(*eventlog.Updated); !updated || slices.ContainsFunc([]string{"pool", "slots", "runs_per_worker", "task"}, change.Has) {
 			q.catchUp(now)
 			q.rebuild(q.flows[q.ownerOf(e.Subject)])
 			q.rebuild(q.flows[callsOf(e.Subject)])

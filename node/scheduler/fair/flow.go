@@ -45,11 +45,12 @@ func (q *Queue) keyOf(target, ownPool string, ofTrigger bool) lineKey {
 // line has a function's trigger runs, or its other runs, in one pool.
 type line struct {
 	node
-	pool, task string // see Choice
-	took       mean
-	ofTrigger  bool
-	slots      int  // the setting of its function
-	frequent   bool // see frequentEvery
+	pool, task    string // see Choice
+	took          mean
+	ofTrigger     bool
+	slots         int  // the setting of its function
+	runsPerWorker int  // likewise
+	frequent      bool // see frequentEvery
 }
 
 // mean is how long the last attempts took.
@@ -91,6 +92,7 @@ func (f *flow) leaf(key lineKey, group string) *node {
 		l = &line{node: node{byTurn: byTurn}, pool: NoPool, ofTrigger: key.ofTrigger}
 		if function := q.state.FunctionByRef(key.target, true); function != nil {
 			l.slots = function.Slots
+			l.runsPerWorker = function.RunsPerWorker
 			l.pool = cmp.Or(key.pool, function.Pool)
 			l.task = function.Task.Name
 		}

@@ -213,8 +213,8 @@ type Choice struct {
 	Known bool
 	// Short says that the run is expected to end within a few seconds.
 	Short bool
-	// Slots is the setting of its function.
-	Slots int
+	// Slots and RunsPerWorker are the settings of its function.
+	Slots, RunsPerWorker int
 	// Pool is that of the run, without TaskPrefix. Task is "" for stored code.
 	Pool, Task string
 
@@ -253,7 +253,7 @@ func (q *Queue) choice(leaf *node) Choice {
 	known := took.last != 0 && (q.now-took.last < meanLasts || leaf.line.running > 0)
 	return Choice{
 		Due: (*projection.Due)(leaf.runs[0]), Group: leaf.gate.group, Pool: leaf.line.pool, Task: leaf.line.task,
-		Takes: took.duration, Known: known, Short: leaf.line.short(), Slots: leaf.line.slots, leaf: leaf,
+		Takes: took.duration, Known: known, Short: leaf.line.short(), Slots: leaf.line.slots, RunsPerWorker: leaf.line.runsPerWorker, leaf: leaf,
 	}
 }
 

@@ -167,6 +167,9 @@ func executorColumns(all []api.ExecStatus) []render.Column[api.ExecStatus] {
 		{Head: "PYTHON", Cell: func(e api.ExecStatus) string { return e.Python }},
 	}
 
+	if slices.ContainsFunc(all, func(e api.ExecStatus) bool { return e.AsyncRuns > 0 }) {
+		columns = append(columns, render.Column[api.ExecStatus]{Head: "ASYNC RUNS", Cell: func(e api.ExecStatus) string { return strconv.Itoa(e.AsyncRuns) }})
+	}
 	if slices.ContainsFunc(all, func(e api.ExecStatus) bool { return e.App != "" }) {
 		columns = append(columns, render.Column[api.ExecStatus]{Head: "APP", Cell: func(e api.ExecStatus) string { return e.App }})
 	}

@@ -38,6 +38,9 @@ func taskInWords(f api.Function) map[string]string {
 			rows = append(rows, []string{row[0], render.Printable(row[1])})
 		}
 	}
+	if f.Task.Async {
+		rows = append(rows, []string{"async", "yes"})
+	}
 
 	return map[string]string{
 		"task":          render.Align(rows),

@@ -6,6 +6,7 @@ from importlib import invalidate_caches
 from importlib.util import find_spec
 
 from belfry_shim.modules import MAIN, once, parse, reached
+from belfry_shim.names import STEPS, call_names
 
 WRITE = "write def execute(current_user, **kwargs): at the top level"
 
@@ -34,6 +35,23 @@ def check(code, files=None):
         if why:
             return _flaw("%s; %s" % (why, WRITE), node.lineno, node.col_offset + 1)
     return None
+
+
+def check_async(code: str) -> "dict[str, object] | None":
+    """Is `check` for valid code with runs_per_worker. Only a run shows what a decorator or another file does."""
+    module = parse(MAIN, code)
+    found = list(definitions(module.tree.body))
+    if all(isinstance(node, ast.FunctionDef) for node in found):
+        message = "runs_per_worker needs async code; write async def execute, or set runs_per_worker to 0"
+        return _flaw(message, found[-1].lineno, found[-1].col_offset + 1)
+
+    steps = [(call.lineno, call.col_offset + 1, name) for call, name in call_names(module).items() if name in STEPS]
+    if not steps:
+        return None
+
+    line, column, name = min(steps)
+    message = "%s() is a durable step, which runs_per_worker rules out; remove it, or set runs_per_worker to 0"
+    return _flaw(message % name, line, column)
 
 
 def _parse(path, text):

@@ -70,7 +70,7 @@ export function Cluster() {
         <tbody>{status.executors.map(e => <tr key={e.name}>
           <td class="mono">{e.name}</td><td><Alive alive={e.alive} />{e.drained && (e.busy ? ", draining" : ", drained")}</td>
           <td data-label="pool">{e.pool.replaceAll(",", ", ")}{e.app && <div><small>{count(e.tasks ?? 0, "task")} of <code>{e.app}</code></small></div>}</td>
-          <td><meter aria-label="Busy" min={0} max={e.slots} value={e.busy} /> {e.busy} of {e.slots}</td><td data-label="Python">{e.python}</td>
+          <td><meter aria-label="Busy" min={0} max={e.slots} value={e.busy} /> {e.busy} of {e.slots}{e.async_runs ? `, and ${e.async_runs} async` : ""}</td><td data-label="Python">{e.python}</td>
           <td>{!status.drained && <DrainAction name={e.name} drained={e.drained} />}</td>
         </tr>)}</tbody>
       </table>

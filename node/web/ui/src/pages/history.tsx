@@ -102,7 +102,7 @@ function sentence(event: Event): string {
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
     case "retry_advanced": return "the wait for the next attempt was skipped"
     case "snoozed": return `an attempt snoozed${until}${d.reason ? ` (“${d.reason}”)` : ""}, which does not count as a failure${d.holds ? `; the other runs of${group || (d.holds.startsWith("lim_") ? " its limit" : " its function")} wait, too` : ""}`
-    case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}${d.unstarted ? " before its code began, so it counts as no attempt" : ", for another executor"}` : d.planned ? `the executor ${d.executor} was stopped before the attempt ended` : `an attempt was lost with its executor ${d.executor}`
+    case "interrupted": return d.reason === "handed_back" ? `handed back by ${d.executor}${d.unstarted ? " before its code began, so it counts as no attempt" : ", for another executor"}` : d.shared_by ? `its worker died with ${d.shared_by} runs (${d.worker_error}), so it is retried among fewer` : d.planned ? `the executor ${d.executor} was stopped before the attempt ended` : `an attempt was lost with its executor ${d.executor}`
     case "step_ended": return stepEnded(d as RunStep) + error
     case "suspended": return "began to wait " + waitWords(d.waiting)
     case "role_set": return `got the role ${d.role}`

@@ -15,17 +15,17 @@ function valuesOf(f: Func): Fields {
     name: f.name, description: f.description ?? "", timeout: f.timeout, memory_limit: f.memory_limit, pool: f.pool,
     max_attempts: String(f.retry.max_attempts), backoff: f.retry.backoff, multiplier: String(f.retry.multiplier), max_backoff: f.retry.max_backoff,
     on_executor_loss: f.on_executor_loss, isolation: f.isolation, keep_worker: String(f.keep_worker ?? false), kill_after: f.kill_after ?? "0s",
-    slots: String(f.slots ?? 0), sandbox: f.sandbox, cpu_limit: f.cpu_limit,
+    slots: String(f.slots ?? 0), runs_per_worker: String(f.runs_per_worker ?? 0), sandbox: f.sandbox, cpu_limit: f.cpu_limit,
     process_limit: String(f.process_limit), file_limit: String(f.file_limit), file_size_limit: f.file_size_limit, output_limit: f.output_limit, env: (f.env ?? []).join(" "),
   }
-  return Object.fromEntries(Object.entries(all).filter(([name]) => !f.task || !ofStoredCode.includes(name)))
+  return Object.fromEntries(Object.entries(all).filter(([name]) => !f.task || (name === "runs_per_worker" ? f.task.async : !ofStoredCode.includes(name))))
 }
 
 /** Where a changed form is kept until the settings are saved, here or by others. A new version of the code leaves it alone. */
 const draftOf = (f: Func) => `settings of ${f.id} ${JSON.stringify(valuesOf(f))}`
 
 const ofRetry = ["max_attempts", "backoff", "multiplier", "max_backoff"]
-const numbers = ["max_attempts", "multiplier", "slots", "process_limit", "file_limit"]
+const numbers = ["max_attempts", "multiplier", "slots", "runs_per_worker", "process_limit", "file_limit"]
 
 function typed(name: string, text: string): unknown {
   if (name === "env") return readEnv(text)
@@ -111,6 +111,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     {choice("isolation", "Process", error, { warm: "warm: reused for one version and user", shared: "shared: reused across functions and users", fresh: "fresh: a new one for each run" })}
     {choice("keep_worker", "Keep the worker", error, { false: "No: reset it after each run, and replace it after an exception", true: "Yes: undo nothing, and keep it after an exception" })}
     {text("slots", "Slots", error, "Runs at once on each executor. 0: the executor's base slots.")}
+    {text("runs_per_worker", "Runs per worker", error, "Runs of an async def that share one worker, which is then kept. 0: one at a time.")}
     {choice("sandbox", "Sandbox", error, { "": "The executor's own", none: "none", process: "process or stricter", restricted: "restricted or stricter", isolated: "isolated" })}
     {text("cpu_limit", "Processor time", error, "0s: no limit.")}
     {text("process_limit", "Processes and threads", error)}
