@@ -95,6 +95,8 @@ library-environment:
 	else .ci/missing micromamba "install micromamba"; fi
 
 bin/libraries/environment.yml: testing/internal/libraries/environment.yml
+bin/bench/environment.yml: testing/bench/environment.yml
+bin/libraries/environment.yml bin/bench/environment.yml:
 	rm -rf $(@D)
 	micromamba create -qy -p "$(abspath $(@D))" --override-channels -c conda-forge -f $<
 	cp $< $@

@@ -32,8 +32,9 @@ const (
 
 // belfrySystem is belfry up with its defaults.
 type belfrySystem struct {
-	program string
-	user    string
+	program    string
+	user       string
+	keepWorker bool
 
 	url     string
 	node    *server
@@ -55,7 +56,11 @@ func (b *belfrySystem) start(ctx context.Context, dir string, ran func(id int)) 
 	}
 
 	code := fmt.Sprintf(belfryCode, b.reports.LocalAddr().(*net.UDPAddr).Port)
-	return b.request(ctx, "function/create", map[string]any{"name": "empty", "code": code})
+	function := map[string]any{"name": "empty", "code": code}
+	if b.keepWorker { // earlier releases refuse the field
+		function["keep_worker"] = true
+	}
+	return b.request(ctx, "function/create", function)
 }
 
 func (b *belfrySystem) startNode(ctx context.Context, dir string) error {

@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"os/signal"
 	"slices"
 	"syscall"
@@ -19,9 +20,10 @@ const usage = `Usage: burst [options] SYSTEM...
 
 Measures the systems in turns, and prints the medians as a Markdown table.
 A system is the path of a belfry program, or the word river. Ratios refer to the last one.
+The suffix :keep_worker gives the function that setting. Belfry uses the python3 of $PATH.
 
 Example:
-  bin/burst bin/belfry /usr/bin/belfry river
+  bin/burst bin/belfry bin/belfry:keep_worker river
 
 Options:
 `
@@ -38,7 +40,7 @@ func main() {
 	var opts options
 	flag.IntVar(&opts.jobs, "jobs", 100_000, "jobs of a burst")
 	flag.IntVar(&opts.rounds, "rounds", 3, "bursts of each system")
-	flag.DurationVar(&opts.ahead, "ahead", 9*time.Second, "time for storing the jobs before they are due")
+	flag.DurationVar(&opts.ahead, "ahead", 15*time.Second, "time for storing the jobs before they are due")
 	flag.StringVar(&opts.user, "user", "", "as root: run Belfry as this user")
 	flag.StringVar(&opts.postgres, "postgres", "/usr/lib/postgresql/15/bin", "directory of initdb and postgres")
 	flag.Usage = func() {
@@ -61,24 +63,34 @@ func compare(systems []string, opts options) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
+	python, err := exec.CommandContext(ctx, "python3", "-VV").Output()
+	if err != nil {
+		return fmt.Errorf("ask Python for its version: %w", err)
+	}
+	fmt.Printf("%s\n", python)
+
 	rates := make([][]float64, len(systems))
+	costs := make([][]float64, len(systems))
 	for round := 1; round <= opts.rounds; round++ {
 		for n, name := range systems {
 			fmt.Fprintf(os.Stderr, "round %d, %s: ", round, name)
-			rate, err := measure(ctx, name, opts)
+			burst, err := measure(ctx, name, opts)
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(os.Stderr, "%.0f runs/s\n", rate)
-			rates[n] = append(rates[n], rate)
+			fmt.Fprintf(os.Stderr, "%.0f runs/s, %.0f µs each\n", burst.rate, burst.microseconds)
+			rates[n] = append(rates[n], burst.rate)
+			costs[n] = append(costs[n], burst.microseconds)
 		}
 	}
 
 	last := len(systems) - 1
-	fmt.Printf("| %d jobs due at once | runs/s | range | ratio to %s |\n|---|---|---|---|\n", opts.jobs, systems[last])
+	fmt.Printf("| %d jobs due at once | runs/s | range | ratio to %s | processor time per run, µs |\n", opts.jobs, systems[last])
+	fmt.Println("|---|---|---|---|---|")
 	for n, turns := range rates {
 		ratio := median(turns) / median(rates[last])
-		fmt.Printf("| %s | %.0f | %.0f to %.0f | %.2f |\n", systems[n], median(turns), slices.Min(turns), slices.Max(turns), ratio)
+		fmt.Printf("| %s | %.0f | %.0f to %.0f | %.2f | %.0f |\n",
+			systems[n], median(turns), slices.Min(turns), slices.Max(turns), ratio, median(costs[n]))
 	}
 	return nil
 }

@@ -30,15 +30,22 @@ type system interface {
 	stop()
 }
 
-// measure runs one burst, and returns the runs per second from the due time until the last job has started.
-func measure(ctx context.Context, name string, opts options) (float64, error) {
+// figures describe a burst, from the due time until the last job has started.
+type figures struct {
+	rate         float64 // runs per second
+	microseconds float64 // of processor time for each run
+}
+
+// measure runs one burst.
+func measure(ctx context.Context, name string, opts options) (figures, error) {
 	dir, err := os.MkdirTemp("", "burst-")
 	if err != nil {
-		return 0, err
+		return figures{}, err
 	}
 	defer os.RemoveAll(dir)
 
-	var s system = &belfrySystem{program: name, user: opts.user}
+	program, keepWorker := strings.CutSuffix(name, ":keep_worker")
+	var s system = &belfrySystem{program: program, keepWorker: keepWorker, user: opts.user}
 	if name == "river" {
 		s = &riverSystem{programs: opts.postgres}
 	}
@@ -46,7 +53,7 @@ func measure(ctx context.Context, name string, opts options) (float64, error) {
 
 	runs := &tally{seen: make([]atomic.Bool, opts.jobs), done: make(chan time.Time, 1)}
 	if err := s.start(ctx, dir, runs.add); err != nil {
-		return 0, err
+		return figures{}, err
 	}
 
 	pad := strings.Repeat("0123456789", padBytes/10)
@@ -57,19 +64,41 @@ func measure(ctx context.Context, name string, opts options) (float64, error) {
 
 	due := time.Now().Add(opts.ahead).Truncate(time.Millisecond)
 	if err := s.store(ctx, jobs, due); err != nil {
-		return 0, err
+		return figures{}, err
 	}
 	spare := time.Until(due).Round(time.Millisecond)
 	if spare < 0 {
-		return 0, fmt.Errorf("the last job was stored %v after it was due: raise -ahead", -spare)
+		return figures{}, fmt.Errorf("the last job was stored %v after it was due: raise -ahead", -spare)
 	}
 	fmt.Fprintf(os.Stderr, "stored %v ahead, ", spare)
 
-	end, err := runs.wait(ctx, due)
-	if err != nil {
-		return 0, err
+	return observe(ctx, runs, due)
+}
+
+// observe waits for the due time, and then for the last job.
+func observe(ctx context.Context, runs *tally, due time.Time) (figures, error) {
+	select {
+	case <-ctx.Done():
+		return figures{}, ctx.Err()
+	case <-time.After(time.Until(due)):
 	}
-	return float64(opts.jobs) / end.Sub(due).Seconds(), nil
+
+	before, err := processorTime()
+	if err != nil {
+		return figures{}, err
+	}
+	end, err := runs.wait(ctx)
+	if err != nil {
+		return figures{}, err
+	}
+	after, err := processorTime()
+	if err != nil {
+		return figures{}, err
+	}
+
+	jobs := float64(len(runs.seen))
+	used := after - before
+	return figures{rate: jobs / end.Sub(due).Seconds(), microseconds: float64(used.Microseconds()) / jobs}, nil
 }
 
 // tally counts the jobs that have run.
@@ -94,7 +123,7 @@ func (t *tally) add(id int) {
 }
 
 // wait returns when the last job ran. It fails unless each job ran once.
-func (t *tally) wait(ctx context.Context, due time.Time) (time.Time, error) {
+func (t *tally) wait(ctx context.Context) (time.Time, error) {
 	for {
 		before := t.distinct.Load()
 		select {
@@ -105,7 +134,7 @@ func (t *tally) wait(ctx context.Context, due time.Time) (time.Time, error) {
 				return time.Time{}, fmt.Errorf("%d runs were duplicates", duplicates)
 			}
 			return end, nil
-		case <-time.After(max(time.Until(due), 0) + stallMax):
+		case <-time.After(stallMax):
 			if t.distinct.Load() == before {
 				return time.Time{}, fmt.Errorf("only %d of %d jobs reported their run: if datagrams were dropped, raise net.core.rmem_max", before, len(t.seen))
 			}

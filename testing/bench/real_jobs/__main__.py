@@ -1,7 +1,7 @@
-"""Runs the same jobs on Belfry and on Celery in turns, and prints the medians as a Markdown table.
+"""Runs the same jobs on Belfry and on its peers in turns, and prints the medians as Markdown tables.
 
 example, as root:
-  /usr/bin/python3 -m testing.bench.real_jobs --scenarios W2 W4 --user root nobody
+  bin/bench/bin/python3 -m testing.bench.real_jobs --scenarios W2 W4 --user root nobody
 """
 
 from __future__ import annotations
@@ -11,16 +11,19 @@ import itertools
 import math
 import os
 import pwd
+import resource
 import signal
 import sys
 import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
+from importlib.metadata import version
 
 from .application import OnBelfry, OnRedis
+from .arq_system import Arq
 from .mock import Mock
 from .processes import Processes
-from .scenarios import SCENARIOS, Scenario
+from .scenarios import ASYNC_SYSTEMS, SCENARIOS, SYSTEMS, Scenario
 from .systems import Belfry, Celery, System
 from .table import Table, number
 from .turn import Incomplete, Turn
@@ -53,8 +56,8 @@ def parse_options() -> argparse.Namespace:
     add = parser.add_argument
     add("--belfry", default="bin/belfry", metavar="FILE", help="default: bin/belfry")
     add("--scenarios", nargs="+", choices=SCENARIOS, default=list(SCENARIOS), metavar="NAME", help="default: all")
-    add("--systems", nargs="+", choices=["belfry", "prefork", "gevent"], default=["belfry", "prefork"], metavar="NAME",
-        help="belfry, or Celery's pools prefork and gevent; default: belfry prefork")
+    add("--systems", nargs="+", choices=SYSTEMS, default=SYSTEMS, metavar="NAME",
+        help=f"only these of a scenario's systems: {', '.join(SYSTEMS)}; default: all")
     add("--user", nargs="+", type=account, default=[pwd.getpwuid(os.getuid()).pw_name],
         help="run the systems as each of these users; default: you")
     add("--rounds", type=int, default=3, help="default: 3")
@@ -72,7 +75,7 @@ def parse_options() -> argparse.Namespace:
 def started(scenario: Scenario, system_name: str, user: str, options: argparse.Namespace) -> Iterator[Turn]:
     """Starts a system with an empty store."""
     mock = Mock()
-    code = scenario.code(mock.address)
+    code = scenario.code(system_name, mock.address)
 
     with closing(Processes(user)) as processes:
         system: System
@@ -80,8 +83,10 @@ def started(scenario: Scenario, system_name: str, user: str, options: argparse.N
             system = OnBelfry(processes, scenario, code, os.path.abspath(options.belfry))
         elif scenario.application:
             system = OnRedis(processes, scenario, code, system_name)
-        elif system_name == "belfry":
-            system = Belfry(processes, scenario, code, os.path.abspath(options.belfry))
+        elif system_name.startswith("belfry"):
+            system = Belfry(processes, scenario, code, os.path.abspath(options.belfry), system_name in ASYNC_SYSTEMS)
+        elif system_name == "arq":
+            system = Arq(processes, scenario, code)
         else:
             system = Celery(processes, scenario, code, system_name)
 
@@ -89,10 +94,13 @@ def started(scenario: Scenario, system_name: str, user: str, options: argparse.N
             yield Turn(scenario, system, processes, mock, options.timeout)
 
 
-def measure(options: argparse.Namespace, table: Table, problems: list[str]) -> None:
+def measure(name: str, options: argparse.Namespace, problems: list[str]) -> Table:
+    scenario = SCENARIOS[name].scaled(options.size, options.length)
+    table = Table(f"{name}: {scenario.about}")
+
     rounds = range(1, options.rounds + 1)
-    for name, user, round_number, system in itertools.product(options.scenarios, options.user, rounds, options.systems):
-        scenario = SCENARIOS[name].scaled(options.size, options.length)
+    systems = [system for system in scenario.systems if system in options.systems]
+    for user, round_number, system in itertools.product(options.user, rounds, systems):
         if scenario.long_jobs and system != "belfry" and round_number > 1:
             continue  # Celery's fixed number of workers decides the result, and each turn is only a wait
 
@@ -105,22 +113,30 @@ def measure(options: argparse.Namespace, table: Table, problems: list[str]) -> N
                 problems.append(f"Incomplete: {title}: {problem}")
                 print(problems[-1], file=sys.stderr)
 
-        table.add(f"{name}: {scenario.about}", user, system, turn.figures)
+        table.add(user, system, turn.figures)
         figures = "; ".join(f"{figure} = {number(value)}" for figure, value in turn.figures.items())
         print(f"{title} ({time.monotonic() - began:.1f} s): {figures}", file=sys.stderr)
+
+    return table
 
 
 def main() -> None:
     options = parse_options()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the systems are killed
 
-    table = Table(options.systems)
+    files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))  # each waiting job has a connection
+
+    print("Python", sys.version)
+    print(", ".join(f"{package} {version(package)}" for package in ("celery", "gevent", "arq")), end="\n\n")
+
     problems: list[str] = []
-    try:
-        measure(options, table, problems)
-    finally:  # an interrupted run prints what it has
-        print(table.markdown(), *problems, sep="\n\n")
-    sys.exit(1 if problems else 0)
+    for name in options.scenarios:
+        table = measure(name, options, problems)
+        print(table.markdown(), end="\n\n", flush=True)
+
+    if problems:
+        sys.exit("\n".join(problems))
 
 
 if __name__ == "__main__":

@@ -20,6 +20,7 @@ class Phase:
     together: int = 0  # the responses wait for so many requests
     requested: list[float] = field(default_factory=list)
     responded: list[float] = field(default_factory=list)
+    open_max: int = 0  # the most requests that have waited at once
 
 
 class Mock:
@@ -45,7 +46,7 @@ class Mock:
         return messages
 
     async def _serve(self, listener: socket.socket) -> None:
-        server = await asyncio.start_server(self._respond, sock=listener, backlog=1024)
+        server = await asyncio.start_server(self._respond, sock=listener, backlog=4096)
         await server.serve_forever()
 
     async def _respond(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -65,6 +66,7 @@ class Mock:
     async def _record_run(self, name: str) -> None:
         phase = self.phases[name]
         phase.requested.append(time.time())
+        phase.open_max = max(phase.open_max, len(phase.requested) - len(phase.responded))
 
         gate = self._gates.setdefault(name, asyncio.Event())
         if len(phase.requested) >= phase.together:

@@ -16,6 +16,32 @@ def execute(current_user, phase, number, **data):
     {after}
 """
 
+# These two reuse one client, as a service with many calls would.
+WAITING_BODY = """\
+import urllib3
+
+client = urllib3.PoolManager(maxsize=1000, timeout=900, retries=False)
+
+def execute(current_user, phase, number, **data):
+    assert client.request("GET", "http://MOCK/run/" + phase).status == 200
+"""
+
+ASYNC_BODY = """\
+import functools
+import aiohttp
+
+@functools.cache
+def client():
+    return aiohttp.ClientSession(connector=aiohttp.TCPConnector(limit=0))
+
+async def execute(current_user, phase, number, **data):
+    async with client().get("http://MOCK/run/" + phase) as response:
+        response.raise_for_status()
+"""
+
+SYSTEMS = ("belfry", "belfry-async", "prefork", "gevent", "threads", "arq")
+ASYNC_SYSTEMS = ("belfry-async", "arq")
+
 DJANGO = """\
 import django
 from django.conf import settings
@@ -42,7 +68,9 @@ THREE_IN_TEN_FAIL = f'if number % 10 < 3: raise ValueError("{PLANNED_FAILURE}")'
 @dataclass(frozen=True)
 class Scenario:
     about: str
+    systems: tuple[str, ...] = ("belfry", "prefork")
 
+    body: str = BODY  # ASYNC_SYSTEMS run ASYNC_BODY instead
     imports: str = ""  # code at the top level
     before: str = "pass"  # code of each run, before its request to the mock
     after: str = "pass"
@@ -54,7 +82,7 @@ class Scenario:
     shared: bool = False  # Belfry's isolation
     keep_worker: bool = False
     planned_failures: bool = False  # some jobs raise PLANNED_FAILURE
-    slots: int = 0  # the function's slots and Celery's concurrency; 0 keeps their defaults
+    slots: int = 0  # how many jobs may run at once; 0 keeps each system's default
     wait: float = 0  # seconds until the mock responds to a warm job
 
     cold_jobs: int = 0
@@ -64,8 +92,9 @@ class Scenario:
     long_jobs: int = 0  # a scenario with long jobs measures a schedule beside them, and nothing else
     ticks: int = 0  # seconds of that schedule
 
-    def code(self, mock_address: str) -> str:
-        return BODY.format(imports=self.imports, before=self.before, after=self.after).replace("MOCK", mock_address)
+    def code(self, system: str, mock_address: str) -> str:
+        body = ASYNC_BODY if system in ASYNC_SYSTEMS else self.body
+        return body.format(imports=self.imports, before=self.before, after=self.after).replace("MOCK", mock_address)
 
     def scaled(self, size: float, length: float) -> Scenario:
         return replace(
@@ -89,7 +118,7 @@ def application(failures: bool, acks_late: bool) -> Scenario:
 
 
 SCENARIOS = {
-    "W1": Scenario("200 jobs at once that wait 1 s", slots=200, wait=1, cold_jobs=200, warm_jobs=800),
+    "W1": Scenario("200 jobs at once that wait 1 s", SYSTEMS, slots=200, wait=1, cold_jobs=200, warm_jobs=800),
     "W2": Scenario(
         "Django, 100 users, `shared`",
         imports=DJANGO,
@@ -126,6 +155,12 @@ SCENARIOS = {
         after=THREE_IN_TEN_FAIL,
         functions=40, shared=True, keep_worker=True, planned_failures=True,
         cold_jobs=40, warm_up_jobs=200, warm_jobs=800,
+    ),
+    "W7": Scenario(
+        "1,000 jobs at once that wait 1 s",
+        systems=("belfry-async", "gevent", "threads", "arq"),
+        body=WAITING_BODY,
+        slots=1000, wait=1, cold_jobs=1000, warm_jobs=4000,
     ),
     "A0": application(failures=False, acks_late=False),
     "A30": application(failures=True, acks_late=False),

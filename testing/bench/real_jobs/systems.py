@@ -67,13 +67,13 @@ class Belfry:
     AHEAD_SECONDS = 0.1
     AHEAD_SECONDS_PER_ITEM = 0.0002
 
-    def __init__(self, processes: Processes, scenario: Scenario, code: str, program: str) -> None:
+    def __init__(self, processes: Processes, scenario: Scenario, code: str, program: str, is_async: bool) -> None:
         self._node = Node()
         self._node.start(processes, program)
 
         settings: dict[str, Any] = {"timeout": "15m"}
         if scenario.slots:
-            settings["slots"] = scenario.slots
+            settings["runs_per_worker" if is_async else "slots"] = scenario.slots
         if scenario.shared:
             settings["isolation"] = "shared"
         if scenario.keep_worker:
@@ -83,6 +83,8 @@ class Belfry:
             self._node.request("user/create", id=f"user{n}", name=f"User {n}")
         for n in range(scenario.functions):
             self._node.request("function/create", name=f"job{n}", code=f"{code}# {n}\n", **settings)
+        if is_async:  # else further workers would run more jobs at once than the peers may
+            self._node.request("limit/create", name="calls", functions=["job0"], concurrency=scenario.slots)
 
     def release(self, jobs: list[Job]) -> float:
         due = time.time() + self.AHEAD_SECONDS + self.AHEAD_SECONDS_PER_ITEM * len(jobs)
@@ -125,6 +127,7 @@ import importlib, os
 from celery import Celery, signals
 
 app = Celery(broker="{url}", backend="{url}")
+app.conf.result_backend_thread_safe = True  # else each greenlet and thread connects anew
 signals.worker_ready.connect(lambda **_: os.write(1, b"takes jobs"), weak=False)
 for n in range({functions}):
     app.task(name=f"job{{n}}")(importlib.import_module(f"job{{n}}").execute)

@@ -7,27 +7,31 @@ from statistics import median
 
 
 class Table:
-    """Has a row for each figure of a scenario and user. Ratios compare the first system with each other one."""
+    """Has a row for each figure and user of a scenario. Ratios compare the first system with each other one."""
 
-    def __init__(self, systems: list[str]) -> None:
-        self._systems = systems
-        self._rows: dict[tuple[str, str, str], dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
+    def __init__(self, title: str) -> None:
+        self._title = title
+        self._systems: list[str] = []
+        self._rows: dict[tuple[str, str], dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
 
-    def add(self, scenario: str, user: str, system: str, figures: dict[str, float]) -> None:
+    def add(self, user: str, system: str, figures: dict[str, float]) -> None:
+        if system not in self._systems:
+            self._systems.append(system)
         for figure, value in figures.items():
-            self._rows[scenario, user, figure][system].append(value)
+            self._rows[user, figure][system].append(value)
 
     def markdown(self) -> str:
+        if not self._systems:
+            return f"{self._title}: not measured, because --systems names none of its systems"
+
         first, *others = self._systems
-        head = ["scenario", "user", "figure", *self._systems, *(f"{first} / {other}" for other in others)]
+        head = [self._title, "user", *self._systems, *(f"{first} / {other}" for other in others)]
         lines = [head, ["---"] * len(head)]
 
-        previous = ""
-        for (scenario, user, figure), values in self._rows.items():
+        for (user, figure), values in self._rows.items():
             cells = [summary(values[system]) for system in self._systems]
             ratios = [ratio(values[first], values[other]) for other in others]
-            lines.append([scenario if scenario != previous else "", user, figure, *cells, *ratios])
-            previous = scenario
+            lines.append([figure, user, *cells, *ratios])
 
         return "\n".join("| " + " | ".join(line) + " |" for line in lines)
 

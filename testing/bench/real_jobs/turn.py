@@ -64,6 +64,8 @@ class Turn:
         self.figures["warm: runs/s"] = self.scenario.warm_jobs / (phase.responded[-1] - due)
         self.figures["peak PSS, MiB"] = self.processes.peak_pss_mib
         self.figures["processor time per run, ms"] = 1000 * used / self.scenario.warm_jobs
+        if self.scenario.slots:
+            self.figures["most requests at once"] = phase.open_max
 
     def _measure_delay(self, seconds: list[float]) -> None:
         for percentile in (50, 99):
