@@ -208,6 +208,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, abortSamples(head)...)
 	payloads = append(payloads, provenanceSamples()...)
 	payloads = append(payloads, asyncSamples(head)...)
+	payloads = append(payloads, endSamples(head, eventlog.Ended{Progress: &eventlog.Progress{Done: 2.5, Total: 10, Note: "rows"}})...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
@@ -427,8 +428,12 @@ func missingBackfillSamples() []payloadOf {
 }
 
 // coldStartSamples are the ends of attempts that needed a new worker.
-func coldStartSamples(head eventlog.RunAttempt) (payloads []payloadOf) {
-	end := eventlog.Ended{ColdStart: &eventlog.ColdStart{Reason: "first", LoadMS: 412}}
+func coldStartSamples(head eventlog.RunAttempt) []payloadOf {
+	return endSamples(head, eventlog.Ended{ColdStart: &eventlog.ColdStart{Reason: "first", LoadMS: 412}})
+}
+
+// endSamples are all events that contain the end of an attempt.
+func endSamples(head eventlog.RunAttempt, end eventlog.Ended) (payloads []payloadOf) {
 	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
 		for _, data := range []eventlog.Payload{
 			&eventlog.Completed{RunAttempt: head, Ended: end, Result: jsontext.Value(`1`)},

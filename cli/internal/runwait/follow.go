@@ -19,7 +19,11 @@ func FollowFlag(follow *bool, usage string) bind.Flag {
 
 // Follow prints the output of a run until the run has ended; as JSON, each line is an object
 // with its attempt. The ends of attempts go to standard error. It returns the last answer.
-func Follow(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, print func(eventlog.LogLine) error) (last api.RunLogs, _ error) {
+func Follow(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, print func(eventlog.LogLine) error) (api.RunLogs, error) {
+	return follow(ctx, s, NewBar(s), in, print)
+}
+
+func follow(ctx context.Context, s *cmdkit.Session, bar *Bar, in api.RunLogsInput, print func(eventlog.LogLine) error) (last api.RunLogs, _ error) {
 	c, err := s.Conn.Client(ctx)
 	if err != nil {
 		return last, err
@@ -31,9 +35,11 @@ func Follow(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, print f
 	}
 	live := liveLine{term: s.Term, hidden: s.JSON || !s.Term.IsTerminal(s.Term.Out)}
 	defer live.erase()
+	defer bar.erase()
 	err = c.FollowRun(ctx, in, func(logs api.RunLogs) error {
 		last = logs
 		live.erase()
+		bar.erase()
 		if s.JSON {
 			print = func(line eventlog.LogLine) error {
 				return s.Term.PrintAsJSON(struct {
@@ -71,6 +77,9 @@ func Follow(ctx context.Context, s *cmdkit.Session, in api.RunLogsInput, print f
 		}
 		noteMissing(s.Term, logs)
 		live.show(logs.Live)
+		if !live.visible { // they would share a line
+			bar.Show(logs.Progress, logs.Ended)
+		}
 		return nil
 	})
 	return last, err

@@ -20,15 +20,16 @@ type Notes struct {
 	failed bool           // it was told with an error
 }
 
-// SeeBackfill says why a backfill has made no progress.
-func (n *Notes) SeeBackfill(ctx context.Context, conn *connection.Connection, t api.Trigger) {
+// SeeBackfill says why a backfill has made no progress. It returns the progress of its open run, or nil.
+func (n *Notes) SeeBackfill(ctx context.Context, conn *connection.Connection, t api.Trigger) *eventlog.Progress {
 	switch b := t.Backfill; {
 	case b.Started > b.Ended:
-		n.askHeld(ctx, conn, b.Run)
+		return n.askHeld(ctx, conn, b.Run).Progress
 	case !bool(t.Active) && n.held != api.HeldPaused:
 		n.held = api.HeldPaused
 		n.Term.Note("the backfill waits, because its schedule is paused")
 	}
+	return nil
 }
 
 // seeHeld says why the run does not start, once until the reason changes, or gets an error.
@@ -41,14 +42,17 @@ func (n *Notes) seeHeld(h *api.Held) {
 }
 
 // askHeld is seeHeld for a command that follows the output of a run, which lacks the reason. Errors only cost the note.
-func (n *Notes) askHeld(ctx context.Context, conn *connection.Connection, run string) {
+func (n *Notes) askHeld(ctx context.Context, conn *connection.Connection, run string) outcome {
 	raw, err := conn.Ask(ctx, "run", "get", api.Get{ID: run})
 	if api.Is(err, api.NotFound) { // an item has no run before its first attempt
 		raw, _ = conn.Ask(ctx, "item", "get", api.Get{ID: eventlog.PrefixItem + eventlog.Suffix(run)})
 	}
-	if o, err := lenient.Decode[outcome](raw); err == nil {
+
+	o, err := lenient.Decode[outcome](raw)
+	if err == nil {
 		n.seeHeld(o.Held)
 	}
+	return o
 }
 
 func (n *Notes) see(run string, w *api.Wait) {

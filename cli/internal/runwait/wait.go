@@ -62,17 +62,20 @@ type outcome struct {
 	Held    *api.Held       `json:"held"`
 	Draft   bool            `json:"draft"`
 
+	Progress *eventlog.Progress `json:"progress"`
+
 	CanceledBy   string `json:"canceled_by"`
 	CancelReason string `json:"cancel_reason"`
 }
 
-// waitPause is the pause between two requests that wait for the end of a run.
+// waitPause is the shortest time between two requests that wait for the end of a run.
 const waitPause = 200 * time.Millisecond
 
-// Poll gets a record until it has ended, and returns it. It goes on through outages. request makes the nth request, from 0.
-func Poll[R any](ctx context.Context, s *cmdkit.Session, entity string, pause time.Duration, request func(n int) any, ended func(R) bool) (jsontext.Value, error) {
-	for n := 0; ; n++ {
-		raw, err := s.Conn.Ask(ctx, entity, "get", request(n))
+// Poll gets a record until it has ended, and returns it. It goes on through outages. Its requests begin at least a pause apart.
+func Poll[R any](ctx context.Context, s *cmdkit.Session, entity string, pause time.Duration, request any, ended func(R) bool) (jsontext.Value, error) {
+	for {
+		next := time.After(pause)
+		raw, err := s.Conn.Ask(ctx, entity, "get", request)
 		if err == nil {
 			if record, err := lenient.Decode[R](raw); err != nil || ended(record) {
 				return raw, err
@@ -81,24 +84,23 @@ func Poll[R any](ctx context.Context, s *cmdkit.Session, entity string, pause ti
 			return nil, cmp.Or(context.Cause(ctx), err)
 		}
 		select {
-		case <-time.After(pause):
+		case <-next:
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
 		}
 	}
 }
 
-// watch waits for the end of an item or a run, and says what it waits for. The first request is short, so that note comes soon.
-func watch(ctx context.Context, s *cmdkit.Session, entity, id, run string) (jsontext.Value, error) {
+// watch waits for the end of an item or a run. Each second, it shows what that waits for, and its progress.
+func watch(ctx context.Context, s *cmdkit.Session, bar *Bar, entity, id, run string) (jsontext.Value, error) {
+	defer bar.erase()
+
 	notes := Notes{Term: s.Term}
-	return Poll(ctx, s, entity, waitPause, func(n int) any {
-		if n == 0 {
-			return api.GetEnded{Get: api.GetOf(entity, id), Wait: "1s"}
-		}
-		return api.GetEnded{Get: api.GetOf(entity, id), Wait: "10s"}
-	}, func(o outcome) bool {
+	return Poll(ctx, s, entity, waitPause, api.GetEnded{Get: api.GetOf(entity, id), Wait: "1s"}, func(o outcome) bool {
+		bar.erase()
 		notes.see(run, o.Waiting)
 		notes.seeHeld(o.Held)
+		bar.Show(o.Progress, o.Status.Final())
 		return o.Status.Final()
 	})
 }
@@ -111,14 +113,15 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 	defer stop()
 
 	run := eventlog.PrefixRun + eventlog.Suffix(id)
+	bar := NewBar(s)
 	if o.follow {
-		_, err = Follow(waiting, s, api.RunLogsInput{ID: run, After: api.FirstOutput}, s.Term.PrintText)
+		_, err = follow(waiting, s, bar, api.RunLogsInput{ID: run, After: api.FirstOutput}, s.Term.PrintText)
 		err = skipForbiddenOutput(s, err)
 	}
 
 	var raw jsontext.Value
 	if err == nil {
-		raw, err = watch(waiting, s, entity, id, run)
+		raw, err = watch(waiting, s, bar, entity, id, run)
 	}
 	switch {
 	case errors.Is(err, errWaitTimeout):

@@ -84,6 +84,7 @@ func Entity() crud.Entity[api.Item] {
 	n.InWords = func(i api.Item) map[string]string {
 		shown := describe.WaitFields(i.Waiting, i.Held)
 		shown["cold_start"] = describe.ColdStart(i.ColdStart)
+		shown["progress"] = describe.Progress(i.Progress)
 		return shown
 	}
 	n.Hint = func(i api.Item) string {

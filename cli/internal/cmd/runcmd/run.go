@@ -106,6 +106,7 @@ func hasMoreOutput(step api.RunStep) bool {
 func runFields(r api.Run) map[string]string {
 	shown := describe.WaitFields(r.Waiting, r.Held)
 	shown["cold_start"] = describe.ColdStart(r.ColdStart)
+	shown["progress"] = describe.Progress(r.Progress)
 	shown["steps"] = describe.Steps(r)
 
 	if r.HasSteps {

@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -137,15 +138,19 @@ func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled
 func awaitBackfill(ctx context.Context, s *cmdkit.Session, id string) error {
 	var b *api.Backfill
 	notes := runwait.Notes{Term: s.Term}
-	raw, err := runwait.Poll(ctx, s, "trigger", backfillPoll, func(int) any { return api.Get{ID: id} }, func(t api.Trigger) bool {
+	bar := runwait.NewBar(s)
+	raw, err := runwait.Poll(ctx, s, "trigger", backfillPoll, api.Get{ID: id}, func(t api.Trigger) bool {
 		stands := b != nil && t.Backfill != nil && *b == *t.Backfill
 		b = t.Backfill
 
+		var ofRun *eventlog.Progress
 		if stands {
-			notes.SeeBackfill(ctx, s.Conn, t)
+			ofRun = notes.SeeBackfill(ctx, s.Conn, t)
 		}
 		if b != nil {
 			s.Term.Progress("%s", backfillCounts(b))
+			bar.Label = backfillCounts(b) + "; "
+			bar.Show(ofRun, false)
 		}
 		return b == nil || b.Finished != 0
 	})

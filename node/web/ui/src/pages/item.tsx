@@ -13,6 +13,7 @@ import { ItemForm, newZone, TimeField } from "./item-form"
 import { KeyLink, RulePaused } from "./origin"
 import { OthersWork } from "./others-work"
 import { DataAndResult, Failed } from "./outcome"
+import { ProgressBar, useProgress } from "./progress"
 import { cancelWords, RunAgain } from "./run"
 import { RunFiles } from "./run-files"
 import { Took } from "./runs"
@@ -31,6 +32,7 @@ export function ItemPage({ id }: { id: string }) {
   const changes = pending && place.value.query.has("edit"), copies = place.value.query.has("copy")
   useHeading(changes || copies ? undefined : item?.name)
   useHeld(answer, item && [item])
+  useProgress(answer)
   if (!item) return <Empty answer={answer} what="such item" />
   if (changes || copies) return <ItemForm item={changes ? item : undefined} like={item} />
   const close = () => setOpen("")
@@ -50,6 +52,7 @@ export function ItemPage({ id }: { id: string }) {
     {item.held ? <WhyHeld of={item} /> : item.rule && pending && <RulePaused by={item.rule} />}
     {item.status === "Queued" && !item.waiting && <MissingData of={item} />}
     {item.description && <p>{item.description}</p>}
+    <ProgressBar of={item} class="sheet pad" />
     {run && <Waiting run={run} />}
     <Failed of={item} />
     {run && <RunFiles run={run} />}

@@ -17,6 +17,7 @@ import { WhomToAsk } from "./no-access"
 import { KeyLink } from "./origin"
 import { DataAndResult, Failed } from "./outcome"
 import { Output } from "./output"
+import { ProgressBar, useProgress } from "./progress"
 import { DraftCode } from "./run-draft"
 import { RunFiles } from "./run-files"
 import { Took } from "./runs"
@@ -38,6 +39,7 @@ export function RunPage({ id }: { id: string }) {
   const refused = answer.error?.code === "forbidden"
   useReloading(answer, isLive() || refused || run?.finished_date ? 0 : askAgain)
   useHeld(answer, run && isLive() ? [run] : [])
+  useProgress(answer)
   if (refused) return <NotYours run={run} />
   if (!run) return <Empty answer={answer} what="such run" />
   const open = run.status === "Queued" || run.status === "Processing"
@@ -50,6 +52,7 @@ export function RunPage({ id }: { id: string }) {
     </div>
     {lastRerun.value?.id === run.id && <Warnings note={lastRerun.value.note} />}
     <WhyHeld of={run} />
+    <ProgressBar of={run} class="sheet pad" />
     <Waiting run={run} />
     {may("run.list") && <Details run={run} open={open} />}
     {again && <RunAgain id={id} name={run.name} close={() => setAgain(false)} />}

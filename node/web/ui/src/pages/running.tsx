@@ -1,10 +1,11 @@
 // What runs now, with the last line that it has printed, and what waits in a step.
 import { useEffect, useState } from "preact/hooks"
 import { ask, type Page, type Run } from "../api"
-import { now, useAnswer } from "../live"
+import { now, useAnswer, useReloading } from "../live"
 import { count, Empty } from "../parts"
 import { may } from "../session"
 import { hasTaskID } from "../task-message"
+import { ProgressBar } from "./progress"
 import { RunningFor } from "./run"
 import { WaitingFor } from "./waiting"
 
@@ -16,10 +17,12 @@ export function RunningNow() {
   const runs = useAnswer<Page<Run>>("run.list", { status: "Processing", limit: 100 }, ["run", "item"])
   const all = (runs.value?.records ?? []).filter(run => now.value - +new Date(run.started_date ?? run.scheduled_for) > shortRun)
   const long = all.slice(0, shownMax), more = all.length > shownMax || runs.value?.next
+  useReloading(runs, long.length ? lookEvery : 0) // for their progress
   return <div class="sheet pad"><h2>Running now</h2>
     {long.map(run => <div class="line" key={run.id}>
       <a href={"/runs/" + run.id} data-row>{hasTaskID(run) ? run.function?.name : run.name} <small>{run.about}</small></a><RunningFor since={run.started_date ?? run.scheduled_for} />
       {may("run.logs") && <LastLine id={run.id} />}
+      <ProgressBar of={run} />
     </div>)}
     {more && <p><a class="text" href="/runs?status=Processing">All current runs</a></p>}
     {!long.length && !more && <Empty answer={runs} what="">Nothing has run for more than a second.</Empty>}

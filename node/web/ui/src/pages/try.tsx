@@ -12,6 +12,7 @@ import type { Parameter } from "../records"
 import { isEncoded, onlyArguments } from "../task-message"
 import { HeldBriefly, useHeld } from "./held"
 import { Output } from "./output"
+import { ProgressBar, useProgress } from "./progress"
 import { Result } from "./result"
 import { ErrorInFull } from "./run-error"
 import { Took } from "./runs"
@@ -94,6 +95,7 @@ export function Try({ f, draft, failed }: TryProps) {
 function Tried({ id, failed }: { id: string; failed: (problem?: Problem) => void }) {
   const answer = useAnswer<Run>("run.get", { id }, [id, "run"]), run = answer.value
   useHeld(answer, run && [run])
+  useProgress(answer)
   useEffect(() => { if (run?.status === "Failed" && run.error) failed(problemOf(run.error)) }, [run?.status])
   if (!run) return null
   const open = run.status === "Queued" || run.status === "Processing"
@@ -103,6 +105,7 @@ function Tried({ id, failed }: { id: string; failed: (problem?: Problem) => void
       {open && <Action act={() => ask("run.cancel", { id, reason: "it was a test run" })}>Cancel</Action>}
     </div>
     {run.held && <div class="pad bare"><HeldBriefly held={run.held} /></div>}
+    <ProgressBar of={run} class="pad bare" />
     {run.waiting && <div class="pad bare"><WaitingFor wait={run.waiting} /></div>}
     {run.error && <div class="pad bare"><ErrorInFull error={run.error} /></div>}
     {run.status === "Completed" && <div class="pad bare"><h2>Result</h2><Result of={run} /></div>}
