@@ -19,7 +19,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Failure": "id name error place messages other_runs", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
 		"User": "email organization_id organization_name permissions",
 		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note secret_note",
-		"Held": "group error", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
+		"Held": "group error", "Progress": "note", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
 		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason", "FunctionPaused": "reason", "Task": "signature",
 	}
 	for of, declared := range harmless() {

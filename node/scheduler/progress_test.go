@@ -15,7 +15,7 @@ import (
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
-const reportingItem = "sci_0000000000000001"
+const reportingItem = "0000000000000001"
 
 // reportsAttempt makes the number of each attempt its progress.
 func reportsAttempt(e *executor) {
@@ -32,7 +32,7 @@ func reportsAttempt(e *executor) {
 func wantProgress(t *testing.T, s *scheduler.Scheduler, status projection.Status, done float64) {
 	t.Helper()
 	err := s.Read(t.Context(), func(state *projection.State) {
-		job := state.Job(reportingItem)
+		job := state.Job(eventlog.PrefixItem + reportingItem)
 		got := cmp.Or(s.Live().Progress(job), record.Progress(job), &eventlog.Progress{})
 		if job.Status != status || got.Done != done {
 			t.Errorf("the run is %s at %v, want %s at %v", job.Status, got.Done, status, done)
