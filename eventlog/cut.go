@@ -66,6 +66,7 @@ const (
 
 	RestatedMissedMessage = "missed_message" // the rules that have missed a message
 	RestatedKeyCanceled   = "key_canceled"   // the position of a key's last cancel
+	RestatedMergedID      = "merged_id"      // the id in an ItemMerged
 )
 
 // HistoryErasureRequested asks for a cut of all history so far, and for its removal from all files.

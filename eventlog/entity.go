@@ -247,6 +247,7 @@ var eventTypes = []struct {
 	{"belfry.function.resumed", empty[FunctionResumed]},
 	{"belfry.item.file_attached", empty[FileAttached]},
 	{"belfry.run.file_attached", empty[FileAttached]},
+	{"belfry.item.merged", empty[ItemMerged]},
 }
 
 func empty[P any, T interface {

@@ -60,3 +60,10 @@ type ItemCreated struct {
 }
 
 func (*ItemCreated) verb() string { return "created" }
+
+// ItemMerged says that a request with an id of its own has found this item by its key, and has created no other.
+type ItemMerged struct {
+	ID string `json:"id"` // that the request has chosen; from now on it finds this item
+}
+
+func (*ItemMerged) verb() string { return "merged" }

@@ -1,6 +1,7 @@
 package exec_test
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -72,6 +73,8 @@ type fakeApp struct{ *fakeRuntime }
 func (fakeApp) Tasks() *wire.App { return wire.NewApp("shop", []string{"default"}, []string{"add"}) }
 
 func (fakeApp) TasksChanged() <-chan struct{} { return nil }
+
+func (fakeApp) Relay(context.Context, exec.OutboxSender) {}
 
 func (fakeApp) Slots() int { return 1 }
 

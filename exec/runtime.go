@@ -27,6 +27,7 @@ type application interface {
 	Slots() int
 	Tasks() *wire.App
 	TasksChanged() <-chan struct{}
+	Relay(ctx context.Context, sender OutboxSender)
 }
 
 // sandboxGaps returns wire.Heartbeat.SandboxGaps, or "" for a Runtime that does not report them.

@@ -87,6 +87,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	}
 	if work.app != nil {
 		life.Go(s.announceTasks)
+		life.Go(func(ctx context.Context) { work.app.Relay(ctx, outboxSender{work, questions}) })
 	}
 	s.slots.add()
 	log.Info("this executor has started", "pool", cfg.Pool, "slots", cfg.Slots, "automatic_slots", cfg.automatic())

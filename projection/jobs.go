@@ -43,6 +43,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 	}
 	s.keepSteps(job, e)
 	s.keepScheduled(e)
+	s.keepMergedID(e)
 	s.keepGates(e)
 	s.noteArrival(job, e)
 	s.countFailure(job)

@@ -65,6 +65,8 @@ func (s *State) reads(e *eventlog.Event, need func(statedTable, string)) {
 		}
 	case *eventlog.Interrupted:
 		s.readsOfHandBack(s.Job(e.Subject), d, need)
+	case *eventlog.ItemMerged:
+		need(s.mergedIDs, d.ID)
 	case *eventlog.Snoozed:
 		need(s.gates, gateKey(d.Holds, d.Group))
 		need(s.tableOf(eventlog.EntityLimit), d.Holds)

@@ -80,6 +80,7 @@ const (
 	prefixWorkID     = "ui" // run
 
 	prefixHookMatch = "uh" // see hookMatchKey
+	prefixMergedID  = "um" // id
 
 	prefixFired = "o" // index: see firedPrefix
 	prefixDue   = "d" // index: due time, arrival and id of a queued job

@@ -47,6 +47,7 @@ type State struct {
 	keysCanceled   table[uint64] // by family: the position of its last cancel, as in MissedMessage
 
 	hookMatches table[uint64] // see LostHookMatch
+	mergedIDs   table[string] // see MergedInto
 
 	// Tables that only ledgers read.
 	recordChanges table[RecordChange]

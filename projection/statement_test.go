@@ -47,7 +47,7 @@ func TestRestatementsKeepTheirFields(t *testing.T) {
 		"mark": markState{}, "trigger": Trigger{}, eventlog.RestatedJob: Job{}, eventlog.RestatedStep: Step{}, eventlog.RestatedScheduled: Scheduled{},
 		eventlog.RestatedVersion: Version{}, eventlog.RestatedDeletion: Deletion{}, eventlog.RestatedTally: ruleTally{}, eventlog.RestatedGate: gateRow{},
 		eventlog.RestatedKeyBegan: keyBegan{}, eventlog.RestatedMessage: uint64(0), eventlog.RestatedMessageItems: []string{},
-		eventlog.RestatedMissedMessage: MissedMessage{}, eventlog.RestatedKeyCanceled: uint64(0),
+		eventlog.RestatedMissedMessage: MissedMessage{}, eventlog.RestatedKeyCanceled: uint64(0), eventlog.RestatedMergedID: "",
 	}
 	for entity := range NewState().definitions {
 		rows[string(entity)] = newRecord(entity)

@@ -24,6 +24,8 @@ func set(name, field string, value any) func(*ruleLog) {
 func keyControls() []ruleControl {
 	return []ruleControl{
 		{"K1", "an item with the key of an open one", func(g *ruleLog) { g.moveAfter(g.named["own key"], g.named["sci_b"]) }},
+		{"K1", "an id that is merged into an item without a key", func(g *ruleLog) { delete(g.named["own key"].data, "key") }},
+		{"K1", "an id that is merged into an ended item", func(g *ruleLog) { g.moveAfter(g.named["merged"], g.named["own key freed"]) }},
 		{"K1", "a run with the key of an open item", func(g *ruleLog) {
 			g.named["scheduled"].data["key"], g.named["repeated"].data["key"] = "k", "k"
 			g.moveAfter(g.named["repeated"], g.named["sci_e failed"])

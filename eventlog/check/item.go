@@ -30,6 +30,10 @@ func (j *jobs) item(e *Event) {
 		j.findings.fail("R1", e.place(), "%s at %d is of item %s, which was never created", e.Type, e.Seq, e.Subject)
 		return
 	}
+	if e.verb == "merged" {
+		j.judgeMerged(i, e)
+		return
+	}
 	if e.verb != "updated" {
 		j.judgeAttempt(&i.Job, e)
 		return
@@ -48,6 +52,13 @@ func (j *jobs) item(e *Event) {
 	}
 	if target := e.Data.target(); target != "" {
 		i.target = target
+	}
+}
+
+// judgeMerged judges K1 of an id that a key has merged: only an open item with a key stands for another one.
+func (j *jobs) judgeMerged(i *Item, e *Event) {
+	if i.ended() || i.Key() == "" {
+		j.findings.fail("K1", e.place(), "%s is merged at %d into item %s, which has ended or has no key", e.Data.ID, e.Seq, i.ID)
 	}
 }
 

@@ -104,6 +104,7 @@ func (g *ruleLog) addLeads() {
 	g.send("bad", "lead.created", fields{"rule": rule, "did": didFail})
 
 	g.put("own key", "item.created", "sci_own", fields{"name": "i", "key": "1", "run_date_time": iso(30), "function": functionRef}).envelope["actor"] = "bob"
+	g.put("merged", "item.merged", "sci_own", fields{"id": "sci_other"})
 	g.put("own key freed", "item.canceled", "sci_own", fields{}).envelope["actor"] = "bob"
 
 	g.put("renamed", "rule.updated", rule, fields{"name": "new", "after": "0s", "running_user": "bob"})

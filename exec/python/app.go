@@ -85,10 +85,14 @@ func (a *App) Slots() int { return cap(a.workers.places) }
 // Tasks returns wire.Heartbeat.App. It has no tasks while workers cannot start, so that runs wait or go elsewhere.
 func (a *App) Tasks() *wire.App {
 	g := a.workers.generation()
+
+	offer := new(*g.offer)
 	if g.parent.isOver() || a.paused.Load() {
-		return wire.NewApp(g.offer.Module, g.offer.Pools, nil)
+		offer = wire.NewApp(g.offer.Module, g.offer.Pools, nil)
 	}
-	return g.offer
+
+	offer.OutboxProblems = g.outboxProblems()
+	return offer
 }
 
 // TasksChanged gets a value when Tasks may have changed.

@@ -23,6 +23,7 @@ type generation struct {
 	variables *variables
 	mask      mask
 	offer     *wire.App
+	relays    []*relay
 
 	workers  sync.WaitGroup // added to only while this is the current generation
 	replaced chan struct{}  // closed when it no longer is
@@ -71,6 +72,7 @@ func loadGeneration(ctx context.Context, python string, cfg AppConfig, vars *var
 		return nil, g.errorOf(hello.Failure, "cannot import the application "+cfg.Module, remedy)
 	}
 
+	g.relays = newRelays(g, log)
 	g.offer = hello.App.offer(cfg)
 	if err := g.offer.Check(); err != nil {
 		return nil, err

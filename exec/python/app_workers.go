@@ -84,7 +84,7 @@ func (s *appWorkers) join() *generation {
 
 // startWorker forks a worker, and waits until the application has set it up. It calls free once no such process exists.
 func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey, free func()) (*worker, error) {
-	proc, err := forkProcess(g, key.runs, cfg.Logger, free)
+	proc, err := forkProcess(g, &workerLimits{Runs: key.runs}, cfg.Logger, free)
 	if err != nil {
 		free()
 		return nil, err

@@ -67,7 +67,7 @@ func newProcess(p *parent, work string, limits *workerLimits, log *slog.Logger, 
 }
 
 // forkProcess asks the parent of an application for a worker, which has neither limits nor a directory.
-func forkProcess(g *generation, runs int, log *slog.Logger, cleanUp func()) (_ *process, err error) {
+func forkProcess(g *generation, kind *workerLimits, log *slog.Logger, cleanUp func()) (_ *process, err error) {
 	pipes, childEnds, err := openPipes(log)
 	defer func() {
 		closeAll(childEnds)
@@ -80,7 +80,7 @@ func forkProcess(g *generation, runs int, log *slog.Logger, cleanUp func()) (_ *
 	}
 
 	pipes.out.background.secrets = g.mask // it may print before its first run
-	return forkWith(g.parent, &workerLimits{Runs: runs}, pipes, childEnds, cleanUp)
+	return forkWith(g.parent, kind, pipes, childEnds, cleanUp)
 }
 
 func forkWith(p *parent, limits *workerLimits, pipes *pipes, childEnds []*os.File, cleanUp func()) (*process, error) {

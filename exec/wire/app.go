@@ -34,6 +34,8 @@ type App struct {
 	Tasks []string `json:"tasks,omitzero"`
 	// Digest changes with Tasks. Each node then sends an Ask.
 	Digest string `json:"digest"`
+
+	OutboxProblems []OutboxProblem `json:"outbox_problems,omitzero"`
 }
 
 // NewApp sorts the tasks, and computes their digest.
@@ -64,5 +66,5 @@ func (a *App) Check() error {
 	case !validID(a.Digest), !slices.IsSorted(a.Tasks):
 		return errors.New("the tasks are unsorted, or have no digest")
 	}
-	return nil
+	return checkOutboxProblems(a.OutboxProblems)
 }

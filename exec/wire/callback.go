@@ -13,6 +13,8 @@ type CallbackRequest struct {
 	Step        *Step  `json:"step,omitzero"` // in place of Item
 
 	File *FileRequest `json:"file,omitzero"` // in place of Item
+	// Outbox replaces Item, and needs no run. Only application executors send it.
+	Outbox []OutboxRow `json:"outbox,omitzero"`
 }
 
 // CallbackReply answers a CallbackRequest. The item or step is stored, or Answer.Error says why it is not.

@@ -55,4 +55,6 @@ func (i Item) Identity() string { return i.Step + "\x00" + i.Name }
 // Response is the response of the API to an Item with an Operation.
 type Response struct {
 	Body jsontext.Value `json:"body,omitzero"`
+	// Refused answers CallbackRequest.Outbox. It has the reasons by the ids of the rows. All other rows are stored.
+	Refused map[string]string `json:"refused,omitzero"`
 }

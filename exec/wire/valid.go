@@ -133,6 +133,12 @@ func (s *CallbackRequest) Check() error {
 	if !validID(s.Incarnation) {
 		return fmt.Errorf("its incarnation is not 1 to %d visible characters", IDMax)
 	}
+	if len(s.Outbox) > outboxRowsMax {
+		return fmt.Errorf("it has %d rows, %d are allowed", len(s.Outbox), outboxRowsMax)
+	}
+	if len(s.Outbox) > 0 {
+		return nil
+	}
 	return checkAttempt(s.Run, s.Attempt)
 }
 

@@ -27,11 +27,12 @@ const (
 	AttentionUnreadable    AttentionKind = "unreadable"     // the node cannot decrypt secrets
 	AttentionStranded      AttentionKind = "stranded"       // no user can answer an approval, or a hand-over was interrupted
 	AttentionBackup        AttentionKind = "backup"         // a scheduled backup has failed or is overdue
+	AttentionOutbox        AttentionKind = "outbox"         // committed jobs stay in the database of an application
 )
 
 // AttentionKinds lists the kinds in the order of a response: blocked runs come first, since they often cause the others.
 func AttentionKinds() []AttentionKind {
-	return []AttentionKind{AttentionOverdue, AttentionStranded, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded, AttentionUnreadable, AttentionRefused, AttentionDropped, AttentionBackup}
+	return []AttentionKind{AttentionOverdue, AttentionStranded, AttentionBehind, AttentionSkipping, AttentionExpired, AttentionBackfillEnded, AttentionUnreadable, AttentionOutbox, AttentionRefused, AttentionDropped, AttentionBackup}
 }
 
 // Attention is work that is not being done, with its cause and its remedy.

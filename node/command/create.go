@@ -19,6 +19,9 @@ type Create struct {
 	Entity eventlog.Entity
 	ID     string
 	record draft // as the caller wrote it: decide resolves the references
+
+	// StoresMerge stores the id if an open item with the same key stands for the new one.
+	StoresMerge bool
 }
 
 // Target implements Command.

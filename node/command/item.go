@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -97,12 +98,21 @@ func (i *itemDraft) checkKey(old draft) error {
 
 // item creates an item, whose first event is given.
 func (c Create) item(state *projection.State, created eventlog.Event, item *itemDraft) ([]eventlog.Event, error) {
-	events, key, err := c.freeKey(state, keyed{id: c.ID, key: item.Key, again: item.Again, scheduledBy: item.ScheduledBy, differs: func(open *projection.Job) []string {
+	next := keyed{id: c.ID, key: item.Key, again: item.Again, scheduledBy: item.ScheduledBy, differs: func(open *projection.Job) []string {
 		return differences(draftOfItem(open), open.Live.CreatedBy, item.askedAt(open.Created), c.User)
-	}})
+	}}
+	if earlier := next.mergedBefore(state); earlier != nil {
+		return nil, &ExistingError{ID: earlier.ID}
+	}
+
+	events, key, err := c.freeKey(state, next)
+	if existing, ok := errors.AsType[*ExistingError](err); ok && c.StoresMerge {
+		return []eventlog.Event{c.jobEvent(state.Job(existing.ID), &eventlog.ItemMerged{ID: c.ID})}, nil
+	}
 	if err != nil {
 		return nil, err
 	}
+
 	created.Data.(*eventlog.ItemCreated).Key = key
 	created.Data.(*eventlog.ItemCreated).Trace = c.Trace
 	return append(events, created), nil

@@ -75,6 +75,19 @@ func (by By) freeKey(state *projection.State, next keyed) (events []eventlog.Eve
 	return events, numbered(next.key, stay), nil
 }
 
+// mergedBefore returns the item that has stood for a request with the same id and key, or nil. It may have ended since.
+func (k keyed) mergedBefore(state *projection.State) *projection.Job {
+	if k.key == "" || k.again == eventlog.AgainReplace { // such a request is never merged, so it is a different one
+		return nil
+	}
+
+	job := state.MergedInto(k.id)
+	if job == nil || projection.FamilyOf(job.Key) != k.key {
+		return nil
+	}
+	return job
+}
+
 // taken is the error if an open job has the key, and stays.
 func (k keyed) taken(open *projection.Job) error {
 	if (open.Kind == projection.KindItem) != strings.HasPrefix(k.id, eventlog.PrefixItem) {

@@ -44,7 +44,7 @@ type survey struct {
 
 // run asks all sources. A new kind of entry needs a source here, and its name in api.AttentionKinds.
 func (s *survey) run(ctx context.Context) error {
-	for _, source := range []func(context.Context) error{s.findHung, s.findOverdue, s.findExpired, s.findTriggers, s.findMissing, s.findStranded, s.findUnreadableSecrets} {
+	for _, source := range []func(context.Context) error{s.findHung, s.findOverdue, s.findExpired, s.findTriggers, s.findMissing, s.findStranded, s.findUnreadableSecrets, s.findOutboxes} {
 		if err := source(ctx); err != nil {
 			return err
 		}
@@ -56,6 +56,12 @@ func (s *survey) run(ctx context.Context) error {
 			strings.Compare(a.Message, b.Message), strings.Compare(a.Remedy, b.Remedy))
 	})
 	return nil
+}
+
+func (s *survey) findOutboxes(context.Context) error {
+	return s.reader.scheduler.Look(func(*projection.State) {
+		s.found = append(s.found, s.reader.scheduler.Live().OutboxAttention()...)
+	})
 }
 
 // timeShare gives one part of a survey a third of the remaining time. The rest is for the later parts and the response.

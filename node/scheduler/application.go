@@ -19,6 +19,8 @@ type application struct {
 	outdated bool // the executor has not sent the tasks of this digest yet
 	asking   bool
 	checkAt  time.Time // see checkApplications; zero after the check
+
+	outboxProblems []wire.OutboxProblem
 }
 
 func (a *application) hasPool(name string) bool {
@@ -81,6 +83,7 @@ func (d *dispatcher) hearApp(e *executor, app *wire.App) {
 	}
 
 	e.app.module = app.Module
+	e.app.outboxProblems = app.OutboxProblems
 	if !slices.Equal(e.app.pools, app.Pools) {
 		e.app.pools = app.Pools
 		d.decider.ready.Unpark()

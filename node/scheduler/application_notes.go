@@ -45,7 +45,7 @@ func (d *dispatcher) checkApplications(now time.Time) {
 
 // ApplicationNotes tell the operator what keeps tasks from running as intended.
 func (l Live) ApplicationNotes() []string {
-	notes := slices.Concat(l.workerNotes(), l.taskNotes())
+	notes := slices.Concat(l.workerNotes(), l.taskNotes(), l.outboxNotes())
 	slices.Sort(notes)
 
 	notes = slices.Compact(notes)

@@ -36,7 +36,14 @@ type questions struct {
 // ask creates the item that the code of a run wants, or stores its step. The answer waits for the log, so it is
 // made outside of the loop.
 func (q *questions) ask(executor string, ask wire.CallbackRequest) {
-	if ask.Stream != q.cfg.Stream || ask.Partition != eventlog.PartitionOf(eventlog.EntityRun, ask.Run) || !q.decider.decides() {
+	if ask.Stream != q.cfg.Stream || !q.decider.decides() {
+		return
+	}
+	if len(ask.Outbox) > 0 {
+		q.askOutbox(executor, ask)
+		return
+	}
+	if ask.Partition != eventlog.PartitionOf(eventlog.EntityRun, ask.Run) {
 		return
 	}
 	if ask.File != nil && q.cfg.Files != nil {

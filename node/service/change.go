@@ -66,6 +66,12 @@ type view struct {
 
 func (v *view) see(st *projection.State) {
 	v.rec = query.RecordIn(st, v.entity, v.id)
+	if v.rec == nil && v.entity == eventlog.EntityItem {
+		if job := st.MergedInto(v.id); job != nil {
+			v.rec = query.RecordIn(st, v.entity, job.ID)
+		}
+	}
+
 	v.target = targetOf(st, v.rec)
 }
 

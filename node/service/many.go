@@ -60,7 +60,7 @@ func (m *many) commands() (commands []command.Command, places []int) {
 		}
 		by := m.changer.by(m.r)
 		by.CauseIndex = place
-		c, err := command.NewCreate(by, eventlog.EntityItem, raw, m.changer.scheduler.NewID(eventlog.PrefixItem))
+		c, err := m.changer.newCreate(by, eventlog.EntityItem, command.ReadBody(raw), m.changer.scheduler.NewID(eventlog.PrefixItem))
 		if err != nil {
 			m.refuse(place, err)
 			continue
@@ -130,7 +130,7 @@ func (m *many) settleAll(ctx context.Context, places []int, commands []command.C
 // settle stores the result of one item.
 func (m *many) settle(ctx context.Context, place int, c command.Command, outcome scheduler.Result, v view) {
 	rec, err := m.changer.outcome(ctx, c, v, outcome.Err)
-	if rec != nil && outcome.Err != nil {
+	if rec != nil && (outcome.Err != nil || isMerge(outcome.First)) {
 		m.existing, m.repeats = append(m.existing, place), true
 	}
 	if err != nil {
@@ -155,6 +155,10 @@ func (m *many) addPast(ctx context.Context, answer scheduler.Answer) error {
 		rec, err := m.changer.repeated(ctx, d)
 		if err != nil {
 			return err
+		}
+
+		if isMerge(&d.event) && m.results[place] == nil {
+			m.existing = append(m.existing, place)
 		}
 		m.results[place] = rec
 	}

@@ -28,7 +28,7 @@ func (h *records) verbs() map[string]verb {
 }
 
 func (h *records) create(ctx context.Context, r *request) (any, error) {
-	c, err := command.NewCreateOf(h.changer.by(r), h.kind.Entity, r.body, h.scheduler.NewID(h.kind.Prefix))
+	c, err := h.changer.newCreate(h.changer.by(r), h.kind.Entity, r.body, h.scheduler.NewID(h.kind.Prefix))
 	if err != nil {
 		return nil, err
 	}

@@ -96,7 +96,7 @@ func (ch *changer) withTraits(operation api.Operation, do verb) verb {
 		do = ch.byName(operation, do)
 	}
 	if operation.Has(api.TraitByKey) {
-		do = ch.byKey(operation, do)
+		do = ch.byKey(operation, ch.byMergedID(do))
 	}
 	if operation.Has(api.TraitBulk) {
 		do = refusing(emptyBulkFilter, do)

@@ -3,8 +3,9 @@
 It speaks the protocol of parent.py, with these differences:
 
     requests   {"start": hostname}, once, before the first fork
-               {"fork": n, "runs"}, whose limits mean nothing
-    responses  {"python", "app": what describe returns} or {"python", "failure": {"error", "traceback"}}, as the hello
+               {"fork": n, "runs"}, whose limits mean nothing; with "relay", the process is that of app_relay.py
+    responses  {"python", "app": what describe returns, "outboxes"}
+               or {"python", "failure": {"error", "traceback"}}, as the hello
                {"started": {}} or {"started": {"error", "traceback"}}
 
 The machine, the user and the working directory are the application's. So this parent removes only the shim, and kills
@@ -30,7 +31,7 @@ from typing import Any, Iterator, NoReturn
 
 from valstorm import _frameworks
 
-from belfry_shim import limits, loop_tasks, outcome, sandbox, task_worker, tracing
+from belfry_shim import app_relay, limits, loop_tasks, outcome, sandbox, task_worker, tracing
 from belfry_shim.capture import Capture
 from belfry_shim.parent import DESCRIPTORS, PACKET_BYTES_MAX
 from belfry_shim.service_signals import SIGNALS
@@ -119,27 +120,27 @@ class AppParent:
 
     def _handle(self, request: dict[str, Any], fds: list[int]) -> None:
         if "fork" in request:
-            self._fork(request["fork"], fds, request["runs"])
+            self._fork(request["fork"], fds, request["runs"], request.get("relay", 0))
         elif request.get("kill") in self._workers:
             os.kill(self._workers[request["kill"]], signal.SIGKILL)
         elif request.get("signal") in self._workers:
             os.kill(self._workers[request["signal"]], request["number"])
 
-    def _fork(self, number: int, fds: list[int], runs: int) -> None:
+    def _fork(self, number: int, fds: list[int], runs: int, relay: int) -> None:
         try:
             pid = os.fork()
         except OSError as error:
             _send(self._sock, ended=number, why="cannot fork: %s" % error)
         else:
             if pid == 0:
-                self._become_worker(fds, runs)
+                self._become_worker(fds, runs, relay)
             self._workers[number] = pid
             _send(self._sock, forked=number, pid=pid)
 
         for fd in fds:
             os.close(fd)
 
-    def _become_worker(self, fds: list[int], runs: int) -> NoReturn:
+    def _become_worker(self, fds: list[int], runs: int, relay: int) -> NoReturn:
         """All descriptors of the application keep their numbers."""
         try:
             sandbox.die_with_parent()
@@ -151,6 +152,9 @@ class AppParent:
             atexit.register(tracing.flush)
 
             requests, responses, stdout, stderr, background, tickets = fds
+            if relay:
+                app_relay.main(relay, requests, responses)
+
             for number, fd in enumerate((stdout, stderr), 1):
                 os.dup2(fd, number)
                 os.close(fd)
@@ -234,7 +238,7 @@ def _host(sock: socket.socket, module: str) -> None:
     try:
         with _dying_with(sock):
             parent = AppParent(sock, module)
-        _send(sock, python=version, app=parent.description)
+        _send(sock, python=version, app=parent.description, outboxes=app_relay.names())
     except BaseException as error:
         _send(sock, python=version, failure=_failure(error))
         return

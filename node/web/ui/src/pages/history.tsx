@@ -115,6 +115,7 @@ function sentence(event: Event): string {
     case "handed_over": return d.approval ? `its approval was handed over from ${d.from} to ${d.to}` : `handed over from ${d.from}: it runs as ${d.to}`
     case "signaled": return `got the signal “${d.name}”`
     case "file_attached": return `attached the file “${d.file.name}”`
+    case "merged": return `also stands for ${d.id}, which had the same key`
     case "cancel_requested": return `gets no further attempt${reason}`
     case "fired": return d.backfill ? `a run of the backfill began, for ${moment(d.scheduled_for, now.peek())}` : d.manual ? "run manually" : d.missed?.count > 1 ? `run once for ${d.missed.count} times that were missed` : "due, a run began"
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`

@@ -1,0 +1,81 @@
+package command
+
+import (
+	"cmp"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// outboxItem creates the item of a row in an application's outbox. The executor that sends it has no user, so the creator of the
+// task's function asks, with their role.
+type outboxItem struct {
+	By
+	id      string
+	create  Create
+	invalid error // of the row
+}
+
+// NewOutboxItem reads a row, whose request is the body of an item.create. The command succeeds without an event if the id is
+// known, whatever has happened to its item or its function since.
+func NewOutboxItem(by By, id string, request jsontext.Value) Command {
+	create, err := NewCreate(by, eventlog.EntityItem, request, id)
+	create.StoresMerge = true
+
+	invalid := cmp.Or(
+		checkID(eventlog.PrefixItem, id),
+		err,
+		must(create.ID == id, api.Invalid, "id", "the item has another id than its row: leave it out"),
+	)
+	return outboxItem{By: by, id: id, create: create, invalid: invalid}
+}
+
+// Target implements Command.
+func (c outboxItem) Target() (eventlog.Entity, string) { return eventlog.EntityItem, c.id }
+
+func (c outboxItem) decide(state *projection.State) ([]eventlog.Event, error) {
+	if c.invalid != nil {
+		return nil, c.invalid
+	}
+	if state.Job(c.id) != nil || state.MergedInto(c.id) != nil {
+		return nil, nil
+	}
+
+	user, err := c.user(state)
+	if err != nil {
+		return nil, err
+	}
+	c.create.User = user
+
+	events, err := Decide(state, c.create)
+	for _, e := range events {
+		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
+			created.DataFrom = dataFromCode(state, created.Function.ID) // so that write access to the table cannot send a pickle
+		}
+	}
+	return events, err
+}
+
+func (c outboxItem) user(state *projection.State) (string, error) {
+	item := c.create.Item()
+	name := item.Function.ID + item.Function.Name
+	f := state.FunctionByRef(name, item.Function.ID != "")
+
+	switch {
+	case f == nil && name != "":
+		return "", api.Errorf(api.NotFound, "function", "there is no function %s: run belfry apply in the application's project", show(name))
+	case f == nil || !f.IsTask():
+		return "", api.Errorf(api.Forbidden, "function", "an outbox takes only the tasks of applications: enqueue a task that starts this work")
+	case item.RunningUser != "":
+		return "", api.Errorf(api.Forbidden, "running_user", "a job from an outbox runs as the creator of its function: leave running_user out")
+	}
+
+	user := state.UserOrSuccessor(f.CreatedBy)
+	if user == "" {
+		return "", api.Errorf(api.UnknownUser, "", "%s has created the function %s, and was deleted without a successor: create that user again", f.CreatedBy, show(f.Name))
+	}
+	return user, nil
+}
