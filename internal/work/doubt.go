@@ -12,7 +12,7 @@ import (
 // For libraries this is a guess by name. It only ever causes a question.
 func DoubtOf(errorType string) string {
 	switch errorType {
-	case "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData":
+	case "InvalidResult", "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData":
 		return "its code had returned when it failed with " + errorType
 	case "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded":
 		return "its code was cut off by " + errorType

@@ -36,6 +36,7 @@ func TestTheManualOfTheWheel(t *testing.T) {
 
 	r.save("mistakes.py", mistakes)
 	r.save("typed_client.py", readManual(t, "testdata/typed_client.py"))
+	r.save("typed_tasks.py", readManual(t, "testdata/typed_tasks.py"))
 	r.types(`python3 -m venv --without-pip env && python3 -m zipfile -e "$(belfry sdk wheels)" env/lib/python*/site-packages`, "")
 	const python = "BELFRY_HTTP=http://127.0.0.1:8420 env/bin/python " // types puts in the node's address
 	r.types(python+"service.py", "^Completed 42\norder/7\nnot_found\n$")
@@ -56,6 +57,6 @@ func TestTheManualOfTheWheel(t *testing.T) {
 	with("pip installs it for pytest", []string{"pip", "pytest"}, install+"by-pip && BELFRY_HTTP=http://127.0.0.1:8420 PYTHONPATH=by-pip pytest test_campaign.py test_views.py", " 4 passed ")
 	with("uv installs it", []string{"uv"}, "uv "+install+"by-uv --no-cache --python env/bin/python && cd by-uv && ../env/bin/python -c 'import valstorm.testing'", "")
 	with("mypy finds the mistakes and no others", []string{"mypy"},
-		"! mypy --strict --python-executable env/bin/python campaign.py views.py service.py async_service.py typed_client.py mistakes.py >found; grep error: found | cut -d: -f1,2 | xargs",
+		"! mypy --strict --python-executable env/bin/python campaign.py views.py service.py async_service.py typed_client.py typed_tasks.py mistakes.py >found; grep error: found | cut -d: -f1,2 | xargs",
 		"^mistakes.py:4 mistakes.py:5 mistakes.py:6 mistakes.py:7 mistakes.py:8 mistakes.py:9\n$")
 }

@@ -67,7 +67,7 @@ class Module:
         if source:
             return Definition(self, source, member(self.stub, name) or source)
 
-        for node in self.tree.body:
+        for node in self.tree.body + self.stub.body:  # only the stub imports lazy names
             if isinstance(node, ast.ImportFrom) and node.module and node.module.startswith("valstorm"):
                 if any(alias.name == name for alias in node.names):
                     return Module(node.module).find(name)

@@ -72,6 +72,18 @@ func runErrors() []runError {
 			guide:   "troubleshooting.md",
 		},
 		{
+			name:    "InvalidArguments",
+			meaning: "The data of the run does not fit the parameters of its typed task. The task has not started, and the run is not retried.",
+			remedy:  "Correct the data where it comes from. If you have changed the parameters while items were queued, let the task accept the old data too, and rerun.",
+			guide:   "tasks.md",
+		},
+		{
+			name:    "InvalidResult",
+			meaning: "A typed task returned a value that does not fit its annotation. The code has already done its work, so the run is not retried.",
+			remedy:  "Correct the value or the annotation. A rerun does the work again.",
+			guide:   "tasks.md",
+		},
+		{
 			name:    "InvalidStep",
 			meaning: "A wait or a call is invalid. For example, it names a function that does not exist, or an expression in an automation's step cannot be evaluated.",
 			remedy:  "Correct what the message names, then rerun the run.",

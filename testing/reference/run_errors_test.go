@@ -79,6 +79,8 @@ func typesOutsideTheCatalogue() map[string]string {
 		"Stopped":            interrupts,
 		"TimedOut":           interrupts,
 		"ExecutorStopped":    "the leader stores an interruption or ExecutorLost instead",
+		"Mismatch":           "it becomes InvalidArguments, InvalidResult or a TypeError",
+		"TaskFailed":         "a handle raises it in the program that has enqueued",
 		"OwnError":           "it is only a base class",
 		"Unsupported":        "it becomes a warning about a beat entry, outside of runs",
 	}
@@ -95,7 +97,7 @@ func errorTypesInCode(t *testing.T) map[string]string {
 		},
 		".py": {
 			regexp.MustCompile(`(?:_fail\([\w.]+, |final_failure\(|\bkind = |"type": )"([A-Z]\w+)"`),
-			regexp.MustCompile(`(?m)^class ([A-Z]\w+)\(\w*(?:Error|Exception|Failed|Fail|Refused|Retry|Stopped)\):`),
+			regexp.MustCompile(`(?m)^class ([A-Z]\w+)\(\w*(?:Error|Exception|Failed|Fail|Refused|Retry|Stopped)[,)]`),
 		},
 	}
 

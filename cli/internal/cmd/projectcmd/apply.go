@@ -35,7 +35,7 @@ func Apply() cmdkit.Command {
 		Name: "apply", Usage: "deploy a project: create and update records to match its files", Argument: "[DIR]",
 		Notes: `DIR contains belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
 In belfry.toml, [defaults] has settings for all functions, source_root names the folder of your packages, and exclude leaves files out.
-With app = "MODULE" or --app, apply imports a Celery application, and stores its tasks, rate limits and beat entries.
+With app = "MODULE" or --app, apply imports an application, and stores its tasks with their rate limits and schedules.
 With --app, belfry.toml may be missing, and DIR defaults to the current directory.
 Apply checks everything first, and stores nothing if a file has an error.
 It stores the functions, and then all other changes in one commit. If it is interrupted, run it again.
@@ -49,7 +49,7 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 			bind.Bool(&options.ReleasePaused, "release-paused", "allow changes that take a function out of a paused limit, or replace a paused record by an active one"),
 			bind.Bool(&options.BreakWaiting, "break-waiting", "allow changes by which a waiting run may fail or be lost"),
 			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and schedules that affect each other"),
-			bind.String(&module, "app", "the `MODULE` of a Celery application, such as shop.celery").NotEmpty().DefaultText("app in belfry.toml"),
+			bind.String(&module, "app", "the `MODULE` of an application, such as shop.tasks or shop.celery").NotEmpty().DefaultText("app in belfry.toml"),
 			bind.String(&python, "python", "`PROGRAM` that imports the application").Default("python3"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, module, python, options) },

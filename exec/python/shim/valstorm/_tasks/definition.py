@@ -46,6 +46,8 @@ class Definition:
             raise ValueError("the name of a task has 1 to %d characters, not %.300r" % (NAME_MAX, self.name))
         if inspect.isgeneratorfunction(self.function) or inspect.isasyncgenfunction(self.function):
             raise TypeError("%s yields, so its body would never run: return a list" % self.name)
+        if _is_method(self.function):
+            raise TypeError("%s is a method, and a task must be a function: move it out of the class" % self.name)
         if self.settings.get("runs_per_worker") and not self.is_async:
             raise TypeError("%s has runs_per_worker, which needs an event loop: write async def" % self.name)
 
@@ -106,6 +108,11 @@ def with_durations(fields: Record) -> Record:
         name: timedelta(seconds=value) if name in _DURATIONS and type(value) in (int, float) else value
         for name, value in fields.items() if value is not None
     }
+
+
+def _is_method(function: Any) -> bool:
+    owner = function.__qualname__.rpartition(".")[0]
+    return bool(owner) and not owner.endswith("<locals>")
 
 
 def _as_list(schedule: Any) -> Sequence[Any]:

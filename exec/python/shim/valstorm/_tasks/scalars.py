@@ -101,7 +101,7 @@ class Text(Codec):
 class DecimalText(Text):
     def decode(self, form: Any) -> Any:
         """People type numbers. One with a fraction has passed through a float, which keeps 15 digits."""
-        if type(form) is float and float("%.15g" % form) != form:
+        if type(form) is float and (abs(form) >= 1e15 or float("%.15g" % form) != form):
             raise Mismatch("has more digits than a JSON number keeps: write it as a string")
         return super().decode(repr(form) if type(form) in (int, float) else form)
 

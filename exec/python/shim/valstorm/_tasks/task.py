@@ -161,7 +161,7 @@ class Task(Generic[P, R, T]):
 
 class _Decorator(Protocol):
     @overload
-    def __call__(  # type: ignore[overload-overlap]
+    def __call__(  # type: ignore[misc, overload-overlap]
         self, function: Callable[P, Coroutine[Any, Any, T]], /,
     ) -> Task[P, Coroutine[Any, Any, T], T]: ...
 
@@ -170,7 +170,7 @@ class _Decorator(Protocol):
 
 
 @overload
-def task(  # type: ignore[overload-overlap]
+def task(  # type: ignore[misc, overload-overlap]
     function: Callable[P, Coroutine[Any, Any, T]], /,
 ) -> Task[P, Coroutine[Any, Any, T], T]: ...
 

@@ -55,7 +55,8 @@ class Code:
 
 def _execute(module: object) -> Callable[..., Any]:
     if isinstance(module, Definition):
-        return lambda current_user, /, **data: module.run(data)
+        run = module.run
+        return lambda current_user, /, **data: run(data)
 
     execute: Callable[..., Any] | None = getattr(module, "execute", None)
     if execute is None or not callable(execute):

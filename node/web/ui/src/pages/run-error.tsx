@@ -4,7 +4,8 @@ import { ErrorTypeLink } from "../manual"
 
 /** A test compares these with the headings of node/manual/reference/run-errors.md. */
 const ownTypes = [
-  "AutomationDeleted", "CallsFailed", "CPULimitExceeded", "ExecuteMissing", "ExecutorLost", "FileError", "FunctionDeleted", "Internal", "InvalidStep",
+  "AutomationDeleted", "CallsFailed", "CPULimitExceeded", "ExecuteMissing", "ExecutorLost", "FileError", "FunctionDeleted", "Internal",
+  "InvalidArguments", "InvalidResult", "InvalidStep",
   "MemoryLimitExceeded", "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RuleFailed",
   "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepCanceled",
   "StepFailed", "StepRefused", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing", "WorkerCrashed", "WorkerStartFailed",

@@ -1,0 +1,103 @@
+"""testing/internal/libraries runs these."""
+
+from datetime import datetime, timezone
+from decimal import Decimal
+from typing import Annotated, Any, Generic, Literal, Optional, TypeVar, Union
+from uuid import UUID, uuid4
+
+import pydantic
+import pydantic.v1
+from pydantic import BaseModel, Field, SecretStr
+
+import valstorm
+from tests.test_task_values import ID, Case, echo_of, run_with, stored
+
+T = TypeVar("T")
+
+
+class Line(BaseModel, extra="forbid", strict=True):
+    unit_price: Decimal = Field(alias="unitPrice")
+    id: UUID = Field(default_factory=uuid4)
+    note: Optional[str] = None
+    tags: list[str] = Field(default_factory=list)
+
+    @pydantic.computed_field
+    def gross(self) -> Decimal:
+        return self.unit_price * 2
+
+
+class Renamed(BaseModel):
+    count: int = Field(0, validation_alias="in", serialization_alias="out")
+
+
+class Card(BaseModel):
+    kind: Literal["card"] = "card"
+
+
+class Cash(BaseModel):
+    kind: Literal["cash"] = "cash"
+
+
+class Visa(Card):
+    pass
+
+
+class Page(BaseModel, Generic[T]):
+    items: list[T]
+
+
+class Odd(BaseModel, extra="allow"):
+    password: Optional[SecretStr] = None
+    hidden: int = Field(0, exclude=True)
+    anything: Any = None
+    number: float = 0.0
+    doubled: Annotated[int, pydantic.AfterValidator(lambda n: 2 * n)] = 0
+
+
+class Old(pydantic.v1.BaseModel):
+    price: Decimal
+    password: Optional[pydantic.v1.SecretStr] = None
+
+
+@pydantic.dataclasses.dataclass
+class Checked:
+    order: UUID
+
+
+class Models(Case):
+    def test_models_arrive_as_they_were(self):
+        line = Line(unitPrice=Decimal("0.1" + "0" * 30 + "1"))
+        line.tags.append("added later")
+        payment = Annotated[Union[Card, Cash], Field(discriminator="kind")]
+
+        self.assert_arrive([
+            (dict[UUID, Optional[Line]], {ID: line}), (Renamed, Renamed(**{"in": 10**30})), (Checked, Checked(ID)),
+            (Union[Card, Cash], Cash()), (payment, Cash()), (Page[payment], Page[payment](items=[Cash()])),
+            (Page[UUID], Page(items=[ID]), Page[UUID](items=[ID])), (Odd, Odd(more=[1])),
+            (pydantic.RootModel[list[Line]], pydantic.RootModel[list[Line]]([line])),
+            (pydantic.HttpUrl, pydantic.HttpUrl("https://shop.example/")), (Old, Old(price="1.10")),
+        ])
+
+    def test_unset_fields_of_an_argument_stay_unset(self):
+        echo = echo_of(Page[Line])
+        data = stored(echo, Page[Line](items=[Line(unitPrice=Decimal(1), id=ID)]))
+        self.assertEqual(data, {"value": {"items": [{"unitPrice": "1", "id": str(ID)}]}})
+
+        self.assertEqual(run_with(echo, data)["items"][0]["tags"], [])
+        self.assertEqual(echo.received.items[0].model_fields_set, {"unit_price", "id"})
+
+    def test_the_caller_refuses_what_pydantic_would_change(self):
+        self.assert_refused([
+            (Odd, Odd(password="hunter2"), "value.password is a secret"), (SecretStr, SecretStr("hunter2"), "secret"),
+            (Old, Old(price=1, password="hunter2"), "value.password is a secret"),
+            (Odd, Odd(hidden=1), "value.hidden would arrive with another"), (Odd, Odd(doubled=1), "value.doubled"),
+            (Odd, Odd(anything=datetime.now(timezone.utc)), "would arrive as str"),
+            (Odd, Odd(anything=object()), "cannot be written"), (Odd, Odd(number=float("inf")), "value.number"),
+            (Card, Visa(), "would arrive as Card"), (Card, {}, "must be Card, not dict"), (Line, Cash(), "value"),
+            (pydantic.PositiveInt, 0, "greater than 0"),
+        ])
+
+    def test_invalid_data_fails_and_is_not_quoted(self):
+        with self.assertRaisesRegex(valstorm.Fail, "value.unitPrice is invalid") as caught:
+            run_with(echo_of(Line), {"value": {"unitPrice": "hunter2"}})
+        self.assertNotIn("hunter2", str(caught.exception))

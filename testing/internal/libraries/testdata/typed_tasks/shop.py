@@ -1,0 +1,93 @@
+from __future__ import annotations
+
+import asyncio
+import os
+from dataclasses import dataclass
+from datetime import date, timedelta
+from decimal import Decimal
+from pathlib import Path
+
+import valstorm
+
+THRICE = {"max_attempts": 3, "backoff": "1ms"}
+connection = None
+
+
+def note(text):
+    with open("journal", "a") as journal:
+        journal.write(text + "\n")
+
+
+@valstorm.lifespan
+async def connect():
+    global opened_in
+    opened_in = asyncio.get_running_loop()
+    async with asyncio.TaskGroup():
+        yield
+    note(f"closed {os.getpid()}")
+
+
+@valstorm.task(retry=THRICE, timeout=timedelta(minutes=5), kill_after=30, pool="math", rate="1000/1s")
+def triple(price: Decimal) -> Decimal:
+    """Triples a price."""
+    return price * 3
+
+
+@valstorm.task
+def echo(numbers: Numbers) -> Numbers:
+    return numbers
+
+
+@dataclass
+class Numbers:
+    values: dict[int, int | float | Decimal]
+
+
+@valstorm.task(name="yearly", schedule={"cron_schedule": "@yearly", "active": False, "data": {"day": date(2030, 1, 2)}})
+def weekday(day: date) -> int:
+    return day.isoweekday()
+
+
+@valstorm.task(retry=THRICE)
+def starts() -> str:
+    note("scheduled " + triple.schedule(Decimal(1)).id)
+    if valstorm.run.attempt == 1:
+        raise valstorm.Retry
+    return triple.enqueue(Decimal(2)).id
+
+
+@valstorm.task
+async def total(prices: list[Decimal]) -> tuple[Decimal, str]:
+    id = await valstorm.aio.step("enqueue", triple.aenqueue, Decimal(5))
+    return sum(await triple.acall_each({"price": price} for price in prices)), id
+
+
+@valstorm.task
+async def worker() -> int:
+    assert asyncio.get_running_loop() is opened_in
+    return os.getpid()
+
+
+@valstorm.task(kill_after="1m")
+async def hangs(name: str) -> None:
+    try:
+        Path(name).touch()
+        await asyncio.Event().wait()
+    finally:
+        await asyncio.sleep(0)
+        note("cleaned up " + name)
+
+
+@valstorm.task
+async def fails_in_gather() -> None:
+    async def fail():
+        raise KeyError("first")
+
+    await asyncio.gather(hangs("sibling"), fail())
+
+
+@valstorm.task
+async def is_connected(path: str) -> bool:
+    global connection
+    connection = connection or await asyncio.open_unix_connection(path)
+    return not connection[0].at_eof()
