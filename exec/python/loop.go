@@ -13,6 +13,9 @@ import (
 // filesPerRun is how many open files each run adds to the limit of its loopWorker. The shim has the same number.
 const filesPerRun = 4
 
+// loopThreads is how many threads a loopWorker needs for itself, besides that of the loop.
+const loopThreads = 2
+
 // errReplaced says that an application was reloaded before a worker of the earlier import could start.
 var errReplaced = errors.New("the application was reloaded")
 
@@ -27,6 +30,7 @@ func (r *Runtime) runOnLoop(ctx context.Context, spec *wire.RunSpec, do exec.Cal
 	key.function = spec.Function
 	key.revision = revisionOf(spec)
 	key.runs = spec.RunsPerWorker
+	key.processes += loopThreads
 	key.files = allowedFiles(key.files + filesPerRun*key.runs)
 
 	o, err := r.loops.run(ctx, loopKey{workerKey: key}, spec, do)

@@ -32,6 +32,7 @@ type loopResponse struct {
 	Of       uint64 `json:"of"`       // 0: of no run
 	Question uint64 `json:"question"` // with Schedule or File
 	Blocked  string `json:"blocked"`  // the stack of code that holds the event loop
+	Alive    bool   `json:"alive"`    // a heartbeat
 	Kill     int    `json:"kill"`     // the pid of a program, as the worker sees it
 	Stopped  string `json:"stopped"`  // with Done: it has stopped all work of the run; see wire.Outcome
 }

@@ -140,8 +140,8 @@ func (w *loopWorker) complete(o *wire.Outcome, r *loopRun, end loopEnd, arrived 
 		o.ColdStart = &wire.ColdStart{Reason: w.startedFor, LoadMS: max(0, cmp.Or(loaded, o.Finished).Sub(arrived).Milliseconds())}
 	}
 
-	if o.Kind == wire.TimedOut && block.at.After(r.sent) {
-		o.Error.Message += ": " + block.by + " has blocked the worker's event loop meanwhile"
+	if o.Kind == wire.TimedOut {
+		o.Error.Message += block.since(r.sent)
 	}
 	if o.Error != nil {
 		o.Error.Message = r.screen.mask.errorText(o.Error.Message)

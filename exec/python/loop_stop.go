@@ -14,24 +14,14 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-const (
-	// loopDrainStops is how long other runs may finish before their worker is killed for one run, as a multiple of
-	// Config.StopMax. That run works on meanwhile.
-	loopDrainStops = 30
-	// blockLogEvery bounds how often a worker's blocked loop appears in the executor's log.
-	blockLogEvery = time.Minute
-)
+// loopDrainStops is how long other runs may finish before their worker is killed for one run, as a multiple of
+// Config.StopMax. That run works on meanwhile.
+const loopDrainStops = 30
 
 // loopStops are the runs of a worker that were asked to end.
 type loopStops struct {
 	deadlines map[*loopRun]time.Time // by then, the worker should have ended each; nil unless enforceStops runs
 	killedFor string                 // the error of the other runs, once the worker is killed
-}
-
-// loopBlock is the last time at which code has blocked the event loop.
-type loopBlock struct {
-	by         string
-	at, logged time.Time
 }
 
 // await waits for the end of a run, and stops the run when ctx ends.
@@ -124,34 +114,9 @@ func (w *loopWorker) checkStops() stopState {
 
 	kill := overdue == len(w.runs) || longest > loopDrainStops*w.base.stopMax
 	if kill {
-		w.stops.killedFor = "Belfry killed the worker, because " + first.spec.Run + " did not end after its timeout or cancel"
+		w.stops.killedFor = "Belfry killed the worker, because " + first.spec.Run + " did not end after its timeout or cancel" + w.block.since(first.sent)
 	}
 	return stopState{pending: true, overdue: overdue > 0, kill: kill, handlesSignals: !w.loaded.IsZero()}
-}
-
-// reportBlock tells a run and the operator that code holds the event loop. r is nil if that code belongs to no run.
-func (w *loopWorker) reportBlock(r *loopRun, stack string) {
-	const remedy = "await an async library there, or use asyncio.to_thread"
-	stack = cut(w.base.mask.errorText(stack), wire.TracebackBytesMax)
-
-	by := "code outside of a run"
-	if r != nil {
-		by = r.spec.Run
-	}
-	if r != nil && !r.hasBlocked {
-		r.hasBlocked = true
-		r.screen.out.warn("this run blocks the event loop for over 0.2s, so all runs of its worker wait: " + remedy + "\n" + stack)
-	}
-
-	w.mu.Lock()
-	defer w.mu.Unlock()
-
-	w.block.by = by
-	w.block.at = time.Now()
-	if time.Since(w.block.logged) > blockLogEvery {
-		w.block.logged = w.block.at
-		w.pool.cfg.Logger.Warn("code blocks the event loop of a worker, so all its runs wait", "by", by, "do", remedy, "stack", stack)
-	}
 }
 
 // innerPID finds the last pid in a status, which is the one that an isolated worker sees.

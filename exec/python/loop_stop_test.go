@@ -65,7 +65,7 @@ PIPE = open(os.devnull)
 		"its task":                   "task = asyncio.create_task(work(asyncio.CancelledError))\nawait until('never')",
 		"its job in a thread":        "await asyncio.to_thread(block)",
 		"it blocks the loop":         "block()",
-		"it holds the GIL":           "import re\ntick()\nre.match('(a+)+$', 'a' * 99 + 'b')",
+		"it swallows everything":     "await work(BaseException)",
 		"the child of its program": `global PIPE
 program = subprocess.Popen("sleep 600 & echo; wait", shell=True, stdout=subprocess.PIPE)
 PIPE = program.stdout
@@ -103,12 +103,25 @@ func TestALoopIsKilledForWorkThatCannotBeStopped(t *testing.T) {
 	wantAll(t, other.want(wire.Lost).Error.Message, r.id+" did not end")
 }
 
+func TestALoopGetsNoKillAfterOnceTheGraceIsOver(t *testing.T) {
+	t.Parallel()
+	graceOver := make(chan struct{})
+	l := newTestLoop(t, borrow(t))
+	l.spec.KillAfterMS = time.Hour.Milliseconds()
+	l.do.GraceOver = graceOver
+
+	r := l.begin("print('waits')\ntry: await until('never')\nfinally: await until('never')")
+	r.stop(nil)
+	close(graceOver)
+	r.want(wire.Canceled)
+}
+
 func TestABlockedLoopIsReportedWithItsRunAndStack(t *testing.T) {
 	t.Parallel()
 	l := newTestLoop(t, borrow(t))
 	victim := l.begin("print('waits')\nawait until('never')")
 
-	guilty := l.start("time.sleep(600)")
+	guilty := l.start("import re\nre.match('(a+)+$', 'a' * 99 + 'b')") // it holds the GIL
 	guilty.awaitOutput("blocks the event loop")
 	guilty.stop(nil)
 	guilty.want(wire.Canceled)

@@ -33,6 +33,7 @@ type loopWorker struct {
 	last   uint64              // the number of the last run
 	spec   wire.RunSpec        // the last loopRequest.Spec
 	loaded time.Time           // zero before it has loaded its code
+	heard  bool                // a message has come since watchSilence has looked
 	stops  loopStops
 	block  loopBlock
 }
@@ -57,6 +58,7 @@ func (w *loopWorker) live(ctx context.Context) {
 	proc := w.base.proc
 	close(w.started)
 	go w.requests.writeUntil(proc.ended, proc.pipes.requests)
+	go w.watchSilence()
 	context.AfterFunc(ctx, w.exit)
 
 	var err error
@@ -121,6 +123,7 @@ func (w *loopWorker) handleNext() error {
 	}
 
 	w.mu.Lock()
+	w.heard = true
 	r := w.runs[m.Of] // nil for work that an earlier run has left
 	if m.Loaded > 0 && w.loaded.IsZero() {
 		w.loaded = time.Now()
@@ -145,7 +148,7 @@ func (w *loopWorker) handleNext() error {
 		killProgram(w.base.proc.id(), m.Kill)
 	case m.Done != nil && r != nil:
 		w.end(r, m)
-	case m.Loaded == 0:
+	case m.Loaded == 0 && !m.Alive:
 		return errForeign
 	}
 	return nil
@@ -201,9 +204,9 @@ func (w *loopWorker) endAll(err error) {
 
 	crash.Error.Message = cmp.Or(killedFor, crash.Error.Message)
 	crash.Error.Traceback = stacks
-	if crash.Kind == wire.Failed && len(runs) > 1 {
+	if crash.Kind == wire.Failed && (len(runs) > 1 || killedFor != "") {
 		crash.Kind = wire.Lost
-		crash.SharedBy = len(runs)
+		crash.SharedBy = max(2, len(runs)) // the run that it was killed for may have ended just before
 	}
 
 	for _, r := range runs {

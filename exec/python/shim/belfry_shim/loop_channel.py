@@ -5,6 +5,7 @@
                        {"of", "question", "scheduled"}
     from the worker    {"of", "question": a number, "schedule" or "file"}
                        {"of", "blocked": a stack}       this code holds the event loop; "of" may be 0
+                       {"alive": true}                  a heartbeat, while it has runs
                        {"of", "kill": a pid}            a program of a run that must end
                        {"of", "done", "stopped": "asked" or "killed", "retired": why it should get no further run}
 """
@@ -75,13 +76,15 @@ class Questions:
         return self._ask(schedule={**item, "trace": trace}, raw=(b"data", body))
 
     def answer(self, number: int, answer: Message) -> None:
-        if question := self._open.pop(number, None):
+        question = self._open.pop(number, None)
+        if question:
             question[1].set_result(answer)
 
     def interrupt(self, run: LoopRun, error: BaseException) -> None:
         """Raises an error in the callers that wait for a run that must end. Its cleanup may ask again."""
         for number, (asker, answer) in self._open.copy().items():
-            if asker is run and self._open.pop(number, None):
+            if asker is run:
+                del self._open[number]
                 answer.set_exception(error)
 
     def _ask(self, **message: Any) -> Message:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import signal
 import threading
+from itertools import count
 from time import monotonic, sleep
 from types import FrameType
 from typing import Any
@@ -22,6 +23,7 @@ from belfry_shim.outcome import _OURS, TRACEBACK_BYTES_MAX, _cut
 # In seconds. The runtime's warning names the second one.
 LOOK_EVERY = 0.05
 BLOCKED_AFTER = 0.2
+LOOKS_PER_HEARTBEAT = 10
 
 _CALLBACK = asyncio.Handle._run.__code__
 
@@ -42,7 +44,11 @@ class Monitor:
         last = None
         since = 0.0
 
-        while self.busy.wait():
+        for looks in count(1):
+            self.busy.wait()
+            if looks % LOOKS_PER_HEARTBEAT == 0:
+                self._channel.send(alive=True)
+
             sleep(LOOK_EVERY)
             frame = current_frames().get(thread)
             callback = _callback_in(frame)
@@ -56,8 +62,8 @@ class Monitor:
     def _report(self, callback: Any, frame: FrameType | None) -> None:
         run = callback._context.get(current)
         if text := _stack_of(frame):
-            self._channel.send(of=run.number if run else 0, blocked=text)
             self._blocking = callback
+            self._channel.send(of=run.number if run else 0, blocked=text)
 
     def _interrupt(self, number: int, frame: FrameType | None) -> None:
         """Raises in a blocking run that must end. The runtime repeats the signal, so a bad moment may pass."""

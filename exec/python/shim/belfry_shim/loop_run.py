@@ -94,7 +94,7 @@ class RunLoop(asyncio.SelectorEventLoop):
 def follow_work() -> None:
     """Notes the threads, jobs and processes of each run from now on."""
     start = Thread.start
-    submit = ThreadPoolExecutor.submit
+    submit: Any = ThreadPoolExecutor.submit
     open_program = Popen.__init__
 
     @wraps(start)

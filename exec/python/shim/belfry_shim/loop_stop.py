@@ -6,7 +6,7 @@ import asyncio
 import inspect
 from contextlib import suppress
 from time import monotonic
-from typing import Any, Callable
+from typing import Any
 
 from belfry_shim.channel import Channel
 from belfry_shim.loop_run import LoopRun, call_for
@@ -30,12 +30,19 @@ async def stop(run: LoopRun, channel: Channel) -> None:
         return
 
     run.answer["retired"] = "leftovers"  # later runs may rely on a task that ends now
-    _end_leftovers(run, channel, asyncio.Task.cancel)
+    for task in run.tasks:
+        task.cancel()
+    _end_jobs_and_programs(run, channel)
     await _wait(run, deadline)
 
+    closed: set[asyncio.Task[Any]] = set()  # a loop that swallows everything would repeat its work at each try
     while run.is_working():
         run.answer["stopped"] = "killed"
-        _end_leftovers(run, channel, lambda task: _close(run, task))
+        for task in run.tasks - closed:
+            closed.add(task)
+            _close(run, task)
+
+        _end_jobs_and_programs(run, channel)
         await asyncio.sleep(LOOK_EVERY)
 
 
@@ -54,9 +61,7 @@ async def _wait(run: LoopRun, deadline: float) -> None:
         await asyncio.sleep(LOOK_EVERY)
 
 
-def _end_leftovers(run: LoopRun, channel: Channel, end_task: Callable[[asyncio.Task[Any]], object]) -> None:
-    for task in run.tasks.copy():
-        end_task(task)
+def _end_jobs_and_programs(run: LoopRun, channel: Channel) -> None:
     for pid in run.live_programs():
         channel.send(of=run.number, kill=pid)  # the sandbox hides its children from us
     run.stop_jobs()
