@@ -79,6 +79,6 @@ def _close(run: LoopRun, task: asyncio.Task[Any]) -> None:
 
 def _is_rest_of_gather(task: asyncio.Task[Any]) -> bool:
     for callback, _ in getattr(task, "_callbacks", None) or ():
-        if getattr(callback, "__qualname__", "") == "gather.<locals>._done_callback":
+        if getattr(callback, "__qualname__", "").endswith("gather.<locals>._done_callback"):  # _gather in 3.9
             return bool(inspect.getclosurevars(callback).nonlocals["outer"].done())
     return False
