@@ -63,7 +63,8 @@ func TestExactlyTheCommittedJobsExistAfterFaults(t *testing.T) {
 
 	s.killRelayBeforeDelete(func() {}) // the only relay, so it must start again
 
-	serve(t, s.server("belfry exec --name second --app shop --python "+s.interpreter), s.node.HTTP, os.Kill)
+	second := fmt.Sprintf("belfry exec --name second --app shop --nats %s --data %q --python %q", s.node.URL, s.node.Dir, s.interpreter)
+	serve(t, s.server(second), s.node.HTTP, os.Kill)
 	wait.Until(t, "two relays are connected", func() bool {
 		return s.db.query("shop", "select count(*) from pg_stat_activity where application_name ~ '^[0-9]+$'") == "2"
 	})
