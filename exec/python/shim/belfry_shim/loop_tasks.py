@@ -41,7 +41,7 @@ class TaskCode:
         pass
 
     def is_current(self) -> bool:
-        return True
+        return self._lifespans.are_open()
 
     async def call(self, run: LoopRun) -> Any:
         name = run.spec["task"]

@@ -12,6 +12,7 @@ TRACEBACK_BYTES_MAX = 16 << 10
 _OURS = tuple(
     os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), package, "") for package in ("belfry_shim", "valstorm")
 )
+_ASYNCIO = os.path.join(os.path.dirname(traceback.__file__), "asyncio", "")
 
 
 def describe(error, filename, hints):
@@ -71,9 +72,9 @@ def _traceback(error, filename):
 
 def _is_own(path, filename):
     """Whether a frame is of the function's code, or of one of its files. Only those have relative paths.
-    Without a filename, all code but Belfry's counts."""
+    Without a filename, all code counts but Belfry's and the event loop."""
     if filename is None:
-        return not path.startswith(_OURS)
+        return not path.startswith((*_OURS, _ASYNCIO))
     return path == filename or not path.startswith(("/", "<"))
 
 

@@ -80,7 +80,7 @@ class TaskWorker(Worker):
         is_broken = any(isinstance(error, (MemoryError, WorkerCrashed)) for error in self.errors)
         self.errors.clear()
         answered = self.answered()
-        if self.stop or is_broken:
+        if self.stop or is_broken or not self.lifespans.are_open():
             return "failure"
         if not answered or not self.threads.may_stay() or self.life.loop.has_canceled:
             return "leftovers"

@@ -85,6 +85,13 @@ class Inline(unittest.TestCase):
             tasks.run_queued()
         self.assertEqual(journal, [4])
 
+    def test_an_id_runs_once(self):
+        once = triple.using(id="sci_" + "7" * 16)
+        with inline():
+            once.enqueue(Decimal(1))
+            once.enqueue(Decimal(1))
+        self.assertEqual(journal, [1])
+
     def test_steps_calls_and_new_items_run_once(self):
         with inline():
             self.assertEqual(total.enqueue([Decimal(1), Decimal(-1), Decimal(2)]).result(), 9)

@@ -46,6 +46,7 @@ class Describe(unittest.TestCase):
             "@task\ndef f() -> complex: pass": "result has the type complex",
             "@task(schedule='@daily')\ndef f(n: int): pass": "n is missing.*of its schedule",
             "@task(schedule=60)\ndef f(): pass": "@every 5m",
+            "@task(dry_run=True)\ndef f(): pass": "dry_run is not a setting",
             "class C:\n @task\n def f(self): pass": "move it out of the class",
             "@lifespan\ndef f(): pass": "does not yield",
             "@lifespan\nasync def f(app): yield": "gets no arguments",

@@ -21,6 +21,9 @@ Schedule = Union[str, Mapping[str, Any]]
 
 _DURATIONS = ("timeout", "kill_after", "cpu_limit", "start_within")
 
+# Fields of requests that belfry apply sets itself. The node checks all others.
+_RESERVED = ("applied", "assume", "dry_run", "id", "request_id", "task")
+
 # Only an application refuses two of one name, since tests define tasks again and again.
 registered: list[Definition] = []
 
@@ -96,6 +99,10 @@ class Definition:
         return self.contract.encode_result(await value)
 
     def _as_json(self, fields: Record) -> Record:
+        for name in _RESERVED:
+            if name in fields:
+                raise TypeError("%s: %s is not a setting: leave it out" % (self.name, name))
+
         try:
             return dict(json.loads(Request("function.create", with_durations(fields)).body))
         except BelfryError as error:

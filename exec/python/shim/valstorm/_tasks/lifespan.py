@@ -48,6 +48,7 @@ class Lifespans:
     def __init__(self, finish: Callable[[Awaitable[Any]], Any]) -> None:
         self._finish = finish
         self._opened = ExitStack()
+        self._keepers: list[asyncio.Task[None]] = []  # each keeps an async lifespan open
 
     def open(self) -> None:
         """After an error, the earlier lifespans are closed again."""
@@ -58,13 +59,19 @@ class Lifespans:
             self.close()
             raise
 
+    def are_open(self) -> bool:
+        """False if a lifespan has ended early, as after an error in its task group. All later runs would fail."""
+        return not any(keeper.done() for keeper in self._keepers)
+
     def close(self) -> None:
         self._opened.close()
 
     def _enter(self, manager: Any) -> None:
         """No lifespan gets the error of another one, which would skip the code after its yield."""
         if hasattr(manager, "__aenter__"):
-            self._opened.callback(self._exit, *self._finish(_enter_in_task(manager)))
+            keeper, closing = self._finish(_enter_in_task(manager))
+            self._keepers.append(keeper)
+            self._opened.callback(self._exit, keeper, closing)
         else:
             manager.__enter__()
             self._opened.callback(manager.__exit__, None, None, None)

@@ -61,18 +61,18 @@ class Task(Generic[P, R, T]):
         priority: int | None = None, user: str | None = None, request_id: str | None = None, name: str | None = None,
         pool: str | None = None, timeout: str | float | timedelta | None = None, retry: Mapping[str, Any] | None = None,
         start_within: str | float | timedelta | None = None, time_zone: str | None = None,
-        transaction: object = None, client: AnyClient | None = None,
+        id: str | None = None, transaction: object = None, client: AnyClient | None = None,
     ) -> Task[P, R, T]:
         """Returns a copy of the task with options for its items.
 
         - `after`, `at`, `key`, `again`, `priority`, `user` and `request_id`: as for `Client.schedule`.
-        - `name`, `pool`, `timeout`, `retry`, `start_within` and `time_zone`: these fields of the item.
+        - `id`, `name`, `pool`, `timeout`, `retry`, `start_within` and `time_zone`: these fields of the item.
         - `transaction`: a database connection or session. The item exists only if its transaction commits.
         - `client`: a `Client` or an `AsyncClient`. Defaults to one from `BELFRY_HTTP` and `BELFRY_TOKEN`.
         """
         options = with_durations({
             "after": after, "at": at, "key": key, "again": again, "priority": priority, "user": user,
-            "request_id": request_id, "name": name, "pool": pool, "timeout": timeout, "retry": retry,
+            "request_id": request_id, "id": id, "name": name, "pool": pool, "timeout": timeout, "retry": retry,
             "start_within": start_within, "time_zone": time_zone, "transaction": transaction, "client": client,
         })
         return Task(self._definition, {**self._options, **options})

@@ -59,8 +59,13 @@ class Queue:
 
     def hold(self, body: Record) -> str:
         """Stores the body of an item.create as a job that is not due. Returns the id."""
-        id = "sci_" + uuid.uuid4().hex
+        id: str = body.get("id") or "sci_" + uuid.uuid4().hex
         job = Job(id, body["function"], body.get("data") or {}, _due_time(body), body.get("key"), _fields=body)
+
+        if id in self._by_id:
+            if not _is_duplicate(job, self._by_id[id]):
+                raise BelfryError("already_exists", "%s has other content: choose another id" % id, "id")
+            return id
 
         other = self._by_key.get(job.key or "")
         if other and other.status not in ENDED:
@@ -88,14 +93,13 @@ class Queue:
     def _merge(self, job: Job, other: Job) -> Job:
         """Returns the job that has the key afterwards."""
         again = job._fields.get("again")
-        if again == "replace":
-            if other.status == "Queued":
-                self.cancel(other, "replaced")
+        if again == "replace" and other.status == "Queued":
+            self.cancel(other, "replaced")
             return self._store(job)
 
-        if again == "keep" or (job.task, job.data) == (other.task, other.data):
+        if again == "keep" or again != "replace" and _is_duplicate(job, other):
             return other
-        raise BelfryError("already_exists", 'an unfinished item has the key: give again="keep" or "replace"', "key")
+        raise BelfryError("already_exists", "an unfinished item has the key: change the key or again", "key")
 
     def _store(self, job: Job) -> Job:
         self.jobs.append(job)
@@ -103,6 +107,10 @@ class Queue:
         if job.key:
             self._by_key[job.key] = job
         return job
+
+
+def _is_duplicate(job: Job, other: Job) -> bool:
+    return (job.task, job.data) == (other.task, other.data)
 
 
 def _due_time(body: Record) -> datetime:

@@ -20,9 +20,9 @@ def note(text):
 
 @valstorm.lifespan
 async def connect():
-    global opened_in
+    global opened_in, group
     opened_in = asyncio.get_running_loop()
-    async with asyncio.TaskGroup():
+    async with asyncio.TaskGroup() as group:
         yield
     note(f"closed {os.getpid()}")
 
@@ -78,11 +78,34 @@ async def hangs(name: str) -> None:
         note("cleaned up " + name)
 
 
+async def fail():
+    raise KeyError("first")
+
+
+@valstorm.task
+async def breaks_lifespan() -> int:
+    group.create_task(fail())
+    for _ in range(10):
+        await asyncio.sleep(0)
+    return os.getpid()
+
+
+breaks_shared_lifespan = valstorm.task(name="shared", runs_per_worker=5)(breaks_lifespan.__wrapped__)
+
+
+@valstorm.task
+async def race() -> list[str]:
+    """The slow side is fast in the replay."""
+    slow = asyncio.create_task(asyncio.sleep(0 if valstorm.run.attempt > 1 else 3600), name="slow")
+    fast = asyncio.create_task(valstorm.aio.step("fast", asyncio.sleep, 0), name="fast")
+    done, _ = await asyncio.wait([slow, fast], return_when=asyncio.FIRST_COMPLETED)
+    slow.cancel()
+    await valstorm.aio.sleep(0)
+    return [task.get_name() for task in done]
+
+
 @valstorm.task
 async def fails_in_gather() -> None:
-    async def fail():
-        raise KeyError("first")
-
     await asyncio.gather(hangs("sibling"), fail())
 
 

@@ -1,5 +1,7 @@
 """testing/internal/libraries runs these."""
 
+import asyncio
+from contextlib import suppress
 from datetime import datetime, timezone
 from decimal import Decimal
 from typing import Annotated, Any, Generic, Literal, Optional, TypeVar, Union
@@ -7,10 +9,15 @@ from uuid import UUID, uuid4
 
 import pydantic
 import pydantic.v1
+import sentry_sdk
+from fastapi import FastAPI
+from fastapi.testclient import TestClient
 from pydantic import BaseModel, Field, SecretStr
 
 import valstorm
 from tests.test_task_values import ID, Case, echo_of, run_with, stored
+from valstorm._tasks.scope import run_in_scope
+from valstorm.testing import inline
 
 T = TypeVar("T")
 
@@ -101,3 +108,35 @@ class Models(Case):
         with self.assertRaisesRegex(valstorm.Fail, "value.unitPrice is invalid") as caught:
             run_with(echo_of(Line), {"value": {"unitPrice": "hunter2"}})
         self.assertNotIn("hunter2", str(caught.exception))
+
+
+class Frameworks(Case):
+    def test_the_views_of_a_test_client_run_tasks_inline(self):
+        app = FastAPI()
+
+        @valstorm.task
+        async def loop_id() -> int:
+            return id(asyncio.get_running_loop())
+
+        @app.get("/")
+        async def shares_its_loop():
+            return await (await loop_id.aenqueue()).aresult() == await loop_id()
+
+        with inline(), TestClient(app) as client:
+            self.assertIs(client.get("/").json(), True)
+
+    def test_sentry_gets_each_error_with_the_tags_of_its_run(self):
+        events = []
+        sentry_sdk.init(before_send=lambda event, hint: events.append(event), default_integrations=False, dsn="")
+
+        async def fail(error):
+            sentry_sdk.set_tag(type(error).__name__, "yes")
+            raise error
+
+        async def runs():
+            for error in (valstorm.Snooze(), KeyError()):
+                with suppress(type(error)):
+                    await run_in_scope(lambda: fail(error), is_async=True)
+
+        asyncio.run(runs())
+        self.assertEqual([event["tags"] for event in events], [{"KeyError": "yes"}])
