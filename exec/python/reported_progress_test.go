@@ -82,6 +82,23 @@ func TestAReplayReportsNoProgress(t *testing.T) {
 	}
 }
 
+func TestRunsOnOneLoopKeepTheirProgressApart(t *testing.T) {
+	t.Parallel()
+	l := newTestLoop(t, borrow(t))
+	var first, second wire.Progress
+
+	l.do.Progress = func(p wire.Progress) { first = p }
+	waiting := l.begin("print('waits')\nawait until('go')\nawait asyncio.to_thread(valstorm.progress, 7)")
+
+	l.do.Progress = func(p wire.Progress) { second = p }
+	l.start("MARKS.add('go')\n" + manyCalls).want(wire.Completed)
+	waiting.want(wire.Completed)
+
+	if first.Done != 7 || second.Done != 5000 {
+		t.Errorf("the runs end at %v and %v, want 7 and 5000", first, second)
+	}
+}
+
 func TestATaskReportsProgress(t *testing.T) {
 	t.Parallel()
 	a := startApp(t, 1, "")

@@ -18,7 +18,7 @@ def load(gates):
         while not os.path.exists(f"{gates}/{done}"):
             time.sleep(0.05)
 
-def execute(current_user, gates):
+def execute(current_user, gates, **kwargs):
     valstorm.progress(0)
     valstorm.step("load", load, gates)
     valstorm.wait_for("approved")
