@@ -11,9 +11,9 @@ const (
 	// blockLogEvery bounds how often a worker's blocked loop appears in the executor's log.
 	blockLogEvery = time.Minute
 	// silenceMax is twice the pause between the heartbeats of a busy worker.
-	silenceMax = time.Second
+	silenceMax = 500 * time.Millisecond
 	// silencesLogged is after how many such silences in a row the log says so.
-	silencesLogged = 10
+	silencesLogged = 20
 )
 
 // loopBlock is the last time at which code has blocked the event loop.

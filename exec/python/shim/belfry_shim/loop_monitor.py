@@ -20,10 +20,10 @@ from belfry_shim.last_stacks import _awaits, _format
 from belfry_shim.loop_run import LoopRun, current_run
 from belfry_shim.outcome import _OURS, TRACEBACK_BYTES_MAX, _cut
 
-# In seconds. The runtime's warning names the second one.
-LOOK_EVERY = 0.05
-BLOCKED_AFTER = 0.2
-LOOKS_PER_HEARTBEAT = 10
+LOOK_EVERY = 0.05  # seconds
+# Looks count, and not time, so that no run is blamed for a garbage collection or a stalled machine.
+LOOKS_UNTIL_BLOCKED = 4
+LOOKS_PER_HEARTBEAT = 5
 
 _CALLBACK = asyncio.Handle._run.__code__
 
@@ -42,7 +42,7 @@ class Monitor:
 
     def _watch(self, thread: int) -> None:
         last = None
-        since = 0.0
+        since = 0
 
         for looks in count(1):
             self.busy.wait()
@@ -55,8 +55,8 @@ class Monitor:
 
             if callback is None or callback is not last:
                 last = callback
-                since = monotonic()
-            elif callback is not self._blocking and monotonic() - since >= BLOCKED_AFTER:
+                since = looks
+            elif callback is not self._blocking and looks - since >= LOOKS_UNTIL_BLOCKED:
                 self._report(callback, frame)
 
     def _report(self, callback: Any, frame: FrameType | None) -> None:

@@ -287,3 +287,4 @@ class LoopWorker:
         done = {**run.done, "signaled": self._signals.received}
         self._channel.send(of=run.number, **run.answer, done=done, raw=run.result and (b"result", run.result))
         run.result = None  # a connection that the run has opened keeps the run in memory
+        vars(run).pop("task", None)  # its context refers to the run, so both would wait for a garbage collection
