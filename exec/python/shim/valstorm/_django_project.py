@@ -1,0 +1,66 @@
+"""Prepares a Django project for an executor. It imports Django only for an application that uses it."""
+
+from __future__ import annotations
+
+import os
+import sys
+from importlib import import_module
+from importlib.util import find_spec
+from typing import Any
+
+from valstorm._application import Application
+
+
+def needs_setup(error: Exception) -> bool:
+    """Whether an import has failed because it needs django.setup(), as that of a model does."""
+    return isinstance(error, getattr(sys.modules.get("django.core.exceptions"), "AppRegistryNotReady", ()))
+
+
+def is_configured() -> bool:
+    if "django.conf" in sys.modules and sys.modules["django.conf"].settings.configured:
+        return True
+    return bool(os.environ.get("DJANGO_SETTINGS_MODULE") and find_spec("django"))
+
+
+def set_up() -> None:
+    import django
+    from django.apps import apps
+
+    if not apps.ready:  # a second setup would configure logging again
+        django.setup()
+
+
+def has_our_backend() -> bool:
+    if not find_spec("django.tasks"):  # before Django 6
+        return False
+
+    from valstorm.django._backend import backends
+
+    return bool(backends())
+
+
+def import_tasks() -> None:
+    """Imports the module tasks of each installed app, and the URLconf, through which views import theirs."""
+    from django.conf import settings
+    from django.utils.module_loading import autodiscover_modules
+
+    autodiscover_modules("tasks")
+    if getattr(settings, "ROOT_URLCONF", None):
+        import_module(settings.ROOT_URLCONF)
+
+
+class DjangoProject(Application):
+    """Closes the connections that the import has opened. Workers would share them, and read each other's rows."""
+
+    def describe(self) -> dict[str, Any]:
+        return {}
+
+    def start(self, hostname: str) -> None:
+        from django.core.cache import close_caches
+        from django.db import connections
+
+        close_caches()
+        connections.close_all()
+        for alias, database in connections.settings.items():
+            if database["OPTIONS"].get("pool") and hasattr(connections[alias], "close_pool"):
+                connections[alias].close_pool()

@@ -1,0 +1,146 @@
+"""Enqueues Django's tasks as items, and reads their results."""
+
+from __future__ import annotations
+
+import json
+import re
+from typing import Any
+
+from django.db import connections
+from django.tasks import task_backends
+from django.tasks.backends.base import BaseTaskBackend
+from django.tasks.exceptions import InvalidTaskBackend, TaskResultDoesNotExist
+from django.tasks.signals import task_enqueued
+from django.utils import timezone
+from django.utils.json import normalize_json
+
+from valstorm._tasks import clients
+from valstorm._tasks.item import build
+from valstorm._tasks.send import asend, send
+from valstorm.client import Client
+from valstorm.client._entity import _finish
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record
+from valstorm.django._arguments import data_of
+from valstorm.django._discovery import find_task
+from valstorm.django._result import changed, ready_result, stored_result
+from valstorm.outbox import declare
+
+_ID = re.compile(r"(sci|run)_[0-9A-Za-z]{16,60}")  # Belfry would take any other string for a name
+
+
+class Backend(BaseTaskBackend):
+    """Has Belfry run the tasks of django.tasks. Its `OPTIONS` are:
+
+    - `outbox`: the alias of a PostgreSQL database. Tasks are then enqueued in its current transaction.
+    - `client`: a `valstorm.client.Client`. The default reads `BELFRY_SERVER` and `BELFRY_TOKEN`.
+    """
+
+    supports_async_task = True
+    supports_defer = True
+    supports_get_result = True
+    supports_priority = True
+
+    def __init__(self, alias: str, params: Record) -> None:
+        super().__init__(alias, params)
+
+        # Not in check(), which production servers skip. A misspelled outbox would silently ignore transactions.
+        flaw = _flaw_in(self.options)
+        if flaw:
+            raise InvalidTaskBackend("TASKS[%r] %s" % (alias, flaw))
+
+        self._client = self.options.get("client")
+        self._outbox = self.options.get("outbox")
+        if self._outbox:
+            declare(self._transaction())
+
+    def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
+        body = self._body(task, args, kwargs)
+        item_id = send(body, self._client, self._transaction())
+
+        result = ready_result(task, item_id, body["data"], timezone.now())
+        task_enqueued.send(type(self), task_result=result)
+        return result
+
+    async def aenqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
+        body = self._body(task, args, kwargs)
+        item_id = await asend(body, self._client, self._transaction())
+
+        result = ready_result(task, item_id, body["data"], timezone.now())
+        await task_enqueued.asend(type(self), task_result=result)
+        return result
+
+    def get_result(self, result_id: str) -> Any:
+        if not isinstance(result_id, str) or not _ID.fullmatch(result_id):
+            raise TaskResultDoesNotExist(result_id)
+
+        # In this order, because the relay deletes a row only after Belfry has stored its item.
+        record = self._read_outbox(result_id) or self._read_belfry(result_id)
+        task = find_task(record.get("function", {}).get("name", ""))
+        if task is None:
+            raise TaskResultDoesNotExist(result_id)
+        return stored_result(changed(task, backend=self.alias), {**record, "id": result_id})
+
+    def _transaction(self) -> Any:
+        return connections[self._outbox] if self._outbox else None
+
+    def _body(self, task: Any, args: Any, kwargs: Any) -> Record:
+        self.validate_task(task)
+
+        due = task.run_after
+        if due is not None and timezone.is_naive(due):  # without USE_TZ
+            due = timezone.make_aware(due, timezone.get_default_timezone())
+
+        data = data_of(task, normalize_json(args), normalize_json(kwargs))
+        return build(task.module_path, data, at=due, priority=int(task.priority), pool=task.queue_name)
+
+    def _read_outbox(self, item_id: str) -> Record:
+        if not self._outbox:
+            return {}
+
+        with self._transaction().cursor() as cursor:
+            cursor.execute("select task, item, to_json(created_at) from belfry_outbox where id = %s", [item_id])
+            row = cursor.fetchone()
+        if row is None:
+            return {}
+
+        task, item, created = row
+        return {**json.loads(item), "function": {"name": task}, "status": "Queued", "created_date": created}
+
+    def _read_belfry(self, result_id: str) -> Record:
+        if result_id.startswith("run_"):  # of a schedule, or a rerun
+            return self._get("run", result_id)
+
+        item = self._get("item", result_id)
+        run = self._get("run", item["run"]) if item.get("run") else {}
+        if not run:
+            return item
+        return {**run, "created_date": item["created_date"], "run_date_time": item["run_date_time"]}
+
+    def _get(self, entity: str, record_id: str) -> Record:
+        """Returns {} if Belfry has no such record."""
+        try:
+            return _finish(clients.blocking(self._client).ask(entity + ".get", {"id": record_id}))
+        except BelfryError as error:
+            if error.code != "not_found":
+                raise
+        return {}
+
+
+def backends() -> list[Backend]:
+    """Returns those of the project's backends that are Belfry's."""
+    return [backend for backend in task_backends.all() if isinstance(backend, Backend)]
+
+
+def _flaw_in(options: Record) -> str:
+    unknown = options.keys() - {"outbox", "client"}
+    if unknown:
+        return 'has the unknown option %r: use "outbox" or "client"' % unknown.pop()
+
+    if not isinstance(options.get("client"), (Client, type(None))):
+        return "has a client of the wrong type: give a valstorm.client.Client"
+
+    alias = options.get("outbox")
+    if alias is not None and (alias not in list(connections) or connections[alias].vendor != "postgresql"):
+        return 'has an invalid outbox: give the alias of a PostgreSQL database in DATABASES, such as "default"'
+    return ""

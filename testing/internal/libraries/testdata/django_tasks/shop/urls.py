@@ -1,0 +1,3 @@
+from shop import jobs  # noqa: F401
+
+urlpatterns = []
