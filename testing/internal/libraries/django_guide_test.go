@@ -41,6 +41,19 @@ func (g *guide) next(text string) string {
 	return strings.TrimSpace(commands)
 }
 
+// withAddresses replaces the addresses of a guide, which it finds by their patterns.
+func withAddresses(t *testing.T, text string, addresses map[string]string) string {
+	t.Helper()
+	for pattern, ours := range addresses {
+		printed := regexp.MustCompile(pattern).FindString(text)
+		if printed == "" {
+			t.Fatalf("the guide has no address like %s", pattern)
+		}
+		text = strings.ReplaceAll(text, printed, ours)
+	}
+	return text
+}
+
 // manage runs Django's commands with the variables of the guide.
 const manage = "set -a; . ./shop.env; . ./secrets.env\npython src/manage.py "
 
@@ -53,19 +66,12 @@ func TestTheDjangoGuide(t *testing.T) {
 	mocks := startVendors(t)
 	site := port.Free(t, 1)[0]
 
-	text := examples.Page(t, "django.md")
-	for pattern, ours := range map[string]string{
+	text := withAddresses(t, examples.Page(t, "django.md"), map[string]string{
 		`PGHOST=.*`:      "PGHOST=" + db.host,
 		`PGPORT=.*`:      "PGPORT=" + db.port,
 		`SENTRY_DSN=.*`:  "SENTRY_DSN=" + mocks.variables()["SENTRY_DSN"],
 		`127.0.0.1:8000`: site,
-	} {
-		printed := regexp.MustCompile(pattern).FindString(text)
-		if printed == "" {
-			t.Fatalf("the guide has no address like %s", pattern)
-		}
-		text = strings.ReplaceAll(text, printed, ours)
-	}
+	})
 	u := newUser(t)
 	must(t, os.CopyFS(u.dir, os.DirFS("testdata/django_app")))
 	g := &guide{user: u, blocks: examples.Blocks(text)}
