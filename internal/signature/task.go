@@ -5,6 +5,9 @@ import "github.com/belfryhq/belfry/eventlog"
 // Envelope is the field of a task's data that has the rest of its message. It is no argument, but may contain some.
 const Envelope = "_celery"
 
+// DjangoArgs is the field of a Django task's data that lists which of the other fields are passed by position.
+const DjangoArgs = "_django_args"
+
 // Of returns the signature of a task or of stored code.
 func Of(f *eventlog.FunctionSpec) Signature {
 	if f.IsTask() {

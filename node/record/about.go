@@ -42,7 +42,7 @@ func Summary(data jsontext.Value) string {
 		}
 		within, read := d.StackIndex(d.StackDepth())
 		isName := within == '{' && read%2 == 1
-		if isName && d.StackDepth() == 1 && token.String() == signature.Envelope {
+		if isName && d.StackDepth() == 1 && (token.String() == signature.Envelope || token.String() == signature.DjangoArgs) {
 			if d.SkipValue() != nil {
 				break
 			}

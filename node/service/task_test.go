@@ -47,6 +47,8 @@ func TestTasksAreFunctions(t *testing.T) {
 			item.create {"name":"a","after":"1h","function":"mail"} => {"note":"the function mail needs \"to\"…"}
 			item.create {"name":"b","after":"1h","function":"mail","data":{"_celery":{"id":"b","args":["ann"]},"copies":2}} => {"note":null}
 			item.list {"name":"b"} => {"records":[{"about":"copies: 2"}]}
+			item.create {"name":"c","after":"1h","function":"mail","data":{"to":"ann","_django_args":["to"]}} => {"note":null}
+			item.list {"name":"c"} => {"records":[{"about":"to: ann"}]}
 			function.update {"id":"mail","task":{"name":"shop.mail"}} => {"version":2,"data_fields":null}
 			item.create {"name":"a","after":"1h","function":"mail"} => {"note":null}`,
 		"stored code becomes a task and back": `

@@ -9,7 +9,7 @@ import typing
 import valstorm
 
 # These import a library that this Python may not have. make libraries uses their names.
-INTEGRATIONS = {"valstorm.celery"}
+INTEGRATIONS = {"valstorm.celery", "valstorm.django"}
 
 
 def public(thing):

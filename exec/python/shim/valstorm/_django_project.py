@@ -6,14 +6,24 @@ import os
 import sys
 from importlib import import_module
 from importlib.util import find_spec
-from typing import Any
+from typing import Any, Callable
 
 from valstorm._application import Application
 
 
-def needs_setup(error: Exception) -> bool:
-    """Whether an import has failed because it needs django.setup(), as that of a model does."""
-    return isinstance(error, getattr(sys.modules.get("django.core.exceptions"), "AppRegistryNotReady", ()))
+def with_setup_if_needed(do_import: Callable[[], None]) -> None:
+    """A module with models needs Django's setup first. One like wsgi.py must come first, as it chooses the settings."""
+    try:
+        do_import()
+        return
+    except Exception as error:
+        if not isinstance(error, getattr(sys.modules.get("django.core.exceptions"), "AppRegistryNotReady", ())):
+            raise
+        if sys.modules["django.apps"].apps.loading:  # the setup itself has failed
+            raise
+
+    set_up()
+    do_import()
 
 
 def is_configured() -> bool:
@@ -49,7 +59,7 @@ def import_tasks() -> None:
         import_module(settings.ROOT_URLCONF)
 
 
-class DjangoProject(Application):
+class Connections(Application):
     """Closes the connections that the import has opened. Workers would share them, and read each other's rows."""
 
     def describe(self) -> dict[str, Any]:

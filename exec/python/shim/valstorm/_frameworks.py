@@ -8,21 +8,28 @@ from functools import reduce
 from importlib import import_module
 from importlib.util import find_spec
 
+from valstorm import _django_project
 from valstorm._application import Application, Combined
 
 
 def load(name: str) -> Application:
     """Imports the application that --app names."""
     log_handlers = list(logging.getLogger().handlers)  # the application may remove them
-    _import(name)
+    _django_project.with_setup_if_needed(lambda: _import(name))
 
     parts = _celery(name, log_handlers)
+    parts += _django(log_handlers, has_celery=bool(parts))
     parts += _typed()  # last, since the other frameworks import further modules
+
+    if _django_project.is_configured():
+        if not parts:
+            raise LookupError('%s has no tasks for Belfry: set BACKEND in TASKS to "valstorm.django.Backend"' % name)
+        parts.append(_django_project.Connections())
 
     if not parts:
         raise LookupError(
             "%s has no tasks, and is not a Celery application: name a module that imports your tasks, such as"
-            " shop.tasks, or the Celery object, as in shop.celery:app" % name
+            " shop.tasks or Django's shop.wsgi, or the Celery object, as in shop.celery:app" % name
         )
     return Combined(parts)
 
@@ -52,6 +59,22 @@ def _celery(name: str, log_handlers: list[logging.Handler]) -> list[Application]
 
     app = find(name)
     return [] if app is None else [CeleryApplication(app, log_handlers)]
+
+
+def _django(log_handlers: list[logging.Handler], has_celery: bool) -> list[Application]:
+    if not _django_project.is_configured():
+        return []
+
+    _django_project.set_up()
+    has_backend = _django_project.has_our_backend()
+    if has_backend or not has_celery:  # a Celery application says itself which modules to import
+        _django_project.import_tasks()
+    if not has_backend:
+        return []
+
+    from valstorm.django._application import DjangoTasks
+
+    return [DjangoTasks(log_handlers)]
 
 
 def _typed() -> list[Application]:

@@ -79,6 +79,9 @@ class Backend(BaseTaskBackend):
         task = find_task(record.get("function", {}).get("name", ""))
         if task is None:
             raise TaskResultDoesNotExist(result_id)
+        if {"data", "result"} & set(record.get("hidden", ())):
+            raise BelfryError("forbidden", "your role may not see the result of %s: use another token" % result_id)
+
         return stored_result(changed(task, backend=self.alias), {**record, "id": result_id})
 
     def _transaction(self) -> Any:
