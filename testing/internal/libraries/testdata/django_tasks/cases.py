@@ -17,6 +17,7 @@ from shop import jobs
 
 belfry = Client()
 LATER = datetime.now(UTC).replace(microsecond=0) + timedelta(days=2)
+DISCONNECT_WORKERS = "select pg_terminate_backend(pid, 120000) from pg_stat_activity where query ~ '^SELECT COUNT'"
 
 
 def finished(result):
@@ -70,7 +71,7 @@ class Results(unittest.TestCase):
 
     def test_plain_data_and_reruns_have_results_of_their_own(self):
         item = belfry.wait(belfry.enqueue("shop.jobs.succeed_in", attempt=1))
-        rerun = belfry.wait(belfry.run.retry(item["run"], force=True))
+        rerun = belfry.wait(belfry.run.retry(item["run"]))
         for record in item, rerun:
             self.assertEqual(jobs.succeed_in.get_result(record["id"]).return_value, record["id"])
 
@@ -96,6 +97,11 @@ class Workers(unittest.TestCase):
         second = asyncio.run(jobs.echo.aget_result(finished(jobs.forward.enqueue("on")).return_value))
         self.assertEqual(finished(second).return_value[0], "on")
 
+    def test_async_tasks_share_a_worker(self):
+        belfry.function.update("shop.jobs.meet", runs_per_worker=2)
+        for result in [jobs.meet.enqueue(), jobs.meet.enqueue()]:
+            self.assertEqual(output_of(result), ["RUNNING NoneType", result.id, "SUCCESSFUL NoneType"])
+
     def test_a_task_of_another_backend_can_be_sent_to_belfry(self):
         self.assertNotEqual(finished(jobs.process_id.using(backend="default").enqueue()).return_value, os.getpid())
 
@@ -103,7 +109,7 @@ class Workers(unittest.TestCase):
         for task, args in [(jobs.echo, [1]), (jobs.count_orders, [])] * 2:
             self.assertEqual(finished(task.enqueue(*args)).errors, [])
             with connection.cursor() as cursor:
-                cursor.execute("select pg_terminate_backend(pid) from pg_stat_activity where query ~ '^SELECT COUNT'")
+                cursor.execute(DISCONNECT_WORKERS)
 
     def test_a_function_follows_the_definition_of_its_task(self):
         self.assertEqual(belfry.function.get("shop.jobs.echo")["pool"], "default")

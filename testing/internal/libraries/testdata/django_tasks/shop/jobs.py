@@ -1,3 +1,4 @@
+import asyncio
 import csv
 import os
 import sys
@@ -16,6 +17,7 @@ def server_pid():
 
 
 PID_OF_IMPORT = server_pid()
+both = asyncio.Barrier(2)
 
 
 @receiver([signals.task_started, signals.task_finished])
@@ -58,6 +60,12 @@ async def count_orders(fail=False):
 @task
 async def forward(value):
     return (await echo.aenqueue(value)).id
+
+
+@task(takes_context=True)
+async def meet(context):
+    await both.wait()
+    print(context.task_result.id)
 
 
 @task(backend="immediate")
