@@ -26,7 +26,7 @@ def mail() -> None:
     pass
 
 
-@valstorm.task(name="hang", timeout="1s")
+@valstorm.task(name="hang", timeout="3s")
 def hang() -> None:
     time.sleep(3600)
 
@@ -42,6 +42,6 @@ async def fetch(name: str) -> None:
         raise KeyError("confidential")
 
 
-@valstorm.task(name="stall", runs_per_worker=5, timeout="1s")
+@valstorm.task(name="stall", runs_per_worker=5, timeout="3s")
 async def stall() -> None:
     await asyncio.sleep(3600)
