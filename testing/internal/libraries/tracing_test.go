@@ -165,6 +165,22 @@ async def work(n, fail):
 	spans.expect(t, "0x00f067aa0ba902b7/run stored completed", "/run stored completed", "/run stored waiting", "/run stored failed ValueError")
 }
 
+func TestAContextThatAFunctionAttachesOnceServesEachRun(t *testing.T) {
+	begin(t)
+	const code = `from opentelemetry import baggage, context, trace
+tokens = []
+
+def work(n, fail):
+    if not tokens:
+        tokens.append(context.attach(baggage.set_baggage("shop", "berlin")))
+    assert baggage.get_baggage("shop") == "berlin"
+`
+	f := startWorkers(t, interpreter(t), nil).function("baggage", code)
+
+	f.run(t, input{n: 1})
+	f.run(t, input{n: 2})
+}
+
 func TestBelfryDoesNotImportOpenTelemetry(t *testing.T) {
 	begin(t)
 	const code = "import sys, valstorm.client\ndef work(n, fail):\n    assert valstorm.run.trace and 'opentelemetry' not in sys.modules\n"

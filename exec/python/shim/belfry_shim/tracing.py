@@ -37,7 +37,10 @@ class AttemptSpan:
         has_provider = self._span.get_span_context().is_valid and self._span is not parent
         if not has_provider:  # the code may still have one of its own, or set one up later
             self._span = self._api.INVALID_SPAN
-        self._token = sys.modules[CONTEXT].attach(self._api.set_span_in_context(self._span if has_provider else parent))
+
+        context = self._api.set_span_in_context(self._span if has_provider else parent)
+        context.of_belfry = True  # the contexts that code derives from it copy only its items
+        self._token = sys.modules[CONTEXT].attach(context)
 
     def detach(self) -> None:
         """Call it in the context of `begin`, if that context serves further runs."""
@@ -86,8 +89,8 @@ def begin(spec: dict[str, Any], seeded: bool = False) -> AttemptSpan | None:
 
 
 def is_context(value: object) -> bool:
-    """Whether a context variable is that of OpenTelemetry, which `begin` sets for each run."""
-    return type(value) is getattr(sys.modules.get(CONTEXT), "Context", None)
+    """Whether `begin` has given a context variable this value, so that it is no setup of the code."""
+    return type(value) is getattr(sys.modules.get(CONTEXT), "Context", None) and hasattr(value, "of_belfry")
 
 
 def flush() -> None:
