@@ -6,7 +6,6 @@ import (
 
 	"github.com/nats-io/nuid"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/tracecontext"
 )
@@ -21,7 +20,8 @@ func WithRequestID(ctx context.Context, id string) context.Context {
 
 // WithTrace sends a W3C trace context with each request. The items and runs that they create get it. An invalid one is ignored.
 func WithTrace(ctx context.Context, traceparent, tracestate string) context.Context {
-	return tracecontext.With(ctx, tracecontext.Valid(eventlog.Trace{Parent: traceparent, State: tracestate}))
+	headers := map[string][]string{"traceparent": {traceparent}, "tracestate": {tracestate}}
+	return tracecontext.With(ctx, tracecontext.Read(headers))
 }
 
 type progressKey struct{}
