@@ -30,18 +30,6 @@ func runErrors() []runError {
 			guide:   "retries.md",
 		},
 		{
-			name:    "NotAsync",
-			meaning: "The function has `runs_per_worker`, but is not `async`. Belfry did not call it, and does not retry.",
-			remedy:  "Write `async def`, also for the wrappers of its decorators, or remove the setting.",
-			guide:   "async.md",
-		},
-		{
-			name:    "StepsUnavailable",
-			meaning: "The function has `runs_per_worker`, and used a step, a wait or a call. Belfry does not retry.",
-			remedy:  "Remove the setting, or move the steps to a function that calls this one.",
-			guide:   "async.md",
-		},
-		{
 			name:    "ExecuteMissing",
 			meaning: "After Belfry loaded the code, the name `execute` was missing or was not a function.",
 			remedy:  "Define `execute(current_user, **kwargs)` at the top level, and do not assign another value to that name.",
@@ -94,6 +82,12 @@ func runErrors() []runError {
 			meaning: "A process of the run needed more memory than the function's `memory_limit` allows. Or the executor was about to run out of memory, and this was its largest run. Belfry also reports Python's `MemoryError` under this name.",
 			remedy:  "Process the data in smaller parts, or raise `memory_limit`. If the message names the executor, give it more memory, or lower the function's `slots`.",
 			guide:   "retries.md",
+		},
+		{
+			name:    "NotAsync",
+			meaning: "The function has `runs_per_worker`, but is not `async`. Belfry did not call it, and does not retry.",
+			remedy:  "Write `async def`, also for the wrappers of its decorators, or remove the setting.",
+			guide:   "async.md",
 		},
 		{
 			name:    "PackagesUnavailable",
@@ -184,6 +178,12 @@ func runErrors() []runError {
 			meaning: "The leader did not store a step, because the run has reached its size limit or another attempt has taken over. The message says which.",
 			remedy:  "If the run is too large, split the work as for [TooManySteps](#toomanysteps). The step's code has already run, so a rerun executes it again.",
 			guide:   "steps.md",
+		},
+		{
+			name:    "StepsUnavailable",
+			meaning: "The function has `runs_per_worker`, and used a step, a wait or a call. Belfry does not retry.",
+			remedy:  "Remove the setting, or move the steps to a function that calls this one.",
+			guide:   "async.md",
 		},
 		{
 			name:    "Timeout",
