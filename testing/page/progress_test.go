@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -28,7 +30,7 @@ def execute(current_user, gates, **kwargs):
 func TestTheBarFollowsARunThroughAWaitToItsFailure(t *testing.T) {
 	p, c := startNode(t)
 	gates := t.TempDir()
-	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("import"), Code: new(progressCode)}))(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("import"), Code: new(progressCode), Timeout: new("1h")}))(t)
 	item := must(c.Items().Create(patient(t), api.ItemInput{
 		Name: new("March"), RunDateTime: new("2020-01-01T00:00:00Z"), Function: &api.RefInput{IDOrName: "import"},
 		Data: api.JSON(map[string]string{"gates": gates}),
@@ -50,8 +52,9 @@ func TestTheBarFollowsARunThroughAWaitToItsFailure(t *testing.T) {
 	u.sees("25% (500 of 2,000)")
 	u.screenshot("timeline")
 
-	u = visit(t, p, "/items/"+item.ID)
-	u.sees("25% (500 of 2,000)", "<b>orders.csv</b>")
+	u.run(chromedp.Evaluate(`document.querySelector(".line a[data-row]").click()`, nil))
+	u.click("a scheduled item")
+	u.sees("Output and attempts", "25% (500 of 2,000)", "<b>orders.csv</b>")
 	u.click("Output and attempts")
 	u.sees("Copy link", "25%")
 

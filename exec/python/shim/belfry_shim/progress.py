@@ -59,7 +59,7 @@ class Reporter:
         self._timer = timer
 
         self._value: tuple[float, float | None, str] | None = None
-        self._sent = self._value
+        self._sent: object = None
         self._sending = RLock()
         self._due = 0.0  # when a caller may send again
         self._waits_for_timer = False

@@ -41,9 +41,11 @@ class Reporting(unittest.TestCase):
         self.sent = []
         self.later = []
         self.has_room = True
-        self.reporter = progress.Reporter(
-            lambda progress: self.sent.append(progress["done"]), lambda: self.has_room, mock.Mock(call_soon=self.later.append)
-        )
+        timer = mock.Mock(call_soon=self.later.append)
+        self.reporter = progress.Reporter(self.send, lambda: self.has_room, timer)
+
+    def send(self, progress):
+        self.sent.append(progress["done"])
 
     def test_many_calls_send_few_messages_and_the_timer_sends_the_last(self):
         for done in range(1000):
