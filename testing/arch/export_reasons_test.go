@@ -29,11 +29,6 @@ func exportReasons() map[string]string {
 		"projection.State.Overdue":           "node/service lists the runs, and node/command counts them",
 		"node/query.Reader.Health":           "node/service serves it",
 
-		"eventlog.Progress":                  "the API and events have it as JSON",
-		"eventlog.Progress.Done":             "the API and events have it as JSON",
-		"eventlog.Progress.Total":            "the API and events have it as JSON",
-		"eventlog.Progress.Note":             "the API and events have it as JSON",
-		"eventlog.Ended.Progress":            "the API and events have it as JSON",
 		"exec/wire.Progress":                 "executors send it to the nodes as JSON",
 		"exec/wire.Progress.Done":            "executors send it to the nodes as JSON",
 		"exec/wire.Progress.Total":           "executors send it to the nodes as JSON",
