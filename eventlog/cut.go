@@ -64,6 +64,8 @@ const (
 	RestatedMessage      = "message"       // the id of a message with an open item
 	RestatedMessageItems = "message_items" // likewise
 
+	RestatedCall = "call" // job/number: see CallRow
+
 	RestatedMissedMessage = "missed_message" // the rules that have missed a message
 	RestatedKeyCanceled   = "key_canceled"   // the position of a key's last cancel
 	RestatedMergedID      = "merged_id"      // the id in an ItemMerged

@@ -248,6 +248,9 @@ var eventTypes = []struct {
 	{"belfry.item.file_attached", empty[FileAttached]},
 	{"belfry.run.file_attached", empty[FileAttached]},
 	{"belfry.item.merged", empty[ItemMerged]},
+	{"belfry.item.calls_staged", empty[CallsStaged]},
+	{"belfry.run.calls_staged", empty[CallsStaged]},
+	{"belfry.run.work_copied", empty[WorkCopied]},
 }
 
 func empty[P any, T interface {

@@ -17,7 +17,7 @@ type Partial struct {
 
 // Replaces says that a step has all results of a Partial. One that has failed as a whole has none.
 func (s *RunStep) Replaces(partial *Partial) bool {
-	return partial != nil && s.Name == partial.Name && s.Result != nil
+	return partial != nil && s.Name == partial.Name && (s.Result != nil || s.FanOut.Calls > 0)
 }
 
 // JournalOf finds the steps among the events of an item or a run.

@@ -147,7 +147,7 @@ func (e *Event) Level() int {
 	if d, ok := e.Data.(*MessageSent); ok && d.Rule != "" {
 		return LevelRuns
 	}
-	if e.hasNewDayRules() {
+	if e.hasNewDayRules() || e.ofFanOuts() {
 		return levelKeptWorkers
 	}
 	if e.ofJobRoles() {

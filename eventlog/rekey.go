@@ -11,6 +11,7 @@ type ClusterRekeyed struct {
 type RekeyedValue struct {
 	Record string `json:"record"`        // the id of a secret, an item or a run
 	Step   int    `json:"step,omitzero"` // the number of a step; 0 for the record itself
+	Call   int    `json:"call,omitzero"` // in place of Step: the number of a CallRow
 	// Replaces is the Digest of the former ciphertext. If the record has lost that one meanwhile, nothing changes.
 	Replaces   string `json:"replaces"`
 	Ciphertext string `json:"ciphertext"`

@@ -40,6 +40,8 @@ type RunCreated struct {
 	// KeptCalls and Answers are kept like Steps. From LevelKeptWork on, KeptCalls stands in place of Partial.
 	KeptCalls []KeptCalls      `json:"kept_calls,omitzero"`
 	Answers   []ScheduleAnswer `json:"answers,omitzero"`
+	// CopyFrom stands in place of both if they are large. WorkCopied events bring them from this job, before the first claim.
+	CopyFrom string `json:"copy_from,omitzero"`
 	// Continues is the run from which a called run keeps all these: see Call.Run.
 	Continues string `json:"continues,omitzero"`
 

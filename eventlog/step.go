@@ -49,6 +49,8 @@ type RunStep struct {
 	InPlaceOf []string `json:"in_place_of,omitzero" cbor:"in_place_of,omitempty"`
 	// Masks are those of Result. Only events have them.
 	Masks Masks `json:"masks,omitzero" cbor:"masks,omitempty"`
+	// FanOut stands in place of Result, Failures and Masks if a StepCallEach is too large for them.
+	FanOut FanOut `json:"fan_out,omitzero" cbor:"fan_out,omitzero"`
 }
 
 // Size is about how many bytes the step takes in the message that lets its run go on.
@@ -138,6 +140,11 @@ type Calls struct {
 	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"` // for the RunStep
 	// Trace is the W3C trace context of the span that calls. Without it, the calls get that of their caller.
 	Trace *Trace `json:"trace,omitzero" cbor:"trace,omitempty"`
+
+	// Spills lets the results move into rows when they outgrow the run's steps. Without it, the step fails then.
+	Spills bool `json:"spills,omitzero" cbor:"spills,omitempty"`
+	// Staged stands in place of List: the CallsStaged events of the attempt have that many calls.
+	Staged int `json:"staged,omitzero" cbor:"staged,omitempty"`
 }
 
 // Call is one of Calls. It has Data, or the Result that it gave in the run that this one repeats: then it does not run.
@@ -148,6 +155,8 @@ type Call struct {
 	Kept   string         `json:"mark,omitzero"`                         // in place of Data: its Mark
 	// Run has done this call for the run that this one repeats, without a result. The new run keeps its finished work.
 	Run string `json:"run,omitzero" cbor:"run,omitempty"`
+	// Row is the number of the CallRow with the true Result and Masks of a kept call. Result is null then.
+	Row int `json:"row,omitzero" cbor:"row,omitempty"`
 }
 
 // KeptCalls are the calls of a step that has failed or was canceled, as a rerun keeps them. Each has its mark, and a Result
@@ -157,6 +166,8 @@ type KeptCalls struct {
 	List []Call `json:"list"`
 	// Target is the id of their function or automation. It is "" for the calls of a Partial.
 	Target string `json:"target,omitzero"`
+	// FanOut stands in place of List in the record of the run that has made the calls.
+	FanOut FanOut `json:"fan_out,omitzero" cbor:"fan_out,omitzero"`
 }
 
 // Mark is a short text that is the same for calls with the same data.

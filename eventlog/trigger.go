@@ -128,6 +128,7 @@ type TriggerFired struct {
 	Steps         []RunStep        `json:"steps,omitzero"`
 	KeptCalls     []KeptCalls      `json:"kept_calls,omitzero"`
 	Answers       []ScheduleAnswer `json:"answers,omitzero"`
+	CopyFrom      string           `json:"copy_from,omitzero"`
 	InheritedUser *FormerUser      `json:"inherited_user,omitzero"`
 }
 

@@ -21,7 +21,7 @@ func (h *schedulingHarness) wantRefusal(code string) {
 
 func TestARunEnqueuesMoreThanItMaySchedule(t *testing.T) {
 	inSchedulingBubble(t, func(h *schedulingHarness) {
-		for n := range wire.ScheduleMax + 1 {
+		for n := range wire.ScheduledItemsMax + 1 {
 			h.schedule(h.t.Context(), clientRequest(n))
 			if !h.isWaiting() {
 				h.t.Fatalf("request %d has ended with %+v", n, <-h.results)

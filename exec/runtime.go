@@ -69,6 +69,8 @@ type Callbacks struct {
 	Schedule func(ctx context.Context, item wire.Item) (wire.CallbackResult, error)
 	// Step is Schedule for a step that the code has done. One call at a time.
 	Step func(ctx context.Context, step wire.Step) (wire.CallbackResult, error)
+	// Calls is Schedule for a portion of a large call_each. One call at a time.
+	Calls func(ctx context.Context, calls wire.CallsRequest) (wire.CallbackResult, error)
 	// File is Schedule for a chunk of a file that the code attaches or reads. One call at a time.
 	File func(ctx context.Context, file wire.FileRequest) (wire.CallbackResult, error)
 	// Stopping is closed when the executor begins to stop. The attempt then begins no further step: it ends as HandedBack.

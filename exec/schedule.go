@@ -48,7 +48,7 @@ func (q *questions) ask(ctx context.Context, r *wire.Run, names map[string]bool,
 	}
 	number, answer := q.begin(names, item.Identity())
 	if answer == nil {
-		return refuse("too_large", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax), nil
+		return refuse("too_large", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduledItemsMax), nil
 	}
 	return q.send(ctx, r, wire.CallbackRequest{Number: number, Item: item}, answer)
 }
@@ -58,6 +58,14 @@ func (q *questions) stepsOf(r *wire.Run) func(context.Context, wire.Step) (wire.
 	return func(ctx context.Context, step wire.Step) (wire.CallbackResult, error) {
 		number, answer := q.begin(map[string]bool{}, step.Name) // the leader bounds the steps
 		return q.send(ctx, r, wire.CallbackRequest{Number: number, Step: &step}, answer)
+	}
+}
+
+// callsOf returns what the code of an attempt calls to move a portion of a call_each.
+func (q *questions) callsOf(r *wire.Run) func(context.Context, wire.CallsRequest) (wire.CallbackResult, error) {
+	return func(ctx context.Context, calls wire.CallsRequest) (wire.CallbackResult, error) {
+		number, answer := q.begin(map[string]bool{}, "") // the leader bounds the calls
+		return q.send(ctx, r, wire.CallbackRequest{Number: number, Calls: &calls}, answer)
 	}
 }
 
@@ -71,7 +79,7 @@ func (q *questions) send(ctx context.Context, r *wire.Run, ask wire.CallbackRequ
 	}
 
 	every := q.repeatEvery
-	if ask.File != nil {
+	if ask.File != nil || ask.Calls != nil {
 		every *= chunkPatience
 	}
 
@@ -94,7 +102,7 @@ func (q *questions) send(ctx context.Context, r *wire.Run, ask wire.CallbackRequ
 func (q *questions) begin(names map[string]bool, name string) (number uint64, answer <-chan wire.CallbackResult) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !names[name] && len(names) >= wire.ScheduleMax {
+	if !names[name] && len(names) >= wire.ScheduledItemsMax {
 		return 0, nil
 	}
 	names[name] = true

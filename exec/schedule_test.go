@@ -175,13 +175,13 @@ func TestLimitsOfWhatARunSchedules(t *testing.T) {
 		if q := h.newQuestions(); len(q) > 0 {
 			t.Errorf("got %d questions for items that are too large, want none", len(q))
 		}
-		for n := range wire.ScheduleMax + 1 {
+		for n := range wire.ScheduledItemsMax + 1 {
 			h.schedule(h.t.Context(), item(fmt.Sprint(n)))
-			if n < wire.ScheduleMax {
+			if n < wire.ScheduledItemsMax {
 				h.answer(h.newQuestions()[0], "sci_1", nil)
 			}
-			if got := <-h.results; (got.answer.Error != nil) != (n == wire.ScheduleMax) {
-				t.Fatalf("item %d: got %+v, want an error only after %d items", n, got, wire.ScheduleMax)
+			if got := <-h.results; (got.answer.Error != nil) != (n == wire.ScheduledItemsMax) {
+				t.Fatalf("item %d: got %+v, want an error only after %d items", n, got, wire.ScheduledItemsMax)
 			}
 		}
 		h.schedule(h.t.Context(), item("7")) // the same item again does not count

@@ -37,7 +37,7 @@ func (s *series) begin(ctx context.Context, a *attempt) Callbacks {
 	questions := s.slots.questions
 	return Callbacks{
 		Log: observed(s.out.add, s.slots.observer, a.run), Unfinished: s.out.begin, Schedule: questions.ofRun(s.run), Step: questions.stepsOf(s.run),
-		File: questions.filesOf(s.run), Progress: a.progress.set, Stopping: s.slots.stopping, GraceOver: s.slots.graceOver, Series: s,
+		File: questions.filesOf(s.run), Calls: questions.callsOf(s.run), Progress: a.progress.set, Stopping: s.slots.stopping, GraceOver: s.slots.graceOver, Series: s,
 	}
 }
 

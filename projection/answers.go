@@ -7,7 +7,7 @@ import (
 )
 
 // answersMax bounds LiveJob.Answers. An attempt may schedule half as many items, so a replay needs no more.
-const answersMax = 2000
+const answersMax = 20_000
 
 // errorScheduleRefused is the type of the exception with which Python reports a refusal.
 const errorScheduleRefused = "ScheduleRefused"
@@ -16,7 +16,9 @@ const errorScheduleRefused = "ScheduleRefused"
 func (job *Job) applyToAnswers(e *eventlog.Event) {
 	switch d := e.Data.(type) {
 	case *eventlog.RunCreated:
-		job.Live.Answers = d.Answers
+		job.Live.Answers = slices.Clip(d.Answers)
+	case *eventlog.WorkCopied:
+		job.Live.Answers = append(job.Live.Answers, d.Answers...)
 	case *eventlog.ScheduleAnswered:
 		job.addAnswer(d.Answer)
 	case *eventlog.RetryScheduled:
@@ -41,7 +43,7 @@ func (job *Job) addAnswer(answer eventlog.ScheduleAnswer) {
 		answers = slices.Concat(answers[:n], answers[n+1:])
 	}
 
-	job.Live.Answers = append(slices.Clip(answers), answer)
+	job.Live.Answers = append(answers, answer)
 }
 
 // dropUncaughtRefusal lets a retry ask again if a refusal has failed the attempt. Else no retry could succeed. A refusal stays

@@ -125,6 +125,10 @@ func nextEventFault(job *Job, e *eventlog.Event, payload eventlog.Payload) strin
 		return endFault(job, d.RunAttempt)
 	case *eventlog.Suspended:
 		return endFault(job, d.RunAttempt)
+	case *eventlog.CallsStaged:
+		return endFault(job, d.RunAttempt)
+	case *eventlog.WorkCopied:
+		return mustBe(job, Queued)
 	case *eventlog.FileAttached:
 		return endFault(job, d.RunAttempt)
 	case *eventlog.StepEnded:

@@ -28,10 +28,16 @@ type Calls struct {
 
 	// Masks are those of Results as a list. An event replaces them.
 	Masks eventlog.Masks `json:"masks,omitzero" cbor:"70,keyasint,omitempty"`
+
+	// FanOut is set if the calls are rows, so that the end of one does not write them all. Of the fields above, only Asked
+	// and Open apply then, and Failures has only the one with the lowest index.
+	FanOut    eventlog.FanOut `json:"fan_out,omitzero" cbor:"110,keyasint,omitzero"`
+	Unstarted []int           `json:"unstarted,omitzero" cbor:"111,keyasint,omitempty"` // the indexes of those left to start
+	Failed    int             `json:"failed,omitzero" cbor:"112,keyasint,omitempty"`
 }
 
 const (
-	// CallBytesMax bounds the memory of Calls. A run may not have more results.
+	// CallBytesMax bounds the memory of Calls. More results spill into rows, or fail their step.
 	CallBytesMax = 256 << 10
 	// callErrorMax bounds the type and the message of a failed call, in bytes, so that a thousand fit.
 	callErrorMax = 150
@@ -63,30 +69,54 @@ func (c *Calls) advance(from int) {
 	}
 }
 
+// Count is the number of all calls.
+func (c *Calls) Count() int { return len(c.Results) + c.FanOut.Calls }
+
+func (c *Calls) hasUnstarted() bool { return c.Asked.List != nil || len(c.Unstarted) > 0 }
+
+func (c *Calls) isLeftToStart(index int) bool {
+	return index >= c.Next && index < len(c.Asked.List) && c.Asked.List[index].Result == nil
+}
+
+func (c *Calls) hasRoom() bool { return c.Bytes <= CallBytesMax || c.Asked.Spills }
+
 // ended takes the end of a call.
 func (c *Calls) ended(index int, e *eventlog.Event) {
 	c.Open--
-	failure := eventlog.CallFailure{Index: index}
-	switch d := e.Data.(type) {
-	case *eventlog.Completed:
+
+	if d, completed := e.Data.(*eventlog.Completed); completed {
 		c.Bytes += len(d.Result) + d.Masks.Size()
-		if c.Bytes <= CallBytesMax {
+		if c.hasRoom() {
 			c.Results[index] = d.Result
 			c.Masks = append(slices.Clip(c.Masks), d.Masks.InList(index)...)
 			c.setRun(index, "")
 		}
 		return
-	case *eventlog.Failed:
-		failure.Type, failure.Message = d.Error.Type, d.Error.Message
-	case *eventlog.Canceled:
-		failure.Type, failure.Message = "Canceled", cmp.Or(d.Reason, "the run was canceled")
 	}
-	if len(c.Results) > 1 {
-		failure.Type, failure.Message = shorten(failure.Type), shorten(failure.Message)
-	}
-	if c.Bytes += failure.Size(); c.Bytes <= CallBytesMax {
+
+	failure := c.failureOf(index, e)
+	c.Bytes += failure.Size()
+	if c.hasRoom() {
 		c.Failures = append(c.Failures, failure)
 	}
+}
+
+func (c *Calls) failureOf(index int, e *eventlog.Event) eventlog.CallFailure {
+	failure := eventlog.CallFailure{Index: index}
+	switch d := e.Data.(type) {
+	case *eventlog.Failed:
+		failure.Type = d.Error.Type
+		failure.Message = d.Error.Message
+	case *eventlog.Canceled:
+		failure.Type = "Canceled"
+		failure.Message = cmp.Or(d.Reason, "the run was canceled")
+	}
+
+	if c.Count() > 1 {
+		failure.Type = shorten(failure.Type)
+		failure.Message = shorten(failure.Message)
+	}
+	return failure
 }
 
 func shorten(text string) string {
@@ -96,10 +126,10 @@ func shorten(text string) string {
 	return strings.ToValidUTF8(text[:callErrorMax], "") + "…"
 }
 
-// HasCallsToStart says that a job is due for its calls to be created, and not for an attempt.
+// HasCallsToStart says that a job is due for its calls to be created or copied, and not for an attempt.
 func (job *Job) HasCallsToStart() bool {
-	calls := job.Progress().Calls
-	return calls != nil && calls.Asked.List != nil
+	have := job.Progress()
+	return have.Calls != nil && have.Calls.hasUnstarted() || have.Copy != nil && !have.Copy.Pruned
 }
 
 // tellCaller changes the run that waits for a job, after an event of the job.
@@ -115,19 +145,24 @@ func (s *State) tellCaller(job *Job, e *eventlog.Event) {
 		}
 		return
 	}
-	if caller.Progress().Calls == nil || by.Index < 0 || by.Index >= len(caller.Live.Progress.Calls.Results) {
+	if caller.Progress().Calls == nil || by.Index < 0 || by.Index >= caller.Live.Progress.Calls.Count() {
 		return
 	}
 	caller = s.jobs.edit(caller.ID)
-	calls := caller.Live.Progress.Calls
-	if e.Creates() {
+	switch calls := caller.Live.Progress.Calls; {
+	case calls.FanOut.Calls > 0:
+		s.updateCallRow(caller, by.Index, e)
+	case e.Creates():
 		calls.Open++
 		calls.setRun(by.Index, job.ID)
 		calls.advance(by.Index + 1)
-	} else {
+	default:
 		calls.ended(by.Index, e)
+		s.spillCalls(caller)
 	}
-	if caller.Live.Due = Never; calls.Open == 0 || calls.Asked.List != nil {
+
+	caller.Live.Due = Never
+	if calls := caller.Live.Progress.Calls; calls.Open == 0 || calls.hasUnstarted() {
 		caller.Live.Due = e.Time
 	}
 	s.due.keep(caller)

@@ -11,9 +11,10 @@ import (
 
 // Ciphertexts are those of a secret, a job or a step that code may still need.
 type Ciphertexts struct {
-	// Record and Step are as in eventlog.RekeyedValue. They may be empty if Values is.
+	// Record, Step and Call are as in eventlog.RekeyedValue. They may be empty if Values is.
 	Record string
 	Step   int
+	Call   int
 	Values []eventlog.EncryptedValue
 	Bytes  int // of the whole row
 }
@@ -21,12 +22,12 @@ type Ciphertexts struct {
 // LastRekey is the last commit with an eventlog.ClusterRekeyed, or 0.
 func (v *Snapshot) LastRekey() uint64 { return readHead(v.rows).Local.Rekeyed }
 
-// Ciphertexts visits all secrets, jobs and steps from a position on, each with its position. "" is the beginning.
+// Ciphertexts visits all secrets, jobs, steps and rows of calls from a position on, each with its position. "" is the beginning.
 //
 // The results of calls move from a job to its steps. Jobs come first, so a visit across several snapshots still finds them.
 func (v *Snapshot) Ciphertexts(from string) iter.Seq2[string, Ciphertexts] {
 	return func(yield func(string, Ciphertexts) bool) {
-		for _, prefix := range []string{prefixDefinition + entityKey(eventlog.EntitySecret, ""), prefixJob, prefixStep} {
+		for _, prefix := range []string{prefixDefinition + entityKey(eventlog.EntitySecret, ""), prefixJob, prefixStep, prefixCallRow} {
 			if from >= after(prefix) {
 				continue
 			}
@@ -45,13 +46,12 @@ func ciphertextsOf(prefix, key string, encoded []byte) Ciphertexts {
 	row := Ciphertexts{Bytes: len(encoded)}
 	_, encoded = splitStated(encoded)
 
-	if (prefix == prefixJob || prefix == prefixStep) && !bytes.Contains(encoded, []byte("***")) {
+	if (prefix == prefixJob || prefix == prefixStep || prefix == prefixCallRow) && !bytes.Contains(encoded, []byte("***")) {
 		return row // a mask comes with its masked result, so few rows need decoding
 	}
 
 	id, number, _ := strings.Cut(key, "/")
 	row.Record = id
-	row.Step, _ = strconv.Atoi(number) // only the key of a step has one
 
 	collect := replacer(func(value eventlog.EncryptedValue) eventlog.EncryptedValue {
 		row.Values = append(row.Values, value)
@@ -67,6 +67,12 @@ func ciphertextsOf(prefix, key string, encoded []byte) Ciphertexts {
 		var step Step
 		check(decoding.Unmarshal(encoded, &step))
 		collect.inMasks(step.Masks)
+		row.Step, _ = strconv.Atoi(number) // numberedKey has written it
+	case prefixCallRow:
+		var call eventlog.CallRow
+		check(decoding.Unmarshal(encoded, &call))
+		collect.inMasks(call.Masks)
+		row.Call = call.Number
 	default:
 		var secret Secret
 		check(decoding.Unmarshal(encoded, &secret))

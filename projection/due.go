@@ -24,7 +24,7 @@ type Due struct {
 	// StartsCalls says that the job is due for its calls to be created, and not for an attempt.
 	StartsCalls bool
 	NeedsSteps  bool // its own, or kept ones
-	HasChoices  bool // see Progress.Choices
+	HasChoices  bool // see Progress.Choices; also for Progress.Large, which needs the same executors
 	OfTrigger   bool
 	Draft       bool // see LiveJob.Draft
 	// Stale says that the job has had an event since. If it is still queued, the index has a new entry for it.
@@ -48,7 +48,7 @@ func dueOf(job *Job) *Due {
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), names: dueNames(job), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
-		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0,
+		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
 	}
 }
 

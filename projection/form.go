@@ -24,7 +24,7 @@ var form = sync.OnceValue(hashForm)
 func hashForm() string {
 	h := sha256.New()
 	_, _ = fmt.Fprintln(h, rowsVersion) // a hash never refuses
-	for _, row := range []any{head{}, Job{}, Step{}, Trigger{}, Deletion{}, ruleTally{}, MissedMessage{}, family{}, gateRow{}, Version{}, Scheduled{}, keyBegan{}, RecordChange{}, SkippedSpan{}, Secret{}, Variable{}, work.Row{}} {
+	for _, row := range []any{head{}, Job{}, Step{}, eventlog.CallRow{}, Trigger{}, Deletion{}, ruleTally{}, MissedMessage{}, family{}, gateRow{}, Version{}, Scheduled{}, keyBegan{}, RecordChange{}, SkippedSpan{}, Secret{}, Variable{}, work.Row{}} {
 		describe(h, reflect.TypeOf(row), map[reflect.Type]bool{})
 	}
 	for _, kind := range eventlog.Kinds() {

@@ -126,7 +126,7 @@ type LiveJob struct {
 	CancelReason string `json:"cancel_reason" cbor:"cancel_reason,omitempty"`
 	// ArrivedInHold is the Hold.Since of the last hold during which the job was created or counted a message; else 0.
 	ArrivedInHold eventlog.Time `json:"arrived_in_hold" cbor:"arrived_in_hold,omitempty"`
-	// Answers are those of valstorm.schedule, outside of finished steps. An event replaces the list.
+	// Answers are those of valstorm.schedule, outside of finished steps. An event replaces the list, or appends to it.
 	Answers []eventlog.ScheduleAnswer `json:"answers" cbor:"answers,omitempty"`
 	// Files are those that the run has attached, oldest first. An event replaces the list.
 	Files []File `json:"files,omitzero" cbor:"files,omitempty"`
@@ -227,6 +227,7 @@ func (job *Job) Copy() Job {
 	c := *job
 	if job.Live != nil {
 		live := *job.Live
+		live.Answers = slices.Clip(live.Answers)
 		if live.Run != nil {
 			run := *live.Run
 			live.Run = &run
@@ -298,6 +299,10 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.suspended(e, d)
 	case *eventlog.StepEnded:
 		job.stepEnded(e, d)
+	case *eventlog.CallsStaged:
+		job.callsStaged(d)
+	case *eventlog.WorkCopied:
+		job.workCopied(d)
 	case *eventlog.FileAttached:
 		job.fileAttached(e, d)
 	case *eventlog.Signaled:
@@ -358,11 +363,12 @@ func (job *Job) fired(e *eventlog.Event, d *eventlog.TriggerFired, seq uint64) {
 			ItemSpec: eventlog.ItemSpec{Data: d.Data, RunningUser: eventlog.UserID(d.RunningUser), Retry: d.Retry, Priority: d.Priority, StartWithin: d.StartWithin},
 			Name:     d.Name, CreatedBy: e.Actor, ModifiedBy: e.Actor, Modified: e.Time,
 			Due: max(d.ScheduledFor, d.Due), TimeZone: d.TimeZone, FirstDue: d.MovedFrom, Manual: d.Manual, FiredBy: e.Revision,
-			Continues: d.Continues, Answers: d.Answers, InheritedUser: d.InheritedUser,
+			Continues: d.Continues, Answers: slices.Clip(d.Answers), InheritedUser: d.InheritedUser,
 		},
 	}
 	job.Live.Trace = d.Trace
 	job.countKeptSteps(d.Steps, nil, d.KeptCalls)
+	job.beginCopy(d.CopyFrom)
 }
 
 // called makes the run of a call.
@@ -396,6 +402,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.Work = d.Work
 	l.OtherUser = d.OtherUser
 	job.countKeptSteps(d.Steps, d.Partial, d.KeptCalls)
+	job.beginCopy(d.CopyFrom)
 	if d.RetryOf != "" {
 		job.Batch = BatchOf(e.Cause, e.Actor)
 	}

@@ -13,12 +13,11 @@ func (c *Calls) Kept(step string) *eventlog.KeptCalls {
 	}
 
 	masks := c.Masks.ByElement()
-	kept := &eventlog.KeptCalls{Step: step, Target: c.Asked.Function.ID + c.Asked.Automation.ID}
+	kept := &eventlog.KeptCalls{Step: step, Target: c.Asked.Function.ID + c.Asked.Automation.ID, FanOut: c.FanOut}
 	for n, mark := range c.Marks {
 		call := eventlog.Call{Kept: mark, Run: c.Runs[n]}
 
-		isLeftToStart := n >= c.Next && n < len(c.Asked.List) && c.Asked.List[n].Result == nil
-		if call.Run == "" && !isLeftToStart {
+		if call.Run == "" && !c.isLeftToStart(n) {
 			call.Result = c.Results[n]
 			call.Masks = masks[n]
 		}

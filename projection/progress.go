@@ -44,6 +44,16 @@ type Progress struct {
 	FailedSteps int `json:"failed_steps,omitzero" cbor:"81,keyasint,omitempty"`
 	// MaskBytes is the stored size of the masks of the steps that have ended.
 	MaskBytes int `json:"mask_bytes,omitzero" cbor:"70,keyasint,omitempty"`
+
+	// FanOutBytes is the part of Bytes that call_each has returned. It does not count towards the limit of other steps.
+	FanOutBytes int `json:"fan_out_bytes,omitzero" cbor:"110,keyasint,omitempty"`
+	// CallRows is the highest number of an eventlog.CallRow.
+	CallRows int `json:"call_rows,omitzero" cbor:"111,keyasint,omitempty"`
+	// Large says that the run has had an eventlog.FanOut or a Copy.
+	Large bool `json:"large,omitzero" cbor:"112,keyasint,omitempty"`
+	// Staged lasts until the next wait, and Copy until it is done. An event replaces them.
+	Staged *Staged   `json:"staged,omitzero" cbor:"113,keyasint,omitempty"`
+	Copy   *WorkCopy `json:"copy,omitzero" cbor:"114,keyasint,omitempty"`
 }
 
 // Signal is a signal as code gets it.
@@ -100,11 +110,10 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	l.PlainKey = d.PlainKey
 	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, Never)
 	if d.Calls != nil {
-		l.Calls = newCalls(d.Calls)
-		l.CallRerun = ""
-		l.dropTakenCalls(d.Wait.Step, d.Calls)
+		job.awaitCalls(d.Wait.Step, d.Calls)
 		job.Live.Due = e.Time // to start them
 	}
+	l.Staged = nil
 }
 
 // stepEnded also ties the run to its code, and starts the counts of failures and losses again. Choices do neither.
@@ -167,6 +176,11 @@ func (job *Job) countKeptSteps(steps []eventlog.RunStep, partial *eventlog.Parti
 }
 
 func (l *Progress) countKind(step *eventlog.RunStep) {
+	if step.Kind == eventlog.StepCallEach {
+		returned := eventlog.RunStep{Result: step.Result, Failures: step.Failures, Masks: step.Masks}
+		l.FanOutBytes += returned.Size()
+	}
+
 	if step.Choices {
 		l.Choices++
 		l.ChoiceBytes += step.Size()

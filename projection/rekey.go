@@ -25,15 +25,15 @@ func (s *State) evolveRekeyed(d *eventlog.ClusterRekeyed, seq uint64) {
 	for n, v := range d.Values {
 		byDigest[v.Replaces] = v.Ciphertext
 
-		rowContinues := n+1 < len(d.Values) && d.Values[n+1].Record == v.Record && d.Values[n+1].Step == v.Step
+		rowContinues := n+1 < len(d.Values) && d.Values[n+1].Record == v.Record && d.Values[n+1].Step == v.Step && d.Values[n+1].Call == v.Call
 		if !rowContinues { // a row may have a thousand masks
-			s.rekeyRow(v.Record, v.Step, replace)
+			s.rekeyRow(v.Record, v.Step, v.Call, replace)
 			clear(byDigest)
 		}
 	}
 }
 
-func (s *State) rekeyRow(record string, number int, replace replacer) {
+func (s *State) rekeyRow(record string, number, call int, replace replacer) {
 	switch {
 	case strings.HasPrefix(record, eventlog.PrefixSecret):
 		secrets := s.definitions[eventlog.EntitySecret].byID
@@ -41,6 +41,13 @@ func (s *State) rekeyRow(record string, number int, replace replacer) {
 			secret := *old
 			secret.Spec = replace(old.Spec)
 			secrets.put(record, &secret)
+		}
+
+	case call > 0:
+		key := numberedKey(record, call)
+		if row := s.callRows.get(key); len(row.Masks) > 0 {
+			row.Masks = replace.inMasks(row.Masks)
+			s.callRows.put(key, row)
 		}
 
 	case number > 0:

@@ -49,6 +49,7 @@ func (s *State) reads(e *eventlog.Event, need func(statedTable, string)) {
 	if t := s.tableOf(e.Entity); t != nil && (t != statedTable(s.jobs) || s.Job(e.Subject) != nil) {
 		need(t, e.Subject)
 	}
+	s.readsOfCall(e, need)
 	switch d := e.Data.(type) {
 	case *eventlog.Claimed:
 		if job := s.Job(e.Subject); job != nil {

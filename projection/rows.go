@@ -79,6 +79,7 @@ const (
 	prefixSettlement = "us" // likewise
 	prefixWorkID     = "ui" // run
 
+	prefixCallRow   = "uc" // see numberedKey
 	prefixHookMatch = "uh" // see hookMatchKey
 	prefixMergedID  = "um" // id
 

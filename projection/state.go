@@ -30,6 +30,7 @@ type State struct {
 	// Tables of which memory has the rows in use.
 	jobs         table[*Job]
 	steps        table[Step]
+	callRows     table[eventlog.CallRow]
 	families     table[family]
 	requests     table[[]uint64]      // the commits with a request's events
 	messages     table[uint64]        // the commits of messages with an id of their sender

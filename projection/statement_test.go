@@ -48,6 +48,7 @@ func TestRestatementsKeepTheirFields(t *testing.T) {
 		eventlog.RestatedVersion: Version{}, eventlog.RestatedDeletion: Deletion{}, eventlog.RestatedTally: ruleTally{}, eventlog.RestatedGate: gateRow{},
 		eventlog.RestatedKeyBegan: keyBegan{}, eventlog.RestatedMessage: uint64(0), eventlog.RestatedMessageItems: []string{},
 		eventlog.RestatedMissedMessage: MissedMessage{}, eventlog.RestatedKeyCanceled: uint64(0), eventlog.RestatedMergedID: "",
+		eventlog.RestatedCall: eventlog.CallRow{},
 	}
 	for entity := range NewState().definitions {
 		rows[string(entity)] = newRecord(entity)

@@ -53,6 +53,7 @@ func (s *State) addTables() {
 	s.work.settlements = newTable(b, prefixSettlement, tableOptions[*work.Settlement]{}, lifeOptions[*work.Settlement]{kind: "settlement", alive: never[*work.Settlement]})
 	s.hookMatches = newTable(b, prefixHookMatch, tableOptions[uint64]{}, lifeOptions[uint64]{kind: "hook_match", alive: never[uint64]})
 	s.mergedIDs = newTable(b, prefixMergedID, tableOptions[string]{}, lifeOptions[string]{kind: eventlog.RestatedMergedID, alive: s.mayRestateMergedID})
+	s.callRows = newTable(b, prefixCallRow, tableOptions[eventlog.CallRow]{}, lifeOptions[eventlog.CallRow]{kind: eventlog.RestatedCall, alive: s.mayRestateCallRow})
 
 	// These follow from other rows, or end by themselves.
 	s.counts = newTable(b, prefixCount, tableOptions[int]{resident: true}, lifeOptions[int]{})

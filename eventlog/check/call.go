@@ -10,6 +10,7 @@ type Calls struct {
 	Function   Reference `json:"function"`
 	Automation Reference `json:"automation"`
 	List       []Call    `json:"list"`
+	Staged     int       `json:"staged"` // in place of List
 }
 
 // Call is one of Calls. One with a result does not run.
@@ -37,6 +38,37 @@ func newCalls(asked *Calls) *calls {
 		return nil
 	}
 	return &calls{asked, make([]*Job, len(asked.List))}
+}
+
+// stage judges S6 of a calls_staged: the portions of an attempt follow each other.
+func (s *steps) stage(l *Job, e *Event) {
+	p := l.ensureProgress()
+	if p.stagedIn != e.Data.Attempt {
+		p.stagedIn = e.Data.Attempt
+		p.staged = nil
+	}
+
+	if e.Data.Offset != len(p.staged) {
+		s.findings.fail("S6", e.place(), "%s %s stages call %d at %d, after %d calls", l.Kind, l.ID, e.Data.Offset, e.Seq, len(p.staged))
+	}
+	p.staged = append(p.staged, e.Data.List...)
+}
+
+// askedCalls returns the calls of a wait with their list, or nil. It judges S6: the same attempt has staged them all.
+func (s *steps) askedCalls(l *Job, e *Event) *Calls {
+	p := l.ensureProgress()
+	staged := p.staged
+	p.staged = nil
+
+	asked := e.Data.Calls
+	if asked == nil || asked.Staged == 0 {
+		return asked
+	}
+
+	if p.stagedIn != e.Data.Attempt || asked.Staged != len(staged) {
+		s.findings.fail("S6", e.place(), "%s %s waits at %d for %d calls that its attempt has not staged", l.Kind, l.ID, e.Seq, asked.Staged)
+	}
+	return &Calls{Function: asked.Function, Automation: asked.Automation, List: staged}
 }
 
 // Called says that a step has created a run.

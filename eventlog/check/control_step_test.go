@@ -109,6 +109,10 @@ func callControls() []stepControl {
 		return func(g *stepLog) { g.named["second call"].data["called_by"].(fields)[field] = value }
 	}
 	return []stepControl{
+		{"S6", "a gap between staged calls", setIn("second portion", "offset", 2)},
+		{"S6", "a wait for more calls than are staged", func(g *stepLog) { g.named["each begins"].data["calls"].(fields)["staged"] = 4 }},
+		{"S1", "a claim before the kept work is copied", setIn("copied", "done", false)},
+		{"S1", "a copy without a source", setIn("repeated", "copy_from", "")},
 		{"S6", "a call that is created twice", by("index", 0)},
 		{"S6", "a call that runs although it has its result", by("index", 1)},
 		{"S6", "a call that nobody asked for", by("index", 3)},

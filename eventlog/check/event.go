@@ -170,6 +170,11 @@ type Facts struct {
 	CalledBy  *CalledBy       `json:"called_by"`
 	Steps     json.RawMessage `json:"steps"` // that a repeated run keeps; of an automation, its list
 
+	Offset   int    `json:"offset"` // of staged calls
+	List     []Call `json:"list"`
+	CopyFrom string `json:"copy_from"`
+	Pruned   bool   `json:"pruned"`
+
 	Partitions []int           `json:"partitions"`
 	Stream     string          `json:"stream"`
 	Overdue    string          `json:"overdue"`

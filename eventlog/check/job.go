@@ -133,12 +133,18 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 	case "claimed":
 		j.judgeClaim(l, e)
 		j.steps.judgeClaim(l, e)
+		j.judgeCopyEnded(l, e)
 		l.Status = processing
 	case "step_ended":
 		l.noteWork()
 		j.steps.ended(l, e)
 	case "schedule_answered":
 		j.judgeAnswered(l, e)
+	case "calls_staged":
+		j.judgeAnswered(l, e)
+		j.steps.stage(l, e)
+	case "work_copied":
+		j.judgeCopied(l, e)
 	case "file_attached":
 		j.judgeAnswered(l, e)
 		j.judgeFile(l, e)

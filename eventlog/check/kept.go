@@ -20,10 +20,9 @@ func (j *jobs) hasScheduled(l *Job, item string) bool {
 // those of the run that it continues, which has the same target and has ended without a result (S6).
 func (j *jobs) judgeKept(l *Job, e *Event) {
 	id := e.Data.Continues
-	for _, answer := range e.Data.Answers {
-		if j.hasScheduled(j.get(cmp.Or(id, e.Data.RetryOf)), answer.Item) {
-			l.keptItems = append(l.keptItems, answer.Item)
-		}
+	j.keepAnswers(l, cmp.Or(id, e.Data.RetryOf), e)
+	if e.Data.CopyFrom != "" {
+		l.ensureProgress().copyFrom = e.Data.CopyFrom
 	}
 
 	if id == "" {
@@ -36,6 +35,34 @@ func (j *jobs) judgeKept(l *Job, e *Event) {
 		j.findings.fail("S6", e.place(), "run %s at %d continues %s, which is not a failed or canceled run of its target", l.ID, e.Seq, id)
 	}
 	j.steps.keep(l, before, e)
+}
+
+func (j *jobs) keepAnswers(l *Job, from string, e *Event) {
+	for _, answer := range e.Data.Answers {
+		if j.hasScheduled(j.get(from), answer.Item) {
+			l.keptItems = append(l.keptItems, answer.Item)
+		}
+	}
+}
+
+// judgeCopied judges S1: a run copies work only if it was created so, and only until that is done.
+func (j *jobs) judgeCopied(l *Job, e *Event) {
+	p := l.ensureProgress()
+	if p.copyFrom == "" {
+		j.findings.fail("S1", e.place(), "run %s copies work at %d, and has none left to copy", l.ID, e.Seq)
+	}
+
+	j.keepAnswers(l, p.copyFrom, e)
+	if e.Data.Done || e.Data.Pruned {
+		p.copyFrom = ""
+	}
+}
+
+// judgeCopyEnded judges S1 of a claim.
+func (j *jobs) judgeCopyEnded(l *Job, e *Event) {
+	if from := l.made().copyFrom; from != "" {
+		j.findings.fail("S1", e.place(), "run %s is claimed at %d, before it has copied the work of %s", l.ID, e.Seq, from)
+	}
 }
 
 // judgeAnswered judges R2: only the open attempt gets an answer of valstorm.schedule, or attaches a file.

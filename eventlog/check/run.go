@@ -47,7 +47,7 @@ func (j *jobs) run(e *Event) {
 		j.findings.fail("R1", e.place(), "%s at %d is of run %s, which was never created", e.Type, e.Seq, e.Subject)
 		return
 	}
-	if e.verb == "signaled" || e.verb == "cancel_requested" || e.verb == "retry_advanced" || e.verb == "handed_over" { // they name no attempt
+	if e.verb == "signaled" || e.verb == "cancel_requested" || e.verb == "retry_advanced" || e.verb == "handed_over" || e.verb == "work_copied" { // they name no attempt
 		j.judgeAttempt(&r.Job, e)
 		return
 	}

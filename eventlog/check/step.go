@@ -18,6 +18,10 @@ type progress struct {
 	signals []signal              // those that no step has taken, the oldest first
 	caller  *Job                  // the run whose step has created this one
 	depth   int                   // how many callers it has above it
+
+	staged   []Call // for the next wait
+	stagedIn int    // their attempt
+	copyFrom string // the job whose work it has yet to copy
 }
 
 // storedStep is a step that has ended.

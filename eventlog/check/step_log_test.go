@@ -120,7 +120,9 @@ func (g *stepLog) addCalls() {
 	}
 	list := []fields{{"data": fields{"n": 0}}, {"result": nil}, {"data": fields{"n": 2}}}
 	g.claim(lastingRun, "claim after timeout")
-	g.suspend("each", "call_each", nil).data["calls"] = fields{"function": fields{"id": "fun_s"}, "list": list}
+	g.of(lastingRun, "first portion", "calls_staged", fields{"list": list[:1]})
+	g.of(lastingRun, "second portion", "calls_staged", fields{"offset": 1, "list": list[1:]})
+	g.suspend("each", "call_each", nil).data["calls"] = fields{"function": fields{"id": "fun_s"}, "staged": 3}
 	call(firstCall, "first call", "each", 0)
 	call(secondCall, "second call", "each", 2)
 	g.claim(firstCall, "first call claimed")
@@ -135,7 +137,8 @@ func (g *stepLog) addCalls() {
 	g.of(lastingRun, "canceled", "canceled", nil).envelope["actor"] = "bob"
 	g.of(runID(14), "orphan canceled", "canceled", nil)
 
-	g.create(repeatingRun, "repeated", fields{"retry_of": lastingRun, "steps": []fields{{"name": "one"}}})
+	g.create(repeatingRun, "repeated", fields{"retry_of": lastingRun, "steps": []fields{{"name": "one"}}, "copy_from": lastingRun})
+	g.put("copied", "run.work_copied", repeatingRun, fields{"done": true})
 	g.steps[repeatingRun] = 1
 	g.claim(repeatingRun, "repeated claimed", StepLine{"three", true})
 	g.end(repeatingRun, "three", kindStep, fields{"version": 2})

@@ -48,7 +48,7 @@ func (s *steps) suspended(l *Job, e *Event) {
 	if n := len(l.Claims); n > 0 {
 		s.pin(l, &l.Claims[n-1], e, d.FunctionVersion)
 	}
-	l.ensureProgress().wait = &wait{Wait: *d.Waiting, seq: e.Seq, calls: newCalls(d.Calls)}
+	l.ensureProgress().wait = &wait{Wait: *d.Waiting, seq: e.Seq, calls: newCalls(s.askedCalls(l, e))}
 	s.touched = append(s.touched, l)
 }
 

@@ -20,14 +20,18 @@ func (w *worker) inherit(spec *wire.RunSpec) {
 	}
 
 	for n := range spec.Steps {
-		for _, s := range spec.Steps[n].Secrets {
-			w.guard.add(s.Name, s.Value)
-			w.mask.addValue(s.Name, s.Value)
-		}
-		if len(spec.Steps[n].Secrets) > 0 {
-			w.guard.inherited = true
-			w.mask = w.guard.extend(w.mask)
-		}
+		w.inheritFrom(&spec.Steps[n])
+	}
+}
+
+func (w *worker) inheritFrom(step *wire.Step) {
+	for _, s := range step.Secrets {
+		w.guard.add(s.Name, s.Value)
+		w.mask.addValue(s.Name, s.Value)
+	}
+	if len(step.Secrets) > 0 {
+		w.guard.inherited = true
+		w.mask = w.guard.extend(w.mask)
 	}
 }
 

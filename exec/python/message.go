@@ -80,6 +80,8 @@ type response struct {
 
 	File *wire.FileRequest `json:"file"` // a chunk to store or to read; the worker waits for the answer
 
+	Calls *wire.CallsRequest `json:"calls"` // a portion of a call_each; the worker waits for the answer
+
 	Progress *wire.Progress `json:"progress"`
 }
 

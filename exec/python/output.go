@@ -58,6 +58,17 @@ func (o *output) begin(function string, do exec.Callbacks, secrets mask) {
 	}
 }
 
+// setMask replaces the secrets during a run.
+func (o *output) setMask(secrets mask) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	o.background.secrets = secrets
+	for _, s := range o.splitters() {
+		s.secrets = secrets
+	}
+}
+
 // lastOfPrograms returns the last line that a program of the run wrote to standard error. Call it after flush.
 func (o *output) lastOfPrograms() string {
 	o.mu.Lock()

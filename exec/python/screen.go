@@ -38,13 +38,20 @@ func (s screen) screenDone(spec *wire.RunSpec, done *wire.Outcome) {
 	}
 
 	s.warn("the result", string(done.Result))
-	if done.Wait != nil {
-		var data []byte
-		for _, call := range done.Wait.Calls {
-			data = append(data, call.Data...)
-		}
-		s.warn("the data of the call "+strconv.Quote(done.Wait.Name), string(data))
+	s.warnOfCalls(done.Wait)
+}
+
+// warnOfCalls warns of secrets in the data of a wait, which may be nil.
+func (s screen) warnOfCalls(wait *wire.Wait) {
+	if wait == nil {
+		return
 	}
+
+	var data []byte
+	for _, call := range wait.Calls {
+		data = append(data, call.Data...)
+	}
+	s.warn("the data of the call "+strconv.Quote(wait.Name), string(data))
 }
 
 // explain puts the last line on standard error in front of Python's message if a program or a script has failed. That

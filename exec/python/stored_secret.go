@@ -93,6 +93,8 @@ func (g guard) checkQuestion(r *response) *leakError {
 		return g.check("an item that the run schedules", r.Schedule)
 	case r.File != nil:
 		return g.check("the name of a file", r.File.Name)
+	case r.Calls != nil:
+		return g.check("a call or a wait", r.Calls.Stage)
 	case r.Begin != nil:
 		return g.check("the name of a step", r.Begin.Name)
 	}

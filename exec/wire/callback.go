@@ -15,6 +15,8 @@ type CallbackRequest struct {
 	File *FileRequest `json:"file,omitzero"` // in place of Item
 	// Outbox replaces Item, and needs no run. Only application executors send it.
 	Outbox []OutboxRow `json:"outbox,omitzero"`
+
+	Calls *CallsRequest `json:"calls,omitzero"` // in place of Item
 }
 
 // CallbackReply answers a CallbackRequest. The item or step is stored, or Answer.Error says why it is not.
@@ -36,6 +38,8 @@ type CallbackResult struct {
 	// Step is the stored step, without its result. It has an error if that was too large.
 	Step  *Step          `json:"step,omitzero"`
 	Error *CallbackError `json:"error,omitzero"`
+	// Staged answers a CallsRequest with Stage: the leader has that many calls now, and expects the next ones.
+	Staged int `json:"staged,omitzero"`
 	// File answers a FileRequest, also beside an Error. Leaders without files leave it out.
 	File *FileResult `json:"file,omitzero"`
 	// Response answers an Item with an Operation, also beside an Error. Leaders up to 0.5.0 leave it out.

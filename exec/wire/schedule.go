@@ -6,8 +6,10 @@ import (
 
 // Limits of the items that a run schedules.
 const (
-	// ScheduleMax is how many different items an attempt may schedule. It stops code that
+	// ScheduledItemsMax is how many different items an attempt may schedule. It stops code that
 	// schedules in an endless loop.
+	ScheduledItemsMax = 10_000
+	// ScheduleMax is that limit while a node or the executor is of 0.5.0 or earlier.
 	ScheduleMax = 1000
 	// ScheduleBytesMax bounds an item without its data. Valid names and times are shorter.
 	ScheduleBytesMax = 8 << 10
@@ -37,7 +39,7 @@ type Item struct {
 	TimeZone string `json:"time_zone,omitzero"`
 
 	// Operation is item.create or item.create_many if the Python client sends that request. Data is then its body, and
-	// RequestID identifies it. The fields above and ScheduleMax do not apply.
+	// RequestID identifies it. The fields above and ScheduledItemsMax do not apply.
 	Operation string `json:"operation,omitzero"`
 	RequestID string `json:"request_id,omitzero"`
 	// TimeoutMS ends the executor's retries of that request early.

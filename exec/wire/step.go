@@ -37,6 +37,8 @@ type Step struct {
 	Inputs map[string]string `json:"inputs,omitzero"`
 	// Fingerprint is a checksum of what the step was given, for replays.
 	Fingerprint int64 `json:"fingerprint,omitzero"`
+	// FanOut stands in place of Result and Failures of a large call_each: see CallsRequest.
+	FanOut FanOut `json:"fan_out,omitzero"`
 }
 
 // HasChoices says that this is no step of the code. Result has what timing has told the code, such as the winner of a race.
@@ -76,6 +78,12 @@ type Wait struct {
 
 	Fingerprint int64 `json:"fingerprint,omitzero"` // of Calls, as in Step
 	Trace       Trace `json:"trace,omitzero"`       // of the span that calls
+
+	// Spills says that the code can read results with a CallsRequest.
+	Spills bool `json:"spills,omitzero"`
+	// In place of Calls, Staged is how many the attempt has staged, or Refusal is why the leader has not taken them.
+	Staged  int    `json:"staged,omitzero"`
+	Refusal string `json:"refusal,omitzero"`
 }
 
 // Approval has the signals of a Wait, and the ids of the users who may send them.

@@ -172,7 +172,10 @@ const (
 	ApproversMax = 100
 	// WaitSignalsMax bounds the signals that one step waits for. The web UI shows a button for each.
 	WaitSignalsMax = 20
-	// CallsMax and CallsBytesMax bound the calls of one step and their data, which is one event.
+	// FanOutCallsMax and FanOutBytesMax bound the calls of one call_each and their data, which its worker has in memory.
+	FanOutCallsMax = 10_000
+	FanOutBytesMax = 64 << 20
+	// CallsMax and CallsBytesMax bound the calls in one event and their data. The step of an automation is one event.
 	CallsMax      = 1000
 	CallsBytesMax = 384 << 10
 	// CallDepthMax ends a function that calls itself without end.

@@ -136,6 +136,7 @@ func continueRun(state *projection.State, fired *eventlog.TriggerFired, of *proj
 	continued.Steps = rerun.New.Steps
 	continued.KeptCalls = rerun.New.KeptCalls
 	continued.Answers = rerun.New.Answers
+	continued.CopyFrom = rerun.New.CopyFrom
 	if otherInputs(state, fired, of) == "" { // see chooseUser
 		continued.InheritedUser = state.DepartedUser(of)
 	}

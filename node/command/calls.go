@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,8 +16,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// resolveCalls checks the calls of a step, and finds their function or automation.
-func resolveCalls(state *projection.State, caller *projection.Job, in WaitRequest) (*eventlog.Calls, error) {
+// checkCalls checks calls of a step, and finds their function or automation. offset is the index of the first one.
+func checkCalls(state *projection.State, caller *projection.Job, in WaitRequest, offset int) (*eventlog.Calls, error) {
 	calls, name := in.Calls, in.Calls.Function.Name
 	target := calleeOf(state, caller, name)
 	switch {
@@ -32,11 +33,31 @@ func resolveCalls(state *projection.State, caller *projection.Job, in WaitReques
 	for n := range calls.List {
 		data, err := parseData(calls.List[n].Data)
 		if err != nil {
-			return nil, fmt.Errorf("call %d: %s", n, messageOf(err))
+			return nil, fmt.Errorf("call %d: %s", offset+n, messageOf(err))
 		}
 		calls.List[n] = eventlog.Call{Data: data}
 	}
-	if err := keepCalls(state, caller, in.Name, &calls); err != nil {
+	return &calls, nil
+}
+
+// resolveCalls returns all calls of a step, with what they keep.
+func resolveCalls(state *projection.State, caller *projection.Job, in WaitRequest) (*eventlog.Calls, error) {
+	if in.Refusal != "" {
+		return nil, errors.New(in.Refusal)
+	}
+
+	calls, err := checkCalls(state, caller, in, 0)
+	if err != nil {
+		return nil, err
+	}
+
+	calls.Spills = calls.Spills && in.Kind == eventlog.StepCallEach
+	if calls.Staged != 0 {
+		err = takeStaged(state, caller, in.Name, calls)
+	} else {
+		err = keepCalls(state, caller, in.Name, calls)
+	}
+	if err != nil {
 		return nil, err
 	}
 	size := 0
@@ -46,7 +67,7 @@ func resolveCalls(state *projection.State, caller *projection.Job, in WaitReques
 	if size > api.CallsBytesMax {
 		return nil, fmt.Errorf("the data of the calls has %d bytes, and %d are allowed: pass ids, and let the function read the rest", size, api.CallsBytesMax)
 	}
-	return &calls, nil
+	return calls, nil
 }
 
 func depthOf(job *projection.Job) int {
@@ -57,7 +78,7 @@ func depthOf(job *projection.Job) int {
 }
 
 // StartCalls creates some of the runs for which a run waits. A thousand do not fit one commit, so the run is due for this
-// command until all are there.
+// command until all are there. A rerun copies the work that it keeps in the same way.
 type StartCalls struct {
 	By
 	ID string
@@ -78,18 +99,22 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 		return nil, nil
 	}
 	have := caller.Progress()
+	if have.Copy != nil {
+		return []eventlog.Event{c.jobEvent(caller, copyWork(state, caller))}, nil
+	}
+
 	asked, size := &have.Calls.Asked, 0
 	top := state.TopKey(caller)
 	departed := state.DepartedUser(caller)
-	for n := have.Calls.Next; n < len(asked.List) && len(events) < startsMax && size < startBytesMax; n++ {
-		if asked.List[n].Result != nil {
-			continue
+	for n, next := range callsToStart(state, caller) {
+		if len(events) >= startsMax || size >= startBytesMax {
+			break
 		}
 
 		id := calledID(state, caller.RunID(), have, n)
 		call := &eventlog.RunCreated{
 			Run: id, ScheduledFor: c.Now, Name: asked.Function.Name + asked.Automation.Name, Function: asked.Function, Automation: asked.Automation,
-			Data: asked.List[n].Data, RunningUser: caller.Runner, Retry: asked.Retry, Timeout: asked.Timeout, Try: caller.Try,
+			Data: next.Data, RunningUser: caller.Runner, Retry: asked.Retry, Timeout: asked.Timeout, Try: caller.Try,
 			CalledBy: &eventlog.CalledBy{Run: caller.RunID(), Step: have.Wait.Step, Index: n, Depth: depthOf(caller) + 1},
 		}
 		if top.Key != "" {
@@ -102,13 +127,13 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 		call.DataFrom = dataFromCode(state, asked.Function.ID)
 
 		size += inheritedBytes(departed) + provenanceBytes(call.Provenance)
-		size += continueCall(state, call, state.Run(asked.List[n].Run))
+		size += continueCall(state, call, state.Run(next.Run))
 		if len(events) > 0 && size >= startBytesMax { // kept work may need a whole commit
 			break
 		}
 
 		events = append(events, c.event(eventlog.EntityRun, id, 1, call))
-		size += len(asked.List[n].Data) + len(have.Wait.Step) + len(top.Key) + len(caller.Live.LedBy)*len(id)
+		size += len(next.Data) + len(have.Wait.Step) + len(top.Key) + len(caller.Live.LedBy)*len(id)
 	}
 	return events, nil
 }
@@ -130,6 +155,11 @@ func calledStep(step eventlog.RunStep, calls *projection.Calls) eventlog.RunStep
 	step.Fingerprint = calls.Asked.Fingerprint
 
 	switch {
+	case calls.FanOut.Calls > 0:
+		step.FanOut = calls.FanOut
+		if calls.Failed > 0 {
+			step.Error = callsFailed(calls.Failed, calls.Count(), calls.Failures[0])
+		}
 	case calls.Bytes > projection.CallBytesMax:
 		step.Error = resultsTooLarge(calls.Bytes)
 	case step.Kind == eventlog.StepCall && len(calls.Failures) > 0:
@@ -142,9 +172,7 @@ func calledStep(step eventlog.RunStep, calls *projection.Calls) eventlog.RunStep
 		step.Result, _ = json.Marshal(calls.Results) // they were read from JSON
 		if len(calls.Failures) > 0 {
 			step.Failures = slices.SortedFunc(slices.Values(calls.Failures), func(a, b eventlog.CallFailure) int { return cmp.Compare(a.Index, b.Index) })
-			first := step.Failures[0]
-			step.Error = &eventlog.Error{Type: ErrorCallsFailed, Message: fmt.Sprintf(
-				"%d of %d calls failed, first that at index %d: %s: %s", len(step.Failures), len(calls.Results), first.Index, first.Type, first.Message)}
+			step.Error = callsFailed(len(step.Failures), calls.Count(), step.Failures[0])
 		}
 	}
 	return step

@@ -33,7 +33,7 @@ func (c Call) chooseUser(state *projection.State, created *eventlog.RunCreated) 
 	created.RunningUser = user
 
 	of := state.Run(created.RetryOf)
-	keepsWork := len(created.Steps)+len(created.KeptCalls)+len(created.Answers) > 0 || created.Partial != nil
+	keepsWork := len(created.Steps)+len(created.KeptCalls)+len(created.Answers) > 0 || created.Partial != nil || created.CopyFrom != ""
 	if of == nil || !keepsWork && !worksForCaller(of) {
 		return nil
 	}
@@ -52,7 +52,7 @@ func worksForCaller(job *projection.Job) bool { return job.Caller != "" || job.L
 // continuesWork reports whether a job is a part of work that another run has begun.
 func continuesWork(job *projection.Job) bool {
 	have := job.Progress()
-	hasWork := have.Steps+len(keptCallsOf(have))+len(job.Live.Answers) > 0
+	hasWork := have.Steps+len(keptCallsOf(have))+len(job.Live.Answers) > 0 || have.Copy != nil
 	return worksForCaller(job) || job.Original() != "" && hasWork
 }
 

@@ -116,41 +116,61 @@ func runOfCall(state *projection.State, run string) *projection.Job {
 // keepCalls gives the calls of a step the results that they had in the run that the caller repeats. The other calls get the
 // runs whose finished work they keep.
 func keepCalls(state *projection.State, caller *projection.Job, step string, calls *eventlog.Calls) error {
-	all := keptCallsOf(caller.Progress())
-	if len(all) == 0 {
-		return nil
-	}
-
-	taken, rest := projection.TakeCalls(all, step, calls)
-	if hasNewData(calls.List, taken) {
-		if err := checkNoneLeft(state, rest, step); err != nil {
-			return err
-		}
-	}
-
-	taken, err := updateCalls(state, taken)
+	taken, err := takeKept(state, caller, step, calls)
 	if err != nil {
 		return err
 	}
 
-	for n, call := range taken {
-		if call.Result == nil {
-			call = eventlog.Call{Data: calls.List[n].Data, Run: call.Run}
-		}
-		calls.List[n] = call
+	taken, err = updateCalls(state, taken)
+	if err != nil {
+		return err
+	}
 
-		switch job := state.Run(call.Run); {
-		case job == nil && call.Run != "" && state.UsesSteps(calls.Function.ID+calls.Automation.ID):
-			return fmt.Errorf("retention has removed %s with the finished steps of call %d: leave that call out, or change its data to run it from its beginning", call.Run, n)
-		case job == nil || job.Target != calls.Function.ID+calls.Automation.ID:
-			calls.List[n].Run = ""
-		case job.Status == projection.Completed:
-			return fmt.Errorf("call %d has completed as %s, and the results are too large to keep: retry that run by itself with a smaller result, or its caller without keep_steps", n, job.ID)
-		case len(call.Data)+keptBytes(job)+inheritedBytes(state.DepartedUser(job)) > keptBytesMax || !state.HasJournal(job) || hasLostCallRerun(state, job):
-			return fmt.Errorf("the finished steps of call %d are too large or too old to keep: retry %s by itself, then retry its caller", n, job.ID)
+	for n, kept := range taken {
+		calls.List[n], err = keepCall(state, caller, calls, n, calls.List[n], kept)
+		if err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// takeKept finds a kept call for each call of a step. It returns nil if the caller keeps none.
+func takeKept(state *projection.State, caller *projection.Job, step string, calls *eventlog.Calls) ([]eventlog.Call, error) {
+	if !caller.KeepsCalls() {
+		return nil, nil
+	}
+
+	taken, rest := projection.TakeCalls(keptCallsOf(caller.Progress()), step, calls)
+	if hasNewData(calls.List, taken) {
+		return taken, checkNoneLeft(state, rest, step)
+	}
+	return taken, nil
+}
+
+// keepCall returns call n of a step with the result of a kept call, or else with the run whose finished work it keeps.
+func keepCall(state *projection.State, caller *projection.Job, calls *eventlog.Calls, n int, call, kept eventlog.Call) (eventlog.Call, error) {
+	if kept.Row != 0 {
+		return state.CallRow(caller, kept.Row).Call, nil
+	}
+	if kept.Result != nil {
+		return kept, nil
+	}
+
+	target := calls.Function.ID + calls.Automation.ID
+	switch job := state.Run(kept.Run); {
+	case job == nil && kept.Run != "" && state.UsesSteps(target):
+		return call, fmt.Errorf("retention has removed %s with the finished steps of call %d: leave that call out, or change its data to run it from its beginning", kept.Run, n)
+	case job == nil || job.Target != target:
+		return call, nil
+	case job.Status == projection.Completed:
+		return call, fmt.Errorf("call %d has completed as %s, and the results are too large to keep: retry that run by itself with a smaller result, or its caller without keep_steps", n, job.ID)
+	case len(call.Data)+keptBytes(job)+inheritedBytes(state.DepartedUser(job)) > keptBytesMax || !state.HasJournal(job) || hasLostCallRerun(state, job):
+		return call, fmt.Errorf("the finished steps of call %d are too large or too old to keep: retry %s by itself, then retry its caller", n, job.ID)
+	}
+
+	call.Run = kept.Run
+	return call, nil
 }
 
 func hasNewData(calls, taken []eventlog.Call) bool {

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/go-json-experiment/json"
 
@@ -45,6 +46,15 @@ func hasLostCallRerun(state *projection.State, of *projection.Job) bool {
 
 // keepWork gives a new run the finished work of a run that has ended. It serves reruns and their calls alike.
 func keepWork(state *projection.State, created *eventlog.RunCreated, of *projection.Job, journal eventlog.Journal) error {
+	err := gatherWork(state, created, of, journal)
+	if needsCopy(of) {
+		return cmp.Or(err, deferToCopy(state, created, of))
+	}
+	return err
+}
+
+// gatherWork is keepWork without regard to the size of the event.
+func gatherWork(state *projection.State, created *eventlog.RunCreated, of *projection.Job, journal eventlog.Journal) error {
 	have := of.Progress()
 	journal.Partial = nil // keptCallsOf has it
 
@@ -150,6 +160,10 @@ func keptBytes(job *projection.Job) int {
 
 	const stepBytes, callBytes = 201, 80 // in JSON, beside names and results
 	have := job.Progress()
+
+	if needsCopy(job) {
+		return have.Bytes + have.MaskBytes + have.Steps*(stepBytes+len(`"fan_out":{"first":9999999,"calls":10000},`))
+	}
 
 	rest, _ := json.Marshal([]any{job.Live.Answers, keptCallsOf(have), have.FailedCalls}) // they were read from JSON
 	size := len(rest) + have.Bytes + have.MaskBytes + have.Steps*stepBytes

@@ -129,7 +129,7 @@ func (c ClaimJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	s := c.stepsOf(job, 0)
 	s.wake()
 	s.add(&eventlog.Claimed{RunAttempt: head, Incarnation: c.Incarnation, Pool: c.Pool, Limited: c.limited(state, job)})
-	if missing := missingReference(job.Target, job.Live.Runner(), state); missing != nil {
+	if missing := cmp.Or(missingReference(job.Target, job.Live.Runner(), state), prunedWork(job)); missing != nil {
 		// There is nothing to run. The attempt opens and fails in one commit, so that the job's events
 		// still follow the rules of the log.
 		s.add(&eventlog.Failed{RunAttempt: head, Ended: eventlog.Ended{Finished: c.Now}, Error: *missing})

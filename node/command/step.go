@@ -62,8 +62,21 @@ func (s *steps) endsJob() bool {
 	return false
 }
 
-// resultBytes is the size of the run's steps, without its choices.
-func (s *steps) resultBytes() int { return s.have.Bytes - s.have.ChoiceBytes }
+// resultBytes is the size of the run's steps, without its choices and what call_each has returned.
+func (s *steps) resultBytes() int { return s.have.Bytes - s.have.ChoiceBytes - s.have.FanOutBytes }
+
+// bytesWith is the size that counts towards api.StepBytesMax if the run stores a step.
+func (s *steps) bytesWith(step *eventlog.RunStep) int {
+	size := s.resultBytes() + step.Size() - len(step.Name)
+	switch {
+	case step.Kind != eventlog.StepCallEach:
+		return size
+	case s.have.Calls != nil && s.have.Calls.Asked.Spills: // it would have spilled without room
+		return 0
+	default:
+		return size + s.have.FanOutBytes
+	}
+}
 
 // roomFor returns the error of a run that has no room for a step of its attempt; nil if it has.
 func (s *steps) roomFor(step *eventlog.RunStep) *eventlog.Error {
@@ -100,7 +113,7 @@ func (s *steps) end(step eventlog.RunStep) {
 			step.Result, step.Failures, step.Error = nil, nil, &eventlog.Error{Type: ErrorResultTooLarge, Message: "the result is nested too deeply, or has a name twice"}
 		}
 	}
-	if size := s.resultBytes() + step.Size() - len(step.Name); !step.Choices && len(step.Result) > len("null") && size > api.StepBytesMax {
+	if size := s.bytesWith(&step); !step.Choices && len(step.Result) > len("null") && size > api.StepBytesMax {
 		step.Result, step.Failures, step.Error = nil, nil, resultsTooLarge(size)
 	}
 	if step.Result == nil {

@@ -24,6 +24,8 @@ type WaitRequest struct {
 	By        []string // nil admits the signals of all users
 	// Calls names its function or automation in Function.Name, by id or name.
 	Calls eventlog.Calls
+	// Refusal is the error of a StageCalls. The step fails with it.
+	Refusal string
 }
 
 // suspend ends an attempt in a wait. The step ends at once if its signal is there already, or if the request is wrong: then

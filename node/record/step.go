@@ -14,7 +14,8 @@ func Waiting(job *projection.Job) *api.Wait {
 	have := job.Progress()
 	w := &api.Wait{Wait: *have.Wait, Since: have.Since}
 	if calls := have.Calls; calls != nil {
-		w.Calls, w.CallsLeft = len(calls.Results), calls.Open+max(0, len(calls.Asked.List)-calls.Next)
+		w.Calls = calls.Count()
+		w.CallsLeft = calls.Open + len(calls.Unstarted) + max(0, len(calls.Asked.List)-calls.Next)
 	}
 	return w
 }

@@ -33,6 +33,8 @@ type attempt struct {
 	job  *projection.Job
 	open command.RunningAttempt
 
+	fanOut fanOut
+
 	mu      sync.Mutex     // output comes from other goroutines
 	printed []wire.LogLine // not yet in the timeline
 }
@@ -44,6 +46,7 @@ func (p *firstPlay) attempt(ctx context.Context, job *projection.Job) error {
 		return err
 	}
 	a := &attempt{play: p, run: p.runs[job.ID], job: job, open: command.RunningAttempt{Run: job.ID, Attempt: job.Live.Run.Attempt, Executor: executor, Incarnation: executor}}
+	a.fanOut = fanOut{state: p.state, job: job}
 	outcome, err := a.execute(ctx)
 	var tried wire.Step
 	for _, tried = range slices.Backward(outcome.Steps) {
@@ -54,7 +57,8 @@ func (p *firstPlay) attempt(ctx context.Context, job *projection.Job) error {
 		return err
 	}
 	if w := outcome.Wait; w != nil {
-		a.run.gave(stepOfWait(w))
+		w.Refusal = a.fanOut.refusal
+		a.run.gave(stepOfWait(a.fanOut.whole(*w)))
 		if _, known := p.fixed[w.Function]; w.Function != "" && !known {
 			p.report.find(Missing, "%s calls the function %q, which the rehearsal does not have", a.run.name(), w.Function)
 			return nil
@@ -85,7 +89,7 @@ func (a *attempt) execute(ctx context.Context) (wire.Outcome, error) {
 	if err != nil {
 		return wire.Outcome{}, err
 	}
-	outcome := a.play.runtime.Run(ctx, &spec, exec.Callbacks{Log: a.log, Step: a.store, Schedule: a.schedule, File: a.play.files.of(spec.Run)})
+	outcome := a.play.runtime.Run(ctx, &spec, exec.Callbacks{Log: a.log, Step: a.store, Calls: a.moveCalls, Schedule: a.schedule, File: a.play.files.of(spec.Run)})
 	if err := broken(ctx, outcome); err != nil {
 		return outcome, err
 	}
@@ -140,8 +144,8 @@ func (a *attempt) schedule(_ context.Context, item wire.Item) (wire.CallbackResu
 	if answer, again := a.run.items[item.Identity()]; again {
 		return answer, nil
 	}
-	if len(a.run.items) >= wire.ScheduleMax {
-		return refusal(api.Errorf(api.TooLarge, "", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax)), nil
+	if len(a.run.items) >= wire.ScheduledItemsMax {
+		return refusal(api.Errorf(api.TooLarge, "", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduledItemsMax)), nil
 	}
 
 	request := scheduler.ItemOf(item)

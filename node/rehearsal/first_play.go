@@ -246,7 +246,7 @@ func (p *firstPlay) note(r *run, e *eventlog.Event) {
 			entry.Until = new(p.report.since(max(d.Wait.Until, p.now)))
 		}
 		if d.Calls != nil {
-			entry.Calls = len(d.Calls.List)
+			entry.Calls = d.Calls.Count()
 		} else {
 			p.countWait(r)
 		}

@@ -91,7 +91,7 @@ func Play(ctx context.Context, in Runtimes, script Script) (Report, error) {
 	if err != nil || report.Verdict == Endless || report.Verdict == Differs {
 		return report, err
 	}
-	second := secondPlay{runtime: in.Second, files: first.files, report: &report}
+	second := secondPlay{runtime: in.Second, files: first.files, state: first.state, report: &report}
 	for _, r := range first.order {
 		if err := second.play(ctx, r); err != nil || report.Verdict == Differs {
 			return report, err

@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // errorReplay is the type of the error with which Python ends a run that comes to another step than before.
@@ -25,6 +26,7 @@ const advice = "use what steps return, and put clocks, random numbers and what t
 type secondPlay struct {
 	runtime exec.Runtime
 	files   files
+	state   *projection.State // of the first play
 	report  *Report
 }
 
@@ -61,9 +63,11 @@ func (p secondPlay) goOn(ctx context.Context, r *run, n int) (reached []wire.Ste
 	spec := r.spec
 	spec.Steps, spec.Fresh, spec.Rehearsal = spec.Steps[:n], true, wire.RehearsalDry
 	stop := wire.CallbackResult{Error: &wire.CallbackError{Message: "the first play did not come here"}}
+	calls := fanOut{state: p.state, job: p.state.Job(r.id)}
 	outcome := p.runtime.Run(ctx, &spec, exec.Callbacks{
-		Log:  func(wire.LogLine) {},
-		File: p.files.of(spec.Run),
+		Log:   func(wire.LogLine) {},
+		Calls: calls.move,
+		File:  p.files.of(spec.Run),
 		Step: func(_ context.Context, step wire.Step) (wire.CallbackResult, error) {
 			if step.HasChoices() {
 				return wire.CallbackResult{Step: &step}, nil
@@ -81,7 +85,7 @@ func (p secondPlay) goOn(ctx context.Context, r *run, n int) (reached []wire.Ste
 		},
 	})
 	if outcome.Wait != nil {
-		reached = append(reached, stepOfWait(outcome.Wait))
+		reached = append(reached, stepOfWait(calls.whole(*outcome.Wait)))
 	}
 	return reached, outcome
 }

@@ -62,7 +62,7 @@ func (l Live) Executors(pool string) (names []string) {
 func (l Live) TooOld(pool string, job *projection.Job, state *projection.State) bool {
 	needs := needsOf(state, &projection.Due{
 		ID: job.ID, Target: job.Target, Draft: job.Live.Draft != nil,
-		NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, HasChoices: job.Progress().Choices > 0,
+		NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
 	})
 	for _, e := range l.dispatcher.executors.byName {
 		if l.counts(e, pool) && e.knows.cover(needs) {

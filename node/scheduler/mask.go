@@ -83,25 +83,34 @@ func (t *attempts) unmaskSteps(e *executor, job *projection.Job, spec *wire.RunS
 			continue
 		}
 
-		result, secrets, err := unmask.Restore(step.Result, masks, t.cfg.SecretsKey)
-		switch {
-		case errors.Is(err, unmask.ErrLost):
-			return unreadable(step.Name, masks, "only its masked form is stored, because a node or an executor was of an earlier release or secrets.key was missing: "+
-				"correct that, then rerun without keep_steps, which repeats the finished steps")
-		case err != nil:
-			return unreadable(step.Name, masks, fmt.Sprintf("node %s cannot decrypt it, because %v: add the former key to secrets.key on each node, then rerun with keep_steps", t.cfg.Node, err))
-		case !e.unmasks:
+		if failure := t.cfg.unmaskStep(t.decider.state, step, masks, sent); failure != nil {
+			return failure
+		}
+		if !e.unmasks {
 			return unreadable(step.Name, masks, fmt.Sprintf("executor %s is of an earlier release, which would show it: upgrade that executor, then rerun with keep_steps", e.id.name))
 		}
+	}
+	return nil
+}
 
-		step.Result = result
-		for _, secret := range secrets {
-			plain := t.decider.state.Variable(secret.Name) // the remedy for SecretInData
-			isPlain := plain != nil && strings.Contains(plain.Spec.Value, secret.Value)
-			if !sent[secret] && !isPlain {
-				sent[secret] = true
-				step.Secrets = append(step.Secrets, secret)
-			}
+// unmaskStep gives a step its true result, and the secrets in it that are not sent yet.
+func (c *Config) unmaskStep(state *projection.State, step *wire.Step, masks eventlog.Masks, sent map[wire.Secret]bool) *eventlog.Error {
+	result, secrets, err := unmask.Restore(step.Result, masks, c.SecretsKey)
+	switch {
+	case errors.Is(err, unmask.ErrLost):
+		return unreadable(step.Name, masks, "only its masked form is stored, because a node or an executor was of an earlier release or secrets.key was missing: "+
+			"correct that, then rerun without keep_steps, which repeats the finished steps")
+	case err != nil:
+		return unreadable(step.Name, masks, fmt.Sprintf("node %s cannot decrypt it, because %v: add the former key to secrets.key on each node, then rerun with keep_steps", c.Node, err))
+	}
+
+	step.Result = result
+	for _, secret := range secrets {
+		plain := state.Variable(secret.Name) // the remedy for SecretInData
+		isPlain := plain != nil && strings.Contains(plain.Spec.Value, secret.Value)
+		if !sent[secret] && !isPlain {
+			sent[secret] = true
+			step.Secrets = append(step.Secrets, secret)
 		}
 	}
 	return nil

@@ -64,11 +64,22 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 	default:
 		return
 	}
-	full := a != nil && a.items >= wire.ScheduleMax // executors check this limit first
+	full := a != nil && a.items >= q.cfg.itemsMax() // executors check this limit first
 	q.loop.background(questionTimeout, func(ctx context.Context) {
 		defer func() { <-q.answering }()
 		reply := wire.CallbackReply{Stream: ask.Stream, Incarnation: ask.Incarnation, Partition: ask.Partition, Number: ask.Number}
-		if ask.Step != nil && q.storeStep(ctx, executor, ask, version, &reply) || ask.Step == nil && q.answer(ctx, executor, ask, full, &reply) {
+
+		var isFinal bool
+		switch {
+		case ask.Step != nil:
+			isFinal = q.storeStep(ctx, executor, ask, version, &reply)
+		case ask.Calls != nil:
+			isFinal = q.moveCalls(ctx, executor, ask, &reply)
+		default:
+			isFinal = q.answer(ctx, executor, ask, full, &reply)
+		}
+
+		if isFinal {
 			q.executors.send(executor, wire.VerbScheduled, reply)
 		}
 	})
@@ -138,7 +149,7 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 		}
 	}
 	if failed == nil && full && reply.Answer.ID == "" && reply.Answer.Error == nil {
-		failed = api.Errorf(api.TooLarge, "", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduleMax)
+		failed = api.Errorf(api.TooLarge, "", "a run may schedule %d items: schedule one that schedules the rest", q.cfg.itemsMax())
 	}
 	if failed != nil {
 		refused := api.AsError(failed)

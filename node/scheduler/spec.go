@@ -34,6 +34,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 	if spec.Data == nil {
 		spec.Data = []byte("{}")
 	}
+	spec.KeepsCalls = job.KeepsCalls()
 	addSteps(&spec, state.Steps(job))
 	return spec
 }

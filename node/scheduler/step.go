@@ -85,6 +85,9 @@ func waitOf(w *wire.Wait) command.WaitRequest {
 	wait.Calls.Function.Name = w.Function
 	wait.Calls.Fingerprint = w.Fingerprint
 	wait.Calls.Trace = tracecontext.Valid(eventlog.Trace(w.Trace))
+	wait.Calls.Spills = w.Spills
+	wait.Calls.Staged = w.Staged
+	wait.Refusal = w.Refusal
 	for _, call := range w.Calls {
 		wait.Calls.List = append(wait.Calls.List, eventlog.Call{Data: call.Data})
 	}
@@ -94,15 +97,19 @@ func waitOf(w *wire.Wait) command.WaitRequest {
 // addSteps gives a run what its code needs of its steps.
 func addSteps(spec *wire.RunSpec, steps []projection.Step) {
 	for n := range steps {
-		s := &steps[n]
-		step := wire.Step{Name: s.Name, Kind: string(s.Kind), Thread: s.Thread, Finished: s.Finished.Std(), Result: s.Result, Fingerprint: s.Fingerprint}
-		step.InPlaceOf = s.InPlaceOf
-		if s.Error != nil {
-			step.Error = &wire.Error{Type: s.Error.Type, Message: s.Error.Message}
-		}
-		for _, f := range s.Failures {
-			step.Failures = append(step.Failures, wire.CallFailure(f))
-		}
-		spec.Steps = append(spec.Steps, step)
+		spec.Steps = append(spec.Steps, stepForCode(&steps[n].RunStep))
 	}
+}
+
+func stepForCode(s *eventlog.RunStep) wire.Step {
+	step := wire.Step{Name: s.Name, Kind: string(s.Kind), Thread: s.Thread, Finished: s.Finished.Std(), Result: s.Result, Fingerprint: s.Fingerprint}
+	step.InPlaceOf = s.InPlaceOf
+	step.FanOut = wire.FanOut(s.FanOut)
+	if s.Error != nil {
+		step.Error = &wire.Error{Type: s.Error.Type, Message: s.Error.Message}
+	}
+	for _, f := range s.Failures {
+		step.Failures = append(step.Failures, wire.CallFailure(f))
+	}
+	return step
 }

@@ -28,7 +28,8 @@ import (
 //	valstorm.step NAME raises [TIMES]     one that fails always, or that often
 //	valstorm.sleep DURATION
 //	valstorm.wait_for SIGNAL
-//	valstorm.call_each FUNCTION COUNT
+//	valstorm.call_each FUNCTION COUNT [spills]
+//	return BYTES
 //
 // Any other line is a duration of work outside of steps.
 type player struct {
@@ -62,7 +63,10 @@ func newPlayer(h *harness) *player {
 func (p *player) start(name, incarnation string, changes ...func(*executor)) *executor {
 	e := p.h.startExecutor(name, incarnation, 50, nil, append([]func(*executor){func(e *executor) {
 		e.run = func(r wire.Run) (wire.Outcome, time.Duration) { return p.play(e, r), time.Nanosecond } // so that a killed one reports nothing
-		e.changeHeartbeat = func(h *wire.Heartbeat) { h.Steps = true }
+		e.changeHeartbeat = func(h *wire.Heartbeat) {
+			h.Steps = true
+			h.Choices = true
+		}
 		e.subscribe(wire.DefaultPrefix.ExecSubject(name, wire.VerbScheduled), p.answered)
 	}}, changes...)...)
 	p.h.t.Cleanup(e.kill)
@@ -93,6 +97,10 @@ func (p *player) play(e *executor, r wire.Run) wire.Outcome {
 		case "call_each":
 			count, _ := strconv.Atoi(word[2])
 			wait.Function, wait.Calls = word[1], make([]wire.Call, count)
+			wait.Spills = word[3] == "spills"
+		case "return":
+			size, _ := strconv.Atoi(word[1])
+			return wire.Outcome{Kind: wire.Completed, Result: request(strings.Repeat("r", size))}
 		default:
 			e.pause(word[0])
 			continue

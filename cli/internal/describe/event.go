@@ -56,7 +56,7 @@ func StepEvent(e api.Event) string {
 		}
 	case "suspended":
 		if d, err := lenient.Decode[eventlog.Suspended](e.Data); err == nil {
-			calls := len(cmp.Or(d.Calls, new(eventlog.Calls)).List)
+			calls := cmp.Or(d.Calls, new(eventlog.Calls)).Count()
 			return "waits " + Wait(&api.Wait{Wait: d.Wait, Calls: calls, CallsLeft: calls})
 		}
 	}

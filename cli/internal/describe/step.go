@@ -25,6 +25,8 @@ func Steps(r api.Run) string {
 			result = Wait(r.Waiting)
 		case step.Status == api.Skipped || step.Status == api.Canceled:
 			result = ""
+		case step.FanOut.Calls > 0 && step.Error == nil:
+			result = fmt.Sprintf("results: %d, see run list --called-by", step.FanOut.Calls)
 		case step.Tries > 1:
 			result = fmt.Sprintf("after %d attempts: %s", step.Tries, result)
 		}

@@ -94,7 +94,7 @@ func (p *Portion) encrypt(row projection.Ciphertexts) {
 		}
 
 		*count++
-		p.add(eventlog.RekeyedValue{Record: row.Record, Step: row.Step, Replaces: old.Digest(), Ciphertext: p.key.Encrypt(name, plaintext).Ciphertext})
+		p.add(eventlog.RekeyedValue{Record: row.Record, Step: row.Step, Call: row.Call, Replaces: old.Digest(), Ciphertext: p.key.Encrypt(name, plaintext).Ciphertext})
 	}
 }
 

@@ -16,6 +16,11 @@ func (r Runs) doubtsOfCalls(caller *projection.Job) (doubts []api.Doubt) {
 	isCompleted := func(call eventlog.Call) bool { return call.Result != nil }
 
 	for _, step := range openCalls(caller) {
+		for n := range step.FanOut.Calls {
+			call := r.callRow(caller, step.FanOut.First+n).Call
+			step.List = append(step.List, eventlog.Call{Run: call.Run, Result: slices.Clone(call.Result[:0])}) // only whether it has one
+		}
+
 		replaced := r.replacedCallee(caller, step.Target)
 		if replaced != "" && slices.ContainsFunc(step.List, isCompleted) {
 			reason := fmt.Sprintf("has completed calls of %q, which another function may get again", replaced)

@@ -17,6 +17,7 @@ type Runs struct {
 	Calls func(run string) []*projection.Job
 	Row   func(*projection.Job) work.Row
 
+	callRow  func(*projection.Job, int) eventlog.CallRow
 	deletion func(eventlog.Entity, string) projection.Deletion
 	code     func(function string) newestCode
 }
@@ -24,7 +25,7 @@ type Runs struct {
 // In reads a state.
 func In(state *projection.State) Runs {
 	function := func(id string) *projection.Function { return state.FunctionByRef(id, true) }
-	return Runs{Get: state.Run, Calls: state.CalledBy, Row: state.Work, deletion: state.Deletion, code: cachedCode(function)}
+	return Runs{Get: state.Run, Calls: state.CalledBy, Row: state.Work, callRow: state.CallRow, deletion: state.Deletion, code: cachedCode(function)}
 }
 
 // InSnapshot reads a snapshot, for one goroutine.
@@ -60,7 +61,7 @@ func InSnapshot(v *projection.Snapshot) Runs {
 	}
 
 	row := func(job *projection.Job) work.Row { return v.Work(job.Entry()) }
-	return Runs{Get: get, Calls: calls, Row: row, deletion: v.Deletion, code: cachedCode(v.Function)}
+	return Runs{Get: get, Calls: calls, Row: row, callRow: v.CallRow, deletion: v.Deletion, code: cachedCode(v.Function)}
 }
 
 // Caller returns the run that has called a job or its original; "" if there is none. The job may be nil.

@@ -87,6 +87,12 @@ class Runs(unittest.TestCase):
         self.assertEqual(played.calls, [("one", {}), ("invert", {"n": 1}), ("invert", {"n": 0})])
         self.assertEqual(play(lambda _: call("f"), results={"f": KeyError("x")}).error.type, "KeyError")
 
+    def test_a_fan_out_may_outgrow_one_message(self):
+        def execute(_):
+            return sum(map(len, call_each("echo", [{"text": 500 * "x"}] * 1100)))
+
+        self.assertEqual(play(execute, results={"echo": lambda text: text}).result, 550_000)
+
     def test_an_item_is_scheduled_once_and_not_from_a_finally_that_a_worker_skips(self):
         def execute(_):
             valstorm.schedule("first", after="4 hours", data={"n": 1}, key="k")

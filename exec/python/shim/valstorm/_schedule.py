@@ -84,7 +84,7 @@ class Scheduler:
 
         A run creates one item for each name, and each step has its own names. A later attempt, or a rerun with
         `keep_steps`, gets the first item back and changes nothing, even if that item has moved or ended. An attempt may
-        create 1,000 items. An item does not inherit the run's time zone, priority or `first_scheduled_for`.
+        create 10,000 items. An item does not inherit the run's time zone, priority or `first_scheduled_for`.
 
         Raises `ScheduleRefused` if Belfry refuses the item, and `ValueError` or `TypeError` if the data is too large or
         cannot be written as JSON. While the cluster does not respond, the call waits, at most until the run's timeout.

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     P = ParamSpec("P")
 
-CALLS_MAX = 1000  # the node has the same limits
+CALLS_MAX = 10_000  # the node has the same limits
 NAME_MAX = 200
 APPROVERS_MAX = 100
 WAIT_MAX = 100 * 365 * 24 * 3600  # seconds
@@ -196,8 +196,9 @@ def call(function: str, data: Mapping[str, Any] | None = None, *, name: str | No
 def call_each(function: str, list_of_data: Iterable[Mapping[str, Any]], *, name: str | None = None) -> list[Any]:
     """Like `call`, but starts one run for each dict in `list_of_data`, in parallel and as one step (fan-out).
 
-    The list may have up to 1,000 entries. Returns the results in the same order. If some runs fail, it raises
-    `CallsFailed` after all have ended.
+    The list may have up to 10,000 entries, with 64 MiB of JSON in all. Returns the results in the same order. They do
+    not count towards the size limit of the run's steps. If some runs fail, it raises `CallsFailed` after all have
+    ended.
     """
     each: list[Mapping[str, Any] | None] = list(list_of_data)
     if len(each) > CALLS_MAX:

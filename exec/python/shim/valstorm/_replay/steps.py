@@ -7,8 +7,8 @@ import sys
 import threading
 from typing import Any, Awaitable, Callable, NoReturn
 
-from valstorm._json import Value, decode, encode
-from valstorm._replay import inputs, starts, timeouts
+from valstorm._json import decode, encode
+from valstorm._replay import fan_out, inputs, starts, timeouts
 from valstorm._replay.attempt import Attempt, Worker, within
 from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_failure, mismatch
 from valstorm._replay.jobs import Job
@@ -17,7 +17,6 @@ from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
 from valstorm._stop import Canceled, exits_well
 
 STEPS_MAX = 1000  # the node has the same limits
-CALLS = Value("calls", 480 << 10, TypeError, ValueError, "pass ids, and let the function read the rest")
 HANDED_BACK = {"kind": "handed_back"}  # the end of an attempt whose executor is being stopped
 
 CHANGED = (
@@ -176,8 +175,9 @@ class Steps:
             if not stored:
                 self._store_before(work)
                 wait.update(name=work.name, fingerprint=work.fields["fingerprint"])
-                self._end(attempt, {"wait": decode(encode(wait, CALLS).decode())})  # as it is now
+                self._end(attempt, {"wait": fan_out.prepare(self.worker, attempt, wait)})
 
+            fan_out.load(self.worker, stored, lambda kind, message: self._fail(attempt, kind, message))
             results = stored.get("result")
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))

@@ -61,7 +61,11 @@ class Leader:
     def store(self, step: Message, result: Any = None, error: BaseException | None = None) -> Message:
         """Stores a step, given by name and kind. Returns it without its result."""
         step = {**step, "finished": _text(self.now), **({} if error is None else {"error": _described(error)})}
-        text = encode(result).decode()
+        if step["kind"] == "call_each":  # each result has the limit for itself
+            text = "[%s]" % ",".join(encode(one).decode() for one in result)
+        else:
+            text = encode(result).decode()
+
         self.stored.append('%s,"result":%s}' % (compact(step)[:-1], text))
         self.played.steps[step["name"]] = Step(step["kind"], decode(text), error, self.now)
         self.snoozes = 0

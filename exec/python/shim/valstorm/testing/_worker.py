@@ -47,6 +47,7 @@ class Worker:
         self.loaded = self.worked = self.calling = False
         self.muted = False  # the code has not passed its stored steps yet
         self.errors: list[BaseException] = []
+        self.staged: list[Message] = []  # the calls of a large call_each
         self.stop: type[BaseException] | None = None
 
     def play(self) -> Played:
@@ -57,6 +58,9 @@ class Worker:
         leader = self.leader
         while True:
             ending = self._attempt()
+            if "staged" in ending.get("wait", ()):
+                ending["wait"]["calls"] = self.staged
+
             error = ending.get("error", {})
             if (self.worked or self.stopped) and (point := _point(ending)):
                 ending = HANDED_BACK if self._stops({"the code": point}) else ending
@@ -188,6 +192,9 @@ class Worker:
 
     def question(self, **message: Any) -> Message:
         with self.asking:
+            if "calls" in message:
+                self.staged[message["calls"]["offset"]:] = message["calls"]["stage"]["calls"]
+                return {"staged": len(self.staged)}
             if "step" in message:
                 return {"step": self._store({**message["step"], "kind": "step"}, message.get("raw"))}
             begin = message["begin"]

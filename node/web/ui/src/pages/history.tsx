@@ -114,6 +114,8 @@ function sentence(event: Event): string {
     case "hand_over_started": return `was locked out, and the hand-over to ${d.to} began`
     case "handed_over": return d.approval ? `its approval was handed over from ${d.from} to ${d.to}` : `handed over from ${d.from}: it runs as ${d.to}`
     case "signaled": return `got the signal “${d.name}”`
+    case "calls_staged": return "prepared calls"
+    case "work_copied": return "copied finished work of the earlier run"
     case "file_attached": return `attached the file “${d.file.name}”`
     case "merged": return `also stands for ${d.id}, which had the same key`
     case "cancel_requested": return `gets no further attempt${reason}`

@@ -112,6 +112,7 @@ function Row({ run, step, number, axis, called }: { run: Run; step: RunStep; num
 function Says({ step }: { step: RunStep }) {
   if (step.error && step.status === "Canceled") return <span class="soft">{step.error.message}</span>
   if (step.error) return <span class="bad">{step.error.type}: {step.error.message}</span>
+  if (step.fan_out) return <span class="soft outcome">{count(step.fan_out.calls, "result")}: see the called runs</span>
   if (step.condition) return <span class="soft condition">{step.condition}</span>
   if (step.signal) return <span class="soft outcome">got “{step.signal}” from {signalOf(step)?.user}{step.in_place_of && `, in place of ${step.in_place_of.join(" or ")}`}</span>
   if (step.kind === "wait_for" && step.status === "Completed") return <span class="soft outcome">no signal came in time</span>

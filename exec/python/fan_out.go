@@ -1,0 +1,34 @@
+package python
+
+import (
+	"context"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+// moveCalls has the leader stage calls or read their results, and answers the worker. Each portion starts the timeout again,
+// as a stored step does, so the size of a fan-out cannot fail its run.
+func (w *worker) moveCalls(ctx context.Context, s *steps, ask wire.CallsRequest) error {
+	encoded, err := json.Marshal(ask, lenient)
+	if err != nil || len(encoded) > wire.WaitBytesMax || s.do.Calls == nil {
+		return errForeign
+	}
+	if ctx.Err() != nil { // the run is being stopped, so the worker needs no answer
+		return nil
+	}
+	w.screen().warnOfCalls(ask.Stage)
+
+	var answer wire.CallbackResult
+	s.limit.after(func() { answer, err = s.do.Calls(ctx, ask) })
+	if err != nil {
+		return nil // likewise
+	}
+
+	if answer.Step != nil {
+		w.inheritFrom(answer.Step)
+		w.proc.pipes.out.setMask(w.mask)
+	}
+	return w.send(request{Scheduled: &stepAnswer{CallbackResult: answer, Deadline: s.limit.deadline}})
+}
