@@ -7,6 +7,7 @@ import (
 )
 
 func fanOutSamples(head eventlog.RunAttempt) []payloadOf {
+	head.UnstartedClaims = 1
 	rows := eventlog.FanOut{First: 1, Calls: 2}
 	step := eventlog.RunStep{Name: "bill", Kind: eventlog.StepCallEach, FanOut: rows}
 	call := eventlog.Call{Data: jsontext.Value(`{"n":1}`), Result: jsontext.Value(`7`), Kept: "LCa0a2j_xo_5", Run: "run_2", Row: 3}
@@ -24,6 +25,7 @@ func fanOutSamples(head eventlog.RunAttempt) []payloadOf {
 		{eventlog.EntityItem, staged},
 		{eventlog.EntityRun, staged},
 		{eventlog.EntityRun, suspended},
+		{eventlog.EntityItem, &eventlog.StepEnded{RunAttempt: head, Number: 1, RunStep: step}},
 		{eventlog.EntityRun, &eventlog.StepEnded{RunAttempt: head, Number: 1, RunStep: step}},
 		{eventlog.EntityRun, &eventlog.RunCreated{Run: head.Run, CopyFrom: "run_1"}},
 		{eventlog.EntityTrigger, &eventlog.TriggerFired{Run: head.Run, CopyFrom: "run_1"}},

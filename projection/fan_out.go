@@ -21,7 +21,7 @@ type Staged struct {
 
 // Staged returns the calls that the job's last attempt has staged; zero if there are none.
 func (job *Job) Staged() Staged {
-	if staged := job.Progress().Staged; staged != nil && staged.Attempt == job.Live.Run.Attempt {
+	if staged := job.Progress().Staged; staged != nil && job.Live.Run != nil && staged.Attempt == job.Live.Run.Attempt {
 		return *staged
 	}
 	return Staged{}
