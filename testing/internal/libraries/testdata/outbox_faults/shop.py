@@ -52,7 +52,7 @@ def verify():
         orders = db.execute("select n, job, coalesce(key, '') from orders order by n").fetchall()
 
     belfry = Client()
-    items = {item["id"]: item for item in belfry.item.list()}
+    items = {item["id"]: item for item in belfry.each("item.list")}
     first = {key: job for _, job, key in reversed(orders)}
     last = {key: job for _, job, key in orders}
 
