@@ -37,6 +37,9 @@ func NewOutboxItem(by By, id string, request jsontext.Value) Command {
 func (c outboxItem) Target() (eventlog.Entity, string) { return eventlog.EntityItem, c.id }
 
 func (c outboxItem) decide(state *projection.State) ([]eventlog.Event, error) {
+	if state.Cluster().Held() { // a restore drill must not take the rows of production
+		return nil, api.Errorf(api.Unavailable, "", "Belfry is in recovery mode, so the rows wait for belfry cluster resume")
+	}
 	if c.invalid != nil {
 		return nil, c.invalid
 	}

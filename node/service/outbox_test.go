@@ -51,6 +51,17 @@ func TestAnOutboxEnqueuesTasksWithTheRightsOfTheirCreator(t *testing.T) {
 	})
 }
 
+func TestRowsStayInTheOutboxInRecoveryMode(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(`function.create ` + taskAdd)
+		r.restore(time.Now())
+		r.relays("1", `"function":"add"`, api.Unavailable)
+
+		r.tell(`cluster.resume {"overdue":"run"}`)
+		r.relays("1", `"function":"add"`, "")
+	})
+}
+
 func TestEachNodeShowsTheProblemOfAnOutboxOnce(t *testing.T) {
 	withAStandby(t, func(c *testCluster) {
 		app := wire.NewApp("shop", []string{"default"}, nil)

@@ -9,7 +9,7 @@ from valstorm.outbox._libraries import is_django, is_instance
 
 DATABASES_MAX = 32  # each has a process; exec/wire has the same limit
 
-URL = re.compile(r"postgres(?:ql)?(?:\+(?P<driver>\w+))?://(?P<rest>(?:(?P<login>.*)@)?[^/?]*/?(?P<name>[^?]*).*)")
+URL = re.compile(r"postgres(?:ql)?(?:\+(?P<driver>\w+))?://(?P<rest>(?:(?P<login>[^?]*)@)?[^/?]*/?(?P<name>[^?]*).*)")
 
 
 class Database(NamedTuple):
