@@ -97,7 +97,7 @@ func errorTypesInCode(t *testing.T) map[string]string {
 		},
 		".py": {
 			regexp.MustCompile(`(?:_fail\([\w.]+, |final_failure\(|\bkind = |"type": )"([A-Z]\w+)"`),
-			regexp.MustCompile(`(?m)^class ([A-Z]\w+)\(\w*(?:Error|Exception|Failed|Fail|Refused|Retry|Stopped)[,)]`),
+			regexp.MustCompile(`(?m)^class ([A-Z]\w+)\([\w.]*(?:Error|Exception|Failed|Fail|Refused|Retry|Stopped)[,)]`),
 		},
 	}
 

@@ -135,6 +135,10 @@ class Inline(unittest.TestCase):
             loop, _ = loop_id.enqueue().result()
         self.assertEqual(journal, [loop, 1, "second closes", "first closes"])
 
+    def test_the_untyped_calls_name_the_method_of_a_task(self):
+        self.assertIn("write triple.call(", str(play(lambda _: valstorm.call(triple)).error))
+        self.assertIn("write triple.schedule(", str(play(lambda _: valstorm.schedule(triple, after=1)).error))
+
     def test_play_takes_a_task(self):
         played = play(total, {"prices": [Decimal(1)]}, results={triple.name: Decimal("2.50")})
         self.assertEqual(played.result, "2.50")

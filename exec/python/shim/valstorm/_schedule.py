@@ -96,6 +96,7 @@ class Scheduler:
         else:
             shown = function
         if not isinstance(shown, str):
+            refuse_task(function, "schedule")
             raise TypeError("function must be a name, an id or {\"id\": …}, not %r" % (function,))
         if (at is None) == (after is None):
             raise TypeError("give one of at and after")
@@ -154,6 +155,13 @@ class Scheduler:
 
 
 scheduler = Scheduler()
+
+
+def refuse_task(function: object, method: str) -> None:
+    """The methods of a typed task convert its arguments and results."""
+    if type(function).__module__ == "valstorm._tasks.task":
+        name = getattr(function, "__name__")
+        raise TypeError("%s takes the name of a function: for a typed task, write %s.%s(…)" % (method, name, method))
 
 
 def _shortened(key: str) -> str:

@@ -12,6 +12,7 @@ from math import ceil
 
 from valstorm._local_time import warn_if_local
 from valstorm._run import _time
+from valstorm._schedule import refuse_task
 from valstorm._times import YEAR_MIN, is_short_duration, parse_duration, parse_time
 from valstorm._trace import span_context
 
@@ -225,6 +226,7 @@ def is_failed_step(error: BaseException) -> bool:
 
 
 def _calls(kind: str, function: str, each: list[Mapping[str, Any] | None], name: str | None) -> Any:
+    refuse_task(function, kind)
     function = _name(function, "the function")
     for data in each:
         if data is not None and not isinstance(data, dict):
