@@ -12,7 +12,7 @@ import (
 
 func TestASlowSearchForAttentionServesTheNextScrape(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		scrapeTwice(t, false, map[string]float64{"overdue": 5, "behind": 0, "skipping": 0, "expired": 1, "backfill_ended": 0, "unreadable": 0, "stranded": 0, "refused": 0, "dropped": 0, "backup": 0, "incomplete": 0})
+		scrapeTwice(t, false, map[string]float64{"overdue": 5, "behind": 0, "skipping": 0, "expired": 1, "backfill_ended": 0, "unreadable": 0, "stranded": 0, "outbox": 0, "refused": 0, "dropped": 0, "backup": 0, "incomplete": 0})
 	})
 }
 

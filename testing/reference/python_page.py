@@ -27,7 +27,7 @@ and from testing/reference/python_details.tmpl. Do not edit. -->
 To install it for your editor, your tests or your application, see [`belfry sdk`](cli-sdk.md).
 """
 
-MODULES = ("valstorm", "valstorm.aio", "valstorm.models", "valstorm.testing", "valstorm.client")
+MODULES = ("valstorm", "valstorm.aio", "valstorm.models", "valstorm.outbox", "valstorm.testing", "valstorm.client")
 
 # Names whose value is an object or a method, and the definition that describes each.
 OBJECTS = {"valstorm.run": ("valstorm._run", "Run"), "valstorm.schedule": ("valstorm._schedule", "Scheduler.schedule")}
@@ -261,6 +261,7 @@ def page() -> Iterator[str]:
 
         for public in module.public_names():
             if name + "." + public not in MODULES:
+                if not public.isupper():  # the module's docstring describes its constants
                 yield from entry(name, public)
                 yield details.pop(name + "." + public, "")
 
