@@ -262,7 +262,7 @@ def page() -> Iterator[str]:
         for public in module.public_names():
             if name + "." + public not in MODULES:
                 if not public.isupper():  # the module's docstring describes its constants
-                yield from entry(name, public)
+                    yield from entry(name, public)
                 yield details.pop(name + "." + public, "")
 
     if details:
