@@ -305,6 +305,7 @@ func exportReasons() map[string]string {
 		"node/command.AbortReports":      "the scheduler adds them to each decision",
 		"node/command.Reported.Recorded": "the scheduler sets it",
 		"exec/wire.AbortPool":            "applications and the scheduler share it",
+		"exec/wire.Error.ClassPath":      "executors send it to the leader as JSON",
 		"exec/wire.Outcome.Recorded":     "executors send it to the leader as JSON",
 		"eventlog/check.Facts.Task":      "the log verifier decodes it from JSON",
 		"eventlog/check.Facts.Recorded":  "the log verifier decodes it from JSON",

@@ -201,6 +201,7 @@ export interface Error {
   type: string
   message: string
   traceback?: string
+  class_path?: string
 }
 
 export interface ExecStatus {
@@ -213,6 +214,7 @@ export interface ExecStatus {
   drained?: boolean
   app?: string
   tasks?: number
+  async_runs?: number
 }
 
 export interface FailedRule {
@@ -262,6 +264,11 @@ export interface FailuresView {
   unanswered?: string[]
 }
 
+export interface FanOut {
+  first: number
+  calls: number
+}
+
 export interface Function extends Meta {
   /** a description for people, at most 10,000 characters */
   description: string
@@ -295,10 +302,12 @@ export interface Function extends Meta {
   output_limit: string
   /** the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*` */
   env: string[]
-  /** the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots */
+  /** the most runs at once on each executor with automatic slots, up to 1,000; multiplied by `runs_per_worker`; absent or 0 for the executor's base slots */
   slots?: number
   /** `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false` */
   keep_worker?: boolean
+  /** how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time */
+  runs_per_worker?: number
   /** how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second */
   kill_after?: string
   /** modules and data beside the code, as an object from path to content; absent if empty, and in lists */
@@ -545,12 +554,16 @@ export interface Item extends Meta {
   running_user: Ref
   /** the rule that created it */
   rule?: Ref
+  /** its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes */
+  trace?: Trace
   /** the id of its run, once that has begun */
   run?: string
   /** the step in which its run waits */
   waiting?: Wait
   /** why it is blocked although it is due: see rate limits */
   held?: Held
+  /** how far the code has come: see progress */
+  progress?: Progress
   /** when its run started */
   started_date?: string
   /** when it ended */
@@ -835,6 +848,12 @@ export interface Previewed {
   note?: string
 }
 
+export interface Progress {
+  done: number
+  total?: number
+  note?: string
+}
+
 export interface Ref {
   id: string
   name?: string
@@ -1042,6 +1061,8 @@ export interface Run extends Meta {
   rule?: Ref
   /** the step of another run that started it */
   called_by?: CalledBy
+  /** its W3C trace context */
+  trace?: Trace
   /** the first strings and numbers of its data, as a label; only in lists, and for a called run */
   about?: string
   /** where `run.search` has found its text */
@@ -1052,6 +1073,8 @@ export interface Run extends Meta {
   waiting?: Wait
   /** why it is blocked although it is due: see rate limits */
   held?: Held
+  /** how far the code has come: see progress */
+  progress?: Progress
   /** the names of the signals that it has received and not yet taken */
   signals?: string[]
   /** its steps in their order; absent in lists */
@@ -1126,6 +1149,7 @@ export interface RunLogs {
   status: Status
   has_steps?: boolean
   waiting?: Wait
+  progress?: Progress
   next: string
   ended: boolean
 }
@@ -1150,6 +1174,7 @@ export interface RunStep {
   fingerprint?: number
   in_place_of?: string[]
   masks?: Mask[]
+  fan_out?: FanOut
 }
 
 export interface Seam {
@@ -1288,6 +1313,7 @@ export interface Task {
   app?: string
   module?: string
   signature?: string
+  async?: boolean
   on_abort?: string
 }
 
@@ -1394,6 +1420,11 @@ export interface Tokenless {
 
 export interface Tokens {
   tokens: TokenInfo[]
+}
+
+export interface Trace {
+  traceparent: string
+  tracestate?: string
 }
 
 export interface Trigger extends Meta {

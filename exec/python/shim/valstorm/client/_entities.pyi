@@ -29,6 +29,7 @@ class FunctionOperations:
         env: Sequence[_String] | None = ...,
         slots: int | None = ...,
         keep_worker: bool | None = ...,
+        runs_per_worker: int | None = ...,
         kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
@@ -58,8 +59,9 @@ class FunctionOperations:
             file_size_limit: the largest file that a run may write; `0B` for no limit
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
             env: the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`
-            slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            slots: the most runs at once on each executor with automatic slots, up to 1,000; multiplied by `runs_per_worker`; absent or 0 for the executor's base slots
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
+            runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
@@ -134,6 +136,7 @@ class FunctionOperations:
         env: Sequence[_String] | None = ...,
         slots: int | None = ...,
         keep_worker: bool | None = ...,
+        runs_per_worker: int | None = ...,
         kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
@@ -165,8 +168,9 @@ class FunctionOperations:
             file_size_limit: the largest file that a run may write; `0B` for no limit
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
             env: the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`
-            slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            slots: the most runs at once on each executor with automatic slots, up to 1,000; multiplied by `runs_per_worker`; absent or 0 for the executor's base slots
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
+            runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
@@ -678,6 +682,7 @@ class ItemOperations:
         start_within: _Duration | None = ...,
         pool: _String | None = ...,
         timeout: _Duration | None = ...,
+        trace: TraceInput | _Object | None = ...,
         wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> Item:
@@ -702,6 +707,7 @@ class ItemOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             pool: the pool that runs it; absent for that of the function. Only for the task of an application
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
+            trace: its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes
             wait: how long the response to a create may wait for the end of the item, such as 30s
         """
     def create_many(
@@ -866,6 +872,7 @@ class ItemOperations:
         start_within: _Duration | None = ...,
         pool: _String | None = ...,
         timeout: _Duration | None = ...,
+        trace: TraceInput | _Object | None = ...,
         scheduled_by: _String | None = ...,
         count: int | None = ...,
         led_by: Sequence[_String] | None = ...,
@@ -892,6 +899,7 @@ class ItemOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             pool: the pool that runs it; absent for that of the function. Only for the task of an application
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
+            trace: its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes
             scheduled_by: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted
@@ -3247,6 +3255,7 @@ class AsyncFunctionOperations:
         env: Sequence[_String] | None = ...,
         slots: int | None = ...,
         keep_worker: bool | None = ...,
+        runs_per_worker: int | None = ...,
         kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
@@ -3276,8 +3285,9 @@ class AsyncFunctionOperations:
             file_size_limit: the largest file that a run may write; `0B` for no limit
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
             env: the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`
-            slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            slots: the most runs at once on each executor with automatic slots, up to 1,000; multiplied by `runs_per_worker`; absent or 0 for the executor's base slots
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
+            runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
@@ -3352,6 +3362,7 @@ class AsyncFunctionOperations:
         env: Sequence[_String] | None = ...,
         slots: int | None = ...,
         keep_worker: bool | None = ...,
+        runs_per_worker: int | None = ...,
         kill_after: _Duration | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
@@ -3383,8 +3394,9 @@ class AsyncFunctionOperations:
             file_size_limit: the largest file that a run may write; `0B` for no limit
             output_limit: how much Belfry keeps of the beginning of a long output, from `1KiB` to `1MiB`
             env: the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`
-            slots: the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots
+            slots: the most runs at once on each executor with automatic slots, up to 1,000; multiplied by `runs_per_worker`; absent or 0 for the executor's base slots
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
+            runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
@@ -3896,6 +3908,7 @@ class AsyncItemOperations:
         start_within: _Duration | None = ...,
         pool: _String | None = ...,
         timeout: _Duration | None = ...,
+        trace: TraceInput | _Object | None = ...,
         wait: _String | None = ...,
         request_id: str | None = ...,
     ) -> Item:
@@ -3920,6 +3933,7 @@ class AsyncItemOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             pool: the pool that runs it; absent for that of the function. Only for the task of an application
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
+            trace: its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes
             wait: how long the response to a create may wait for the end of the item, such as 30s
         """
     async def create_many(
@@ -4084,6 +4098,7 @@ class AsyncItemOperations:
         start_within: _Duration | None = ...,
         pool: _String | None = ...,
         timeout: _Duration | None = ...,
+        trace: TraceInput | _Object | None = ...,
         scheduled_by: _String | None = ...,
         count: int | None = ...,
         led_by: Sequence[_String] | None = ...,
@@ -4110,6 +4125,7 @@ class AsyncItemOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             pool: the pool that runs it; absent for that of the function. Only for the task of an application
             timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
+            trace: its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes
             scheduled_by: read-only: only its current value is accepted
             count: read-only: only its current value is accepted
             led_by: read-only: only its current value is accepted

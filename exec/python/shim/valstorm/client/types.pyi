@@ -690,6 +690,8 @@ class ExecStatus(TypedDict):
     """the application whose tasks it runs, in place of stored code"""
     tasks: NotRequired[int]
     """how many tasks that application has"""
+    async_runs: NotRequired[int]
+    """how many runs with runs_per_worker it executes now. They use no slots"""
 
 class FailedRule(TypedDict):
     """FailedRule is a rule that could not act on a message."""
@@ -774,6 +776,13 @@ class FailuresView(TypedDict):
     unanswered: NotRequired[list[str]]
     """names the nodes whose refused deliveries and dropped messages are missing in `attention`"""
 
+class FanOut(TypedDict):
+    """FanOut describes a large `call_each`. Belfry stores each of its calls as a numbered row of the run."""
+    first: int
+    """the number of the first row"""
+    calls: int
+    """the number of calls"""
+
 class FilePart(TypedDict):
     """FilePart is the response of run.read_file."""
     file: RunFile
@@ -834,9 +843,11 @@ class Function(TypedDict):
     env: list[str]
     """the secrets and variables that the code gets, stored or in files of the executor: `NAME`, `NAME?` if it is optional, or a pattern such as `SHOP_*`"""
     slots: NotRequired[int]
-    """the most runs at once on each executor with automatic slots, up to 1,000; absent or 0 for the executor's base slots"""
+    """the most runs at once on each executor with automatic slots, up to 1,000; multiplied by `runs_per_worker`; absent or 0 for the executor's base slots"""
     keep_worker: NotRequired[bool]
     """`true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`"""
+    runs_per_worker: NotRequired[int]
+    """how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time"""
     kill_after: NotRequired[str]
     """how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second"""
     files: NotRequired[dict[str, str]]
@@ -1262,12 +1273,16 @@ class Item(TypedDict):
     """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     rule: NotRequired[Ref]
     """the rule that created it"""
+    trace: NotRequired[Trace]
+    """its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes"""
     run: NotRequired[str]
     """the id of its run, once that has begun"""
     waiting: NotRequired[Wait]
     """the step in which its run waits"""
     held: NotRequired[Held]
     """why it is blocked although it is due: see rate limits"""
+    progress: NotRequired[Progress]
+    """how far the code has come: see progress"""
     started_date: NotRequired[str]
     """when its run started"""
     finished_date: NotRequired[str]
@@ -1329,6 +1344,8 @@ class ItemCreateRequest(TypedDict):
     """the pool that runs it; absent for that of the function. Only for the task of an application"""
     timeout: NotRequired[_Duration | None]
     """how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application"""
+    trace: NotRequired[TraceInput | _Object | None]
+    """its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes"""
     wait: NotRequired[_String | None]
     """how long the response to a create may wait for the end of the item, such as 30s"""
 
@@ -1408,12 +1425,16 @@ class ItemResult(TypedDict):
     """the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user"""
     rule: NotRequired[Ref]
     """the rule that created it"""
+    trace: NotRequired[Trace]
+    """its W3C trace context. In a create, it replaces the headers `traceparent` and `tracestate`. It never changes"""
     run: NotRequired[str]
     """the id of its run, once that has begun"""
     waiting: NotRequired[Wait]
     """the step in which its run waits"""
     held: NotRequired[Held]
     """why it is blocked although it is due: see rate limits"""
+    progress: NotRequired[Progress]
+    """how far the code has come: see progress"""
     started_date: NotRequired[str]
     """when its run started"""
     finished_date: NotRequired[str]
@@ -1969,6 +1990,15 @@ class Previewed(TypedDict):
     note: NotRequired[str]
     """says how Belfry reads the expression, if it looks like a mistake. It also names the days of the next year on which clocks change and a due time does not exist or comes twice"""
 
+class Progress(TypedDict):
+    """Progress is the last value that the code of a run has passed to valstorm.progress."""
+    done: float
+    """how much of the work is done"""
+    total: NotRequired[float]
+    """how much work there is; absent if unknown"""
+    note: NotRequired[str]
+    """one line of plain text, with at most 200 bytes"""
+
 class RecentRuns(TypedDict):
     """RecentRuns has the newest runs of some schedules."""
     recent: dict[str, list[LastRun]]
@@ -2431,6 +2461,8 @@ class Run(_RunKeywords):
     """the rule that created its item"""
     called_by: NotRequired[CalledBy]
     """the step of another run that started it"""
+    trace: NotRequired[Trace]
+    """its W3C trace context"""
     about: NotRequired[str]
     """the first strings and numbers of its data, as a label; only in lists, and for a called run"""
     match: NotRequired[TextMatch]
@@ -2441,6 +2473,8 @@ class Run(_RunKeywords):
     """the step in which it waits"""
     held: NotRequired[Held]
     """why it is blocked although it is due: see rate limits"""
+    progress: NotRequired[Progress]
+    """how far the code has come: see progress"""
     signals: NotRequired[list[str]]
     """the names of the signals that it has received and not yet taken"""
     steps: NotRequired[list[RunStep]]
@@ -2492,6 +2526,8 @@ class RunError(TypedDict):
     """the message of the error"""
     traceback: NotRequired[str]
     """the Python traceback"""
+    class_path: NotRequired[str]
+    """the class with its module, such as `shop.models.Order.DoesNotExist`. It is absent for Python's built-in exceptions, for Belfry's own types, and in the error of a step."""
 
 class RunFile(TypedDict):
     """RunFile is a file that a run has attached. It also works as a reference for valstorm.open."""
@@ -2548,6 +2584,8 @@ class RunLogs(TypedDict):
     """true if each attempt continues where the last one ended. So a response has the lines of all attempts"""
     waiting: NotRequired[Wait]
     """the step in which the run waits"""
+    progress: NotRequired[Progress]
+    """that of the run. A change of it ends a wait"""
     next: str
     """the field after of the next request, which gets the lines that follow"""
     ended: bool
@@ -2606,6 +2644,8 @@ class RunStep(TypedDict):
     """has the approvers that the code named, if a stand-in has answered for them after a hand-over"""
     masks: NotRequired[list[Mask]]
     """set if `result` shows `***` in place of stored secrets; only events have it"""
+    fan_out: NotRequired[FanOut]
+    """set in place of `result` and `failures` if a `call_each` is large; `run.list` with `called_by` finds its runs"""
 
 class Seal(TypedDict):
     """Seal has the log checksum: a running hash of all stored commits."""
@@ -2853,7 +2893,9 @@ class StreamStatus(TypedDict):
     meta_leader: NotRequired[str]
     """the node whose NATS server leads JetStream's meta group, which places streams. It is "" with an external NATS, on a single node, and while it is unknown"""
 
-class Task(TypedDict):
+_TaskKeywords = TypedDict("_TaskKeywords", {"async": NotRequired[bool]})
+
+class Task(_TaskKeywords):
     """Task is a function that an installed application defines. Only executors that were started with --app run it."""
     name: str
     """its name in the application; executors find it by this alone"""
@@ -2867,7 +2909,9 @@ class Task(TypedDict):
     on_abort: NotRequired[str]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
 
-class TaskInput(TypedDict):
+_TaskInputKeywords = TypedDict("_TaskInputKeywords", {"async": NotRequired[bool | None]})
+
+class TaskInput(_TaskInputKeywords):
     """TaskInput is a function that an installed application defines. Only executors that were started with --app run it."""
     name: _String
     """its name in the application; executors find it by this alone"""
@@ -3057,6 +3101,20 @@ class Tokens(TypedDict):
     """Tokens is the response to user.token_list. The newest comes first."""
     tokens: list[TokenInfo]
     """the tokens, the newest first"""
+
+class Trace(TypedDict):
+    """Trace is a W3C trace context. Jobs share it, so it never changes."""
+    traceparent: str
+    """the header of W3C trace context, such as `00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01`"""
+    tracestate: NotRequired[str]
+    """the entries of vendors, at most 512 characters"""
+
+class TraceInput(TypedDict):
+    """TraceInput is a W3C trace context. Jobs share it, so it never changes."""
+    traceparent: _String
+    """the header of W3C trace context, such as `00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01`"""
+    tracestate: NotRequired[_String | None]
+    """the entries of vendors, at most 512 characters"""
 
 class Transferred(TypedDict):
     """Transferred is the response of cluster.transfer."""
