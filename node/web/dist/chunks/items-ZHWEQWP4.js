@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-A5BWJUY4.js";import"./chunk-ZNQW3PTC.js";import"./chunk-ZRY2I7UF.js";import"./chunk-XHJ7DSVV.js";import"./chunk-3BTY2H7J.js";import"./chunk-CQD6EXRD.js";import"./chunk-TVDQGPG6.js";import"./chunk-TVQITEMJ.js";import"./chunk-DRIXCKY5.js";import"./chunk-F6VXSKIC.js";export{r as Items,m as Says};

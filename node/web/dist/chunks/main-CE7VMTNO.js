@@ -1,1 +1,0 @@
-import"./chunk-F6VXSKIC.js";

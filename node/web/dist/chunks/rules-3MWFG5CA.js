@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-3TD45BVO.js";import"./chunk-B7AMFMVQ.js";import"./chunk-HIX5Y22C.js";import"./chunk-QJRVSWZN.js";import"./chunk-OQOYH24M.js";import"./chunk-TVDQGPG6.js";import"./chunk-TVQITEMJ.js";import"./chunk-DRIXCKY5.js";import"./chunk-F6VXSKIC.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-RUWYCTC5.js";import"./chunk-XHJ7DSVV.js";import"./chunk-3BTY2H7J.js";import"./chunk-OQOYH24M.js";import"./chunk-TVQITEMJ.js";import"./chunk-DRIXCKY5.js";import"./chunk-F6VXSKIC.js";export{m as RunTable,r as Runs,p as Took};
