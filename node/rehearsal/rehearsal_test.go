@@ -100,6 +100,14 @@ func TestVerdicts(t *testing.T) {
 			name: "a difference shows no secret", lines: []string{"done = []", `step("a", done.append, os.environ["TOKEN"])`, `step("b", len, done)`},
 			script: rehearsal.Script{Settings: api.FunctionInput{Env: &[]string{"TOKEN"}}}, want: `in one go it got \['\*\*\*'\]`,
 		},
+		{
+			name: "a large fan-out, and one that is refused",
+			lines: []string{
+				`rows = [{"text": 150_000 * "x"}] * 3`, `assert valstorm.call_each("f", rows) == [1, 1, 1]`,
+				`try: assert not valstorm.call_each("f", [{"current_user": 1}] + rows)`, "except valstorm.StepFailed: pass",
+			},
+			script: rehearsal.Script{Called: []rehearsal.Function{{Name: "f", Result: []byte("1")}}}, want: `^passed: \[\]`,
+		},
 		{name: "the run fails", lines: []string{`step("a", int, "x")`}, want: `^failed: the run has failed: StepFailed: step "a" failed: ValueError`},
 		{name: "a wait without its signal", lines: []string{`wait_for("yes", "no")`}, want: `^stuck: the run would wait for ever for the signal yes or no`},
 		{name: "an endless loop", lines: []string{`while True: sleep("1h")`}, script: rehearsal.Script{WaitsMax: 3}, want: `^endless: the run has not ended after 3 waits and 3h`},

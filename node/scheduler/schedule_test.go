@@ -76,9 +76,12 @@ func scheduledItem(name, after string) wire.Item {
 }
 
 // withRun starts a run of the user ada, which lasts an hour, and passes it to a test.
-func withRun(t *testing.T, test func(h *harness, client *scheduleClient, e *executor, r wire.Run)) {
+func withRun(t *testing.T, test func(h *harness, client *scheduleClient, e *executor, r wire.Run), changes ...func(*harness)) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(t, memlog.Faults{})
+		for _, change := range changes {
+			change(h)
+		}
 		h.boot()
 		defer func() { h.Stop() }()
 		e := h.startExecutor("local", "i1", 4, func(r wire.Run) (wire.Outcome, time.Duration) {
@@ -298,14 +301,14 @@ func TestSchedulingDuringALogOutage(t *testing.T) {
 	})
 }
 
-// A run may schedule only wire.ScheduledItemsMax items. At the limit, requests for existing items are still answered.
+// Beside a member of 0.5.0, a run may schedule only wire.ScheduleMax items. Requests for existing items are still answered.
 func TestTheLimitOfScheduledItems(t *testing.T) {
 	setting.Long(t)
 	withRun(t, func(h *harness, client *scheduleClient, _ *executor, r wire.Run) {
-		for n := range wire.ScheduledItemsMax + 50 {
+		for n := range wire.ScheduleMax + 50 {
 			body, _ := json.Marshal(wire.CallbackRequest{
 				Stream: r.Stream, Incarnation: r.Incarnation, Partition: r.Partition,
-				Run: r.Run, Attempt: r.Attempt, Number: uint64(n) + 100_000, Item: scheduledItem(fmt.Sprint("step ", n), "100h"),
+				Run: r.Run, Attempt: r.Attempt, Number: uint64(n) + 10_000, Item: scheduledItem(fmt.Sprint("step ", n), "100h"),
 			})
 			if err := h.bus.Publish(wire.DefaultPrefix.ScheduleSubject("local", r.Partition), body); err != nil {
 				t.Fatal(err)
@@ -319,8 +322,10 @@ func TestTheLimitOfScheduledItems(t *testing.T) {
 		if m := client.schedule(r, "local", scheduledItem("step 7", "1h")); m == nil || m.Answer.ID == "" {
 			t.Errorf("an existing item was answered %+v, want its id", m)
 		}
-		if got := len(h.judge().Items); got != wire.ScheduledItemsMax+1 {
-			t.Errorf("got %d items in the log, want %d", got, wire.ScheduledItemsMax+1)
+		if got := len(h.judge().Items); got != wire.ScheduleMax+1 {
+			t.Errorf("got %d items in the log, want %d", got, wire.ScheduleMax+1)
 		}
+	}, func(h *harness) {
+		h.eventLevel = func() (int, []string) { return eventlog.LevelChoices - 1, []string{"n3"} }
 	})
 }
