@@ -65,6 +65,7 @@ PIPE = open(os.devnull)
 		"its task":                   "task = asyncio.create_task(work(asyncio.CancelledError))\nawait until('never')",
 		"its job in a thread":        "await asyncio.to_thread(block)",
 		"it blocks the loop":         "block()",
+		"its daemon thread":          "threading.Thread(target=lambda: [time.sleep(0.01) or tick() for _ in range(30)], daemon=True).start()\nawait until('never')",
 		"it swallows everything":     "await work(BaseException)",
 		"the child of its program": `global PIPE
 program = subprocess.Popen("sleep 600 & echo; wait", shell=True, stdout=subprocess.PIPE)

@@ -301,6 +301,7 @@ async def connect():
 	old, open := l.gated("print(os.environ['PASSWORD'])\nreturn VERSION, asyncio.get_running_loop() in MARKS")
 	pid := l.pid()
 	a.check("os.getpid() != " + pid)
+	l.start("together = threading.Barrier(33)\nawait asyncio.gather(*(asyncio.to_thread(together.wait) for _ in range(33)))").want(wire.Completed)
 
 	if err := a.reload(source + "VERSION = 2"); err != nil {
 		t.Fatal(err)

@@ -23,7 +23,7 @@ from belfry_shim.last_stacks import LastStacks
 from belfry_shim.loop_channel import Message, RunChannel
 from belfry_shim.loop_hooks import call_between_hooks
 from belfry_shim.loop_run import LoopRun
-from belfry_shim.loop_worker import THREADS_MAX, LoopWorker, NotAsync
+from belfry_shim.loop_worker import LoopWorker, NotAsync
 from belfry_shim.packages import adopt
 from belfry_shim.shutdown import call_excepthook
 
@@ -113,5 +113,5 @@ def main(
     output = RunChannel(channel)
     code = StoredCode(output, hints, packages, process_limit, sandbox_is_current)
 
-    threads = min(THREADS_MAX, max(1, process_limit // 2))
+    threads = max(1, process_limit // 2)
     LoopWorker(channel, Capture(output, output.in_background), code, threads).serve()

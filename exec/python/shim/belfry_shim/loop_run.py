@@ -6,12 +6,15 @@ import asyncio
 import os
 import threading
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextvars import Context
 from functools import partial, wraps
 from subprocess import Popen
 from threading import Thread
+from types import MethodType
 from typing import Any, Callable, Optional, cast
 from weakref import WeakValueDictionary
 
+from valstorm._frames import current_frames, is_own_file, stack
 from valstorm._run import RunState, current
 from valstorm._stop import Stopped
 
@@ -52,7 +55,7 @@ class LoopRun(RunState):
         return [pid for pid in self.programs.copy() if _owners.get(pid) is self and _is_alive(pid)]
 
     def is_working(self) -> bool:
-        has_threads = any(thread.is_alive() for thread in self.threads)
+        has_threads = any(map(_is_working, self.threads))
         return bool(self.tasks or self.jobs or has_threads or self.live_programs() or self.forked)
 
     def stop_jobs(self) -> None:
@@ -99,9 +102,10 @@ def follow_work() -> None:
 
     @wraps(start)
     def start_thread(thread: Thread) -> None:
-        if run := current_run():
-            run.threads.append(thread)
-            setattr(thread, "run", partial(call_for, run, thread.run))
+        if type(thread).__module__ == "anyio._backends._asyncio" and hasattr(thread, "queue"):
+            _follow_anyio_jobs(thread.queue)
+        elif run := current_run():
+            _follow_thread(run, thread)
         start(thread)
 
     @wraps(submit)
@@ -138,6 +142,46 @@ def call_for(run: LoopRun | None, work: Callable[[], Any]) -> Any:
         return work()
     finally:
         current.reset(before)
+
+
+def _follow_thread(run: LoopRun, thread: Thread) -> None:
+    """Thread.run must remain a method, because Sentry's wrapper passes the thread to its function."""
+    work = thread.run
+    setattr(thread, "run", MethodType(lambda _: call_for(run, work), thread))
+    run.threads.append(thread)
+
+
+def _is_working(thread: Thread) -> bool:
+    """A daemon thread counts only within the user's code. Libraries such as Sentry start one that never ends."""
+    if not thread.is_alive():
+        return False
+    if not thread.daemon:
+        return True
+
+    return any(is_own_file(frame.f_code.co_filename) for frame in stack(current_frames().get(thread.ident or 0)))
+
+
+def _follow_anyio_jobs(queue: Any) -> None:
+    """anyio has a thread pool of its own, which FastAPI's run_in_threadpool uses."""
+    put = queue.put_nowait
+
+    def put_job(item: Any) -> None:
+        run = current_run()
+        if run and isinstance(item, tuple) and isinstance(item[0], Context):
+            context, job, *rest = item
+            item = (context, partial(_do_anyio_job, run, job), *rest)
+        put(item)
+
+    queue.put_nowait = put_job
+
+
+def _do_anyio_job(run: LoopRun, job: Callable[..., Any], *args: Any) -> Any:
+    running: Future[Any] = Future()
+    run.jobs.add(running)
+    try:
+        return _do_job(run, partial(job, *args))
+    finally:
+        run.jobs.discard(running)
 
 
 def _do_job(run: LoopRun, job: Callable[[], Any]) -> Any:

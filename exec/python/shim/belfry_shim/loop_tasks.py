@@ -23,6 +23,7 @@ from belfry_shim.loop_worker import LoopWorker, NotAsync
 from belfry_shim.task_worker import EXIT_RETIRED, WorkerCrashed
 
 FILES_PER_RUN = 4  # the runtime has the same number
+SPARE_THREADS = 32  # besides one for each run, since DNS lookups and aenqueue need the same thread pool
 
 
 class TaskCode:
@@ -75,7 +76,7 @@ def main(fds: tuple[int, int, int, int], capture: Capture, app: Application, des
     capture.attach(output, output.in_background)
 
     code = TaskCode(app, description)
-    worker = LoopWorker(channel, capture, code)
+    worker = LoopWorker(channel, capture, code, runs + SPARE_THREADS)
     code.open(worker.loop)
 
     channel.send(hello="")

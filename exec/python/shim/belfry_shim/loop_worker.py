@@ -36,7 +36,7 @@ from belfry_shim.progress import Reporter, Timer
 from belfry_shim.service_signals import ServiceSignals
 from belfry_shim.shutdown import shut_down
 
-THREADS_MAX = 32  # of asyncio.to_thread; Python's default is 6 on two processors
+THREADS_MAX = 1000  # of asyncio.to_thread; each may ask a question, and the runtime takes 1,024 at once
 
 
 class NotAsync(_json.OwnError):
@@ -83,7 +83,7 @@ class Code(Protocol):
 
 
 class LoopWorker:
-    def __init__(self, channel: Channel, capture: Capture, code: Code, threads: int = THREADS_MAX) -> None:
+    def __init__(self, channel: Channel, capture: Capture, code: Code, threads: int) -> None:
         self.loop = RunLoop()
         self._channel = channel
         self._capture = capture
@@ -102,11 +102,11 @@ class LoopWorker:
         self._is_closed = False
         self._stoppers: set[asyncio.Task[None]] = set()  # the loop keeps only weak references
 
-        self.loop.set_default_executor(ThreadPoolExecutor(threads, "asyncio"))
+        self.loop.set_default_executor(ThreadPoolExecutor(min(threads, THREADS_MAX), "asyncio"))
         self._install()
 
     def _install(self) -> None:
-        asyncio.set_event_loop(self.loop)
+        self._set_loop()
         follow_work()
         self._capture.end(background=True)  # the streams keep no unfinished line, which another run would continue
         self._capture.begin()
@@ -117,6 +117,11 @@ class LoopWorker:
         _files._ask = self._questions.transfer
         _steps._steps = NoSteps()
         _progress.sink = self._report_progress
+
+    def _set_loop(self) -> None:
+        if sys.version_info < (3, 14):  # subprocesses need the policy's child watcher, and uvloop's policy has none
+            asyncio.set_event_loop_policy(None)
+        asyncio.set_event_loop(self.loop)
 
     def _report_progress(self, done: float, total: float | None, note: str) -> None:
         run = current_run()
@@ -136,7 +141,7 @@ class LoopWorker:
 
     def _run_loop(self, first: LoopRun) -> None:
         self._context = copy_context()
-        asyncio.set_event_loop(self.loop)  # an asyncio.run at the top level has removed it
+        self._set_loop()  # the top level may have called asyncio.run or uvloop.install
         self._monitor.start()
         self._channel.send(loaded=time_ns())
 

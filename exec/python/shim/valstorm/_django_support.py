@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import sys
+from contextvars import Context
 from functools import wraps
 from typing import Any, ContextManager
 
@@ -34,8 +35,15 @@ def close_stale_connections(ping: bool) -> None:
 
 async def aclose_stale_connections(ping: bool, in_use: bool) -> None:
     """For async runs, which share their connections. While other runs have them `in_use`, only broken ones close."""
-    if _has_databases() and (pool := _pool_of_async_orm()):
-        await asyncio.wrap_future(pool.submit(_close_in_this_thread, ping, in_use))
+    pool = _pool_of_async_orm()
+    if pool is None or not _has_databases():
+        return
+
+    if in_use:
+        # The pool's only thread may be within another run's slow query. The job belongs to no run, so none waits.
+        Context().run(pool.submit, _close_in_this_thread, ping, in_use)
+    else:
+        await asyncio.wrap_future(pool.submit(_close_in_this_thread, ping))
 
 
 def _has_databases() -> bool:
