@@ -162,7 +162,13 @@ async def work(n, fail):
 	f.run(t, input{n: 4, fail: true})
 	must(t, w.runtime.Close())
 
-	spans.expect(t, "0x00f067aa0ba902b7/run stored completed", "/run stored completed", "/run stored waiting", "/run stored failed ValueError")
+	spans.expect(t,
+		"0x00f067aa0ba902b7/run stored completed",
+		"/run stored completed", // an unsampled context is no parent
+		"/run stored completed",
+		"/run stored waiting",
+		"/run stored failed ValueError",
+	)
 }
 
 func TestAContextThatAFunctionAttachesOnceServesEachRun(t *testing.T) {

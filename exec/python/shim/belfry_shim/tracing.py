@@ -28,7 +28,7 @@ class AttemptSpan:
         self._api = sys.modules[API]
         self._pid = os.getpid()
 
-        parent = _parent(self._api, spec.get("trace"))
+        parent = _parent(self._api, spec)
         self._span = _tracer(self._api.get_tracer_provider()).start_span(
             "run " + spec["function_name"], self._api.set_span_in_context(parent),
             kind=self._api.SpanKind.CONSUMER, attributes=_attributes(spec),
@@ -106,12 +106,16 @@ def _tracer(provider: Any) -> Any:
         return provider.get_tracer("belfry")
 
 
-def _parent(api: Any, trace: dict[str, str] | None) -> Any:
+def _parent(api: Any, spec: dict[str, Any]) -> Any:
     """The leader has checked the context."""
+    trace = spec.get("trace")
     if not trace:
         return api.get_current_span()
 
     _, trace_id, span_id, flags = (int(field, 16) for field in trace["traceparent"].split("-"))
+    if not api.TraceFlags(flags).sampled and not spec.get("task"):  # a proxy must not turn the spans of stored code off
+        return api.get_current_span()
+
     state = api.TraceState.from_header([trace.get("tracestate", "")])
     return api.NonRecordingSpan(api.SpanContext(trace_id, span_id, True, api.TraceFlags(flags), state))
 
