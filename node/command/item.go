@@ -131,7 +131,7 @@ func (i *itemDraft) resolve(who runner, state *projection.State, old draft) erro
 
 // NewUpdateItem reads a request to change an item. It is a CancelJob if its status says so.
 func NewUpdateItem(by By, request Body) (Command, error) {
-	if request.Has("trace") { // a caller may send the whole record back
+	if request.Has("trace") { // an update has the fields of item.create, and ignores this one
 		request = request.With(nil, "trace")
 	}
 
