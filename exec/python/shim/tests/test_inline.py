@@ -135,7 +135,23 @@ class Inline(unittest.TestCase):
             loop, _ = loop_id.enqueue().result()
         self.assertEqual(journal, [loop, 1, "second closes", "first closes"])
 
+    def test_a_task_as_a_step_runs_once_and_keeps_the_type_of_its_result(self):
+        @valstorm.task
+        async def fee() -> Decimal:
+            return Decimal("0.10")
+
+        @valstorm.task
+        async def quote() -> Decimal:
+            price = triple.step(Decimal("19.90")) + await fee.astep()
+            await valstorm.aio.sleep("1d")
+            return price * 2
+
+        with inline():
+            self.assertEqual(quote.enqueue().result(), Decimal("119.60"))
+        self.assertEqual(journal, [Decimal("19.90")])
+
     def test_the_untyped_calls_name_the_method_of_a_task(self):
+        self.assertIn("write triple.step(", str(play(lambda _: valstorm.step("a", triple, 1)).error))
         self.assertIn("write triple.call(", str(play(lambda _: valstorm.call(triple)).error))
         self.assertIn("write triple.schedule(", str(play(lambda _: valstorm.schedule(triple, after=1)).error))
 

@@ -161,7 +161,7 @@ def refuse_task(function: object, method: str) -> None:
     """The methods of a typed task convert its arguments and results."""
     if type(function).__module__ == "valstorm._tasks.task":
         name = getattr(function, "__name__")
-        raise TypeError("%s takes the name of a function: for a typed task, write %s.%s(…)" % (method, name, method))
+        raise TypeError("%s would lose the types of a task: write %s.%s(…)" % (method, name, method))
 
 
 def _shortened(key: str) -> str:

@@ -271,6 +271,7 @@ def _sender(stored: dict[str, Any]) -> str:
 def _step_name(name: str, function: object) -> str:
     if not callable(function):
         raise TypeError('step takes a function and then its arguments: write step("mail", send, to), not send(to)')
+    refuse_task(function, "step")
     return _name(name)
 
 

@@ -35,7 +35,7 @@ _replacements: dict[int, Any] = {}  # by the id of Python's own
 
 def install_for(sources: Iterable[str]) -> None:
     """Call it before the code loads, which may import the names. Code without steps keeps Python's own."""
-    if any("valstorm" in text and re.search(r"\bstep\b", text) for text in sources):
+    if any("valstorm" in text and re.search(r"\bstep\b|\.astep\b", text) for text in sources):
         install()
 
 

@@ -92,6 +92,10 @@ class Definition:
     def run(self, data: Record) -> Any:
         """Returns the form of the result, or a coroutine that does."""
         args, kwargs = self.contract.call_of(data)
+        return self.call(*args, **kwargs)
+
+    def call(self, /, *args: Any, **kwargs: Any) -> Any:
+        """Like `run`, with arguments in place of their forms."""
         value = self.function(*args, **kwargs)
         return self._awaited(value) if inspect.isawaitable(value) else self.contract.encode_result(value)
 

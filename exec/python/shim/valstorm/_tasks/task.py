@@ -106,6 +106,16 @@ class Task(Generic[P, R, T]):
         """Like `schedule`."""
         return self.handle((await aio.schedule(self.name, **self._scheduled(args, kwargs))).id)
 
+    def step(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        """Like `valstorm.step`, with a typed result. It runs within the caller's run, whose settings apply."""
+        name = self._only("step", "name").get("name", self.name)
+        return self._typed(_steps.step(name, self._definition.call, *args, **kwargs))
+
+    async def astep(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        """Like `step`."""
+        name = self._only("astep", "name").get("name", self.name)
+        return self._typed(await aio.step(name, self._definition.call, *args, **kwargs))
+
     def call(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `valstorm.call`, with typed arguments and a typed result. `using(name=…)` names the step."""
         data = self._definition.contract.data_of_call(args, kwargs)
