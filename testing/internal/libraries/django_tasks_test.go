@@ -13,6 +13,9 @@ const moreBackends = `
 TASKS["outbox"] = TASKS["default"]
 TASKS["default"] = {**TASKS["outbox"], "OPTIONS": {}}
 TASKS["immediate"] = {"BACKEND": "django.tasks.backends.immediate.ImmediateBackend"}
+
+from valstorm.client import Client
+TASKS["refused"] = {**TASKS["default"], "OPTIONS": {"client": Client(user="unknown")}}
 `
 
 // The guide sets up the project in testdata/django_tasks. The cases there then share its node.

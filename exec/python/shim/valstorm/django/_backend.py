@@ -20,6 +20,7 @@ from valstorm._tasks.send import asend, send
 from valstorm.client import Client
 from valstorm.client._entity import _finish
 from valstorm.client._error import BelfryError
+from valstorm.client._executor import in_run
 from valstorm.client._request import Record
 from valstorm.django._arguments import data_of
 from valstorm.django._discovery import find_task
@@ -56,7 +57,7 @@ class Backend(BaseTaskBackend):
 
     def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
         body = self._body(task, args, kwargs)
-        item_id = send(body, self._client, self._transaction())
+        item_id = send(body, self._sender(), self._transaction())
 
         result = ready_result(task, item_id, body["data"], timezone.now())
         task_enqueued.send(type(self), task_result=result)
@@ -64,7 +65,7 @@ class Backend(BaseTaskBackend):
 
     async def aenqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
         body = self._body(task, args, kwargs)
-        item_id = await asend(body, self._client, self._transaction())
+        item_id = await asend(body, self._sender(), self._transaction())
 
         result = ready_result(task, item_id, body["data"], timezone.now())
         await task_enqueued.asend(type(self), task_result=result)
@@ -83,6 +84,10 @@ class Backend(BaseTaskBackend):
             raise BelfryError("forbidden", "your role may not see the result of %s: use another token" % result_id)
 
         return stored_result(changed(task, backend=self.alias), {**record, "id": result_id})
+
+    def _sender(self) -> Client | None:
+        """A run enqueues through its executor, since workers do not get BELFRY_TOKEN."""
+        return None if in_run() else self._client
 
     def _transaction(self) -> Any:
         return connections[self._outbox] if self._outbox else None

@@ -59,7 +59,7 @@ async def count_orders(fail=False):
 
 @task
 async def forward(value):
-    return (await echo.aenqueue(value)).id
+    return (await echo.using(backend="refused").aenqueue(value)).id  # a run does not use its client
 
 
 @task(takes_context=True)
