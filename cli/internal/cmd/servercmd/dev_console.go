@@ -131,11 +131,11 @@ func (c *devConsole) applied(result project.Result) {
 }
 
 func (c *devConsole) ready(addr string, hasApp bool) {
-	broker := ""
+	enqueue := ""
 	if hasApp {
-		broker = "Broker URL: belfry://" + addr + "\n"
+		enqueue = fmt.Sprintf("Enqueue:    BELFRY_SERVER=http://%s (with Celery: belfry://%s)\n", addr, addr)
 	}
-	c.say("ready; press Ctrl-C to stop\n%sWeb UI:     http://%s\nCommands:   belfry --nats http://%s run list", broker, addr, addr)
+	c.say("ready; press Ctrl-C to stop\n%sWeb UI:     http://%s\nCommands:   belfry --nats http://%s run list", enqueue, addr, addr)
 }
 
 func (c *devConsole) failed(err error, wasReady bool) {
