@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import multiprocessing.util
 import os
+from contextlib import suppress
 from typing import Any
 
 from celery import Celery, _state, signals
@@ -51,7 +52,7 @@ class CeleryApplication(Application):
         from valstorm.celery._describe import describe
 
         description = describe(self.app)
-        if self._broker() is None:
+        if _broker_of(self.app) is None:
             description["warnings"].insert(0, _OTHER_BROKER)
         return description
 
@@ -67,7 +68,7 @@ class CeleryApplication(Application):
         _logging.set_up(app, self._log_handlers)
         signals.celeryd_after_setup.send(sender=worker.hostname, instance=worker, conf=app.conf)
 
-        broker = self._broker()
+        broker = _broker_of(self.app)
         Broker.own_nodes = broker.nodes if broker else ()
         app.backend  # imports it once for all workers
 
@@ -92,18 +93,24 @@ class CeleryApplication(Application):
         self.app.loader.shutdown_worker()
         signals.worker_shutdown.send(sender=self._worker)
 
-    def _broker(self) -> Broker | None:
-        try:
-            transport = self.app.connection_for_write().transport
-        except (ImportError, AttributeError):  # how kombu fails without the client library of another broker
-            return None
-        return transport.broker if isinstance(transport, Transport) else None
-
 
 def find(name: str) -> Any:
-    """Returns the Celery object that celery -A would find in an imported module, or None."""
-    try:
+    """Returns the Celery object that celery -A would find in an imported module, or None.
+
+    A module such as shop.wsgi has none. The current one then counts if it sends its tasks to Belfry.
+    """
+    with suppress(AttributeError):
         app = find_app(name)
-    except AttributeError:
+        if isinstance(app, Celery):
+            return app
+
+    current = _state._tls.current_app  # get_current_app would create one
+    return current if current and _broker_of(current) else None
+
+
+def _broker_of(app: Any) -> Broker | None:
+    try:
+        transport = app.connection_for_write().transport
+    except (ImportError, AttributeError):  # how kombu fails without the client library of another broker
         return None
-    return app if isinstance(app, Celery) else None
+    return transport.broker if isinstance(transport, Transport) else None
