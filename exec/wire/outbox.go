@@ -21,6 +21,9 @@ const (
 type OutboxRow struct {
 	ID   string `json:"id"`   // of its item
 	Item string `json:"item"` // the body of item.create; a string, so that malformed JSON concerns only its row
+
+	// ReplacedBy is the id of a later row that has replaced this one while the leader refused it.
+	ReplacedBy string `json:"replaced_by,omitzero"`
 }
 
 // OutboxProblem says why rows stay in an outbox.

@@ -3,9 +3,8 @@ package command
 import (
 	"cmp"
 
-	"github.com/go-json-experiment/json/jsontext"
-
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -14,23 +13,28 @@ import (
 // task's function asks, with their role.
 type outboxItem struct {
 	By
-	id      string
-	create  Create
-	invalid error // of the row
+	id         string
+	replacedBy string
+	create     Create
+	invalid    error // of the row
 }
 
-// NewOutboxItem reads a row, whose request is the body of an item.create. The command succeeds without an event if the id is
-// known, whatever has happened to its item or its function since.
-func NewOutboxItem(by By, id string, request jsontext.Value) Command {
-	create, err := NewCreate(by, eventlog.EntityItem, request, id)
+// NewOutboxItem reads a row. The command succeeds without an event if the id is known, whatever has happened to its item or its
+// function since. A replaced row becomes a canceled item, so that its caller learns the outcome.
+func NewOutboxItem(by By, row wire.OutboxRow) Command {
+	create, err := NewCreate(by, eventlog.EntityItem, []byte(row.Item), row.ID)
+	if row.ReplacedBy != "" {
+		create.Item().Key = "" // the later row has it
+	}
 	create.StoresMerge = true
 
 	invalid := cmp.Or(
-		checkID(eventlog.PrefixItem, id),
+		checkID(eventlog.PrefixItem, row.ID),
+		checkID(eventlog.PrefixItem, cmp.Or(row.ReplacedBy, row.ID)),
 		err,
-		must(create.ID == id, api.Invalid, "id", "the item has another id than its row: leave it out"),
+		must(create.ID == row.ID, api.Invalid, "id", "the item has another id than its row: leave it out"),
 	)
-	return outboxItem{By: by, id: id, create: create, invalid: invalid}
+	return outboxItem{By: by, id: row.ID, replacedBy: row.ReplacedBy, create: create, invalid: invalid}
 }
 
 // Target implements Command.
@@ -58,6 +62,12 @@ func (c outboxItem) decide(state *projection.State) ([]eventlog.Event, error) {
 		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
 			created.DataFrom = dataFromCode(state, created.Function.ID) // so that write access to the table cannot send a pickle
 		}
+	}
+
+	if err == nil && c.replacedBy != "" {
+		const revision = 2 // after the creation
+		canceled := &eventlog.Canceled{Reason: reasonReplacedBy + c.replacedBy}
+		events = append(events, c.create.event(eventlog.EntityItem, c.id, revision, canceled))
 	}
 	return events, err
 }

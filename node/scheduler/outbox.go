@@ -30,7 +30,7 @@ func (q *questions) askOutbox(executor string, ask wire.CallbackRequest) {
 
 		var request Request
 		for _, row := range ask.Outbox {
-			request.Commands = append(request.Commands, command.NewOutboxItem(by, row.ID, []byte(row.Item)))
+			request.Commands = append(request.Commands, command.NewOutboxItem(by, row))
 		}
 
 		answer, err := q.do(ctx, request)

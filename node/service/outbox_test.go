@@ -15,8 +15,10 @@ import (
 // relays decides the row with the id sci_000000000000000 and a suffix. want is the code of its refusal, or "".
 func (r *byHand) relays(suffix, fields string, want api.Code) {
 	r.t.Helper()
-	row := command.NewOutboxItem(command.BySystem(eventlog.TimeOf(time.Now())), "sci_"+strings.Repeat("0", 15)+suffix,
-		[]byte(`{"name":"row","after":"1d",`+fields+`}`))
+	row := command.NewOutboxItem(command.BySystem(eventlog.TimeOf(time.Now())), wire.OutboxRow{
+		ID:   "sci_" + strings.Repeat("0", 15) + suffix,
+		Item: `{"name":"row","after":"1d",` + fields + `}`,
+	})
 
 	answer, err := r.leader.cfg.Scheduler.Do(r.t.Context(), scheduler.Request{Commands: []command.Command{row}})
 	if err != nil {

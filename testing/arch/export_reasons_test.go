@@ -147,6 +147,7 @@ func exportReasons() map[string]string {
 
 		"exec/wire.OutboxRow":                 "executors send it to the leader as JSON",
 		"exec/wire.OutboxRow.ID":              "executors send it to the leader as JSON",
+		"exec/wire.OutboxRow.ReplacedBy":      "executors send it to the leader as JSON",
 		"exec/wire.OutboxRow.Item":            "executors send it to the leader as JSON",
 		"exec/wire.OutboxProblem":             "executors send it to the leader as JSON",
 		"exec/wire.OutboxProblem.Outbox":      "executors send it to the leader as JSON",

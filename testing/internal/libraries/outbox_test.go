@@ -102,6 +102,7 @@ func TestTheOutboxWorksWithEachDriver(t *testing.T) {
 	a.start()
 	a.apply()
 	a.python("import scenes")
+	a.types("belfry audit verify")
 }
 
 // startPgBouncer returns the address of a pooler that forgets all state of a session after each transaction.

@@ -29,9 +29,9 @@ _REFUSED = f"refused_at < now() - interval '{REVIEW_EVERY / 2} seconds' order by
 
 # FOR UPDATE skips what an operator is deleting.
 _READ = f"""
-with chosen as (select n, id, item from belfry_outbox where %s limit {ROWS_MAX} for update skip locked),
+with chosen as (select n, id, item, replaced_by from belfry_outbox where %s limit {ROWS_MAX} for update skip locked),
      sized as (select *, sum(octet_length(item)) over (order by n) as bytes from chosen)
-select n::text, id, item from sized where bytes <= {ITEM_BYTES_MAX} order by sized.n
+select n::text, id, item, concat(replaced_by) from sized where bytes <= {ITEM_BYTES_MAX} order by sized.n
 """
 
 _REFUSE = """
@@ -39,11 +39,12 @@ update belfry_outbox set refused_at = now(), error = convert_from(decode(reason,
 from (values %s) as refusals (number, reason) where n = number
 """
 
+_REPLACEMENT = "select id from belfry_outbox where replaces and key = earlier.key and n > earlier.n order by n limit 1"
+
 # Otherwise the retry of a refused row could replace the job that was meant to replace it.
-_DELETE_REPLACED = """
-delete from belfry_outbox earlier where refused_at is not null and exists (
-    select from belfry_outbox later where later.replaces and later.key = earlier.key and later.n > earlier.n
-)
+_MARK_REPLACED = f"""
+update belfry_outbox earlier set replaced_by = ({_REPLACEMENT})
+where refused_at is not null and replaced_by is null and ({_REPLACEMENT}) is not null
 """
 
 _OLDEST_REFUSED = """
@@ -107,19 +108,19 @@ class Relay:
             if locked != "true":  # the other relay gets the same notifications
                 return _Moved()
 
-            self._db.execute(_DELETE_REPLACED)  # a killed relay may have sent the later row
+            self._db.execute(_MARK_REPLACED)  # a killed relay may have sent the later row
             rows = self._db.query(_READ % selection)
             return self._send(rows) if rows else _Moved()
 
     def _send(self, rows: Sequence[Sequence[str]]) -> _Moved:
-        reasons = self._executor.send([{"id": id, "item": item} for _, id, item in rows])
-        refusals = ["(%s, '%s')" % (n, reasons[id].encode().hex()) for n, id, _ in rows if id in reasons]
-        stored = [n for n, id, _ in rows if id not in reasons]
+        reasons = self._executor.send([{"id": id, "item": item, "replaced_by": by} for _, id, item, by in rows])
+        refusals = ["(%s, '%s')" % (n, reasons[id].encode().hex()) for n, id, *_ in rows if id in reasons]
+        stored = [n for n, id, *_ in rows if id not in reasons]
 
         if refusals:
             self._db.execute(_REFUSE % ", ".join(refusals))
         if stored:
-            self._db.execute("%s; delete from belfry_outbox where n in (%s)" % (_DELETE_REPLACED, ", ".join(stored)))
+            self._db.execute("%s; delete from belfry_outbox where n in (%s)" % (_MARK_REPLACED, ", ".join(stored)))
         return _Moved(len(rows), len(stored))
 
     def _problem(self) -> Record | None:

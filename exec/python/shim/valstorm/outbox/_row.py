@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import time
+from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
 from valstorm._json import compact
@@ -35,6 +36,7 @@ def make(fields: Record) -> Row:
     _check_times(fields)
     _check_key(fields.get("key", ""), fields.get("again"))
 
+    fields = _with_due_time(fields)
     trace = current_context()
     item = compact({**fields, "trace": trace} if trace else fields)
 
@@ -44,6 +46,26 @@ def make(fields: Record) -> Row:
 
     replaces = fields.get("again") == "replace"
     return Row(fields.get("id") or _new_id(), fields["function"], fields.get("key") or None, replaces, item)
+
+
+def _with_due_time(fields: Record) -> Record:
+    """Belfry would count `after` and `start_within` from the relay, which an outage delays."""
+    if "after" not in fields:
+        return fields
+    if fields.get("key") and fields.get("again", "refuse") == "refuse":  # a duplicate must be an identical request
+        return fields
+
+    delay = parse_duration(fields["after"])
+    if not delay and "start_within" not in fields:  # a clock that is ahead would only delay it
+        return fields
+
+    try:
+        due = datetime.now(timezone.utc) + timedelta(milliseconds=delay)
+    except OverflowError:
+        raise BelfryError("invalid", "after is too far away: give a shorter delay", "after") from None
+
+    others = {name: value for name, value in fields.items() if name != "after"}
+    return {**others, "run_date_time": due.isoformat(timespec="milliseconds")}
 
 
 def _new_id() -> str:

@@ -21,7 +21,8 @@ do $schema$ begin
         item text not null check (octet_length(item) <= {ITEM_BYTES_MAX}),
         created_at timestamptz not null default clock_timestamp(),
         refused_at timestamptz,
-        error text
+        error text,
+        replaced_by varchar(40)
     );
     create index on belfry_outbox (n) where refused_at is null;
     create index on belfry_outbox (refused_at, n) where refused_at is not null;

@@ -12,10 +12,11 @@ from valstorm.outbox._databases import declared
 from valstorm.outbox._libraries import is_django, is_instance
 from valstorm.outbox._table import MISSING
 
-_INSERT = "insert into belfry_outbox (id, task, key, replaces, item) values "
-_PSYCOPG = _INSERT + "(%s, %s, %s, %s, %s)"
-_ASYNCPG = _INSERT + "($1, $2, $3, $4, $5)"
-_SQLALCHEMY = _INSERT + "(:id, :task, :key, :replaces, :item)"
+# A duplicate id must not fail the transaction. Belfry ignores it too, once the first row is relayed.
+_INSERT = "insert into belfry_outbox (id, task, key, replaces, item) values (%s) on conflict do nothing"
+_PSYCOPG = _INSERT % "%s, %s, %s, %s, %s"
+_ASYNCPG = _INSERT % "$1, $2, $3, $4, $5"
+_SQLALCHEMY = _INSERT % ":id, :task, :key, :replaces, :item"
 
 _UNDEFINED_TABLE = "42P01"
 

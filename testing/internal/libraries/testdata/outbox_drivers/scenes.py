@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from datetime import UTC, datetime, timedelta
 from unittest import TestCase
 
 import asyncpg
@@ -12,7 +13,7 @@ from shop import asyncpg_engine, echo, engine, psycopg_engine, url
 from sqlalchemy import text
 from sqlalchemy.ext.asyncio import AsyncSession
 from sqlalchemy.orm import Session
-from valstorm import outbox
+from valstorm import TaskFailed, outbox
 from valstorm.client import BelfryError, Client
 
 TEXT = "100% 'é' :x \\ \0 🔔"
@@ -133,12 +134,37 @@ def refused_rows_stay_and_block_no_other():
 
 def a_refused_row_never_replaces_a_later_job():
     with db.transaction():
-        enqueue(db, key="latest", again="replace", pool="no pool")
-        later = enqueue(db, key="latest", again="replace")
+        earlier = enqueue(db, key="latest", again="replace", pool="no pool")
+        later = enqueue(db, key="latest", again="replace", after="1d")
 
-    assert later.result(PATIENCE) == TEXT
-    assert enqueue(db).result(PATIENCE) == TEXT  # so the relay has committed
-    assert not db.execute("select from belfry_outbox where key = 'latest'").fetchall()
+    assert enqueue(db).result(PATIENCE) == TEXT
+    db.execute("update belfry_outbox set item = replace(item, 'no pool', 'default')")
+
+    raises(TaskFailed, "replaced by " + later.id, earlier.result, PATIENCE)
+    assert later.status() == "Queued"
+
+
+def duplicates_are_one_job():
+    before = belfry.item.count()["count"]
+    with db.transaction():
+        for _ in range(2):
+            enqueue(db, id="sci_0000000000004711")
+            enqueue(db, key="twice", after="1d")
+            time.sleep(0.002)
+
+    enqueue(db).result(PATIENCE)
+    assert belfry.item.count()["count"] == before + 3
+
+
+def times_count_from_the_enqueue():
+    with db.transaction():
+        delayed = enqueue(db, after="1d")
+        urgent = enqueue(db, start_within="1s")
+        time.sleep(1.1)
+        latest = datetime.now(UTC) + timedelta(days=1, seconds=-1)
+
+    raises(TaskFailed, "expired", urgent.result, PATIENCE)
+    assert datetime.fromisoformat(belfry.item.get(delayed.id)["run_date_time"]) < latest
 
 
 def a_merged_handle_follows_its_item():
@@ -161,6 +187,8 @@ only_committed_jobs_run()
 bad_input_adds_no_row()
 refused_rows_stay_and_block_no_other()
 a_refused_row_never_replaces_a_later_job()
+duplicates_are_one_job()
 a_merged_handle_follows_its_item()
 large_jobs_take_several_requests()
 await_attention()
+times_count_from_the_enqueue()  # last, since an expired item needs attention
