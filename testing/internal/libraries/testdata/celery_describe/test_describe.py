@@ -16,6 +16,7 @@ from kombu import Queue
 from kombu.common import Broadcast
 
 from valstorm.celery import _support
+from valstorm.celery._application import find
 from valstorm.celery._describe import describe
 
 
@@ -220,3 +221,11 @@ class Warnings(Case):
         listed = _support.SUPPORTED + _support.UNNECESSARY + " ".join(_support.UNSUPPORTED.values()).split()
         names = [name for name in DEFAULTS if not name.startswith(_support.SUPPORTED_PREFIXES)]
         self.assertEqual([name for name in names if listed.count(name) != 1], [])
+
+
+class Finding(unittest.TestCase):
+    def test_another_module_leads_to_the_current_application_only_if_its_broker_is_belfry(self):
+        ours = application(broker_url="belfry://belfry.example")
+        for current, want in ((ours, ours), (application(), None), (None, None)):
+            with mock.patch("celery._state._tls.current_app", current):
+                self.assertIs(find("decimal"), want)
