@@ -156,7 +156,7 @@ func TestARunGoesOnWhereItWas(t *testing.T) {
 		"an async step in an async execute":     {"async def a(): return 1\nasync def execute(user):\n    return [step('a', a), sleep(1)]", "waiting sleep | completed [1,null]"},
 		"import * replaces no sleep of its own": {"from time import sleep\nfrom valstorm import *\ndef execute(user):\n    return [sleep(0), run.attempt]", "completed [null,1]"},
 		"more than 1,000 steps":                 {"for n in range(1001):\n    step(str(n), int)", "failed TooManySteps"},
-		"more than 1,000 calls":                 {"valstorm.call_each('f', [{}] * 1001)", "failed ValueError"},
+		"more than 10,000 calls":                {"valstorm.call_each('f', [{}] * 10001)", "failed ValueError"},
 	})
 }
 

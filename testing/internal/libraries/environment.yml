@@ -9,6 +9,7 @@ dependencies:
   - cryptography=50.0
   - django=6.0
   - fastapi-core=0.135
+  - greenlet=3.5
   - grpcio=1.80
   - httpx=0.28
   - jinja2=3.1

@@ -8,12 +8,9 @@ import (
 // Both libraries send from a background thread, and flush when Python exits.
 func TestAllTelemetryArrives(t *testing.T) {
 	begin(t)
-	for _, c := range []struct {
-		library, ofFailure, ofSuccess string
-		ofAttempt                     []string
-	}{
-		{"sentry_sdk", "ValueError", "message", nil},
-		{"opentelemetry", "span", "span", []string{"span: run opentelemetry"}},
+	for _, c := range []struct{ library, ofFailure, ofSuccess string }{
+		{"sentry_sdk", "ValueError", "message"},
+		{"opentelemetry", "span", "span"},
 	} {
 		t.Run(c.library, func(t *testing.T) {
 			t.Parallel()
@@ -22,11 +19,9 @@ func TestAllTelemetryArrives(t *testing.T) {
 			f := w.function(c.library, job(t, c.library))
 
 			var want []string
-			n := 0
 			run := func(fail bool, kind string) result {
-				n++
+				n := len(want) + 1
 				want = append(want, fmt.Sprintf("%s: order %d", kind, n))
-				want = append(want, c.ofAttempt...)
 				return f.run(t, input{n: n, fail: fail})
 			}
 

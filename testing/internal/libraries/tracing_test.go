@@ -158,16 +158,16 @@ async def work(n, fail):
 	first := traced.run(t, input{n: 1})
 	expectSameWorker(t, first, unsampled.run(t, input{n: 1}))
 	expectSameWorker(t, first, f.run(t, input{n: 2}))
-	f.try(t, input{n: 3})
-	f.run(t, input{n: 4, fail: true})
+	expectSameWorker(t, first, traced.run(t, input{n: 2}))
+	traced.try(t, input{n: 3})
+	traced.run(t, input{n: 4, fail: true})
 	must(t, w.runtime.Close())
 
 	spans.expect(t,
 		"0x00f067aa0ba902b7/run stored completed",
-		"/run stored completed", // an unsampled context is no parent
-		"/run stored completed",
-		"/run stored waiting",
-		"/run stored failed ValueError",
+		"0x00f067aa0ba902b7/run stored completed", // the runs without a sampled context have no span
+		"0x00f067aa0ba902b7/run stored waiting",
+		"0x00f067aa0ba902b7/run stored failed ValueError",
 	)
 }
 
@@ -182,6 +182,7 @@ def work(n, fail):
     assert baggage.get_baggage("shop") == "berlin"
 `
 	f := startWorkers(t, interpreter(t), nil).function("baggage", code)
+	f.spec.Trace = wire.Trace{Parent: "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"}
 
 	f.run(t, input{n: 1})
 	f.run(t, input{n: 2})

@@ -40,7 +40,7 @@ class Enqueuer:
 
             was_interrupted = worker.unanswered
             worker.unanswered = True
-            worker.channel.send(schedule={**item, "trace": trace}, raw=(b"data", body))
+            worker.channel.send(schedule=dict(item, trace=trace), raw=(b"data", body))
             answer = self._receive(request_id)
             worker.unanswered = was_interrupted
             return answer

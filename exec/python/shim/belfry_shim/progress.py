@@ -6,7 +6,8 @@ finds the pipe full, waits for a timer or for the end of its run. A newer value 
 
 from __future__ import annotations
 
-from _thread import RLock, allocate_lock, start_new_thread  # the originals: calls.py and gevent replace them later
+# These are the originals: calls.py and gevent replace them later.
+from _thread import RLock, allocate_lock, start_new_thread  # type: ignore[attr-defined]
 from collections import deque
 from time import monotonic, sleep
 from typing import Callable

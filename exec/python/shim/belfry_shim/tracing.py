@@ -19,6 +19,7 @@ from belfry_shim import heap
 
 API = "opentelemetry.trace"
 CONTEXT = "opentelemetry.context"
+SAMPLED = 1  # the flag in a traceparent
 
 
 class AttemptSpan:
@@ -74,8 +75,8 @@ class AttemptSpan:
 
 
 def begin(spec: dict[str, Any], seeded: bool = False) -> AttemptSpan | None:
-    """Returns None without OpenTelemetry. `seeded` says that the caller restores the state of `random` afterwards."""
-    if API not in sys.modules:
+    """Returns None if there is no span. `seeded` says that the caller restores the state of `random` afterwards."""
+    if API not in sys.modules or not _is_traced(spec):
         return None
 
     if seeded:
@@ -106,6 +107,16 @@ def _tracer(provider: Any) -> Any:
         return provider.get_tracer("belfry")
 
 
+def _is_traced(spec: dict[str, Any]) -> bool:
+    """Stored code exports only its own spans, as in 0.5.0, unless the sender has sampled the request."""
+    if spec.get("task"):
+        return True
+
+    trace = spec.get("trace")
+    flags = int(trace["traceparent"][-2:], 16) if trace else 0
+    return bool(flags & SAMPLED)
+
+
 def _parent(api: Any, spec: dict[str, Any]) -> Any:
     """The leader has checked the context."""
     trace = spec.get("trace")
@@ -113,9 +124,6 @@ def _parent(api: Any, spec: dict[str, Any]) -> Any:
         return api.get_current_span()
 
     _, trace_id, span_id, flags = (int(field, 16) for field in trace["traceparent"].split("-"))
-    if not api.TraceFlags(flags).sampled and not spec.get("task"):  # a proxy must not turn the spans of stored code off
-        return api.get_current_span()
-
     state = api.TraceState.from_header([trace.get("tracestate", "")])
     return api.NonRecordingSpan(api.SpanContext(trace_id, span_id, True, api.TraceFlags(flags), state))
 

@@ -142,7 +142,7 @@ class Blocking(unittest.TestCase):
         executor = self.in_run({"response": {"body": {}}}, self.serve(reply({})))
         for options, timeout_ms in (({}, 0), ({"enqueue_timeout": "2s"}, 2000)):
             self.finish(self.client(**options).enqueue("f"))
-            self.assertEqual(executor.send.call_args.args[-1], timeout_ms)
+            self.assertEqual(executor.send.call_args.args[3], timeout_ms)
 
     def test_a_verb_is_a_method(self):
         server = self.serve(reply({"id": "x"}))

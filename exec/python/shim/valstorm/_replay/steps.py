@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import sys
 import threading
+from functools import partial
 from typing import Any, Awaitable, Callable, NoReturn
 
 from valstorm._json import decode, encode
@@ -177,7 +178,7 @@ class Steps:
                 wait.update(name=work.name, fingerprint=work.fields["fingerprint"])
                 self._end(attempt, {"wait": fan_out.prepare(self.worker, attempt, wait)})
 
-            fan_out.load(self.worker, stored, lambda kind, message: self._fail(attempt, kind, message))
+            fan_out.load(self.worker, stored, partial(self._fail, attempt))
             results = stored.get("result")
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))

@@ -45,7 +45,7 @@ def step_to(place: object) -> str:
 
 
 def name_of(kind: Any) -> str:
-    return "None" if kind is type(None) else str(getattr(kind, "__name__", kind))
+    return "None" if kind is type(None) else str(getattr(kind, "__name__", kind))  # noqa: E721
 
 
 def require(value: object, kind: Any) -> None:

@@ -236,7 +236,7 @@ class Recursive(Codec):
 
 
 def _summary(mismatches: dict[Codec, Mismatch]) -> Mismatch:
-    reasons = [mismatch for codec, mismatch in mismatches.items() if codec.kind is not type(None)]
+    reasons = [mismatch for codec, mismatch in mismatches.items() if codec.kind is not type(None)]  # noqa: E721
     if len(reasons) == 1:
         return reasons[0]
     return Mismatch("fits no type of its union (%.1000s)" % "; ".join(map(str, reasons)))

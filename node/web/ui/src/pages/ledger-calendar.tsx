@@ -65,7 +65,7 @@ function Months({ ledger, months }: { ledger: Ledger; months: string[] }) {
       {weekdays.map(name => <small key={name} aria-hidden="true">{name}</small>)}
       {weekdays.slice(0, (new Date(month).getUTCDay() + 6) % 7).map(name => <span key={"before " + name} />)}
       {daysFrom(month, dayAfter(monthStart(month, 1), -1)).map(day => day < first || day > last
-        ? <span key={day} class="mute">{+day.slice(8)}</span>
+        ? <span key={day} class="soft">{+day.slice(8)}</span>
         : <Day key={day} day={day} counts={days[day]} unknown={day <= unknownUntil} />)}
     </div>
   </section>)}</div>

@@ -5,10 +5,11 @@ import { ErrorTypeLink } from "../manual"
 /** A test compares these with the headings of node/manual/reference/run-errors.md. */
 const ownTypes = [
   "AutomationDeleted", "CallsFailed", "CPULimitExceeded", "ExecuteMissing", "ExecutorLost", "FileError", "FunctionDeleted", "Internal",
-  "InvalidArguments", "InvalidResult", "InvalidStep",
-  "MemoryLimitExceeded", "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RuleFailed",
+  "InvalidArguments", "InvalidResult", "InvalidStep", "MemoryLimitExceeded", "NotAsync",
+  "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RuleFailed",
   "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepCanceled",
-  "StepFailed", "StepRefused", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing", "WorkerCrashed", "WorkerStartFailed",
+  "StepFailed", "StepRefused", "StepsUnavailable", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing",
+  "WorkerCrashed", "WorkerStartFailed",
 ]
 
 /** Libraries such as requests have a class Timeout, too. Only then does the traceback contain the error's own line. */
