@@ -9,7 +9,7 @@ from __future__ import annotations
 import _thread
 import gc
 import io
-from itertools import chain, compress, tee
+from itertools import chain, compress
 from typing import Any, Iterator
 
 
@@ -23,8 +23,12 @@ def instances(kinds: set[type], generation: int | None = None) -> list[Any]:
     if not kinds:
         return []
 
-    objects, again = tee(_objects(generation))
-    return list(compress(objects, map(kinds.__contains__, map(type, again))))
+    # These lazy steps run within one call. The list contains itself, so only clearing it frees the objects.
+    objects: list[Any] = []
+    fill: Iterator[Any] = filter(None, map(objects.extend, [_objects(generation)]))
+    select = compress(objects, map(kinds.__contains__, map(type, objects)))
+    clear: Iterator[Any] = iter(objects.clear, None)
+    return list(chain(fill, select, clear))
 
 
 def file_types(kinds: set[type]) -> set[type]:
