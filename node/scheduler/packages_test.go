@@ -34,6 +34,7 @@ func announces(uv bool, preparing ...wire.Preparing) func(*executor) {
 			beat.Secrets = true
 			beat.Patterns = true
 			beat.Choices = true
+			beat.Async.Workers = 1
 		}
 	}
 }

@@ -2527,7 +2527,7 @@ class RunError(TypedDict):
     traceback: NotRequired[str]
     """the Python traceback"""
     class_path: NotRequired[str]
-    """the class with its module, such as `shop.models.Order.DoesNotExist`. It is absent for Python's built-in exceptions, for Belfry's own types, and in the error of a step."""
+    """the module and the qualified name of the class, joined by a dot. It is absent for Python's built-in exceptions, for Belfry's own types, and in the error of a step."""
 
 class RunFile(TypedDict):
     """RunFile is a file that a run has attached. It also works as a reference for valstorm.open."""

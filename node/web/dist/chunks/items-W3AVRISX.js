@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-6ENFD3GA.js";import"./chunk-YDYM344O.js";import"./chunk-4XB7BA66.js";import"./chunk-POHH2K2Q.js";import"./chunk-J6JYGOPP.js";import"./chunk-R2XYEAEH.js";import"./chunk-WJ2LQTMP.js";import"./chunk-YXT23COQ.js";import"./chunk-BJJDIGBN.js";import"./chunk-5IVZYVKA.js";export{r as Items,m as Says};

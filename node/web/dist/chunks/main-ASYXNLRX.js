@@ -1,0 +1,1 @@
+import"./chunk-ZERG5XHF.js";

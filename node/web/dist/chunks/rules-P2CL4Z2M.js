@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-6BN2GGHR.js";import"./chunk-VMZ77F3F.js";import"./chunk-MBVIMHPQ.js";import"./chunk-N4OLTT3J.js";import"./chunk-IABXBRMB.js";import"./chunk-WJ2LQTMP.js";import"./chunk-YXT23COQ.js";import"./chunk-BJJDIGBN.js";import"./chunk-5IVZYVKA.js";export{r as Rules,m as counted};

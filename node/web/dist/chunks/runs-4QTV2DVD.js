@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-FG47GH3P.js";import"./chunk-POHH2K2Q.js";import"./chunk-J6JYGOPP.js";import"./chunk-IABXBRMB.js";import"./chunk-YXT23COQ.js";import"./chunk-BJJDIGBN.js";import"./chunk-5IVZYVKA.js";export{m as RunTable,r as Runs,p as Took};
