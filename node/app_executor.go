@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/internal/appexec"
@@ -31,14 +32,35 @@ func (n *Node) loadApp(ctx context.Context) (err error) {
 		return nil
 	}
 
+	app := n.cfg.App
+	app.Env = slices.Concat(n.addressVariables(), app.Env)
+
 	cfg := python.Config{Python: n.cfg.Python, Env: n.cfg.FunctionEnv, Secrets: n.cfg.FunctionSecrets, Logger: n.cfg.Logger}
-	n.app, err = python.LoadApp(ctx, cfg, n.cfg.App, appexec.Name(n.cfg.name()), n.cfg.Slots)
+	n.app, err = python.LoadApp(ctx, cfg, app, appexec.Name(n.cfg.name()), n.cfg.Slots)
 	if err != nil {
 		return err
 	}
 
 	n.onStop(n.app.Close)
 	return nil
+}
+
+// addressVariables make this node the default of the application's Python clients. BELFRY_HTTP would not do: a client
+// with that variable stops enqueuing through its executor, and then needs a token.
+func (n *Node) addressVariables() []string {
+	if n.web == nil {
+		return nil
+	}
+
+	local := n.localAccess()
+	switch {
+	case !n.secures(n.cfg.HTTPAddr):
+		local.Fingerprint = ""
+	case n.cfg.TLSCert != "": // a renewal may change the key, so clients verify the name
+		local.URL = n.web.URLAt(n.cfg.siteHost())
+		local.Fingerprint = ""
+	}
+	return []string{"BELFRY_NODE_HTTP=" + local.URL, "BELFRY_NODE_FINGERPRINT=" + local.Fingerprint}
 }
 
 // startApp starts the application and its executor, if the node has one.

@@ -22,6 +22,9 @@ def on(event):
         journal.write(event + " ")
 
 def slow():
+    from valstorm.client import Client
+
+    on(Client()._session.node.url)
     on("began")
     while not os.path.exists("gate"):
         time.sleep(0.01)
@@ -53,7 +56,7 @@ func TestANodeRunsAnApplicationBesideStoredCode(t *testing.T) {
 	cfg.NoExec = false
 	cfg.Grace = wait.Timeout
 	cfg.App = python.AppConfig{Module: "shop", Dir: dir}
-	cfg.FunctionEnv = map[string]string{"PYTHONPATH": double, "PYTHONDONTWRITEBYTECODE": "1"}
+	cfg.FunctionEnv = map[string]string{"PYTHONPATH": double, "PYTHONDONTWRITEBYTECODE": "1", "BELFRY_HTTP": "", "BELFRY_SERVER": ""}
 
 	n, err := New(cfg)
 	check(err)
@@ -93,7 +96,7 @@ func TestANodeRunsAnApplicationBesideStoredCode(t *testing.T) {
 	write("gate", "")
 	check(<-stopped)
 
-	if want := "start start_worker began ended stop_worker stop "; journal() != want {
+	if want := "start start_worker " + n.web.URL() + " began ended stop_worker stop "; journal() != want {
 		t.Errorf("got %q, want %q", journal(), want)
 	}
 }

@@ -102,6 +102,17 @@ class Blocking(unittest.TestCase):
             self.addCleanup(patched.stop)
         return executor
 
+    def test_the_node_of_an_application_replaces_only_the_default_address(self):
+        other = self.serve(reply({"via": "other"}))
+        self.in_run({"response": {"body": {"via": "executor"}}}, other)
+        os.environ["BELFRY_NODE_HTTP"] = self.serve(reply({"via": "node"})).url
+
+        self.assertEqual(self.finish(self.client().item.get("sci_1")), {"via": "node"})
+        self.assertEqual(self.finish(self.client().enqueue("f")), {"via": "executor"})
+
+        os.environ.update(BELFRY_SERVER=other.url, BELFRY_NODE_FINGERPRINT="0" * 64)
+        self.assertEqual(self.finish(self.client().item.get("sci_1")), {"via": "other"})
+
     def test_in_a_run_only_plain_items_of_a_client_without_settings_go_through_the_executor(self):
         server = self.serve(reply({"via": "http"}))
         executor = self.in_run({"response": {"body": {"via": "executor"}}}, server)

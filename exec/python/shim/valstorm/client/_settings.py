@@ -55,7 +55,12 @@ class Settings:
         self.token = header("token", _given(token, "BELFRY_TOKEN"))
         self.user = header("user", _given(user, "BELFRY_USER"))
         self.fingerprint = _fingerprint(_given(fingerprint, "BELFRY_FINGERPRINT"))
-        self.are_default = not (address or _address_in_environment() or self.token or self.user)
+
+        has_address = bool(address or _address_in_environment())
+        if not (has_address or self.fingerprint or ca_file):
+            self.fingerprint = _fingerprint(_given(None, "BELFRY_NODE_FINGERPRINT"))
+
+        self.are_default = not (has_address or self.token or self.user)
         self.timeout, self.retry_for = timeout, retry_for
         self.enqueue_timeout = ENQUEUE_TIMEOUT if enqueue_timeout is None else enqueue_timeout
         self.executor_timeout = enqueue_timeout or 0  # by default, a job outlasts a failover
@@ -119,7 +124,7 @@ def _nodes(address: str | Sequence[str] | None) -> list[Node]:
         if not address and os.environ.get("BELFRY_NATS"):  # the default may be another Belfry than that one
             message = "BELFRY_NATS names a Belfry, but this client speaks HTTP: set BELFRY_HTTP, or give an address"
             raise BelfryError("invalid", message, "address")
-        address = address or DEFAULT_ADDRESS
+        address = address or os.environ.get("BELFRY_NODE_HTTP") or DEFAULT_ADDRESS  # a node sets it for --app
     return [Node(url) for url in (address if isinstance(address, str) else ",".join(address)).split(",")]
 
 
