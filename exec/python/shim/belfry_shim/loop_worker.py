@@ -57,10 +57,7 @@ class NoSteps:
         pass
 
     def __getattr__(self, name: str) -> NoReturn:
-        raise StepsUnavailable(
-            "steps, waits, calls and valstorm.now do not work with runs_per_worker: "
-            "remove that setting, or move them to a function that calls this one"
-        )
+        raise StepsUnavailable(_steps._UNAVAILABLE)
 
 
 class Code(Protocol):

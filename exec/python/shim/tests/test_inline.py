@@ -150,6 +150,33 @@ class Inline(unittest.TestCase):
             self.assertEqual(quote.enqueue().result(), Decimal("119.60"))
         self.assertEqual(journal, [Decimal("19.90")])
 
+    def test_a_wrong_step_of_a_task_is_refused_before_it_runs(self):
+        async def not_awaited(_):
+            loop_id.step()
+
+        for execute, text in (
+            (lambda _: triple.step(1.5), "Decimal"),
+            (lambda _: triple.astep(1.5), "Decimal"),
+            (not_awaited, "await loop_id.astep("),
+        ):
+            error = play(execute).error
+            self.assertIsInstance(error, TypeError)
+            self.assertIn(text, str(error))
+        self.assertEqual(journal, [])
+
+    def test_a_task_with_runs_per_worker_may_schedule_but_has_no_steps(self):
+        @valstorm.task(runs_per_worker=10)
+        async def shared(method: str) -> None:
+            await getattr(triple, method)(Decimal(1))
+
+        with inline():
+            shared.enqueue("aschedule")
+
+        for method in ("astep", "acall"):
+            with self.assertRaisesRegex(PlayFailed, "StepsUnavailable"), inline():
+                shared.enqueue(method)
+        self.assertEqual(journal, [1])
+
     def test_the_untyped_calls_name_the_method_of_a_task(self):
         self.assertIn("write triple.step(", str(play(lambda _: valstorm.step("a", triple, 1)).error))
         self.assertIn("write triple.call(", str(play(lambda _: valstorm.call(triple)).error))

@@ -30,6 +30,11 @@ NAME_MAX = 200
 APPROVERS_MAX = 100
 WAIT_MAX = 100 * 365 * 24 * 3600  # seconds
 
+_UNAVAILABLE = (
+    "steps, waits, calls and valstorm.now do not work with runs_per_worker: "
+    "remove that setting, or move them to a function that calls this one"
+)
+
 _steps: Any = None  # the worker sets it to its valstorm._replay.steps.Steps
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 from collections.abc import Coroutine, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -108,11 +109,16 @@ class Task(Generic[P, R, T]):
 
     def step(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `valstorm.step`, with a typed result. It runs within the caller's run, whose settings apply."""
+        if self._definition.is_async and asyncio._get_running_loop():  # a second loop would break a lifespan's pools
+            raise TypeError("%s is async: write await %s.astep(…)" % (self.name, self._definition.function.__name__))
+
+        self._definition.contract.data_of_call(args, kwargs)  # checks them
         name = self._only("step", "name").get("name", self.name)
         return self._typed(_steps.step(name, self._definition.call, *args, **kwargs))
 
     async def astep(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `step`."""
+        self._definition.contract.data_of_call(args, kwargs)  # checks them
         name = self._only("astep", "name").get("name", self.name)
         return self._typed(await aio.step(name, self._definition.call, *args, **kwargs))
 

@@ -20,6 +20,7 @@ MODULE = "belfry_function"  # as in a worker
 class Code:
     def __init__(self, function: ModuleType | Callable[..., Any] | Definition | str | os.PathLike[str]) -> None:
         self.function = function
+        self.shares_loop = isinstance(function, Definition) and bool(function.settings.get("runs_per_worker"))
         self.compiled: CodeType | None = None
         if isinstance(function, (str, os.PathLike)):
             self.path = Path(function).resolve()

@@ -186,6 +186,9 @@ class Worker:
     def check_steps(self) -> None:
         if not self.loaded:
             raise RuntimeError("steps and waits belong inside execute: code outside of it runs once for each process")
+        if self.code.shares_loop:
+            self.fatal = PlayFailed("StepsUnavailable: " + _steps._UNAVAILABLE)
+            raise self.fatal
 
     def is_in_run(self) -> bool:
         return self.loaded
