@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -91,7 +92,9 @@ func (l *testLoop) begin(body string) *loopRun {
 func (l *testLoop) gated(body string) (_ *loopRun, open func()) {
 	l.t.Helper()
 	gate := make(chan struct{})
+	var asked atomic.Bool
 	l.do.Schedule = func(ctx context.Context, _ wire.Item) (wire.CallbackResult, error) {
+		asked.Store(true)
 		select {
 		case <-gate:
 			return wire.CallbackResult{ID: "sci_1", RunDateTime: "2026-03-01T12:00:00Z"}, nil
@@ -99,7 +102,10 @@ func (l *testLoop) gated(body string) (_ *loopRun, open func()) {
 			return wire.CallbackResult{}, ctx.Err()
 		}
 	}
-	return l.begin("print('waits')\nawait valstorm.aio.schedule('gate', after=0)\n" + body), func() { close(gate) }
+
+	r := l.begin("print('waits')\nawait valstorm.aio.schedule('gate', after=0)\n" + body)
+	wait.Until(l.t, "the run waits at its gate", asked.Load) // after a stop, the question would count as cleanup
+	return r, func() { close(gate) }
 }
 
 func (l *testLoop) pid() string {
