@@ -67,7 +67,8 @@ func (s screen) explain(answer response) {
 	} else if _, err := strconv.Atoi(message); err == nil && e.Type == errorExit {
 		line, message = s.out.lastError(), "exit status "+message
 	}
-	if line = strings.TrimSpace(line); line != "" {
+	line = strings.TrimSpace(line)
+	if line != "" {
 		e.Message = cut(line, errorLineBytesMax) + " (" + message + ")"
 	}
 }

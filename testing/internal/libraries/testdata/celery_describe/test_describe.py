@@ -224,6 +224,7 @@ class Warnings(Case):
 
 
 class Finding(unittest.TestCase):
+    @mock.patch.dict("os.environ", CELERY_BROKER_URL="")  # it would override the setting
     def test_another_module_leads_to_the_current_application_only_if_its_broker_is_belfry(self):
         ours = application(broker_url="belfry://belfry.example")
         for current, want in ((ours, ours), (application(), None), (None, None)):
