@@ -61,11 +61,13 @@ func (s screen) explain(answer response) {
 	if e == nil {
 		return
 	}
-	line, message := "", e.Message
+	line := ""
+	message := e.Message
 	if e.Type == errorProgram {
 		line = cmp.Or(s.mask.text(answer.Stderr), s.out.lastOfPrograms())
 	} else if _, err := strconv.Atoi(message); err == nil && e.Type == errorExit {
-		line, message = s.out.lastError(), "exit status "+message
+		line = s.out.lastError()
+		message = "exit status " + message
 	}
 	line = strings.TrimSpace(line)
 	if line != "" {

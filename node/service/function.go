@@ -72,7 +72,11 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		}
 		next := c.Function(f.FunctionSpec)
 		next.Pool = cmp.Or(next.Pool, api.DefaultPool) // null resets it
-		if name, old, revision = f.Name, f.FunctionSpec, f.Revision; !next.SameVersion(f.FunctionSpec) || next.Pool != f.Pool || becomesAsync(&old, &next) {
+		name = f.Name
+		old = f.FunctionSpec
+		revision = f.Revision
+
+		if !next.SameVersion(f.FunctionSpec) || next.Pool != f.Pool || becomesAsync(&old, &next) {
 			changed = &next
 		}
 	}); err != nil {
