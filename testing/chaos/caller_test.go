@@ -143,7 +143,9 @@ func (c *caller) act(ctx context.Context) {
 	case dice < 53:
 		c.changeFunction(ctx)
 	case dice < 60:
-		c.askAboutOne(ctx, c.items, "item", "update", map[string]any{"run_date_time": stamp(c.soon())})
+		// The log verifier expects an event for each update, and the random time may be the one that the item has.
+		name := fmt.Sprint("item ", c.asked)
+		c.askAboutOne(ctx, c.items, "item", "update", map[string]any{"name": name, "run_date_time": stamp(c.soon())})
 	case dice < 66:
 		c.askAboutOne(ctx, c.items, "item", "cancel", nil)
 	case dice < 72:
