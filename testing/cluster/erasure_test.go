@@ -139,6 +139,15 @@ func waitErased(t *testing.T, p *cluster.Process, done ...string) (e *api.Erasur
 	return e
 }
 
+// waitForOutput waits until a run's long output is stored. It has a stream of its own, so the run's end may be stored first.
+func waitForOutput(t *testing.T, p *cluster.Process, of markedRun) {
+	t.Helper()
+	wait.Until(t, "the node has the run's output", func() bool {
+		out, _, _ := p.Belfry("run", "logs", of.run)
+		return strings.Count(out, of.markers["output"]) == 2000
+	})
+}
+
 // wantOutput checks that a run still has its long output.
 func wantOutput(t *testing.T, p *cluster.Process, of markedRun) {
 	t.Helper()
@@ -181,6 +190,7 @@ func eraseAlone(t *testing.T, program string) {
 	erased.wantErased(t, p)
 
 	later := newMarkedRun(t, p.Client(api.Admin))
+	waitForOutput(t, p, later)
 	p.Kill()
 	p.Start()
 	st, err := p.Status(t.Context())
