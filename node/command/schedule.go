@@ -33,6 +33,9 @@ type ScheduleItem struct {
 	StoresAnswer bool
 	request      string // see eventlog.ScheduleRefusal; "" if the executor does not count its tries
 	terms        string // see ItemRequest.terms
+
+	// Index is shared by the requests of an attempt. If it is nil, each lookup reads all answers.
+	Index *AnswerIndex
 }
 
 // RunningAttempt is the attempt whose code schedules an item.

@@ -15,20 +15,23 @@ import (
 func (c ScheduleItem) Answer(job *projection.Job) *eventlog.ScheduleAnswer {
 	asked := c.blankAnswer()
 
-	var existing, created *eventlog.ScheduleAnswer
-	for n := range job.Live.Answers {
-		switch a := &job.Live.Answers[n]; {
-		case a.Step != asked.Step:
-		case a.Name == c.terms:
-			existing = a
-		case a.Name != asked.Name:
+	index := cmp.Or(c.Index, new(AnswerIndex))
+	index.update(job.Live.Answers)
+
+	var created *eventlog.ScheduleAnswer
+	for _, a := range index.byName[answerName{asked.Step, asked.Name}] {
+		switch {
 		case a.Refusal == nil:
 			created = a
 		case a.Refusal.Request == c.request:
 			return a
 		}
 	}
-	return cmp.Or(existing, created)
+
+	if existing := index.byName[answerName{asked.Step, c.terms}]; len(existing) > 0 {
+		return existing[len(existing)-1]
+	}
+	return created
 }
 
 // terms is a hash of the name, and of the fields that let an open item stand for the new one. It is the Name of that answer.

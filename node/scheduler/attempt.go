@@ -29,6 +29,8 @@ type attempt struct {
 	envNames []string
 	// progress is from the last heartbeat, for an attempt that ends without a report.
 	progress *eventlog.Progress
+	// answers belongs to the loop, in which commands and their views run.
+	answers command.AnswerIndex
 
 	// automation is set if the leader carries the attempt out itself: see attempts.carryOut.
 	automation *projection.Automation

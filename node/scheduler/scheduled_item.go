@@ -64,7 +64,14 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 	default:
 		return
 	}
-	full := a != nil && a.items >= q.cfg.itemsMax() // executors check this limit first
+
+	var full bool
+	var index *command.AnswerIndex
+	if a != nil {
+		full = a.items >= q.cfg.itemsMax() // executors check this limit first
+		index = &a.answers
+	}
+
 	q.loop.background(questionTimeout, func(ctx context.Context) {
 		defer func() { <-q.answering }()
 		reply := wire.CallbackReply{Stream: ask.Stream, Incarnation: ask.Incarnation, Partition: ask.Partition, Number: ask.Number}
@@ -76,7 +83,7 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 		case ask.Calls != nil:
 			isFinal = q.moveCalls(ctx, executor, ask, &reply)
 		default:
-			isFinal = q.answer(ctx, executor, ask, full, &reply)
+			isFinal = q.answer(ctx, executor, ask, full, index, &reply)
 		}
 
 		if isFinal {
@@ -96,7 +103,7 @@ func ItemOf(i wire.Item) command.ItemRequest {
 // answer creates the item. If the run is full, because it has scheduled as many items as it
 // may, it only looks whether the item exists. It returns false if there is no final answer: the
 // executor asks again, perhaps the next leader.
-func (q *questions) answer(ctx context.Context, executor string, ask wire.CallbackRequest, full bool, reply *wire.CallbackReply) bool {
+func (q *questions) answer(ctx context.Context, executor string, ask wire.CallbackRequest, full bool, index *command.AnswerIndex, reply *wire.CallbackReply) bool {
 	item := ItemOf(ask.Item)
 	item.Zones = q.cfg.Zones
 
@@ -106,6 +113,7 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 
 	level, _ := q.cfg.EventLevel()
 	c.StoresAnswer = level >= eventlog.LevelKeptWork
+	c.Index = index
 
 	request := Request{View: func(state *projection.State) {
 		reply.Epoch = state.Cluster().Leader.Seq

@@ -58,6 +58,8 @@ func exportReasons() map[string]string {
 		"node/command.StageCalls.Offset":         "the scheduler serves a large call_each with it",
 		"node/command.StageCalls.Wait":           "the scheduler serves a large call_each with it",
 		"node/command.StageCalls.Target":         "the scheduler serves a large call_each with it",
+		"node/command.AnswerIndex":               "the scheduler keeps one for each attempt",
+		"node/command.ScheduleItem.Index":        "the scheduler keeps one for each attempt",
 		"node/command.ReadCalls":                 "the scheduler serves a large call_each with it",
 		"node/command.WaitRequest.Refusal":       "the scheduler serves a large call_each with it",
 		"node/scheduler.StageCalls":              "the rehearsal serves a large call_each as the leader does",
