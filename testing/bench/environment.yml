@@ -3,6 +3,7 @@ dependencies:
   - python=3.13
   - aiohttp=3.14
   - arq=0.26
+  - brotli-python=1
   - celery=5.6
   - django=6.0
   - gevent=25.9

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import asyncio
-import gzip
 import json
 import socket
 import threading
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
+
+import brotli  # Sentry prefers it to gzip when it is installed
 
 
 @dataclass
@@ -37,7 +38,7 @@ class Mock:
         """Returns the messages of the events and exceptions that have arrived since the last call."""
         messages = set()
         while self.sentry_bodies:
-            for line in gzip.decompress(self.sentry_bodies.pop()).splitlines():
+            for line in brotli.decompress(self.sentry_bodies.pop()).splitlines():
                 event = json.loads(line)
                 if "exception" in event:
                     messages.add(event["exception"]["values"][-1]["value"])
