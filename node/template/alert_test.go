@@ -112,3 +112,60 @@ func TestMailToAPersonNeedsAnAddressAndAText(t *testing.T) {
 		}
 	}
 }
+
+func TestTheActionOfAPagerDutyAlert(t *testing.T) {
+	t.Parallel()
+	f, body := installWithReceiver(t, "pagerduty")
+	setsData := wire.RunSpec{Rule: "disks", DataFrom: "rule"}
+	passesOn := wire.RunSpec{Rule: "disks", DataFrom: "message"}
+	const resolve = `{"event_action":"resolve","dedup_key":"disk"}`
+
+	for _, c := range []struct {
+		run             wire.RunSpec
+		data, sent, end string
+	}{
+		{data: `{"dedup_key":7}`, sent: `"trigger", "dedup_key": "7", "payload"`, end: "triggered"},
+		{data: resolve, sent: `"resolve", "dedup_key": "disk"}`, end: "resolved"},
+		{data: `{"event_action":"acknowledge","dedup_key":"disk"}`, sent: `"acknowledge", "dedup_key": "disk"}`, end: "acknowledged"},
+		{data: ofSync + `"type":"belfry.run.completed","event_action":"resolve"}`, sent: `"resolve", "dedup_key": "sts_1"}`, end: "resolved"},
+		{data: `{"event_action":"resolve"}`, end: "dedup_key is missing"},
+		{data: `{"event_action":"resolved","dedup_key":"disk"}`, end: "give trigger, acknowledge or resolve"},
+		{data: `{"dedup_key":"` + strings.Repeat("x", 256) + `"}`, end: "more than 255"},
+		{setsData, resolve, `"resolve", "dedup_key": "disk"}`, "resolved"},
+		{passesOn, resolve, "", "a message cannot resolve"},
+		{passesOn, `{"event_action":"login","dedup_key":"disk"}`, `"trigger", "dedup_key": "run_1"`, "triggered"},
+	} {
+		body.Store("")
+		c.run.Data = []byte(c.data)
+		outcome, _ := f.attemptOf(t, c.run)
+
+		sent := body.Load().(string)
+		end := string(outcome.Result)
+		if outcome.Final {
+			end = outcome.Error.Message
+		}
+		if !strings.Contains(end, c.end) || !strings.Contains(sent, c.sent) || c.sent == "" && sent != "" {
+			t.Errorf("%.80s sends %q and ends with %s, want %q and %s", c.data, sent, end, c.sent, c.end)
+		}
+	}
+}
+
+func TestALongMessageFitsItsReceiver(t *testing.T) {
+	t.Parallel()
+	long := []string{strings.Replace(syncFailed, "runs/1", strings.Repeat("😀", 40_000), 1)}
+	for _, unit := range []string{"x", "&", "語", "😀", `😀\n`, `\u0001`} {
+		long = append(long, `{"text":"`+strings.Repeat(unit, 40_000)+`"}`)
+	}
+
+	for name, bytesMax := range map[string]int{"teams": 28_000, "pagerduty": 512_000} {
+		f, body := installWithReceiver(t, name)
+		for _, data := range long {
+			outcome, output := f.attemptOf(t, wire.RunSpec{Data: []byte(data)})
+
+			sent := body.Load().(string)
+			if outcome.Kind != wire.Completed || len(sent) > bytesMax || len(sent) < 3900 || !strings.Contains(sent, `\u2026"`) || !strings.Contains(output, "are sent") {
+				t.Errorf("%s sends %d bytes for %.20s and prints %q, want a cut text within %d bytes and a warning", name, len(sent), data, output, bytesMax)
+			}
+		}
+	}
+}

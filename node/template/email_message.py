@@ -11,8 +11,8 @@ import valstorm
 from valstorm.models import User
 
 from .shared.compose import compose
-from .shared.ignored import has_file, options_in, warn_ignored
-from .shared.mail import copies_of, data_is_message, new_mail, set_body, warn_not_from_rule
+from .shared.ignored import data_is_message, has_file, options_in, warn_ignored
+from .shared.mail import copies_of, new_mail, set_body, warn_not_from_rule
 from .shared.smtp import deliver
 
 

@@ -11,8 +11,8 @@ from typing import Annotated, Any, Optional
 import valstorm
 from valstorm.models import User
 
-from .shared.ignored import options_in, warn_ignored
-from .shared.mail import address_of, copies_of, data_is_message, new_mail, set_body, warn_not_from_rule
+from .shared.ignored import data_is_message, options_in, warn_ignored
+from .shared.mail import address_of, copies_of, new_mail, set_body, warn_not_from_rule
 from .shared.smtp import deliver
 
 

@@ -16,7 +16,8 @@ import (
 
 // mailServer speaks SMTP. Its login is jürgen with the password grün.
 type mailServer struct {
-	auth string // the ways to log in that it offers
+	auth      string // the ways to log in that it offers
+	extension string // what else it offers
 
 	mu       sync.Mutex
 	refusals map[string][]string // the next answers for a recipient, by the name before the @
@@ -55,7 +56,7 @@ func (s *mailServer) talk(c *textproto.Conn) {
 		answer := "250 ok"
 		switch verb, rest, _ := strings.Cut(strings.ToLower(line), " "); verb {
 		case "ehlo":
-			answer = "250-hello\r\n250 AUTH " + s.auth
+			answer = "250-hello\r\n250-" + cmp.Or(s.extension, "HELP") + "\r\n250 AUTH " + s.auth
 		case "auth":
 			answer = "535 wrong password"
 			if strings.EqualFold(rest, s.auth) && (rest == "plain" && ask() == "\x00jürgen\x00grün" || rest == "login" && ask()+" "+ask() == "jürgen grün") {
@@ -83,12 +84,13 @@ type mailCase struct {
 	ann, bob                string // the server's first answers for them
 	files                   string // a Python expression for the attachments
 	spec                    string // a Python dict with further fields of the attempt
+	extension               string // of the server
 	want, mailed, mail      string
 }
 
 func (c mailCase) check(t *testing.T, function string) {
 	t.Helper()
-	s := &mailServer{auth: cmp.Or(c.auth, "PLAIN"), refusals: map[string][]string{"ann": strings.Fields(c.ann), "bob": strings.Fields(c.bob)}}
+	s := &mailServer{auth: cmp.Or(c.auth, "PLAIN"), extension: c.extension, refusals: map[string][]string{"ann": strings.Fields(c.ann), "bob": strings.Fields(c.bob)}}
 	f := install(t, function, python.Config{Env: map[string]string{
 		"SMTP_URL": "smtp://" + c.login + s.start(t), "MAIL_FROM": "Shop <shop@example.com>", "MAIL_TO": "ann@example.com, Bob <bob@example.com>",
 	}})
@@ -197,4 +199,23 @@ func TestAnAttachedTextHasItsCharset(t *testing.T) {
 		what: "UTF-8 and Latin-1", files: `[valstorm.attach("a.txt", "ü".encode()), valstorm.attach("b.txt", b"\xfc")]`,
 		mailed: "ann", mail: `(?s)"a.txt"\nContent-Type: text/plain; charset="utf-8"\n.*text/plain\n.*b.txt`,
 	}.check(t, "email-to")
+}
+
+func TestAMailKeepsALineThatBeginsWithFrom(t *testing.T) {
+	t.Parallel()
+	for function, mailed := range map[string]string{"email": "ann+bob", "email-to": "ann"} {
+		mailCase{
+			what: function, data: `{"to": "ann@example.com", "text": "From Monday\n>From Ann\n.\nFrom nine", "html": "From <b>now</b>"}`,
+			files: `valstorm.attach("a.txt", b"From a")`, mailed: mailed,
+			mail: `(?s)\nFrom Monday\n>From Ann\n\.\nFrom nine\n.*\nFrom <b>now</b>\n.*\n` + base64.StdEncoding.EncodeToString([]byte("From a")),
+		}.check(t, function)
+	}
+}
+
+func TestAnAddressBeyondASCIINeedsSMTPUTF8(t *testing.T) {
+	t.Parallel()
+	const data = `{"to": "zoë@example.com", "text": "From Monday"}`
+
+	mailCase{what: "with it", data: data, extension: "SMTPUTF8", mailed: "zoë", mail: "(?s)\nTo: zoë@example.com\n.*\nFrom Monday"}.check(t, "email-to")
+	mailCase{what: "without it", data: data, want: "lacks what this mail needs: .*SMTPUTF8"}.check(t, "email-to")
 }

@@ -5,14 +5,15 @@ from typing import Any
 import valstorm
 from valstorm.models import User
 
-from .shared.compose import compose, is_event, shorten
+from .shared.compose import compose, link_of, shorten
 from .shared.ignored import options_in, warn_ignored
 from .shared.post import post
 
 
 def execute(current_user: User, text: str = "", belfry_test: bool = False, **data: Any) -> str:
     warn_ignored(options_in(data), "it only lists such a field in the text")
-    lines = shorten(compose({**data, "text": text}), 3900).split("\n", 30)  # Teams takes 28 KB
+    # Teams takes 28 KB, of which the card and its link need up to 4.
+    lines = shorten(compose({**data, "text": text}), 3900, bytes_max=24_000).split("\n", 30)
     card: dict[str, Any] = {
         "$schema": "http://adaptivecards.io/schemas/adaptive-card.json",
         "type": "AdaptiveCard",
@@ -20,8 +21,8 @@ def execute(current_user: User, text: str = "", belfry_test: bool = False, **dat
         # A TextBlock would read the data as Markdown.
         "body": [{"type": "RichTextBlock", "inlines": [{"type": "TextRun", "text": line}]} for line in lines if line],
     }
-    if is_event(data) and str(data["link"]).startswith(("http://", "https://")):
-        card["actions"] = [{"type": "Action.OpenUrl", "title": "Open the link", "url": data["link"]}]
+    if link := link_of(data):
+        card["actions"] = [{"type": "Action.OpenUrl", "title": "Open the link", "url": link}]
 
     attachment = {"contentType": "application/vnd.microsoft.card.adaptive", "contentUrl": None, "content": card}
     try:

@@ -2,7 +2,8 @@
 
 import json
 from datetime import datetime
-from typing import Any
+from itertools import accumulate
+from typing import Any, Optional
 
 import valstorm
 
@@ -40,12 +41,23 @@ def origins(in_title: object = None) -> str:
     return f"Affected: {', '.join(names)}" + (f" (and {left_out} more from others)" if left_out else "")
 
 
-def shorten(text: str, length: int) -> str:
+def shorten(text: str, length: int, bytes_max: Optional[int] = None) -> str:
+    """Cuts a text to `length` characters, and to about `bytes_max` bytes of JSON, in which an emoji takes 12."""
+    if bytes_max is not None:
+        sizes = accumulate(len(json.dumps(character)) - len('""') for character in text[:length])
+        length = sum(size <= bytes_max for size in sizes)
+
     if len(text) <= length:
         return text
 
     warn(f"the message has {len(text)} characters, and only {length} are sent")
     return text[:length - 1] + "…"
+
+
+def link_of(data: dict[str, Any]) -> str:
+    """The address of an event's page, or "". A very long one would push the message over its receiver's limit."""
+    link = str(data["link"]) if is_event(data) else ""
+    return link if link.startswith(("http://", "https://")) and len(json.dumps(link)) <= 1000 else ""
 
 
 def describe(event: dict[str, Any]) -> list[str]:

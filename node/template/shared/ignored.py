@@ -23,6 +23,14 @@ def has_file(value: Any) -> bool:
     return any(isinstance(one, dict) and "belfry_file" in one for one in entries)
 
 
+def data_is_message() -> bool:
+    """Whether a rule may have passed on a whole message, which an outsider may have written."""
+    data_from = getattr(valstorm.run, "data_from", None)
+    if data_from is None:  # items and executors from before 0.6.0 lack this field
+        return bool(valstorm.run.rule)
+    return bool(data_from == "message")
+
+
 def warn_ignored(names: Iterable[str], consequence: str) -> None:
     if listed := ", ".join(map(repr, names)):
         warn(f"this function does not support {listed}: {consequence}")

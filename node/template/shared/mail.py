@@ -15,14 +15,6 @@ from .ignored import warn
 ATTACHMENTS_BYTES_MAX = 25 << 20  # few mail servers take more, and the e-mail is built in memory
 
 
-def data_is_message() -> bool:
-    """Whether a rule may have passed on a whole message, which an outsider may have written."""
-    data_from = getattr(valstorm.run, "data_from", None)
-    if data_from is None:  # items and executors from before 0.6.0 lack this field
-        return bool(valstorm.run.rule)
-    return bool(data_from == "message")
-
-
 def warn_not_from_rule(name: str) -> None:
     warn(f"a message cannot set {name!r} of the e-mail: set it in the rule's data for later messages, "
          "or run the function directly; an edit or a rerun of this item ignores it too")

@@ -5,7 +5,9 @@ import smtplib
 import ssl
 from base64 import b64encode
 from contextlib import closing
+from email import policy
 from email.message import EmailMessage
+from email.utils import getaddresses
 from urllib.parse import unquote, urlsplit
 
 import valstorm
@@ -65,7 +67,7 @@ def send(mail: EmailMessage, to: list[str]) -> dict[str, tuple[int, bytes]]:
                 login(server, unquote(url.username), unquote(url.password or ""))
             if server.sock and mail.is_multipart():
                 server.sock.settimeout(120)  # it bounds the whole upload
-            return server.send_message(mail, to_addrs=to)
+            return transmit(server, mail, to)
     except smtplib.SMTPRecipientsRefused as error:  # after a 421, it lacks the other addresses
         return {one: error.recipients.get(one, (421, b"the server has hung up")) for one in to}
     except smtplib.SMTPNotSupportedError as error:
@@ -75,6 +77,19 @@ def send(mail: EmailMessage, to: list[str]) -> dict[str, tuple[int, bytes]]:
         raise problem(f"the mail server answered {error.smtp_code} {error.smtp_error!r}") from None
     except OSError as error:
         raise valstorm.Retry(f"cannot reach the server of SMTP_URL: {error}") from None
+
+
+def transmit(server: smtplib.SMTP, mail: EmailMessage, to: list[str]) -> dict[str, tuple[int, bytes]]:
+    """smtplib's send_message would write ">From " for "From " at the start of a line, as in a mailbox file."""
+    sender = getaddresses([mail["From"]])[0][1]
+    utf8 = not all(address.isascii() for address in (sender, *to))
+
+    server.ehlo_or_helo_if_needed()
+    if utf8 and not server.has_extn("smtputf8"):
+        raise smtplib.SMTPNotSupportedError("an address beyond ASCII needs SMTPUTF8")
+
+    content = mail.as_bytes(policy=policy.SMTPUTF8 if utf8 else policy.SMTP)
+    return server.sendmail(sender, to, content, ["SMTPUTF8", "BODY=8BITMIME"] if utf8 else [])
 
 
 def login(server: smtplib.SMTP, user: str, password: str) -> None:
