@@ -34,6 +34,7 @@ type createManyOptions struct {
 	dateOrder   string
 	timeOfDay   string
 	strictTypes bool
+	textCells   bool
 }
 
 // createItems is item create-many. It sends a large file in parts.
@@ -48,7 +49,8 @@ echo '[{"name": "greet", "run_date_time": "2099-12-24T18:00:00Z", "function": "h
 name, run_date_time or after, and function, and if needed description, time_zone, key, again,
 automation, running_user, priority, retry, start_within and id.
 A column data.KEY contains the argument KEY. Its cells take the type of the parameter's annotation: bool,
-int, float, list or dict. Other cells stay strings. A column data contains arguments as JSON.
+int, float, list or dict. Other cells stay strings, and with --text-cells all do.
+A column data contains arguments as JSON.
 
 Each item is stored or refused separately. After a failure, or when you have corrected the file,
 run the same command again: it stores what is missing. Belfry recognizes an item by its content, so
@@ -65,6 +67,7 @@ stores the file once.`,
 			bind.String(&opts.dateOrder, "date-order", "the `ORDER` of dates such as 1/5/2099: dmy or mdy (default: refuse them)").NoFilter(),
 			bind.String(&opts.timeOfDay, "time-of-day", "the `TIME` for dates without one, such as 09:00 (default: refuse them)").NoFilter(),
 			bind.Bool(&opts.strictTypes, "strict-types", "store nothing if a cell does not fit the type of its parameter"),
+			bind.Bool(&opts.textCells, "text-cells", "pass the cells of data.KEY as strings, whatever the types of their parameters"),
 			opts.due.overdueFlag(),
 			bind.OptionalString(&opts.file, "file", "").Hidden(), // the old way to name the file
 		},
@@ -73,6 +76,10 @@ stores the file once.`,
 }
 
 func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
+	if o.textCells && o.strictTypes {
+		return cmderr.Usagef("--text-cells converts no cell, so --strict-types has nothing to check: leave one out")
+	}
+
 	file, err := o.read(ctx, s)
 	if err != nil {
 		return err
@@ -90,7 +97,7 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	sent := &itemResults{file: &file.File, term: s.Term, json: s.JSON}
+	sent := &itemResults{file: &file.File, term: s.Term, json: s.JSON, textCells: o.textCells}
 	err = storeAll(ctx, c, sent)
 	if file.ReadAsUTC && sent.stored > 0 {
 		s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you run the command again with --time-zone")

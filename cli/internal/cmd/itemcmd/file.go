@@ -47,6 +47,10 @@ const misfitsShown = 10
 
 // applyTypes converts cells to the types of their parameters, and warns of those that stay strings.
 func (o *createManyOptions) applyTypes(ctx context.Context, s *cmdkit.Session, c *client.Client, f *itemfile.File) error {
+	if o.textCells {
+		return nil
+	}
+
 	typing, err := f.ApplyTypes(func(target itemfile.Target) (itemfile.Definition, error) {
 		definition, err := itemfile.Fetch(ctx, c, target)
 		if api.Is(err, api.Forbidden) && !o.strictTypes {

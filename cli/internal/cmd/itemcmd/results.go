@@ -26,6 +26,8 @@ type itemResults struct {
 
 	warned  int    // stored items with a note
 	warning string // the first such note, with its place
+
+	textCells bool // an earlier import may have converted the cells that this one sends as text
 }
 
 // add prints the results of a part. Items of a failed part appear only in JSON; people read
@@ -54,7 +56,7 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 			if r.Error != nil && part[n].DerivedID {
 				r.Error.Message = "it was stored before and then canceled"
 			}
-		case isStoredOtherwise(part[n], r.Error):
+		case s.isStoredOtherwise(part[n], r.Error):
 			s.all.Existing = append(s.all.Existing, s.shown+n)
 			s.existing++
 			r.Error.Message = "it was stored before with other types or settings, and is unchanged: see belfry item get " + itemfile.Field(part[n], "id")
@@ -91,8 +93,9 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 }
 
 // isStoredOtherwise reports whether an earlier import has stored the row, for example before its function had annotations.
-func isStoredOtherwise(row batchfile.Row, err *api.Error) bool {
-	return row.Typed && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
+func (s *itemResults) isStoredOtherwise(row batchfile.Row, err *api.Error) bool {
+	typesMayDiffer := row.Typed || s.textCells && len(row.Cells) > 0
+	return typesMayDiffer && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
 }
 
 func (s *itemResults) countWarning(row batchfile.Row, note string) {
