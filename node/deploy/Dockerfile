@@ -10,7 +10,7 @@ RUN go mod download
 COPY . .
 # What belfry --version shows.
 ARG COMMIT
-RUN CGO_ENABLED=0 go build -trimpath -ldflags "-X github.com/belfryhq/belfry/cli.commit=${COMMIT}" -o /belfry ./cli/belfry
+RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/belfryhq/belfry/cli.commit=${COMMIT}" -o /belfry ./cli/belfry
 
 FROM python:3.13-slim
 # uv installs the packages of functions. Its makers publish this wheel.
