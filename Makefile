@@ -22,7 +22,7 @@ test check: export PATH := $(shell python3 -c 'import os, sys; print(os.path.dir
 endif
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all build run cluster test check lint generate ui bench release
+.PHONY: help help-all build wheels run cluster test check lint generate ui bench release
 
 list-targets = awk -F ':.*\#\# ' '/^[a-z0-9-]+:.*\#\# / {printf "  make %-14s %s\n", $$1, $$2}'
 help:
@@ -33,6 +33,10 @@ COMMIT = $(shell git show -s --format=%h.%cs 2>/dev/null | sed "s/$$/$$(git diff
 build: ## build bin/belfry
 	@test -e bin/belfry || echo "The first build takes some minutes. Later ones take seconds."
 	$(GO) build -ldflags "-w -X github.com/belfryhq/belfry/cli.commit=$(COMMIT)" -o bin/belfry ./cli/belfry
+
+wheels: build ## build the wheels of the program and of valstorm in bin/wheels, for pip and uv
+	rm -f bin/wheels/belfry-*.whl bin/wheels/valstorm-*.whl
+	python3 node/deploy/program_wheel.py bin/belfry "$$($(GO) env GOOS)/$$($(GO) env GOARCH)" "$$(bin/belfry sdk bin/wheels)"
 
 run: build ## build, and run a node with its data in ./data
 	./bin/belfry up --data ./data

@@ -28,6 +28,7 @@ type manualReader struct {
 	t   *testing.T
 	p   *cluster.Process
 	dir string
+	env []string // overrides variables of the shell
 
 	status   atomic.Int64 // with which the HTTP server refuses; 0 if it takes messages
 	mu       sync.Mutex
@@ -126,6 +127,7 @@ func (r *manualReader) shell(command string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "bash", "-c", strings.ReplaceAll(command, "127.0.0.1:8420", r.p.HTTP))
 	cmd.Dir = r.dir
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Dir(cluster.Binary(r.t))+":"+os.Getenv("PATH"), "BELFRY_NATS="+r.p.URL)
+	cmd.Env = append(cmd.Env, r.env...)
 	return cmd
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/internal/usertext"
@@ -50,7 +51,7 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 			bind.Bool(&options.BreakWaiting, "break-waiting", "allow changes by which a waiting run may fail or be lost"),
 			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and schedules that affect each other"),
 			bind.String(&module, "app", "the `MODULE` of an application, such as shop.tasks or shop.celery").NotEmpty().DefaultText("app in belfry.toml"),
-			bind.String(&python, "python", "`PROGRAM` that imports the application").Default("python3"),
+			bind.String(&python, "python", "`PROGRAM` that imports the application").Default(venv.DefaultPython()),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, module, python, options) },
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/exec/python"
 )
 
@@ -30,7 +31,7 @@ func (o *runtimeOptions) pythonFlags() bind.Flags {
 }
 
 func pythonFlag(field *string) bind.Flag {
-	return bind.String(field, "python", "`PROGRAM` that runs the functions").Default("python3")
+	return bind.String(field, "python", "`PROGRAM` that runs the functions").Default(venv.DefaultPython())
 }
 
 // config reads the files that the options name. It refuses to let functions reach these files or the secretPaths.
