@@ -4,7 +4,8 @@ package wire
 // Stored files and the package valstorm rely on it, so it never changes.
 const FileChunkBytes = 512 << 10
 
-// FileRequest reads a chunk of a file if it has an ID. Otherwise it brings a chunk of a file that the run attaches.
+// FileRequest reads a chunk of a file if it has an ID. With a SHA256, it brings a chunk of a file that the run attaches.
+// With neither, it asks for FileResult.SizeMax.
 type FileRequest struct {
 	ID    string `json:"id,omitzero"`
 	Chunk int    `json:"chunk"` // from 0
@@ -22,4 +23,6 @@ type FileResult struct {
 	Next int    `json:"next"`
 	// Data is the chunk that was read.
 	Data []byte `json:"data"`
+	// SizeMax is the size in bytes above which the leader refuses every file of this run. 0 names no limit.
+	SizeMax int64 `json:"size_max,omitzero"`
 }

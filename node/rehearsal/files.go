@@ -17,6 +17,9 @@ func (f files) of(run string) func(context.Context, wire.FileRequest) (wire.Call
 		if in.ID != "" {
 			return f.read(in), nil
 		}
+		if in.SHA256 == "" {
+			return wire.CallbackResult{File: &wire.FileResult{}}, nil // a rehearsal has no size limit
+		}
 		return f.store(eventlog.FileID(run, in.Name, in.SHA256), in), nil
 	}
 }

@@ -104,7 +104,7 @@ func TestAttachedFileIsADownloadForReadersOfResults(t *testing.T) {
 	}
 
 	large := endOfAttaching(t, c, startAttaching(t, c, `{"times":700000}`))
-	if large.Error == nil || large.Error.Type != "FileError" || !strings.Contains(large.Error.Message, "--max-file-size") {
+	if large.Error == nil || large.Error.Type != "FileError" || !strings.Contains(large.Error.Message, "has more than 2097152 bytes: compress it, or start the nodes with a larger --max-file-size") {
 		t.Errorf("got %+v, want a FileError that names the flag", large.Error)
 	}
 	cluster.Report(t, cluster.Judge(t, d.log))

@@ -19,6 +19,22 @@ import (
 // storedChunksMax bounds the chunks in the stream. Each takes about 200 bytes of the NATS server's memory, however small it is.
 const storedChunksMax = 500_000
 
+// sizeMax lets a worker refuse a file before it reads it. A replay may attach its files again, even after the limit was lowered.
+func (k *Keeper) sizeMax(by command.RunningAttempt) (wire.FileResult, error) {
+	limit := k.cfg.FileBytes
+	err := k.cfg.Scheduler.Look(func(state *projection.State) {
+		job, err := by.Job(state)
+		if err != nil {
+			return // check refuses the upload
+		}
+
+		for _, file := range job.Live.Files {
+			limit = max(limit, file.Size)
+		}
+	})
+	return wire.FileResult{SizeMax: limit}, err
+}
+
 // attach stores a chunk, and after the last one the event.
 func (k *Keeper) attach(ctx context.Context, by command.RunningAttempt, in wire.FileRequest) (wire.FileResult, error) {
 	file := eventlog.File{ID: eventlog.FileID(by.Run, in.Name, in.SHA256), Name: in.Name, Size: in.Size, SHA256: in.SHA256}

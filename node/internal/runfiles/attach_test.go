@@ -146,3 +146,19 @@ func TestARerunListsTheFilesOfItsKeptSteps(t *testing.T) {
 		t.Errorf("got %v, want its own file and the kept one", files)
 	}
 }
+
+func TestTheLimitThatAWorkerGetsAllowsItsReplay(t *testing.T) {
+	l := newLeader(t)
+	replayed := l.start(eventlog.RunCreated{Run: "run_a"})
+	other := l.start(eventlog.RunCreated{Run: "run_b"})
+	l.attach(replayed, "a", threeChunks())
+
+	l.cfg.FileBytes = 1000
+	l.restart()
+
+	for by, want := range map[command.RunningAttempt]int{replayed: len(threeChunks()), other: 1000} {
+		if got := l.send(by, wire.FileRequest{}).SizeMax; got != int64(want) {
+			t.Errorf("%s gets the limit %d, want %d", by.Run, got, want)
+		}
+	}
+}

@@ -67,6 +67,9 @@ func (k *Keeper) Answer(ctx context.Context, by command.RunningAttempt, in wire.
 	if in.ID != "" {
 		return k.readForCode(ctx, by, in)
 	}
+	if in.SHA256 == "" {
+		return k.sizeMax(by)
+	}
 	return k.attach(ctx, by, in)
 }
 

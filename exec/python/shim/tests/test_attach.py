@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import gzip
 import io
+import mmap
 import os
 import random
 import tempfile
@@ -84,6 +86,56 @@ class Attach(unittest.TestCase):
             upload(ask, "a", large)
             in_run(read)
         self.assertLess(tracemalloc.get_traced_memory()[1], 10 * CHUNK)
+
+
+class Counted(io.BytesIO):
+    taken = 0
+
+    def read(self, size: int | None = -1) -> bytes:
+        data = super().read(size)
+        self.taken += len(data)
+        return data
+
+
+class Limit(unittest.TestCase):
+    def attach(self, content: Any, answer: dict[str, Any] | None = None) -> dict[str, Any]:
+        def ask(request: dict[str, Any], chunk: bytes) -> dict[str, Any]:
+            if "sha256" in request:
+                return {"file": {"id": "a"}}
+            return answer or {"file": {"size_max": len(CONTENT)}}
+
+        return upload(ask, "a", content)
+
+    def assert_refused(self, content: Any) -> None:
+        with self.assertRaisesRegex(valstorm.FileError, "--max-file-size") as raised:
+            self.attach(content)
+        self.assertEqual(raised.exception.code, "too_large")
+
+    def test_a_larger_file_is_refused_before_it_is_read(self) -> None:
+        large = Counted(CONTENT + b"!")
+        large.seek(5)
+
+        self.assert_refused(large)
+        self.assertLess(large.taken, 10)
+        self.assertEqual(large.tell(), 5)
+        self.assert_refused(CONTENT + b"!")
+
+    def test_a_stream_of_unknown_size_is_read_only_to_the_limit(self) -> None:
+        packed = Counted(gzip.compress(CONTENT * 5, 0))
+        with gzip.open(packed) as stream:
+            self.assert_refused(stream)
+        self.assertLess(packed.taken, len(CONTENT) + CHUNK)
+
+    def test_a_file_up_to_the_limit_is_attached(self) -> None:
+        for size in (1, CHUNK + 1, len(CONTENT)):
+            content = bytes(size)
+            with mmap.mmap(-1, size) as mapped, gzip.open(io.BytesIO(gzip.compress(content))) as stream:
+                for form in (content, io.BytesIO(content), mapped, stream):
+                    self.assertEqual(self.attach(form)["size"], size)
+
+    def test_an_older_leader_names_no_limit(self) -> None:
+        refusal = {"error": {"code": "invalid", "message": "not the name of a file"}}
+        self.assertEqual(self.attach(CONTENT, refusal)["size"], len(CONTENT))
 
 
 class Open(unittest.TestCase):

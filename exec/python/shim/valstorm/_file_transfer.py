@@ -34,6 +34,7 @@ def upload(ask: Ask, name: str, content: Any) -> dict[str, Any]:
 
     if isinstance(content, (bytes, bytearray, memoryview)):
         view = memoryview(content)
+        _check_size(ask, name, lambda size: view.nbytes > size)
         flat = view.cast("B") if view.c_contiguous and view.nbytes else memoryview(view.tobytes())
         return _upload(ask, name, len(flat), lambda start: bytes(flat[start:start + CHUNK]))
 
@@ -69,16 +70,42 @@ def _check_path(path: str) -> None:
         raise ValueError("%r is not a regular file: write its contents to one, such as a zip file" % path)
 
 
+def _check_size(ask: Ask, name: str, exceeds: Callable[[int], bool]) -> None:
+    """Refuses content above the leader's limit before it is hashed. The leader checks each upload, too."""
+    if not exceeds(CHUNK):  # hashing it costs less than asking
+        return
+
+    limit = ask({"chunk": 0}, b"").get("file", {}).get("size_max")  # a leader of 0.6.0 responds with an error
+    if limit and exceeds(limit):
+        advice = "compress it, or start the nodes with a larger --max-file-size"
+        raise FileError('the file "%s" has more than %d bytes: %s' % (name, limit, advice), "too_large")
+
+
+def _exceeds(file: Any, size: int) -> bool:
+    """Does not seek the end, for which a stream such as that of gzip.open would read all its content."""
+    try:
+        file.seek(size)
+    except ValueError:  # mmap cannot seek past its end
+        return False
+    except OSError as error:
+        if error.errno != errno.EINVAL:  # nor can a file seek past the limit of its file system
+            raise
+        return False
+
+    return bool(file.read(1))
+
+
 def _upload_file(ask: Ask, name: str, file: Any) -> dict[str, Any]:
     position = file.tell()
-    file.seek(0, os.SEEK_END)
-    size = file.tell()
 
     def read(start: int) -> bytes:
         file.seek(start)
         return bytes(file.read(min(CHUNK, size - start)))  # a log may grow meanwhile
 
     try:
+        _check_size(ask, name, lambda limit: _exceeds(file, limit))
+        file.seek(0, os.SEEK_END)
+        size = file.tell()
         return _upload(ask, name, size, read)
     finally:
         file.seek(position)

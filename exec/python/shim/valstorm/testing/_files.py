@@ -31,6 +31,8 @@ class Files:
         index = request["chunk"]
         if "id" in request:
             return _read(request["id"], index * CHUNK)
+        if "sha256" not in request:
+            return {"file": {}}  # a play has no size limit
 
         id = "fil_test_" + sha256((request["name"] + "\0" + request["sha256"]).encode()).hexdigest()[:32]
         if id not in _stored:
