@@ -127,6 +127,9 @@ class Choice(Codec):
 
 
 class Flags(Codec):
+    # Early releases of Python 3.11 drop unknown bits by default. Others do so only if the class asks for it.
+    _drops_bits = getattr(Flag, "_boundary_", None) == "conform"
+
     def __init__(self, kind: type) -> None:
         self.kind = kind
 
@@ -136,10 +139,15 @@ class Flags(Codec):
 
     def decode(self, form: Any) -> Any:
         require(form, int)
+        invalid = Mismatch("is not a valid %s" % name_of(self.kind))
         try:
-            return self.kind(form)
+            flag = self.kind(form)
         except ValueError:
-            raise Mismatch("is not a valid %s" % name_of(self.kind)) from None
+            raise invalid from None
+
+        if self._drops_bits and form >= 0 and isinstance(flag, Flag) and flag.value != form:
+            raise invalid
+        return flag
 
 
 def _text_of(choice: object) -> str:
