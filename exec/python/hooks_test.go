@@ -25,6 +25,32 @@ def end(): print('rollback' if sys.exc_info()[0] else 'commit')
 	})
 }
 
+func TestHooksStayOutsideTheReplay(t *testing.T) {
+	t.Parallel()
+	after := func(hook, body string) string {
+		return "import asyncio\n@valstorm.after_run\nasync def close():\n    " + hook + "\n" +
+			"async def execute(current_user, **data):\n    await valstorm.aio." + body + "\n"
+	}
+	const ping = `import asyncio
+seen = []
+@valstorm.before_run
+async def ping():
+    delay, limit = (600, 0.01) if valstorm.run.attempt == 1 else (0.2, 600)
+    try: seen.append(await asyncio.wait_for(asyncio.sleep(delay, 'up'), limit))
+    except asyncio.TimeoutError: seen.append('down')
+`
+	tellSteps(t, map[string]stepStory{
+		"a wait":        {after("print('close')", "sleep(1)"), "close | waiting sleep | close | completed null"},
+		"a failed step": {after("pass", "step('s', int, 'x')"), ""},
+		"its thread starts a loop": {
+			after("await asyncio.get_running_loop().run_in_executor(None, asyncio.run, asyncio.sleep(0))", "sleep(1)"),
+			"waiting sleep | completed null",
+		},
+		"it has a step":             {after("await valstorm.aio.step('s', int)", "sleep(1)"), ""},
+		"its timeout is not stored": {ping + execute("sleep(1)\nreturn seen[-1]"), `waiting sleep | completed "up"`},
+	})
+}
+
 func TestAFailedHookDoesNotHideTheErrorOfTheRun(t *testing.T) {
 	t.Parallel()
 	story := newLasting(t, openForSteps(t), "valstorm.after_run(lambda: 1 / 0)\n"+execute("raise KeyError")).finish()

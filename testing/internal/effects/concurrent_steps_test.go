@@ -146,6 +146,33 @@ async def main():
 	n.wantNotesInAnyOrder("handled: asked", "handled: ordered at 50", "unhandled: asked", "unhandled: asked", "unhandled: asked", "unhandled: ordered at 19")
 }
 
+func TestRetriesAndRerunsRepeatAStepWhoseTimeoutTheCodeHasRaised(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startNode(t)
+	n.function("load", `async def fetch():
+    note("fetch")
+    await asyncio.sleep(0 if flag("up") else 600)
+    return 7
+`+inTasks(`
+async def main():
+    try:
+        return await asyncio.wait_for(aio.step("fetch", fetch), 600 if flag("up") else 0.01)
+    except asyncio.TimeoutError:
+        await aio.step("alert", note, "alert")
+        await aio.step(f"log {valstorm.run.attempt}", int)
+        raise`), fields{"retry": fields{"max_attempts": 3, "backoff": "10ms"}})
+
+	run := n.item("load", nil)
+	n.wantError(run, "TimeoutError")
+	n.wantNotes("fetch", "alert", "fetch", "fetch")
+
+	n.setFlag("up")
+	n.wantResult(n.rerun(run), "7")
+	n.wantNotes("fetch", "alert", "fetch", "fetch", "fetch")
+	n.checkLog()
+}
+
 func TestTheStepsOfOtherThreadsGiveAFailingStepNoFurtherTries(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()

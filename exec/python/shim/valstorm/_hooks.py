@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 import traceback
+from contextvars import ContextVar
 from typing import Any, Awaitable, Callable, NamedTuple, TypeVar
 
 from valstorm._run import current
@@ -21,6 +22,7 @@ class Registration(NamedTuple):
 
 
 registered: list[Registration] = []
+in_hook = ContextVar("in_hook", default=False)  # hooks run in each attempt, so the replay leaves their timing alone
 
 
 def before_run(hook: Hook) -> Hook:
@@ -103,6 +105,10 @@ class Hooks:
         return hooks_of([found for found in registered if found.module in ("", self._module)], when)
 
     def _call(self, hook: Callable[[], Any]) -> None:
-        value = hook()
-        if hasattr(value, "__await__"):
-            self._finish(value)
+        token = in_hook.set(True)
+        try:
+            value = hook()
+            if hasattr(value, "__await__"):
+                self._finish(value)
+        finally:
+            in_hook.reset(token)

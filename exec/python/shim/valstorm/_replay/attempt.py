@@ -6,7 +6,8 @@ import threading
 from contextvars import ContextVar
 from typing import Any, Protocol
 
-from valstorm._replay import choices
+from valstorm._replay import choices, inputs
+from valstorm._replay.expiries import REVOKED, Expiries
 from valstorm._replay.failures import CANCELED, Failures, Message
 from valstorm._replay.jobs import Job, Jobs, key_of
 from valstorm._replay.order import Order
@@ -16,6 +17,16 @@ from valstorm._replay.order import Order
 OLD_TIMEOUT = "timeout of futures "
 OLD_TIMEOUTS_MAX = 20  # they count as steps
 WARNINGS_MAX = 3  # of one attempt; each step of a loop may have the same cause
+NAMES_MAX = 5  # of steps in one warning
+
+TIMEOUT_KEPT = (
+    "a retry keeps the timeout after which the code has continued: "
+    "if it should try that work again, raise within the except block, or from the TimeoutError"
+)
+TIMEOUT_REVOKED = (
+    "a retry tries the timed-out work again, and does not undo or repeat %s: "
+    "after a compensation such as a refund, raise valstorm.Fail instead"
+)
 
 within: ContextVar[Any] = ContextVar("within", default=None)  # the Work of the step within which code runs
 
@@ -58,6 +69,7 @@ class Attempt:
         self.spec = spec = worker.spec
         journal = spec.get("steps", ())
         self.stored: dict[str, Message] = {}  # not yet handed out, in their order
+        self.optional: dict[str, Message] = {}  # likewise, but a replay may pass them by: see expiries.py
         self.canceled: set[str] = set()  # the names of stored steps that the code has canceled
         self.names: dict[str, int] = {}  # see next_name
         self.now: str = spec["scheduled_for"]
@@ -65,6 +77,7 @@ class Attempt:
 
         self.working: set[Any] = set()
         self.ending: Message | None = None
+        self.is_concluded = False  # only the hooks are left
 
         self.order = Order(main)
         self.turns: dict[str, int] = {}  # by the name of a step, or the topic of an expired timeout
@@ -74,6 +87,7 @@ class Attempt:
         self.jobs = Jobs(main)
         self.choices = choices.Choices([s for s in journal if s["name"].startswith(choices.PREFIX)], self.jobs)
         self.failures = Failures(spec.get("step_tries", 0), self.choices, self.jobs.main)
+        self.expiries = Expiries(self.choices, self.jobs.main)
         self.questions: dict[Job, choices.Questions] = {}  # of each job, since its last step
         self.journaled = {key_of("step", "")}  # the keys of the stored steps, and of no step
         self._expired = 0  # timeouts in the whole run
@@ -86,7 +100,7 @@ class Attempt:
         steps = [step for step in journal if not step["name"].startswith(choices.PREFIX)]
         self._muted = bool(steps)
         self._read(steps)
-        self.count = len(self.stored) + len(self.canceled)  # with the steps of this attempt
+        self.count = len(self.stored) + len(self.optional) + len(self.canceled)  # with the steps of this attempt
         self._old_timeouts_left = OLD_TIMEOUTS_MAX - len(self.old_timeouts)
 
     def next_stored(self) -> Message | None:
@@ -126,6 +140,39 @@ class Attempt:
         self.names[name] = number
         return free
 
+    def has_step(self, name: str) -> bool:
+        """Whether the journal has a step to which the code has yet to come."""
+        name = self.expiries.journal_name(name)
+        return name in self.stored or name in self.optional or name in self.canceled
+
+    def journal_name(self, name: str, kind: str, given: dict[str, Any]) -> str:
+        """The name under which a step is stored. The handler of a revoked timeout may have used it for another one."""
+        earlier = self.optional.get(self.expiries.journal_name(name))
+        if earlier:
+            differs = kind in ("sleep", "wait_for") or inputs.changed(given, earlier.get("fingerprint", 0))
+            if earlier["kind"] != kind or differs and self.expiries.is_outside_its_handler(earlier["name"]):
+                self.expiries.rename(self.jobs.current(), name)
+
+        return self.expiries.journal_name(name)
+
+    def note_exception(self, error: BaseException, outcome: Message) -> None:
+        """Call it if execute has raised. It adds the count of tries to the outcome if it revokes a timeout."""
+        self.failures.note_exception(error)
+        if outcome["final"] or not self.failures.can_store:
+            return
+
+        expiries = self.expiries.behind(error)
+        if not expiries:
+            if self.expiries.has_stored() and not outcome["snooze"]:
+                self.warn(TIMEOUT_KEPT)
+            return
+
+        finished = self.expiries.revoke(expiries, self.canceled)
+        if finished:
+            self.warn(TIMEOUT_REVOKED % ", ".join('"%s"' % name for name in finished[:NAMES_MAX]))
+        if not outcome["snooze"]:
+            self.failures.count_try(expiries[0]["topic"], outcome)
+
     def warn(self, text: str) -> None:
         if len(self.warnings) < WARNINGS_MAX and text not in self.warnings:
             self.warnings.append(text)
@@ -151,10 +198,10 @@ class Attempt:
         return {"expired": self._expired, "after": key_of("step", self.latest)}
 
     def stored_timeout(self, topic: str) -> Message:
-        """The choice of a timeout. It is void if a rerun has not kept the steps that it names."""
+        """The choice of a timeout. It is void if it is revoked, or if a rerun has not kept its steps."""
         choice = self.choices.stored.get(topic, {})
         is_valid = all(choice[field] in self.journaled for field in choice.keys() & {"last", "after"})
-        return choice if is_valid else {}
+        return choice if is_valid and choice.get("expired") != REVOKED else {}
 
     def _read(self, steps: list[Message]) -> None:
         """Gives each step its turn, and each expired timeout one after the step that it has followed."""
@@ -167,17 +214,21 @@ class Attempt:
 
         for step in [{"name": ""}, *steps]:
             name = step["name"]
+            key = key_of("step", name)
             if name.startswith(OLD_TIMEOUT) and step.get("thread"):
                 self.old_timeouts[name] = self.order.stored
             elif step.get("error", {}).get("type") == CANCELED["type"]:
                 self.canceled.add(name)
             elif name:
-                self.stored[name] = step
-                self._add_turn(name, main=not step.get("thread"))
+                place = self.optional if self.expiries.is_optional(key) else self.stored
+                place[name] = step
+                self._add_turn(name, key, main=not step.get("thread"))
 
-            for topic in timeouts.get(key_of("step", name), ()):
-                self._add_turn("\t" + topic, main=False)
+            for topic in timeouts.get(key, ()):
+                self._add_turn("\t" + topic, topic, main=False)
 
-    def _add_turn(self, name: str, main: bool) -> None:
+    def _add_turn(self, name: str, key: str, main: bool) -> None:
         self.order.stored = self.order.add(main)
         self.turns[name] = self.order.stored
+        if self.expiries.is_optional(key):  # no later turn waits for it
+            self.order.returned(self.order.stored)

@@ -23,6 +23,7 @@ class Choices:
 
     def __init__(self, entries: Iterable[dict[str, Any]], jobs: Jobs) -> None:
         self.stored: Topics = {}  # by earlier attempts
+        self.journaled: Topics = {}  # by this attempt too
         self.patience = Patience()
         self._jobs = jobs
         self._number = 0  # of the last entry
@@ -37,8 +38,8 @@ class Choices:
         for entry in entries:
             self._number = int(entry["name"][len(PREFIX):])
             self._bytes += len(entry["name"]) + len(compact(entry.get("result")))
-            for topic, fields in (entry.get("result") or {}).items():
-                self.stored.setdefault(topic, {}).update(fields)
+            _merge(self.stored, entry.get("result") or {})
+        _merge(self.journaled, self.stored)
 
     def note(self, asker: Job, topic: str, fields: dict[str, Any]) -> None:
         with self._lock:
@@ -47,6 +48,14 @@ class Choices:
 
             self._new.setdefault(topic, {}).update(fields)
             self._askers.update(asker.lineage())
+
+    def replace(self, asker: Job, topic: str, fields: dict[str, Any]) -> None:
+        """Notes fields in place of the new ones of a topic. Fields that the journal has already take no room."""
+        with self._lock:
+            self._new.pop(topic, None)
+
+        if not fields.items() <= self.journaled.get(topic, {}).items():
+            self.note(asker, topic, fields)
 
     def store_before(self, job: Job, store: Callable[[str, Topics], bool], only: tuple[str, ...]) -> bool:
         """Stores the new choices if the next step of a job may depend on them. Returns False if some had no room."""
@@ -61,6 +70,7 @@ class Choices:
             entry = self._take_new(len(name) + len("{}"))
             if entry and store(name, entry):
                 self._number += 1
+                _merge(self.journaled, entry)
             else:
                 self._lost.update(entry)
             return len(self._lost) == lost
@@ -79,6 +89,11 @@ class Choices:
         self._new = {}
         self._askers = set()
         return entry
+
+
+def _merge(topics: Topics, later: Topics) -> None:
+    for topic, fields in later.items():
+        topics.setdefault(topic, {}).update(fields)
 
 
 class Questions:
@@ -124,6 +139,10 @@ class Questions:
         self._last_was_empty = not jobs
         reported = {job.key: self.number for job in jobs}
         self._choices.note(self._asker, self._topic, {"asked": max(self.number, self._stored), **reported})
+
+    def revocation(self) -> Topics:
+        """The choices after which a replay has no stored answer to the present question."""
+        return {self._topic: {"asked": self.number - 1, "gave up": False}}
 
     def close(self) -> None:
         """A loop that ends by the clock may ask more often in a replay, and must get the same last answer."""

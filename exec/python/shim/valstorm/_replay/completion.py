@@ -106,7 +106,7 @@ def _completed(fs: Iterable[Any], timeout: float | None, record: bool) -> Iterat
             if not watch.taken:
                 watch.pause.block(watch.choose(FIRST_COMPLETED, record))
             if not watch.taken:
-                raise futures.TimeoutError("%d (of %d) futures unfinished" % (len(watch.left), count))
+                raise watch.timed_out(futures.TimeoutError("%d (of %d) futures unfinished" % (len(watch.left), count)))
             yield watch.taken.popleft()
 
 
@@ -164,7 +164,7 @@ class CompletedTasks:
             if not self._watch.taken:
                 await self._watch.pause.suspend(self._watch.choose(FIRST_COMPLETED, self._record))
             if not self._watch.taken:
-                raise asyncio.TimeoutError
+                raise self._watch.timed_out(asyncio.TimeoutError())
             return self._watch.taken.popleft()
 
 
@@ -199,7 +199,7 @@ def _asking_done(done: Callable[[Any], bool]) -> Callable[[Any], bool]:
     @wraps(done)
     def ask(future: Any) -> bool:
         attempt = is_own_file(sys._getframe(1).f_code.co_filename) and starts.replayed_attempt()
-        return _ends_in_time(attempt, future, 0) if attempt else done(future)
+        return bool(_watch_one(attempt, future, 0).taken) if attempt else done(future)
 
     return ask
 
@@ -209,8 +209,8 @@ def _asking_in_time(get: Callable[..., Any]) -> Callable[..., Any]:
     def ask(future: Any, timeout: float | None = None) -> Any:
         try:
             attempt = timeout is not None and _is_recorded() and starts.replayed_attempt()
-            if attempt and not _ends_in_time(attempt, future, timeout):
-                raise futures.TimeoutError
+            if attempt:
+                _await_in_time(attempt, future, timeout)
             return get(future, timeout)
         finally:
             del future  # its exception refers to this frame
@@ -228,10 +228,16 @@ def _letting_steps_end(run: Callable[..., Any]) -> Callable[..., Any]:
     return run_steps
 
 
-def _ends_in_time(attempt: Attempt, future: Any, timeout: float | None) -> bool:
+def _await_in_time(attempt: Attempt, future: Any, timeout: float | None) -> None:
+    watch = _watch_one(attempt, future, timeout)
+    if not watch.taken:
+        raise watch.timed_out(futures.TimeoutError())
+
+
+def _watch_one(attempt: Attempt, future: Any, timeout: float | None) -> Watch:
     with closing(Watch(attempt, [future], timeout, Pause())) as watch:
         watch.pause.block(watch.choose(ALL_COMPLETED, record=True, follow_journal=False))
-    return bool(watch.taken)
+    return watch
 
 
 def _is_recorded() -> bool:

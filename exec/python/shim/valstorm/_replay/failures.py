@@ -53,12 +53,12 @@ class Failures:
     def note_main_step(self) -> None:
         self._caught.update(failure.step for failure in _step_failures(sys.exc_info()[1]))
 
-    def note_exception(self, error: BaseException | None) -> None:
+    def note_exception(self, error: BaseException) -> None:
         """Call it if execute has raised. It tells a rerun that a failure was never caught, even if the main thread has
         stored steps for other futures after it."""
         self.canceled = []
         for failure in _step_failures(error):
-            if self.can_store and failure.step in self.replayed - self._caught and not _is_raised_again(failure):
+            if self.can_store and failure.step in self.replayed - self._caught and not is_raised_by_code(failure):
                 self._choices.note(self._main, UNCAUGHT, {failure.step: True})
 
     def conclude(self, parallel: bool, store: Callable[[Message], object]) -> Message | None:
@@ -69,7 +69,7 @@ class Failures:
         self.failed = []
         if parallel and self.can_store:
             for step, outcome in failed:
-                self._count_try(step, outcome)
+                self.count_try(key_of("step", step["name"]), outcome)
 
         final = [pair for pair in failed if pair[1]["final"]]
         retried = [pair for pair in failed if not pair[1]["final"]]
@@ -88,9 +88,8 @@ class Failures:
         tries = max(outcome.get("tries", 0) for _, outcome in named)
         return {**first, "steps": steps, "retry_after_ms": delay, "tries": tries}
 
-    def _count_try(self, step: Message, outcome: Message) -> None:
-        """The leader counts for the whole run, and starts again with each step that another thread stores."""
-        key = key_of("step", step["name"])
+    def count_try(self, key: str, outcome: Message) -> None:
+        """The leader counts for the whole run, and starts again with each step that is stored meanwhile."""
         tries = self._choices.stored.get(TRIES, {}).get(key, 0) + 1
         outcome["final"] = outcome["final"] or tries >= self._tries
         if not outcome["final"]:
@@ -106,8 +105,8 @@ def _step_failures(error: BaseException | None) -> Iterator[StepFailed]:
         error = error.__context__
 
 
-def _is_raised_again(error: BaseException) -> bool:
-    """Whether the code has kept an exception in a variable, and raised it later."""
+def is_raised_by_code(error: BaseException) -> bool:
+    """Whether a raise statement of the user's code names an exception."""
     trace = error.__traceback__
     while trace:
         code = trace.tb_frame.f_code

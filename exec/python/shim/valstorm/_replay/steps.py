@@ -8,6 +8,7 @@ import threading
 from functools import partial
 from typing import Any, Awaitable, Callable, NoReturn
 
+from valstorm._hooks import in_hook
 from valstorm._json import decode, encode
 from valstorm._replay import fan_out, inputs, starts, timeouts
 from valstorm._replay.attempt import Attempt, Worker, within
@@ -15,6 +16,7 @@ from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_
 from valstorm._replay.jobs import Job
 from valstorm._replay.loops import Loops
 from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
+from valstorm._replay.work import Work
 from valstorm._stop import Canceled, exits_well
 
 STEPS_MAX = 1000  # the node has the same limits
@@ -30,32 +32,6 @@ NO_ROOM = "the run has no room to store more races of futures, so a replay may s
 
 class Leave(BaseException):
     """The attempt has its ending. Only code that cannot notice it gets this, so that the process stays warm."""
-
-
-class Work:
-    """A step that the code has come to. If it is not stored yet, "with" encloses its function, and stores `value`."""
-
-    def __init__(self, steps: Steps, attempt: Attempt, name: str, main: bool, stored: Message | None) -> None:
-        self.steps, self.attempt, self.name, self.stored = steps, attempt, name, stored or {}
-        self.fields: Message = {"name": name, "thread": not main}
-        self.thread = threading.get_ident()
-        self.outer = within.get()
-        self.ended: asyncio.Event | None = None  # of a step that is awaited
-        self.value: Any = None
-        self.jobs = attempt.come_to(name)
-
-    def __enter__(self) -> None:
-        within.set(self)
-        if not asyncio._get_running_loop():  # else the thread runs other tasks meanwhile
-            self.attempt.order.in_step.add(threading.current_thread())
-
-    def __exit__(self, _: object, error: BaseException | None, __: object) -> bool:
-        within.set(self.outer)
-        try:
-            return self.steps.finish(self, error)
-        finally:
-            self.attempt.order.in_step.discard(threading.current_thread())
-            self.steps.idle(self)
 
 
 class Steps:
@@ -91,7 +67,7 @@ class Steps:
     def step_name(self) -> str:
         """The name of the step within which the caller runs, or ""."""
         work = within.get()
-        return work.name if work else ""
+        return work.first_name if work else ""
 
     def now(self) -> str:
         return self._begin().now
@@ -100,8 +76,8 @@ class Steps:
         """Returns the step as it is stored. If it is not stored yet, it does it first."""
         attempt = self._begin()
         try:
-            work = self._find(attempt, name, "step", self._in_main_thread())
-            self._check(work, inputs.given(function, args, kwargs, variables=not work.fields["thread"]))
+            main = self._in_main_thread()
+            work = self._find(attempt, name, "step", main, inputs.given(function, args, kwargs, variables=main))
             if work.name in attempt.canceled:
                 return {"name": work.name, "error": CANCELED}
 
@@ -122,10 +98,13 @@ class Steps:
         try:
             await timeouts.before_step(attempt, name)
 
-            work = self._find(attempt, name, "step", asyncio.current_task() is self.task)
-            self._check(work, inputs.given(function, args, kwargs, variables=not work.fields["thread"]))
+            main = asyncio.current_task() is self.task
+            work = self._find(attempt, name, "step", main, inputs.given(function, args, kwargs, variables=main))
             if work.name in attempt.canceled:
-                await pause.suspend(attempt.order.until(lambda: False))  # until the code cancels it again
+                try:
+                    await pause.suspend(attempt.order.until(lambda: False))  # until the code cancels it again
+                finally:
+                    attempt.expiries.note_cancellation(work.jobs, work.first_name)
                 return {"name": work.name, "error": CANCELED}
 
             if not work.stored:
@@ -170,9 +149,8 @@ class Steps:
         if not self._in_main_thread():
             raise RuntimeError("only the main thread can wait: call %s there" % wait["kind"])
         try:
-            work = self._find(attempt, name, wait["kind"], True)
+            work = self._find(attempt, name, wait["kind"], True, {"its data": wait["calls"]} if "calls" in wait else {})
             stored = work.stored
-            self._check(work, {"its data": wait["calls"]} if "calls" in wait else {})
             if not stored:
                 self._store_before(work)
                 wait.update(name=work.name, fingerprint=work.fields["fingerprint"])
@@ -189,7 +167,7 @@ class Steps:
 
     def replayed_attempt(self) -> Attempt | None:
         """The attempt, if a replay would run the caller's code again."""
-        attempt = self._attempt() if self.worker.is_in_run() else None
+        attempt = self._attempt() if self.worker.is_in_run() and not in_hook.get() else None
         return None if attempt is None or attempt.outer() else attempt
 
     def give_up(self, attempt: Attempt) -> NoReturn:
@@ -198,8 +176,9 @@ class Steps:
             attempt.ending = attempt.ending or final_failure("ReplayDiffers", STUCK)
         self._leave(attempt)
 
-    def end(self, returned: bool) -> Message | None:
-        """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception."""
+    def end(self, returned: bool, outcome: Message) -> Message | None:
+        """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception. It may amend
+        `outcome`, which Worker.failure has made of that exception."""
         attempt = self.attempt if self.attempt and self.attempt.spec is self.worker.spec else None
         if attempt is None and returned and "steps" in self.worker.spec:
             attempt = Attempt(self.worker, self.thread)
@@ -214,8 +193,8 @@ class Steps:
                 while any(not work.ended and work.thread != threading.get_ident() for work in attempt.working):
                     self.lock.wait()
 
-            if not returned and attempt.ending is None:
-                attempt.failures.note_exception(self.worker.errors[-1] if self.worker.errors else None)
+            if "error" in outcome and attempt.ending is None and not self.worker.stop:
+                attempt.note_exception(self.worker.errors[-1], outcome)
             self._conclude(attempt)
             self.attempt = None
             self.task = None
@@ -233,6 +212,10 @@ class Steps:
         return self._attempt()
 
     def _attempt(self) -> Attempt:
+        attempt = self.attempt
+        if attempt and attempt.spec is self.worker.spec:  # _leave keeps the lock while hooks and their threads run
+            return attempt
+
         with self.lock:
             if self.attempt is None or self.attempt.spec is not self.worker.spec:  # cleanup may have begun one
                 self.attempt = Attempt(self.worker, self.thread)
@@ -241,7 +224,7 @@ class Steps:
                 starts.follow()
             return self.attempt
 
-    def _find(self, attempt: Attempt, name: str, kind: str, main: bool) -> Work:
+    def _find(self, attempt: Attempt, name: str, kind: str, main: bool, given: dict[str, Any]) -> Work:
         """Gives a step the name that it has in this run, and looks it up. Only main steps have an order."""
         outer = attempt.outer()
         if outer and outer.thread == threading.get_ident():
@@ -250,16 +233,18 @@ class Steps:
             raise Leave
 
         with self.lock:
-            name = attempt.take_name(name, main)
-            stored = attempt.stored.get(name)
+            first_name = attempt.take_name(name, main)
+            name = attempt.journal_name(first_name, kind, given)
+            optional = attempt.optional.pop(name, None)
+            stored = optional or attempt.stored.get(name)
             expected = attempt.next_stored()
             is_known = bool(stored) or name in attempt.canceled
 
-            has_order = name not in attempt.canceled and not (stored and stored.get("thread"))
+            has_order = not optional and name not in attempt.canceled and not (stored and stored.get("thread"))
             differs = main and has_order and expected and stored is not expected
             differs = differs or stored and stored["kind"] != kind
-            if not differs and stored:
-                del attempt.stored[name]
+            if not differs:
+                attempt.stored.pop(name, None)
 
             attempt.count += not is_known
             if main:
@@ -277,7 +262,10 @@ class Steps:
             self._fail(attempt, "TooManySteps", "a run may have %d steps: let it schedule a successor" % STEPS_MAX)
         if stored and main:
             attempt.now = stored["finished"]
-        return Work(self, attempt, name, main, stored)
+
+        work = Work(self, attempt, first_name, main, stored)
+        self._check(work, given)
+        return work
 
     def _check(self, work: Work, given: dict[str, Any]) -> None:
         """Gives a new step its fingerprint. Warns if a stored one had other arguments."""
@@ -344,6 +332,7 @@ class Steps:
         with self.lock:
             if is_canceled:
                 attempt.failures.canceled.append((work.jobs[0], work.fields))
+                attempt.expiries.note_cancellation(work.jobs, work.first_name)
                 return False
 
             attempt.failures.failed.append((work.fields, failure))
@@ -387,6 +376,7 @@ class Steps:
         with self.lock:
             for step in work.attempt.failures.take_canceled(work.jobs[0]):
                 self._send(step)
+                work.attempt.canceled.add(step["name"])
         self._store_choices(work.attempt, work.jobs[0])
 
     def _send(self, step: Message, result: bytes | None = None) -> Message:
@@ -418,6 +408,7 @@ class Steps:
 
         yield from attempt.order.turn(attempt.turns[work.name], pause)
         attempt.latest = work.name
+        attempt.expiries.note_return(work.name, work.in_handler)
         if "error" in work.stored and work.fields["thread"]:
             attempt.failures.replayed.add(work.name)
 
@@ -455,7 +446,8 @@ class Steps:
             self._send(step)
 
         failure = attempt.failures.conclude(attempt.order.parallel, self._send)
-        if not self._store_choices(attempt, attempt.jobs.main, (TRIES, UNCAUGHT)) and failure:
+        has_room = self._store_choices(attempt, attempt.jobs.main, (TRIES, UNCAUGHT, *attempt.expiries.amended))
+        if failure and not has_room:
             failure["tries"] = 0  # so the leader counts them
         if failure and "error" not in (attempt.ending or {}):
             attempt.ending = failure
@@ -463,6 +455,9 @@ class Steps:
     def _leave(self, attempt: Attempt) -> NoReturn:
         """Ends the attempt as a crash does: no finally, except or with of the code runs. Steps of other threads may
         end first, or else they would run again."""
+        if attempt.is_concluded and in_hook.get():  # the thread that has the lock waits for this hook
+            raise Leave
+
         self.worker.calling = False
         with self.lock:
             # Steps of this thread, and those around the caller, cannot end while it waits here.
@@ -475,6 +470,7 @@ class Steps:
             self.lock.wait_for(lambda: not attempt.working)
             if self.attempt is attempt:
                 self._conclude(attempt)
+                attempt.is_concluded = True
                 self.worker.leave(attempt.ending)
         raise Leave
 

@@ -7,6 +7,7 @@ from contextvars import ContextVar
 from typing import Any
 
 from valstorm._replay.attempt import Attempt
+from valstorm._replay.expiries import Expiry, carrying
 from valstorm._replay.jobs import key_of
 from valstorm._replay.order import REACTION_ROUNDS
 from valstorm._replay.pause import Pause
@@ -18,7 +19,7 @@ async def before_step(attempt: Attempt, name: str) -> None:
     """Tells the timeouts around a task that it comes to a step."""
     name, _ = attempt.next_name(name)
     for depth, timeout in enumerate(() if attempt.outer() else _around.get()):
-        await timeout.meet(name, depth, is_new=name not in attempt.stored and name not in attempt.canceled)
+        await timeout.meet(name, depth, is_new=not attempt.has_step(name))
 
 
 class Timeout:
@@ -29,7 +30,7 @@ class Timeout:
         self._when = when
         self._loop = asyncio.get_running_loop()
         self._timer: asyncio.TimerHandle | asyncio.Task[None] | None = None
-        self._expired = False
+        self._expiry: Expiry | None = None
         self._ended = asyncio.Event()  # it has expired, or the code has left it
 
         self._asker = attempt.jobs.current()
@@ -41,7 +42,7 @@ class Timeout:
         return self._when
 
     def expired(self) -> bool:
-        return self._expired
+        return self._expiry is not None
 
     def reschedule(self, when: float | None) -> None:
         self._when = when
@@ -67,10 +68,11 @@ class Timeout:
         self._ended.set()
         self._set_timer()
 
-        if self._expired:
+        if self._expiry:
             cancels = self._task.uncancel() if hasattr(self._task, "uncancel") else 0
             if cancels <= self._cancels and isinstance(error, asyncio.CancelledError):
-                raise asyncio.TimeoutError(self._last and 'step "%s" has not ended in time' % self._last) from error
+                message = self._last and 'step "%s" has not ended in time' % self._last
+                raise carrying(asyncio.TimeoutError(message), self._expiry) from error
         elif self._last and (error is None or isinstance(error, Exception)):
             self._note({"expired": 0})  # without steps, a replay needs the real timeout
 
@@ -85,6 +87,10 @@ class Timeout:
         if is_first:
             self._follow(key_of("timeout", step, depth))
         elif self._stored:
+            self._set_timer()
+
+        if is_new and self._stored.get("expired") == 0:  # that was for the steps before an inner timeout was revoked
+            self._stored = {}
             self._set_timer()
 
     def _follow(self, topic: str) -> None:
@@ -121,7 +127,7 @@ class Timeout:
         self._expire()
 
     def _expire(self) -> None:
-        self._expired = True
+        self._expiry = self._attempt.expiries.note_expiry(self._asker, self._topic)
         self._ended.set()
         self._task.cancel()
         self._note(self._attempt.expiry())

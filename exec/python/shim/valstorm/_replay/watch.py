@@ -16,6 +16,7 @@ from valstorm import _steps
 from valstorm._frames import is_own_file
 from valstorm._replay.attempt import OLD_TIMEOUT, Attempt
 from valstorm._replay.choices import Questions
+from valstorm._replay.expiries import carrying
 from valstorm._replay.jobs import Job, is_of_step
 from valstorm._replay.pause import POLL, SLOW_POLL, Pause, Pauses
 
@@ -34,6 +35,7 @@ class Watch:
         self.taken: deque[Any] = deque()
 
         self._asker = attempt.jobs.current()
+        self._questions: Questions | None = None  # if they are recorded
         self._has_timeout = bool(timeout)  # a mere look has none
         jobs = [(future, attempt.jobs.of(future)) for future in futures]
         self.left = dict(sorted(jobs, key=lambda pair: pair[1].number))
@@ -50,6 +52,15 @@ class Watch:
     def close(self) -> None:
         for future in self.left:
             _listeners[future].discard(self._tell)
+
+    def timed_out(self, error: Exception) -> Exception:
+        """Returns the exception with which the code learns that its last question has timed out."""
+        questions = self._questions
+        if questions is None:
+            return error
+
+        expiry = self._attempt.expiries.note_expiry(self._asker, questions.expiry_topic, questions.revocation())
+        return carrying(error, expiry)
 
     def _collect(self) -> dict[Any, Job]:
         while self._ended:
@@ -84,6 +95,7 @@ class Watch:
         if record and (until != ALL_COMPLETED or self._deadline is not None):
             questions = self._attempt.questions.get(self._asker) or Questions(self._attempt.choices, self._asker)
             self._attempt.questions[self._asker] = questions
+            self._questions = questions
             repeated = yield from self._repeat(questions, until)
             if repeated:
                 return

@@ -107,7 +107,7 @@ class Worker:
             except BaseException as error:
                 final = returned or _steps.is_failed_step(error)
                 ending = {"result": "null"} if exits_well(error) else self.failure(error, final)
-            return self.steps.end("result" in ending) or ending
+            return self.steps.end("result" in ending, ending) or ending
 
     def _call(self, execute: Callable[..., Any]) -> Any:
         """Calls execute between its hooks, with one event loop for all."""

@@ -1,0 +1,46 @@
+"""One step, from the moment at which the code comes to it."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from typing import TYPE_CHECKING, Any
+
+from valstorm._replay.attempt import Attempt, within
+from valstorm._replay.expiries import in_handler
+from valstorm._replay.failures import Message
+
+if TYPE_CHECKING:
+    from valstorm._replay.steps import Steps
+
+
+class Work:
+    """A step that the code has come to. If it is not stored yet, "with" encloses its function, and stores `value`."""
+
+    def __init__(self, steps: Steps, attempt: Attempt, name: str, main: bool, stored: Message | None) -> None:
+        self.steps = steps
+        self.attempt = attempt
+        self.first_name = name  # the same in each try
+        self.name = attempt.expiries.journal_name(name)
+        self.stored = stored or {}
+        self.fields: Message = {"name": self.name, "thread": not main}
+
+        self.in_handler = in_handler()
+        self.thread = threading.get_ident()
+        self.outer = within.get()
+        self.ended: asyncio.Event | None = None  # of a step that is awaited
+        self.value: Any = None
+        self.jobs = attempt.come_to(name)
+
+    def __enter__(self) -> None:
+        within.set(self)
+        if not asyncio._get_running_loop():  # else the thread runs other tasks meanwhile
+            self.attempt.order.in_step.add(threading.current_thread())
+
+    def __exit__(self, _: object, error: BaseException | None, __: object) -> bool:
+        within.set(self.outer)
+        try:
+            return self.steps.finish(self, error)
+        finally:
+            self.attempt.order.in_step.discard(threading.current_thread())
+            self.steps.idle(self)
