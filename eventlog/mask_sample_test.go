@@ -27,3 +27,15 @@ func maskSamples(head eventlog.RunAttempt) (all []payloadOf) {
 		Steps: []eventlog.RunStep{step}, Partial: &eventlog.Partial{RunStep: step}, KeptCalls: []eventlog.KeptCalls{{List: calls}},
 	}})
 }
+
+// maskWarningSamples are the events that warn of a masked field in data.
+func maskWarningSamples() []payloadOf {
+	warned := eventlog.Provenance{Warning: `the rule "next" passes on *** in result.url`}
+	effects := []eventlog.Effect{{Did: eventlog.DidCreate, Warning: warned.Warning}}
+
+	return []payloadOf{
+		{eventlog.EntityItem, &eventlog.ItemCreated{Provenance: warned}},
+		{eventlog.EntityRun, &eventlog.RunCreated{Provenance: warned}},
+		{eventlog.EntityMessage, &eventlog.MessageSent{Effects: effects}},
+	}
+}

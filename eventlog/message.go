@@ -44,6 +44,8 @@ type Effect struct {
 	Until Time `json:"until,omitzero"`
 	// Times is set if the failure stands for several events, whose items had no room in the commit.
 	Times int `json:"times,omitzero"`
+	// Warning names the fields that the item or the signal has got with *** in place of a secret.
+	Warning string `json:"warning,omitzero"`
 }
 
 // Did is a kind of effect.

@@ -212,6 +212,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityItem, &eventlog.ItemMerged{ID: "sci_1234567890123456"}})
 	payloads = append(payloads, payloadOf{eventlog.EntityRun, &eventlog.Failed{RunAttempt: head, Error: eventlog.Error{Type: "Error", ClassPath: "_csv.Error"}}})
 	payloads = append(payloads, fanOutSamples(head)...)
+	payloads = append(payloads, maskWarningSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

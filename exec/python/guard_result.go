@@ -26,8 +26,11 @@ func (w *worker) inherit(spec *wire.RunSpec) {
 
 func (w *worker) inheritFrom(step *wire.Step) {
 	for _, s := range step.Secrets {
-		w.guard.add(s.Name, s.Value)
+		w.guard.mask.addGuarded(s.Name, s.Value)
 		w.mask.addValue(s.Name, s.Value)
+		if step.Kind != "step" {
+			w.guard.ofCalls.addGuarded(s.Name, s.Value)
+		}
 	}
 	if len(step.Secrets) > 0 {
 		w.guard.inherited = true

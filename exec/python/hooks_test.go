@@ -41,12 +41,12 @@ async def ping():
 `
 	tellSteps(t, map[string]stepStory{
 		"a wait":        {after("print('close')", "sleep(1)"), "close | waiting sleep | close | completed null"},
-		"a failed step": {after("pass", "step('s', int, 'x')"), ""},
+		"a failed step": {after("pass", "step('s', int, 'x')"), "failed ValueError in s | failed StepFailed"},
 		"its thread starts a loop": {
 			after("await asyncio.get_running_loop().run_in_executor(None, asyncio.run, asyncio.sleep(0))", "sleep(1)"),
 			"waiting sleep | completed null",
 		},
-		"it has a step":             {after("await valstorm.aio.step('s', int)", "sleep(1)"), ""},
+		"it has a step":             {after("await valstorm.aio.step('s', int)", "sleep(1)"), "waiting sleep | completed null"},
 		"its timeout is not stored": {ping + execute("sleep(1)\nreturn seen[-1]"), `waiting sleep | completed "up"`},
 	})
 }

@@ -61,6 +61,9 @@ func (w *loopWorker) serve(ctx context.Context, spec *wire.RunSpec, do exec.Call
 	out := newOutput(w.pool.cfg.Logger)
 	out.begin(spec.FunctionName, do, w.base.mask)
 	defer out.end()
+	if spec.Warning != "" {
+		out.warn(spec.Warning)
+	}
 
 	r := &loopRun{
 		spec: spec, do: do, screen: screen{w.base.mask, w.base.guard, out}, sent: time.Now(),

@@ -97,10 +97,17 @@ func (s *series) advance(c *call, o wire.Outcome) bool {
 	ctx, do := s.queue.Next(o)
 	*c = newCall(ctx, s.further[s.place], do)
 	s.place++
-	s.worker.inherit(c.spec)
-	s.worker.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), s.worker.mask)
+	s.worker.beginOutput(c)
 	s.resumeRaw()
 	return true
+}
+
+func (w *worker) beginOutput(c *call) {
+	w.inherit(c.spec)
+	w.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), w.mask)
+	if c.spec.Warning != "" {
+		w.proc.pipes.out.warn(c.spec.Warning)
+	}
 }
 
 // resumeRaw lets the raw pipes be read if the present run is the last. The caller holds the lock.
@@ -118,8 +125,7 @@ func (w *worker) serve(c *call, runsMax int) (wire.Outcome, workerState, error) 
 	if c.spec.Function != w.spec.Function {
 		w.meanRun = 0
 	}
-	w.inherit(c.spec)
-	w.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), w.mask)
+	w.beginOutput(c)
 	s := w.newSeries(c, runsMax)
 	if s.timer != nil {
 		defer s.timer.Stop()

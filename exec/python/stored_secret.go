@@ -13,26 +13,29 @@ import (
 const guardedBytesMin = 8
 
 // guard keeps stored secrets out of the data that events contain. It masks them in results, whose true form the leader
-// encrypts. It refuses other data that code reads later, since that code would continue with a wrong value.
+// encrypts. It refuses other data that code reads later, since that code would continue with a wrong value. For the
+// exception, see passOn.
 type guard struct {
 	mask      mask
-	inherited bool // mask also has secrets from the steps of the present run
+	inherited bool   // mask also has secrets from the steps of the present run
+	ofCalls   mask   // the part of mask from the results of its calls
+	warned    string // the last warning of passOn, which a loop would repeat
 }
 
 func newGuard(stored storedSecrets) (g guard) {
 	for name, value := range stored.all {
 		if !isSetting(name, value) {
-			g.add(name, value)
+			g.mask.addGuarded(name, value)
 		}
 	}
 	return g
 }
 
-func (g *guard) add(name, value string) {
+func (m *mask) addGuarded(name, value string) {
 	for _, text := range append(credentialsIn(value), value) {
 		text = strings.TrimSpace(text)
 		if len(text) >= guardedBytesMin {
-			g.mask.addForms(name, text)
+			m.addForms(name, text)
 		}
 	}
 }

@@ -54,7 +54,7 @@ func (s RunSpec) With(o Own) RunSpec {
 func (s *RunSpec) Like(other *RunSpec) bool {
 	return s.Function == other.Function && s.FunctionName == other.FunctionName && s.Version == other.Version &&
 		s.UserID == other.UserID && bytes.Equal(s.User, other.User) && s.Rule == other.Rule && s.AfterMS == other.AfterMS &&
-		s.DataFrom == other.DataFrom && s.Task == other.Task && s.StartedBy == other.StartedBy &&
+		s.DataFrom == other.DataFrom && s.Task == other.Task && s.StartedBy == other.StartedBy && s.Warning == other.Warning &&
 		s.TimeoutMS == other.TimeoutMS && s.MemoryLimit == other.MemoryLimit && s.CPULimitMS == other.CPULimitMS &&
 		s.ProcessLimit == other.ProcessLimit && s.FileLimit == other.FileLimit && s.FileSizeLimit == other.FileSizeLimit &&
 		s.OutputLimit == other.OutputLimit && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&

@@ -38,6 +38,10 @@ const ErrorReplayDiffers = "ReplayDiffers"
 func (r AutomationRun) Execute() (Ending, Reported) {
 	what, steps := Reported{FunctionVersion: int(r.Automation.Revision), Result: jsontext.Value("null"), Final: true}, r.Automation.Spec.Steps
 	scope := r.scope()
+	if r.Job.Live.Warning != "" && len(r.Journal.Steps) == 0 {
+		r.warn(&what, r.Job.Live.Warning)
+	}
+
 	for n := range max(len(steps), len(r.Journal.Steps)) {
 		var ended eventlog.RunStep
 		if n < len(r.Journal.Steps) {
@@ -50,6 +54,9 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 			what.Wait = WaitRequest{Name: steps[n].Name}
 			runs, err := r.begin(&steps[n], steps[:n], scope, &what.Wait)
 			if runs && err == nil {
+				if warning := scope.TakeWarning(); warning != "" {
+					r.warn(&what, "the step "+show(steps[n].Name)+" "+warning)
+				}
 				return EndedWaiting, what
 			}
 			ended = eventlog.RunStep{Name: steps[n].Name, Kind: what.Wait.Kind, Skipped: err == nil}
@@ -72,6 +79,11 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 		scope.Withhold(ended.Name, ended.Masks)
 	}
 	return EndedCompleted, what
+}
+
+// warn adds a line to the output of the attempt, in the form that executors use.
+func (r AutomationRun) warn(what *Reported, text string) {
+	what.Logs = append(what.Logs, eventlog.LogLine{Time: r.Job.Live.Run.Claimed, Stream: "log", Text: "WARNING belfry: " + text})
 }
 
 // timedOut is true for a wait that has ended without a signal. It is false if the wait's condition has skipped it, so
@@ -162,6 +174,8 @@ func (r AutomationRun) begin(step *eventlog.Step, before []eventlog.Step, scope 
 			return false, nil
 		}
 	}
+
+	_ = scope.TakeWarning() // conditions pass nothing on
 	if step.Wait != nil {
 		return true, r.fillWait(step.Wait, language, scope, wait)
 	}

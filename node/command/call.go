@@ -90,6 +90,9 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 		c.New.Data = data
 	}
 	c.edit = editOfData(data, of.Live.Data)
+	if c.edit == nil {
+		c.New.Warning = of.Live.Warning
+	}
 	return c, err
 }
 

@@ -47,8 +47,9 @@ type evaluator struct {
 type source struct{ kind, text string }
 
 type outcome struct {
-	value any
-	err   error
+	value   any
+	err     error
+	warning string // see expression.Scope.TakeWarning
 }
 
 func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error), run func(P, *expression.Scope) (V, error)) (V, error) {
@@ -67,6 +68,7 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 		var program P
 		if program, o.err = compile(of.text); o.err == nil {
 			o.value, o.err = run(program, e.scope)
+			o.warning = e.scope.TakeWarning()
 			if e.spent += e.scope.Spent(); spare && o.err != nil && e.scope.Spent() == spareSteps {
 				o.err = errShared
 			}
@@ -90,6 +92,25 @@ func (e *evaluator) key(text string) (string, error) {
 
 func (e *evaluator) fill(data jsontext.Value) (jsontext.Value, error) {
 	return evaluate(e, source{"data", string(data)}, e.compiled.Data, (*expression.Data).Fill)
+}
+
+// warningOf names the masked fields that a rule passes on, or returns "".
+func (e *evaluator) warningOf(r *projection.Rule) string {
+	if len(e.masks) == 0 {
+		return ""
+	}
+
+	data := jsontext.Value(`"{{ event }}"`)
+	if r.Data != nil {
+		data = *r.Data
+	}
+	_, _ = e.fill(data) // the caller has the data
+
+	warning := cmp.Or(e.known[source{"data", string(data)}].warning, e.known[source{"key", r.Key}].warning)
+	if warning == "" {
+		return ""
+	}
+	return "the rule " + show(r.Name) + " " + warning
 }
 
 // prepare evaluates what a ruleMatch of these rules may ask for. The ruleMatch reports the errors.

@@ -180,3 +180,11 @@ func (n NoRoom) Event(first *eventlog.Event) eventlog.Event {
 	}
 	return BySystem(first.Time).event(eventlog.EntityMessage, derivedID(eventlog.PrefixMessage, first.Time, first.ID), 1, sent)
 }
+
+// masksOf returns the masks of the result that rules see in an event.
+func masksOf(e *eventlog.Event) eventlog.Masks {
+	if d, ok := e.Data.(*eventlog.Completed); ok {
+		return d.Masks
+	}
+	return nil
+}

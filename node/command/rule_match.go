@@ -242,6 +242,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.Merged = m.origin
 	item.Provenance = m.provenance
 	item.DataFrom = dataFrom(r)
+	item.Warning = m.values.warningOf(r)
 	if replacesItems(r) {
 		for _, job := range open {
 			if r.AtMostEvery > 0 && (waits(job) || m.state.Job(job.ID).WaitsForRetry()) { // a limit drops nothing
@@ -256,7 +257,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	}
 	item.Key, item.RunDateTime = numbered(key, open), m.due(r, key, open)
 	m.events = append(m.events, m.by.event(eventlog.EntityItem, id, 1, item))
-	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime})
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime, Warning: item.Warning})
 	return nil
 }
 
@@ -284,9 +285,6 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 		return nil, errors.New("the message is too large for an item: pick fields with data")
 	}
 	if r.Data == nil {
-		if err := m.checkWholeEvent(r.Target()); err != nil {
-			return nil, err
-		}
 		return parseData(asArguments(m.data))
 	}
 	data, err := m.values.fill(*r.Data)

@@ -92,7 +92,7 @@ func (m *ruleMatch) sendSignal(r *projection.Rule, receivers map[string]*steps) 
 		return errors.New("the rule is paused: resume it, then replay its messages")
 	}
 
-	data, err := m.signalData(r, job)
+	data, err := m.signalData(r)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (m *ruleMatch) sendSignal(r *projection.Rule, receivers map[string]*steps) 
 	}
 
 	m.events = append(m.events, s.events[before:]...)
-	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidSignal, Key: job.Key, Item: job.ID})
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidSignal, Key: job.Key, Item: job.ID, Warning: m.values.warningOf(r)})
 	return nil
 }
 
@@ -161,10 +161,9 @@ func (m *ruleMatch) canReceive(job *projection.Job) bool {
 	}
 }
 
-func (m *ruleMatch) signalData(r *projection.Rule, job *projection.Job) (data jsontext.Value, err error) {
+func (m *ruleMatch) signalData(r *projection.Rule) (data jsontext.Value, err error) {
 	if r.Data == nil {
 		data = m.data
-		err = m.checkWholeEvent(job.Target)
 	} else {
 		data, err = m.dataOf(r)
 	}

@@ -74,6 +74,8 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 	}
 
 	for n := range m.effects {
+		answer.Note = cmp.Or(answer.Note, m.effects[n].Warning)
+
 		switch effect := &m.effects[n]; effect.Did {
 		case eventlog.DidCreate:
 			created := m.events[len(m.events)-1].Data.(*eventlog.ItemCreated)

@@ -45,7 +45,7 @@ func (ch *changer) testRule(ctx context.Context, r *request, in api.RuleTest) (a
 	err = ch.scheduler.Look(func(st *projection.State) { target = targetByID(st, tested.Item.Target()) })
 
 	if missing := ch.signatures.missing(target, tested.Item.Data); missing != "" {
-		tested.Note = missing + ": add that to the rule's data, or the run fails"
+		tested.Note = strings.TrimSpace(tested.Note + "\n" + missing + ": add that to the rule's data, or the run fails")
 	}
 	return tested, err
 }

@@ -42,7 +42,7 @@ func packages() []entry {
 			sentence: "reads cron expressions and computes their occurrences",
 		},
 		// A package of its own, so that only one place knows the library of expressions.
-		{path: "node/command/expression", imports: "eventlog", pure: true, sentence: "evaluates the conditions and templates of rules"},
+		{path: "node/command/expression", imports: "exec/wire eventlog", pure: true, sentence: "evaluates the conditions and templates of rules"},
 		{
 			// A package of its own, since service and scheduler both need it and may not import each other.
 			path: "node/record", imports: "internal/signature node/internal/coldstart projection eventlog node/api", pure: true,

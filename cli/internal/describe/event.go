@@ -30,6 +30,9 @@ func Message(m eventlog.MessageSent) string {
 	var did []string
 	for _, e := range m.Effects {
 		did = append(did, string(e.Did)+" "+cmp.Or(e.Error, e.Key, e.Item))
+		if e.Warning != "" {
+			did = append(did, "warning: "+e.Warning)
+		}
 	}
 	for _, rule := range m.Dropped {
 		did = append(did, "dropped by "+rule)

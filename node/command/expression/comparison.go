@@ -31,7 +31,7 @@ func same(a, b any) bool {
 }
 
 func equal(args ...any) (any, error) {
-	if err := findWithheld(args); err != nil {
+	if err := checkComparison(args[0], args[1]); err != nil {
 		return nil, err
 	}
 	return same(args[0], args[1]), nil

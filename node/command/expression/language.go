@@ -81,6 +81,10 @@ func (l *List) Elements(s *Scope) ([]any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if list, ok := value.([]any); ok && findWithheld(list) != nil { // as JSON, an item would give its masked fields
+		return list, nil
+	}
+
 	encoded, err := marshal(value) // lists of the library have several types
 	if list, ok := Value(encoded).([]any); ok || err != nil {
 		return list, err

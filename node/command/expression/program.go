@@ -14,6 +14,8 @@ import (
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/parser"
 	"github.com/expr-lang/expr/vm"
+
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 // Scope is what expressions see. Make it with NewScope. It is for one goroutine.
@@ -33,7 +35,8 @@ type Scope struct {
 	limit  int  // see Limit
 	exact  any  // Event with all digits of its fractions; nil if Event has lost none
 
-	secrets []string // the names of those in withheld values
+	secrets []string          // the names of those in withheld values
+	passed  wire.MaskedFields // see TakeWarning
 }
 
 // MissingError says that the message lacks a field that an expression needs, or that the field is null.

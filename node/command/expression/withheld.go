@@ -3,19 +3,28 @@ package expression
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// withheld stands for a masked value of a result. Expressions may pass the lists and objects around it, and compare it with
-// nil. Any other use of it is an error, so *** never becomes data or decides a condition.
+// withheld stands for a masked value of a result. Expressions may compare it with nil, and pass on the lists and objects
+// around it, in which it stays masked. Selecting it is an error.
 type withheld struct {
-	secrets string // their names
-	whole   bool   // see eventlog.Mask.Whole
+	secrets string       // their names
+	whole   bool         // see eventlog.Mask.Whole
+	field   *maskedField // a pointer keeps the type comparable
+}
+
+type maskedField struct {
+	path   []string
+	value  any                // as people see it
+	passed *wire.MaskedFields // of its scope
 }
 
 func (w withheld) Error() string {
@@ -23,14 +32,19 @@ func (w withheld) Error() string {
 		"use other fields, or valstorm.call; if the value is not confidential, store it with belfry variable set", w.secrets)
 }
 
-// MarshalJSON implements json.Marshaler.
-func (w withheld) MarshalJSON() ([]byte, error) { return nil, w }
+// MarshalJSON implements json.Marshaler. A value leaves an expression only as JSON, so this notes the field for the warning.
+func (w withheld) MarshalJSON() ([]byte, error) {
+	w.field.passed.Add(w.field.path, w.secrets)
+	return marshal(w.field.value)
+}
 
 // Withhold makes expressions fail if they read a masked value in the result of a step. With "", it is that of the event.
 func (s *Scope) Withhold(step string, masks eventlog.Masks) {
 	owners := []any{s.Event, s.exact}
+	path := []string{"result"}
 	if step != "" {
 		owners = []any{s.Steps[step]}
+		path = []string{"steps", step, "result"}
 	}
 
 	for n := range masks {
@@ -39,43 +53,56 @@ func (s *Scope) Withhold(step string, masks eventlog.Masks) {
 
 		for _, owner := range owners {
 			if fields, ok := owner.(map[string]any); ok {
-				fields["result"] = withholdAt(fields["result"], mask.At, mask)
+				fields["result"] = s.withholdAt(fields["result"], path, mask.At, mask)
 			}
 		}
 	}
 }
 
-func withholdAt(value any, at []int, mask *eventlog.Mask) any {
+// TakeWarning names the masked fields that expressions have passed on since the last call. It is "" if there are none.
+func (s *Scope) TakeWarning() string {
+	warning := s.passed.Warning()
+	s.passed = wire.MaskedFields{}
+	return warning
+}
+
+func (s *Scope) withholdAt(value any, path []string, at []int, mask *eventlog.Mask) any {
 	if len(at) == 0 {
-		return withhold(value, mask, withheld{secrets: strings.Join(mask.Secrets, ", "), whole: mask.Whole})
+		return s.withhold(value, path, mask)
 	}
 
 	if list, ok := value.([]any); ok && at[0] >= 0 && at[0] < len(list) {
-		list[at[0]] = withholdAt(list[at[0]], at[1:], mask)
+		list[at[0]] = s.withholdAt(list[at[0]], append(path, "[]"), at[1:], mask)
 	}
 	return value
 }
 
 // withhold changes lists and objects in place. A field with a masked name is withheld, whatever its value is.
-func withhold(value any, mask *eventlog.Mask, instead withheld) any {
+func (s *Scope) withhold(value any, path []string, mask *eventlog.Mask) any {
 	switch v := value.(type) {
 	case string:
 		if mask.Hides(v) {
-			return instead
+			return s.newWithheld(v, path, mask)
 		}
 	case []any:
 		for n := range v {
-			v[n] = withhold(v[n], mask, instead)
+			v[n] = s.withhold(v[n], append(path, "[]"), mask)
 		}
 	case map[string]any:
 		for name := range v {
-			v[name] = withhold(v[name], mask, instead)
 			if mask.Hides(name) {
-				v[name] = instead
+				v[name] = s.newWithheld(v[name], append(path, name), mask)
+			} else {
+				v[name] = s.withhold(v[name], append(path, name), mask)
 			}
 		}
 	}
 	return value
+}
+
+func (s *Scope) newWithheld(masked any, path []string, mask *eventlog.Mask) withheld {
+	field := &maskedField{path: slices.Clone(path), value: masked, passed: &s.passed}
+	return withheld{secrets: strings.Join(mask.Secrets, ", "), whole: mask.Whole, field: field}
 }
 
 // findWithheld returns the error for the withheld values within a value, or nil. It is the same in any order of a map.
@@ -99,6 +126,24 @@ func findWithheld(value any) (found error) {
 		}
 	}
 	return found
+}
+
+// checkComparison returns an error if a withheld value may decide whether two values are equal. It cannot if their types
+// or their lengths differ, as in event.result != {}.
+func checkComparison(a, b any) error {
+	err := findWithheld([]any{a, b})
+	if err == nil {
+		return nil
+	}
+
+	x := reflect.ValueOf(a)
+	y := reflect.ValueOf(b)
+	_, aIsWithheld := a.(withheld)
+	_, bIsWithheld := b.(withheld)
+	if aIsWithheld || bIsWithheld || x.Kind() == y.Kind() && x.Len() == y.Len() {
+		return err
+	}
+	return nil
 }
 
 // withheldError returns nil unless a withheld value has caused an error. The library reports only the type of such a value.

@@ -41,6 +41,7 @@ func Describe(spec *wire.RunSpec, job *projection.Job, rule *projection.Rule) {
 	spec.Count = job.Live.Count
 	spec.Origins = job.Live.Origins
 	spec.OriginsLeftOut = job.Live.OriginsLeftOut
+	spec.Warning = job.Live.Warning
 	spec.StartedBy = StartedBy(job)
 
 	if job.Live.Trace != nil {

@@ -91,6 +91,19 @@ func (n *node) wantNoSite(runs ...string) {
 	n.checkLog()
 }
 
+// wantMaskWarning searches the output of all attempts of a run.
+func (n *node) wantMaskWarning(run, field string) {
+	n.t.Helper()
+	output := ""
+	for attempt := range n.awaitEnd(run).Attempt {
+		output += string(ask[jsontext.Value](n, "run.logs", fields{"id": run, "attempt": attempt + 1}))
+	}
+
+	if !strings.Contains(output, "passes on *** in "+field+" (the secret SITE)") {
+		n.t.Errorf("no warning names %s: %s", field, output)
+	}
+}
+
 func TestCodeReadsTheSecretsInResultsAndPeopleDoNot(t *testing.T) {
 	t.Parallel()
 	n := startSite(t)
@@ -147,16 +160,31 @@ return f"{os.environ['SITE']}/{note(n)}"`, withSite())
 		n.wantNotes("0", "1", siteFirst+"/1 "+siteFirst+"/0")
 	})
 
-	n.scenario("the data of calls and items cannot have the value", func(n *node) {
-		n.function("pass on", `
-url = valstorm.call("link")["url"]
-valstorm.call("link", {"n": url}) if n else valstorm.schedule("link", after="1h", data={"n": url})`)
+	n.function("read", `note(f"{n['n']} {n['url']}")`)
+	for name, code := range map[string]string{
+		"call":              `valstorm.call("read", data)`,
+		"a large call_each": `valstorm.call_each("read", [{**data, "text": "x" * 200_000}] * 3)`,
+		"schedule":          `valstorm.schedule("read", after=0, data=data, name=data["n"]["url"])`,
+	} {
+		n.scenario(name+" passes the result of a call on masked", func(n *node) {
+			n.function(name, `data = {"n": valstorm.call("link", {"n": 7})}`+"\n"+code, withSite())
 
-		for _, calls := range []bool{true, false} {
-			run := n.item("pass on", calls)
-			n.wantError(run, "SecretInData", "the secret SITE", "belfry variable set")
+			run := n.item(name, nil)
+			n.wantResult(run, "null")
+			wait.Until(n.t, "the receiver has run", func() bool { return slices.Contains(n.notes(), "7 ***/7") })
+			n.wantMaskWarning(run, "n.url")
 			n.wantNoSite(run)
-		}
+		})
+	}
+
+	n.scenario("the run's own secret is refused, also in a worker that has passed it on before", func(n *node) {
+		n.function("own", `
+data = valstorm.call("link") if n else valstorm.step("s", lambda: {"url": os.environ["SITE"]})
+valstorm.sleep(0)
+valstorm.call("link", data)`, withSite())
+
+		n.wantResult(n.item("own", true), "null")
+		n.wantError(n.item("own", false), "SecretInData", "the secret SITE", "belfry variable set")
 	})
 
 	n.scenario("a warm caller passes the value on once it is a plain variable", func(n *node) {
@@ -171,12 +199,12 @@ return valstorm.call("link", {"n": url})["n"] if n else url`)
 	})
 }
 
-func TestRulesAndAutomationsNeverPassAMaskOn(t *testing.T) {
+func TestRulesAndAutomationsFailOnlyIfTheySelectAMaskedValue(t *testing.T) {
 	t.Parallel()
 	n := startSite(t)
 	n.function("mail", `note(n)`)
 	n.function("notify", `note(kwargs["name"])`)
-	n.function("load", `note(kwargs["result"])`)
+	n.function("load", `note(kwargs["result"]["url"])`)
 
 	for name, rule := range map[string]fields{
 		"url":      {"function": "mail", "data": fields{"n": "{{ event.result.url }}"}},
@@ -188,21 +216,29 @@ func TestRulesAndAutomationsNeverPassAMaskOn(t *testing.T) {
 	}
 
 	n.awaitEnd(n.item("link", 7))
-	wait.Until(t, "the harmless rules have run", func() bool { return len(n.notes()) >= 2 })
+	wait.Until(t, "the harmless rules have run", func() bool { return len(n.notes()) >= 3 })
+
+	loaded := ask[api.Page[api.Run]](n, "run.list", fields{"function": "load"}).Records[0].ID
+	n.wantMaskWarning(loaded, "result.url")
 
 	failures := string(ask[jsontext.Value](n, "run.failures", nil))
-	if len(ask[api.FailuresView](n, "run.failures", nil).Rules) != 2 || !strings.Contains(failures, "the secret SITE") || !strings.Contains(failures, "belfry variable set") {
-		t.Errorf("want the failures of two rules, with the secret and the remedy: %s", failures)
+	if len(ask[api.FailuresView](n, "run.failures", nil).Rules) != 1 || !strings.Contains(failures, "the secret SITE") || !strings.Contains(failures, "belfry variable set") {
+		t.Errorf("want the failure of one rule, with the secret and the remedy: %s", failures)
 	}
 
 	n.do("automation.create", fields{"name": "send", "steps": []fields{
 		{"name": "make", "function": "link", "data": fields{"n": 8}},
 		{"name": "count", "function": "mail", "data": fields{"n": "{{ steps.make.result.n }}"}},
+		{"name": "load", "function": "load", "each": "[steps.make.result]", "data": fields{"result": "{{ item }}"}},
+		{"name": "each", "function": "mail", "each": "[steps.make.result]", "data": fields{"n": "{{ item.url }}"}, "continue_on_error": true},
 		{"name": "send", "function": "mail", "data": fields{"n": "{{ steps.make.result.url }}"}},
 	}})
-	n.wantError(ask[api.Run](n, "automation.run", fields{"id": "send"}).ID, "StepFailed", "the secret SITE", "belfry variable set")
+	run := ask[api.Run](n, "automation.run", fields{"id": "send"}).ID
+	n.wantError(run, "StepFailed", "the secret SITE", "belfry variable set")
+	n.wantMaskWarning(run, "steps.make.result.url")
+	n.wantNoSite(run, loaded)
 
-	if got := fmt.Sprint(slices.Sorted(slices.Values(n.notes()))); got != "[7*** 8 link]" {
+	if got := fmt.Sprint(slices.Sorted(slices.Values(n.notes()))); got != "[***/7 ***/8 7*** 8 link]" {
 		t.Errorf("the journal has %s", got)
 	}
 }

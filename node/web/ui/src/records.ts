@@ -187,6 +187,7 @@ export interface Effect {
   error?: string
   until?: string
   times?: number
+  warning?: string
 }
 
 export interface Erasure {

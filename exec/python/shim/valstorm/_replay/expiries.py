@@ -40,8 +40,8 @@ class Expiries:
         self.amended: tuple[str, ...] = ()  # the topics that a revocation has changed
         self._choices = choices
         self._main = main
-        self._tries: dict[str, int] = dict(choices.stored.get(RENAMED, {}))
-        self._optional: dict[str, bool] = choices.stored.get(OPTIONAL, {})
+        self._tries = dict(choices.stored.get(RENAMED, {}))
+        self._optional = choices.stored.get(OPTIONAL, {})
 
         self._clock = count()
         self._latest: dict[Job, Expiry] = {}
@@ -65,7 +65,7 @@ class Expiries:
 
     def is_outside_its_handler(self, name: str) -> bool:
         """Whether an optional step has run in an except or a finally block, and the caller is in neither."""
-        return self._optional.get(key_of("step", name), False) and not in_handler()
+        return bool(self._optional.get(key_of("step", name))) and not in_handler()
 
     def note_expiry(self, job: Job, topic: str, others: Topics | None = None) -> Expiry:
         void = {topic: {"expired": REVOKED}}

@@ -602,6 +602,8 @@ class Effect(TypedDict):
     """the end of the suppression window"""
     times: NotRequired[int]
     """set if one failure stands for several events, whose items had no room in the commit"""
+    warning: NotRequired[str]
+    """names the fields that the item or the signal has got with *** in place of a secret"""
 
 class Erasure(TypedDict):
     """Erasure is how far an erasure has come."""

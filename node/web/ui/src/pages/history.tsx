@@ -76,7 +76,7 @@ export function Does({ effect: e }: { effect: Effect }) {
     signaled: <>signaled <a class="text" href={(e.item?.startsWith("run_") ? "/runs/" : "/items/") + e.item}>a run</a></>, no_run: "found no unfinished run to signal",
     failed: `failed${e.times ? ` ${e.times} times` : ""}: ${e.error ?? "the reason is hidden for your role"}`,
   }[e.did]
-  return <>{did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}</>
+  return <>{did ?? e.did}{e.key && e.key !== e.rule && <> <small class="mono">{e.key}</small></>}{e.warning && <> <small>Warning: {e.warning}</small></>}</>
 }
 
 /** "paused: new provider". Attempts have no numbers here: each wait begins one, and "attempt 402" would read as 401 failures. */

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-BI6PZ7EJ.js";import"./chunk-YFYG4GZX.js";import"./chunk-3JRKRWQH.js";import"./chunk-WB6B4ZTY.js";import"./chunk-G2EIJI2N.js";import"./chunk-GVXGKTIC.js";import"./chunk-7XZUEOWS.js";import"./chunk-TWEDG4YM.js";import"./chunk-5XHMTYSP.js";import"./chunk-ZERG5XHF.js";export{r as Items,m as Says};

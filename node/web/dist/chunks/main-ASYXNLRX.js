@@ -1,1 +1,0 @@
-import"./chunk-ZERG5XHF.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-MHLDH2WX.js";import"./chunk-YMFT22LF.js";import"./chunk-RXQZSJAK.js";import"./chunk-YSEGER54.js";import"./chunk-IKTP2SXK.js";import"./chunk-7XZUEOWS.js";import"./chunk-TWEDG4YM.js";import"./chunk-5XHMTYSP.js";import"./chunk-ZERG5XHF.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-SKUJS2H3.js";import"./chunk-WB6B4ZTY.js";import"./chunk-G2EIJI2N.js";import"./chunk-IKTP2SXK.js";import"./chunk-TWEDG4YM.js";import"./chunk-5XHMTYSP.js";import"./chunk-ZERG5XHF.js";export{m as RunTable,r as Runs,p as Took};
