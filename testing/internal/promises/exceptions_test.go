@@ -11,5 +11,20 @@ type exception struct {
 
 // exceptions returns the exceptions by the name of their suite. Each release begins with none.
 func exceptions() map[string][]exception {
-	return map[string][]exception{}
+	const secrets = "testing/internal/effects/secret_result_test.go"
+	return map[string][]exception{
+		"effects": {{
+			test:        "TestCodeReadsTheSecretsInResultsAndPeopleDoNot",
+			file:        secrets,
+			old:         `n.wantError(run, "SecretInData", "the secret SITE", "belfry variable set")`,
+			new:         `n.wantResult(run, "null")`,
+			wrongResult: "A caller failed if it passed on a masked result, although it had completed on 0.5.0. It now gets a warning.",
+		}, {
+			test:        "TestRulesAndAutomationsNeverPassAMaskOn",
+			file:        secrets,
+			old:         `{"function": "load"},`,
+			new:         `{"function": "load", "data": fields{"result": "{{ event.result.url }}"}},`,
+			wrongResult: "A guess from the target's source failed a rule without data, which had run on 0.5.0. Only a rule that selects the value fails now.",
+		}},
+	}
 }
