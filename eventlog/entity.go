@@ -251,6 +251,7 @@ var eventTypes = []struct {
 	{"belfry.item.calls_staged", empty[CallsStaged]},
 	{"belfry.run.calls_staged", empty[CallsStaged]},
 	{"belfry.run.work_copied", empty[WorkCopied]},
+	{"belfry.user.token_scoped", empty[TokenScoped]},
 }
 
 func empty[P any, T interface {

@@ -213,6 +213,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityRun, &eventlog.Failed{RunAttempt: head, Error: eventlog.Error{Type: "Error", ClassPath: "_csv.Error"}}})
 	payloads = append(payloads, fanOutSamples(head)...)
 	payloads = append(payloads, maskWarningSamples()...)
+	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenScoped{Token: "2c26b46b68ff", Patterns: []string{"shop.*"}}})
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

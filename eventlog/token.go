@@ -59,6 +59,13 @@ type TokenNarrowed struct {
 	Only  []string `json:"only"`  // such as item.create
 }
 
+// TokenScoped limits a narrowed token to the work of some functions. It follows the TokenNarrowed in the same commit, and is
+// a type of its own for the same reason.
+type TokenScoped struct {
+	Token    string   `json:"token"`    // its id
+	Patterns []string `json:"patterns"` // names of functions, or patterns such as shop.*
+}
+
 // TokenDeleted ends a token, and the sessions that began with it.
 type TokenDeleted struct {
 	Token string `json:"token,omitzero"` // its id
@@ -72,3 +79,4 @@ func (*RoleSet) verb() string       { return "role_set" }
 func (*TokenCreated) verb() string  { return "token_created" }
 func (*TokenDeleted) verb() string  { return "token_deleted" }
 func (*TokenNarrowed) verb() string { return "token_narrowed" }
+func (*TokenScoped) verb() string   { return "token_scoped" }

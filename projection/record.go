@@ -139,7 +139,9 @@ func (u *User) apply(e *eventlog.Event) {
 	case *eventlog.TokenCreated:
 		u.addToken(e, d)
 	case *eventlog.TokenNarrowed:
-		u.narrowToken(d)
+		u.changeToken(d.Token, func(t *Token) { t.Only = &d.Only })
+	case *eventlog.TokenScoped:
+		u.changeToken(d.Token, func(t *Token) { t.Functions = &d.Patterns })
 	case *eventlog.TokenDeleted:
 		u.dropTokens(func(t Token) bool {
 			if d.Sessions {
@@ -204,7 +206,7 @@ func fold(r Record, e *eventlog.Event, seq uint64) {
 	}
 	switch e.Data.(type) {
 	case *eventlog.TriggerFired, *eventlog.TriggerSkipped, *eventlog.RuleRead, *eventlog.TokenCreated, *eventlog.TokenDeleted,
-		*eventlog.TokenNarrowed, *eventlog.TriggerRescheduled, *eventlog.BackfillStarted, *eventlog.BackfillSkipped, *eventlog.BackfillEnded,
+		*eventlog.TokenNarrowed, *eventlog.TokenScoped, *eventlog.TriggerRescheduled, *eventlog.BackfillStarted, *eventlog.BackfillSkipped, *eventlog.BackfillEnded,
 		*eventlog.TriggerSettled:
 	default:
 		m.ModifiedDate, m.ModifiedBy = e.Time, e.Actor

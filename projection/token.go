@@ -14,6 +14,8 @@ type Token struct {
 	CreatedBy string        `json:"created_by"`
 	// Only has the operations of a narrowed token. It is nil for other tokens.
 	Only *[]string `json:"only,omitzero" cbor:"only,omitempty"`
+	// Functions has the names and patterns of the functions whose work it may touch, or is nil. Invariant: with it, Only is set.
+	Functions *[]string `json:"functions,omitzero" cbor:"functions,omitempty"`
 }
 
 // Token finds a token that is valid at a time by its hash. The user may be nil. The time of the comparison tells nothing
@@ -53,12 +55,12 @@ func (u *User) addToken(e *eventlog.Event, created *eventlog.TokenCreated) {
 	u.Made = TokenCount{hourOf(e.Time), u.TokensInHourOf(e.Time) + 1}
 }
 
-// narrowToken changes a copy of the list, as readers keep the user.
-func (u *User) narrowToken(narrowed *eventlog.TokenNarrowed) {
+// changeToken changes a copy of the list, as readers keep the user.
+func (u *User) changeToken(id string, change func(*Token)) {
 	u.Tokens = slices.Clone(u.Tokens)
 	for n, t := range u.Tokens {
-		if t.ID() == narrowed.Token {
-			u.Tokens[n].Only = &narrowed.Only
+		if t.ID() == id {
+			change(&u.Tokens[n])
 		}
 	}
 }

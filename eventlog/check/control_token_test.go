@@ -7,6 +7,10 @@ func tokenControls() []control {
 		log := g.addIdentities()
 		log.put("token", "user.token_created", "ann", fields{"hash": "2c26b46b68ffc68f"})
 		log.put("narrowed", "user.token_narrowed", "ann", fields{"token": "2c26b46b68ff", "only": []string{"item.get"}})
+	}}, {"U2", "a token that gets its functions in a later commit", func(g *validLog) {
+		log := g.addIdentities()
+		log.put("token", "user.token_created", "ann", fields{"hash": "2c26b46b68ffc68f"})
+		log.put("scoped", "user.token_scoped", "ann", fields{"token": "2c26b46b68ff", "patterns": []string{"shop.*"}})
 	}}}
 }
 
@@ -39,6 +43,19 @@ func TestARestatementMustKeepATokenNarrowed(t *testing.T) {
 
 		if got := v.Violations; len(got) != want {
 			t.Errorf("%s: got %v, want %d violations", state, got, want)
+		}
+	}
+}
+
+func TestARestatementMustKeepTheFunctionsOfAToken(t *testing.T) {
+	for functions, want := range map[string]int{`["shop.*"]`: 0, `["*"]`: 1, `null`: 1} {
+		v := withNarrowedToken()
+		v.tokens.event(&Event{Subject: "ann", Seq: 1, verb: "token_scoped", Data: Facts{Token: "a", Patterns: []string{"shop.*"}}})
+
+		v.tokens.restated(&Event{}, "ann", []byte(`{"tokens":[{"hash":"a","only":["item.get"],"functions":`+functions+`}]}`))
+
+		if got := v.Violations; len(got) != want {
+			t.Errorf("%s: got %v, want %d violations", functions, got, want)
 		}
 	}
 }

@@ -147,7 +147,7 @@
 // Of users, judged by Commit:
 //
 //	U1  An identity is linked to at most one user. A session or an unlink names only an identity of its user.
-//	U2  A token is narrowed in the commit that creates it, and then gives no session.
+//	U2  A token is narrowed, also to functions, in the commit that creates it, and then gives no session.
 //	U3  A hand-over takes a job or an approval only from the user who has it. From its start, that user
 //	    gets no token, and their deletion leaves no open job. For L2, the successor counts as the same user.
 //	    A run keeps a departed user only from itself, its caller or its original.

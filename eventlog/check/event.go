@@ -121,6 +121,8 @@ type Facts struct {
 	Token string   `json:"token"` // the id of a narrowed token
 	Only  []string `json:"only"`  // its operations
 
+	Patterns []string `json:"patterns"` // the functions of a token
+
 	Task     json.RawMessage `json:"task"`
 	Recorded bool            `json:"recorded"`
 	AbortOf  string          `json:"abort_of"`

@@ -12,6 +12,7 @@ const tokenIDLength = 12
 type tokens struct {
 	findings *Findings
 	narrowed map[userToken][]string // the operations of each
+	scoped   map[userToken][]string // the functions of each
 
 	newest    userToken
 	newestSeq uint64
@@ -40,15 +41,23 @@ func (t *tokens) event(e *Event) {
 		}
 
 		t.narrowed[token] = e.Data.Only
+	case "token_scoped":
+		token := userToken{e.Subject, e.Data.Token}
+		if token != t.newest || e.Seq != t.newestSeq || t.narrowed[token] == nil {
+			t.findings.fail("U2", e.place(), "the token %s of %s gets functions at %d, outside a commit that creates and narrows it", token.id, e.Subject, e.Seq)
+		}
+
+		t.scoped[token] = e.Data.Patterns
 	}
 }
 
-// restated judges that the narrowed tokens of a restated user keep their operations (H2).
+// restated judges that the narrowed tokens of a restated user keep their operations and functions (H2).
 func (t *tokens) restated(e *Event, user string, state []byte) {
 	var stated struct {
 		Tokens []struct {
-			Hash string   `json:"hash"`
-			Only []string `json:"only"`
+			Hash      string   `json:"hash"`
+			Only      []string `json:"only"`
+			Functions []string `json:"functions"`
 		} `json:"tokens"`
 	}
 	_ = json.Unmarshal(state, &stated) // statements reports an unreadable one
@@ -60,6 +69,13 @@ func (t *tokens) restated(e *Event, user string, state []byte) {
 		}
 		if s.Only != nil {
 			t.narrowed[token] = s.Only
+		}
+
+		if known := t.scoped[token]; known != nil && !slices.Equal(known, s.Functions) {
+			t.findings.fail("H2", e.place(), "the token %s of %s is restated at %d with the functions %v, and its events say %v", token.id, user, e.Seq, s.Functions, known)
+		}
+		if s.Functions != nil {
+			t.scoped[token] = s.Functions
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,7 +11,7 @@ import (
 
 // CheckToken refuses a verb that a narrowed token does not name. The role of the token's user applies besides.
 //
-// A token's list never changes, and only the listeners see tokens. So they ask, and requests do not carry the list.
+// A token's list never changes, so only the listeners ask.
 func CheckToken(token projection.Token, verb string) error {
 	if token.Only == nil || slices.Contains(*token.Only, verb) {
 		return nil
@@ -25,4 +26,37 @@ func CheckLogin(token projection.Token) error {
 		return nil
 	}
 	return api.Errorf(api.Forbidden, "token", "a narrowed token cannot log in to the web UI: use another token, or a login link")
+}
+
+// CheckFunction refuses the name of a function that the Functions of a token do not match. nil allows all.
+func CheckFunction(functions *[]string, name string) error {
+	if functions == nil || matches(*functions, name) {
+		return nil
+	}
+	return errOtherFunction(*functions, fmt.Sprintf("%q", api.Cut(name, api.NameLengthMax)))
+}
+
+// CheckWork is CheckFunction for an item or a run, which may be nil. It refuses the work of automations and of deleted
+// functions. The error tells nothing about the job.
+func CheckWork(state *projection.State, functions *[]string, job *projection.Job) error {
+	if functions == nil || job == nil {
+		return nil
+	}
+
+	if f := state.FunctionByRef(job.Target, true); f != nil && matches(*functions, f.Name) {
+		return nil
+	}
+	return errOtherFunction(*functions, "the id or the key of other work")
+}
+
+func matches(patterns []string, name string) bool {
+	return name != "" && slices.ContainsFunc(patterns, func(pattern string) bool {
+		prefix, isPrefix := strings.CutSuffix(pattern, "*")
+		return name == pattern || isPrefix && strings.HasPrefix(name, prefix)
+	})
+}
+
+func errOtherFunction(patterns []string, named string) error {
+	return api.Errorf(api.Forbidden, "", "this token is only for the functions %s, and the request names %s: use a token that allows it",
+		api.Cut(strings.Join(patterns, ", "), api.NameLengthMax), named)
 }

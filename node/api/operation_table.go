@@ -21,6 +21,7 @@ const (
 	dryRun = TraitDryRun
 
 	operates = trait.Operates
+	scoped   = trait.Scoped
 
 	scan    = read | trait.Large
 	list    = scan | TraitPaged
@@ -51,7 +52,7 @@ var operations = []Operation{
 		"Returns the runs, failures and durations of each function, in a period and in the one before."),
 	row[VersionsInput, FunctionVersions]("function.versions", editor, list|byName,
 		"Returns a page of the versions of a function's code, oldest first."),
-	row[Call, Run]("function.run", editor, byName|waits|trait.LateName,
+	row[Call, Run]("function.run", editor, byName|waits|trait.LateName|scoped,
 		"Runs a function now.").
 		without("once", "keep_steps"),
 	row[DraftRun, Run]("function.run_draft", editor, byName|waits|trait.ChecksCode,
@@ -104,19 +105,19 @@ var operations = []Operation{
 		"Assigns a completed run to a due time of a schedule, or waives that time with a reason.").
 		requires("time"),
 
-	row[ItemInput, Item]("item.create", editor, waits,
+	row[ItemInput, Item]("item.create", editor, waits|scoped,
 		"Schedules one run of a function or an automation.").
 		requires("name"),
-	row[ItemsInput, ItemResults]("item.create_many", editor, 0,
+	row[ItemsInput, ItemResults]("item.create_many", editor, scoped,
 		"Schedules many items, and returns a record or an error for each."),
-	row[GetEnded, Item]("item.get", viewer, read|byName|byKey|waits,
+	row[GetEnded, Item]("item.get", viewer, read|byName|byKey|waits|scoped,
 		"Returns an item, or waits for its end."),
-	row[ItemList, Page[Item]]("item.list", viewer, list,
+	row[ItemList, Page[Item]]("item.list", viewer, list|scoped,
 		"Returns a page of the items that match the filters."),
 	row[ItemSearch, Page[Item]]("item.search", editor, list,
 		"Finds items by a text in their name, key, data, result, error or output.").
 		requires("text"),
-	row[ItemList, Counted]("item.count", viewer, scan,
+	row[ItemList, Counted]("item.count", viewer, scan|scoped,
 		"Counts the items that item.list would return."),
 	row[ItemInput, Item]("item.update", editor, byName|byKey|trait.WholeRecord,
 		"Changes the given fields of a queued item.").
@@ -126,9 +127,9 @@ var operations = []Operation{
 		requires("set"),
 	row[ItemStart, Item]("item.start", editor, byName|byKey|operates,
 		"Makes a queued item due now, and changes nothing else."),
-	row[Cancel, Item]("item.cancel", editor, byName|byKey|operates,
+	row[Cancel, Item]("item.cancel", editor, byName|byKey|operates|scoped,
 		"Cancels a queued item."),
-	row[CancelMany, CanceledMany]("item.cancel_many", editor, bulk|operates,
+	row[CancelMany, CanceledMany]("item.cancel_many", editor, bulk|operates|scoped,
 		"Cancels all queued items that match the filters."),
 
 	row[RuleInput, Rule]("rule.create", editor, planned,
@@ -265,7 +266,7 @@ var operations = []Operation{
 		requires("id").notNull("hand_over_to"),
 	row[TokenCreate, NewTokenInfo]("user.token_create", none, trait.GivesLogin,
 		"Creates a token; only this response shows it.").
-		notNull("only"),
+		notNull("only", "functions"),
 	row[TokenList, Tokens]("user.token_list", none, read,
 		"Lists the tokens of a user, without their secrets."),
 	row[TokenDelete, Deleted]("user.token_delete", none, 0,
@@ -287,14 +288,14 @@ var operations = []Operation{
 	row[ReadInput, User]("user.me", viewer, read,
 		"Returns the calling user, such as the owner of the token."),
 
-	row[GetEnded, Run]("run.get", viewer, read|byName|byKey|waits,
+	row[GetEnded, Run]("run.get", viewer, read|byName|byKey|waits|scoped,
 		"Returns a run with its steps and the beginning of its output, or waits for its end."),
-	row[RunList, Page[Run]]("run.list", viewer, list,
+	row[RunList, Page[Run]]("run.list", viewer, list|scoped,
 		"Returns a page of the runs that match the filters, newest first."),
 	row[RunSearch, Page[Run]]("run.search", editor, list,
 		"Finds runs by a text in their name, key, data, result, error or output, newest first.").
 		requires("text"),
-	row[RunList, Counted]("run.count", viewer, scan,
+	row[RunList, Counted]("run.count", viewer, scan|scoped,
 		"Counts the runs that run.list would return."),
 	row[Timeline, TimelineView]("run.timeline", viewer, scan,
 		"Returns past runs and future starts, grouped for a chart."),
@@ -309,15 +310,15 @@ var operations = []Operation{
 		"Marks a failure, or another entry of run.failures, as resolved."),
 	row[Resolve, ResolvedFailure]("run.reopen", editor, byKey|operates,
 		"Reopens a resolved failure."),
-	row[RunLogsInput, RunLogs]("run.logs", editor, scan|byName|byKey|waits,
+	row[RunLogsInput, RunLogs]("run.logs", editor, scan|byName|byKey|waits|scoped,
 		"Returns the output of a run, or waits for more."),
-	row[Get, RunFiles]("run.files", editor, scan|byName|byKey,
+	row[Get, RunFiles]("run.files", editor, scan|byName|byKey|scoped,
 		"Returns the files that a run has attached or returned."),
-	row[ReadFile, FilePart]("run.read_file", editor, scan,
+	row[ReadFile, FilePart]("run.read_file", editor, scan|scoped,
 		"Returns a part of an attached file."),
-	row[Cancel, Run]("run.cancel", editor, byName|byKey|operates,
+	row[Cancel, Run]("run.cancel", editor, byName|byKey|operates|scoped,
 		"Cancels a run, and stops its code."),
-	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates,
+	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates|scoped,
 		"Cancels all unfinished runs that match the filters."),
 	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID,
 		"Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id."),

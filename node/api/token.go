@@ -75,17 +75,21 @@ type TokenCreate struct {
 	Expires string `json:"expires,omitzero"`
 	// Only narrows the token to these operations, such as item.create. Defaults to all that the user's role allows.
 	Only *[]string `json:"only,omitzero"`
+	// Functions limits the token to the items and runs of these functions. Each is a name, or a pattern such as shop.*.
+	// Such a token works only over HTTP. Defaults to all functions.
+	Functions *[]string `json:"functions,omitzero"`
 }
 
 // TokenInfo describes a token, a session or a link.
 type TokenInfo struct {
-	ID          string             `json:"id"`               // the id of the token
-	Kind        eventlog.TokenKind `json:"kind"`             // whether it is a token, a session or a login link
-	Name        string             `json:"name,omitzero"`    // its label
-	CreatedDate eventlog.Time      `json:"created_date"`     // when it was created
-	CreatedBy   string             `json:"created_by"`       // the id of the user who created it
-	Expires     eventlog.Time      `json:"expires,omitzero"` // when it expires; absent for never
-	Only        *[]string          `json:"only,omitzero"`    // the operations of a narrowed token
+	ID          string             `json:"id"`                 // the id of the token
+	Kind        eventlog.TokenKind `json:"kind"`               // whether it is a token, a session or a login link
+	Name        string             `json:"name,omitzero"`      // its label
+	CreatedDate eventlog.Time      `json:"created_date"`       // when it was created
+	CreatedBy   string             `json:"created_by"`         // the id of the user who created it
+	Expires     eventlog.Time      `json:"expires,omitzero"`   // when it expires; absent for never
+	Only        *[]string          `json:"only,omitzero"`      // the operations of a narrowed token
+	Functions   *[]string          `json:"functions,omitzero"` // the functions to whose work the token is limited
 }
 
 // NewTokenInfo is the response to user.token_create. No other response has the token.

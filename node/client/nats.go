@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/tracecontext"
 )
 
@@ -32,6 +33,9 @@ func (t *natsTransport) send(ctx context.Context, q outgoing) (jsontext.Value, e
 	msg.Data = q.body
 	if q.id != "" {
 		msg.Header.Set(api.HeaderRequestID, q.id)
+	}
+	if token := httpwire.Token(ctx); token != "" {
+		msg.Header.Set(httpwire.HeaderToken, token)
 	}
 	tracecontext.Write(msg.Header, tracecontext.From(ctx))
 

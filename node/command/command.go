@@ -26,6 +26,7 @@ type By struct {
 	Zones      Zones
 	Trace      *eventlog.Trace // of the request; nil without one
 	FromRun    *RunningAttempt // whose code has sent the request through its executor; only for the Create of an item
+	Functions  *[]string       // of the caller's token; nil allows the work of all functions
 }
 
 // RequestID implements Command.
@@ -59,6 +60,10 @@ func Decide(state *projection.State, c Command) ([]eventlog.Event, error) {
 		if _, err := access.Check(state, c.asks(state)); err != nil {
 			return nil, err
 		}
+	}
+
+	if err := checkScope(state, c); err != nil {
+		return nil, err
 	}
 	return c.decide(state)
 }

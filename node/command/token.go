@@ -83,6 +83,7 @@ type CreateToken struct {
 	ID    string // of the user
 	Token eventlog.TokenCreated
 	Only  *[]string // the operations of a narrowed token
+	Scope *[]string // the functions to whose work it is limited
 	// Machine is the actor of the event if the request came with local access. The user of By then only stands for its rights.
 	Machine string
 }
@@ -96,6 +97,12 @@ func NewCreateToken(by By, in api.TokenCreate, hash string) (c CreateToken, err 
 			return c, err
 		}
 		c.Only = &only
+	}
+
+	if in.Functions != nil {
+		if err := c.scopeTo(*in.Functions); err != nil {
+			return c, err
+		}
 	}
 
 	if err := checkText("name", in.Name, 0, api.NameLengthMax); err != nil || in.Expires == "" {
@@ -137,6 +144,9 @@ func (c CreateToken) decide(state *projection.State) ([]eventlog.Event, error) {
 	payloads := []eventlog.Payload{&c.Token}
 	if c.Only != nil {
 		payloads = append(payloads, &eventlog.TokenNarrowed{Token: c.Token.ID(), Only: *c.Only})
+	}
+	if c.Scope != nil {
+		payloads = append(payloads, &eventlog.TokenScoped{Token: c.Token.ID(), Patterns: *c.Scope})
 	}
 
 	author := c.By

@@ -32,6 +32,9 @@ func (g *Gate) GrantConnection(named, token string, end func()) (rights grant.Co
 	if c.Token.Only != nil {
 		rights.Inbox = api.TokenInboxPrefix(token)
 	}
+	if c.Token.Functions != nil { // NATS does not tell the service which token has sent a request
+		rights.Only = &[]string{}
+	}
 	return rights, g.watch(c, end, opensFeed, opensServer), nil
 }
 

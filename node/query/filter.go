@@ -86,6 +86,9 @@ func (rd *Reader) selectJobs(ctx context.Context, by Caller, in api.ItemFilter) 
 	if s.statuses, err = statusFilter(in.Status); err != nil {
 		return s, err
 	}
+	if s.allowed, err = rd.allowedTargets(ctx, by); err != nil {
+		return s, err
+	}
 	if s.target, err = rd.refFilter(ctx, by, eventlog.EntityFunction, "function", in.Function); err != nil {
 		return s, err
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
@@ -65,10 +66,15 @@ func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Enti
 		return []string{id}, err
 	}
 
+	allowed, err := rd.allowedTargets(ctx, by)
+	if err != nil {
+		return nil, err
+	}
+
 	late := false
 	err = rd.query(ctx, by, func(v *snapshot) {
 		seesKeys := rd.RoleOf(by.User).SeesContents()
-		named := selection{runs: entity == eventlog.EntityRun}.that(func(e *projection.Entry) bool { return e.Name == name && (seesKeys || !e.NamedByKey) })
+		named := selection{runs: entity == eventlog.EntityRun, allowed: allowed}.that(func(e *projection.Entry) bool { return e.Name == name && (seesKeys || !e.NamedByKey) })
 		for _, of := range []selection{named.only(open()...), named.only(ended()...)} {
 			for _, e := range v.newestFirst(of, projection.Cursor{}) {
 				if ids = append(ids, of.idOf(e)); len(ids) == 2 {
@@ -90,6 +96,7 @@ func (rd *Reader) jobsNamed(ctx context.Context, by Caller, entity eventlog.Enti
 // that is the head of the key's queue.
 func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity, key string) (string, error) {
 	var job projection.Job
+	var refusal error
 	prefer := projection.Queued
 	if entity == eventlog.EntityRun {
 		prefer = projection.Processing
@@ -101,6 +108,7 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 		} else if found := beginningOf(st).kept(st.ByKey(key, prefer)); found != nil {
 			job = *found
 		}
+		refusal = access.CheckWork(st, by.Functions, &job)
 	})
 	switch {
 	case err != nil:
@@ -111,6 +119,8 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 		return "", api.Errorf(api.Invalid, "key", "%q stands for many keys: give a whole one, or use %s.list or %[2]s.cancel_many", key, entity)
 	case job.ID == "":
 		return "", api.Errorf(api.NotFound, "key", "there is no %s with the key %q%s: see %s.list", entity, key, rd.beginning().orEnded(entity), entity)
+	case refusal != nil:
+		return "", refusal
 	case entity == eventlog.EntityRun:
 		return job.RunID(), nil
 	case job.Kind != projection.KindItem:

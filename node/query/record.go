@@ -20,7 +20,7 @@ func (rd *Reader) Find(ctx context.Context, by Caller, entity eventlog.Entity, i
 		return nil, err
 	}
 	var rec record.Record
-	if err := rd.Read(ctx, by, func(st *projection.State) {
+	if err := rd.readWork(ctx, by, id, func(st *projection.State) {
 		if rec = nil; entity != eventlog.EntityItem || beginningOf(st).kept(st.Job(id)) != nil {
 			rec = rd.present(st).complete(RecordIn(st, entity, id))
 		}
@@ -93,7 +93,7 @@ func (rd *Reader) JobOfRun(ctx context.Context, by Caller, id string) (job proje
 
 func (rd *Reader) readRun(ctx context.Context, by Caller, id string, see func(*projection.Job, *projection.State)) error {
 	var missing error
-	err := rd.Read(ctx, by, func(st *projection.State) {
+	err := rd.readWork(ctx, by, id, func(st *projection.State) {
 		missing = nil // a view may be called again
 		if job := beginningOf(st).kept(st.Run(id)); job != nil {
 			see(job, st)

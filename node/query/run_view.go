@@ -29,7 +29,7 @@ type runView struct {
 func (rd *Reader) viewRun(ctx context.Context, by Caller, in api.RunLogsInput) (*runView, error) {
 	var v *runView
 	var missing error
-	err := rd.Read(ctx, by, func(st *projection.State) {
+	err := rd.readWork(ctx, by, in.ID, func(st *projection.State) {
 		job := st.Run(in.ID)
 		if id, of := strings.CutPrefix(in.ID, eventlog.PrefixRun); job == nil && of && in.Wait != "" {
 			job = st.Job(eventlog.PrefixItem + id) // the item's run may begin soon

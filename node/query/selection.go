@@ -15,6 +15,7 @@ type selection struct {
 	statuses             []projection.Status // nil selects all, an empty list none
 	target, runner, rule string
 	waits, noItems       bool
+	allowed              map[string]bool // the targets of the caller's token; nil for all
 
 	// tests decide about all else.
 	tests    []func(*projection.Entry) bool
@@ -110,6 +111,9 @@ func (s selection) endedIn(p period) selection {
 // hasGroup reports whether the jobs of a group may be selected. No item lies in a scope.
 func (s *selection) hasGroup(g projection.Group) bool {
 	if g.Item && (s.noItems || s.scope != nil) {
+		return false
+	}
+	if s.allowed != nil && !s.allowed[g.Target] {
 		return false
 	}
 	return (s.runs && g.Run || !s.runs && g.Item) && s.hasStatus(g.Status) && (!s.waits || g.Waits) &&

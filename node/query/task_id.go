@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -34,7 +35,7 @@ func (rd *Reader) idByTaskID(ctx context.Context, by Caller, entity eventlog.Ent
 
 	var f *projection.Function
 	err = rd.Read(ctx, by, func(st *projection.State) { f = st.FunctionByRef(newest.Target, true) })
-	if err != nil || f == nil || !f.IsTask() {
+	if err != nil || f == nil || !f.IsTask() || access.CheckFunction(by.Functions, f.Name) != nil {
 		return "", err
 	}
 	return jobs.idOf(newest), nil

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
@@ -100,6 +101,10 @@ func (t *attempts) cancel(request cancelRequest, run string) (over <-chan struct
 	if t.decider.state.UserByRef(request.by.User, true) == nil {
 		return nil, Result{Err: api.Errorf(api.UnknownUser, "", "there is no user %q", request.by.User)}
 	}
+	if err := access.CheckWork(t.decider.state, request.by.Functions, job); err != nil {
+		return nil, Result{Err: err}
+	}
+
 	t.stop(a, request)
 	return a.over, Result{}
 }

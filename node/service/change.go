@@ -26,7 +26,10 @@ type changer struct {
 
 // by returns the author, time and cause of the request's events.
 func (ch *changer) by(r *request) command.By {
-	return command.By{User: r.user, Now: eventlog.TimeOf(time.Now()), Cause: r.cause, CauseIndex: -1, Digest: r.digest, Zones: ch.scheduler.Zone, FromRun: r.fromRun, Trace: r.trace}
+	return command.By{
+		User: r.user, Now: eventlog.TimeOf(time.Now()), Cause: r.cause, CauseIndex: -1, Digest: r.digest, Zones: ch.scheduler.Zone,
+		FromRun: r.fromRun, Trace: r.trace, Functions: r.token.Functions,
+	}
 }
 
 // do decides the command of a request. If the request was carried out before, it returns the

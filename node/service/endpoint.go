@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/tracecontext"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/projection"
@@ -41,6 +42,7 @@ func (s *Service) endpoint(name string) micro.Handler {
 		}
 
 		trace := tracecontext.Read(m.Headers())
+		token := m.Headers().Get(httpwire.HeaderToken)
 		size := messageSize(nats.Header(m.Headers()), data)
 		waits := mayWait(operation, data)
 		isPage := operation.Has(trait.Large) && !waits
@@ -48,7 +50,7 @@ func (s *Service) endpoint(name string) micro.Handler {
 			caller: callerOf(reply), size: size,
 			do: func() {
 				if !isPage || s.cfg.HasListener == nil || s.cfg.HasListener(reply) { // otherwise the caller is gone
-					s.answer(name, subject, reply, id, trace, data)
+					s.answer(name, subject, reply, id, token, trace, data)
 				}
 			},
 			refuse: func(stopping bool) { s.refuse(subject, reply, stopping) },
@@ -142,7 +144,7 @@ func (s *Service) reply(subject, reply string, answer any, err error) {
 	}
 }
 
-func (s *Service) answer(name, subject, reply, id string, trace *eventlog.Trace, body []byte) {
+func (s *Service) answer(name, subject, reply, id, token string, trace *eventlog.Trace, body []byte) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
 
@@ -159,6 +161,9 @@ func (s *Service) answer(name, subject, reply, id string, trace *eventlog.Trace,
 		r.memory = memory
 		r.reply = reply
 		r.trace = trace
+		r.token, err = s.tokenOf(ctx, r, token)
+	}
+	if err == nil {
 		answer, err = s.carryOut(ctx, r, wait)
 	}
 	if api.Is(err, api.Timeout) && id == "" {

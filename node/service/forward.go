@@ -18,6 +18,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/newfield"
 	"github.com/belfryhq/belfry/node/internal/tracecontext"
 	"github.com/belfryhq/belfry/node/internal/trait"
@@ -87,6 +88,9 @@ func (p *peers) forward(ctx, kept context.Context, r *request, leader string, el
 	m.Header.Set(api.HeaderRequestID, r.id)
 	m.Header.Set(headerWithin, strconv.FormatInt(time.Until(until).Milliseconds(), 10))
 	m.Header.Set(headerElection, strconv.FormatUint(election, 10))
+	if r.token.Functions != nil {
+		m.Header.Set(httpwire.HeaderToken, r.token.ID())
+	}
 	tracecontext.Write(m.Header, r.trace)
 	m.Data = r.body.JSON
 	reply, err := p.conn.RequestMsgWithContext(ctx, m)
@@ -164,6 +168,13 @@ func (p *peers) answer(m *nats.Msg, name string, do verb) {
 	}
 	r.trace = tracecontext.Read(m.Header)
 	r.election, _ = strconv.ParseUint(m.Header.Get(headerElection), 10, 64)
+
+	r.token, err = findToken(ctx, p.scheduler, r.user, m.Header.Get(httpwire.HeaderToken))
+	if err != nil {
+		p.reply(m, nil, err)
+		return
+	}
+
 	answer, apiErr := recoverPanic(p.logger, r, func() (any, error) { return do(ctx, r) })
 	p.reply(m, answer, r.callerError(apiErr))
 }

@@ -33,6 +33,8 @@ type request struct {
 	fromRun *command.RunningAttempt
 	// ownItemsOnly says that this code could not read other items over HTTP.
 	ownItemsOnly bool
+	// token is the caller's token if that is narrowed. The leader learns it only if it has Functions.
+	token projection.Token
 	// trace is from the headers; nil without a valid one.
 	trace *eventlog.Trace
 	// memory is the lease for decoding the body. A request returns it before a long wait.
@@ -81,7 +83,7 @@ func split(name string) (entity, action string) {
 func (r *request) operation() api.Operation { return operationOf(r.verb) }
 
 func (r *request) caller() query.Caller {
-	return query.Caller{User: r.user, Verb: r.verb, AsApprover: r.asApprover, ByCode: r.fromRun != nil}
+	return query.Caller{User: r.user, Verb: r.verb, AsApprover: r.asApprover, ByCode: r.fromRun != nil, Functions: r.token.Functions}
 }
 
 // once reports whether a repeated request must be recognised.

@@ -27,14 +27,19 @@ func (ch *changer) byRole(name string, do verb) verb {
 		if !hides || ch.reader.RoleOf(r.user).SeesContents() { // only now is the role at least as new as the answer
 			return answer, err
 		}
-		if api.Is(err, api.IllegalTransition) && api.FieldOf(err) == "step" { // the message may name the right step
-			err = api.Errorf(api.IllegalTransition, "step", "the run does not wait in this step now: look at it again")
-		}
 		if err != nil {
-			return nil, err
+			return nil, withoutStep(err)
 		}
 		return withoutContents(ch.reader, name, answer)
 	}
+}
+
+// withoutStep hides the name of the right step in the error for a wrong one.
+func withoutStep(err error) error {
+	if api.Is(err, api.IllegalTransition) && api.FieldOf(err) == "step" {
+		return api.Errorf(api.IllegalTransition, "step", "the run does not wait in this step now: look at it again")
+	}
+	return err
 }
 
 // authorize fails if the caller may not ask for the verb. It waits for the log only before a refusal, since another node

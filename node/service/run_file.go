@@ -3,8 +3,10 @@ package service
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
 	"github.com/belfryhq/belfry/node/query"
@@ -30,14 +32,21 @@ func (h *runFiles) list(ctx context.Context, by query.Caller, in api.Get) (out a
 	var files []projection.File
 	var missing error
 	err = h.reader.Read(ctx, by, func(state *projection.State) {
+		missing = access.CheckWork(state, by.Functions, state.JobOf(id))
+		if missing != nil {
+			return
+		}
+
 		job := state.Run(id)
 		if job == nil || state.History().First.Ended(job) {
 			missing = query.ErrNoRun(state, id)
 			return
 		}
 
-		missing = nil // a view may be called again
 		files, out.Truncated = runfiles.Of(state, job)
+		files = slices.DeleteFunc(files, func(file projection.File) bool {
+			return access.CheckWork(state, by.Functions, state.Run(eventlog.RunOfFile(file.ID))) != nil
+		})
 	})
 	if err = cmp.Or(err, missing); err != nil || h.keeper == nil {
 		return out, err

@@ -17,6 +17,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
 	"github.com/belfryhq/belfry/node/internal/settings"
@@ -246,6 +247,11 @@ func (s *Service) Ask(ctx context.Context, name, user, id string, body []byte) (
 	}
 	r.trace = tracecontext.From(ctx)
 
+	r.token, err = s.tokenOf(ctx, r, httpwire.Token(ctx))
+	if err != nil {
+		return nil, "", err
+	}
+
 	if r.operation().Has(trait.Delivery) && s.cfg.Name != "" {
 		r.setForwardID() // also at the leader, which may store the delivery and then lose its election
 		s.bodies.hold(r)
@@ -269,7 +275,10 @@ func (s *Service) carryOut(ctx context.Context, r *request, wait time.Duration) 
 	if wait > 0 {
 		do = s.untilEnd(wait, do)
 	}
-	return recoverPanic(s.cfg.Logger, r, func() (any, error) { return s.peers.route(ctx, r, do) })
+	return recoverPanic(s.cfg.Logger, r, func() (any, error) {
+		answer, err := s.peers.route(ctx, r, do)
+		return s.changer.visibleToToken(r, answer, err)
+	})
 }
 
 // Status returns the status of the cluster within seconds. If the event stream or other nodes do

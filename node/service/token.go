@@ -67,6 +67,9 @@ func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (an
 	if r.body.Kind("only") == jsontext.KindNull { // an unset variable must not give all rights
 		in.Only = &[]string{}
 	}
+	if r.body.Kind("functions") == jsontext.KindNull {
+		in.Functions = &[]string{}
+	}
 
 	in.ID = cmp.Or(in.ID, r.user)
 	token := api.NewToken(in.ID, rand.Text())
@@ -76,7 +79,7 @@ func (h *tokens) create(ctx context.Context, r *request, in api.TokenCreate) (an
 	}
 
 	c.Machine = r.machine
-	info := query.TokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: cmp.Or(c.Machine, c.User), Only: c.Only})
+	info := query.TokenInfo(projection.Token{TokenCreated: c.Token, Created: c.Now, CreatedBy: cmp.Or(c.Machine, c.User), Only: c.Only, Functions: c.Scope})
 	return api.NewTokenInfo{Token: token, TokenInfo: info, Note: h.beyondRole(c)}, h.storeAnew(ctx, r, c)
 }
 

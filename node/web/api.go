@@ -152,7 +152,7 @@ func (s *session) forward(r *http.Request, body []byte) (jsontext.Value, error) 
 	if err != nil {
 		return nil, err
 	}
-	question := fmt.Sprintf("%s %s.%s %s", caller.User(), entity, verb, body)
+	question := fmt.Sprintf("%s %s %s.%s %s", caller.User(), httpwire.Token(ctx), entity, verb, body)
 	return s.answers.get(ctx, question, after, s.Feed.LastSeq(), ask)
 }
 

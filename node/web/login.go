@@ -11,6 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/login"
 )
 
@@ -18,6 +19,9 @@ import (
 type callerKey struct{}
 
 func userOf(r *http.Request) string { return r.Context().Value(callerKey{}).(string) }
+
+// scopedRoutes are open to a token for some functions. They get all that they show from the API, as the caller.
+var scopedRoutes = []string{"POST /api/{entity}/{verb}", "GET /api/files/{id}", "POST /api/result.csv"}
 
 // admit lets a request through if its caller may ask for a verb; "" needs no role. The request ends with the token.
 func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
@@ -38,6 +42,8 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 			err = api.Errorf(api.Forbidden, HeaderUser, "%s names another user than the token, which is that of %s: leave the header out", HeaderUser, caller.User.ID)
 		case verb != "" && !access.May(caller.User, verb):
 			err = api.Errorf(api.Forbidden, "", "%s needs the right to %s, which the role %s does not have: ask a superuser for another role", r.URL.Path, verb, access.RoleOf(caller.User))
+		case caller.Token.Functions != nil && !slices.Contains(scopedRoutes, r.Pattern):
+			err = api.Errorf(api.Forbidden, "", "%s is not limited to the functions of this token: use another token", r.URL.Path)
 		default:
 			err = access.CheckToken(caller.Token, cmp.Or(verb, operationOf(r)))
 		}
@@ -47,6 +53,9 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 		}
 		ctx, cancel := context.WithCancelCause(context.WithValue(r.Context(), callerKey{}, caller.User.ID))
 		defer cancel(nil)
+		if caller.Token.Only != nil {
+			ctx = httpwire.WithToken(ctx, caller.Token.ID())
+		}
 		defer s.cfg.Logins.Watch(caller, verb, func() {
 			cancel(api.Errorf(api.Unauthorized, "", "the token has expired or was deleted during the request: give another one; a change may have been stored"))
 		})()

@@ -12,5 +12,12 @@ func exportReasons() map[string]string {
 		"exec/wire.MaskedFields.Warning":            "executors and expressions give the same warning",
 		"exec/wire.RunSpec.Warning":                 "the leader sends it to executors as JSON",
 		"node/command/expression.Scope.TakeWarning": "node/command stores the warning",
+		"eventlog/check.Facts.Patterns":             "the verifier decodes user.token_scoped into it",
+		"node/access.CheckFunction":                 "commands, reads and the service share one rule for the functions of a token",
+		"node/access.CheckWork":                     "commands, reads and the scheduler share one rule for the work of a token",
+		"node/command.By.Functions":                 "the service gives a token's functions to the decision",
+		"node/command.CreateToken.Scope":            "the service responds with the checked functions of a new token",
+		"node/query.Caller.Functions":               "the service gives a token's functions to reads",
+		"projection.Token.Functions":                "the state stores it",
 	}
 }

@@ -33,7 +33,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "node/internal/tracecontext internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/canvas node/internal/tracecontext internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -65,6 +65,7 @@ func packages() []entry {
 		{path: "node/internal/chunkseal", sentence: "encrypts the chunks of a backup on an external NATS"},
 		{path: "node/internal/generation", pure: true, sentence: "names the nodes that replace a lost member"},
 		{path: "node/internal/grant", pure: true, sentence: "what a NATS connection with a token may do"},
+		{path: "node/internal/canvas", pure: true, sentence: "finds the further tasks that a Celery message starts"},
 		{path: "node/internal/trait", pure: true, sentence: "the traits of operations that concern only nodes"},
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
@@ -98,7 +99,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.

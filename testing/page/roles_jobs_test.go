@@ -126,6 +126,14 @@ func TestAPersonNarrowsAToken(t *testing.T) {
 	u.sees("It may call only item.cancel, item.create")
 	token := u.secret()
 	u.sees("web shop", "only item.cancel, item.create")
+
+	u.click("New token…")
+	u.choose("It may", "only enqueue, cancel and read the work of some functions")
+	u.fill("Functions", "shop.*, Send mail")
+	u.click("Create the token")
+	u.sees("for the functions Send mail, shop.*")
+	u.secret()
+	u.sees("for Send mail, shop.*: only")
 	u.screenshot("list")
 
 	u.logOut()

@@ -15,6 +15,8 @@ const (
 	HeaderPrefix = "Belfry-Prefix"
 	// HeaderNoRetry with the value "true" says that the caller retries, so the node makes only one attempt.
 	HeaderNoRetry = "Belfry-No-Retry"
+	// HeaderToken is the id of the caller's narrowed token. The web server sends it over NATS, and a node to the leader.
+	HeaderToken = "Belfry-Token"
 )
 
 // Backup is the request of BackupPath. The response has frames, and its result is an api.SavedStream.
@@ -32,4 +34,17 @@ func WithNoRetry(ctx context.Context) context.Context {
 // NoRetry reports whether ctx comes from WithNoRetry.
 func NoRetry(ctx context.Context) bool {
 	return ctx.Value(noRetryKey{}) != nil
+}
+
+type tokenKey struct{}
+
+// WithToken makes the Go client send HeaderToken over NATS.
+func WithToken(ctx context.Context, id string) context.Context {
+	return context.WithValue(ctx, tokenKey{}, id)
+}
+
+// Token returns the id that WithToken has set, or "".
+func Token(ctx context.Context) string {
+	id, _ := ctx.Value(tokenKey{}).(string)
+	return id
 }

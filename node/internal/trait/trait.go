@@ -32,4 +32,6 @@ const (
 	Delivery
 	// Confidential keeps the body out of the digest of a request. Events have the digest, so their readers could test guesses.
 	Confidential
+	// Scoped marks an operation that a token for some functions may have. It must pass each job to access.CheckWork.
+	Scoped
 )

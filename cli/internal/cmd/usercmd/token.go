@@ -21,23 +21,27 @@ func tokenCommand() cmdkit.Command {
 
 func createToken() cmdkit.Command {
 	var opts struct {
-		name    string
-		expires string
-		only    *[]string
-		dataDir *string
+		name      string
+		expires   string
+		only      *[]string
+		functions *[]string
+		dataDir   *string
 	}
 	return cmdkit.Command{
 		Name: "create", Usage: "create a token, and print it once", Argument: "[USER]", Notes: forAnotherUser,
 		Example: "belfry user token create ann --name laptop --expires 90d\nbelfry user token create shop --only item.create,item.cancel\n" +
+			"belfry user token create shop --functions 'shop.*'\n" +
 			"belfry user token create admin --name backups --only cluster.backup\nbelfry user token create admin --data belfry-data",
 		Flags: bind.Flags{
 			bind.String(&opts.name, "name", "a `TEXT` that says what the token is for").Default("command line"),
 			bind.String(&opts.expires, "expires", "a `DURATION` such as 90d, or a time (default: never)"),
 			bind.Into(&opts.only, bind.StringsFlag("only", "narrow the token to a comma-separated `LIST` of operations (default: all that the role allows)"), parseOperations),
+			bind.Into(&opts.functions, bind.StringsFlag("functions",
+				"only enqueue, cancel and read the work of this comma-separated `LIST` of functions, over HTTP; a name may end in * (default: all)"), parseFunctions),
 			bind.LocalNode(&opts.dataDir),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			in := api.TokenCreate{ID: s.Arg(), Name: opts.name, Expires: opts.expires, Only: opts.only}
+			in := api.TokenCreate{ID: s.Arg(), Name: opts.name, Expires: opts.expires, Only: opts.only, Functions: opts.functions}
 			raw, err := askForUser(ctx, s, opts.dataDir, "token_create", in)
 			if err != nil {
 				return err
@@ -63,9 +67,21 @@ func parseOperations(v bind.Value) (*[]string, error) {
 	return &names, nil
 }
 
+// parseFunctions refuses an empty list, as parseOperations does.
+func parseFunctions(v bind.Value) (*[]string, error) {
+	names := bind.Value{Text: strings.Join(v.Texts, ",")}.List()
+	if len(names) == 0 {
+		return nil, cmderr.Usagef("--functions is empty: give names or patterns such as 'shop.*', or leave it out for all functions")
+	}
+	return &names, nil
+}
+
 func operationsOf(t api.TokenInfo) string {
 	if t.Only == nil {
 		return "all"
+	}
+	if t.Functions != nil {
+		return "for " + strings.Join(*t.Functions, ",") + ": " + strings.Join(*t.Only, ",")
 	}
 	return strings.Join(*t.Only, ",")
 }

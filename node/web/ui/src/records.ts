@@ -799,6 +799,7 @@ export interface NewTokenInfo {
   created_by: string
   expires?: string
   only?: string[]
+  functions?: string[]
   note?: string
 }
 
@@ -1408,6 +1409,7 @@ export interface TokenInfo {
   created_by: string
   expires?: string
   only?: string[]
+  functions?: string[]
 }
 
 export interface Tokenless {
@@ -1558,6 +1560,7 @@ export interface UserToken {
   created_by: string
   expires?: string
   only?: string[]
+  functions?: string[]
 }
 
 export interface UserWork {

@@ -2003,6 +2003,7 @@ class UserOperations:
         name: _String | None = ...,
         expires: _String | None = ...,
         only: Sequence[_String] = ...,
+        functions: Sequence[_String] = ...,
         request_id: str | None = ...,
     ) -> NewTokenInfo:
         """Creates a token; only this response shows it.
@@ -2012,6 +2013,7 @@ class UserOperations:
             name: a label that tells the tokens of a user apart
             expires: a duration such as 90d, or a time. Defaults to never
             only: narrows the token to these operations, such as item.create. Defaults to all that the user's role allows
+            functions: limits the token to the items and runs of these functions. Each is a name, or a pattern such as shop.*. Such a token works only over HTTP. Defaults to all functions
         """
     def token_list(
         self, id: _String | None = ..., *,
@@ -5229,6 +5231,7 @@ class AsyncUserOperations:
         name: _String | None = ...,
         expires: _String | None = ...,
         only: Sequence[_String] = ...,
+        functions: Sequence[_String] = ...,
         request_id: str | None = ...,
     ) -> NewTokenInfo:
         """Creates a token; only this response shows it.
@@ -5238,6 +5241,7 @@ class AsyncUserOperations:
             name: a label that tells the tokens of a user apart
             expires: a duration such as 90d, or a time. Defaults to never
             only: narrows the token to these operations, such as item.create. Defaults to all that the user's role allows
+            functions: limits the token to the items and runs of these functions. Each is a name, or a pattern such as shop.*. Such a token works only over HTTP. Defaults to all functions
         """
     async def token_list(
         self, id: _String | None = ..., *,

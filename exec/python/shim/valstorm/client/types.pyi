@@ -1901,6 +1901,8 @@ class NewTokenInfo(TypedDict):
     """when it expires; absent for never"""
     only: NotRequired[list[str]]
     """the operations of a narrowed token"""
+    functions: NotRequired[list[str]]
+    """the functions to whose work the token is limited"""
     note: NotRequired[str]
     """warns of operations in `only` that the user's role does not allow"""
 
@@ -3083,6 +3085,8 @@ class TokenInfo(TypedDict):
     """when it expires; absent for never"""
     only: NotRequired[list[str]]
     """the operations of a narrowed token"""
+    functions: NotRequired[list[str]]
+    """the functions to whose work the token is limited"""
 
 class Tokenless(TypedDict):
     """Tokenless is a client that has connected to a node without a token."""
@@ -3414,6 +3418,8 @@ class UserToken(TypedDict):
     """when it expires; absent for never"""
     only: NotRequired[list[str]]
     """the operations of a narrowed token"""
+    functions: NotRequired[list[str]]
+    """the functions to whose work the token is limited"""
 
 class UserWork(TypedDict):
     """UserWork is what depends on a user. Each list has at most 200 entries."""

@@ -108,6 +108,7 @@ function sentence(event: Event): string {
     case "role_set": return `got the role ${d.role}`
     case "token_created": return d.kind === "session" ? "logged in" : d.kind === "link" ? "got a login link" : `got the token “${d.name}”`
     case "token_narrowed": return `the token was narrowed to ${(d.only as string[]).join(", ")}`
+    case "token_scoped": return `the token was limited to the functions ${(d.patterns as string[]).join(", ")}`
     case "token_deleted": return "a token, a session or a link was deleted"
     case "identity_linked": return `the single sign-on identity ${d.identity} was linked`
     case "identity_unlinked": return `the single sign-on identity ${d.identity} was unlinked`

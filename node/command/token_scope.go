@@ -1,0 +1,78 @@
+package command
+
+import (
+	"cmp"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/canvas"
+	"github.com/belfryhq/belfry/projection"
+)
+
+func (by By) isScoped() bool { return by.Functions != nil }
+
+// checkScope keeps a token for some functions away from all other work, and refuses the commands that it does not know.
+// It sees the same state as the decision, so no key can pass to another job in between.
+func checkScope(state *projection.State, c Command) error {
+	if author, ok := c.(interface{ isScoped() bool }); !ok || !author.isScoped() {
+		return nil
+	}
+
+	switch c := c.(type) {
+	case CancelJob:
+		return c.checkJobs(state, state.Job(c.ID))
+	case Create:
+		if item := c.Item(); item != nil && item.Function != (eventlog.Ref{}) {
+			return cmp.Or(
+				c.checkStart(state, item.Function, item.Data),
+				c.checkJobs(state, state.Job(c.ID), state.MergedInto(c.ID)),
+				c.checkJobs(state, state.OpenFamily(item.Key)...),
+			)
+		}
+	case Call:
+		if run := c.New; run.RetryOf == "" && run.Function != (eventlog.Ref{}) {
+			return cmp.Or(c.checkStart(state, run.Function, run.Data), c.checkJobs(state, state.OpenFamily(run.Key)...))
+		}
+	}
+	return api.Errorf(api.Forbidden, "", "this token can only enqueue and cancel the work of its functions: use another token")
+}
+
+func (by By) checkJobs(state *projection.State, jobs ...*projection.Job) error {
+	for _, job := range jobs {
+		if err := access.CheckWork(state, by.Functions, job); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkStart checks the function of new work, and the further tasks that Celery would start because its data names them.
+func (by By) checkStart(state *projection.State, function eventlog.Ref, data jsontext.Value) error {
+	name := functionName(state, function)
+	if err := access.CheckFunction(by.Functions, name); err != nil {
+		return err
+	}
+
+	further, err := canvas.Tasks(name, data)
+	if err != nil {
+		return api.Errorf(api.Forbidden, "data", "Belfry cannot tell which tasks this Celery message starts, because %v: change that, or use a token without functions", err)
+	}
+
+	for _, task := range further {
+		if err := access.CheckFunction(by.Functions, functionName(state, eventlog.Ref{Name: task})); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// functionName returns the reference itself if there is no such function.
+func functionName(state *projection.State, ref eventlog.Ref) string {
+	if f := state.FunctionByRef(ref.ID+ref.Name, ref.ID != ""); f != nil {
+		return f.Name
+	}
+	return ref.ID + ref.Name
+}

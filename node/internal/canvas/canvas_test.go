@@ -1,0 +1,49 @@
+package canvas_test
+
+import (
+	"encoding/base64"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/node/internal/canvas"
+)
+
+func TestTheTasksOfAMessage(t *testing.T) {
+	const unknown = "?"
+
+	link := func(signature string) string { return `{"_celery":{"canvas":{"callbacks":[` + signature + `]}}}` }
+	opaque := func(contentType string) string {
+		body := base64.StdEncoding.EncodeToString([]byte(`[[], {}, {"errbacks": [{"task": "a"}]}]`))
+		return `{"_celery":{"content_encoding":"utf-8","content_type":"` + contentType + `","body":"` + body + `"}}`
+	}
+
+	for name, c := range map[string]struct{ function, data, want string }{
+		"no data":               {"f", ``, ""},
+		"no message":            {"f", `{"task":"a"}`, ""},
+		"arguments are no task": {"f", link(`{"task":"a","args":[{"task":"b"}],"kwargs":{"task":"c"}}`), "a"},
+		"a bare name":           {"f", link(`"a"`), "a"},
+		"a link of a link":      {"f", link(`{"task":"a","options":{"link_error":{"task":"b"}}}`), "a b"},
+		"a replaced name":       {"f", link(`{"task":"a","options":{"headers":{"task":"b"}}}`), "a b"},
+		"options as pairs":      {"f", link(`{"task":"a","options":[["link","b"]]}`), unknown},
+		"a chord":               {"f", link(`{"task":"celery.chord","subtask_type":"chord","kwargs":{"header":[{"task":"a"}],"body":{"task":"b"}}}`), "a b"},
+		"a group in disguise":   {"f", link(`{"task":"a","subtask_type":"group","kwargs":{"tasks":["b"]}}`), unknown},
+		"a later built-in task": {"f", link(`{"task":"celery.map"}`), unknown},
+		"a canvas in headers":   {"f", `{"_celery":{"headers":{"chain":["a"]}}}`, "a"},
+		"a body of JSON":        {"f", opaque("application/json"), "a"},
+		"a pickle":              {"f", opaque("application/x-python-serialize"), unknown},
+		"the end of a chord":    {"celery.chord_unlock", `{"x":"g","y":{"task":"a"},"_celery":{"id":"1","positional":["x","y"]}}`, "a"},
+		"a map":                 {"celery.starmap", `{"task":{"task":"a"},"_celery":{"id":"1","kwargs":{"task":{"task":"b"}}}}`, "a"},
+		"a map without message": {"celery.map", `{"task":{"task":"a"}}`, unknown},
+		"another built-in task": {"celery.group", `{"_celery":{"id":"1"}}`, unknown},
+	} {
+		tasks, err := canvas.Tasks(c.function, []byte(c.data))
+
+		got := strings.Join(tasks, " ")
+		if err != nil {
+			got = unknown
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, %v, want %q", name, got, err, c.want)
+		}
+	}
+}

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-4SS7KWEB.js";import"./chunk-V6CFFY74.js";import"./chunk-VBSXL5S5.js";import"./chunk-ZQVOZ4OX.js";import"./chunk-EGIPNDPR.js";import"./chunk-353U2ON4.js";import"./chunk-QPYUO2EW.js";import"./chunk-BR54EKI2.js";import"./chunk-5QZ4Q4QG.js";import"./chunk-K6RNWLRQ.js";export{r as Items,m as Says};

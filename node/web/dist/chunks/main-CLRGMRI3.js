@@ -1,0 +1,1 @@
+import"./chunk-PSDYJ6DB.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-RUN3H4GQ.js";import"./chunk-W7UXXYFV.js";import"./chunk-7BJJRF6I.js";import"./chunk-2HCTJC74.js";import"./chunk-KS7AIB7W.js";import"./chunk-QPYUO2EW.js";import"./chunk-BR54EKI2.js";import"./chunk-5QZ4Q4QG.js";import"./chunk-K6RNWLRQ.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-3FSDC2HR.js";import"./chunk-ZQVOZ4OX.js";import"./chunk-EGIPNDPR.js";import"./chunk-KS7AIB7W.js";import"./chunk-BR54EKI2.js";import"./chunk-5QZ4Q4QG.js";import"./chunk-K6RNWLRQ.js";export{m as RunTable,r as Runs,p as Took};
