@@ -214,6 +214,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, fanOutSamples(head)...)
 	payloads = append(payloads, maskWarningSamples()...)
 	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenScoped{Token: "2c26b46b68ff", Patterns: []string{"shop.*"}}})
+	payloads = append(payloads, fromRuleSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

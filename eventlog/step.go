@@ -51,6 +51,8 @@ type RunStep struct {
 	Masks Masks `json:"masks,omitzero" cbor:"masks,omitempty"`
 	// FanOut stands in place of Result, Failures and Masks if a StepCallEach is too large for them.
 	FanOut FanOut `json:"fan_out,omitzero" cbor:"fan_out,omitzero"`
+	// FromRule is the rule that has sent the signal, if a message has ended the wait. Events have only its id.
+	FromRule Ref `json:"from_rule,omitzero" cbor:"from_rule,omitzero"`
 }
 
 // Size is about how many bytes the step takes in the message that lets its run go on.
@@ -197,6 +199,8 @@ type Signaled struct {
 	Data jsontext.Value `json:"data,omitzero"`
 	// PassedOn is set if a run has ended without taking the signal, and this is its successor. Else the event's actor has sent it.
 	PassedOn *PassedOn `json:"passed_on,omitzero"`
+	// FromRule has the id of the rule that has sent the signal for a message.
+	FromRule Ref `json:"from_rule,omitzero"`
 }
 
 // PassedOn says which run had a signal before, and who sent it at what time.

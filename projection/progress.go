@@ -62,6 +62,8 @@ type Signal struct {
 	Data jsontext.Value `json:"data"`
 	User string         `json:"user"`
 	Time eventlog.Time  `json:"time"`
+	// FromRule has the id of the rule that has sent it. The step records it beside its result, so code does not get it.
+	FromRule eventlog.Ref `json:"from_rule,omitzero" cbor:"from_rule,omitzero"`
 }
 
 // HasSteps says that a run has begun to store steps.
@@ -150,7 +152,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 }
 
 func (job *Job) signaled(e *eventlog.Event, d *eventlog.Signaled) {
-	l, signal := job.progress(), Signal{Name: d.Name, Data: d.Data, User: e.Actor, Time: e.Time}
+	l, signal := job.progress(), Signal{Name: d.Name, Data: d.Data, User: e.Actor, Time: e.Time, FromRule: d.FromRule}
 	if d.PassedOn != nil {
 		signal.User, signal.Time = d.PassedOn.User, d.PassedOn.Time
 	}

@@ -158,6 +158,7 @@ type Facts struct {
 	Number    int             `json:"number"` // of a step
 	Kind      string          `json:"kind"`
 	Signal    string          `json:"signal"`
+	FromRule  Reference       `json:"from_rule"`
 	Choices   bool            `json:"choices"`
 	Skipped   bool            `json:"skipped"`
 	Result    json.RawMessage `json:"result"`

@@ -28,6 +28,9 @@ func (f *effects) judgeSignal(l *Job, e *Event, p *promise) {
 	if strings.TrimSpace(e.Data.name()) != p.rule.signal || e.Actor != system {
 		f.findings.fail("M2", e.place(), "%s gets the signal %q from %s at %d; rule %s sends %q, from %s", l.ID, e.Data.name(), e.Actor, e.Seq, p.Rule, p.rule.signal, system)
 	}
+	if named := e.Data.FromRule.ID; named != "" && named != p.Rule { // earlier releases name no rule
+		f.findings.fail("M2", e.place(), "the signal for %s at %d names the rule %s; %s has sent it", l.ID, e.Seq, named, p.Rule)
+	}
 	f.judgeSpared(l, e, p)
 }
 

@@ -22,6 +22,7 @@ func ruleSignalControls() []ruleControl {
 		}},
 		{"M1", "a signal for another key", func(g *ruleLog) { g.effect("reply", 0)["key"] = "other" }},
 		{"M2", "a signal with another name than its rule's", set("signal", "name", "approved")},
+		{"M2", "a signal that names another rule", set("signal", "from_rule", fields{"id": "rul_other"})},
 		{"M2", "a rule that signals as a user", func(g *ruleLog) { g.named["signal"].envelope["actor"] = "admin" }},
 		{"M2", "a signal that misses its run", func(g *ruleLog) { g.moveAfter(g.named["drip canceled"], g.named["late reply"]) }},
 	}

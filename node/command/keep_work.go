@@ -134,6 +134,7 @@ func continueCall(state *projection.State, created *eventlog.RunCreated, of *pro
 	for n := range created.Steps { // only people read these, and keptBytes does not count them
 		created.Steps[n].Condition = ""
 		created.Steps[n].Signal = ""
+		created.Steps[n].FromRule = eventlog.Ref{}
 	}
 
 	// Reruns of its calls may be pruned before the new run needs them. Its step looks again, and reports an open rerun.

@@ -103,7 +103,7 @@ func (m *ruleMatch) sendSignal(r *projection.Rule, receivers map[string]*steps) 
 		receivers[job.ID] = s
 	}
 
-	signal := projection.Signal{Name: s.spelledAsAwaited(r.Signal), Data: data, User: m.by.User, Time: m.by.Now}
+	signal := projection.Signal{Name: s.spelledAsAwaited(r.Signal), Data: data, User: m.by.User, Time: m.by.Now, FromRule: eventlog.Ref{ID: r.ID}}
 	if s.checkSender(signal, "") != nil {
 		return fmt.Errorf("%s waits for this signal from the users in by, and a rule cannot answer for them: let them answer, or use a wait without by", job.RunID())
 	}

@@ -94,7 +94,7 @@ func (s *steps) receive(signal projection.Signal, passedOn *eventlog.PassedOn) b
 	if !s.awaits(signal) && !s.hasRoomFor(signal) {
 		return false
 	}
-	s.add(&eventlog.Signaled{Name: signal.Name, Data: signal.Data, PassedOn: passedOn})
+	s.add(&eventlog.Signaled{Name: signal.Name, Data: signal.Data, PassedOn: passedOn, FromRule: signal.FromRule})
 	if s.awaits(signal) {
 		s.take(signal)
 	} else {

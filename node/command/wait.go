@@ -119,7 +119,11 @@ func (s *steps) take(signal projection.Signal) {
 	if named := s.have.Wait.InPlaceOf; !slices.Contains(named, signal.User) {
 		step.InPlaceOf = named
 	}
+
+	step.FromRule = signal.FromRule
+	signal.FromRule = eventlog.Ref{}      // code may pass the result on, so it keeps its fields
 	step.Result, _ = json.Marshal(signal) // it was read from JSON
+
 	s.end(step)
 	s.have.Wait = nil
 }

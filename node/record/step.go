@@ -39,8 +39,18 @@ func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
 		if run.Steps = Steps(job, ended); len(ended) < job.Progress().Steps {
 			run.HistorySince = state.History().First.Time
 		}
+		nameRules(run.Steps, state)
 	}
 	return run
+}
+
+// nameRules adds the names of the rules that have ended waits. A deleted rule has only its id.
+func nameRules(steps []api.RunStep, state *projection.State) {
+	for n := range steps {
+		if r := state.Rule(steps[n].FromRule.ID); r != nil {
+			steps[n].FromRule.Name = r.Name
+		}
+	}
 }
 
 // Steps lists the steps of a job that have ended, and then its wait.

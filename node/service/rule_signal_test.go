@@ -85,6 +85,37 @@ func TestARuleSignalsTheRunOfItsKey(t *testing.T) {
 	})
 }
 
+func TestAStepNamesTheRuleThatHasAnswered(t *testing.T) {
+	const namesRule = `run.get {"key":"k/1"} => {"steps":[{"from_rule":{"name":"replies"},"result":{"user":"belfry","from_rule":null}}]}`
+
+	tell(t, map[string]story{
+		"during the wait": askedLead + leadReplies + `
+			` + namesRule,
+		"before the wait": ask + replyRule + `item.create {"name":"i","key":"k/1","after":"5s","automation":"ask"}
+			` + leadReplies + `
+			wait 6s
+			` + namesRule,
+		"a deleted rule keeps its id": askedLead + leadReplies + `
+			rule.delete {"id":"replies"}
+			run.get {"id":"$r"} => {"steps":[{"from_rule":{"id":"rul_…"}}]}`,
+		"a user's signal has no rule": askedLead + `run.signal {"id":"$r","name":"yes"}
+			run.get {"id":"$r"} => {"steps":[{"signal":"yes","from_rule":null}]}`,
+	})
+}
+
+func TestASuccessorNamesTheRuleOfItsSignal(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.withKey("k/1")
+		r.tell(strings.TrimSpace(replyRule))
+		r.schedule("k/1").waitFor("w", "yes")
+		r.tell(leadReplies + ` => {"other":[{"did":"signaled","key":"k/1"}]}`)
+
+		r.sleep()
+		r.tell(`run.cancel {"id":"$r"}`)
+		r.tell(`run.get {"key":"k/1"} => {"key":"k/1~2","steps":[{"from_rule":{"name":"replies"}}]}`)
+	})
+}
+
 func TestTheSignalOfARulePassesOverAReplacedRun(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.withKey("k/1")

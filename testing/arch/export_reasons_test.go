@@ -19,5 +19,7 @@ func exportReasons() map[string]string {
 		"node/command.CreateToken.Scope":            "the service responds with the checked functions of a new token",
 		"node/query.Caller.Functions":               "the service gives a token's functions to reads",
 		"projection.Token.Functions":                "the state stores it",
+		"projection.Signal.FromRule":                "the state stores it",
+		"eventlog/check.Facts.FromRule":             "the verifier decodes signals into it",
 	}
 }

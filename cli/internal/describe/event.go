@@ -51,7 +51,7 @@ func StepEvent(e api.Event) string {
 		if d, err := lenient.Decode[eventlog.StepEnded](e.Data); err == nil && d.Skipped {
 			return d.Name + ": skipped"
 		} else if err == nil {
-			return d.Name + ": " + cmp.Or(resultText(d.Kind, d.Signal, d.Result, d.Error), "over")
+			return d.Name + ": " + cmp.Or(resultText(d.Kind, d.Signal, d.FromRule, d.Result, d.Error), "over")
 		}
 	case "snoozed":
 		if d, err := lenient.Decode[eventlog.Snoozed](e.Data); err == nil {

@@ -16,7 +16,7 @@ import (
 func Steps(r api.Run) string {
 	rows, below := [][]string{{"STEP", "STATUS", "STARTED", "TOOK", "RESULT"}}, [][]string{nil}
 	for _, step := range r.Steps {
-		took, result := "", resultText(step.Kind, step.Signal, step.Result, step.Error)
+		took, result := "", resultText(step.Kind, step.Signal, step.FromRule, step.Result, step.Error)
 		if step.Started != 0 && step.Finished != 0 {
 			took = render.Span(time.Duration(step.Finished-step.Started) * time.Millisecond)
 		}
@@ -46,8 +46,8 @@ func Steps(r api.Run) string {
 	return render.AlignAbove(rows, below)
 }
 
-// resultText says how a step has ended. signal is the one that it has taken.
-func resultText(kind eventlog.StepKind, signal string, result []byte, failed *eventlog.Error) string {
+// resultText says how a step has ended. signal is the one that it has taken, which a rule may have sent.
+func resultText(kind eventlog.StepKind, signal string, rule eventlog.Ref, result []byte, failed *eventlog.Error) string {
 	switch {
 	case failed != nil:
 		return Why(failed, "", "")
@@ -65,7 +65,19 @@ func resultText(kind eventlog.StepKind, signal string, result []byte, failed *ev
 	if taken.Data.Kind() == 'n' {
 		taken.Data = nil
 	}
-	return strings.TrimSpace(fmt.Sprintf("%s from %s %s", signal, taken.User, string(taken.Data)))
+	return strings.TrimSpace(fmt.Sprintf("%s from %s %s", signal, senderText(taken.User, rule), string(taken.Data)))
+}
+
+// senderText names the sender of a signal.
+func senderText(user string, rule eventlog.Ref) string {
+	switch {
+	case rule.ID != "":
+		return "a message through rule " + cmp.Or(rule.Name, rule.ID)
+	case user == eventlog.System: // earlier releases did not record the rule
+		return "a message"
+	default:
+		return user
+	}
 }
 
 // WithTraceback appends the traceback of an error, if it has one, to lines of output.

@@ -168,7 +168,7 @@ def wait_for(
     - `name`: the name of the step, which the web UI shows to approvers. Defaults to "wait for" and the names of the
       signals.
     - `by`: the ids of 1 to 100 users. Only their signals end the wait. Without it, every user who may send signals can
-      end it.
+      end it, and so can a message through a rule.
     """
     if not signals:
         raise TypeError('wait_for takes the names of signals, such as wait_for("approved", timeout="2d")')

@@ -1177,6 +1177,7 @@ export interface RunStep {
   in_place_of?: string[]
   masks?: Mask[]
   fan_out?: FanOut
+  from_rule?: Ref
 }
 
 export interface Seam {

@@ -2650,6 +2650,8 @@ class RunStep(TypedDict):
     """set if `result` shows `***` in place of stored secrets; only events have it"""
     fan_out: NotRequired[FanOut]
     """set in place of `result` and `failures` if a `call_each` is large; `run.list` with `called_by` finds its runs"""
+    from_rule: NotRequired[Ref]
+    """the rule that has sent the signal, if a message has ended the wait. Events have only its id"""
 
 class Seal(TypedDict):
     """Seal has the log checksum: a running hash of all stored commits."""
