@@ -89,3 +89,18 @@ def execute(current_user, **kwargs):
 	u.until("the card has the name of the next wait", `document.querySelector("main .waiting h2")?.textContent === "wait for finance"`)
 	u.sees("team lead: “approved” by admin")
 }
+
+func TestARunShowsThatAMessageHasAnswered(t *testing.T) {
+	p, c := startNode(t)
+	refund := createAutomation(t, c, `{"name": "Refund", "steps": [{"name": "answer", "wait": {"signal": ["approved"]}}]}`)
+	createRule(t, c, `{"name": "Shop says yes", "subject": "ok", "key": "refund/1", "signal": "approved"}`)
+	run := must(c.RunAutomation(patient(t), api.Call{ID: refund.ID, Key: "refund/1"}))(t)
+	send(t, c, "ok", `{}`)
+
+	u := visit(t, p, "/runs/"+run.ID)
+	u.sees("“approved” by a message through the rule Shop says yes", "got “approved” from a message through the rule Shop says yes")
+	u.screenshots("answered")
+
+	u.click("Shop says yes")
+	u.hasFocus("h1", "Shop says yes")
+}

@@ -11,7 +11,7 @@ import (
 )
 
 // Each button that starts or ends work asks first, also if the user presses its key or clicks twice. Escape changes
-// nothing, and the focus returns to the button. Enter goes on.
+// nothing, and the focus returns to the button. The safe button has the focus, and Ctrl Enter confirms.
 func TestWhatStartsOrEndsWorkAsksFirst(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
@@ -44,6 +44,13 @@ func TestWhatStartsOrEndsWorkAsksFirst(t *testing.T) {
 		u.sees(action.question)
 		u.press("Escape")
 		u.until(action.path+": the focus is on "+action.control, `!document.querySelector("dialog") && document.activeElement.matches("button")`)
+
+		if action.question != "Pause Report?" { // its reason has the focus
+			u.press("Enter")
+			u.hasFocus("dialog button[type=button]", "")
+			u.press("Enter")
+			u.until(action.path+": the dialog is closed", `!document.querySelector("dialog")`)
+		}
 	}
 	if runs := must(c.ListRuns(patient(t), api.RunList{}))(t).Records; len(runs) != 1 || runs[0].Status != api.Processing {
 		t.Errorf("the runs are %v, want only the one that goes on", runs)
@@ -51,13 +58,13 @@ func TestWhatStartsOrEndsWorkAsksFirst(t *testing.T) {
 	if now := must(c.Triggers().Get(patient(t), active.ID))(t); now.Revision != active.Revision {
 		t.Errorf("the schedule changed to %v", now)
 	}
-	u.press("c", "Enter")
+	u.press("c", "Ctrl Enter")
 	u.sees("Canceled")
 	u.click("Schedules")
 	u.sees("Report")
 	u.press("j", "r")
 	u.sees("now?")
-	u.press("Enter")
+	u.press("Ctrl Enter")
 	u.sees("1 run, 0 failed")
 }
 

@@ -56,6 +56,7 @@ func visit(t *testing.T, p *cluster.Process, path string) *user {
 	}
 	allocator, _ := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.WSURLReadTimeout(browserTimeout),
+		chromedp.Flag("disable-smooth-scrolling", true),
 		chromedp.Flag("allow-pre-commit-input", true), // else Chromium drops clicks and keys until it has drawn the page
 	)...)
 	ctx, cancel := chromedp.NewContext(allocator, chromedp.WithErrorf(func(string, ...any) {}), // they name events that chromedp does not know
@@ -226,6 +227,10 @@ func (u *user) press(keys ...string) {
 	for _, key := range keys {
 		if len(key) == 1 { // one event, so that the page can keep the letter out of a field that it opens
 			u.run(input.DispatchKeyEvent(input.KeyDown).WithKey(key).WithText(key), input.DispatchKeyEvent(input.KeyUp).WithKey(key))
+			continue
+		}
+		if key == "Ctrl Enter" { // chromedp would send its character separately, which presses the focused button
+			u.run(input.DispatchKeyEvent(input.KeyDown).WithKey("Enter").WithText("\r").WithModifiers(input.ModifierCtrl))
 			continue
 		}
 		plain, control := strings.CutPrefix(key, "Ctrl ")

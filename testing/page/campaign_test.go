@@ -25,7 +25,7 @@ func TestAWebhookEndsACampaignEarly(t *testing.T) {
 	u.fill("Key", "drip/bob@example.com")
 	u.fill("email", "bob@example.com")
 	u.screenshots("run dialog")
-	u.press("Enter")
+	u.press("Ctrl Enter")
 	u.sees("Send “replied”…")
 
 	u.beginNew("Rules", "New rule", "Hear replies")

@@ -3,6 +3,8 @@ package page_test
 import (
 	"testing"
 
+	"github.com/chromedp/chromedp/kb"
+
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -112,5 +114,32 @@ func TestADraftIsTriedWithoutGoingLive(t *testing.T) {
 	u.screenshot("run")
 	if f := must(c.Functions().Get(patient(t), "greets"))(t); f.Version != 1 || f.Code != greetsCode {
 		t.Errorf("got version %d with the code %q, want the saved one", f.Version, f.Code)
+	}
+}
+
+func TestEnterInADataFieldBeginsALine(t *testing.T) {
+	const code = "def execute(current_user, to: str, text: str, footer: str, kept: str, **kwargs):\n    pass\n"
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("mail"), Code: new(code)}))(t)
+	item := must(c.Items().Create(patient(t), api.ItemInput{
+		Name: new("Offer"), Function: &api.RefInput{IDOrName: "mail"}, After: new("3d"), Data: []byte(`{"footer":"Bo\n","kept":"as it is\n"}`),
+	}))(t)
+
+	u := visit(t, p, "/items/"+item.ID+"?edit=1")
+	u.until("the form has the name of the item, not of a copy", `document.querySelector("[name=name]")?.value === "Offer"`)
+	u.clickOn("field", "to")
+	u.typeText("ann@example.com\n")
+	u.clickOn("field", "text")
+	u.typeText("Dear Ann,\n\nhello.\n")
+	u.clickOn("field", "footer")
+	u.press("Ctrl " + kb.Home)
+	u.typeText("Yours, ")
+	u.screenshot("form")
+	u.press("Ctrl s")
+	u.hears("Saved")
+
+	const want = `{"footer":"Yours, Bo\n","kept":"as it is\n","to":"ann@example.com","text":"Dear Ann,\n\nhello.\n"}`
+	if got := must(c.Items().Get(patient(t), item.ID))(t).Data; string(got) != want {
+		t.Errorf("got the data\n%s, want\n%s", got, want)
 	}
 }

@@ -43,13 +43,19 @@ func TestTheFocusFollowsTheNavigation(t *testing.T) {
 
 	// A form takes the focus, and gives it back.
 	u.press("e")
+	u.hasFocus(".field", "Name")
+	u.screenshot("opened by a key")
+	u.press("Tab")
+	u.hasFocus("[name=name]", "")
+	u.click("Cancel")
+	u.click("Change")
 	u.hasFocus("[name=name]", "")
 	u.click("Cancel")
 	u.hasFocus("h1", "Follow up")
 
 	u.click("Delete…")
-	u.hasFocus("dialog button", "Delete")
-	u.press("Enter")
+	u.hasFocus("dialog button", "Keep it")
+	u.press("Ctrl Enter")
 	u.hasFocus("h1", "Rules")
 
 	u.press("Ctrl k")

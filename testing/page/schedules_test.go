@@ -37,7 +37,7 @@ func TestPauseSeveralSchedulesWithTheKeyboard(t *testing.T) {
 	u.press("p")
 	u.sees("Resume 2 schedules?", "paused: “holidays”")
 	u.screenshot("resume several")
-	u.press("Enter")
+	u.press("Ctrl Enter")
 	u.hears("2 schedules are resumed")
 }
 
@@ -250,7 +250,7 @@ func TestBringBackADeletedSchedule(t *testing.T) {
 		u.click("Restore " + name)
 		u.sees("greets")
 		u.screenshot(name)
-		u.press("Enter")
+		u.press("Ctrl Enter")
 		u.sees("Next 5 runs", "restored")
 		if name == "Backup" {
 			u.sees("Paused by admin", "holidays")
@@ -264,7 +264,7 @@ func TestBringBackADeletedSchedule(t *testing.T) {
 	}
 	wait.Until(t, "the page lists no schedule that is back", func() bool { return !u.shows("control", "Restore Backup") })
 	u.click("Restore Orphan")
-	u.press("Enter")
+	u.press("Ctrl Enter")
 	u.sees("there is no function")
 	u.screenshot("orphan")
 }

@@ -280,6 +280,8 @@ func TestUseThePageWithTheKeyboard(t *testing.T) {
 	u.sees("Next 5 runs")
 	u.press("p")
 	u.sees("Reason")
+	u.screenshot("pause")
+	u.press("Tab")
 	u.write("holidays")
 	u.press("Enter")
 	wait.Until(t, "the schedule is paused", func() bool {
@@ -290,7 +292,7 @@ func TestUseThePageWithTheKeyboard(t *testing.T) {
 	u.sees("Last 12 runs", "paused: holidays")
 	u.press("j", "r")
 	u.sees("Run Yearly greeting now?")
-	u.press("Enter")
+	u.press("Ctrl Enter")
 	u.sees("1 run, 0 failed")
 	u.press("Ctrl k")
 	u.find("field", "A name, a key")

@@ -108,5 +108,31 @@ window.user = (() => {
     return at >= 0
   }
 
-  return { locate, aim, hasHit, choose, showJSON, set, heard }
+  let pending = 0
+  /** Counts the requests of the page from now on, for isIdle. */
+  const watchRequests = () => {
+    const { fetch } = window
+    window.fetch = (...request) => {
+      pending++
+      return fetch(...request).finally(() => pending--)
+    }
+  }
+  const isIdle = () => pending === 0 && !/Loading…|Counting…/.test(document.body.innerText) && !document.querySelector("[aria-busy=true]")
+
+  /** Closes all dialogs, and opens an address without loading the web UI again. Returns whether the page shows a text. */
+  const open = (address, text) => {
+    for (const dialog of document.querySelectorAll("dialog")) dialog.close()
+
+    if (location.pathname + location.search !== address) {
+      history.replaceState(null, "", address)
+      dispatchEvent(new Event("popstate"))
+      return false
+    }
+    return !document.querySelector("dialog") && isIdle() && document.querySelector("main").innerText.includes(text)
+  }
+
+  /** The single keys that press a button within a selector. */
+  const shortcuts = within => [...new Set([...document.querySelectorAll(within + " button[data-key]")].map(button => button.dataset.key))].filter(key => key.length === 1)
+
+  return { watchRequests, isIdle, open, shortcuts, locate, aim, hasHit, choose, showJSON, set, heard }
 })()

@@ -16,11 +16,12 @@ func TestAVariableIsStoredShownChangedAndDeleted(t *testing.T) {
 	must(c.SetSecret(patient(t), api.SecretSet{Name: "SHOP_KEY", Value: firstKey}))(t)
 	u.click("New variable")
 	u.fill("Name", "SHOP_URL")
-	u.fill("Value", "https://shop.example/one")
+	u.fill("Value", "https://shop.example/one\n")
 	u.click("Store the variable")
 	u.sees("https://shop.example/one", "SHOP_KEY")
 
 	u.click("Edit SHOP_URL")
+	u.until("the value has lost its line break", `document.querySelector("dialog textarea")?.value === "https://shop.example/one"`)
 	u.fill("Value", "https://shop.example/two")
 	u.click("Store the variable")
 	u.sees("https://shop.example/two")

@@ -81,7 +81,7 @@ func TestMoveSchedulesToAnotherTimeZone(t *testing.T) {
 	}
 	u.sees("9 of 63 schedules stay as they are", "0 * 13 * 5 Asia/Kolkata", "They keep these times until clocks change")
 	u.screenshot("change")
-	u.press("Enter")
+	u.press("Ctrl Enter")
 	u.hears("54 schedules follow the clocks of Berlin, 9 stay as they were")
 	for _, before := range was {
 		id, zone := before.ID, "Europe/Berlin"

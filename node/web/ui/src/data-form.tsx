@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { type ApiError, type Data, failure } from "./api"
-import { DataRow, hasTouchKeyboard } from "./data-row"
+import { DataRow } from "./data-row"
 import { type Members, readMembers, straightened, writeMembers } from "./json-text"
 import { missingIn, useParameters } from "./parameters"
 import { ErrorNote, Field, json, tryRead } from "./parts"
@@ -65,7 +65,7 @@ export function DataEditor({ name = "data", text, change, parameters: all = [], 
         value={text} onFocus={() => setChosen("json")} onInput={event => type(event.currentTarget.value)} />
     </div>
     {straight && <p>JSON needs straight quotes. <button type="button" onClick={() => write(straight)}>Replace the curly quotes</button></p>}
-    <small>{missing && <b class="bad">Runs fail without {missing}. </b>}{hint}{inForm && !hasTouchKeyboard() && " Shift Enter begins a new line."}</small>
+    <small>{missing && <b class="bad">Runs fail without {missing}. </b>}{hint}</small>
     <ErrorNote error={refusal ?? (error?.field.split(/[.[]/)[0] === name ? error : undefined)} />
   </div>
 }

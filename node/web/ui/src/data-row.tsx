@@ -1,7 +1,8 @@
 // The field for one key of a function's data.
-import type { TargetedEvent, TargetedKeyboardEvent } from "preact"
+import type { TargetedEvent } from "preact"
 import { useState } from "preact/hooks"
 import { type Entry, entryOf, expectedBy, faultOf, type Kind, kinds, meaningOf, readEntry } from "./data-value"
+import { withoutStrayBreak } from "./line-break"
 import { visible } from "./parts"
 import type { Parameter } from "./records"
 
@@ -26,24 +27,13 @@ function choicesOf({ kind, typed }: Entry, { choices }: Parameter, templates: bo
   return [...new Set([...choices, typed])].filter(Boolean).map(choice => [choice, choice])
 }
 
-/** A phone's keyboard has no Shift Enter, so there Enter begins a new line. */
-export const hasTouchKeyboard = () => matchMedia("(pointer: coarse)").matches
-
-/** On a phone, Enter after a single line, such as an address, adds nothing until more text follows. */
-const withoutStrayBreak = (typed: string) => hasTouchKeyboard() ? typed.replace(/^(.*)\n+$/, "$1") : typed
-
-/** Enter submits the form, as in a field with one line. Shift Enter begins a new line, and so does Enter in a text with several. */
-function submitOnEnter(event: TargetedKeyboardEvent<HTMLTextAreaElement>): void {
-  const { form, value } = event.currentTarget
-  const isPlain = !event.shiftKey && !event.ctrlKey && !event.metaKey && !event.altKey && !event.isComposing
-  if (event.key !== "Enter" || !isPlain || value.includes("\n") || hasTouchKeyboard()) return
-
-  event.preventDefault()
-  if (!event.repeat) form?.requestSubmit()
+interface Edit extends Entry {
+  /** The value had a trailing line break before the user began to edit it. */
+  hadBreak: boolean
 }
 
 export function DataRow({ parameter, known, json, templates, change }: RowProps) {
-  const [edited, setEdited] = useState<Entry>() // the JSON does not tell which kind was chosen, and which spaces were typed
+  const [edited, setEdited] = useState<Edit>() // the JSON does not tell which kind was chosen, and which spaces were typed
   const entry = edited && edited.json === json ? edited : entryOf(json, parameter, templates)
   const isFixed = entry.kind === "null" || entry.kind === "empty"
   const choices = choicesOf(entry, parameter, templates)
@@ -51,8 +41,10 @@ export function DataRow({ parameter, known, json, templates, change }: RowProps)
   const name = visible(parameter.name)
 
   const set = (kind: Kind, typed: string) => {
-    const next = readEntry(kind, withoutStrayBreak(typed), templates)
-    setEdited(kind === "boolean" ? next : { ...next, typed })
+    const hadBreak = typed !== "" && (entry === edited ? edited.hadBreak : entry.typed.endsWith("\n"))
+    const next = readEntry(kind, hadBreak || choices ? typed : withoutStrayBreak(typed), templates)
+
+    setEdited({ ...next, hadBreak, typed: kind === "boolean" ? next.typed : typed })
     change(next.json)
   }
   const onInput = (event: TargetedEvent<HTMLSelectElement | HTMLTextAreaElement>) =>
@@ -66,8 +58,7 @@ export function DataRow({ parameter, known, json, templates, change }: RowProps)
           {choices.map(([value, label]) => <option key={value} value={value}>{label}</option>)}
         </select>
         : <textarea class="grows" rows={1} spellcheck={false} autocapitalize="off" aria-required={parameter.required} ref={field => field?.setCustomValidity(fault ?? "")}
-          placeholder={isFixed ? kinds[entry.kind] : placeholderOf(parameter, templates)} value={isFixed ? "" : entry.typed} onInput={onInput}
-          onKeyDown={entry.kind === "json" ? undefined : submitOnEnter} />}
+          placeholder={isFixed ? kinds[entry.kind] : placeholderOf(parameter, templates)} value={isFixed ? "" : entry.typed} onInput={onInput} />}
     </label>
     <select aria-label={"Type of " + name} value={entry.kind} onInput={event => set(event.currentTarget.value as Kind, entry.typed)}>
       {Object.entries(kinds).map(([kind, label]) => <option key={kind} value={kind}>{label}</option>)}

@@ -76,7 +76,7 @@ export function Find({ close }: { close: () => void }) {
     event.preventDefault()
   }
   return <Dialog title="Search" close={close}>
-    <input type="text" autofocus role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, a key, an id, a page or a topic"
+    <input type="text" autofocus data-safe role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, a key, an id, a page or a topic"
       placeholder="A name, a key, an id, a page or a topic" value={text} onInput={event => { setText(event.currentTarget.value); setAt(0) }} onKeyDown={onKeyDown} />
     <ul id="found" role="listbox" aria-label="Results" class="found">
       {results.map(([kind, name, to], n) =>

@@ -1,17 +1,38 @@
 // The focus follows the navigation, so that Tab continues in the new page and screen readers announce it.
 import { useLayoutEffect, useRef } from "preact/hooks"
 import { place } from "./route"
+import { mayBeStrayTyping } from "./stray-typing"
 
 const heading = () => document.querySelector<HTMLElement>("main h1")
 
-/** Focuses the heading, or the whole content while the page is loading. */
-function focusContent(): void {
-  const target = heading() ?? document.querySelector("main")
+/** Focuses an element that is no control. Keys change nothing there, and Tab continues from it. */
+export function focusInert(target?: HTMLElement | null): void {
   if (!target) return
 
   target.tabIndex = -1
   target.focus({ preventScroll: true })
   target.addEventListener("blur", () => target.removeAttribute("tabindex"), { once: true }) // else each click would focus it
+}
+
+/** Focuses the heading, or the whole content while the page is loading. */
+const focusContent = () => focusInert(heading() ?? document.querySelector("main"))
+
+/**
+ * Gives a new form or dialog the focus. Its autofocus field gets it, or the box around that field if stray typing could fill
+ * in the form and submit it. A confirmation has no such field, and focuses its data-safe button, which changes nothing.
+ */
+export function focusOpened(opened: HTMLElement): void {
+  const field = opened.querySelector<HTMLElement>("[autofocus]")
+  const dialog = opened.closest("dialog")
+
+  if (!field) {
+    const safe = dialog?.querySelector<HTMLElement>("[data-safe]") ?? dialog
+    safe?.focus({ preventScroll: true })
+  } else if (mayBeStrayTyping() && !field.matches("[data-safe]")) {
+    focusInert(field.closest<HTMLElement>(".field") ?? opened)
+  } else {
+    field.focus()
+  }
 }
 
 export function SkipLink() {
@@ -30,8 +51,8 @@ export function useFocusOnNavigation(): void {
   const isFirstPage = useRef(true)
 
   useLayoutEffect(() => {
-    const isTyping = document.activeElement?.matches("main :is(input, select, textarea)")
-    if (!isFirstPage.current && !isTyping) focusContent()
+    const isInForm = document.activeElement?.matches("main :is(input, select, textarea, .field)")
+    if (!isFirstPage.current && !isInForm) focusContent()
 
     isFirstPage.current = false
   }, [path, kept])

@@ -1,7 +1,9 @@
 // The keyboard. In lists, j and k move between rows, Enter opens one. A button with data-key="p" is
-// pressed by p: the one of the row that has the focus, else the one of the page.
+// pressed by p: the one of the row that has the focus, else the one of the page. A single key only opens a form or a
+// confirmation, and never one for all records.
 import { signal } from "@preact/signals"
 import { goBack } from "./route"
+import { isInField } from "./stray-typing"
 
 /** The open overlay: the keys, or the search for everything. */
 export const overlay = signal<"" | "keys" | "find">("")
@@ -18,8 +20,9 @@ export const keys: [string, string][] = [
   ["c", "cancel"],
   ["e  m", "change, move"],
   ["x", "select the row"],
+  ["Tab", "enter the form that a key has opened"],
   ["Ctrl S", "save"],
-  ["Ctrl Enter", "test the function or the rule"],
+  ["Ctrl Enter", "confirm the dialog, or test the function or the rule"],
   ["?", "show the keyboard shortcuts"],
 ]
 
@@ -27,6 +30,18 @@ function move(step: number): void {
   const rows = [...document.querySelectorAll<HTMLElement>("main [data-row]")]
   const at = rows.findIndex(row => (row.closest("tr, li") ?? row).contains(document.activeElement))
   rows[at < 0 ? (step > 0 ? 0 : rows.length - 1) : Math.min(Math.max(at + step, 0), rows.length - 1)]?.focus()
+}
+
+/** The button that a key presses. An open dialog hides those of the page. */
+function buttonOf(key: string): HTMLElement | null | undefined {
+  const find = (within?: Element | null, name = key) => within?.querySelector<HTMLElement>(`[data-key="${CSS.escape(name)}"]:not(:disabled)`)
+
+  const dialog = [...document.querySelectorAll("dialog[open]")].at(-1)
+  if (dialog) return find(dialog, key === "Ctrl Enter" ? "Ctrl s" : key)
+
+  const focused = document.activeElement
+  return find(focused?.closest("form")) ?? find(focused?.closest("main tr, main li, main .line")) ?? find(document.querySelector("main .head"))
+    ?? (key.startsWith("Ctrl ") ? find(document.querySelector("main")) : undefined)
 }
 
 // The second click of a double click does nothing: people double-click buttons, and the first click may
@@ -39,8 +54,8 @@ document.addEventListener("click", event => {
 }, true)
 
 document.addEventListener("keydown", event => {
-  if (event.repeat && event.key === "Enter" && (event.target as Element).matches("button")) return event.preventDefault() // a held key does not answer what it has asked
-  const typing = (event.composedPath()[0] as Element).matches?.("input, textarea, select, [contenteditable]") // the editor is in a shadow root
+  if (event.repeat && event.key === "Enter" && (event.ctrlKey || event.metaKey || (event.target as Element).matches("button"))) return event.preventDefault() // a held key does not answer what it has asked
+  const typing = isInField(event)
   const key = event.ctrlKey || event.metaKey ? "Ctrl " + event.key.replace(/^[A-Z]$/, letter => letter.toLowerCase()) : event.key // Caps Lock may be on
   if (key === "Ctrl k") {
     event.preventDefault()
@@ -60,9 +75,7 @@ document.addEventListener("keydown", event => {
     case "j": move(1); break
     case "k": move(-1); break
     default: {
-      const row = document.activeElement?.closest("main tr, main li, main .line")
-      const find = (within?: Element | null) => within?.querySelector<HTMLElement>(`[data-key="${CSS.escape(key)}"]:not(:disabled)`)
-      const button = find(document.querySelector("dialog[open]")) ?? find(document.activeElement?.closest("form")) ?? find(row) ?? find(document.querySelector("main .head")) ?? (key.startsWith("Ctrl ") ? find(document.querySelector("main")) : undefined)
+      const button = buttonOf(key)
       if (!button) return
       button.click()
     }

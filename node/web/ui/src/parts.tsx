@@ -3,6 +3,7 @@ import { signal } from "@preact/signals"
 import type { ComponentChildren, JSX, TargetedEvent } from "preact"
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import { type ApiError, ask, failure, type Meta, parseJSON, Question, type Ref, type Status } from "./api"
+import { focusInert, focusOpened } from "./focus"
 import { readMembers } from "./json-text"
 import { keepForm } from "./kept"
 import { lostSince, now, refresh } from "./live"
@@ -142,8 +143,9 @@ export function Dialog({ title, close, children }: { title: string; close: () =>
   useLayoutEffect(() => {
     const dialog = element.current!
     dialog.showModal() // at once: the next key is for it
-    if (!dialog.querySelector("[autofocus], textarea")) dialog.querySelector<HTMLElement>("button.main")?.focus({ preventScroll: true }) // Enter goes on
-    if (dialog.scrollTop) { dialog.focus(); dialog.scrollTop = 0 } // a phone would scroll back to a field that keeps the focus
+    focusOpened(dialog)
+    if (dialog.scrollTop && dialog.querySelector("[autofocus]:focus")) dialog.focus() // a phone would scroll back to the field
+    dialog.scrollTop = 0
     return () => dialog.close() // the focus returns to where it was
   }, [])
   return <dialog ref={element} aria-label={title} onClose={close}>
@@ -169,8 +171,8 @@ interface Asked {
 const asked = signal<Asked>()
 
 /**
- * Asks before a click or a key starts or ends work: runs, pauses, resumes, cancels or deletes. Enter goes on, Escape
- * goes back. What only changes the page, saves what somebody typed, or tries a function in the editor does not ask.
+ * Asks before a click or a key starts or ends work: runs, pauses, resumes, cancels or deletes. focusOpened chooses the
+ * focus. What only changes the page, saves what somebody typed, or tries a function in the editor does not ask.
  */
 export function askFirst(question: Asked): void {
   asked.value = question
@@ -201,9 +203,12 @@ export function AskedFirst() {
   </Dialog>
 }
 
-/** Why somebody pauses or cancels something. */
-export const reasonField = (error?: ApiError) =>
-  <InputField label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty." autofocus autocomplete="off" />
+/** Why a user cancels something. */
+export const reasonField = (error?: ApiError, autofocus = false) =>
+  <InputField label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty." autofocus={autofocus} autocomplete="off" />
+
+/** A pause can be undone, so its reason takes the focus. */
+export const pauseReasonField = (error?: ApiError) => reasonField(error, true)
 
 export type Fields = Record<string, string>
 
@@ -233,7 +238,7 @@ interface FormProps {
   send: (fields: Fields, before: Fields, sure: boolean) => unknown
   submit: string
   close?: () => void
-  /** What the button says that closes the form; "Cancel" if absent. With "", there is no such button. */
+  /** What the button says that closes the form; "Cancel" if absent. With "", there is no such button, and submitting only closes it. */
   keep?: string
   /** It deletes something. */
   danger?: boolean
@@ -255,7 +260,7 @@ export function Form({ manual, send, submit, close, keep = "Cancel", danger, dra
     before.current = fieldsOf(form.current!)
     const kept = draft && sessionStorage.getItem(draft)
     setRestored(!!kept && kept !== JSON.stringify([...new FormData(form.current!)]))
-    form.current!.querySelector<HTMLElement>("[autofocus]")?.focus()
+    focusOpened(form.current!)
     return draft ? keepForm(form.current!, draft) : undefined
   }, [draft])
   useLayoutEffect(() => {
@@ -278,6 +283,9 @@ export function Form({ manual, send, submit, close, keep = "Cancel", danger, dra
   }
   const question = state.error instanceof Question ? state.error : undefined
   const placed = state.error?.field ? form.current?.elements.namedItem(state.error.field.split(/[.[]/)[0]!) as HTMLElement | null : null
+  useLayoutEffect(() => { // a second Enter must neither answer the question nor discard the form
+    if (question) focusInert(form.current!.querySelector<HTMLElement>(".error") ?? form.current)
+  }, [question])
   useEffect(() => {
     if (!question) placed?.focus?.()
     if (state.error) form.current?.querySelector(".error")?.scrollIntoView({ block: "nearest" })
@@ -291,9 +299,9 @@ export function Form({ manual, send, submit, close, keep = "Cancel", danger, dra
     {children(state.error)}
     {!placed && <ErrorNote error={state.error} />}
     <p class="buttons">
-      <button class={danger ? "main danger" : "main"} aria-busy={state.busy} data-key="Ctrl s">{question?.yes ?? submit}</button>
+      <button class={danger ? "main danger" : "main"} aria-busy={state.busy} data-key="Ctrl s" data-safe={keep ? undefined : true}>{question?.yes ?? submit}</button>
       {more}
-      {close && keep && <button type="button" onClick={() => { drop(); close() }}>{keep}</button>}
+      {close && keep && <button type="button" data-safe onClick={() => { drop(); close() }}>{keep}</button>}
       <Help page={manual} />
     </p>
   </form>

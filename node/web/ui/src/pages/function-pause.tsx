@@ -1,6 +1,6 @@
 // Pausing and resuming a function.
 import { ask, type Func, type Ref } from "../api"
-import { Action, askFirst, type Fields, reasonField, say, When } from "../parts"
+import { Action, askFirst, type Fields, pauseReasonField, say, When } from "../parts"
 
 const manual = "functions#pause-a-function"
 
@@ -11,7 +11,7 @@ function askPause(f: Func): void {
   }
   const says = "Its runs stay queued until it is resumed, including retries and test runs. Running attempts continue. "
     + "A schedule that skips overlapping runs queues only one, and a run that must start within a time can expire."
-  askFirst({ manual, title: `Pause ${f.name}?`, yes: "Pause", act: pause, fields: reasonField, says })
+  askFirst({ manual, title: `Pause ${f.name}?`, yes: "Pause", act: pause, fields: pauseReasonField, says })
 }
 
 export function askToEndPause(f: Ref): void {

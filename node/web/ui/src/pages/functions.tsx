@@ -1,6 +1,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ask, failure, type ApiError, type Func } from "../api"
 import { Code, problemOf } from "../code"
+import { focusOpened } from "../focus"
 import { useKept } from "../kept"
 import { Help } from "../manual"
 import { Action, askFirst, ErrorNote, say, useHeading } from "../parts"
@@ -28,7 +29,7 @@ function NewFunction() {
   const [error, setError] = useState<ApiError>()
   const field = useRef<HTMLInputElement>(null)
   useHeading("New function")
-  useLayoutEffect(() => field.current!.focus(), [])
+  useLayoutEffect(() => focusOpened(field.current!.parentElement!), [])
   useEffect(() => { if (error?.field === "name") field.current!.focus() }, [error])
   const templates = useTemplates()
   const { name, code, template } = kept ?? { name: "", code: example }
@@ -60,7 +61,7 @@ function NewFunction() {
       <small>Templates</small>
       {[undefined, ...templates].map(t => <button key={t?.name} type="button" aria-pressed={t?.name === template?.name} onClick={() => begin(t)}>{t ? titleOf(t) : "Hello world"}</button>)}
     </div>
-    <div class="field"><label>Name<input ref={field} value={name} onInput={event => { keep({ name: event.currentTarget.value, code, template }); setError(undefined) }} /></label></div>
+    <div class="field"><label>Name<input ref={field} autofocus value={name} onInput={event => { keep({ name: event.currentTarget.value, code, template }); setError(undefined) }} /></label></div>
     {template && <p>{template.description}. <Needs template={template} /> Create it, and you can send a test.</p>}
     <ErrorNote error={error} />
     <Code text={code} label="Code" problem={problemOf(error)} changed={next => { if (next !== code) keep({ name, code: next, template }); setError(undefined) }} />

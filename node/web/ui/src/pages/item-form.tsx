@@ -52,7 +52,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
   return <>
     <div class="head"><h1>{title}</h1></div>
     <div class="sheet pad narrow"><Form manual="scheduled-items" send={send} submit={item ? "Save" : "Create"} close={close} draft={item ? draftOf(item) : like ? "like " + like.id : "new item " + place.value.query.get("function")}>{error => <>
-      <NameField of={of} copy={like?.status === "Queued"} error={error} />
+      <NameField of={of} copy={!item && like?.status === "Queued"} error={error} />
       <FunctionField of={of} error={error} />
       <TimeField at={item?.run_date_time ?? planned} zone={of?.time_zone} error={error} />
       <DataField data={item ? item.data : onlyArguments(like?.data)} target={of ? (of.function ?? of.automation)?.id : place.value.query.get("function")} error={error} />

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { ApiError, ask, Question, requestId, type Item } from "../api"
 import { checkDue, useNames } from "../fields"
 import { now, useAnswer } from "../live"
-import { count, Dialog, ErrorNote, Field, type Fields, Form, InputField, say } from "../parts"
+import { count, Dialog, ErrorNote, Field, type Fields, Form, reasonField, say } from "../parts"
 import { fromInput, lengthOf, moment } from "../time"
 import { shownZone } from "../zones"
 
@@ -41,7 +41,7 @@ function useMatched({ filters, chosen, close }: ManyProps) {
   const note = <>
     <ErrorNote error={matched === undefined ? answer.error : undefined} />
     {matched === undefined ? !answer.error && <p class="soft">Counting…</p>
-      : matched === 0 ? <><p>No queued item {what(true)}.</p><button type="button" autofocus onClick={close}>Close</button></>
+      : matched === 0 ? <><p>No queued item {what(true)}.</p><button type="button" autofocus data-safe onClick={close}>Close</button></>
         : <p><b>{count(matched, "queued item")}</b> {what(matched === 1)}.</p>}
   </>
   return { input, matched, note, check, which: byHand ? "what is selected" : "all that match" }
@@ -71,8 +71,7 @@ export function CancelMany(props: ManyProps) {
   }
   return <Dialog title={`Cancel ${which}`} close={close}>
     {note}
-    {!!matched && <Form manual="scheduled-items#move-or-cancel-many-items" send={send} submit={`Cancel ${count(matched, "item")}`} close={close} keep="Keep them">{error =>
-      <InputField label="Reason" name="reason" error={error} hint="Others see it. You can leave it empty." autofocus autocomplete="off" />}</Form>}
+    {!!matched && <Form manual="scheduled-items#move-or-cancel-many-items" send={send} submit={`Cancel ${count(matched, "item")}`} close={close} keep="Keep them">{reasonField}</Form>}
   </Dialog>
 }
 

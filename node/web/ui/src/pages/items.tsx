@@ -52,7 +52,7 @@ function ItemList() {
     <div class="head">
       <h1>Scheduled items</h1>{chosen.length ? <Selected of={selection} /> : byText ? <Searched answer={answer} /> : <Count filters={filters} />}{!chosen.length && <SearchScope />}<span class="grow" />
       {chosen.length > 0 && <><Action shortcut="c" act={() => setMany("cancel")}>Cancel…</Action>{chosen.every(item => actsFor(item.running_user)) && <Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>}
-      {open && !byText && !chosen.length && <><Action needs="item.cancel_many" shortcut="c" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" shortcut="m" act={() => setMany("move")}>Move all that match…</Action></>}
+      {open && !byText && !chosen.length && <><Action needs="item.cancel_many" act={() => setMany("cancel")}>Cancel all that match…</Action><Action needs="item.update_many" act={() => setMany("move")}>Move all that match…</Action></>}
       <Action needs="item.create_many" act={() => go("/items?import=1")}>Import…</Action>
       <Action needs="item.create" main shortcut="n" act={() => go("/items?new=1")}>New item</Action>
     </div>

@@ -3,7 +3,7 @@ import { readUntil, untilField } from "../fields"
 import { useOrder } from "../list"
 import { useAnswer, useReloading } from "../live"
 import { Owner } from "../owner"
-import { Action, askFirst, askToDelete, Change, count, Empty, ErrorNote, type Fields, Hidden, InputField, reasonField, say, useHeading, visible, When } from "../parts"
+import { Action, askFirst, askToDelete, Change, count, Empty, ErrorNote, type Fields, Hidden, InputField, pauseReasonField, say, useHeading, visible, When } from "../parts"
 import type { Limit, LimitPaused } from "../records"
 import { place } from "../route"
 import { may } from "../session"
@@ -108,7 +108,7 @@ function askPause(l: Limit, group?: string, typed = false): void {
   }
   const fields = (error?: ApiError) => <>
     {typed && <InputField label="Group" name="group" error={error} hint={<>The exact value of <code>{l.group_by}</code>.</>} required autofocus autocomplete="off" />}
-    {reasonField(error)}{untilField(error)}
+    {pauseReasonField(error)}{untilField(error)}
   </>
   askFirst({
     manual: "rate-limits#pause-a-limit",

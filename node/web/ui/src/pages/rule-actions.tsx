@@ -1,6 +1,6 @@
 // What one can do with a rule, in the list and on its page. Each question says what becomes of the rule's items.
 import { type ApiError, ask, type Rule } from "../api"
-import { askFirst, askToDelete, count, type Fields, reasonField, say } from "../parts"
+import { askFirst, askToDelete, count, type Fields, pauseReasonField, say } from "../parts"
 import { sendsSignal } from "./rule-words"
 
 const queued = async (rule: Rule, filters?: object) => (await ask<{ count: number }>("item.count", { rule: rule.id, status: "Queued", ...filters })).count
@@ -21,7 +21,7 @@ export async function askPause(rule: Rule): Promise<void> {
     say(`${rule.name} is paused, and ${keep_messages ? "keeps" : "drops"} its messages`)
   }
   const fields = (error?: ApiError) => <>
-    {reasonField(error)}
+    {pauseReasonField(error)}
     <p><label><input type="checkbox" name="keep_messages" defaultChecked /> Keep messages</label></p>
     <p class="soft">Kept messages {sendsSignal(rule) ? "count as failed, until you replay them with belfry rule replay" : "become items that wait for the resume"}. Otherwise they are dropped.</p>
     {kept && <p>{rule.key ? "Each key" : "This rule"} keeps only its {kept} message. To run every message, change the rule so that it adds another item.</p>}

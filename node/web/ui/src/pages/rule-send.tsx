@@ -42,7 +42,7 @@ function SendDialog({ rule, close }: { rule: Rule; close: () => void }) {
     {!rule.active && <p><b>This rule is paused, and {rule.signal ? "sends no signals" : rule.keep_messages ? "its items wait until it is resumed" : "drops new messages"}.</b></p>}
     <Form manual="rules#send-messages-from-your-application" send={send} submit="Send" close={close}>{error => <>
       <InputField label="Subject" name="subject" error={error} hint={hasWildcard && "Replace * and > with words."} defaultValue={subjects[0]} list="subjects"
-        class="mono" required autofocus autocomplete="off" autocapitalize="none" spellcheck={false} />
+        class="mono" required autocomplete="off" autocapitalize="none" spellcheck={false} />
       <datalist id="subjects">{subjects.map(subject => <option key={subject} value={subject} />)}</datalist>
       <Field label="Data" name="data" error={error} hint={<>JSON, which rules read as <code>event</code>.</>}>
         <textarea name="data" class="mono" rows={4} spellcheck={false} placeholder={'{"id": 42}'} />
@@ -77,6 +77,6 @@ function Outcome({ sent, close }: { sent: Sent; close: () => void }) {
     </p>)}
     {more}
     {sent.dropped?.map(id => <p key={id}><RefLink to={{ id, name: sent.names?.[id] }} /> was paused, and dropped the message</p>)}
-    <p class="buttons"><button ref={done} type="button" class="main" onClick={close}>Done</button></p>
+    <p class="buttons"><button ref={done} type="button" data-safe class="main" onClick={close}>Done</button></p>
   </div>
 }

@@ -40,7 +40,7 @@ export function Runs() {
       {!chosen.length && !byText && list.value?.some(isOpen) && <Action key="cancel all" needs="run.cancel_many" danger act={() => askCancelRuns(filters)}>Cancel all unfinished…</Action>}
       {chosen.length > 0
         ? <>{toRerun.length > 0 && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain({ status, ids: toRerun }, selection.clear)}>Rerun…</Action>}<button type="button" onClick={selection.clear}>Clear</button></>
-        : ended.includes(status) && !byText && !!list.value?.length && <Action needs="run.retry_many" shortcut="r" act={() => askRunAgain(allOf(filters))}>Rerun all {status.toLowerCase()}…</Action>}
+        : ended.includes(status) && !byText && !!list.value?.length && <Action needs="run.retry_many" act={() => askRunAgain(allOf(filters))}>Rerun all {status.toLowerCase()}…</Action>}
     </div>
     <div class="head">
       <Search {...searchField()} />

@@ -3,7 +3,7 @@ import { ask, each, type Run, type Trigger } from "../api"
 import { DataField } from "../data-form"
 import { readUntil, untilField } from "../fields"
 import { now } from "../live"
-import { Action, askFirst, askToDelete, count, type Fields, json, readData, reasonField, say } from "../parts"
+import { Action, askFirst, askToDelete, count, type Fields, json, readData, pauseReasonField, say } from "../parts"
 import { go } from "../route"
 import { actsFor, changesData } from "../session"
 import { useShowMore } from "../show-more"
@@ -67,7 +67,7 @@ export function askPause(triggers: Trigger[]): void {
   const says = "The schedule starts no runs during the pause. Runs in progress continue."
     + (triggers.some(behind) ? " Due times that are waiting for an earlier run are skipped." : "")
     + (triggers.some(backfills) ? " A run of the backfill that is already queued still starts." : "")
-  askFirst({ manual: "schedules#pause-and-resume", title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{reasonField(error)}{actsForAll(triggers) && untilField(error)}</>, says })
+  askFirst({ manual: "schedules#pause-and-resume", title: `Pause ${named(triggers)}?`, yes: "Pause", act: pause, fields: error => <>{pauseReasonField(error)}{actsForAll(triggers) && untilField(error)}</>, says })
 }
 
 /** Shows whether a schedule is active. A click pauses or resumes it. */

@@ -39,7 +39,7 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
     <p>It runs once for each of its times on these days{missing ? " that has no success, unfinished run or settlement" : ", also for those that have run before"}. The runs go one after the other, and their effects are real.</p>
     <Form manual="missed-runs#backfill-a-past-period" send={send} submit={n ? `Start ${count(n, "run")}` : "Start"} close={close}>{error => <>
       <div class="pair">
-        <InputField label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`} type="date" required autofocus min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} />
+        <InputField label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`} type="date" required min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} />
         <InputField label="Last day" name="to" error={error} type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} />
       </div>
       <p class="first"><label><input type="checkbox" name="missing" checked={missing} onChange={event => setMissing(event.currentTarget.checked)} /> Only missing times</label></p>

@@ -5,7 +5,7 @@ import { DataView, isObject } from "../data"
 import { More } from "../fields"
 import { readJSON } from "../json-text"
 import { now } from "../live"
-import { Action, askFirst, type Fields, InputField, say, When } from "../parts"
+import { Action, askFirst, type Fields, InputField, RefLink, say, When } from "../parts"
 import { me, session } from "../session"
 import { useShowMore } from "../show-more"
 import { moment } from "../time"
@@ -16,6 +16,14 @@ interface Signal { name: string; data?: unknown; user: string; time: string }
 
 export const signalOf = (step?: RunStep) => step?.signal ? step.result as Signal : undefined
 const answersShown = 5
+
+/** Only rules send signals as Belfry itself. */
+const senderOf = (signal?: Signal) => signal?.user === "belfry" ? "a message" : signal?.user
+
+/** The sender of the signal that a step has taken. Earlier releases did not record the rule of a message. */
+export function Sender({ step }: { step: RunStep }) {
+  return step.from_rule ? <>a message through the rule <RefLink to={step.from_rule} /></> : <>{senderOf(signalOf(step))}</>
+}
 
 /** The last answer from this tab. After it, the role of an approver may not show the run any more. */
 export const sent = signalOfPage<{ run: string; name: string }>()
@@ -41,7 +49,7 @@ export function Answers({ run }: { run: Run }) {
     return <>
       <p>
         {(!signal || hasName(run, step.name, signal.name)) && <span class="soft">{step.name}: </span>}
-        {signal ? <>“{signal.name}” by {signal.user}, <When at={signal.time} away={false} seconds={false} /></> : "no signal came in time"}
+        {signal ? <>“{signal.name}” by <Sender step={step} />, <When at={signal.time} away={false} seconds={false} /></> : "no signal came in time"}
         {!step.attempt && <b> (for the earlier run)</b>}{note && <>: <i>{note}</i></>}
       </p>
       {JSON.stringify(rest) !== "{}" && <div class="subject"><DataView of={rest} /></div>}
@@ -78,7 +86,7 @@ function askSignal(run: Run, wait: Wait, name: string): void {
     title: `Send “${name}” to ${run.name}?`, yes: `Send “${name}”`, danger: no.test(name), act: send,
     says: <div class="waiting"><p>You answer the step “{wait.step}”.</p><Subject run={run} /></div>,
     fields: error => <>
-      <InputField label="Note" name="note" error={error} hint={session.value?.user ? `The answer is recorded under your name, ${me()}.` : "The answer is recorded under the web UI’s default user, not your name. Add your name here if it matters."} autofocus autocomplete="off" />
+      <InputField label="Note" name="note" error={error} hint={session.value?.user ? `The answer is recorded under your name, ${me()}.` : "The answer is recorded under the web UI’s default user, not your name. Add your name here if it matters."} autocomplete="off" />
       <More error={error} names={["data"]}>
         <InputField label="Data" name="data" error={error} hint={<>JSON that the run gets with the signal. The note is its field <code>note</code>.</>} class="mono" autocomplete="off" spellcheck={false} placeholder={'{"amount": 20}'} />
       </More>
@@ -99,7 +107,7 @@ export async function endWait(verb: "run.signal" | "run.skip", { id }: Run, { st
     if (!run?.steps) throw new ApiError("conflict", "You changed nothing: the run does not wait for your answer now. Close this to see whether it asks you again.") // the user's role hides why
     if (run.waiting?.step === step) throw error
     const ended = run.steps?.find(other => other.name === step), signal = signalOf(ended)
-    const how = signal ? `${signal.user} has answered “${step}” already, with “${signal.name}” (${moment(signal.time, now.peek(), false)})`
+    const how = signal ? `${senderOf(signal)} has answered “${step}” already, with “${signal.name}” (${moment(signal.time, now.peek(), false)})`
       : run.status === "Canceled" ? "the run was canceled" : ended?.skipped ? `somebody has skipped “${step}”` : `the time for “${step}” is over`
     throw new ApiError("conflict", `You changed nothing: ${how}. Close this to see where the run is now.`)
   }

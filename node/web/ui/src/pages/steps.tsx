@@ -10,7 +10,7 @@ import { age, moment, span, utc } from "../time"
 import { useCalled } from "./called"
 import { ErrorInFull } from "./run-error"
 import { RunTable } from "./runs"
-import { signalOf } from "./signal"
+import { Sender } from "./signal"
 import { WaitingFor } from "./waiting"
 import type { RunStep } from "../records"
 
@@ -114,7 +114,7 @@ function Says({ step }: { step: RunStep }) {
   if (step.error) return <span class="bad">{step.error.type}: {step.error.message}</span>
   if (step.fan_out) return <span class="soft outcome">{count(step.fan_out.calls, "result")}: see the called runs</span>
   if (step.condition) return <span class="soft condition">{step.condition}</span>
-  if (step.signal) return <span class="soft outcome">got “{step.signal}” from {signalOf(step)?.user}{step.in_place_of && `, in place of ${step.in_place_of.join(" or ")}`}</span>
+  if (step.signal) return <span class="soft outcome">got “{step.signal}” from <Sender step={step} />{step.in_place_of && `, in place of ${step.in_place_of.join(" or ")}`}</span>
   if (step.kind === "wait_for" && step.status === "Completed") return <span class="soft outcome">no signal came in time</span>
   if (isFileReference(step.result)) return <span class="soft outcome">{fileInWords(step.result)}</span>
   return <span class="soft">{step.result == null ? "" : JSON.stringify(step.result).slice(0, lineMax)}</span>

@@ -38,7 +38,7 @@ export function DeleteUser({ id, leftover, close, done }: Props) {
   return <Dialog title={leftover ? `Hand over the work of ${id}` : `Delete ${id}?`} close={close}>
     <Form manual="roles#offboard-a-user" send={send} submit={submit} close={close} danger>{error => <>
       <Field label="Who takes over" name="hand_over_to" error={error} hint={!leftover && `${id} is logged out at once. You cannot undo this.`}>
-        <select name="hand_over_to" autofocus onInput={event => setTo(event.currentTarget.value)}>
+        <select name="hand_over_to" onInput={event => setTo(event.currentTarget.value)}>
           <option value="">Choose a user…</option>
           <Options of={Object.fromEntries(others.map(user => [user, `${user} (${roles[user]})`]))} chosen={to} />
           {!leftover && <option value={nobody}>No successor</option>}

@@ -99,7 +99,7 @@ function PauseAll({ f, rules, items, close }: { f: Meta; rules: boolean; items: 
     <p>{active ? `${count(active, "active schedule")}. ` : active === 0 && "No schedule of it is active. "}Runs in progress continue.{rules && " Its rules stay active: pause each on its own page."}</p>
     <Form manual="schedules#pause-and-resume" send={send} submit="Pause all" close={close}>{error => <>
       {items > 0 && <Field label={`Its ${count(items, "queued item")}`} name="items"><select name="items"><Options of={holds()} /></select></Field>}
-      <InputField label="Reason" name="reason" error={error} hint="Others see it beside each schedule. You can leave it empty." autofocus autocomplete="off" />
+      <InputField label="Reason" name="reason" error={error} hint="Others see it beside each schedule. You can leave it empty." autocomplete="off" />
     </>}</Form>
   </Dialog>
 }

@@ -1,5 +1,6 @@
 // Asks for the value of a plain variable.
 import { type ApiError, ask, Question } from "../api"
+import { withoutStrayBreak } from "../line-break"
 import { askFirst, Field, type Fields, InputField, say } from "../parts"
 import type { Secrets, StoredVariable, StoredVariables } from "../records"
 
@@ -16,8 +17,11 @@ async function findVariable(name: string): Promise<StoredVariable | undefined> {
   return variables.find(variable => variable.name === name)
 }
 
-async function store(name: string, typed = "", force = false): Promise<void> {
-  await ask("variable.set", { name, value: typed.replaceAll("\r\n", "\n"), force })
+async function store(name: string, typed = "", force = false, old?: StoredVariable): Promise<void> {
+  const text = typed.replaceAll("\r\n", "\n")
+  const value = old?.value?.endsWith("\n") ? text : withoutStrayBreak(text)
+
+  await ask("variable.set", { name, value, force })
   say(`${name} is stored. It applies from now on.`)
 }
 
@@ -26,7 +30,7 @@ export async function askPlainValue(name: string): Promise<void> {
   const old = await findVariable(name)
   askFirst({
     manual: "variables",
-    title: `Set ${name}`, says: notForKeys, yes: "Store the variable", act: ({ value }) => store(name, value, old?.overridden),
+    title: `Set ${name}`, says: notForKeys, yes: "Store the variable", act: ({ value }) => store(name, value, old?.overridden, old),
     fields: error => <PlainField value={old?.value} error={error} autofocus />,
   })
 }

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-ZJW4BZSU.js";import"./chunk-NBLZNZSQ.js";import"./chunk-GQNFCM47.js";import"./chunk-Q66SNCCY.js";import"./chunk-QW5KCOHJ.js";import"./chunk-ZGJFLWXA.js";import"./chunk-Y3LKFZUR.js";import"./chunk-OJXJ7GO4.js";import"./chunk-QQ46FVYF.js";import"./chunk-PSDYJ6DB.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-PSDYJ6DB.js";

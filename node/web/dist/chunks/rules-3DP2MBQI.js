@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-H4AKQT5H.js";import"./chunk-GO2MWBSJ.js";import"./chunk-JL3MYOJF.js";import"./chunk-KBFIQUOU.js";import"./chunk-IBI2ZXOQ.js";import"./chunk-Y3LKFZUR.js";import"./chunk-OJXJ7GO4.js";import"./chunk-QQ46FVYF.js";import"./chunk-PSDYJ6DB.js";export{r as Rules,m as counted};

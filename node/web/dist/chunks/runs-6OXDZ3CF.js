@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-HLOZOSB7.js";import"./chunk-Q66SNCCY.js";import"./chunk-QW5KCOHJ.js";import"./chunk-IBI2ZXOQ.js";import"./chunk-OJXJ7GO4.js";import"./chunk-QQ46FVYF.js";import"./chunk-PSDYJ6DB.js";export{m as RunTable,r as Runs,p as Took};
