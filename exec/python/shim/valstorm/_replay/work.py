@@ -4,20 +4,25 @@ from __future__ import annotations
 
 import asyncio
 import threading
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from valstorm._replay.attempt import Attempt, within
 from valstorm._replay.expiries import in_handler
 from valstorm._replay.failures import Message
 
-if TYPE_CHECKING:
-    from valstorm._replay.steps import Steps
+
+class Owner(Protocol):
+    """What a step needs of Steps."""
+
+    def finish(self, work: Work, error: BaseException | None) -> bool: ...
+
+    def idle(self, work: Work) -> None: ...
 
 
 class Work:
     """A step that the code has come to. If it is not stored yet, "with" encloses its function, and stores `value`."""
 
-    def __init__(self, steps: Steps, attempt: Attempt, name: str, main: bool, stored: Message | None) -> None:
+    def __init__(self, steps: Owner, attempt: Attempt, name: str, main: bool, stored: Message | None) -> None:
         self.steps = steps
         self.attempt = attempt
         self.first_name = name  # the same in each try
