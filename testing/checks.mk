@@ -77,7 +77,7 @@ chaos-short: ## damage files, cut links, play an operator, and throw faults for 
 	CHAOS_SEED=1 CHAOS_MINUTES=1 $(LONG) -v -run $(STORMS) ./testing/chaos
 
 promises: library-environment ## run the last release's own tests against this program
-	EFFECTS_SEEDS=2 EFFECTS_DEPLOYS=5 $(LONG) -parallel 3 ./testing/internal/promises
+	EFFECTS_SEEDS=2 EFFECTS_DEPLOYS=5 REMEDIES_SEEDS=1 $(LONG) -parallel 3 ./testing/internal/promises
 
 kubernetes: ## validate the manifests, and run them and the compose file in namespaces; needs root
 	$(GO) -C testing/internal/kubernetes test -vet=off -count=1 -parallel 4 -timeout 20m .

@@ -99,6 +99,12 @@ func (v tokenView) record(whole jsontext.Value, of reflect.Type) (jsontext.Value
 		return whole, nil
 	}
 
+	if run, ok := typed.(*api.Run); ok && v.r.verb == "trigger.run" { // the run is new, and only its data is another user's
+		run.Data = nil
+		run.Hidden = slices.Compact(slices.Sorted(slices.Values(append(run.Hidden, "data"))))
+		return encode(run)
+	}
+
 	shown, err := access.WithoutContents(typed, v.changer.reader.NameInPlaceOfKey)
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package service
 
 import (
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -113,6 +114,22 @@ func TestATokenReadsOnlyItsUsersPayloadsByWriting(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestATokenReadsTheResultOfAScheduleThatItRuns(t *testing.T) {
+	withPayroll(t, func(p *payroll) {
+		ask := p.token("shop", `"only":["trigger.run"]`)
+		run := &byHand{testCluster: p.testCluster}
+		started, _ := ask("trigger.run", "r1", `{"id":"pay","wait":"1ms"}`)
+		run.id = regexp.MustCompile(`run_\w+`).FindString(started)
+		run.claim()
+		run.end(command.EndedCompleted, command.Reported{Result: jsontext.Value(`"paid"`)})
+
+		got, err := ask("trigger.run", "r1", `{"id":"pay","wait":"1ms"}`)
+		if !strings.Contains(got, `"result":"paid"`) || !strings.Contains(got, `"hidden":["data"]`) {
+			t.Errorf("got %s, %v, want the result without the data", got, err)
+		}
+	})
 }
 
 func TestEveryChangeHasARuleForNarrowedTokens(t *testing.T) {
