@@ -16,7 +16,16 @@ type suite struct {
 	// inProcess says that the tests call the product's packages, so they must link the present ones.
 	// Other suites keep the release's client and log verifier.
 	inProcess bool
+	helpers   map[string]string // replace files of the release that would build its own program
 }
+
+// givenQuickCuts is for a suite whose program has that change already.
+const givenQuickCuts = `package cluster
+
+import "testing"
+
+func QuickCuts(t testing.TB) string { return Binary(t) }
+`
 
 func suites() map[string]suite {
 	return map[string]suite{
@@ -24,7 +33,10 @@ func suites() map[string]suite {
 			dir: "testing/cluster", program: cluster.Binary,
 			files: []string{"guide_test.go", "tour_test.go", "*manual*_test.go"},
 		},
-		"effects":   {dir: "testing/internal/effects", files: []string{"*_test.go", "testdata/*.py"}, program: cluster.QuickCuts},
+		"effects": {
+			dir: "testing/internal/effects", files: []string{"*_test.go", "testdata/*.py"}, program: cluster.QuickCuts,
+			helpers: map[string]string{"testing/cluster/quick_cuts.go": givenQuickCuts},
+		},
 		"libraries": {dir: "testing/internal/libraries", files: []string{"*_test.go"}, program: cluster.Binary, inProcess: true},
 	}
 }

@@ -119,6 +119,11 @@ func (s suite) compile(t *testing.T, workspace string) string {
 		}
 	}
 
+	for name, text := range s.helpers {
+		added[name] = filepath.Join(workspace, filepath.Base(name))
+		must(t, os.WriteFile(added[name], []byte(text), 0o644))
+	}
+
 	overlay := filepath.Join(workspace, "overlay.json")
 	encoded, err := json.Marshal(map[string]any{"Replace": added})
 	must(t, err)
