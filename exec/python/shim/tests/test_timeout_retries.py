@@ -10,7 +10,7 @@ from contextlib import redirect_stderr, suppress
 
 from tests.test_choices import HOUR, OnANode
 from valstorm import Fail, Retry, Snooze, aio, run, sleep, step
-from valstorm.testing import play
+from valstorm.testing import PlayFailed, play
 
 
 class Retries(OnANode):
@@ -64,7 +64,7 @@ class Retries(OnANode):
 
 class Tasks(Retries):
     def test_the_code_may_raise_the_timeout_or_another_exception(self):
-        for error in (None, RuntimeError("slow"), Retry(), Snooze(after="1m")):
+        for error in (None, RuntimeError("slow"), Retry()):
             with self.subTest(error):
                 played = self.check(self.alerting(self.fetch, error), "rows", ["fetch", "alert", "fetch", "save"])
                 self.assertEqual(list(played.steps), ["fetch", "alert", "fetch (try 2)", "save", "sleep"])
@@ -182,15 +182,69 @@ class Tasks(Retries):
         self.check(execute, "list price", ["fetch", "list price"])
         self.assertIn("keeps the timeout", self.output)
 
-    def test_so_does_an_accident_in_the_handler(self):
+    def test_so_does_an_interruption_of_the_handler(self):
+        def pay():
+            raise ConnectionError
+
         async def execute(_):
             try:
                 return await self.fetch()
             except asyncio.TimeoutError:
-                await self.note("fallback")
-                return 1 / (run.attempt - 1)
+                await self.note("order")
+                if self.is_slow() and how == "helper":
+                    pay()
+                if self.is_slow() and how == "snooze":
+                    raise Snooze(after="1m")
+                return await asyncio.wait_for(asyncio.sleep(HOUR * self.is_slow(), "paid"), self.limit())
 
-        self.check(execute, 1, ["fetch", "fallback"])
+        for how in ("helper", "snooze", "timeout"):
+            with self.subTest(how):
+                self.check(execute, "paid", ["fetch", "order"])
+
+    def test_a_step_of_the_handler_does_not_stand_for_another_function(self):
+        async def execute(_):
+            try:
+                await self.fetch()
+            except asyncio.TimeoutError:
+                await aio.step("status", lambda: self.journal.append("failed"))
+                raise
+            await aio.step("status", lambda: self.journal.append("done"))
+
+        self.check(execute, None, ["fetch", "failed", "fetch", "done"])
+
+    def test_a_loop_that_has_continued_bills_nobody_twice(self):
+        async def execute(_):
+            errors = []
+            for customer in "abc":
+                try:
+                    if customer == "a":
+                        await self.fetch()
+                    await self.note(customer, name=name.format(customer))
+                except asyncio.TimeoutError as error:
+                    errors.append(error)
+            if errors:
+                raise errors[0]
+
+        name = "bill {}"
+        self.check(execute, None, ["fetch", "b", "c", "fetch", "a"])
+
+        name = "bill"
+        with self.assertRaisesRegex(PlayFailed, '"bill" has finished after a timeout'):
+            self.check(execute, None, [])
+        self.assertEqual(self.journal, ["fetch", "b", "c", "fetch"])
+
+    @unittest.skipIf(sys.version_info < (3, 11), "needs asyncio.TaskGroup")
+    def test_the_steps_that_a_task_group_has_canceled_run_again(self):
+        async def execute(_):
+            try:
+                async with asyncio.TaskGroup() as group:
+                    group.create_task(aio.step("other", self.load, "other"))
+                    group.create_task(self.fetch())
+            except Exception:
+                await self.note("alert")
+                raise
+
+        self.check(execute, None, ["other", "fetch", "alert", "other", "fetch"])
 
 
 class Threads(Retries):

@@ -6,8 +6,8 @@ import threading
 from contextvars import ContextVar
 from typing import Any, Protocol
 
-from valstorm._replay import choices, inputs
-from valstorm._replay.expiries import REVOKED, Expiries
+from valstorm._replay import choices
+from valstorm._replay.expiries import REVOKED, Expiries, Use
 from valstorm._replay.failures import CANCELED, Failures, Message
 from valstorm._replay.jobs import Job, Jobs, key_of
 from valstorm._replay.order import Order
@@ -20,8 +20,8 @@ WARNINGS_MAX = 3  # of one attempt; each step of a loop may have the same cause
 NAMES_MAX = 5  # of steps in one warning
 
 TIMEOUT_KEPT = (
-    "a retry keeps the timeout after which the code has continued: "
-    "if it should try that work again, raise within the except block, or from the TimeoutError"
+    "the next attempt keeps the timeout after which the code has continued, and so does a rerun with keep_steps: "
+    "to try that work again, raise the TimeoutError that the code has caught, or another exception from it"
 )
 TIMEOUT_REVOKED = (
     "a retry tries the timed-out work again, and does not undo or repeat %s: "
@@ -145,15 +145,24 @@ class Attempt:
         name = self.expiries.journal_name(name)
         return name in self.stored or name in self.optional or name in self.canceled
 
-    def journal_name(self, name: str, kind: str, given: dict[str, Any]) -> str:
-        """The name under which a step is stored. The handler of a revoked timeout may have used it for another one."""
-        earlier = self.optional.get(self.expiries.journal_name(name))
-        if earlier:
-            differs = kind in ("sleep", "wait_for") or inputs.changed(given, earlier.get("fingerprint", 0))
-            if earlier["kind"] != kind or differs and self.expiries.is_outside_its_handler(earlier["name"]):
-                self.expiries.rename(self.jobs.current(), name)
+    def reconcile(self, name: str, kind: str, use: Use) -> bool:
+        """Compares a step with the one that had its name after a revoked timeout. If that one belongs to the timeout's
+        handler, this frees the name. Returns False if neither skipping nor running the step is safe."""
+        step = self.optional.get(self.expiries.journal_name(name))
+        if not step:
+            return True
 
-        return self.expiries.journal_name(name)
+        uses = self.expiries.optional
+        earlier = uses[key_of("step", step["name"])]
+        if not earlier.handler:
+            return earlier.call == use.call
+        if earlier.handler == use.handler or earlier.call == use.call and kind not in ("sleep", "wait_for"):
+            return True
+        if any(uses[key_of("step", other)] == Use(use.call) for other in self.optional):  # it had another number
+            return False
+
+        self.expiries.rename(self.jobs.current(), name)
+        return True
 
     def note_exception(self, error: BaseException, outcome: Message) -> None:
         """Call it if execute has raised. It adds the count of tries to the outcome if it revokes a timeout."""
@@ -163,7 +172,7 @@ class Attempt:
 
         expiries = self.expiries.behind(error)
         if not expiries:
-            if self.expiries.has_stored() and not outcome["snooze"]:
+            if self.expiries.has_stored():
                 self.warn(TIMEOUT_KEPT)
             return
 
@@ -220,7 +229,7 @@ class Attempt:
             elif step.get("error", {}).get("type") == CANCELED["type"]:
                 self.canceled.add(name)
             elif name:
-                place = self.optional if self.expiries.is_optional(key) else self.stored
+                place = self.optional if key in self.expiries.optional else self.stored
                 place[name] = step
                 self._add_turn(name, key, main=not step.get("thread"))
 
@@ -230,5 +239,5 @@ class Attempt:
     def _add_turn(self, name: str, key: str, main: bool) -> None:
         self.order.stored = self.order.add(main)
         self.turns[name] = self.order.stored
-        if self.expiries.is_optional(key):  # no later turn waits for it
+        if key in self.expiries.optional:  # no later turn waits for it
             self.order.returned(self.order.stored)

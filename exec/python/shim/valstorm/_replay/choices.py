@@ -15,6 +15,7 @@ Topics = dict[str, dict[str, Any]]
 PREFIX = "choices\t"  # begins the names of the entries; the name of a step has no tab
 ENTRIES_MAX = 1000  # the node has the same limits
 BYTES_MAX = 64 << 10
+SPARE_BYTES = 1 << 10
 POLLS_MIN = 3  # a future that is asked about this often is being polled
 
 
@@ -56,6 +57,11 @@ class Choices:
 
         if not fields.items() <= self.journaled.get(topic, {}).items():
             self.note(asker, topic, fields)
+
+    def has_room(self, topics: Topics) -> bool:
+        """Whether one more entry can store all these topics, beside the counts of tries."""
+        fits = self._bytes + len(compact(topics)) + SPARE_BYTES <= BYTES_MAX
+        return fits and self._number < ENTRIES_MAX and self._lost.isdisjoint(topics)
 
     def store_before(self, job: Job, store: Callable[[str, Topics], bool], only: tuple[str, ...]) -> bool:
         """Stores the new choices if the next step of a job may depend on them. Returns False if some had no room."""

@@ -18,6 +18,7 @@ from valstorm import _steps
 from valstorm._frames import is_library_file, is_own_file
 from valstorm._replay import starts
 from valstorm._replay.attempt import Attempt
+from valstorm._replay.expiries import carrying
 from valstorm._replay.pause import Pause
 from valstorm._replay.timeouts import Timeout
 from valstorm._replay.watch import Watch
@@ -106,7 +107,8 @@ def _completed(fs: Iterable[Any], timeout: float | None, record: bool) -> Iterat
             if not watch.taken:
                 watch.pause.block(watch.choose(FIRST_COMPLETED, record))
             if not watch.taken:
-                raise watch.timed_out(futures.TimeoutError("%d (of %d) futures unfinished" % (len(watch.left), count)))
+                message = "%d (of %d) futures unfinished" % (len(watch.left), count)
+                raise carrying(futures.TimeoutError(message), watch.expiry)
             yield watch.taken.popleft()
 
 
@@ -164,7 +166,7 @@ class CompletedTasks:
             if not self._watch.taken:
                 await self._watch.pause.suspend(self._watch.choose(FIRST_COMPLETED, self._record))
             if not self._watch.taken:
-                raise self._watch.timed_out(asyncio.TimeoutError())
+                raise carrying(asyncio.TimeoutError(), self._watch.expiry)
             return self._watch.taken.popleft()
 
 
@@ -231,7 +233,7 @@ def _letting_steps_end(run: Callable[..., Any]) -> Callable[..., Any]:
 def _await_in_time(attempt: Attempt, future: Any, timeout: float | None) -> None:
     watch = _watch_one(attempt, future, timeout)
     if not watch.taken:
-        raise watch.timed_out(futures.TimeoutError())
+        raise carrying(futures.TimeoutError(), watch.expiry)
 
 
 def _watch_one(attempt: Attempt, future: Any, timeout: float | None) -> Watch:

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import sys
 from itertools import count
+from opcode import opmap
 from typing import Iterator, NamedTuple, TypedDict
 
 from valstorm._replay.choices import Choices, Topics
-from valstorm._replay.failures import is_raised_by_code
 from valstorm._replay.jobs import Job, key_of
+from valstorm._retry import Snooze
 
 # Topics of choices, by the keys of steps.
 RENAMED = "renamed"  # the number of the try that a step's name now means
-OPTIONAL = "optional"  # has followed a revoked timeout; true if that was in a handler of an exception
+OPTIONAL = "optional"  # the Use of a step that has followed a revoked timeout
 
 REVOKED = -1  # in place of the number of an expiry
 
@@ -25,12 +26,13 @@ class Expiry(TypedDict):
     topic: str
     time: int
     revocation: Topics  # replaces its choices
-    canceled: list[str]  # the names of the steps that it has canceled
 
 
-class Turn(NamedTuple):
-    time: int
-    in_handler: bool
+class Use(NamedTuple):
+    """What the code means by the name of a step."""
+
+    call: str = ""  # a checksum of the function and its arguments
+    handler: str = ""  # the topic of the timeout in whose except or finally block the step is
 
 
 class Expiries:
@@ -38,15 +40,17 @@ class Expiries:
 
     def __init__(self, choices: Choices, main: Job) -> None:
         self.amended: tuple[str, ...] = ()  # the topics that a revocation has changed
+        self.optional = {key: Use(*use) for key, use in choices.stored.get(OPTIONAL, {}).items()}
+        self.clock = count()
+
         self._choices = choices
         self._main = main
         self._tries = dict(choices.stored.get(RENAMED, {}))
-        self._optional = choices.stored.get(OPTIONAL, {})
 
-        self._clock = count()
-        self._latest: dict[Job, Expiry] = {}
+        self._latest: dict[Job, int] = {}  # when a timeout of each job has last expired
         self._timeouts: dict[str, int] = {}  # when each has expired, by its topic
-        self._steps: dict[str, Turn] = {}  # that have returned
+        self._returned: dict[str, tuple[int, Use]] = {}  # by the names of steps
+        self._canceled: dict[str, int] = {}  # when each step was canceled, or the timeout around it has expired
 
     def journal_name(self, name: str) -> str:
         """Names are unique in the journal, so each further try of a stored step needs its own."""
@@ -59,89 +63,103 @@ class Expiries:
         self._tries[key] = self._tries.get(key, 1) + 1
         self._choices.note(job, RENAMED, {key: self._tries[key]})
 
-    def is_optional(self, key: str) -> bool:
-        """Whether a replay may pass a step or a timeout by."""
-        return key in self._optional
-
-    def is_outside_its_handler(self, name: str) -> bool:
-        """Whether an optional step has run in an except or a finally block, and the caller is in neither."""
-        return bool(self._optional.get(key_of("step", name))) and not in_handler()
+    def handler(self) -> str:
+        """The topic of the timeout whose exception the caller is handling, or ""."""
+        return next((expiry["topic"] for expiry in self._causes(sys.exc_info()[1])), "")
 
     def note_expiry(self, job: Job, topic: str, others: Topics | None = None) -> Expiry:
-        void = {topic: {"expired": REVOKED}}
-        expiry = Expiry(topic=topic, time=next(self._clock), revocation={**void, **(others or {})}, canceled=[])
-        self._latest[job] = expiry
-        self._timeouts[topic] = expiry["time"]
-        return expiry
+        time = next(self.clock)
+        self._latest[job] = time
+        self._timeouts[topic] = time
+        return Expiry(topic=topic, time=time, revocation={topic: {"expired": REVOKED}, **(others or {})})
 
-    def note_cancellation(self, jobs: list[Job], name: str) -> None:
-        expiries = [self._latest[job] for job in jobs if job in self._latest]
-        if expiries:
-            max(expiries, key=lambda expiry: expiry["time"])["canceled"].append(name)
+    def note_cancellation(self, name: str, jobs: list[Job], began: int) -> None:
+        expired = max((self._latest.get(job, 0) for job in jobs), default=0)
+        self._canceled[name] = expired if expired > began else next(self.clock)
 
-    def note_return(self, name: str, in_handler: bool) -> None:
-        if self._timeouts:
-            self._steps[name] = Turn(next(self._clock), in_handler)
+    def note_return(self, name: str, use: Use) -> None:
+        self._returned[name] = (next(self.clock), use)
 
     def has_stored(self) -> bool:
         return not self._choices.journaled.keys().isdisjoint(list(self._timeouts))
 
     def behind(self, error: BaseException) -> list[Expiry]:
         """The stored timeouts that have caused an exception, oldest first."""
-        found = [getattr(cause, _ATTRIBUTE) for cause in _causes(error) if _ATTRIBUTE in vars(cause)]
-        stored = [expiry for expiry in found if expiry["topic"] in self._choices.journaled]
+        stored = [expiry for expiry in self._causes(error) if expiry["topic"] in self._choices.journaled]
         return sorted(stored, key=lambda expiry: expiry["time"])
 
     def revoke(self, expiries: list[Expiry], canceled: set[str]) -> list[str]:
         """`canceled` names the steps that the journal has as canceled. Returns the steps that become optional."""
+        since = expiries[0]["time"]
         topics: Topics = {}
         for expiry in reversed(expiries):  # of two questions in one topic, the earlier counts
             topics.update(expiry["revocation"])
-            for name in expiry["canceled"]:
-                if self.journal_name(name) in canceled:
-                    self.rename(self._main, name)
 
-        since = expiries[0]["time"]
-        steps = {name: turn for name, turn in self._steps.copy().items() if turn.time > since}
-        topics[OPTIONAL] = {key_of("step", name): turn.in_handler for name, turn in steps.items()}
-        for topic, time in self._timeouts.copy().items():
-            if time > since and topic in self._choices.journaled and topic not in topics:
-                topics[OPTIONAL][topic] = False
+        kept = {time: topic for topic, time in self._timeouts.copy().items() if time > since and topic not in topics}
+        freed = (name for name, time in self._canceled.copy().items() if time >= since and time not in kept)
+        keys = [key_of("step", name) for name in freed if self.journal_name(name) in canceled]
+        topics[RENAMED] = {key: self._tries.get(key, 1) + 1 for key in keys}
+
+        steps = {name: use for name, (time, use) in self._returned.copy().items() if time > since}
+        optional = {key_of("step", name): use for name, use in steps.items()}
+        optional.update((topic, Use()) for topic in kept.values() if topic in self._choices.journaled)
+        topics[OPTIONAL] = {key: list(use) for key, use in optional.items() if key not in self.optional}
+
+        if not self._choices.has_room(topics):  # with a part of them, steps would get each other's results
+            return []
 
         for topic, fields in topics.items():
             self._choices.replace(self._main, topic, fields)
 
-        self.amended = (RENAMED, *topics)
+        self.amended = tuple(topics)
         return list(steps)
 
+    def _causes(self, error: BaseException | None) -> Iterator[Expiry]:
+        """The timeouts for which the code has raised an exception. Any other exception in a handler may interrupt a
+        fallback, which a retry must finish."""
+        seen = set()
+        left = [error]
+        while left:
+            cause = left.pop()
+            if cause is None or id(cause) in seen:
+                continue
 
-def carrying(error: Exception, expiry: Expiry) -> Exception:
+            seen.add(id(cause))
+            left.append(cause.__cause__)
+            if _is_raised_by_handler(cause) and not isinstance(cause, Snooze):
+                left.append(cause.__context__)
+            if sys.version_info >= (3, 11) and isinstance(cause, BaseExceptionGroup):  # noqa: F821
+                left.extend(cause.exceptions)
+
+            if expiry := vars(cause).get(_ATTRIBUTE):
+                yield expiry
+                left.append(self._timeout_before(cause, expiry))
+
+    def _timeout_before(self, error: BaseException, expiry: Expiry) -> BaseException | None:
+        """The timeout in whose handler another one has expired, unless a step has finished between them."""
+        handled = error.__context__
+        if handled and handled is error.__cause__:  # the CancelledError of asyncio
+            handled = handled.__context__
+
+        earlier = getattr(handled, "__dict__", {}).get(_ATTRIBUTE)
+        if not earlier or any(earlier["time"] < time < expiry["time"] for time, _ in self._returned.copy().values()):
+            return None
+        return handled
+
+
+def carrying(error: Exception, expiry: Expiry | None) -> Exception:
     """Returns the exception for a timeout, with what is needed to revoke that."""
     setattr(error, _ATTRIBUTE, expiry)
     return error
 
 
-def in_handler() -> bool:
-    return sys.exc_info()[1] is not None
-
-
-def _causes(error: BaseException) -> Iterator[BaseException]:
-    """An exception, and those for which the code has raised it. An accident in a handler is no such decision: the
-    handler may have begun a fallback, which a retry must finish."""
-    seen = set()
-    left: list[BaseException | None] = [error]
-    while left:
-        cause = left.pop()
-        if cause is None or id(cause) in seen:
-            continue
-
-        seen.add(id(cause))
-        yield cause
-
-        left.append(cause.__cause__)
-        if _ATTRIBUTE in vars(cause) or is_raised_by_code(cause):
-            left.append(cause.__context__)
-        if _ATTRIBUTE in vars(cause) and cause.__cause__:  # its CancelledError stands before the handled exception
-            left.append(cause.__cause__.__context__)
-        if sys.version_info >= (3, 11) and isinstance(cause, BaseExceptionGroup):  # noqa: F821
-            left.extend(cause.exceptions)
+def _is_raised_by_handler(error: BaseException) -> bool:
+    """Whether an exception comes from a raise statement in the function that has caught its context."""
+    caught = getattr(error.__context__, "__traceback__", None)
+    trace = error.__traceback__
+    while caught and trace:
+        frame = trace.tb_frame
+        if frame is caught.tb_frame and frame.f_code.co_code[trace.tb_lasti] == opmap["RAISE_VARARGS"]:
+            return True
+        trace = trace.tb_next
+    return False

@@ -58,7 +58,7 @@ class Failures:
         stored steps for other futures after it."""
         self.canceled = []
         for failure in _step_failures(error):
-            if self.can_store and failure.step in self.replayed - self._caught and not is_raised_by_code(failure):
+            if self.can_store and failure.step in self.replayed - self._caught and not _is_raised_again(failure):
                 self._choices.note(self._main, UNCAUGHT, {failure.step: True})
 
     def conclude(self, parallel: bool, store: Callable[[Message], object]) -> Message | None:
@@ -105,8 +105,8 @@ def _step_failures(error: BaseException | None) -> Iterator[StepFailed]:
         error = error.__context__
 
 
-def is_raised_by_code(error: BaseException) -> bool:
-    """Whether a raise statement of the user's code names an exception."""
+def _is_raised_again(error: BaseException) -> bool:
+    """Whether the code has kept an exception in a variable, and raised it later."""
     trace = error.__traceback__
     while trace:
         code = trace.tb_frame.f_code

@@ -55,6 +55,17 @@ def given(function: Callable[..., Any], args: Any, kwargs: Any, variables: bool)
     return found
 
 
+def name_of(function: Any) -> str:
+    """Tells functions apart, also after their code has moved. A lambda is known by the names and strings in it."""
+    while isinstance(function, partial):
+        function = function.func
+
+    if isinstance(function, FunctionType) and function.__name__ == "<lambda>":
+        code = function.__code__
+        return " ".join([*code.co_names, *(value for value in code.co_consts if isinstance(value, str))])
+    return function if isinstance(function, str) else str(getattr(function, "__name__", ""))
+
+
 def fingerprint(values: dict[str, Any]) -> int:
     """Has the sum of the values' checksums, and that sum weighted by their places. 0 if there are no values."""
     checksums = [crc32(_short(value, PARTS_MAX).encode()) for value in values.values()]
@@ -62,9 +73,11 @@ def fingerprint(values: dict[str, Any]) -> int:
     return FINGERPRINT | sum(checksums) % PRIME << 16 | weighted % PRIME if values else 0
 
 
-def changed(values: dict[str, Any], stored: int) -> str:
+def changed(values: dict[str, Any], now: int, stored: int) -> str:
     """Names what differs from a stored fingerprint, or "". The changes of its sums tell the place of one value."""
-    now = fingerprint(values) if stored >> 32 == 1 and values else stored
+    if stored >> 32 != 1 or not values:
+        return ""
+
     total = (now >> 16) - (stored >> 16)
     weighted = now % (1 << 16) - stored % (1 << 16)
     names = (name for place, name in enumerate(values, 1) if (place * total - weighted) % PRIME == 0)

@@ -12,8 +12,9 @@ from valstorm._hooks import in_hook
 from valstorm._json import decode, encode
 from valstorm._replay import fan_out, inputs, starts, timeouts
 from valstorm._replay.attempt import Attempt, Worker, within
+from valstorm._replay.expiries import Use
 from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_failure, mismatch
-from valstorm._replay.jobs import Job
+from valstorm._replay.jobs import Job, key_of
 from valstorm._replay.loops import Loops
 from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
 from valstorm._replay.work import Work
@@ -25,6 +26,10 @@ HANDED_BACK = {"kind": "handed_back"}  # the end of an attempt whose executor is
 CHANGED = (
     'the finished %s "%s" now gets another value for %s: it does not run again, so later steps may not match it; '
     "put clocks, random numbers and what the code reads into steps, and sort lists that threads fill"
+)
+OUTDATED = (
+    'the %s "%s" has finished after a timeout, and the retry now asks it for other work, which is not done: '
+    "do that by hand; in the code, put the timeout inside its step, and the element of a loop into each step's name"
 )
 STUCK = "the code waits for a future that had ended here, and now cannot end: put locks and events into steps"
 NO_ROOM = "the run has no room to store more races of futures, so a replay may see another order: put them into steps"
@@ -77,7 +82,7 @@ class Steps:
         attempt = self._begin()
         try:
             main = self._in_main_thread()
-            work = self._find(attempt, name, "step", main, inputs.given(function, args, kwargs, variables=main))
+            work = self._find(attempt, name, "step", main, function, inputs.given(function, args, kwargs, main))
             if work.name in attempt.canceled:
                 return {"name": work.name, "error": CANCELED}
 
@@ -99,12 +104,12 @@ class Steps:
             await timeouts.before_step(attempt, name)
 
             main = asyncio.current_task() is self.task
-            work = self._find(attempt, name, "step", main, inputs.given(function, args, kwargs, variables=main))
+            work = self._find(attempt, name, "step", main, function, inputs.given(function, args, kwargs, main))
             if work.name in attempt.canceled:
                 try:
                     await pause.suspend(attempt.order.until(lambda: False))  # until the code cancels it again
                 finally:
-                    attempt.expiries.note_cancellation(work.jobs, work.first_name)
+                    attempt.expiries.note_cancellation(work.first_name, work.jobs, work.began)
                 return {"name": work.name, "error": CANCELED}
 
             if not work.stored:
@@ -149,7 +154,8 @@ class Steps:
         if not self._in_main_thread():
             raise RuntimeError("only the main thread can wait: call %s there" % wait["kind"])
         try:
-            work = self._find(attempt, name, wait["kind"], True, {"its data": wait["calls"]} if "calls" in wait else {})
+            given = {"its data": wait["calls"]} if "calls" in wait else {}
+            work = self._find(attempt, name, wait["kind"], True, wait.get("function"), given)
             stored = work.stored
             if not stored:
                 self._store_before(work)
@@ -224,7 +230,7 @@ class Steps:
                 starts.follow()
             return self.attempt
 
-    def _find(self, attempt: Attempt, name: str, kind: str, main: bool, given: dict[str, Any]) -> Work:
+    def _find(self, attempt: Attempt, name: str, kind: str, main: bool, function: Any, given: Message) -> Work:
         """Gives a step the name that it has in this run, and looks it up. Only main steps have an order."""
         outer = attempt.outer()
         if outer and outer.thread == threading.get_ident():
@@ -232,9 +238,15 @@ class Steps:
         if attempt.ending is not None and not outer:
             raise Leave
 
+        fingerprint = inputs.fingerprint(given)
+        use = Use(key_of(kind, name, inputs.name_of(function), fingerprint), attempt.expiries.handler())
+
         with self.lock:
             first_name = attempt.take_name(name, main)
-            name = attempt.journal_name(first_name, kind, given)
+            if not attempt.reconcile(first_name, kind, use):
+                self._fail(attempt, "ReplayDiffers", OUTDATED % (kind, first_name))
+
+            name = attempt.expiries.journal_name(first_name)
             optional = attempt.optional.pop(name, None)
             stored = optional or attempt.stored.get(name)
             expected = attempt.next_stored()
@@ -263,16 +275,12 @@ class Steps:
         if stored and main:
             attempt.now = stored["finished"]
 
-        work = Work(self, attempt, first_name, main, stored)
-        self._check(work, given)
+        work = Work(self, attempt, first_name, main, stored, use)
+        if not stored:
+            work.fields["fingerprint"] = fingerprint
+        elif changed := inputs.changed(given, fingerprint, stored.get("fingerprint", 0)):
+            attempt.warn(CHANGED % (kind, name, changed))
         return work
-
-    def _check(self, work: Work, given: dict[str, Any]) -> None:
-        """Gives a new step its fingerprint. Warns if a stored one had other arguments."""
-        if not work.stored:
-            work.fields["fingerprint"] = inputs.fingerprint(given)
-        elif changed := inputs.changed(given, work.stored.get("fingerprint", 0)):
-            work.attempt.warn(CHANGED % (work.stored["kind"], work.name, changed))
 
     def _after_replay(self, work: Work, pause: Pause) -> Pauses:
         """A new step of a thread waits until the stored ones have returned: one of them may make the code cancel it."""
@@ -332,7 +340,7 @@ class Steps:
         with self.lock:
             if is_canceled:
                 attempt.failures.canceled.append((work.jobs[0], work.fields))
-                attempt.expiries.note_cancellation(work.jobs, work.first_name)
+                attempt.expiries.note_cancellation(work.first_name, work.jobs, work.began)
                 return False
 
             attempt.failures.failed.append((work.fields, failure))
@@ -408,7 +416,7 @@ class Steps:
 
         yield from attempt.order.turn(attempt.turns[work.name], pause)
         attempt.latest = work.name
-        attempt.expiries.note_return(work.name, work.in_handler)
+        attempt.expiries.note_return(work.name, work.use)
         if "error" in work.stored and work.fields["thread"]:
             attempt.failures.replayed.add(work.name)
 

@@ -16,7 +16,7 @@ from valstorm import _steps
 from valstorm._frames import is_own_file
 from valstorm._replay.attempt import OLD_TIMEOUT, Attempt
 from valstorm._replay.choices import Questions
-from valstorm._replay.expiries import carrying
+from valstorm._replay.expiries import Expiry
 from valstorm._replay.jobs import Job, is_of_step
 from valstorm._replay.pause import POLL, SLOW_POLL, Pause, Pauses
 
@@ -33,9 +33,9 @@ class Watch:
         self._deadline = None if timeout is None else time.monotonic() + timeout
         self._cutoff = math.inf  # after a timeout that 0.5.0 has stored, only steps up to this number count
         self.taken: deque[Any] = deque()
+        self.expiry: Expiry | None = None  # of a recorded question that has timed out
 
         self._asker = attempt.jobs.current()
-        self._questions: Questions | None = None  # if they are recorded
         self._has_timeout = bool(timeout)  # a mere look has none
         jobs = [(future, attempt.jobs.of(future)) for future in futures]
         self.left = dict(sorted(jobs, key=lambda pair: pair[1].number))
@@ -52,15 +52,6 @@ class Watch:
     def close(self) -> None:
         for future in self.left:
             _listeners[future].discard(self._tell)
-
-    def timed_out(self, error: Exception) -> Exception:
-        """Returns the exception with which the code learns that its last question has timed out."""
-        questions = self._questions
-        if questions is None:
-            return error
-
-        expiry = self._attempt.expiries.note_expiry(self._asker, questions.expiry_topic, questions.revocation())
-        return carrying(error, expiry)
 
     def _collect(self) -> dict[Any, Job]:
         while self._ended:
@@ -95,11 +86,17 @@ class Watch:
         if record and (until != ALL_COMPLETED or self._deadline is not None):
             questions = self._attempt.questions.get(self._asker) or Questions(self._attempt.choices, self._asker)
             self._attempt.questions[self._asker] = questions
-            self._questions = questions
-            repeated = yield from self._repeat(questions, until)
-            if repeated:
-                return
 
+        repeated = questions and (yield from self._repeat(questions, until))
+        if not repeated:
+            yield from self._answer(questions, until, record, follow_journal)
+
+        if questions and self._has_timeout and not self._is_over(until):
+            revocation = questions.revocation()
+            self.expiry = self._attempt.expiries.note_expiry(self._asker, questions.expiry_topic, revocation)
+
+    def _answer(self, questions: Questions | None, until: str, record: bool, follow_journal: bool) -> Pauses:
+        """Takes the futures for a question that has no stored answer."""
         known = len(self.taken)
         is_upgrading = not self._attempt.failures.can_store
         if not record or follow_journal and (is_upgrading or self._has_stored_steps()):

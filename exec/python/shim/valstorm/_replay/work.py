@@ -7,7 +7,7 @@ import threading
 from typing import Any, Protocol
 
 from valstorm._replay.attempt import Attempt, within
-from valstorm._replay.expiries import in_handler
+from valstorm._replay.expiries import Use
 from valstorm._replay.failures import Message
 
 
@@ -22,7 +22,7 @@ class Owner(Protocol):
 class Work:
     """A step that the code has come to. If it is not stored yet, "with" encloses its function, and stores `value`."""
 
-    def __init__(self, steps: Owner, attempt: Attempt, name: str, main: bool, stored: Message | None) -> None:
+    def __init__(self, steps: Owner, attempt: Attempt, name: str, main: bool, stored: Message | None, use: Use) -> None:
         self.steps = steps
         self.attempt = attempt
         self.first_name = name  # the same in each try
@@ -30,7 +30,8 @@ class Work:
         self.stored = stored or {}
         self.fields: Message = {"name": self.name, "thread": not main}
 
-        self.in_handler = in_handler()
+        self.use = use
+        self.began = next(attempt.expiries.clock)
         self.thread = threading.get_ident()
         self.outer = within.get()
         self.ended: asyncio.Event | None = None  # of a step that is awaited
