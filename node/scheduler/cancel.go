@@ -105,6 +105,7 @@ func (t *attempts) cancel(request cancelRequest, run string) (over <-chan struct
 		return nil, Result{Err: err}
 	}
 
+	request.by.Functions = nil // the end of the attempt is decided in this user's name, and is no request of the token
 	t.stop(a, request)
 	return a.over, Result{}
 }

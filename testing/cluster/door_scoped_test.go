@@ -60,7 +60,10 @@ func TestTokensDoNotReachOtherWorkAtAnyListener(t *testing.T) {
 	if status := d.do("run.get", run)["status"]; status != "Processing" {
 		t.Errorf("the run is %s, want Processing", status)
 	}
-	d.send("POST /api/run/cancel", run, bearer(d.admin)...) // or the shutdown would wait for it
+
+	forPay := d.do("user.token_create", `{"id":"shop","functions":["pay"]}`)["token"]
+	d.send("POST /api/run/cancel", run, bearer(forPay)...) // on a busy machine, it responds before the run has ended
+	wait.Until(t, "a token for its function has canceled the run", func() bool { return d.do("run.get", run)["status"] == "Canceled" })
 
 	// 3. It does not share the cached responses of its user.
 	d.send("POST /api/item/list", "{}", append(bearer(d.admin), web.HeaderSeq, "0")...)

@@ -5,8 +5,11 @@
 package canvas
 
 import (
+	"bytes"
+	"compress/zlib"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -97,8 +100,11 @@ func readMessage(data []byte) (message, error) {
 }
 
 func (m *message) readBody() error {
-	if m.Type != "application/json" || m.Encoding != "utf-8" || m.Headers["compression"] != nil {
-		return errors.New("its body is compressed or is not JSON")
+	if m.Type != "application/json" || m.Encoding != "utf-8" {
+		return errors.New("its body is not JSON")
+	}
+	if err := m.inflate(); err != nil {
+		return err
 	}
 	if m.Positional != nil || m.Args != nil || m.Kwargs != nil || m.Canvas != nil {
 		return errForm
@@ -110,6 +116,31 @@ func (m *message) readBody() error {
 	}
 	if errors.Join(json.Unmarshal(parts[0], &m.Args), json.Unmarshal(parts[1], &m.Kwargs), json.Unmarshal(parts[2], &m.Canvas)) != nil {
 		return errForm
+	}
+	return nil
+}
+
+// inflatedBytesMax bounds the work for one message in the leader's loop.
+const inflatedBytesMax = 4 << 20
+
+// inflate undoes zlib, with which the transport compresses a message that is too large for an item.
+func (m *message) inflate() error {
+	method := m.Headers["compression"]
+	if method == nil {
+		return nil
+	}
+
+	reader, err := zlib.NewReader(bytes.NewReader(m.Body))
+	if err != nil || method != "application/x-gzip" { // kombu's name for zlib
+		return errors.New("its body has another compression than zlib")
+	}
+
+	m.Body, err = io.ReadAll(io.LimitReader(reader, inflatedBytesMax+1))
+	if err != nil {
+		return errForm
+	}
+	if len(m.Body) > inflatedBytesMax {
+		return fmt.Errorf("its body has more than %d MiB", inflatedBytesMax>>20)
 	}
 	return nil
 }

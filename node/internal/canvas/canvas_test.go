@@ -1,12 +1,25 @@
 package canvas_test
 
 import (
+	"bytes"
+	"compress/zlib"
 	"encoding/base64"
 	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/internal/canvas"
 )
+
+// compressed returns a message with the task a, and an argument of a size.
+func compressed(size int) string {
+	var body bytes.Buffer
+	writer := zlib.NewWriter(&body)
+	_, _ = writer.Write([]byte(`[["` + strings.Repeat("x", size) + `"], {}, {"chain": ["a"]}]`)) // a buffer takes all
+	_ = writer.Close()
+
+	return `{"_celery":{"content_encoding":"utf-8","content_type":"application/json","headers":{"compression":"application/x-gzip"},` +
+		`"body":"` + base64.StdEncoding.EncodeToString(body.Bytes()) + `"}}`
+}
 
 func TestTheTasksOfAMessage(t *testing.T) {
 	const unknown = "?"
@@ -30,6 +43,8 @@ func TestTheTasksOfAMessage(t *testing.T) {
 		"a later built-in task": {"f", link(`{"task":"celery.map"}`), unknown},
 		"a canvas in headers":   {"f", `{"_celery":{"headers":{"chain":["a"]}}}`, "a"},
 		"a body of JSON":        {"f", opaque("application/json"), "a"},
+		"a large body":          {"f", compressed(1 << 20), "a"},
+		"too large a body":      {"f", compressed(4 << 20), unknown},
 		"a pickle":              {"f", opaque("application/x-python-serialize"), unknown},
 		"the end of a chord":    {"celery.chord_unlock", `{"x":"g","y":{"task":"a"},"_celery":{"id":"1","positional":["x","y"]}}`, "a"},
 		"a map":                 {"celery.starmap", `{"task":{"task":"a"},"_celery":{"id":"1","kwargs":{"task":{"task":"b"}}}}`, "a"},
