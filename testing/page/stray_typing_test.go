@@ -189,6 +189,20 @@ func TestKeysDoNotConfirmByAccident(t *testing.T) {
 	before := u.lastEventOfUsers()
 	u.typeText("Hi all\n")
 
+	// A reason that misses its field leaves the dialog open. Neither there nor after a text do habitual keys confirm.
+	item := must(c.Items().List(patient(t), api.ItemList{}))(t).Records[0]
+	u.reopen(shownPage{"/items/" + item.ID, "Cancel…"})
+	u.click("Cancel…")
+	u.hasFocus("dialog button", "Keep")
+	u.typeText("bad address")
+	u.press("Ctrl s")
+	u.hasFocus("dialog button", "Keep")
+
+	u.press("Escape")
+	u.typeText("sorry")
+	u.sees("No field has the focus")
+	u.press("Ctrl Enter")
+
 	// A second Enter does not answer the question of a form.
 	u.reopen(shownPage{"/items?new=1", "What runs"})
 	u.choose("What runs", "greets")

@@ -2,8 +2,9 @@
 // pressed by p: the one of the row that has the focus, else the one of the page. A single key only opens a form or a
 // confirmation, and never one for all records.
 import { signal } from "@preact/signals"
+import { say } from "./parts"
 import { goBack } from "./route"
-import { isInField } from "./stray-typing"
+import { isInField, isTypingText, noteUnusedKey } from "./stray-typing"
 
 /** The open overlay: the keys, or the search for everything. */
 export const overlay = signal<"" | "keys" | "find">("")
@@ -37,6 +38,7 @@ function buttonOf(key: string): HTMLElement | null | undefined {
   const find = (within?: Element | null, name = key) => within?.querySelector<HTMLElement>(`[data-key="${CSS.escape(name)}"]:not(:disabled)`)
 
   const dialog = [...document.querySelectorAll("dialog[open]")].at(-1)
+  if (dialog && key === "Ctrl s" && !dialog.querySelector("[autofocus]")) return undefined // the habit of saving confirms nothing
   if (dialog) return find(dialog, key === "Ctrl Enter" ? "Ctrl s" : key)
 
   const focused = document.activeElement
@@ -62,7 +64,9 @@ document.addEventListener("keydown", event => {
     overlay.value = overlay.value === "find" ? "" : "find"
     return
   }
-  if (event.altKey || typing && !key.startsWith("Ctrl ") || document.querySelector("dialog[open]") && !key.startsWith("Ctrl ")) return
+  if (event.altKey || typing && !key.startsWith("Ctrl ")) return
+  if (document.querySelector("dialog[open]") && !key.startsWith("Ctrl ")) return noteUnusedKey(key)
+
   switch (key) {
     case "?": overlay.value = "keys"; break
     case "/": {
@@ -76,7 +80,9 @@ document.addEventListener("keydown", event => {
     case "k": move(-1); break
     default: {
       const button = buttonOf(key)
-      if (!button) return
+      if (!button) return noteUnusedKey(key)
+      if (isTypingText() && !key.startsWith("Ctrl ")) return say("No field has the focus. Click one to type, or press Esc to use the shortcuts.")
+
       button.click()
     }
   }

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-A5QAHUJC.js";import"./chunk-LNPFX3H5.js";import"./chunk-225DHMJJ.js";import"./chunk-GCIQHOYY.js";import"./chunk-A473YHAM.js";import"./chunk-B4OSSYWD.js";import"./chunk-QXZ5EBDZ.js";import"./chunk-GWXBOKFS.js";import"./chunk-UNZZIRIO.js";import"./chunk-U2RU6N5S.js";import"./chunk-2ZDH4GNJ.js";export{r as Items,m as Says};

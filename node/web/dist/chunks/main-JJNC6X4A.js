@@ -1,0 +1,1 @@
+import"./chunk-WF3LRTGG.js";

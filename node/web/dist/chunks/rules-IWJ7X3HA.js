@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-GFJI6P6F.js";import"./chunk-ZJ7PY2NK.js";import"./chunk-XHPU6K3M.js";import"./chunk-LQTOVWCE.js";import"./chunk-RNHXYK2Y.js";import"./chunk-QXZ5EBDZ.js";import"./chunk-GWXBOKFS.js";import"./chunk-UNZZIRIO.js";import"./chunk-U2RU6N5S.js";import"./chunk-2ZDH4GNJ.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-4QW5HYYS.js";import"./chunk-GCIQHOYY.js";import"./chunk-A473YHAM.js";import"./chunk-RNHXYK2Y.js";import"./chunk-UNZZIRIO.js";import"./chunk-U2RU6N5S.js";import"./chunk-2ZDH4GNJ.js";export{m as RunTable,r as Runs,p as Took};
