@@ -73,6 +73,8 @@ export function Output({ run }: { run: Run }) {
     await copy([...lines, ...live].map(line => lineText(line) + "\n").join(""))
     say(`${count(lines.length + live.length, "line")} copied`)
   }
+
+  if (run.automation && !lines.length) return null // an automation prints only warnings
   return <>
     <div class="pad bare output">
       <h2>Output</h2>

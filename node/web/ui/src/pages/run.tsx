@@ -80,6 +80,7 @@ function Details({ run, open }: { run: Run; open: boolean }) {
     <Failed of={run} />
     <RunFiles run={run} />
     <Steps run={run} />
+    {run.automation && may("run.logs") && <div class="sheet later"><Output key={run.id} run={run} /></div>}
     <div class={run.automation ? "later" : "two"}>
       {!run.automation && <div class="sheet">{may("run.logs") ? <Output key={run.id} run={run} /> : <div class="pad"><h2>Output</h2><Hidden /></div>}</div>}
       <div class="sheet pad">

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-3PSDRRBK.js";import"./chunk-VNCMY3XN.js";import"./chunk-K3H2WPZS.js";import"./chunk-3WULYO6O.js";import"./chunk-C6YKLBS7.js";import"./chunk-ACISZEBS.js";import"./chunk-JYPKNFXZ.js";import"./chunk-GWXBOKFS.js";import"./chunk-5CF54TUX.js";import"./chunk-TQT2YBN6.js";import"./chunk-WF3LRTGG.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-S36ZYSVY.js";

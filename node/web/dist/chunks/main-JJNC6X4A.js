@@ -1,1 +1,0 @@
-import"./chunk-WF3LRTGG.js";

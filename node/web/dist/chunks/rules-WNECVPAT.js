@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-IYBD62UA.js";import"./chunk-KCRWXZ7N.js";import"./chunk-OF35UCGN.js";import"./chunk-GVNGD5TX.js";import"./chunk-6NK2BXPF.js";import"./chunk-JYPKNFXZ.js";import"./chunk-GWXBOKFS.js";import"./chunk-5CF54TUX.js";import"./chunk-TQT2YBN6.js";import"./chunk-WF3LRTGG.js";export{r as Rules,m as counted};

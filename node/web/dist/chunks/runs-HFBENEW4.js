@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-GC3R2JMC.js";import"./chunk-3WULYO6O.js";import"./chunk-C6YKLBS7.js";import"./chunk-6NK2BXPF.js";import"./chunk-5CF54TUX.js";import"./chunk-TQT2YBN6.js";import"./chunk-WF3LRTGG.js";export{m as RunTable,r as Runs,p as Took};
