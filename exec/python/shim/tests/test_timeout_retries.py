@@ -212,6 +212,36 @@ class Tasks(Retries):
 
         self.check(execute, None, ["fetch", "failed", "fetch", "done"])
 
+    def test_nor_for_another_state_of_an_object(self):
+        def save(order):
+            self.journal.append(order.getvalue())
+
+        async def execute(_):
+            try:
+                await self.fetch()
+            except asyncio.TimeoutError:
+                await aio.step("save", save, io.StringIO("failed"))
+                raise
+            finally:
+                await aio.step("release", save, io.StringIO("released"))
+            await aio.step("save", save, io.StringIO("done"))
+
+        self.check(execute, None, ["fetch", "failed", "released", "fetch", "done"])
+
+    def test_a_step_that_began_before_the_timeout_may_get_other_arguments(self):
+        async def execute(_):
+            over = asyncio.Event()
+            upload = asyncio.ensure_future(aio.step("upload", lambda _: over.wait(), run.attempt))
+            await asyncio.sleep(0)
+            try:
+                return await self.fetch()
+            finally:
+                over.set()
+                await upload
+                await self.note("release")
+
+        self.check(execute, "rows", ["fetch", "release", "fetch"])
+
     def test_a_loop_that_has_continued_bills_nobody_twice(self):
         async def execute(_):
             errors = []

@@ -7,10 +7,11 @@ from contextvars import ContextVar
 from typing import Any, Protocol
 
 from valstorm._replay import choices
-from valstorm._replay.expiries import REVOKED, Expiries, Use
+from valstorm._replay.expiries import REVOKED, Expiries
 from valstorm._replay.failures import CANCELED, Failures, Message
 from valstorm._replay.jobs import Job, Jobs, key_of
 from valstorm._replay.order import Order
+from valstorm._replay.uses import Use
 
 # 0.5.0 stored a timeout as a step. Its name has the number of the next main step, and counts the futures that waits
 # with a timeout have asked for since the last one.
@@ -155,10 +156,14 @@ class Attempt:
         uses = self.expiries.optional
         earlier = uses[key_of("step", step["name"])]
         if not earlier.handler:
-            return earlier.call == use.call
-        if earlier.handler == use.handler or earlier.call == use.call and kind not in ("sleep", "wait_for"):
+            return earlier.call in ("", use.call)
+
+        is_same = (earlier.call, earlier.site) == (use.call, use.site) and kind not in ("sleep", "wait_for")
+        if is_same or earlier.handler == use.handler:
             return True
-        if any(uses[key_of("step", other)] == Use(use.call) for other in self.optional):  # it had another number
+
+        others = (uses[key_of("step", other)] for other in self.optional)
+        if any(other.call == use.call and not other.handler for other in others):  # it had another number
             return False
 
         self.expiries.rename(self.jobs.current(), name)

@@ -5,10 +5,11 @@ from __future__ import annotations
 import sys
 from itertools import count
 from opcode import opmap
-from typing import Iterator, NamedTuple, TypedDict
+from typing import Any, Iterator, TypedDict
 
 from valstorm._replay.choices import Choices, Topics
 from valstorm._replay.jobs import Job, key_of
+from valstorm._replay.uses import Use, name_of, site_of
 from valstorm._retry import Snooze
 
 # Topics of choices, by the keys of steps.
@@ -28,13 +29,6 @@ class Expiry(TypedDict):
     revocation: Topics  # replaces its choices
 
 
-class Use(NamedTuple):
-    """What the code means by the name of a step."""
-
-    call: str = ""  # a checksum of the function and its arguments
-    handler: str = ""  # the topic of the timeout in whose except or finally block the step is
-
-
 class Expiries:
     """The timeouts that have expired in one attempt, for real or as stored, and the steps that have followed them."""
 
@@ -49,7 +43,7 @@ class Expiries:
 
         self._latest: dict[Job, int] = {}  # when a timeout of each job has last expired
         self._timeouts: dict[str, int] = {}  # when each has expired, by its topic
-        self._returned: dict[str, tuple[int, Use]] = {}  # by the names of steps
+        self._returned: dict[str, tuple[int, int, Use]] = {}  # when each step has returned, and when it began
         self._canceled: dict[str, int] = {}  # when each step was canceled, or the timeout around it has expired
 
     def journal_name(self, name: str) -> str:
@@ -63,9 +57,14 @@ class Expiries:
         self._tries[key] = self._tries.get(key, 1) + 1
         self._choices.note(job, RENAMED, {key: self._tries[key]})
 
-    def handler(self) -> str:
-        """The topic of the timeout whose exception the caller is handling, or ""."""
-        return next((expiry["topic"] for expiry in self._causes(sys.exc_info()[1])), "")
+    def use_of(self, kind: str, name: str, function: Any, given: dict[str, Any], fingerprint: int) -> Use:
+        """Describes the step to which the caller has come. A run without expired timeouts pays nothing for it."""
+        if not self._timeouts and not self.optional:
+            return Use()
+
+        handler = next((expiry["topic"] for expiry in self._causes(sys.exc_info()[1])), "")
+        site = site_of(function, given) if handler or self.optional else ""
+        return Use(key_of(kind, name, name_of(function), fingerprint), handler, site)
 
     def note_expiry(self, job: Job, topic: str, others: Topics | None = None) -> Expiry:
         time = next(self.clock)
@@ -77,8 +76,8 @@ class Expiries:
         expired = max((self._latest.get(job, 0) for job in jobs), default=0)
         self._canceled[name] = expired if expired > began else next(self.clock)
 
-    def note_return(self, name: str, use: Use) -> None:
-        self._returned[name] = (next(self.clock), use)
+    def note_return(self, name: str, began: int, use: Use) -> None:
+        self._returned[name] = (next(self.clock), began, use)
 
     def has_stored(self) -> bool:
         return not self._choices.journaled.keys().isdisjoint(list(self._timeouts))
@@ -100,7 +99,8 @@ class Expiries:
         keys = [key_of("step", name) for name in freed if self.journal_name(name) in canceled]
         topics[RENAMED] = {key: self._tries.get(key, 1) + 1 for key in keys}
 
-        steps = {name: use for name, (time, use) in self._returned.copy().items() if time > since}
+        returned = self._returned.copy().items()
+        steps = {name: use if began > since else Use() for name, (time, began, use) in returned if time > since}
         optional = {key_of("step", name): use for name, use in steps.items()}
         optional.update((topic, Use()) for topic in kept.values() if topic in self._choices.journaled)
         topics[OPTIONAL] = {key: list(use) for key, use in optional.items() if key not in self.optional}
@@ -142,7 +142,7 @@ class Expiries:
             handled = handled.__context__
 
         earlier = getattr(handled, "__dict__", {}).get(_ATTRIBUTE)
-        if not earlier or any(earlier["time"] < time < expiry["time"] for time, _ in self._returned.copy().values()):
+        if not earlier or any(earlier["time"] < time < expiry["time"] for time, *_ in self._returned.copy().values()):
             return None
         return handled
 

@@ -30,6 +30,13 @@ def mismatch(stored: Message, now: str) -> str:
     return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, advice)
 
 
+def outdated(kind: str, name: str) -> str:
+    return (
+        'the %s "%s" has finished after a timeout, and the retry now asks it for other work, which is not done: do '
+        "that by hand; in the code, put the timeout inside its step, and the element of a loop into each step's name"
+    ) % (kind, name)
+
+
 class Failures:
     def __init__(self, tries: int, choices: Choices, main: Job) -> None:
         self.can_store = tries > 0  # a leader of 0.5.0 would store a failed step as a success

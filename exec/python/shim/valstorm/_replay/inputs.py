@@ -55,17 +55,6 @@ def given(function: Callable[..., Any], args: Any, kwargs: Any, variables: bool)
     return found
 
 
-def name_of(function: Any) -> str:
-    """Tells functions apart, also after their code has moved. A lambda is known by the names and strings in it."""
-    while isinstance(function, partial):
-        function = function.func
-
-    if isinstance(function, FunctionType) and function.__name__ == "<lambda>":
-        code = function.__code__
-        return " ".join([*code.co_names, *(value for value in code.co_consts if isinstance(value, str))])
-    return function if isinstance(function, str) else str(getattr(function, "__name__", ""))
-
-
 def fingerprint(values: dict[str, Any]) -> int:
     """Has the sum of the values' checksums, and that sum weighted by their places. 0 if there are no values."""
     checksums = [crc32(_short(value, PARTS_MAX).encode()) for value in values.values()]

@@ -12,9 +12,8 @@ from valstorm._hooks import in_hook
 from valstorm._json import decode, encode
 from valstorm._replay import fan_out, inputs, starts, timeouts
 from valstorm._replay.attempt import Attempt, Worker, within
-from valstorm._replay.expiries import Use
-from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_failure, mismatch
-from valstorm._replay.jobs import Job, key_of
+from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_failure, mismatch, outdated
+from valstorm._replay.jobs import Job
 from valstorm._replay.loops import Loops
 from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
 from valstorm._replay.work import Work
@@ -26,10 +25,6 @@ HANDED_BACK = {"kind": "handed_back"}  # the end of an attempt whose executor is
 CHANGED = (
     'the finished %s "%s" now gets another value for %s: it does not run again, so later steps may not match it; '
     "put clocks, random numbers and what the code reads into steps, and sort lists that threads fill"
-)
-OUTDATED = (
-    'the %s "%s" has finished after a timeout, and the retry now asks it for other work, which is not done: '
-    "do that by hand; in the code, put the timeout inside its step, and the element of a loop into each step's name"
 )
 STUCK = "the code waits for a future that had ended here, and now cannot end: put locks and events into steps"
 NO_ROOM = "the run has no room to store more races of futures, so a replay may see another order: put them into steps"
@@ -239,12 +234,12 @@ class Steps:
             raise Leave
 
         fingerprint = inputs.fingerprint(given)
-        use = Use(key_of(kind, name, inputs.name_of(function), fingerprint), attempt.expiries.handler())
+        use = attempt.expiries.use_of(kind, name, function, given, fingerprint)
 
         with self.lock:
             first_name = attempt.take_name(name, main)
             if not attempt.reconcile(first_name, kind, use):
-                self._fail(attempt, "ReplayDiffers", OUTDATED % (kind, first_name))
+                self._fail(attempt, "ReplayDiffers", outdated(kind, first_name))
 
             name = attempt.expiries.journal_name(first_name)
             optional = attempt.optional.pop(name, None)
@@ -416,7 +411,7 @@ class Steps:
 
         yield from attempt.order.turn(attempt.turns[work.name], pause)
         attempt.latest = work.name
-        attempt.expiries.note_return(work.name, work.use)
+        attempt.expiries.note_return(work.name, work.began, work.use)
         if "error" in work.stored and work.fields["thread"]:
             attempt.failures.replayed.add(work.name)
 

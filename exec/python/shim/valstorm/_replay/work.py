@@ -7,8 +7,8 @@ import threading
 from typing import Any, Protocol
 
 from valstorm._replay.attempt import Attempt, within
-from valstorm._replay.expiries import Use
 from valstorm._replay.failures import Message
+from valstorm._replay.uses import Use
 
 
 class Owner(Protocol):

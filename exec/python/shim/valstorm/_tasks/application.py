@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-import sys
-from contextlib import suppress
-from pathlib import Path
-from types import ModuleType
 from typing import Any
 
 from valstorm._application import Application
-from valstorm._frames import is_own_file
-from valstorm._replay import completion
 from valstorm._tasks.definition import Definition, registered
+from valstorm._tasks.recording import record_choices
 from valstorm._tasks.scope import run_in_scope
 
 
@@ -34,25 +29,8 @@ class TypedTasks(Application):
         }
 
     def start(self, hostname: str) -> None:
-        """As for stored code with steps, a replay must see futures end in the same order."""
-        packages = {definition.function.__module__.partition(".")[0] for definition in self._definitions}
-        modules = [module for name, module in list(sys.modules.items()) if _is_own(name, module, packages)]
-
-        completion.install_for(map(_source, modules))
-        for module in modules:
-            completion.replace_in(vars(module))
+        record_choices(definition.function for definition in self._definitions)
 
     def run(self, task: str, data: dict[str, Any]) -> Any:
         definition = self._by_name[task]
         return run_in_scope(lambda: definition.run(data), definition.is_async)
-
-
-def _is_own(name: str, module: object, packages: set[str]) -> bool:
-    path = vars(module).get("__file__") if type(module) is ModuleType else None  # a lazy module must not load
-    return isinstance(path, str) and name != "__main__" and (name.partition(".")[0] in packages or is_own_file(path))
-
-
-def _source(module: ModuleType) -> str:
-    with suppress(OSError):
-        return Path(str(module.__file__)).read_text(errors="replace")
-    return ""

@@ -20,6 +20,7 @@ from valstorm._application import Application
 from valstorm._run import run
 from valstorm._stop import Stopped
 from valstorm._tasks.describe import describe_task
+from valstorm._tasks.recording import record_choices
 from valstorm._tasks.scope import run_in_scope
 from valstorm._tasks.signature import signature_of
 from valstorm.django._backend import backends
@@ -49,6 +50,8 @@ class DjangoTasks(Application):
 
     def start(self, hostname: str) -> None:
         self._hostname = hostname
+        record_choices(task.func for task in self._tasks.values())
+
         for handler in self._log_handlers:
             handler.addFilter(lambda record: record.name != "django.tasks")  # it repeats the run's status and error
 
