@@ -27,25 +27,26 @@ func inZone(t testing.TB, expression, zone string) (*cron.Schedule, *time.Locati
 
 // Schedules follow the clocks of their zone. When clocks change, those for all hours follow real hours. Others run
 // once: what falls into a gap when it ends, and what comes twice the first time.
+// The changes lie in the past, because new time zone data may drop future ones.
 func TestNextInZones(t *testing.T) {
 	for _, test := range []struct {
 		what, zone, expression, after string
 		want                          string // with the offset
 	}{
-		{"a gap of an hour", "Europe/Berlin", "30 2 * * *", "2027-03-27T12:00", "03-28T03:00+02:00 03-29T02:30+02:00"},
-		{"a time that comes twice", "Europe/Berlin", "30 2 * * *", "2027-10-30T12:00", "10-31T02:30+02:00 11-01T02:30+01:00"},
-		{"after March", "Europe/Berlin", "0 9 * * 1-5", "2027-03-26T12:00", "03-29T09:00+02:00 03-30T09:00+02:00"},
-		{"every hour in spring", "Europe/Berlin", "0 * * * *", "2027-03-28T00:30", "03-28T01:00+01:00 03-28T03:00+02:00"},
-		{"every hour in autumn", "Europe/Berlin", "0 * * * *", "2027-10-31T01:30", "10-31T02:00+02:00 10-31T02:00+01:00 10-31T03:00+01:00"},
-		{"most hours", "Europe/Berlin", "0 1-4 * * *", "2027-03-28T00:30", "03-28T01:00+01:00 03-28T03:00+02:00 03-28T04:00+02:00"},
-		{"a gap of 30 minutes", "Australia/Lord_Howe", "15 2 * * *", "2027-10-02T12:00", "10-03T02:30+11:00 10-04T02:15+11:00"},
-		{"30 minutes twice", "Australia/Lord_Howe", "45 1 * * *", "2027-04-03T12:00", "04-04T01:45+11:00 04-05T01:45+10:30"},
-		{"a gap of 2 hours", "Antarctica/Troll", "0 1,2 * * *", "2027-03-27T12:00", "03-28T03:00+02:00 03-29T01:00+02:00"},
-		{"an offset of 45 minutes", "Pacific/Chatham", "0 3 * * *", "2027-09-25T12:00", "09-26T03:45+13:45 09-27T03:00+13:45"},
-		{"a gap at midnight", "America/Santiago", "0 0 * * *", "2027-09-04T12:00", "09-05T01:00-03:00 09-06T00:00-03:00"},
-		{"midnight twice", "America/Havana", "0 0 * * *", "2027-11-06T12:00", "11-07T00:00-04:00 11-08T00:00-05:00"},
+		{"a gap of an hour", "Europe/Berlin", "30 2 * * *", "2021-03-27T12:00", "03-28T03:00+02:00 03-29T02:30+02:00"},
+		{"a time that comes twice", "Europe/Berlin", "30 2 * * *", "2021-10-30T12:00", "10-31T02:30+02:00 11-01T02:30+01:00"},
+		{"after March", "Europe/Berlin", "0 9 * * 1-5", "2021-03-26T12:00", "03-29T09:00+02:00 03-30T09:00+02:00"},
+		{"every hour in spring", "Europe/Berlin", "0 * * * *", "2021-03-28T00:30", "03-28T01:00+01:00 03-28T03:00+02:00"},
+		{"every hour in autumn", "Europe/Berlin", "0 * * * *", "2021-10-31T01:30", "10-31T02:00+02:00 10-31T02:00+01:00 10-31T03:00+01:00"},
+		{"most hours", "Europe/Berlin", "0 1-4 * * *", "2021-03-28T00:30", "03-28T01:00+01:00 03-28T03:00+02:00 03-28T04:00+02:00"},
+		{"a gap of 30 minutes", "Australia/Lord_Howe", "15 2 * * *", "2021-10-02T12:00", "10-03T02:30+11:00 10-04T02:15+11:00"},
+		{"30 minutes twice", "Australia/Lord_Howe", "45 1 * * *", "2021-04-03T12:00", "04-04T01:45+11:00 04-05T01:45+10:30"},
+		{"a gap of 2 hours", "Antarctica/Troll", "0 1,2 * * *", "2021-03-27T12:00", "03-28T03:00+02:00 03-29T01:00+02:00"},
+		{"an offset of 45 minutes", "Pacific/Chatham", "0 3 * * *", "2021-09-25T12:00", "09-26T03:45+13:45 09-27T03:00+13:45"},
+		{"a gap at midnight", "America/Santiago", "0 0 * * *", "2021-09-04T12:00", "09-05T01:00-03:00 09-06T00:00-03:00"},
+		{"midnight twice", "America/Havana", "0 0 * * *", "2021-11-06T12:00", "11-07T00:00-04:00 11-08T00:00-05:00"},
 		{"a day that was skipped", "Pacific/Apia", "0 9 * * *", "2011-12-29T08:00", "12-29T09:00-10:00 12-31T00:00+14:00 12-31T09:00+14:00"},
-		{"a month with four changes", "Africa/Casablanca", "30 2 * * *", "2027-02-06T12:00", "02-07T02:30+01:00 02-08T02:30Z"},
+		{"a month with four changes", "Africa/Casablanca", "30 2 * * *", "2021-04-10T12:00", "04-11T02:30+01:00 04-12T02:30Z"},
 		{"the last day of a leap year", "Europe/Berlin", "0 9 * * *", "2048-12-30T12:00", "12-31T09:00+01:00 01-01T09:00+01:00"},
 		{"a new standard time", "America/Caracas", "45 2 * * *", "2016-04-30T12:00", "05-01T03:00-04:00 05-02T02:45-04:00"},
 	} {

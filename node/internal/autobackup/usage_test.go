@@ -14,7 +14,7 @@ func TestOnlyCompleteBackupsOnTheSameDiskCountAsItsUsage(t *testing.T) {
 		}
 	}
 
-	for dir, want := range map[string]usage{t.TempDir(): {bytes: 20, count: 2}, "/dev": {}} {
+	for dir, want := range map[string]usage{t.TempDir(): {bytes: 20, count: 2}, "/proc": {}} {
 		if got := c.usageOnDiskOf(dir); got != want {
 			t.Errorf("on the disk of %s: got %+v, want %+v", dir, got, want)
 		}
