@@ -113,6 +113,8 @@ window.user = (() => {
   const watchRequests = () => {
     const { fetch } = window
     window.fetch = (...request) => {
+      if (String(request[0]).endsWith("/run/logs")) return fetch(...request) // it waits for as long as its run does
+
       pending++
       return fetch(...request).finally(() => pending--)
     }

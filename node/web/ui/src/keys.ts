@@ -4,7 +4,7 @@
 import { signal } from "@preact/signals"
 import { say } from "./parts"
 import { goBack } from "./route"
-import { isInField, isTypingText, noteUnusedKey } from "./stray-typing"
+import { isInField, isTypingText, mayBeStrayTyping, noteUnusedKey } from "./stray-typing"
 
 /** The open overlay: the keys, or the search for everything. */
 export const overlay = signal<"" | "keys" | "find">("")
@@ -38,7 +38,7 @@ function buttonOf(key: string): HTMLElement | null | undefined {
   const find = (within?: Element | null, name = key) => within?.querySelector<HTMLElement>(`[data-key="${CSS.escape(name)}"]:not(:disabled)`)
 
   const dialog = [...document.querySelectorAll("dialog[open]")].at(-1)
-  if (dialog && key === "Ctrl s" && !dialog.querySelector("[autofocus]")) return undefined // the habit of saving confirms nothing
+  if (dialog && key === "Ctrl s" && mayBeStrayTyping()) return undefined // the user may want to save a text
   if (dialog) return find(dialog, key === "Ctrl Enter" ? "Ctrl s" : key)
 
   const focused = document.activeElement

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-QO6AZVVG.js";import"./chunk-OSE2YAYN.js";import"./chunk-NW5ZLPGM.js";import"./chunk-B4GLLWPC.js";import"./chunk-KU6DKGCL.js";import"./chunk-AMPWF4JT.js";import"./chunk-F4PKANUH.js";import"./chunk-GWXBOKFS.js";import"./chunk-TRNUBV53.js";import"./chunk-O5TVHJD3.js";import"./chunk-S36ZYSVY.js";export{r as Items,m as Says};

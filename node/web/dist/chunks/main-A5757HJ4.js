@@ -1,1 +1,0 @@
-import"./chunk-S36ZYSVY.js";

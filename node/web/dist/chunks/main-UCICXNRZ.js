@@ -1,0 +1,1 @@
+import"./chunk-YDHEU5MG.js";

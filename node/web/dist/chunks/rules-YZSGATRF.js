@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-JZGVF4RI.js";import"./chunk-T7FVFSJ6.js";import"./chunk-24IC7PPI.js";import"./chunk-F4CU5QW5.js";import"./chunk-DMJYYY4D.js";import"./chunk-F4PKANUH.js";import"./chunk-GWXBOKFS.js";import"./chunk-TRNUBV53.js";import"./chunk-O5TVHJD3.js";import"./chunk-S36ZYSVY.js";export{r as Rules,m as counted};

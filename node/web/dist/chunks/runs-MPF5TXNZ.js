@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-KS6CNSV2.js";import"./chunk-B4GLLWPC.js";import"./chunk-KU6DKGCL.js";import"./chunk-DMJYYY4D.js";import"./chunk-TRNUBV53.js";import"./chunk-O5TVHJD3.js";import"./chunk-S36ZYSVY.js";export{m as RunTable,r as Runs,p as Took};
