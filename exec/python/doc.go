@@ -4,7 +4,7 @@
 //	                    │ no: start.go, process.go: the parent forks one, into its sandbox
 //	                    ▼
 //	  worker.go   wire.RunSpec ─▶ fd 3 ┌────────────────────┐ fd 4 ─▶ wire.Outcome, and output before it
-//	              (message.go)         │ belfry_shim/serve  │
+//	              (message.go)         │ belfry_shim/serial │
 //	  output.go                        └────────────────────┘ fd 1, 2 ─▶ output of subprocesses
 //
 // Quick runs go to a worker in a series of up to 16: see series.go.

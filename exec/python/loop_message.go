@@ -10,7 +10,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// loopRequest is a message to a loopWorker about the run with the number Of. See shim/belfry_shim/loop_channel.py.
+// loopRequest is a message to a loopWorker about the run with the number Of. See shim/belfry_shim/loop/channel.py.
 type loopRequest struct {
 	Of uint64 `json:"of"`
 

@@ -14,7 +14,7 @@ import (
 // Level is a level of isolation. Each level includes the restrictions of the one before it.
 type Level string
 
-// The levels; see shim/belfry_shim/sandbox.py.
+// The levels; see shim/belfry_shim/isolation/sandbox.py.
 const (
 	LevelNone       Level = "none"
 	LevelProcess    Level = "process"

@@ -64,7 +64,7 @@ func newUsers() (*users, error) {
 }
 
 // take returns a free user id, or nil if there is none. The first id of the block is reserved for the
-// process that kills workers (shim/belfry_shim/killer.py).
+// process that kills workers (shim/belfry_shim/isolation/killer.py).
 func (u *users) take() *int {
 	if u == nil {
 		return nil

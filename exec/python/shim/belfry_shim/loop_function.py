@@ -13,19 +13,19 @@ from valstorm._run import run as valstorm_run
 from valstorm._tasks.scope import run_in_scope
 from valstorm.models import User
 
-from belfry_shim import limits, outcome
-from belfry_shim.capture import Capture
-from belfry_shim.channel import Channel
-from belfry_shim.function import Function, Sources
-from belfry_shim.hints import Hints
-from belfry_shim.imported import Imported, now
-from belfry_shim.last_stacks import LastStacks
-from belfry_shim.loop_channel import Message, RunChannel
-from belfry_shim.loop_hooks import call_between_hooks
-from belfry_shim.loop_run import LoopRun
-from belfry_shim.loop_worker import LoopWorker, NotAsync
-from belfry_shim.packages import adopt
-from belfry_shim.shutdown import call_excepthook
+from belfry_shim.code.function import Function, Sources
+from belfry_shim.code.packages import adopt
+from belfry_shim.isolation.hints import Hints
+from belfry_shim.loop.channel import Message, RunChannel
+from belfry_shim.loop.hooks import call_between_hooks
+from belfry_shim.loop.run import LoopRun
+from belfry_shim.loop.worker import LoopWorker, NotAsync
+from belfry_shim.process import limits, outcome
+from belfry_shim.process.channel import Channel
+from belfry_shim.process.imported import Imported, now
+from belfry_shim.process.last_stacks import LastStacks
+from belfry_shim.process.shutdown import call_excepthook
+from belfry_shim.reporting.capture import Capture
 
 
 class StoredCode:

@@ -12,14 +12,14 @@ from valstorm import _sentry_support
 from valstorm._application import Application
 from valstorm._tasks.lifespan import Lifespans
 
-from belfry_shim import outcome
-from belfry_shim.capture import Capture
-from belfry_shim.channel import Channel
-from belfry_shim.last_stacks import LastStacks
-from belfry_shim.loop_channel import Message, RunChannel
-from belfry_shim.loop_hooks import call_between_hooks
-from belfry_shim.loop_run import LoopRun
-from belfry_shim.loop_worker import LoopWorker, NotAsync
+from belfry_shim.loop.channel import Message, RunChannel
+from belfry_shim.loop.hooks import call_between_hooks
+from belfry_shim.loop.run import LoopRun
+from belfry_shim.loop.worker import LoopWorker, NotAsync
+from belfry_shim.process import outcome
+from belfry_shim.process.channel import Channel
+from belfry_shim.process.last_stacks import LastStacks
+from belfry_shim.reporting.capture import Capture
 from belfry_shim.task_worker import EXIT_RETIRED, WorkerCrashed
 
 FILES_PER_RUN = 4  # the runtime has the same number

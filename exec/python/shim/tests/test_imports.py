@@ -6,6 +6,7 @@ import unittest
 from pathlib import Path
 
 SHIM = Path(__file__).parent.parent
+FOLDERS = ["process", "checks", "reporting", "isolation", "reset", "code", "serial", "loop"]
 
 
 def imports():
@@ -34,6 +35,13 @@ class Imports(unittest.TestCase):
         for module, used in imports().items():
             if module.startswith("valstorm"):
                 self.assertEqual([name for name in used if name.startswith("belfry_shim")], [], module)
+
+    def test_each_folder_of_belfry_shim_imports_only_earlier_ones(self):
+        for module, used in imports().items():
+            if module.startswith("belfry_shim.") and module.count(".") > 1:
+                allowed = FOLDERS[:FOLDERS.index(module.split(".")[1]) + 1]
+                folders = {name.split(".")[1] for name in used if name.startswith("belfry_shim.")}
+                self.assertEqual(folders.difference(allowed), set(), module)
 
     def test_a_worker_starts_without_client_and_testing(self):
         code = "import sys, belfry_shim.parent; print(*sys.modules)"

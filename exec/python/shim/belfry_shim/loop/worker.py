@@ -1,0 +1,294 @@
+"""A worker with runs_per_worker: each run is a task on one event loop.
+
+The loop has the main thread, so that a signal can interrupt it. Another thread reads the requests, so that a blocked
+loop gets its answers.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import marshal
+import os
+import sys
+import threading
+import traceback
+from collections import deque
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from contextvars import Context, copy_context
+from functools import partial
+from time import time_ns
+from typing import Any, Callable, NoReturn, Protocol
+
+from valstorm import _files, _json, _progress, _steps
+from valstorm._retry import Fail, Retry, Snooze
+from valstorm._run import current
+from valstorm._schedule import scheduler
+from valstorm._stop import Canceled, TimedOut, exits_well
+
+from belfry_shim.loop import stop as loop_stop
+from belfry_shim.loop.channel import Message, Questions
+from belfry_shim.loop.monitor import Monitor, awaits_of
+from belfry_shim.loop.run import LoopRun, RunLoop, current_run, follow_work
+from belfry_shim.process import outcome
+from belfry_shim.process.channel import Channel
+from belfry_shim.process.service_signals import ServiceSignals
+from belfry_shim.process.shutdown import shut_down
+from belfry_shim.reporting import tracing
+from belfry_shim.reporting.capture import Capture, NoInput
+from belfry_shim.reporting.progress import Reporter, Timer
+
+THREADS_MAX = 1000  # of asyncio.to_thread; each may ask a question, and the runtime takes 1,024 at once
+
+
+class NotAsync(_json.OwnError):
+    """The argument is the name of the function."""
+
+    def __str__(self) -> str:
+        return "%s is not async, which runs_per_worker needs: write async def, or remove that setting" % self.args[0]
+
+
+class StepsUnavailable(RuntimeError):
+    """A wait would skip `finally`, and so keep locks that other runs need."""
+
+
+class NoSteps:
+    """Stands in for Steps."""
+
+    def replayed_attempt(self) -> None:
+        pass
+
+    def __getattr__(self, name: str) -> NoReturn:
+        raise StepsUnavailable(_steps._UNAVAILABLE)
+
+
+class Code(Protocol):
+    """What the worker runs: a stored function, or the tasks of an application."""
+
+    def load(self, first: LoopRun) -> None:
+        """Called once, before the loop runs."""
+
+    def is_current(self) -> bool:
+        """False if further runs need a new worker."""
+
+    async def call(self, run: LoopRun) -> Any:
+        """Calls the function between its hooks."""
+
+    def describe(self, error: BaseException) -> Message:
+        """Returns an Error of exec/wire."""
+
+    def close(self) -> int:
+        """Called after the loop has stopped. Returns the exit status."""
+
+
+class LoopWorker:
+    def __init__(self, channel: Channel, capture: Capture, code: Code, threads: int) -> None:
+        self.loop = RunLoop()
+        self._channel = channel
+        self._capture = capture
+        self._code = code
+        self._questions = Questions(channel)
+        self._monitor = Monitor(channel)
+        self._signals = ServiceSignals()
+        self._progress_timer = Timer()
+
+        self._runs: dict[int, LoopRun] = {}
+        self._common: Message = {}  # the fields of the last spec
+        self._context = Context()  # what the top level has set; each run gets a copy
+        self._inbox: deque[Callable[[], object]] = deque()  # from the reader to the loop
+        self._is_woken = False
+        self._is_current = True
+        self._is_closed = False
+        self._stoppers: set[asyncio.Task[None]] = set()  # the loop keeps only weak references
+
+        self.loop.set_default_executor(ThreadPoolExecutor(min(threads, THREADS_MAX), "asyncio"))
+        self._install()
+
+    def _install(self) -> None:
+        self._set_loop()
+        follow_work()
+        self._capture.end(background=True)  # the streams keep no unfinished line, which another run would continue
+        self._capture.begin()
+
+        setattr(sys, "stdin", NoInput())
+        _json.RESULT.warn = self._capture.warn
+        vars(scheduler).update(_ask=self._questions.schedule, _enqueuer=self._questions)
+        _files._ask = self._questions.transfer
+        _steps._steps = NoSteps()
+        _progress.sink = self._report_progress
+
+    def _set_loop(self) -> None:
+        if sys.version_info < (3, 14):  # subprocesses need the policy's child watcher, and uvloop's policy has none
+            asyncio.set_event_loop_policy(None)
+        asyncio.set_event_loop(self.loop)
+
+    def _report_progress(self, done: float, total: float | None, note: str) -> None:
+        run = current_run()
+        if run and self._channel.is_ours():
+            run.progress.report(done, total, note)
+
+    def serve(self) -> NoReturn:
+        if request := self._channel.receive():
+            first = self._accept(request)
+            self._code.load(first)
+            self._run_loop(first)
+
+        status = self._code.close()
+        shut_down([], False, self._capture.warn)
+        self._capture.flush(last=True)
+        os._exit(status)
+
+    def _run_loop(self, first: LoopRun) -> None:
+        self._context = copy_context()
+        self._set_loop()  # the top level may have called asyncio.run or uvloop.install
+        self._monitor.start()
+        self._channel.send(loaded=time_ns())
+
+        self._post(partial(self._begin, first))
+        threading.Thread(target=self._read, name="belfry-reader", daemon=True).start()
+
+        while not self._is_closed:
+            with suppress(SystemExit, KeyboardInterrupt):  # of a task, which passes it on to its run, too
+                self.loop.run_forever()
+
+    # The reader's thread:
+
+    def _read(self) -> None:
+        try:
+            while request := self._channel.receive():
+                self._dispatch(request)
+        except BaseException:
+            traceback.print_exc()
+            os._exit(70)
+
+        self._post(self._close)
+
+    def _dispatch(self, request: Message) -> None:
+        if "run" in request:
+            self._post(partial(self._begin, self._accept(request)))
+        elif "scheduled" in request:
+            self._questions.answer(request["question"], request["scheduled"])
+        elif run := self._runs.get(request["of"]):
+            run.kill_after = request.get("kill_after_ms", 0) / 1000
+            run.stop = TimedOut if request["stop"] == "timeout" else Canceled
+            self._post(partial(self._start_stopper, run))
+            self._questions.interrupt(run, run.stop(run.stop.__doc__))
+
+    def _accept(self, request: Message) -> LoopRun:
+        if "spec" in request:
+            self._common = request["spec"]
+            self._common["user"] = marshal.dumps(self._common["user"] or {})  # each run gets a copy
+
+        spec = {**self._common, **request["run"], "deadline": request.get("deadline")}
+        send = partial(self._channel.send, of=request["of"])
+
+        run = LoopRun(request["of"], spec, Reporter(send, self._channel.has_room, self._progress_timer))
+        self._runs[run.number] = run
+        return run
+
+    def _post(self, work: Callable[[], object]) -> None:
+        """Wakes the loop once for many requests, because each system call gives the GIL away for milliseconds."""
+        self._inbox.append(work)
+        if not self._is_woken:
+            self._is_woken = True
+            self.loop.call_soon_threadsafe(self._empty_inbox)
+
+    # The loop's thread:
+
+    def _empty_inbox(self) -> None:
+        self._is_woken = False
+        while self._inbox:
+            self._inbox.popleft()()
+
+    def _close(self) -> None:
+        self._is_closed = True
+        self.loop.stop()
+
+    def _begin(self, run: LoopRun) -> None:
+        self._is_current = self._is_current and (run.number == 1 or self._code.is_current())
+        if not self._is_current:
+            run.answer.update(outdated=True, retired="changed")
+            self._answer(run)
+            return
+
+        if not self._monitor.busy.is_set():
+            self._monitor.busy.set()
+        self._signals.received = False
+
+        context = self._context.copy()
+        context.run(current.set, run)
+        run.task = context.run(self.loop.create_task, self._attempt(run), name=run.spec["run"])
+        run.task.add_done_callback(lambda _: self._end_task(run))
+
+    async def _attempt(self, run: LoopRun) -> None:
+        if run.stop:
+            return
+
+        run.answer["began"] = run.spec["began"] = time_ns()
+        run.span = tracing.begin(run.spec)
+
+        returned = False
+        try:
+            value = await self._code.call(run)
+            returned = True
+            run.result = b"null" if value is None else _json.encode(value)
+        except GeneratorExit:
+            raise
+        except BaseException as error:
+            self._fail(run, error, returned)
+
+        if not self._channel.is_ours():  # a fork has returned from the function
+            os._exit(0)
+
+    def _fail(self, run: LoopRun, error: BaseException, returned: bool) -> None:
+        if exits_well(error) and not returned:
+            run.result = b"null"
+            return
+        if run.stop and isinstance(error, asyncio.CancelledError):
+            return
+        if isinstance(error, MemoryError):
+            run.answer["retired"] = "failure"
+
+        run.answer["stderr"] = outcome.captured(error)
+        run.done = {
+            "error": self._code.describe(error),
+            "retry_after_ms": getattr(error, "_after_ms") if isinstance(error, Retry) else 0,
+            "snooze": (error.hold or "run") if isinstance(error, Snooze) and not returned else "",
+            "final": returned or isinstance(error, (Fail, NotAsync, StepsUnavailable)),
+        }
+
+    def _end_task(self, run: LoopRun) -> None:
+        if run.stop:
+            return  # its stopper answers
+
+        if run.result is None and not run.done:  # other code has canceled the task before its first step
+            self._fail(run, asyncio.CancelledError(), returned=False)
+        self._answer(run)
+
+    def _start_stopper(self, run: LoopRun) -> None:
+        if not run.ended:
+            stopper = self.loop.create_task(self._stop(run))
+            self._stoppers.add(stopper)
+            stopper.add_done_callback(self._stoppers.discard)
+
+    async def _stop(self, run: LoopRun) -> None:
+        if run.stop is TimedOut and "hung" not in run.answer:
+            run.answer["hung"] = awaits_of(run)
+
+        await loop_stop.stop(run, self._channel)
+        self._answer(run)
+
+    def _answer(self, run: LoopRun) -> None:
+        run.ended = True
+        del self._runs[run.number]
+        if not self._runs:
+            self._monitor.busy.clear()
+
+        run.progress.end()
+        if run.span:
+            run.span.end(run.done, run.stop)
+
+        done = {**run.done, "signaled": self._signals.received}
+        self._channel.send(of=run.number, **run.answer, done=done, raw=run.result and (b"result", run.result))
+        run.result = None  # a connection that the run has opened keeps the run in memory
+        vars(run).pop("task", None)  # its context refers to the run, so both would wait for a garbage collection

@@ -1,0 +1,479 @@
+"""A worker: serves one request after the other, until the runtime closes the channel."""
+
+import os
+import signal
+import sys
+import threading
+from marshal import dumps as marshal, loads as unmarshal
+from time import time_ns
+
+import valstorm
+from valstorm import _json
+from valstorm._django_support import close_stale_connections
+from valstorm._hooks import Hooks, registered
+from valstorm._replay.steps import Leave, Steps, flush
+from valstorm._retry import Fail, Retry, Snooze
+from valstorm._sentry_support import open_scope
+from valstorm._steps import is_failed_step
+from valstorm._stop import Canceled, TimedOut, exits_well
+from valstorm.models import User
+
+from belfry_shim.checks.check import check, check_async, missing
+from belfry_shim.checks.parameters import unsatisfiable
+from belfry_shim.checks.unrepeatable import unrepeatable
+from belfry_shim.code.function import Function, Sources
+from belfry_shim.code.packages import adopt
+from belfry_shim.process import limits, outcome
+from belfry_shim.process.channel import Channel
+from belfry_shim.process.imported import Imported, now
+from belfry_shim.process.last_stacks import LastStacks
+from belfry_shim.process.service_signals import ServiceSignals
+from belfry_shim.process.shutdown import call_excepthook, shut_down
+from belfry_shim.reporting import tracing
+from belfry_shim.reporting.capture import NoInput
+from belfry_shim.reporting.progress import Reporter, Timer
+from belfry_shim.serial.enqueuer import Enqueuer
+from belfry_shim.serial.event_loop import loop_is_busy
+from belfry_shim.serial.keeping import Keeping
+from belfry_shim.serial.resetting import Resetting
+
+# The runtime asks a run to end with one of these signals. The code then gets the exception.
+STOPS = {signal.SIGUSR1: TimedOut, signal.SIGUSR2: Canceled}
+
+
+class Worker:
+    """Serves runs or checks, one at a time. Only a shared worker has more than one function."""
+
+    def __init__(self, channel, last_stacks, life, hints=None, packages="", process_limit=0, sandbox_is_current=lambda: True):
+        self.channel = channel
+        self.last_stacks = last_stacks
+        self.hints = hints  # for error messages
+        self.packages = packages  # the virtual environment of the functions, or ""
+        self.process_limit = process_limit
+        self.sandbox_is_current = sandbox_is_current
+        self.life = life
+        self.threads = self.life.threads
+        self.capture = self.life.capture
+        self.imported = Imported(packages)
+        self.sources = Sources()
+        self.functions = {}  # by id
+        self.texts = None  # the files of the functions; they come with the first run, or with a check
+        self.exiting = threading.Lock()  # held for good by the thread that ends the worker
+        self.exit_thread = None
+
+        self.function = None  # of the run
+        self.context = self.life.new_context()  # of the run
+        self.scope = None  # of the run, if Sentry is loaded
+        self.span = None  # of the attempt, if OpenTelemetry is loaded
+        self.errors = []  # the exceptions with which the run or its steps have failed
+        self.stderr = ""  # of the program that has failed last, if the code has captured it
+        self.returned = False  # execute has returned, so the run has done its work
+        self.calling = False  # the code of the run is executing, so a signal may end it
+        self.stop = None  # the exception for a run that was told to end
+        self.running = False  # the code of the run may schedule items
+        self.asking = threading.Lock()  # held while a thread waits for an answer about an item
+        self.unanswered = False  # a question was sent, and its answer was not read yet
+        self.signals = ServiceSignals()
+        self.common = {}  # the fields that the runs of a request have in common
+        self.user = b""  # their user, marshaled: each run gets a copy
+        self.spec = {}  # of the run
+        self.steps = Steps(self, self.life.loop.loops)
+        self.progress_timer = Timer()
+        self.progress = None  # of the run
+
+    def install(self):
+        """Connects the process and valstorm to this worker."""
+        sys.stdin = NoInput()
+        _json.RESULT.warn = self.capture.warn
+        for number in STOPS:
+            signal.signal(number, self.told)
+        valstorm._scheduler._ask = self.ask
+        valstorm._scheduler._enqueuer = Enqueuer(self)
+        valstorm._scheduler._step = self.steps.step_name
+        valstorm._files._ask = self.ask_file
+        valstorm._steps._steps = self.steps
+        valstorm._progress.sink = self.report_progress
+
+    def told(self, number, frame):
+        """Signal handler: ends the code of the run with an exception. If the code has not begun, it will not. No other
+        run comes after such a signal. The runtime repeats it, so the handler can let a bad moment pass."""
+        self.stop = STOPS[number]
+        if self.calling and not loop_is_busy(frame):
+            self.calling = False
+            if self.stop is TimedOut:
+                self.last_stacks.record(frame, [loop for loop, _ in self.life.loop.loops.all])
+            raise self.stop(self.stop.__doc__)
+
+    def serve(self):
+        while True:
+            request = self.channel.receive()
+            if request is None:
+                self.exit()
+            if "runs" in request:
+                self.run_all(**request)
+            elif "check" in request:
+                self.check_code(request["check"], request.get("same_files", False))
+            else:
+                os._exit(1)  # an answer that no thread waits for
+
+    def check_code(self, source, same_files):
+        if self.texts is None and source.get("locked"):
+            adopt(os.devnull)  # an environment without packages; all further checks of this worker have a lock, too
+        if not same_files:
+            self.texts = source.get("files", {})
+
+        code = source["code"]
+        flaw = check(code, self.texts)
+        if not flaw and source.get("async"):
+            flaw = check_async(code)
+        if flaw:
+            self.channel.send(checked={"error": flaw})
+            return
+
+        warnings = unsatisfiable(code, self.texts) + unrepeatable(code, self.texts)
+        self.channel.send(checked={"missing": missing(code, self.texts), "warnings": warnings})
+
+    def run_all(self, runs, spec=None, deadline=None):
+        if self.functions and not (self.imported.current() and self.sandbox_is_current()):
+            self.exit({"done": {}, "outdated": True, "retired": "changed"})
+
+        if spec is not None:
+            self.select(spec)
+            runs[0]["deadline"] = deadline
+        while self.run({**self.common, **runs.pop(0)}, more=bool(runs)):
+            pass
+
+    def select(self, spec):
+        """Notes the function, the user and the limits of the next runs."""
+        code = spec.pop("code", "")
+        self.texts = spec.pop("files", None)
+        user = spec.pop("user") or {}
+        self.user = marshal(user)
+        self.threads.serve_user(user.get("id"))
+        self.common = spec
+
+        if spec["function"] not in self.functions:
+            self.functions[spec["function"]] = Function(spec["function_name"], spec["function_version"], code, spec.get("shared"))
+        self.function = self.functions[spec["function"]]
+
+    def run(self, spec, more):
+        """Executes a run, and answers. If more runs follow, it returns whether the next one begins."""
+        began = now()
+        result, done = self.attempt(spec)
+        if self.span:
+            self.span.end(done, self.stop)
+
+        retired = self.clean_up(began, done)
+        if retired:
+            self.context.run(self.exit, self.answer(result, done, retired=retired), interrupted=self.stop is not None)
+        if self.span:  # not earlier, or clean_up would miss a context that the code has attached
+            self.context.run(self.span.detach)
+            self.span = None
+        self.capture.end(self.threads.any_in_background())
+
+        ended = time_ns()
+        connected = self.life.connected()
+        calm = not self.signals.received
+        more = more and not done.get("snooze")  # the next run may have to wait with this one
+        goes_on = more and calm and self.sandbox_is_current() and self.channel.take_ticket()
+        if calm and result is not None:
+            self.channel.send_result(result, spec["began"], ended, goes_on, connected)
+        else:
+            self.channel.send(**self.answer(result, done, warm=True, next=goes_on, connected=connected))
+        return goes_on
+
+    def attempt(self, spec):
+        """Returns the result as JSON, or else None and how the attempt has ended."""
+        self.spec = valstorm.run._spec = spec
+        self.stderr = ""
+        self.returned = False
+        self.running = True
+        self.signals.received = False
+        self.capture.begin()
+        self.progress = Reporter(self.channel.send, self.channel.has_room, self.progress_timer)
+
+        result = None
+        done = {}
+        try:
+            self.calling = True
+            if self.stop is not None:
+                raise self.stop(self.stop.__doc__)
+            self.prepare()
+            self.context = self.life.new_context()
+            result = self.context.run(self.call, spec)
+            self.calling = False
+        except BaseException as error:
+            self.calling = False
+            self.life.disarm()
+            if exits_well(error) and not self.returned:
+                result = b"null"
+            elif not isinstance(error, Leave):
+                done = self.failure(error, self.returned or is_failed_step(error))
+
+        self.life.end_code()
+        ending = self.steps.end(result is not None, done)
+        self.end_progress()
+        return (result, done) if ending is None else (None, ending)
+
+    def prepare(self):
+        sys.argv = [self.function.name]
+        self.life.switch_to(self.function)
+        close_stale_connections(ping=True)  # before loading, since the top level may set a connection up
+        if self.function.execute is None:
+            self.load()
+
+    def load(self):
+        first = len(self.functions) == 1
+        if first:
+            limits.memory(self.spec["memory_limit"], self.process_limit)
+            if self.packages:
+                adopt(self.packages)
+            self.sources.write(self.texts)
+
+        shared = bool(self.spec.get("shared"))
+        self.life.before_load(shared)
+
+        try:
+            self.function.load(self.sources)
+        except Exception as error:
+            if first:
+                raise
+            # Another function may be in the way, for example with a metric of the same name.
+            self.calling = False
+            self.capture.warn("loading failed in a shared worker (%s: %s): trying a new one" % (type(error).__name__, error))
+            self.ask_for_new_worker("failure")
+        finally:
+            self.context = self.life.new_context()
+
+        self.function.hooks = Hooks(self.function.module, self.life.loop.loops.finish)
+        alone = self.life.after_load(self.function, shared)
+        if alone and not first:
+            self.ask_for_new_worker("setup")
+        if alone:
+            self.capture.warn(alone)
+        self.channel.send(loaded=time_ns(), alone=bool(alone))
+
+    def ask_for_new_worker(self, reason):
+        """Ends a shared worker before the run begins. The runtime passes the run to a new one."""
+        self.calling = False
+        self.capture.flush(last=False)
+        self.capture.end(background=False)
+        self.exit({"done": {}, "outdated": True, "retired": reason})
+
+    def call(self, spec):
+        """Calls execute between its hooks, and returns its result as JSON."""
+        function = self.function
+        user = User._of(unmarshal(self.user))
+        data = spec.pop("data") or {}
+
+        self.span = tracing.begin(spec, function.seed is not None)
+        self.life.begin_run(function)
+        if function.idle:
+            self.capture.warn("execute does nothing: code outside of it runs once for each process, not once for each run; put it inside execute")
+
+        spec["began"] = time_ns()
+        try:
+            self.open_scope()
+            function.hooks.before()
+            value = function.execute(user, **data)
+            if hasattr(value, "__await__"):
+                value = self.life.finish(self.steps.execute(value))
+        except BaseException as error:
+            self.call_after_hooks(returned=exits_well(error))
+            raise
+
+        self.call_after_hooks(returned=True)
+        self.returned = True
+        return b"null" if value is None else _json.encode(value)
+
+    def open_scope(self):
+        self.scope = open_scope()
+
+    def call_after_hooks(self, returned):
+        self.life.disarm()
+        if registered and self.channel.open:
+            self.errors += self.function.hooks.after(returned)
+
+    def clean_up(self, began, done):
+        """Prepares the process for the next run. Returns why it cannot serve one, as a ColdReason of exec/wire, or ""."""
+        if not self.channel.is_ours():  # a fork has returned from execute; its connections are those of the worker
+            self.exit()
+
+        answered = self.answered()
+        if self.spec.get("fresh"):
+            return "fresh"
+        if self.stop or self.function.execute is None or not self.life.survives(self.errors, "error" in done):
+            return "failure"
+        if not answered:
+            return "leftovers"
+
+        try:
+            if reason := self.life.check_leftovers(self.context):
+                return reason
+
+            while self.errors:  # only with keep_worker
+                call_excepthook(self.errors.pop(0))
+            if self.scope is not None:
+                self.context.run(self.scope.close)
+            close_stale_connections(ping=False)
+
+            if reason := self.life.end_run(self.sources, waits="wait" in done):
+                return reason
+            return "" if self.imported.keep(began, self.sources.directory) else "changed"
+        except BaseException:  # the code has replaced something that this uses
+            return "leftovers"
+
+    def answer(self, result, done, **fields):
+        """Returns the message that ends the attempt."""
+        return {
+            **fields,
+            "began": self.spec.get("began", 0),
+            "ended": time_ns(),
+            "stderr": self.stderr,
+            "hung": self.last_stacks.text,
+            "done": {**done, "signaled": self.signals.received},
+            "raw": None if result is None else (b"result", result),
+        }
+
+    def exit(self, answer=None, interrupted=False):
+        """Ends the process as a script ends. The answer goes first, so exit handlers cannot change the outcome."""
+        status = 0
+        try:
+            self.capture.flush(last=False)
+            if not self.channel.is_ours():
+                return
+
+            self.exiting.acquire()
+            self.exit_thread = threading.get_ident()
+            if answer is not None:
+                self.channel.send(**answer)
+
+            status = self.shut_down(interrupted)
+        finally:
+            os._exit(status)
+
+    def shut_down(self, interrupted):
+        """Returns the exit status."""
+        shut_down(self.errors, interrupted, self.capture.warn)
+        self.capture.flush(last=True)
+        return 0
+
+    def failure(self, error, final):
+        """Returns the outcome of an attempt that ends with an exception."""
+        self.errors.append(error)
+        self.stderr = outcome.captured(error)
+        return {
+            "error": outcome.describe(error, self.function.filename, self.hints),
+            "retry_after_ms": error._after_ms if isinstance(error, Retry) else 0,
+            "snooze": (error.hold or "run") if isinstance(error, Snooze) and not final else "",
+            "final": final or isinstance(error, Fail),
+        }
+
+    def leave(self, ending):
+        """Ends the process if the code could notice an exception."""
+        if self.life.may_leave():
+            return
+
+        try:
+            self.call_after_hooks(returned=False)
+        finally:
+            if self.span:
+                self.span.end_inner_spans()
+                self.span.end(ending, self.stop)
+            self.asking.acquire()  # the runtime reads no message while it answers another one
+            self.end_progress()
+            self.exit(self.answer(None, ending, retired="failure" if "error" in ending else "wait"), interrupted=True)
+
+    def check_thread(self, allowed):
+        """Raises unless the caller works for the current run. `allowed` is what self.threads says of it."""
+        if not allowed or self.exit_thread == threading.get_ident():
+            raise RuntimeError("the run that started this code has ended: use steps and schedule before execute returns")
+
+    def check_steps(self):
+        """Raises unless the caller may use steps now."""
+        if not self.channel.open:
+            raise RuntimeError("only the run's own process has steps, not one that it has forked")
+        self.check_thread(self.threads.may_use_steps())
+        if self.function.execute is None or not self.running:
+            raise RuntimeError("steps and waits belong inside execute: code outside of it runs once for each process")
+        if self.stop is not None:
+            raise self.stop(self.stop.__doc__)
+
+    def is_in_run(self):
+        """Whether the caller works for the current run. Unlike check_steps, it does not count the caller as a user of steps."""
+        is_running = self.running and self.channel.open and self.function.execute is not None
+        return is_running and self.stop is None and self.exit_thread is None and not self.threads.in_background()
+
+    def warn(self, text):
+        self.capture.warn(text)
+
+    def report_progress(self, done, total, note):
+        progress = self.progress  # read first, since the next run may begin meanwhile
+        if progress and self.channel.is_ours() and not self.threads.in_background():
+            progress.report(done, total, note)
+
+    def end_progress(self):
+        if self.channel.is_ours():  # a fork may have copied the lock while it was held
+            self.progress.end()
+
+    def unmute(self):
+        flush()
+        self.progress.flush()
+        self.channel.send(live=True)
+
+    def answered(self):
+        """Forbids further questions of the run. Returns whether all its questions were answered. If not, a
+        thread may still be reading from the channel, and would take the next request."""
+        if not self.asking.acquire(blocking=False):
+            return False
+        self.running = False
+        self.asking.release()
+        return not self.unanswered
+
+    def ask(self, item, data):
+        """Asks the leader to store an item, and returns the answer. May be called from any thread."""
+        if not self.channel.open:  # before taking the lock, as a fork may have copied it locked
+            raise RuntimeError("only the run's own process can schedule, not one that it has forked")
+        self.check_thread(self.threads.may_schedule())
+        _json.encode(item, _json.ITEM)
+        data = None if data is None else (b"data", _json.encode(data, _json.DATA))
+        return self.question(schedule=item, raw=data)
+
+    def ask_file(self, request: dict, chunk: bytes) -> dict:
+        """Asks the leader to store or read a chunk of a file. May be called from any thread."""
+        from binascii import b2a_base64
+
+        if not self.channel.open:
+            raise RuntimeError("only the run's own process can use files, not one that it has forked")
+        if not self.running or not self.threads.may_schedule() or self.exit_thread == threading.get_ident():
+            raise RuntimeError("the run that started this code has ended: use files before execute returns")
+        return self.question(file=request, raw=(b"data", b'"%b"' % b2a_base64(chunk, newline=False)))
+
+    def question(self, **message):
+        """Sends a question to the runtime or the leader, and returns the answer."""
+        with self.asking:
+            is_of_run = "schedule" in message or "file" in message
+            if not self.running or is_of_run and self.threads.in_background():  # its run may have ended since ask
+                raise RuntimeError("only a run that is under way can schedule")
+            if self.unanswered:
+                raise RuntimeError("an earlier question was broken off: the run cannot schedule any more")
+            self.unanswered = True
+            self.channel.send(**message)
+            answer = self.channel.receive()
+            if answer is None:
+                os._exit(0)
+            self.unanswered = False
+            return answer["scheduled"]
+
+
+def main(fds, why, hints, packages, process_limit, sandbox_is_current, keep_worker):
+    channel = Channel(*fds)
+    channel.send(hello=why)
+    if why:
+        os._exit(1)
+
+    last_stacks = LastStacks(fds[3])
+    life = (Keeping if keep_worker else Resetting)(channel, process_limit)
+    worker = Worker(channel, last_stacks, life, hints, packages, process_limit, sandbox_is_current)
+    worker.install()
+    worker.serve()
