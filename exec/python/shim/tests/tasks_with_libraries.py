@@ -7,15 +7,18 @@ from decimal import Decimal
 from typing import Annotated, Any, Generic, Literal, Optional, TypeVar, Union
 from uuid import UUID, uuid4
 
+import numpy
 import pydantic
 import pydantic.v1
 import sentry_sdk
+from django.utils.functional import lazystr
 from fastapi import FastAPI
 from fastapi.testclient import TestClient
 from pydantic import BaseModel, Field, SecretStr
 
 import valstorm
-from tests.test_task_values import ID, Case, echo_of, run_with, stored
+from tests.test_task_results import NOON, ResultCase
+from tests.test_task_values import ID, Case, Dog, echo_of, run_with, stored
 from valstorm._tasks.scope import run_in_scope
 from valstorm.testing import inline
 
@@ -85,6 +88,14 @@ class Models(Case):
             (pydantic.HttpUrl, pydantic.HttpUrl("https://shop.example/")), (Old, Old(price="1.10")),
         ])
 
+    def test_json_values_and_lazy_strings_arrive(self):
+        lazy = lazystr("a")
+        self.assert_arrive([
+            (pydantic.JsonValue, {"a": [1, None]}), (Optional[dict[str, pydantic.JsonValue]], {"a": [1.5]}),
+            (str, lazy, "a"), (Optional[str], lazy, "a"), (dict, {lazy: lazy}, {"a": "a"}), (Dog, Dog(lazy), Dog("a")),
+        ])
+        self.assert_refused([(pydantic.JsonValue, [ID], "value")])
+
     def test_unset_fields_of_an_argument_stay_unset(self):
         echo = echo_of(Page[Line])
         data = stored(echo, Page[Line](items=[Line(unitPrice=Decimal(1), id=ID)]))
@@ -108,6 +119,50 @@ class Models(Case):
         with self.assertRaisesRegex(valstorm.Fail, "value.unitPrice is invalid") as caught:
             run_with(echo_of(Line), {"value": {"unitPrice": "hunter2"}})
         self.assertNotIn("hunter2", str(caught.exception))
+
+
+def model_with(annotation, default=..., base=BaseModel):
+    return pydantic.create_model("Result", x=(annotation, default), __base__=base)
+
+
+class ModelResults(ResultCase):
+    def test_results_complete(self):
+        total = model_with(Decimal, 0)
+        loose = model_with(Any)
+        sloppy = model_with(int, None)
+        self.assert_complete([
+            (total, total(), {"x": "0"}, total(x=0)), (total, {"x": 1}, {"x": "1"}, total(x=1)),
+            (loose, loose(x=NOON), {"x": NOON.isoformat()}, loose(x=NOON.isoformat())),
+            (loose, loose(x=numpy.arange(2)), {"x": [0, 1]}, loose(x=[0, 1])), (sloppy, sloppy(), {}, sloppy()),
+            (Card, model_with(int, 1, Card)(), {"kind": "card", "x": 1}, Card()),
+            (BaseModel, Card(), {"kind": "card"}, {"kind": "card"}),
+            (Old, {"price": 1}, {"price": "1", "password": None}, Old(price=1)),
+            (int, numpy.int64(1), 1, 1), (bool, numpy.True_, True, True), (float, numpy.float32(0.5), 0.5, 0.5),
+            (list[int], numpy.arange(2), [0, 1], [0, 1]), (str, lazystr("a"), "a", "a"),
+        ])
+
+    def test_a_model_that_does_not_come_back_completes_with_a_warning(self):
+        doubled = model_with(Annotated[int, pydantic.AfterValidator(lambda n: 2 * n)])
+        looked_up = model_with(Annotated[str, pydantic.AfterValidator(lambda code: {"de": "Germany"}[code])])
+        hidden = model_with(int, Field(exclude=True))
+        secret = model_with(SecretStr)
+        self.assert_complete([
+            (doubled, doubled(x=1), {"x": 2}, TypeError), (hidden, hidden(x=1), {}, TypeError),
+            (looked_up, looked_up(x="de"), {"x": "Germany"}, TypeError),
+            (secret, secret(x="hunter2"), {"x": "**********"}, secret(x="**********")),
+        ], warns=True)
+
+    def test_wrong_results_fail(self):
+        def retry(_):
+            raise valstorm.Retry
+
+        count = model_with(int)
+        self.assert_fail([
+            (Card, Cash()), (Card, None), (Card, {"other": 1}), (Page[Card], {"items": [{"other": 1}]}), (Old, Card()),
+            (Odd, Odd(anything=iter([1]))),
+            (count, count.model_construct(x="hunter2")), (pydantic.PositiveInt, 0), (pydantic.PositiveInt, 1.5),
+            (Annotated[int, pydantic.AfterValidator(retry)], 1), (Annotated[int, pydantic.PlainSerializer(retry)], 1),
+        ])
 
 
 class Frameworks(Case):

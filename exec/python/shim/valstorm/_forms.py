@@ -29,6 +29,14 @@ def is_missing(value: Any) -> bool:
     return type(value).__name__ == "NAType" and str(type(value).__module__).startswith("pandas")
 
 
+def is_of(value: Any, package: str, name: str) -> bool:
+    """Like isinstance, with the top package and the name of a class."""
+    for kind in type(value).__mro__:
+        if kind.__name__ == name and str(kind.__module__).partition(".")[0] == package:
+            return True
+    return False
+
+
 def _duration(value: Any) -> str:
     """Writes milliseconds, as the API does, with all their digits."""
     microseconds = (value.days * 86400 + value.seconds) * 10**6 + value.microseconds

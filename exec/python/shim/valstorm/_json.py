@@ -49,6 +49,14 @@ class ResultTooLarge(OwnError):
     """The JSON of the return value is too large."""
 
 
+class Unstorable:
+    """Stands for the wrong result of a task. `encode` raises its error, so the attempt ends like that of stored code
+    with such a result: after its hooks, and without a retry."""
+
+    def __init__(self, error: BaseException) -> None:
+        self.error = error
+
+
 class Value:
     """A kind of value that code passes to Belfry as JSON: its name and size limit, and which errors are
     raised for it."""
@@ -78,6 +86,9 @@ def encode(value: object, of: Value = RESULT) -> bytes:
     Other values reject them. Unlike json.dumps, it always rejects text that is not
     Unicode, and keys that would become the same.
     """
+    if type(value) is Unstorable:
+        raise value.error
+
     changed = None
     try:
         try:
@@ -96,6 +107,11 @@ def encode(value: object, of: Value = RESULT) -> bytes:
         raise of.not_json("the %s is nested too deeply" % of.name) from None
     except (TypeError, ValueError) as err:
         raise of.not_json("%s; %s" % (err, _ALLOWED)) from None
+    except Exception as err:
+        if of is not RESULT or isinstance(err, MemoryError):
+            raise
+        raise ResultNotJSON(conversion_failure(err)) from None
+
     if len(data) > of.bytes_max:
         size = "%d bytes of JSON; %d are allowed" % (len(data), of.bytes_max)
         raise of.too_large("the %s is %s: %s" % (of.name, size, of.less))
@@ -103,6 +119,11 @@ def encode(value: object, of: Value = RESULT) -> bytes:
     if changed and of.warn:
         of.warn("%s; Belfry stores NaN, infinity and missing values as null, and keys as strings" % changed)
     return data
+
+
+def conversion_failure(error: Exception) -> str:
+    """Describes the exception of a serializer, a validator or a property."""
+    return "converting the result has raised %s: %s" % (type(error).__name__, error)
 
 
 def _plain(value: object) -> object:

@@ -9,9 +9,11 @@ from collections import abc
 from typing import Any
 
 from valstorm._tasks.codec import Codec, Mismatch, at, name_of
-from valstorm._tasks.containers import Elements, Fields, FixedTuple, Instance, Members, OneOf, Recursive, Untyped
+from valstorm._tasks.containers import Elements, FixedTuple, Members, Recursive, Untyped
 from valstorm._tasks.models import model_for
+from valstorm._tasks.records import Fields, Instance
 from valstorm._tasks.scalars import Choice, scalar_for
+from valstorm._tasks.unions import OneOf
 
 # What an annotated collection arrives as.
 _COLLECTIONS: dict[Any, type] = {
@@ -99,12 +101,23 @@ class Annotations:
         """The constructor of an Instance reports missing fields."""
         if dataclasses.is_dataclass(kind) and isinstance(kind, type):
             names = [field.name for field in dataclasses.fields(kind) if field.init]
-            return Instance(kind, Fields(self._fields(kind, names, variables), ()))
+            return Instance(kind, Fields(self._fields(kind, names, variables), ()), self._derived(kind, variables))
         if issubclass(kind, tuple) and hasattr(kind, "_fields"):
-            return Instance(kind, Fields(self._fields(kind, kind._fields, variables), ()))
+            return Instance(kind, Fields(self._fields(kind, kind._fields, variables), ()), {})
         if hasattr(kind, "__required_keys__"):
             return Fields(self._fields(kind, _hints(kind), variables), _required_keys(kind))
         return None
+
+    def _derived(self, kind: Any, variables: dict[Any, Any]) -> dict[str, Codec]:
+        """Only some results store the fields with init=False, so these may have any annotation."""
+        codecs = {}
+        for name in [field.name for field in dataclasses.fields(kind) if not field.init]:
+            named = dict(self._named)
+            try:
+                codecs.update(self._fields(kind, [name], variables))
+            except Exception:
+                self._named = named  # without unfinished codecs
+        return codecs
 
     def _fields(self, kind: type, names: abc.Iterable[str], variables: dict[Any, Any]) -> dict[str, Codec]:
         hints = _hints(kind)

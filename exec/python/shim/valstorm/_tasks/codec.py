@@ -6,6 +6,8 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, Callable
 
+from valstorm._forms import is_of
+
 
 class Mismatch(Exception):
     """A value or a form does not fit its annotation. The text names types, since values may be secret."""
@@ -29,6 +31,19 @@ class Codec:
 
     def decode(self, form: Any) -> Any:
         raise NotImplementedError
+
+    def encode_result(self, value: Any) -> Any:
+        """Also takes what a type checker accepts, and what converts without loss. The invariant does not apply."""
+        return self.encode(value)
+
+    def decode_result(self, form: Any) -> Any:
+        """Reads the forms of both encode and encode_result."""
+        return self.decode(form)
+
+
+def evaluated(value: Any) -> Any:
+    """Gives the text of Django's lazy string."""
+    return str(value) if is_of(value, "django", "Promise") else value
 
 
 def at(place: object, convert: Callable[..., Any], *values: Any) -> Any:
@@ -58,7 +73,7 @@ def require_same(value: Any, back: Any) -> None:
     if hasattr(type(value), "get_secret_value") and value != back:
         raise Mismatch("is a secret, which Belfry would store as plain text: pass an id, and read it in the task")
 
-    if not _has_same_type(value, back):
+    if not _has_same_type(value, back) and not _has_same_type(evaluated(value), back):
         names = name_of(type(value)), name_of(type(back))
         raise Mismatch("is %s, and would arrive as %s: convert it, or annotate its exact type" % names)
 

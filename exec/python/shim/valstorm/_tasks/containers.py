@@ -1,14 +1,20 @@
-"""The codecs that consist of other codecs."""
+"""The codecs of collections."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Set
+import sys
+from collections.abc import Iterator, Mapping, Sequence, Set, ValuesView
 from contextlib import suppress
 from typing import Any, Callable
 
 from valstorm import _json
-from valstorm._tasks.codec import Codec, Mismatch, at, name_of, require, require_same, step_to
+from valstorm._forms import is_of, json_form
+from valstorm._tasks.codec import Codec, Mismatch, at, name_of, require, require_same
+from valstorm._tasks.conversion import elements_of, warn
 from valstorm._tasks.scalars import PLAIN, Float
+
+_PART = _json.Value("value", sys.maxsize, ValueError, ValueError, "")  # the worker checks the size of the whole result
+_PART.warn = lambda text: warn("in the result, " + text)
 
 
 class Untyped(Codec):
@@ -21,13 +27,22 @@ class Untyped(Codec):
             return Members(dict, self, self).encode(value)
         if isinstance(value, float):
             return Float().encode(value)
+        if type(value) in PLAIN:
+            return value
 
-        if type(value) not in PLAIN:
+        if not is_of(value, "django", "Promise"):
             raise Mismatch("is %s, which JSON does not keep: annotate its type, or convert it" % name_of(type(value)))
-        return value
+        return str(value)
 
     def decode(self, form: Any) -> Any:
         return form
+
+    def encode_result(self, value: Any) -> Any:
+        """Gives the form that the result of stored code gets."""
+        try:
+            return _json.decode(_json.encode(value, _PART).decode())
+        except ValueError as error:
+            raise Mismatch("has no JSON form (%s)" % error) from None
 
 
 class Elements(Codec):
@@ -43,14 +58,47 @@ class Elements(Codec):
         if isinstance(value, (str, bytes, Mapping)):
             require(value, self.kind)
 
-        forms = [at(index, self._element.encode, element) for index, element in enumerate(value)]
+        forms = [at(index, self._element.encode, element) for index, element in enumerate(elements_of(value))]
         if isinstance(value, Set):
             forms.sort(key=_json.compact)  # keys and replays compare data, and each process has its own order
         return forms
 
     def decode(self, form: Any) -> Any:
         require(form, list)
-        return _construct(self.kind, [at(index, self._element.decode, part) for index, part in enumerate(form)])
+        return construct(self.kind, [at(index, self._element.decode, part) for index, part in enumerate(form)])
+
+    def encode_result(self, value: Any) -> Any:
+        if not _is_like_list(value):
+            require(value, self._accepted)
+
+        forms = [at(index, self._element.encode_result, part) for index, part in enumerate(elements_of(value))]
+        is_set = issubclass(self.kind, Set)
+        if is_set and not isinstance(value, Set) and len(set(map(_json.compact, forms))) < len(forms):
+            raise Mismatch("has duplicates, which a set would lose: return a set, or annotate a list")
+
+        if is_set or isinstance(value, Set):
+            forms.sort(key=_json.compact)
+        return value if isinstance(value, str) else forms
+
+    def decode_result(self, form: Any) -> Any:
+        if isinstance(form, str) and isinstance(form, self._accepted):  # a Sequence[str]
+            return form
+
+        require(form, list)
+        parts = [at(index, self._element.decode_result, part) for index, part in enumerate(form)]
+        return construct(self.kind, map(_hashable, parts) if issubclass(self.kind, Set) else parts)
+
+
+def _is_like_list(value: object) -> bool:
+    """Not each iterable is: a dict or a DataFrame would give only its keys."""
+    if isinstance(value, (Sequence, Set, ValuesView, Iterator)):
+        return not isinstance(value, (str, bytes, bytearray))
+    return is_of(value, "numpy", "ndarray") or is_of(value, "django", "QuerySet")
+
+
+def _hashable(element: Any) -> Any:
+    """A tuple without an annotation is stored as an array."""
+    return tuple(map(_hashable, element)) if isinstance(element, list) else element
 
 
 class FixedTuple(Codec):
@@ -66,6 +114,17 @@ class FixedTuple(Codec):
     def decode(self, form: Any) -> tuple[Any, ...]:
         self._check(form, list)
         return tuple(at(index, codec.decode, form[index]) for index, codec in enumerate(self._elements))
+
+    def encode_result(self, value: Any) -> list[Any]:
+        if _is_like_list(value) and not isinstance(value, Set):
+            value = tuple(elements_of(value))
+
+        self._check(value, tuple)
+        return [at(index, codec.encode_result, value[index]) for index, codec in enumerate(self._elements)]
+
+    def decode_result(self, form: Any) -> tuple[Any, ...]:
+        self._check(form, list)
+        return tuple(at(index, codec.decode_result, form[index]) for index, codec in enumerate(self._elements))
 
     def _check(self, value: Any, kind: type) -> None:
         require(value, kind)
@@ -91,6 +150,13 @@ class Members(Codec):
         require(form, dict)
         return self._convert(form, self._decode_key, self._member.decode)
 
+    def encode_result(self, value: Any) -> dict[str, Any]:
+        return self._convert(as_dict(value), self._encode_result_key, self._member.encode_result)
+
+    def decode_result(self, form: Any) -> dict[Any, Any]:
+        require(form, dict)
+        return self._convert(form, self._decode_result_key, self._member.decode_result)
+
     def _convert(self, members: Any, of_key: Callable[[Any], Any], of_member: Callable[[Any], Any]) -> dict[Any, Any]:
         try:
             keys = [of_key(key) for key in members]
@@ -112,115 +178,37 @@ class Members(Codec):
         return text
 
     def _decode_key(self, text: str) -> Any:
-        try:
-            return self._key.decode(text)
-        except Mismatch:
-            with suppress(ValueError):
-                return self._key.decode(_json.decode(text))
-            raise
+        return _read_key(self._key.decode, text)
+
+    def _encode_result_key(self, key: object) -> str:
+        if isinstance(self._key, Untyped):
+            [text] = self._key.encode_result({key: None})
+            return str(text)
+
+        form = self._key.encode_result(key)
+        return form if isinstance(form, str) else _json.compact(form)
+
+    def _decode_result_key(self, text: str) -> Any:
+        with suppress(Mismatch):
+            return self._decode_key(text)
+        return _read_key(self._key.decode_result, text)
 
 
-class Fields(Codec):
-    """A dict with known names: a TypedDict, or arguments. `others` converts further names."""
-
-    kind = dict
-
-    def __init__(self, codecs: dict[str, Codec], required: Collection[str], others: Codec | None = None) -> None:
-        self.codecs = codecs
-        self.required = required
-        self._others = others
-
-    def encode(self, value: Any) -> dict[str, Any]:
-        return {name: at(name, codec.encode, value[name]) for name, codec in self._match(value).items()}
-
-    def decode(self, form: Any) -> dict[str, Any]:
-        return {name: at(name, codec.decode, form[name]) for name, codec in self._match(form).items()}
-
-    def _match(self, fields: Any) -> dict[str, Codec]:
-        require(fields, dict)
-
-        matched = {}
-        for name in fields:
-            codec = self.codecs.get(name, self._others)
-            if codec is None:
-                advice = "use %.500s" % ", ".join(self.codecs) if self.codecs else "leave it out"
-                raise Mismatch("is unknown: " + advice, step_to(name))
-            matched[name] = codec
-
-        for name in self.required:
-            if name not in fields:
-                raise Mismatch("is missing: give it", step_to(name))
-        return matched
+def _read_key(decode: Callable[[Any], Any], text: str) -> Any:
+    try:
+        return decode(text)
+    except Mismatch:
+        with suppress(ValueError):
+            return decode(_json.decode(text))
+        raise
 
 
-class Instance(Codec):
-    """A dataclass or a NamedTuple, as the arguments of its constructor."""
-
-    def __init__(self, kind: type, fields: Fields) -> None:
-        self.kind = kind
-        self._fields = fields
-
-    def encode(self, value: Any) -> dict[str, Any]:
-        require(value, self.kind)
-        form = self._fields.encode({name: getattr(value, name) for name in self._fields.codecs})
-        require_same(value, self.decode(form))  # __post_init__ runs again, and a subclass has more fields
-        return form
-
-    def decode(self, form: Any) -> Any:
-        return _construct(self.kind, **self._fields.decode(form))
-
-
-class OneOf(Codec):
-    """A union. A form has no tag, so a value is refused if another alternative would claim its form."""
-
-    def __init__(self, alternatives: list[Codec]) -> None:
-        # Plain types first. Then `UUID | str` refuses each UUID at once, and not a rare string in production.
-        self._alternatives = sorted(alternatives, key=lambda codec: codec.kind not in PLAIN)
-
-    def encode(self, value: Any) -> Any:
-        mismatches = {}
-        for codec in sorted(self._alternatives, key=lambda codec: codec.kind is not type(value)):
-            try:
-                form = codec.encode(value)
-            except Mismatch as mismatch:
-                mismatches[codec] = mismatch
-            else:
-                self._check_unambiguous(codec, value, form)
-                return form
-        raise _summary(mismatches)
-
-    def decode(self, form: Any) -> Any:
-        return self._choose(form)[1]
-
-    def _check_unambiguous(self, codec: Codec, value: Any, form: Any) -> None:
-        chosen, back = self._choose(form)
-        if chosen is codec:
-            return
-
-        if type(back) is not type(value):
-            names = name_of(type(value)), name_of(type(back))
-            advice = "annotate only one of them, or give each class a Literal field"
-            raise Mismatch("is %s, and would arrive as %s, which has the same JSON: %s" % (*names, advice))
-        require_same(value, back)
-
-    def _choose(self, form: Any) -> tuple[Codec, Any]:
-        """Of several alternatives that can read a form, it prefers one that writes the same form."""
-        readers = []
-        mismatches = {}
-        for codec in self._alternatives:
-            try:
-                readers.append((codec, codec.decode(form)))
-            except Mismatch as mismatch:
-                mismatches[codec] = mismatch
-
-        if not readers:
-            raise _summary(mismatches)
-
-        for codec, value in readers if len(readers) > 1 else ():
-            with suppress(Mismatch):
-                if _json.compact(codec.encode(value)) == _json.compact(form):
-                    return codec, value
-        return readers[0]
+def as_dict(value: Any) -> dict[Any, Any]:
+    """Takes any mapping, a dataclass or a model."""
+    members = value if isinstance(value, Mapping) else json_form(value)
+    if not isinstance(members, Mapping):
+        require(value, dict)
+    return dict(members)
 
 
 class Recursive(Codec):
@@ -234,15 +222,14 @@ class Recursive(Codec):
     def decode(self, form: Any) -> Any:
         return self.target.decode(form)
 
+    def encode_result(self, value: Any) -> Any:
+        return self.target.encode_result(value)
 
-def _summary(mismatches: dict[Codec, Mismatch]) -> Mismatch:
-    reasons = [mismatch for codec, mismatch in mismatches.items() if codec.kind is not type(None)]  # noqa: E721
-    if len(reasons) == 1:
-        return reasons[0]
-    return Mismatch("fits no type of its union (%.1000s)" % "; ".join(map(str, reasons)))
+    def decode_result(self, form: Any) -> Any:
+        return self.target.decode_result(form)
 
 
-def _construct(kind: type, /, *args: Any, **kwargs: Any) -> Any:
+def construct(kind: type, /, *args: Any, **kwargs: Any) -> Any:
     try:
         return kind(*args, **kwargs)
     except (TypeError, ValueError, AssertionError) as error:

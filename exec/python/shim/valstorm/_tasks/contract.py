@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from inspect import Parameter
 from typing import Any, Callable, Optional
 
-from valstorm._json import OwnError
+from valstorm._json import RESULT, OwnError, conversion_failure
 from valstorm._retry import Fail
 from valstorm._tasks.annotations import Annotations, qualifier_of, unreadable
 from valstorm._tasks.codec import Codec, Mismatch, at
-from valstorm._tasks.containers import Elements, Fields
+from valstorm._tasks.containers import Elements
+from valstorm._tasks.conversion import converting
+from valstorm._tasks.records import Fields
 
 _BY_POSITION = (Parameter.POSITIONAL_ONLY, Parameter.VAR_POSITIONAL)
 
@@ -79,12 +81,32 @@ class Contract:
         return args, kwargs
 
     def encode_result(self, value: Any) -> Any:
-        with self._raising(InvalidResult):
-            return at("result", self._result.encode, value) if self._result else value
+        """Raises InvalidResult, or the exception of a generator that the task has returned."""
+        if self._result is None:
+            return value
+
+        with converting() as conversion:
+            with suppress(Exception):
+                return self._result.encode(value)
+
+            try:
+                with self._raising(InvalidResult):
+                    form = at("result", self._result.encode_result, value)
+            except Exception as error:
+                raise conversion.unfinished or self._as_invalid_result(error) from None
+
+        if conversion.warnings and RESULT.warn:
+            RESULT.warn("%s: %s" % (self._name, conversion.warnings[0]))
+        return form
+
+    def _as_invalid_result(self, error: Exception) -> InvalidResult:
+        if isinstance(error, InvalidResult):
+            return error
+        return InvalidResult("%s: %s" % (self._name, conversion_failure(error)))
 
     def decode_result(self, form: Any) -> Any:
         with self._raising(TypeError):
-            return at("result", self._result.decode, form) if self._result else form
+            return at("result", self._result.decode_result, form) if self._result else form
 
     @contextmanager
     def _raising(self, kind: type[Exception]) -> Iterator[None]:

@@ -11,8 +11,9 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, Awaitable, Callable, Union
 
+from valstorm._json import Unstorable
 from valstorm._schedule import NAME_MAX
-from valstorm._tasks.contract import Contract
+from valstorm._tasks.contract import Contract, InvalidResult
 from valstorm._tasks.describe import describe_task
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record, Request
@@ -90,17 +91,23 @@ class Definition:
         return triggers
 
     def run(self, data: Record) -> Any:
-        """Returns the form of the result, or a coroutine that does."""
+        """Returns the form of the result or an Unstorable, or a coroutine that does."""
         args, kwargs = self.contract.call_of(data)
         return self.call(*args, **kwargs)
 
     def call(self, /, *args: Any, **kwargs: Any) -> Any:
         """Like `run`, with arguments in place of their forms."""
         value = self.function(*args, **kwargs)
-        return self._awaited(value) if inspect.isawaitable(value) else self.contract.encode_result(value)
+        return self._awaited(value) if inspect.isawaitable(value) else self._form_of(value)
 
     async def _awaited(self, value: Awaitable[Any]) -> Any:
-        return self.contract.encode_result(await value)
+        return self._form_of(await value)
+
+    def _form_of(self, result: Any) -> Any:
+        try:
+            return self.contract.encode_result(result)
+        except InvalidResult as error:
+            return Unstorable(error)
 
     def _as_json(self, fields: Record) -> Record:
         for name in _RESERVED:

@@ -5,19 +5,27 @@ from __future__ import annotations
 import inspect
 import json
 import typing
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from importlib.util import find_spec
 from typing import Any
 
-from valstorm._forms import json_form
-from valstorm._tasks.codec import Codec, Mismatch, name_of, parts_of, require, require_same, step_to
+from valstorm._forms import is_of, json_form
+from valstorm._tasks.codec import Codec, Mismatch, at, name_of, parts_of, require, require_same, step_to
+from valstorm._tasks.containers import Untyped
+from valstorm._tasks.conversion import warn
 
 
 def model_for(annotation: Any, omits_unset: bool) -> Codec | None:
-    if typing.get_origin(annotation) is typing.Annotated:
-        has_rules = any(map(_is_rule, typing.get_args(annotation)[1:]))
+    # pydantic needs an alias itself to resolve the names within it, as in JsonValue.
+    meaning = annotation.__value__ if type(annotation).__name__ == "TypeAliasType" else annotation
+    if typing.get_origin(meaning) is typing.Annotated:
+        has_rules = any(map(_is_rule, typing.get_args(meaning)[1:]))
         return Model(annotation, omits_unset) if has_rules and find_spec("pydantic_core") else None
 
     kind = typing.get_origin(annotation) or annotation
+    if name_of(kind) == "BaseModel" and kind.__module__.startswith("pydantic."):
+        return Untyped()  # it does not say which model reads the form
     if hasattr(kind, "__get_pydantic_core_schema__") or hasattr(kind, "__pydantic_validator__"):
         return Model(annotation, omits_unset)
     if hasattr(kind, "__fields_set__") and hasattr(kind, "parse_obj"):
@@ -31,7 +39,72 @@ def _is_rule(metadata: object) -> bool:
     return package in ("pydantic", "annotated_types") or hasattr(metadata, "__get_pydantic_core_schema__")
 
 
-class Model(Codec):
+class _Validated(Codec):
+    """Reading a form runs the user's validators, which may refuse or change what the task has returned."""
+
+    def decode_result(self, form: Any) -> Any:
+        try:
+            value = self.decode(form)
+        except Mismatch:
+            raise
+        except Exception as error:
+            raise Mismatch("has a validator that raises %s for it" % name_of(type(error))) from None
+
+        if self._changes_again(value, form):
+            raise Mismatch("has a validator that changes it each time it is read: make that validator idempotent")
+        return value
+
+    def _write(self, value: Any, **options: Any) -> Any:
+        """Returns the form, and checks nothing."""
+        raise NotImplementedError
+
+    def _changes_again(self, value: Any, form: Any) -> bool:
+        with suppress(Exception):
+            if self._write(value) == form:
+                return False
+
+        changes = []
+        for by_alias in (True, False):
+            with suppress(Exception):
+                again = self.decode(self._write(value, by_alias=by_alias))
+                changes.append(again != value and self._write(again) != self._write(value))
+        return bool(changes) and all(changes)
+
+    def _from_dict(self, fields: dict[Any, Any]) -> Any:
+        """Refuses keys that the model would drop."""
+        model = self.decode(Untyped().encode_result(fields))
+        if _drops_keys(fields, model):
+            raise Mismatch("has keys that %s would drop: remove them" % name_of(self.kind))
+        return model
+
+    def _first_readable(self, value: Any, forms: list[Any]) -> Any:
+        """Prefers a form that gives the same values back. Raises the error of the first form if none is readable."""
+        errors = []
+        changed = []
+        for form in forms:
+            try:
+                path = _changed_part(value, self.decode(form))
+            except Exception as error:
+                errors.append(error)
+                continue
+
+            if path is None:
+                return form
+            changed.append((form, path))
+
+        if not changed:
+            raise errors[0]
+
+        form, path = changed[0]
+        warn("callers cannot read result%s as it was returned: check its validators and serializers" % path)
+        return form
+
+    def _unreadable(self, form: Any) -> Any:
+        warn("%s refuses its own JSON, so callers cannot read the result: check its validators" % name_of(self.kind))
+        return form
+
+
+class Model(_Validated):
     """With `omits_unset`, model_fields_set survives, on which a partial update relies."""
 
     def __init__(self, annotation: Any, omits_unset: bool) -> None:
@@ -43,6 +116,7 @@ class Model(Codec):
 
         reads_names = "by_name" in inspect.signature(self._adapter.validate_json).parameters  # from 2.11 on
         self._options: dict[str, Any] = {"by_name": True} if reads_names else {}
+        self._fallback: dict[str, Any] = {"fallback": json_form} if reads_names else {}  # of the same release
 
     def encode(self, value: Any) -> Any:
         if hasattr(self.kind, "__pydantic_validator__") and not hasattr(value, "__pydantic_validator__"):
@@ -72,8 +146,62 @@ class Model(Codec):
         except ValueError as error:
             raise _mismatch(error) from None
 
+    def encode_result(self, value: Any) -> Any:
+        with suppress(Exception):
+            return self.encode(value)
 
-class Version1Model(Codec):
+        _refuse_iterators(value)
+        model = self._model_class()
+        if model and isinstance(value, dict):
+            value = self._from_dict(value)
+        if model:
+            require(value, model)
+
+        forms = self._forms_of(value)
+        try:
+            return self._first_readable(value, forms)
+        except Exception:
+            if not model or not self._has_annotated_types(value):
+                raise
+        return self._unreadable(forms[0])
+
+    def _model_class(self) -> Any:
+        """Gives Page for Page[int], and None for a type such as PositiveInt."""
+        if not isinstance(self.kind, type) or not hasattr(self.kind, "__pydantic_validator__"):
+            return None
+        return getattr(self.kind, "__pydantic_generic_metadata__", {}).get("origin") or self.kind
+
+    def _forms_of(self, value: Any) -> list[Any]:
+        forms = [
+            self._write(value),
+            self._write(value, by_alias=False),
+            self._write(value, exclude=_unset_in(value) or None),  # pydantic does not validate defaults
+        ]
+        with suppress(Exception):
+            converted = self.decode(forms[0])
+            if converted == value:
+                forms.insert(0, self.encode(converted))  # a Decimal is a string, even if the task has given 0
+
+        if self._model_class() and type(value) is not self.kind:
+            forms.insert(0, Untyped().encode_result(value))  # with the fields of a subclass
+        return forms
+
+    def _has_annotated_types(self, value: Any) -> bool:
+        try:
+            self._write(value, warnings="error")
+        except (Mismatch, TypeError):  # the latter of a pydantic that cannot tell
+            return False
+        return True
+
+    def _write(self, value: Any, **options: Any) -> Any:
+        options = {"by_alias": True, "round_trip": True, "warnings": False, **self._fallback, **options}
+        try:
+            return json.loads(self._adapter.dump_json(value, **options))
+        except ValueError as error:
+            raise Mismatch("cannot be written as JSON: %s" % error) from None
+
+
+class Version1Model(_Validated):
     def __init__(self, kind: type) -> None:
         self.kind = kind
 
@@ -88,6 +216,58 @@ class Version1Model(Codec):
             return self.kind.parse_obj(form)
         except ValueError as error:
             raise _mismatch(error) from None
+
+    def encode_result(self, value: Any) -> Any:
+        _refuse_iterators(value)
+        if isinstance(value, dict):
+            value = self._from_dict(value)
+        require(value, self.kind)
+
+        form = Untyped().encode_result(value)
+        with suppress(Exception):
+            return self._first_readable(value, [form])
+        return self._unreadable(form)
+
+    def _write(self, value: Any, **options: Any) -> Any:
+        return json_form(value)
+
+
+def _refuse_iterators(value: Any) -> None:
+    """The first attempt to write a model has used them up."""
+    if isinstance(value, Iterator):
+        raise Mismatch("is an iterator, which pydantic can read only once: give it a list")
+
+    for place, part in (parts_of(value) or {}).items():
+        at(place, _refuse_iterators, part)
+
+
+def _drops_keys(given: Any, read: Any) -> bool:
+    if getattr(read, "__pydantic_root_model__", False):
+        read = read.root
+
+    used = getattr(read, "model_fields_set" if hasattr(read, "model_fields_set") else "__fields_set__", parts_of(read))
+    if isinstance(given, Mapping) and used is not None and len(used) < len(given):
+        return True
+
+    parts = parts_of(read) or {}
+    return any(_drops_keys(part, parts.get(place)) for place, part in (parts_of(given) or {}).items())
+
+
+def _changed_part(value: Any, back: Any) -> str | None:
+    """Returns the path of a part that comes back as neither an equal value nor its JSON form."""
+    value = json_form(value) if is_of(value, "numpy", "ndarray") else value
+    parts = parts_of(value)
+    parts_back = parts_of(back)
+    if parts is None or parts_back is None:
+        form = json_form(value)
+        is_utc = isinstance(form, str) and form.replace("+00:00", "Z") == back  # as pydantic writes it
+        return None if is_utc or value == back or form == json_form(back) else ""
+
+    for place, part in parts.items():
+        path = _changed_part(part, parts_back[place]) if place in parts_back else None
+        if path is not None:
+            return step_to(place) + path
+    return None
 
 
 def _mismatch(error: Any) -> Mismatch:

@@ -7,22 +7,25 @@ import ipaddress
 import re
 import sys
 from collections.abc import Iterable
+from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum, Flag
 from fractions import Fraction
-from math import isfinite
+from math import isfinite, nan
 from pathlib import PurePath
 from typing import Any, Callable
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from valstorm import _json
-from valstorm._forms import json_form
-from valstorm._tasks.codec import Codec, Mismatch, name_of, require, require_same
+from valstorm._forms import is_of, json_form
+from valstorm._tasks.codec import Codec, Mismatch, evaluated, name_of, require, require_same
+from valstorm._tasks.conversion import warn
 from valstorm._times import parse_duration
 
 PLAIN = (type(None), bool, int, float, str)
+_NUMBERS = (int, float, Decimal, Fraction)
 
 # Their constructors read their forms.
 _FROM_TEXT = (
@@ -41,7 +44,31 @@ def scalar_for(kind: type) -> Codec | None:
     return Text(kind, kind) if issubclass(kind, _FROM_TEXT) else None
 
 
-class Plain(Codec):
+class Scalar(Codec):
+    def encode_result(self, value: Any) -> Any:
+        try:
+            return self.encode(value)
+        except Mismatch:
+            with suppress(Mismatch, ValueError, ArithmeticError):
+                return self._convert(_native(value))
+            raise
+
+    def _convert(self, value: Any) -> Any:
+        """Takes a whole number of another type, or a value with the same form, such as the string of a UUID."""
+        if self.kind in _NUMBERS and isinstance(value, _NUMBERS) and value == int(value):
+            return self.encode(self.kind(int(value)))
+
+        form = json_form(value)
+        if self.encode(self.decode(form)) != form:
+            raise Mismatch("has another form")
+        return form
+
+
+def _native(value: Any) -> Any:
+    return json_form(value) if is_of(value, "numpy", "generic") else value
+
+
+class Plain(Scalar):
     """`to_base` converts the instance of a subclass, such as a member of a StrEnum."""
 
     def __init__(self, kind: type, to_base: Callable[[Any], Any] = lambda value: value) -> None:
@@ -49,6 +76,9 @@ class Plain(Codec):
         self._to_base = to_base
 
     def encode(self, value: Any) -> Any:
+        if self.kind is str and not isinstance(value, str):
+            value = evaluated(value)
+
         require(value, self.kind)
         return self._to_base(value)
 
@@ -56,7 +86,7 @@ class Plain(Codec):
         return self.encode(form)
 
 
-class Float(Codec):
+class Float(Scalar):
     kind = float
 
     def encode(self, value: Any) -> float:
@@ -72,8 +102,27 @@ class Float(Codec):
     def decode(self, form: Any) -> float:
         return self.encode(form)
 
+    def decode_result(self, form: Any) -> Any:
+        if form is None:
+            return nan
+        return _float_if_exact(form) if type(form) is int else self.decode(form)
 
-class Text(Codec):
+    def _convert(self, value: Any) -> Any:
+        if isinstance(value, int):
+            return _float_if_exact(int(value))
+        if isinstance(value, float) and not isfinite(value):
+            warn("the result contains %s, which Belfry stores as null" % value)
+            return None
+
+        keeps_digits = isinstance(value, (Decimal, Fraction)) and Fraction(repr(float(value))) == Fraction(value)
+        return self.encode(float(value) if keeps_digits else value)
+
+
+def _float_if_exact(number: int) -> float:
+    return float(number) if abs(number) <= sys.float_info.max and float(number) == number else number
+
+
+class Text(Scalar):
     """A type whose form is a string."""
 
     def __init__(self, kind: type, read: Callable[[str], Any], write: Callable[[Any], str] = json_form) -> None:
@@ -97,6 +146,30 @@ class Text(Codec):
         except (ValueError, ArithmeticError, LookupError, OSError):  # the last two for a time zone
             raise Mismatch("is not a valid %s" % name_of(self.kind)) from None
 
+    def _convert(self, value: Any) -> Any:
+        if not isinstance(value, self.kind):
+            return super()._convert(value)
+
+        warn("callers cannot read all of the %s in the result: return it as a string" % name_of(type(value)))
+        return json_form(value)
+
+
+class BytesText(Text):
+    def _convert(self, value: Any) -> Any:
+        """A string is wrong, even if it looks like Base64."""
+        return self.encode(bytes(value) if isinstance(value, (bytearray, memoryview)) else value)
+
+
+class DateText(Text):
+    """To a type checker, a datetime is a date."""
+
+    def decode_result(self, form: Any) -> Any:
+        has_time = isinstance(form, str) and "T" in form
+        return _BY_KIND[datetime].decode(form) if has_time else self.decode(form)
+
+    def _convert(self, value: Any) -> Any:
+        return _write_datetime(value) if isinstance(value, datetime) else super()._convert(value)
+
 
 class DecimalText(Text):
     def decode(self, form: Any) -> Any:
@@ -106,7 +179,7 @@ class DecimalText(Text):
         return super().decode(repr(form) if type(form) in (int, float) else form)
 
 
-class Choice(Codec):
+class Choice(Scalar):
     """An enum or a Literal."""
 
     def __init__(self, kind: type, choices: Iterable[Any]) -> None:
@@ -126,7 +199,7 @@ class Choice(Codec):
         return self._by_text[text]
 
 
-class Flags(Codec):
+class Flags(Scalar):
     # Early releases of Python 3.11 drop unknown bits by default. Others do so only if the class asks for it.
     _drops_bits = getattr(Flag, "_boundary_", None) == "conform"
 
@@ -196,7 +269,7 @@ def _read_timedelta(text: str) -> timedelta:
     return timedelta(milliseconds=parse_duration(text))
 
 
-_BY_KIND = {codec.kind: codec for codec in (
+_BY_KIND: dict[type, Codec] = {codec.kind: codec for codec in (
     Plain(type(None)),
     Plain(bool),
     Plain(int, int.__int__),
@@ -204,8 +277,8 @@ _BY_KIND = {codec.kind: codec for codec in (
     Float(),
     DecimalText(Decimal, Decimal),
     Text(datetime, _read_datetime, _write_datetime),
-    Text(date, date.fromisoformat, _write_date),
+    DateText(date, date.fromisoformat, _write_date),
     Text(time, time.fromisoformat, _write_time),
     Text(timedelta, _read_timedelta),
-    Text(bytes, lambda text: base64.b64decode(text, validate=True), lambda value: base64.b64encode(value).decode()),
+    BytesText(bytes, lambda text: base64.b64decode(text, validate=True), lambda data: base64.b64encode(data).decode()),
 )}

@@ -12,9 +12,11 @@ from celery.app import trace
 from celery.app.task import Context
 from celery.exceptions import Reject, Retry
 from celery.worker.request import Request
+from kombu.exceptions import EncodeError
 
 from valstorm import _json
 from valstorm._application import mark_recorded
+from valstorm._frames import locals_of
 from valstorm._retry import Fail, Snooze
 from valstorm._run import run
 from valstorm._steps import is_failed_step
@@ -39,7 +41,8 @@ class _TraceInfo(trace.TraceInfo):
 
     def __init__(self, state: str, retval: Any = None) -> None:
         self.retried_error = None
-        if state == states.FAILURE and _has_next_attempt(retval):
+        self.has_wrong_result = _is_about_result(retval)
+        if state == states.FAILURE and not self.has_wrong_result and _has_next_attempt(retval):
             self.retried_error = retval
             state = states.RETRY
             retval = Retry("Belfry retries after %r" % retval, exc=retval)
@@ -95,6 +98,8 @@ class Tracer:
 
         if info is None:
             return _storable(value, text)
+        if info.has_wrong_result:
+            return _json.Unstorable(mark_recorded(_json.ResultNotJSON(_json.conversion_failure(info.retval))))
         if info.retried_error is not None:
             raise info.retried_error
         if info.state == states.RETRY:
@@ -130,6 +135,13 @@ class Tracer:
         received = Request(message, app=self._app, task=task, hostname=self._worker.hostname, decoded=True)
         signals.task_received.send(sender=self._worker, request=received)
         request.update(received.request_dict)
+
+
+def _is_about_result(error: object) -> bool:
+    """Whether Celery's tracer has failed to serialize a result. A task raises the same class for a wrong delay()."""
+    if not isinstance(error, EncodeError) or error.__traceback__ is None:
+        return False
+    return bool(locals_of(error.__traceback__.tb_frame).get("state") == states.SUCCESS)
 
 
 def _has_next_attempt(error: BaseException) -> bool:

@@ -91,6 +91,8 @@ def _errors(record: Record) -> list[Any]:
 def _class_path(error: Record) -> str:
     if error.get("class_path"):
         return str(error["class_path"])
+    if error["type"] == "ResultNotJSON":
+        return "builtins.TypeError"  # as with Django's own backends
     if hasattr(builtins, error["type"]):
         return "builtins.%s" % error["type"]
     return "valstorm.TaskFailed"  # Belfry's own types, such as WorkerCrashed, have no class

@@ -63,6 +63,14 @@ class Results(unittest.TestCase):
             result = finished(jobs.fail.enqueue(how))
             self.assertEqual((result.status, result.errors[0].exception_class), ("FAILED", kind))
 
+    def test_a_task_is_not_retried_for_its_result(self):
+        belfry.function.update("shop.jobs.pay", retry={"max_attempts": 2, "backoff": "10ms"})
+        self.assertEqual(finished(jobs.pay.enqueue(False)).return_value, ["19.90", "text", [0], None])
+
+        wrong = finished(jobs.pay.enqueue(True))
+        self.assertEqual((wrong.attempts, belfry.item.get(wrong.id)["error"]["type"]), (1, "ResultNotJSON"))
+        self.assertEqual(output_of(wrong), ["RUNNING NoneType", "FAILED TypeError"])
+
     def test_a_retry_repeats_a_step_whose_timeout_the_task_has_raised(self):
         belfry.function.update("shop.jobs.alert_and_raise", retry={"max_attempts": 2, "backoff": "10ms"})
         self.assertEqual(finished(jobs.alert_and_raise.enqueue()).return_value, "rows")

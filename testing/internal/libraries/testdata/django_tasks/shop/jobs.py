@@ -2,6 +2,7 @@ import asyncio
 import csv
 import os
 import sys
+from decimal import Decimal
 
 import valstorm
 from django.db import connection
@@ -48,6 +49,11 @@ def fail(how):
     if how == "raise":
         raise csv.Error("no")
     return {"a set"}
+
+
+@task
+async def pay(is_wrong):
+    return [Decimal("19.90"), b"text", range(1), {1} if is_wrong else None]
 
 
 @task
