@@ -68,7 +68,7 @@ func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, sl
 // Start runs the application's startup code, which may enqueue tasks. Call it once, before Run and Reload.
 func (a *App) Start(ctx context.Context) error {
 	g := a.workers.generation()
-	if err := g.start(ctx, a.executor); err != nil {
+	if err := g.start(ctx, a.executor, a.cfg.Logger); err != nil {
 		return err
 	}
 
@@ -113,7 +113,7 @@ func (a *App) load(vars *variables) error {
 	if err != nil {
 		return err
 	}
-	if err := g.start(ctx, a.executor); err != nil {
+	if err := g.start(ctx, a.executor, a.cfg.Logger); err != nil {
 		g.close()
 		return err
 	}

@@ -35,6 +35,13 @@ type appFailure struct {
 	Traceback string `json:"traceback"`
 }
 
+// appStarted is the response to command.Start.
+type appStarted struct {
+	appFailure
+
+	Warnings []string `json:"warnings"` // about connections that the import has left open
+}
+
 // loadGeneration imports the application in a new parent process.
 func loadGeneration(ctx context.Context, python string, cfg AppConfig, vars *variables, log *slog.Logger) (_ *generation, err error) {
 	g := &generation{variables: vars, mask: newMask(vars.secrets), replaced: make(chan struct{})}
@@ -81,13 +88,17 @@ func loadGeneration(ctx context.Context, python string, cfg AppConfig, vars *var
 }
 
 // start calls the application's start. Workers can be forked afterwards.
-func (g *generation) start(ctx context.Context, hostname string) error {
+func (g *generation) start(ctx context.Context, hostname string, log *slog.Logger) error {
 	g.parent.tell(command{Start: hostname})
 
 	var failure appFailure
 	select {
 	case answer, answered := <-g.parent.started:
-		failure = answer
+		for _, warning := range answer.Warnings {
+			log.Warn("the import of the application has left connections open", "do", g.mask.text(warning))
+		}
+
+		failure = answer.appFailure
 		if !answered {
 			failure.Error = "its process has ended"
 		}

@@ -110,7 +110,7 @@ func startParent(ctx context.Context, cmd *exec.Cmd, startMax time.Duration) (*p
 
 	p := &parent{
 		cmd: cmd, conn: conn, workers: map[uint64]*process{},
-		started: make(chan appFailure, 1), ended: make(chan struct{}), over: make(chan struct{}),
+		started: make(chan appStarted, 1), ended: make(chan struct{}), over: make(chan struct{}),
 	}
 	err = p.cmd.Start()
 	_ = childEnd.Close() // so that we see when the parent closes its end

@@ -7,6 +7,7 @@ app_relay   the process that reads an application's outbox
 Each folder imports only those above it:
 
 process     the process of a worker, whatever it runs
+fork        drops the connections and seeds that the worker of an application inherits
 checks      checks stored code without running it
 reporting   output, progress and spans
 isolation   the sandbox

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 SHIM = Path(__file__).parent.parent
-FOLDERS = ["process", "checks", "reporting", "isolation", "reset", "code", "serial", "loop"]
+FOLDERS = ["process", "fork", "checks", "reporting", "isolation", "reset", "code", "serial", "loop"]
 
 
 def imports():

@@ -71,6 +71,6 @@ class Connections(Application):
 
         close_caches()
         connections.close_all()
-        for alias, database in connections.settings.items():
-            if database["OPTIONS"].get("pool") and hasattr(connections[alias], "close_pool"):
-                connections[alias].close_pool()
+        for database in connections.all():
+            if database.settings_dict["OPTIONS"].get("pool") and hasattr(database, "close_pool"):
+                database.close_pool()

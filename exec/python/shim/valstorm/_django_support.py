@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import sys
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from contextvars import Context
-from functools import wraps
+from functools import cache, wraps
 from typing import Any, ContextManager
+
+from valstorm._django_threads import begin_attempt, databases_of_thread, end_attempt, pool_of_async_orm
 
 
 def keep_setup(django: Any, lasting: ContextManager[None]) -> None:
@@ -24,19 +28,38 @@ def keep_setup(django: Any, lasting: ContextManager[None]) -> None:
 
 
 def close_stale_connections(ping: bool) -> None:
-    """Closes database connections that are broken or older than CONN_MAX_AGE. `ping` also tests persistent ones."""
-    if not _has_databases():
+    """Closes database connections that are broken or older than CONN_MAX_AGE.
+
+    Call it before an attempt with `ping`, which also tests persistent ones, and after the attempt without.
+    """
+    if not has_databases():
         return
 
+    if ping:
+        begin_attempt()
+    else:
+        for thread in end_attempt():
+            thread.release()
+
     _close_in_this_thread(ping)
-    if pool := _pool_of_async_orm():
+    if pool := pool_of_async_orm():
         pool.submit(_close_in_this_thread, ping).result()
 
 
 async def aclose_stale_connections(ping: bool, in_use: bool) -> None:
     """For async runs, which share their connections. While other runs have them `in_use`, only broken ones close."""
-    pool = _pool_of_async_orm()
-    if pool is None or not _has_databases():
+    if not has_databases():
+        return
+
+    if ping:
+        begin_attempt()
+    else:
+        for thread in end_attempt():
+            with suppress(RuntimeError):  # at the process_limit; the thread's next job closes them
+                Context().run(_releaser().submit, thread.release)
+
+    pool = pool_of_async_orm()
+    if pool is None:
         return
 
     if in_use:
@@ -46,24 +69,18 @@ async def aclose_stale_connections(ping: bool, in_use: bool) -> None:
         await asyncio.wrap_future(pool.submit(_close_in_this_thread, ping))
 
 
-def _has_databases() -> bool:
+def has_databases() -> bool:
     return "django.db" in sys.modules and sys.modules["django.conf"].settings.configured
 
 
-def _pool_of_async_orm() -> Any:
-    """The async methods of the ORM run in a thread of asgiref, which has connections of its own. None before that."""
-    sync_to_async = getattr(sys.modules.get("asgiref.sync"), "SyncToAsync", None)
-    pool = getattr(sync_to_async, "single_thread_executor", None)
-    return pool if getattr(pool, "_threads", None) else None
+@cache
+def _releaser() -> Any:
+    """Django closes no connection on an event loop, and all threads of the loop's pool may be waiting for one."""
+    return ThreadPoolExecutor(1, "belfry-django")
 
 
 def _close_in_this_thread(ping: bool, in_use: bool = False) -> None:
-    connections = sys.modules["django.db"].connections
-    for alias in connections:
-        # connections[alias] would load the driver of a database that the function never uses.
-        database = getattr(connections._connections, alias, None)
-        if database is None:
-            continue
+    for database in databases_of_thread():
         if in_use and not (database.errors_occurred and database.connection and not database.is_usable()):
             continue
 

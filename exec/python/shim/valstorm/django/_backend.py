@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 from typing import Any
 
 from django.db import connections
@@ -28,6 +29,8 @@ from valstorm.django._result import changed, ready_result, stored_result
 from valstorm.outbox import declare
 
 _ID = re.compile(r"(sci|run)_[0-9A-Za-z]{16,60}")  # Belfry would take any other string for a name
+
+_NOT_INLINE = "WARNING belfry: inline records the Django task %s, but does not run it: to run it, use ImmediateBackend"
 
 
 class Backend(BaseTaskBackend):
@@ -94,6 +97,8 @@ class Backend(BaseTaskBackend):
 
     def _body(self, task: Any, args: Any, kwargs: Any) -> Record:
         self.validate_task(task)
+        if clients.stand_in:
+            print(_NOT_INLINE % task.module_path, file=sys.stderr)
 
         due = task.run_after
         if due is not None and timezone.is_naive(due):  # without USE_TZ

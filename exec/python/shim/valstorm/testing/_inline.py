@@ -18,6 +18,7 @@ from valstorm.client._entity import _finish
 from valstorm.client._network import AsyncNetwork, BlockingNetwork, Network
 from valstorm.client._request import Record, Request
 from valstorm.client._session import ENDED, Session
+from valstorm.testing._inline_django import atransactions, transactions
 from valstorm.testing._inline_queue import Job, Queue
 from valstorm.testing._inline_runner import Caller, Runner
 from valstorm.testing._loops import keeping_tasks, loops
@@ -87,7 +88,8 @@ class _Session(Session):
 
     async def run_due(self) -> None:
         caller = Caller(asyncio.get_running_loop(), threading.current_thread()) if self._on_callers_loop else None
-        await self.network.blocking(lambda: _outside_of_loop(lambda: self._runner.run_due(caller)))
+        databases = await atransactions() if isinstance(self.network, AsyncNetwork) else transactions()
+        await self.network.blocking(lambda: _outside_of_loop(lambda: self._runner.run_due(caller, databases)))
 
     async def enqueue(self, request: Request) -> Record:
         job = self._queue.add(json.loads(request.body))

@@ -13,6 +13,7 @@ from valstorm._tasks.definition import Definition, registered
 from valstorm.client._error import BelfryError
 from valstorm.models import User
 from valstorm.testing._code import Code
+from valstorm.testing._inline_django import sharing
 from valstorm.testing._inline_queue import Job, Queue
 from valstorm.testing._leader import Leader, Message
 from valstorm.testing._played import Played
@@ -37,7 +38,7 @@ class Runner:
         """Whether the caller is the code of a job."""
         return _in_job.get()
 
-    def run_due(self, caller: Caller | None) -> None:
+    def run_due(self, caller: Caller | None, databases: list[Any]) -> None:
         """Returns at once while a job runs: the caller that runs that job also takes the others."""
         while self._queue.due:
             is_ours = self._busy.acquire(blocking=False)
@@ -46,8 +47,9 @@ class Runner:
 
             before = _in_job.set(True)
             try:
-                while self._queue.due:
-                    self._run(self._queue.due.popleft(), caller)
+                with sharing(databases):
+                    while self._queue.due:
+                        self._run(self._queue.due.popleft(), caller)
             finally:
                 _in_job.reset(before)
                 self._busy.release()

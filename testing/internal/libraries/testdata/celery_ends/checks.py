@@ -10,6 +10,7 @@ from pathlib import Path
 import shop
 from celery import chord
 from celery.exceptions import ChordError, TaskError, TaskRevokedError, TimeLimitExceeded, WorkerLostError
+from kombu.exceptions import EncodeError
 from shop import app, echo, end, gate
 from valstorm.client import BelfryError, Client
 
@@ -86,6 +87,13 @@ class Ends(Case):
     def test_ordinary_ends_have_no_report(self):
         self.assertEqual(settle(echo.delay()), [])
         self.assertEqual(settle(end.delay("raise")), [])
+
+    def test_a_result_that_the_backend_refuses_is_not_retried(self):
+        belfry.function.update("shop.unserializable", retry={"max_attempts": 2, "backoff": "10ms"})
+        for is_result, attempts, kind in (True, 1, "ResultNotJSON"), (False, 2, "EncodeError"):
+            result = shop.unserializable.delay(is_result)
+            self.expect(result, EncodeError, *["began"] * attempts, "failure:EncodeError")
+            self.assertEqual((item_of(result)["error"]["type"], reports(result)), (kind, []))
 
     def test_a_crash_fails_once(self):
         for how in ("exit", "sys.exit", "segfault"):

@@ -66,6 +66,11 @@ def end(how):
 
 
 @app.task
+def unserializable(is_result):
+    return object() if is_result else echo.delay(object())
+
+
+@app.task
 def grow():
     ballast = b"x" * (400 << 20)
     time.sleep(3600)

@@ -1,8 +1,10 @@
 import asyncio
 import csv
+import io
 import os
 import time
 import unittest
+from contextlib import redirect_stderr
 from datetime import UTC, datetime, timedelta
 
 import valstorm
@@ -12,6 +14,7 @@ from django.tasks.exceptions import InvalidTaskBackend, TaskResultDoesNotExist, 
 from django.test import override_settings
 from valstorm.client import Client
 from valstorm.django import Backend
+from valstorm.testing import inline
 
 from shop import jobs
 
@@ -126,6 +129,15 @@ class Workers(unittest.TestCase):
     def test_a_function_follows_the_definition_of_its_task(self):
         self.assertEqual(belfry.function.get("shop.jobs.echo")["pool"], "default")
         self.assertEqual(belfry.function.get("shop.jobs.succeed_in")["task"]["signature"], "attempt")
+
+
+class Inline(unittest.TestCase):
+    def test_a_django_task_is_recorded_with_a_warning(self):
+        with inline() as tasks, redirect_stderr(io.StringIO()) as printed:
+            jobs.echo.enqueue(1)
+
+        self.assertEqual([job.status for job in tasks.jobs], ["Queued"])
+        self.assertIn("shop.jobs.echo, but does not run it", printed.getvalue())
 
 
 class Outbox(unittest.TestCase):

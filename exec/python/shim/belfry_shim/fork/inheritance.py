@@ -1,0 +1,51 @@
+"""The parent searches its heap once, and each fork drops what it has found."""
+
+from __future__ import annotations
+
+import traceback
+from typing import Any, Callable, Protocol
+
+from belfry_shim.fork import sockets
+from belfry_shim.fork.django_connections import DjangoConnections
+from belfry_shim.fork.engines import Engines
+from belfry_shim.fork.objects import Objects
+from belfry_shim.fork.seeds import Seeds
+
+
+class Pools(Protocol):
+    connections: list[Any]  # of the drivers; a fork does not use them
+    warnings: list[str]
+
+    def drop(self) -> None:
+        """Sends nothing on a connection, and closes none."""
+
+
+_LIBRARIES: list[Callable[[Objects], Pools]] = [Engines, DjangoConnections]
+
+
+class Inheritance:
+    """Make it before the import. A fork must keep it: a driver that frees a connection may end it for the parent."""
+
+    def __init__(self) -> None:
+        self._seeds = Seeds()
+        self._pools: list[Pools] = []
+
+    def search(self) -> list[str]:
+        """Call it once, before the first fork. Returns warnings about what stays shared."""
+        objects = Objects()
+        self._seeds.search(objects)
+
+        for library in _LIBRARIES:
+            try:
+                self._pools.append(library(objects))
+            except Exception:  # of an unknown version, whose sockets get the warning
+                traceback.print_exc()
+
+        dropped = [connection for pools in self._pools for connection in pools.connections]
+        return [text for pools in self._pools for text in pools.warnings] + sockets.warnings(objects, dropped)
+
+    def drop(self) -> None:
+        """Call it in each fork, before the application's code."""
+        self._seeds.renew()
+        for pools in self._pools:
+            pools.drop()

@@ -1,0 +1,58 @@
+package libraries_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// withDatabase starts an application. Debian's Python has the older libraries, and uses SQLite since it has no driver.
+func withDatabase(t *testing.T, python, folder string) (*celeryApp, *postgres) {
+	t.Helper()
+	a := newCeleryApp(t, python, folder)
+
+	var db *postgres
+	if python != debiansPython {
+		db = startPostgres(t)
+		db.database("shop")
+		a.env = append(a.env, "PGHOST="+db.host, "PGPORT="+db.port, "PGUSER=shop", "REDIS_URL="+startRedis(t))
+	}
+
+	a.start("--slots", "2")
+	a.apply()
+	return a, db
+}
+
+func TestForkedWorkersShareNeitherConnectionsNorRandomNumbers(t *testing.T) {
+	forEachCelery(t, func(t *testing.T, python string) {
+		a, _ := withDatabase(t, python, "testdata/forks")
+		a.types("python3 -m unittest cases")
+
+		a.stop()
+		log := fmt.Sprint(a.up.Stderr)
+		for text, want := range map[string]int{
+			"the parent has its connections": 1,
+			"a transaction of SQLAlchemy":    1,
+			"all workers share":              0,
+			"Traceback":                      0,
+		} {
+			if got := strings.Count(log, text); got != want {
+				t.Errorf("the log has %q %d times, want %d", text, got, want)
+			}
+		}
+	})
+}
+
+func TestDjangosConnectionsInOtherThreads(t *testing.T) {
+	forEachCelery(t, func(t *testing.T, python string) {
+		a, db := withDatabase(t, python, "testdata/django_threads")
+		a.types("python3 -m unittest cases.Inline cases.Attempts cases.Queries")
+		if db == nil {
+			return
+		}
+
+		db.stop()
+		db.start()
+		a.types("python3 -m unittest cases.Queries")
+	})
+}
