@@ -28,6 +28,7 @@ type App struct {
 	workers  *appWorkers
 	loops    *loopPool
 	memory   *memoryGuard
+	sentry   *sentryReports
 	calls    calls
 	life     *lifecycle.Life // has a goroutine for each generation
 	changed  chan struct{}
@@ -60,7 +61,8 @@ func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, sl
 		cfg: cfg, app: app, python: python, executor: executor, workers: newAppWorkers(cfg, slots, first),
 		life: lifecycle.New(), changed: make(chan struct{}, 1),
 	}
-	a.loops = newLoopPool(cfg, a.startLoopWorker, func() {})
+	a.sentry = newSentryReports(cfg.Logger, a.startReporter)
+	a.loops = newLoopPool(cfg, a.sentry, a.startLoopWorker, func() {})
 	a.memory = a.loops.memory
 	return a, nil
 }
@@ -216,6 +218,7 @@ func (a *App) succeed(g *generation) error {
 // Close lets the idle workers and the application stop, and kills busy workers. It may be called more than once.
 func (a *App) Close() {
 	a.calls.close()
+	a.sentry.close(a.cfg.ExitMax)
 	a.memory.close()
 	a.workers.close()
 	a.loops.close()

@@ -96,7 +96,7 @@ func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 	endLimit := w.watchdog.limitMemory(c.spec.MemoryLimit)
 	a.memory.runBegins(w.worker)
 
-	o, state, err := w.serve(c, math.MaxInt) // the worker counts its runs itself
+	o, state, err := w.serve(c, math.MaxInt, a.sentry) // the worker counts its runs itself
 
 	a.memory.runEnds(w.worker)
 	endLimit()

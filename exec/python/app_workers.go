@@ -96,7 +96,7 @@ func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey,
 		stopMax: cfg.StopMax, exitMax: cfg.ExitMax, ready: true, loadedIn: 1,
 	}
 
-	_, err = w.receive() // its hello
+	hello, err := w.receive()
 	isAlive := keepAlive()
 	if err != nil || !isAlive {
 		how, _ := proc.exit()
@@ -105,6 +105,7 @@ func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey,
 
 	proc.pipes.drain() // this output belongs to no run
 	w.loaded = time.Now()
+	w.usesSentry.Store(hello.Sentry)
 	return w, nil
 }
 

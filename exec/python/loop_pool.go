@@ -29,6 +29,7 @@ type loopPool struct {
 	cfg    Config
 	start  func(context.Context, loopKey) (*worker, error)
 	memory *memoryGuard
+	sentry *sentryReports
 	census *census
 	living sync.WaitGroup // added to with mu held, and not after close
 
@@ -46,8 +47,8 @@ type loopSeats struct {
 }
 
 // newLoopPool also starts the runtime's memory guard, which ends the idle workers of this pool and calls evictOthers.
-func newLoopPool(cfg Config, start func(context.Context, loopKey) (*worker, error), evictOthers func()) *loopPool {
-	p := &loopPool{cfg: cfg, start: start, census: newCensus()}
+func newLoopPool(cfg Config, sentry *sentryReports, start func(context.Context, loopKey) (*worker, error), evictOthers func()) *loopPool {
+	p := &loopPool{cfg: cfg, sentry: sentry, start: start, census: newCensus()}
 	p.memory = startMemoryGuard(func() {
 		evictOthers()
 		p.retireAll(wire.ColdEvicted, func(w *loopWorker) bool { return w.seats.taken == 0 })

@@ -82,6 +82,9 @@ func (w *loopWorker) serve(ctx context.Context, spec *wire.RunSpec, do exec.Call
 
 	o := w.outcome(ctx, r, end)
 	w.complete(&o, r, end, arrived)
+	if end.answer == nil || !end.answer.Reported {
+		w.pool.sentry.report(w.base, spec, &o, false)
+	}
 	return o, nil
 }
 

@@ -127,6 +127,7 @@ func (w *loopWorker) handleNext() error {
 	r := w.runs[m.Of] // nil for work that an earlier run has left
 	if m.Loaded > 0 && w.loaded.IsZero() {
 		w.loaded = time.Now()
+		w.base.usesSentry.Store(m.Sentry)
 	}
 	w.mu.Unlock()
 

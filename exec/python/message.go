@@ -23,6 +23,16 @@ type request struct {
 	Check     *wire.Check `json:"check,omitzero"`
 	SameFiles bool        `json:"same_files,omitzero"` // Check leaves out its files, which are those of the last one
 	Scheduled *stepAnswer `json:"scheduled,omitzero"`  // answers response.Schedule, Begin, Step or File
+	// Failure says that the only run has failed already. The worker tells Sentry, instead of calling the code.
+	Failure *failureReport `json:"failure,omitzero"`
+}
+
+// failureReport has what a worker needs to describe a failure, and to tell whether another attempt follows.
+type failureReport struct {
+	Error       wire.Error `json:"error"`
+	Final       bool       `json:"final"`
+	InStep      bool       `json:"steps"`
+	HasNewSteps bool       `json:"has_new_steps"`
 }
 
 // requestFor returns the request that starts a run, and further ones like it.
@@ -74,6 +84,9 @@ type response struct {
 	Stderr    string          `json:"stderr"`    // with Done: the last line that a failed program wrote to standard error, if the code has captured it
 	Hung      string          `json:"hung"`      // with Done: where the code was when it got TimedOut
 	Outdated  bool            `json:"outdated"`  // with Done: the run has not begun, and needs another worker
+
+	Sentry   bool `json:"sentry"`   // with Loaded, or an application's Hello: the code has set Sentry up
+	Reported bool `json:"reported"` // with Done: the worker knows that the attempt has failed, and tells Sentry itself
 
 	Level int            `json:"level"` // with Log: see wire.LogLine
 	Extra jsontext.Value `json:"extra"` // with Log: of its first line

@@ -32,6 +32,7 @@ var errAbandoned = errors.New("the Python process was ended because of another r
 //     the last run. So their text belongs to that run.
 type series struct {
 	worker *worker
+	sentry *sentryReports
 	queue  exec.Series
 	timer  *time.Timer // calls takeBack; nil if there is only one run
 
@@ -42,8 +43,8 @@ type series struct {
 }
 
 // newSeries reserves runs that follow the given one, if the worker's runs are quick. Call it before the request is sent.
-func (w *worker) newSeries(c *call, runsMax int) *series {
-	s := &series{worker: w, queue: c.steps.do.Series}
+func (w *worker) newSeries(c *call, runsMax int, sentry *sentryReports) *series {
+	s := &series{worker: w, sentry: sentry, queue: c.steps.do.Series}
 	if most := w.seriesLength(c.spec, runsMax) - 1; most > 0 && s.queue != nil {
 		s.further = s.queue.Reserve(most)
 	}
@@ -118,7 +119,7 @@ func (s *series) resumeRaw() {
 }
 
 // serve executes the run of c, and those that its series adds. Then c is the last of them, and the results are those of run.
-func (w *worker) serve(c *call, runsMax int) (wire.Outcome, workerState, error) {
+func (w *worker) serve(c *call, runsMax int, sentry *sentryReports) (wire.Outcome, workerState, error) {
 	w.watchdog.runBegins()
 	defer w.watchdog.runEnds()
 
@@ -126,7 +127,7 @@ func (w *worker) serve(c *call, runsMax int) (wire.Outcome, workerState, error) 
 		w.meanRun = 0
 	}
 	w.beginOutput(c)
-	s := w.newSeries(c, runsMax)
+	s := w.newSeries(c, runsMax, sentry)
 	if s.timer != nil {
 		defer s.timer.Stop()
 	}

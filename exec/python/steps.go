@@ -48,7 +48,8 @@ const workingMax = 1000
 type steps struct {
 	do     exec.Callbacks
 	limit  *timeLimit
-	stored int // how many the run has
+	stored int  // how many the run has
+	hasNew bool // this attempt has stored one, other than its choices
 	// rehearsal says that steps report their inputs.
 	rehearsal bool
 	// toldToStop says that the worker knows of the executor's stop, so it may hand the attempt back.
@@ -236,6 +237,7 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	}
 	if answer.Error == nil {
 		s.stored++
+		s.hasNew = s.hasNew || !step.HasChoices()
 	}
 	return w.send(request{Scheduled: &stepAnswer{CallbackResult: answer, Deadline: s.limit.deadline}})
 }

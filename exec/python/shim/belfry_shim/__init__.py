@@ -1,8 +1,10 @@
 """The parent process that forks all workers, and the workers.
 
-parent      forks the workers of stored code, kills them, reports when they have ended
-app_parent  imports an application, and forks its workers
-app_relay   the process that reads an application's outbox
+parent          forks the workers of stored code, kills them, reports when they have ended
+stored_workers  builds those workers
+app_parent      imports an application, and forks its workers
+app_workers     builds those workers
+app_relay       the process that reads an application's outbox
 
 Each folder imports only those above it:
 

@@ -5,13 +5,20 @@ from __future__ import annotations
 import sys
 import traceback
 from contextvars import ContextVar
+from types import FrameType
 from typing import Any, Awaitable, Callable, NamedTuple, TypeVar
 
-from valstorm._run import current
+import valstorm._host as _host
+from valstorm._run import current, run
 
 Hook = TypeVar("Hook", bound=Callable[[], object])
 
 FUNCTION_MODULE = "belfry_function"  # the name of a function's module begins with this
+
+PILING_UP = (
+    "each run registers another %s_run hook in %s, line %d, and all of them apply to every later run of the worker: "
+    "register the hook once at the top level, or use try and finally"
+)
 
 
 class Registration(NamedTuple):
@@ -22,6 +29,7 @@ class Registration(NamedTuple):
 
 
 registered: list[Registration] = []
+_latest: dict[object, tuple[object, Registration]] = {}  # for each line: an attempt, and the hook that it registered
 in_hook = ContextVar("in_hook", default=False)  # hooks run in each attempt, so the replay leaves their timing alone
 
 
@@ -48,13 +56,25 @@ def _register(when: str, hook: Callable[[], object]) -> None:
     if not callable(hook):
         raise TypeError("%s_run needs a function, not %s: pass it without calling it" % (when, type(hook).__name__))
 
-    caller = str(sys._getframe(2).f_globals.get("__name__"))
+    frame = sys._getframe(2)
+    caller = str(frame.f_globals.get("__name__"))
     registration = Registration(when, hook, caller if caller.startswith(FUNCTION_MODULE) else "", caller)
     state = current.get()
     if state and registration.module:  # execute registers it, beside other runs
         state.hooks.append(registration)
     elif registration not in registered:
+        _warn_if_piling_up(frame, registration)
         registered.append(registration)
+
+
+def _warn_if_piling_up(frame: FrameType, new: Registration) -> None:
+    """The hooks that an imported module registers in a run stay, since a lazy setup registers them only once."""
+    line = (frame.f_code, frame.f_lineno)
+    attempt, earlier = _latest.get(line, (None, None))
+    _latest[line] = ((run.id, run.attempt), new)
+
+    if run.id and not new.module and attempt != (run.id, run.attempt) and earlier in registered:
+        _host.current.warn(PILING_UP % (new.when, new.caller, frame.f_lineno))
 
 
 def hooks_of(registrations: list[Registration], when: str) -> list[Callable[[], Any]]:
@@ -90,9 +110,7 @@ class Hooks:
             try:
                 self._call(hook)
             except Exception as error:
-                if errors or not returned:
-                    traceback.print_exc(chain=False)
-                errors.append(error)
+                _note(errors, error, returned)
 
         # The next call of execute registers its hooks again.
         registered[self._earlier:] = [new for new in registered[self._earlier:] if not new.module]
@@ -112,3 +130,35 @@ class Hooks:
                 self._finish(value)
         finally:
             in_hook.reset(token)
+
+
+async def await_before() -> None:
+    """Is Hooks.before on an event loop that runs share."""
+    for hook in hooks_of(registered, "before") if registered else ():
+        await _await(hook)
+
+
+async def await_after(of_run: list[Registration], returned: bool) -> None:
+    """Is Hooks.after there."""
+    errors: list[Exception] = []
+    for hook in reversed(hooks_of(registered + of_run, "after")) if registered or of_run else ():
+        try:
+            await _await(hook)
+        except Exception as error:
+            _note(errors, error, returned)
+
+    if errors and returned:
+        raise errors[0]
+
+
+async def _await(hook: Callable[[], Any]) -> None:
+    value = hook()
+    if hasattr(value, "__await__"):
+        await value
+
+
+def _note(errors: list[Exception], error: Exception, returned: bool) -> None:
+    """Prints the exception of an after-hook, unless the attempt fails with it."""
+    if errors or not returned:
+        traceback.print_exc(chain=False)
+    errors.append(error)

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import json
-import sys
 import types
 from math import isfinite
 
+import valstorm._host as _host
 from valstorm._forms import is_missing, json_form
 
 TYPE_CHECKING = False
@@ -74,7 +74,7 @@ class Value:
 
 
 RESULT = Value("result", 256 << 10, ResultNotJSON, ResultTooLarge, "return less")
-RESULT.warn = lambda text: print("WARNING belfry: " + text, file=sys.stderr)  # a worker replaces it
+RESULT.warn = lambda text: _host.current.warn(text)
 ITEM = Value("name", 16 << 10, TypeError, ValueError, "shorten it")
 DATA = Value("data", 256 << 10, TypeError, ValueError, "store it elsewhere and pass a reference")
 

@@ -183,6 +183,12 @@ class Run:
         return self._id_of("item")
 
     @property
+    def user(self):
+        """The user for whom the run works, as a `valstorm.models.User`. Stored code also gets it as `current_user`."""
+        new_user = self._spec.get("new_user")
+        return new_user and new_user()
+
+    @property
     def started_by(self) -> "str | None":
         """The id of the user who has created the item, asked for the run or the rerun, or sent the rule's message. It
         is "belfry" for the due times of a schedule, and for rules on Belfry's events. Called, scheduled and enqueued

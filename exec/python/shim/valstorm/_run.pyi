@@ -4,6 +4,8 @@ from contextvars import ContextVar
 from datetime import datetime
 from typing import Any
 
+from valstorm.models import User
+
 class RunState:
     spec: dict[str, Any]
     hooks: list[Any]
@@ -61,6 +63,8 @@ class Run:
     def trigger(self) -> str | None: ...
     @property
     def item(self) -> str | None: ...
+    @property
+    def user(self) -> User: ...
     @property
     def started_by(self) -> str | None: ...
     @property

@@ -11,13 +11,13 @@ from types import FrameType
 from typing import Any
 
 from valstorm._frames import current_frames, locals_of, stack
+from valstorm._own_code import is_belfry_file
 from valstorm._run import current
 
 from belfry_shim.loop.run import LoopRun, current_run
-from belfry_shim.process import origin
 from belfry_shim.process.channel import Channel
 from belfry_shim.process.last_stacks import _awaits, _format
-from belfry_shim.process.outcome import _OURS, TRACEBACK_BYTES_MAX, _cut
+from belfry_shim.process.outcome import TRACEBACK_BYTES_MAX, _cut
 from belfry_shim.serial.event_loop import loop_is_busy
 
 LOOK_EVERY = 0.05  # seconds
@@ -72,7 +72,7 @@ class Monitor:
             return
         if _callback_in(frame) is not self._blocking:
             return
-        if loop_is_busy(frame) or frame.f_code.co_filename.startswith(_OURS):
+        if loop_is_busy(frame) or is_belfry_file(frame.f_code.co_filename):
             return
 
         run.interrupt_at = monotonic() + run.kill_after
@@ -84,21 +84,17 @@ class Monitor:
 
 def awaits_of(run: LoopRun) -> str:
     """Returns where the tasks of a run wait."""
-    others = {_format("Waiting task", _awaits(task.get_coro()), _is_shown) for task in run.tasks - {run.task}}
-    parts = [_format("Traceback", _awaits(run.task.get_coro()), _is_shown), *sorted(others)]
+    others = {_format("Waiting task", _awaits(task.get_coro()), own_only=False) for task in run.tasks - {run.task}}
+    parts = [_format("Traceback", _awaits(run.task.get_coro()), own_only=False), *sorted(others)]
     return _bounded("\n".join(filter(None, parts)))
 
 
 def _stack_of(frame: FrameType | None) -> str:
-    return _bounded(_format("Traceback", reversed(list(stack(frame))), _is_shown))
+    return _bounded(_format("Traceback", reversed(list(stack(frame))), own_only=False))
 
 
 def _bounded(text: str) -> str:
     return str(_cut(text.rstrip("\n"), TRACEBACK_BYTES_MAX // 2))
-
-
-def _is_shown(frame: FrameType) -> bool:
-    return not origin.is_standard(frame.f_code.co_filename)
 
 
 def _callback_in(top: FrameType | None) -> Any:

@@ -14,10 +14,12 @@ from types import MethodType
 from typing import Any, Callable, Optional, cast
 from weakref import WeakValueDictionary
 
-from valstorm._frames import current_frames, is_own_file, stack
+from valstorm._frames import current_frames, stack
+from valstorm._own_code import is_own_file
 from valstorm._run import RunState, current
 from valstorm._stop import Stopped
 
+from belfry_shim.code.kinds import Job
 from belfry_shim.reporting.progress import Reporter
 
 _owners: WeakValueDictionary[int, LoopRun] = WeakValueDictionary()  # by pid, which the kernel may use again
@@ -29,9 +31,10 @@ class LoopRun(RunState):
 
     task: asyncio.Task[None]  # calls the function; set when the loop begins the run
 
-    def __init__(self, number: int, spec: dict[str, Any], progress: Reporter) -> None:
+    def __init__(self, number: int, job: Job, spec: dict[str, Any], progress: Reporter) -> None:
         super().__init__(spec)
         self.number = number
+        self.job = job
         self.progress = progress
         self.span: Any = None  # see tracing.py
 

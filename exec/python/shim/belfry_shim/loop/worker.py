@@ -7,7 +7,6 @@ loop gets its answers.
 from __future__ import annotations
 
 import asyncio
-import marshal
 import os
 import sys
 import threading
@@ -18,20 +17,21 @@ from contextlib import suppress
 from contextvars import Context, copy_context
 from functools import partial
 from time import time_ns
-from typing import Any, Callable, NoReturn, Protocol
+from typing import Callable, NoReturn
 
-from valstorm import _files, _json, _progress, _steps
-from valstorm._retry import Fail, Retry, Snooze
-from valstorm._run import current
-from valstorm._schedule import scheduler
-from valstorm._stop import Canceled, TimedOut, exits_well
+from valstorm import _attempt, _host, _json, _sentry_support, _steps
+from valstorm._run import current, run as valstorm_run
+from valstorm._stop import Canceled, TimedOut
 
-from belfry_shim.loop import stop as loop_stop
-from belfry_shim.loop.channel import Message, Questions
+from belfry_shim.code.kinds import Code, Job, take_user
+from belfry_shim.code.scope import Scope
+from belfry_shim.loop.channel import Message, Questions, RunChannel
 from belfry_shim.loop.monitor import Monitor, awaits_of
 from belfry_shim.loop.run import LoopRun, RunLoop, current_run, follow_work
+from belfry_shim.loop.stop import cancel_rest_of_gather, stop
 from belfry_shim.process import outcome
 from belfry_shim.process.channel import Channel
+from belfry_shim.process.imported import now
 from belfry_shim.process.service_signals import ServiceSignals
 from belfry_shim.process.shutdown import shut_down
 from belfry_shim.reporting import tracing
@@ -58,33 +58,18 @@ class NoSteps:
     def replayed_attempt(self) -> None:
         pass
 
+    def step_name(self) -> str:
+        return ""
+
     def __getattr__(self, name: str) -> NoReturn:
-        raise StepsUnavailable(_steps._UNAVAILABLE)
-
-
-class Code(Protocol):
-    """What the worker runs: a stored function, or the tasks of an application."""
-
-    def load(self, first: LoopRun) -> None:
-        """Called once, before the loop runs."""
-
-    def is_current(self) -> bool:
-        """False if further runs need a new worker."""
-
-    async def call(self, run: LoopRun) -> Any:
-        """Calls the function between its hooks."""
-
-    def describe(self, error: BaseException) -> Message:
-        """Returns an Error of exec/wire."""
-
-    def close(self) -> int:
-        """Called after the loop has stopped. Returns the exit status."""
+        raise _attempt.mark_final(StepsUnavailable(_steps._UNAVAILABLE))
 
 
 class LoopWorker:
-    def __init__(self, channel: Channel, capture: Capture, code: Code, threads: int) -> None:
+    def __init__(self, channel: Channel, output: RunChannel, capture: Capture, code: Code, threads: int) -> None:
         self.loop = RunLoop()
         self._channel = channel
+        self._output = output
         self._capture = capture
         self._code = code
         self._questions = Questions(channel)
@@ -92,6 +77,8 @@ class LoopWorker:
         self._signals = ServiceSignals()
         self._progress_timer = Timer()
 
+        self._loaded_at = now()
+        self._load_error: BaseException | None = None  # all runs that the worker has got fail with it
         self._runs: dict[int, LoopRun] = {}
         self._common: Message = {}  # the fields of the last spec
         self._context = Context()  # what the top level has set; each run gets a copy
@@ -111,11 +98,10 @@ class LoopWorker:
         self._capture.begin()
 
         setattr(sys, "stdin", NoInput())
-        _json.RESULT.warn = self._capture.warn
-        vars(scheduler).update(_ask=self._questions.schedule, _enqueuer=self._questions)
-        _files._ask = self._questions.transfer
-        _steps._steps = NoSteps()
-        _progress.sink = self._report_progress
+        _host.current = _host.Host(
+            schedule=self._questions.schedule, enqueuer=self._questions, transfer=self._questions.transfer,
+            steps=NoSteps(), progress=self._report_progress, warn=self._capture.warn,
+        )
 
     def _set_loop(self) -> None:
         if sys.version_info < (3, 14):  # subprocesses need the policy's child watcher, and uvloop's policy has none
@@ -130,19 +116,36 @@ class LoopWorker:
     def serve(self) -> NoReturn:
         if request := self._channel.receive():
             first = self._accept(request)
-            self._code.load(first)
+            if not first.job.is_loaded:
+                self._load(first)
             self._run_loop(first)
 
-        status = self._code.close()
-        shut_down([], False, self._capture.warn)
+        shut_down(False, self._capture.warn, first=self._code.close)
         self._capture.flush(last=True)
-        os._exit(status)
+        os._exit(self._code.exit_status)
+
+    def _load(self, first: LoopRun) -> None:
+        sys.argv = [first.job.name]
+        self._output.loading = first
+        valstorm_run._spec = first.spec
+
+        try:
+            self._code.set_up(first.spec)
+            self._code.load(first.job)
+            if not first.job.is_async:
+                raise _attempt.mark_final(NotAsync("execute"))
+        except BaseException as error:
+            self._load_error = error
+            self._load_traceback = error.__traceback__
+
+        self._output.loading = None
+        valstorm_run._spec = {}
 
     def _run_loop(self, first: LoopRun) -> None:
         self._context = copy_context()
         self._set_loop()  # the top level may have called asyncio.run or uvloop.install
         self._monitor.start()
-        self._channel.send(loaded=time_ns())
+        self._channel.send(loaded=time_ns(), sentry=_sentry_support.is_active())
 
         self._post(partial(self._begin, first))
         threading.Thread(target=self._read, name="belfry-reader", daemon=True).start()
@@ -177,12 +180,13 @@ class LoopWorker:
     def _accept(self, request: Message) -> LoopRun:
         if "spec" in request:
             self._common = request["spec"]
-            self._common["user"] = marshal.dumps(self._common["user"] or {})  # each run gets a copy
+            take_user(self._common)
+            self._job: Job = self._code.select(self._common)
 
         spec = {**self._common, **request["run"], "deadline": request.get("deadline")}
         send = partial(self._channel.send, of=request["of"])
 
-        run = LoopRun(request["of"], spec, Reporter(send, self._channel.has_room, self._progress_timer))
+        run = LoopRun(request["of"], self._job, spec, Reporter(send, self._channel.has_room, self._progress_timer))
         self._runs[run.number] = run
         return run
 
@@ -205,7 +209,8 @@ class LoopWorker:
         self.loop.stop()
 
     def _begin(self, run: LoopRun) -> None:
-        self._is_current = self._is_current and (run.number == 1 or self._code.is_current())
+        if self._is_current and run.number > 1:
+            self._is_current = not self._code.end_run(self._loaded_at) and self._code.is_current()
         if not self._is_current:
             run.answer.update(outdated=True, retired="changed")
             self._answer(run)
@@ -227,42 +232,60 @@ class LoopWorker:
         run.answer["began"] = run.spec["began"] = time_ns()
         run.span = tracing.begin(run.spec)
 
-        returned = False
+        scope = Scope(run.job)
         try:
-            value = await self._code.call(run)
-            returned = True
-            run.result = b"null" if value is None else _json.encode(value)
+            await scope.aopen()
+            run.result = await self._call(run)
         except GeneratorExit:
             raise
         except BaseException as error:
-            self._fail(run, error, returned)
+            self._fail(run, scope, error)
 
         if not self._channel.is_ours():  # a fork has returned from the function
             os._exit(0)
 
-    def _fail(self, run: LoopRun, error: BaseException, returned: bool) -> None:
-        if exits_well(error) and not returned:
+        try:
+            await scope.aclose()
+        except Exception:  # the work is done, so the run keeps its outcome
+            run.answer["retired"] = "leftovers"
+
+    async def _call(self, run: LoopRun) -> bytes:
+        job = run.job
+        if self._load_error:
+            run.answer["retired"] = "failure"
+            raise self._load_error.with_traceback(self._load_traceback)
+        if not job.is_async:
+            raise _attempt.mark_final(NotAsync(job.name))
+
+        try:
+            return await _attempt.acall(job.bind(run.spec), run.hooks, partial(cancel_rest_of_gather, run))
+        except SystemExit as error:
+            job.check_exit(error)
+            raise
+
+    def _fail(self, run: LoopRun, scope: Scope, error: BaseException) -> None:
+        if _attempt.completes(error):
             run.result = b"null"
-            return
-        if run.stop and isinstance(error, asyncio.CancelledError):
             return
         if isinstance(error, MemoryError):
             run.answer["retired"] = "failure"
 
-        run.answer["stderr"] = outcome.captured(error)
-        run.done = {
-            "error": self._code.describe(error),
-            "retry_after_ms": getattr(error, "_after_ms") if isinstance(error, Retry) else 0,
-            "snooze": (error.hold or "run") if isinstance(error, Snooze) and not returned else "",
-            "final": returned or isinstance(error, (Fail, NotAsync, StepsUnavailable)),
-        }
+        if run.stop and isinstance(error, asyncio.CancelledError):
+            error = run.stop(run.stop.__doc__).with_traceback(error.__traceback__)
+        else:
+            run.answer["stderr"] = outcome.captured(error)
+            run.done = {**self._code.describe(error), **_attempt.outcome_of(error)}
+
+        if self._channel.is_ours():
+            scope.report([error], run.done, run.stop, run.answer.get("hung", ""))
+            run.answer["reported"] = run.stop is not Canceled
 
     def _end_task(self, run: LoopRun) -> None:
         if run.stop:
             return  # its stopper answers
 
         if run.result is None and not run.done:  # other code has canceled the task before its first step
-            self._fail(run, asyncio.CancelledError(), returned=False)
+            run.done = self._code.describe(asyncio.CancelledError())
         self._answer(run)
 
     def _start_stopper(self, run: LoopRun) -> None:
@@ -275,7 +298,7 @@ class LoopWorker:
         if run.stop is TimedOut and "hung" not in run.answer:
             run.answer["hung"] = awaits_of(run)
 
-        await loop_stop.stop(run, self._channel)
+        await stop(run, self._channel)
         self._answer(run)
 
     def _answer(self, run: LoopRun) -> None:

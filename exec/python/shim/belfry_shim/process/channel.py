@@ -2,10 +2,11 @@
 fourth takes the output that belongs to no run.
 
     to the worker      {"runs": [an Own of exec/wire, …], "spec", "deadline"}     see request in message.go
+                       {"runs", "spec", "failure"}        tell Sentry that this run has failed in another worker
                        {"check": {"code", "files", "locked"}, "same_files": those of the last check apply}
                        {"scheduled": {"id", "run_date_time"} or {"error"}}
     from the worker    {"hello": why the worker could not enter its sandbox, or ""}
-                       {"loaded": when the code of the function was loaded, in nanoseconds}
+                       {"loaded": when the code of the function was loaded, in nanoseconds, "sentry": it has set that up}
                        {"stream": "stdout", "stderr" or "log", "log": text, "level", "extra"}
                        1, 2 or 3, and the text of a whole line: the same for stdout, stderr and log, but cheaper
                        {"schedule": {"name", "function", "at" or "after", "data", "step"}}, answered by "scheduled"

@@ -4,70 +4,54 @@ import os
 import signal
 import sys
 import threading
-from marshal import dumps as marshal, loads as unmarshal
 from time import time_ns
 
-import valstorm
-from valstorm import _json
-from valstorm._django_support import close_stale_connections
+from valstorm import _attempt, _host, _json, _sentry_support
 from valstorm._hooks import Hooks, registered
 from valstorm._replay.steps import Leave, Steps, flush
-from valstorm._retry import Fail, Retry, Snooze
-from valstorm._sentry_support import open_scope
+from valstorm._run import run
 from valstorm._steps import is_failed_step
-from valstorm._stop import Canceled, TimedOut, exits_well
-from valstorm.models import User
+from valstorm._stop import Canceled, TimedOut
 
-from belfry_shim.checks.check import check, check_async, missing
-from belfry_shim.checks.parameters import unsatisfiable
-from belfry_shim.checks.unrepeatable import unrepeatable
-from belfry_shim.code.function import Function, Sources
-from belfry_shim.code.packages import adopt
-from belfry_shim.process import limits, outcome
-from belfry_shim.process.channel import Channel
-from belfry_shim.process.imported import Imported, now
-from belfry_shim.process.last_stacks import LastStacks
+from belfry_shim.code.kinds import take_user
+from belfry_shim.code.scope import Scope
+from belfry_shim.process import outcome
+from belfry_shim.process.imported import now
 from belfry_shim.process.service_signals import ServiceSignals
-from belfry_shim.process.shutdown import call_excepthook, shut_down
+from belfry_shim.process.shutdown import shut_down
 from belfry_shim.reporting import tracing
 from belfry_shim.reporting.capture import NoInput
 from belfry_shim.reporting.progress import Reporter, Timer
 from belfry_shim.serial.enqueuer import Enqueuer
 from belfry_shim.serial.event_loop import loop_is_busy
-from belfry_shim.serial.keeping import Keeping
-from belfry_shim.serial.resetting import Resetting
 
 # The runtime asks a run to end with one of these signals. The code then gets the exception.
 STOPS = {signal.SIGUSR1: TimedOut, signal.SIGUSR2: Canceled}
 
 
 class Worker:
-    """Serves runs or checks, one at a time. Only a shared worker has more than one function."""
+    """Serves runs or checks, one at a time. `code` is a Code of kinds.py, and `life` says what lasts between runs."""
 
-    def __init__(self, channel, last_stacks, life, hints=None, packages="", process_limit=0, sandbox_is_current=lambda: True):
+    def __init__(self, channel, last_stacks, life, code):
         self.channel = channel
         self.last_stacks = last_stacks
-        self.hints = hints  # for error messages
-        self.packages = packages  # the virtual environment of the functions, or ""
-        self.process_limit = process_limit
-        self.sandbox_is_current = sandbox_is_current
         self.life = life
+        self.code = code
         self.threads = self.life.threads
         self.capture = self.life.capture
-        self.imported = Imported(packages)
-        self.sources = Sources()
-        self.functions = {}  # by id
-        self.texts = None  # the files of the functions; they come with the first run, or with a check
+        self.loads = 0  # how many functions it has begun to load
         self.exiting = threading.Lock()  # held for good by the thread that ends the worker
         self.exit_thread = None
 
-        self.function = None  # of the run
+        self.function = None  # of the run: a Job of kinds.py
+        self.hooks = None  # of that function
         self.context = self.life.new_context()  # of the run
-        self.scope = None  # of the run, if Sentry is loaded
+        self.scope = None  # of the run
         self.span = None  # of the attempt, if OpenTelemetry is loaded
         self.errors = []  # the exceptions with which the run or its steps have failed
         self.stderr = ""  # of the program that has failed last, if the code has captured it
-        self.returned = False  # execute has returned, so the run has done its work
+        self.unreported = None  # the outcome of the attempt, until its scope has reported it
+        self.stopped_in_step = False
         self.calling = False  # the code of the run is executing, so a signal may end it
         self.stop = None  # the exception for a run that was told to end
         self.running = False  # the code of the run may schedule items
@@ -75,7 +59,6 @@ class Worker:
         self.unanswered = False  # a question was sent, and its answer was not read yet
         self.signals = ServiceSignals()
         self.common = {}  # the fields that the runs of a request have in common
-        self.user = b""  # their user, marshaled: each run gets a copy
         self.spec = {}  # of the run
         self.steps = Steps(self, self.life.loop.loops)
         self.progress_timer = Timer()
@@ -84,15 +67,13 @@ class Worker:
     def install(self):
         """Connects the process and valstorm to this worker."""
         sys.stdin = NoInput()
-        _json.RESULT.warn = self.capture.warn
         for number in STOPS:
             signal.signal(number, self.told)
-        valstorm._scheduler._ask = self.ask
-        valstorm._scheduler._enqueuer = Enqueuer(self)
-        valstorm._scheduler._step = self.steps.step_name
-        valstorm._files._ask = self.ask_file
-        valstorm._steps._steps = self.steps
-        valstorm._progress.sink = self.report_progress
+
+        _host.current = _host.Host(
+            schedule=self.ask, enqueuer=Enqueuer(self), transfer=self.ask_file, steps=self.steps,
+            progress=self.report_progress, warn=self.capture.warn,
+        )
 
     def told(self, number, frame):
         """Signal handler: ends the code of the run with an exception. If the code has not begun, it will not. No other
@@ -101,6 +82,7 @@ class Worker:
         if self.calling and not loop_is_busy(frame):
             self.calling = False
             if self.stop is TimedOut:
+                self.stopped_in_step = bool(self.steps.attempt and self.steps.attempt.working)
                 self.last_stacks.record(frame, [loop for loop, _ in self.life.loop.loops.all])
             raise self.stop(self.stop.__doc__)
 
@@ -109,32 +91,28 @@ class Worker:
             request = self.channel.receive()
             if request is None:
                 self.exit()
-            if "runs" in request:
+            if "failure" in request:
+                self.report_for_other(**request)
+            elif "runs" in request:
                 self.run_all(**request)
             elif "check" in request:
-                self.check_code(request["check"], request.get("same_files", False))
+                self.channel.send(checked=self.code.check(request["check"], request.get("same_files", False)))
             else:
                 os._exit(1)  # an answer that no thread waits for
 
-    def check_code(self, source, same_files):
-        if self.texts is None and source.get("locked"):
-            adopt(os.devnull)  # an environment without packages; all further checks of this worker have a lock, too
-        if not same_files:
-            self.texts = source.get("files", {})
+    def report_for_other(self, failure, runs, spec):
+        """Tells Sentry of an attempt whose own worker could not, and ends. See exec/python/sentry.go."""
+        self.select(spec)
+        self.spec = run._spec = {**spec, **runs[0], "has_new_steps": failure["has_new_steps"]}
+        self.capture.begin()
+        self.prepare()
 
-        code = source["code"]
-        flaw = check(code, self.texts)
-        if not flaw and source.get("async"):
-            flaw = check_async(code)
-        if flaw:
-            self.channel.send(checked={"error": flaw})
-            return
-
-        warnings = unsatisfiable(code, self.texts) + unrepeatable(code, self.texts)
-        self.channel.send(checked={"missing": missing(code, self.texts), "warnings": warnings})
+        Scope(self.function).report([], failure, None, failure["error"].get("traceback", ""))
+        _sentry_support.flush()
+        self.exit({"done": {}})
 
     def run_all(self, runs, spec=None, deadline=None):
-        if self.functions and not (self.imported.current() and self.sandbox_is_current()):
+        if not self.code.is_current():
             self.exit({"done": {}, "outdated": True, "retired": "changed"})
 
         if spec is not None:
@@ -145,21 +123,18 @@ class Worker:
 
     def select(self, spec):
         """Notes the function, the user and the limits of the next runs."""
-        code = spec.pop("code", "")
-        self.texts = spec.pop("files", None)
-        user = spec.pop("user") or {}
-        self.user = marshal(user)
-        self.threads.serve_user(user.get("id"))
+        self.life.serve_user((spec["user"] or {}).get("id"))
+        take_user(spec)
         self.common = spec
 
-        if spec["function"] not in self.functions:
-            self.functions[spec["function"]] = Function(spec["function_name"], spec["function_version"], code, spec.get("shared"))
-        self.function = self.functions[spec["function"]]
+        self.function = self.code.select(spec)
+        self.hooks = Hooks(self.function.module, self.life.finish_hook)
 
     def run(self, spec, more):
         """Executes a run, and answers. If more runs follow, it returns whether the next one begins."""
         began = now()
         result, done = self.attempt(spec)
+        self.unreported = done if done or self.errors or self.stop else None
         if self.span:
             self.span.end(done, self.stop)
 
@@ -175,7 +150,7 @@ class Worker:
         connected = self.life.connected()
         calm = not self.signals.received
         more = more and not done.get("snooze")  # the next run may have to wait with this one
-        goes_on = more and calm and self.sandbox_is_current() and self.channel.take_ticket()
+        goes_on = more and calm and self.code.sandbox_is_current() and self.channel.take_ticket()
         if calm and result is not None:
             self.channel.send_result(result, spec["began"], ended, goes_on, connected)
         else:
@@ -184,9 +159,9 @@ class Worker:
 
     def attempt(self, spec):
         """Returns the result as JSON, or else None and how the attempt has ended."""
-        self.spec = valstorm.run._spec = spec
+        self.spec = run._spec = spec
         self.stderr = ""
-        self.returned = False
+        self.scope = Scope(self.function)
         self.running = True
         self.signals.received = False
         self.capture.begin()
@@ -198,17 +173,17 @@ class Worker:
             self.calling = True
             if self.stop is not None:
                 raise self.stop(self.stop.__doc__)
-            self.prepare()
+            is_renewed = self.prepare()
             self.context = self.life.new_context()
-            result = self.context.run(self.call, spec)
+            result = self.context.run(self.call, spec, is_renewed)
             self.calling = False
         except BaseException as error:
             self.calling = False
             self.life.disarm()
-            if exits_well(error) and not self.returned:
+            if _attempt.completes(error):
                 result = b"null"
             elif not isinstance(error, Leave):
-                done = self.failure(error, self.returned or is_failed_step(error))
+                done = self.failure(error, is_failed_step(error))
 
         self.life.end_code()
         ending = self.steps.end(result is not None, done)
@@ -216,25 +191,26 @@ class Worker:
         return (result, done) if ending is None else (None, ending)
 
     def prepare(self):
-        sys.argv = [self.function.name]
+        """Returns whether it has renewed the connections."""
         self.life.switch_to(self.function)
-        close_stale_connections(ping=True)  # before loading, since the top level may set a connection up
-        if self.function.execute is None:
-            self.load()
+        if self.function.is_loaded:
+            return False
+
+        self.function.renew_connections(True)  # not afterwards, since the top level may set a connection up
+        self.load()
+        return True
 
     def load(self):
-        first = len(self.functions) == 1
+        self.loads += 1
+        first = self.loads == 1
         if first:
-            limits.memory(self.spec["memory_limit"], self.process_limit)
-            if self.packages:
-                adopt(self.packages)
-            self.sources.write(self.texts)
+            self.code.set_up(self.spec)
 
         shared = bool(self.spec.get("shared"))
         self.life.before_load(shared)
 
         try:
-            self.function.load(self.sources)
+            self.code.load(self.function)
         except Exception as error:
             if first:
                 raise
@@ -245,13 +221,14 @@ class Worker:
         finally:
             self.context = self.life.new_context()
 
-        self.function.hooks = Hooks(self.function.module, self.life.loop.loops.finish)
         alone = self.life.after_load(self.function, shared)
         if alone and not first:
             self.ask_for_new_worker("setup")
         if alone:
             self.capture.warn(alone)
-        self.channel.send(loaded=time_ns(), alone=bool(alone))
+
+        may_report = _sentry_support.is_active() and not self.function.idle  # a report loads the function again
+        self.channel.send(loaded=time_ns(), alone=bool(alone), sentry=may_report)
 
     def ask_for_new_worker(self, reason):
         """Ends a shared worker before the run begins. The runtime passes the run to a new one."""
@@ -260,11 +237,10 @@ class Worker:
         self.capture.end(background=False)
         self.exit({"done": {}, "outdated": True, "retired": reason})
 
-    def call(self, spec):
-        """Calls execute between its hooks, and returns its result as JSON."""
+    def call(self, spec, is_renewed):
+        """Returns the result as JSON. The scope stays open, so that the report of a failure has its data."""
         function = self.function
-        user = User._of(unmarshal(self.user))
-        data = spec.pop("data") or {}
+        job = function.bind(spec)
 
         self.span = tracing.begin(spec, function.seed is not None)
         self.life.begin_run(function)
@@ -272,27 +248,16 @@ class Worker:
             self.capture.warn("execute does nothing: code outside of it runs once for each process, not once for each run; put it inside execute")
 
         spec["began"] = time_ns()
-        try:
-            self.open_scope()
-            function.hooks.before()
-            value = function.execute(user, **data)
-            if hasattr(value, "__await__"):
-                value = self.life.finish(self.steps.execute(value))
-        except BaseException as error:
-            self.call_after_hooks(returned=exits_well(error))
-            raise
+        self.scope.open(is_renewed)
+        return _attempt.call(job, self.hooks.before, self.call_after_hooks, self.finish)
 
-        self.call_after_hooks(returned=True)
-        self.returned = True
-        return b"null" if value is None else _json.encode(value)
-
-    def open_scope(self):
-        self.scope = open_scope()
+    def finish(self, value):
+        return self.life.finish(self.steps.execute(value))
 
     def call_after_hooks(self, returned):
         self.life.disarm()
         if registered and self.channel.open:
-            self.errors += self.function.hooks.after(returned)
+            self.errors += self.hooks.after(returned)
 
     def clean_up(self, began, done):
         """Prepares the process for the next run. Returns why it cannot serve one, as a ColdReason of exec/wire, or ""."""
@@ -302,7 +267,7 @@ class Worker:
         answered = self.answered()
         if self.spec.get("fresh"):
             return "fresh"
-        if self.stop or self.function.execute is None or not self.life.survives(self.errors, "error" in done):
+        if self.stop or not self.function.is_loaded or not self.life.survives(self.errors, "error" in done):
             return "failure"
         if not answered:
             return "leftovers"
@@ -311,17 +276,25 @@ class Worker:
             if reason := self.life.check_leftovers(self.context):
                 return reason
 
-            while self.errors:  # only with keep_worker
-                call_excepthook(self.errors.pop(0))
-            if self.scope is not None:
-                self.context.run(self.scope.close)
-            close_stale_connections(ping=False)
+            if self.unreported is not None:
+                self.report()
+            self.context.run(self.scope.close)
 
-            if reason := self.life.end_run(self.sources, waits="wait" in done):
-                return reason
-            return "" if self.imported.keep(began, self.sources.directory) else "changed"
+            return self.life.end_run(waits="wait" in done) or self.code.end_run(began)
         except BaseException:  # the code has replaced something that this uses
             return "leftovers"
+
+    def report(self):
+        """Passes the exceptions of the attempt to sys.excepthook and Sentry, once."""
+        done = self.unreported
+        self.unreported = None
+        if done is None:
+            return
+
+        if self.stop:
+            done = {"steps": self.stopped_in_step}
+        self.scope.report(self.errors, done, self.stop, self.last_stacks.text)
+        self.errors.clear()
 
     def answer(self, result, done, **fields):
         """Returns the message that ends the attempt."""
@@ -330,6 +303,7 @@ class Worker:
             "began": self.spec.get("began", 0),
             "ended": time_ns(),
             "stderr": self.stderr,
+            "reported": "error" in done or self.stop is TimedOut,
             "hung": self.last_stacks.text,
             "done": {**done, "signaled": self.signals.received},
             "raw": None if result is None else (b"result", result),
@@ -354,24 +328,23 @@ class Worker:
 
     def shut_down(self, interrupted):
         """Returns the exit status."""
-        shut_down(self.errors, interrupted, self.capture.warn)
+        shut_down(interrupted, self.capture.warn, first=self.close_code)
         self.capture.flush(last=True)
-        return 0
+        return 0 if interrupted else self.code.exit_status
+
+    def close_code(self):
+        self.report()
+        self.code.close()
 
     def failure(self, error, final):
         """Returns the outcome of an attempt that ends with an exception."""
         self.errors.append(error)
         self.stderr = outcome.captured(error)
-        return {
-            "error": outcome.describe(error, self.function.filename, self.hints),
-            "retry_after_ms": error._after_ms if isinstance(error, Retry) else 0,
-            "snooze": (error.hold or "run") if isinstance(error, Snooze) and not final else "",
-            "final": final or isinstance(error, Fail),
-        }
+        return {**self.code.describe(error), **_attempt.outcome_of(error, final)}
 
     def leave(self, ending):
         """Ends the process if the code could notice an exception."""
-        if self.life.may_leave():
+        if self.life.may_leave("wait" in ending):
             return
 
         try:
@@ -382,6 +355,7 @@ class Worker:
                 self.span.end(ending, self.stop)
             self.asking.acquire()  # the runtime reads no message while it answers another one
             self.end_progress()
+            self.unreported = ending
             self.exit(self.answer(None, ending, retired="failure" if "error" in ending else "wait"), interrupted=True)
 
     def check_thread(self, allowed):
@@ -394,14 +368,14 @@ class Worker:
         if not self.channel.open:
             raise RuntimeError("only the run's own process has steps, not one that it has forked")
         self.check_thread(self.threads.may_use_steps())
-        if self.function.execute is None or not self.running:
+        if not self.function.is_loaded or not self.running:
             raise RuntimeError("steps and waits belong inside execute: code outside of it runs once for each process")
         if self.stop is not None:
             raise self.stop(self.stop.__doc__)
 
     def is_in_run(self):
         """Whether the caller works for the current run. Unlike check_steps, it does not count the caller as a user of steps."""
-        is_running = self.running and self.channel.open and self.function.execute is not None
+        is_running = self.running and self.channel.open and self.function.is_loaded
         return is_running and self.stop is None and self.exit_thread is None and not self.threads.in_background()
 
     def warn(self, text):
@@ -464,16 +438,3 @@ class Worker:
                 os._exit(0)
             self.unanswered = False
             return answer["scheduled"]
-
-
-def main(fds, why, hints, packages, process_limit, sandbox_is_current, keep_worker):
-    channel = Channel(*fds)
-    channel.send(hello=why)
-    if why:
-        os._exit(1)
-
-    last_stacks = LastStacks(fds[3])
-    life = (Keeping if keep_worker else Resetting)(channel, process_limit)
-    worker = Worker(channel, last_stacks, life, hints, packages, process_limit, sandbox_is_current)
-    worker.install()
-    worker.serve()

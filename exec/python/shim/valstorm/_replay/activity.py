@@ -12,7 +12,8 @@ from functools import lru_cache
 from types import CodeType, FrameType
 from typing import Any, Iterable
 
-from valstorm._frames import caller_of, current_frames, is_own_file, locals_of, stack
+from valstorm._frames import caller_of, current_frames, locals_of, stack
+from valstorm._own_code import is_own_file
 from valstorm._replay.pause import Pause
 
 STILL_WITHOUT_PROC = 0.02  # seconds for which threads must stand still if the system does not tell their states

@@ -15,7 +15,7 @@ from functools import cache, wraps
 from typing import Any, Callable, Iterable, Iterator
 
 from valstorm import _steps
-from valstorm._frames import is_library_file, is_own_file
+from valstorm._own_code import is_library_file, is_own_file
 from valstorm._replay import starts
 from valstorm._replay.attempt import Attempt
 from valstorm._replay.expiries import carrying

@@ -6,7 +6,7 @@ import sys
 from opcode import opmap
 from typing import Any, Callable, Iterator
 
-from valstorm._frames import is_own_file
+from valstorm._own_code import is_own_file
 from valstorm._replay.choices import Choices
 from valstorm._replay.jobs import Job, key_of
 from valstorm._steps import StepFailed

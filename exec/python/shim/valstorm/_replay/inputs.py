@@ -10,7 +10,7 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any, Callable
 from zlib import crc32
 
-from valstorm._frames import is_own_file
+from valstorm._own_code import is_own_file
 
 # All inputs of a step fit one message.
 INPUTS_MAX = 50

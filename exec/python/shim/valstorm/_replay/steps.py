@@ -349,6 +349,7 @@ class Steps:
             if "error" in answer:
                 self._fail(attempt, "StepRefused", answer["error"]["message"])
 
+            self.worker.spec["has_new_steps"] = True
             work.stored = answer["step"]
             if "error" not in work.stored:
                 work.stored["result"] = decode(result.decode())

@@ -9,7 +9,9 @@ from itertools import takewhile
 from types import CodeType, FunctionType, MethodType
 from typing import Any, NamedTuple
 
-from valstorm._frames import is_own_file, stack
+from valstorm._attempt import is_call
+from valstorm._frames import stack
+from valstorm._own_code import is_own_file
 from valstorm._replay.jobs import key_of
 
 
@@ -38,7 +40,7 @@ def site_of(function: Any, given: dict[str, Any]) -> str:
     if not isinstance(function, MethodType) and _is_json(given):
         return ""
 
-    frames = takewhile(lambda frame: "/belfry_shim/" not in frame.f_code.co_filename, stack(sys._getframe(1)))
+    frames = takewhile(lambda frame: not is_call(frame), stack(sys._getframe(1)))
     own = (frame for frame in frames if is_own_file(frame.f_code.co_filename))
     return key_of("lines", *(frame.f_lineno - frame.f_code.co_firstlineno for frame in own))
 

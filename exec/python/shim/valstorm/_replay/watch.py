@@ -13,7 +13,7 @@ from typing import Any, Callable, Generator, Iterable
 from weakref import WeakKeyDictionary, ref
 
 from valstorm import _steps
-from valstorm._frames import is_own_file
+from valstorm._own_code import is_own_file
 from valstorm._replay.attempt import OLD_TIMEOUT, Attempt
 from valstorm._replay.choices import Questions
 from valstorm._replay.expiries import Expiry

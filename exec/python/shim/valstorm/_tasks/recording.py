@@ -6,24 +6,23 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 from types import ModuleType
-from typing import Any, Callable, Iterable
 
-from valstorm._frames import is_own_file
+from valstorm._own_code import is_own_file
 from valstorm._replay import completion
 
 
-def record_choices(functions: Iterable[Callable[..., Any]]) -> None:
-    packages = {function.__module__.partition(".")[0] for function in functions}
-    modules = [module for name, module in list(sys.modules.items()) if _is_own(name, module, packages)]
+def record_choices() -> None:
+    """Call it after the application's imports."""
+    modules = list(filter(_is_own, list(sys.modules.values())))
 
     completion.install_for(map(_source, modules))
     for module in modules:
         completion.replace_in(vars(module))
 
 
-def _is_own(name: str, module: object, packages: set[str]) -> bool:
+def _is_own(module: object) -> bool:
     path = vars(module).get("__file__") if type(module) is ModuleType else None  # a lazy module must not load
-    return isinstance(path, str) and name != "__main__" and (name.partition(".")[0] in packages or is_own_file(path))
+    return isinstance(path, str) and is_own_file(path)
 
 
 def _source(module: ModuleType) -> str:

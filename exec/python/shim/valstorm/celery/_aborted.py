@@ -15,6 +15,7 @@ from celery.app.task import Context
 from celery.backends.base import DisabledBackend
 from celery.exceptions import ChordError, TaskError, TaskRevokedError, TimeLimitExceeded, WorkerLostError
 
+from valstorm import _sentry_support
 from valstorm._retry import Fail
 from valstorm._run import run
 from valstorm.celery._item import NAME_LENGTH_MAX
@@ -89,7 +90,8 @@ def _handle(app: Any, report: Record) -> Record:
         _log.error("Task %s[%s] crashed, and is sent again: %r", task.name, context.id, error)
         return {"task_id": context.id, "redelivered_as": _redeliver(context, report)}
 
-    _announce_failure(task, context, error)
+    with _sentry_support.tagging(report["task"], report["run"], will_retry=False):
+        _announce_failure(task, context, error)
     return {"task_id": context.id, "state": states.FAILURE}
 
 

@@ -55,8 +55,8 @@ class Retries:
         self._published = (broker, item)
         return True
 
-    def snooze(self, reason: str) -> None:
-        """Raises Snooze, unless the retry needs an item of its own."""
+    def snooze(self, reason: str, cause: object) -> None:
+        """Raises Snooze, unless the retry needs an item of its own. The replay looks for a timeout behind `cause`."""
         if self._published is None:
             return
 
@@ -68,7 +68,8 @@ class Retries:
 
         is_stored = self._store(item["data"])
         if is_stored:
-            raise Snooze(reason, after=max(0, due - time()), hold=None)
+            snooze = Snooze(reason, after=max(0, due - time()), hold=None)
+            raise snooze from cause if isinstance(cause, BaseException) else None  # Celery takes any exc
 
     def send(self) -> None:
         """Stores the intercepted retry, if any, as an item."""

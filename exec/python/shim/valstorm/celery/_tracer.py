@@ -17,9 +17,9 @@ from kombu.exceptions import EncodeError
 from valstorm import _json
 from valstorm._application import mark_recorded
 from valstorm._frames import locals_of
+from valstorm._attempt import has_next_attempt
 from valstorm._retry import Fail, Snooze
 from valstorm._run import run
-from valstorm._steps import is_failed_step
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, request_of
@@ -43,6 +43,7 @@ class _TraceInfo(trace.TraceInfo):
         self.retried_error = None
         self.has_wrong_result = _is_about_result(retval)
         if state == states.FAILURE and not self.has_wrong_result and _has_next_attempt(retval):
+        if state == states.FAILURE and has_next_attempt(retval):  # if that is wrong, the abort report follows
             self.retried_error = retval
             state = states.RETRY
             retval = Retry("Belfry retries after %r" % retval, exc=retval)
@@ -93,7 +94,7 @@ class Tracer:
                 return _discard_retry(task, request, "revoked")
 
             _logger.info("%s", info.retval)  # an exception may quote a secret, which steps and results would not mask
-            retries.snooze(_text(str(info.retval)))
+            retries.snooze(_text(str(info.retval)), info.retval.exc or info.retval.__context__)
         retries.send()  # also if the task has caught Celery's Retry
 
         if info is None:

@@ -11,6 +11,7 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Any, Callable
 
+from valstorm._own_code import declare
 from valstorm._tasks.definition import Definition
 from valstorm.testing._helpers import Helpers
 
@@ -20,6 +21,7 @@ MODULE = "belfry_function"  # as in a worker
 class Code:
     def __init__(self, function: ModuleType | Callable[..., Any] | Definition | str | os.PathLike[str]) -> None:
         self.function = function
+        self.is_task = isinstance(function, Definition)
         self.shares_loop = isinstance(function, Definition) and bool(function.settings.get("runs_per_worker"))
         self.compiled: CodeType | None = None
         if isinstance(function, (str, os.PathLike)):
@@ -30,6 +32,7 @@ class Code:
             self.helpers = Helpers(self.path)
         elif isinstance(function, Definition):
             self.name = function.name
+            declare([function.function.__module__])
         else:
             module = function.__name__ if isinstance(function, ModuleType) else getattr(function, "__module__", "")
             self.name = module.rpartition(".")[2]

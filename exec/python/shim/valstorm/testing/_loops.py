@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from typing import Any
 
-from valstorm._frames import is_library_file
+from valstorm._own_code import is_library_file
 from valstorm._replay.loops import Loops
 
 _executors: dict[asyncio.AbstractEventLoop, ThreadPoolExecutor] = {}
