@@ -16,8 +16,8 @@ from kombu.exceptions import EncodeError
 
 from valstorm import _json
 from valstorm._application import mark_recorded
-from valstorm._frames import locals_of
 from valstorm._attempt import has_next_attempt
+from valstorm._frames import locals_of
 from valstorm._retry import Fail, Snooze
 from valstorm._run import run
 from valstorm.celery._aborted import announce_revoked
@@ -37,13 +37,14 @@ _logger = logging.getLogger("valstorm.celery")
 
 
 class _TraceInfo(trace.TraceInfo):
-    """Makes a RETRY of a failure after which Belfry continues the run. A FAILURE would end get() and call errbacks."""
+    """Makes a RETRY of a failure after which Belfry continues the run. A FAILURE would end get() and call errbacks.
+
+    If the leader fails the run all the same, its abort report tells the backend."""
 
     def __init__(self, state: str, retval: Any = None) -> None:
         self.retried_error = None
         self.has_wrong_result = _is_about_result(retval)
-        if state == states.FAILURE and not self.has_wrong_result and _has_next_attempt(retval):
-        if state == states.FAILURE and has_next_attempt(retval):  # if that is wrong, the abort report follows
+        if state == states.FAILURE and not self.has_wrong_result and has_next_attempt(retval):
             self.retried_error = retval
             state = states.RETRY
             retval = Retry("Belfry retries after %r" % retval, exc=retval)
@@ -143,13 +144,6 @@ def _is_about_result(error: object) -> bool:
     if not isinstance(error, EncodeError) or error.__traceback__ is None:
         return False
     return bool(locals_of(error.__traceback__.tb_frame).get("state") == states.SUCCESS)
-
-
-def _has_next_attempt(error: BaseException) -> bool:
-    """If the leader fails the run all the same, its abort report tells the backend."""
-    if isinstance(error, Fail) or is_failed_step(error):
-        return False
-    return isinstance(error, Snooze) or (run.attempt or 0) < (run.max_attempts or 0)
 
 
 def _is_rerun() -> bool:
