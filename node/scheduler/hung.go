@@ -14,11 +14,15 @@ import (
 // clocks that differ.
 const overdueAfter = 30
 
+// sharedWorkerDrain is how long an executor lets the other runs of a worker finish, before it kills the worker for a run that does
+// not end: see loopDrainStops in exec/python.
+const sharedWorkerDrain = 30 * time.Second
+
 func (c Config) grace() time.Duration { return overdueAfter * c.HeartbeatEvery }
 
 // closeOverdue closes attempts that executors do not end, though they are alive. An attempt is
 // overdue when the grace period has passed since the function's timeout, or since a caller canceled
-// the run. The function's kill_after extends that period. A node whose clock is wrong, or that has not
+// the run. The function's kill_after and runs_per_worker extend that period. A node whose clock is wrong, or that has not
 // listened for a whole grace period, must not call it: reports may be on their way.
 func (t *attempts) closeOverdue(now time.Time) {
 	grace := t.cfg.grace()
@@ -30,12 +34,17 @@ func (t *attempts) closeOverdue(now time.Time) {
 
 		claimed := t.claimedTerms(a)
 		toStop := grace + time.Duration(claimed.killAfter)
+		job := t.decider.state.Job(a.job)
+		if job.Live.Run.RunsPerWorker > 0 {
+			toStop += sharedWorkerDrain
+		}
+
 		if c := t.cancels[a.run]; c != nil && now.Sub(c.since) > toStop {
 			t.closeHung(a, command.EndedCanceled, command.Reported{})
 			continue
 		}
 
-		timeout := t.decider.state.Job(a.job).Live.TimeoutOr(claimed.timeout)
+		timeout := job.Live.TimeoutOr(claimed.timeout)
 		if timeout == 0 || open <= max(0, time.Duration(timeout)-a.openBefore)+toStop {
 			continue
 		}

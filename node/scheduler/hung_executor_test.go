@@ -272,3 +272,24 @@ func TestATaskTimesOutOnlyIfItsItemHasATimeout(t *testing.T) {
 		}
 	})
 }
+
+// An executor lets the other runs of a shared worker finish, before it kills the worker for a stuck thread.
+func TestTheDrainOfASharedWorkerExtendsTheWaitForAnExecutor(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createAsync(9, "slow")
+		e := h.startExecutor("local", "i1", 2, succeed(time.Hour), withAsync(1, wire.AutoSlots{}), func(e *executor) { e.hung = true })
+		defer e.kill()
+
+		h.updateFunction("slow", api.FunctionInput{Timeout: new("3s")})
+		h.do(h.newItem("stuck", "slow", 0))
+		time.Sleep(40 * time.Second)
+		if got := h.status("stuck"); got != projection.Processing {
+			t.Fatalf("just after the drain, the item is %v, want Processing", got)
+		}
+
+		time.Sleep(grace)
+		if got := h.status("stuck"); got != projection.Failed {
+			t.Errorf("after the grace period, the item is %v, want Failed", got)
+		}
+	})
+}
