@@ -30,7 +30,8 @@ func setSecret() cmdkit.Command {
 		Name: "set", Usage: "store a secret, or replace its value; the value comes from standard input", Argument: "NAME", SeveralArguments: true,
 		Notes: `A terminal asks for the value, and does not show it. The next run has the new value.
 The final line break of a one-line value is removed. A value with several lines, such as a PEM key, keeps its line breaks as LF. A byte order mark is dropped.
-No command shows a value, but an editor can read any secret through code.`,
+No command shows a value, but an editor can read any secret through code.
+The tasks of an application get no stored secrets. Give their executor a --secrets-file.`,
 		Example: "belfry secret set STRIPE_KEY\nbelfry secret set DEPLOY_KEY < deploy.pem\nbelfry function update charge --env STRIPE_KEY",
 		Flags:   bind.Flags{bind.Bool(&opts.raw, "raw", "store the input exactly as it is")},
 		Run:     opts.run,
@@ -113,6 +114,7 @@ func normalize(input []byte) string {
 func noteUse(ctx context.Context, s *cmdkit.Session, secret api.Secret) {
 	if usersOf(secret) == "" {
 		s.Term.Note("no function or webhook uses %s yet: add it to the env of a function", secret.Name)
+		s.Term.Note("tasks get no stored secrets: for a task, put it in the --secrets-file of the application's executor")
 		return
 	}
 

@@ -41,6 +41,7 @@ Belfry neither encrypts nor masks a variable, and the audit log keeps each value
 				}
 				if len(variable.Functions) == 0 {
 					s.Term.Note("no function uses %s yet: add it to the env of a function", variable.Name)
+					s.Term.Note("tasks get no stored variables: for a task, put it in the --env-file of the application's executor")
 				}
 				return err
 			})
