@@ -54,6 +54,8 @@ type RunCreated struct {
 	InheritedUser *FormerUser `json:"inherited_user,omitzero"`
 	// Work is the id of the work of RetryOf or Continues, since that run may be pruned.
 	Work string `json:"work,omitzero"`
+	// WorkID is the valstorm.run.work_id of a called run and its reruns. It derives from the caller, which may be pruned.
+	WorkID string `json:"work_id,omitzero"`
 	// OtherUser marks the rerun of a due time that does not run as the schedule's user. It does not settle that time.
 	OtherUser bool `json:"other_user,omitzero"`
 

@@ -215,6 +215,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, maskWarningSamples()...)
 	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenScoped{Token: "2c26b46b68ff", Patterns: []string{"shop.*"}}})
 	payloads = append(payloads, fromRuleSamples(head)...)
+	payloads = append(payloads, workIDSample())
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

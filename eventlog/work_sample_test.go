@@ -25,3 +25,7 @@ func workSamples() []payloadOf {
 		{eventlog.EntityTrigger, &eventlog.TriggerSettled{ScheduledFor: noon, Undone: true}},
 	}
 }
+
+func workIDSample() payloadOf {
+	return payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_5", ScheduledFor: noon, WorkID: "0b1f6c1e-52a7-8d3c-9e41-7a6f0c2d9b58"}}
+}

@@ -34,6 +34,10 @@ type Calls struct {
 	FanOut    eventlog.FanOut `json:"fan_out,omitzero" cbor:"110,keyasint,omitzero"`
 	Unstarted []int           `json:"unstarted,omitzero" cbor:"111,keyasint,omitempty"` // the indexes of those left to start
 	Failed    int             `json:"failed,omitzero" cbor:"112,keyasint,omitempty"`
+
+	// Ranks counts, for each call, the earlier ones with the same data. It is nil once all calls are started, and in a row that an
+	// earlier release has restated. An event replaces it.
+	Ranks []int `json:"ranks,omitzero" cbor:"113,keyasint,omitempty"`
 }
 
 const (
@@ -55,8 +59,18 @@ func newCalls(asked *eventlog.Calls) *Calls {
 			c.Results[n] = jsontext.Value("null")
 		}
 	}
+	c.Ranks = ranksOf(c.Marks)
 	c.advance(0)
 	return c
+}
+
+func ranksOf(marks []string) (ranks []int) {
+	seen := make(map[string]int, len(marks))
+	for _, mark := range marks {
+		ranks = append(ranks, seen[mark])
+		seen[mark]++
+	}
+	return ranks
 }
 
 // advance finds the next call that is left to start.
@@ -161,8 +175,13 @@ func (s *State) tellCaller(job *Job, e *eventlog.Event) {
 		s.spillCalls(caller)
 	}
 
+	calls := caller.Live.Progress.Calls
+	if !calls.hasUnstarted() {
+		calls.Ranks = nil
+	}
+
 	caller.Live.Due = Never
-	if calls := caller.Live.Progress.Calls; calls.Open == 0 || calls.hasUnstarted() {
+	if calls.Open == 0 || calls.hasUnstarted() {
 		caller.Live.Due = e.Time
 	}
 	s.due.keep(caller)

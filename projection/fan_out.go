@@ -15,7 +15,7 @@ type Staged struct {
 	// KeptBytes is the size of the results that they keep, and Unstarted has the indexes of the other calls.
 	KeptBytes int   `json:"kept_bytes" cbor:"4,keyasint,omitempty"`
 	Unstarted []int `json:"unstarted" cbor:"5,keyasint,omitempty"`
-	// Marks are empty unless the run has kept calls.
+	// Marks has an entry for each call. Releases up to 0.6.0 restate them only for a run with kept calls.
 	Marks []string `json:"marks" cbor:"6,keyasint,omitempty"`
 }
 
@@ -62,9 +62,7 @@ func (job *Job) callsStaged(d *eventlog.CallsStaged) {
 		if call.Result == nil {
 			staged.Unstarted = append(staged.Unstarted, d.Offset+n)
 		}
-		if job.KeepsCalls() {
-			staged.Marks = append(staged.Marks, call.Mark())
-		}
+		staged.Marks = append(staged.Marks, call.Mark())
 	}
 
 	staged.FanOut.Calls += len(d.List)
@@ -85,7 +83,7 @@ func (job *Job) awaitCalls(step string, asked *eventlog.Calls) {
 
 	staged := job.Staged()
 	l.Large = true
-	l.Calls = &Calls{Asked: *asked, FanOut: staged.FanOut, Unstarted: staged.Unstarted}
+	l.Calls = &Calls{Asked: *asked, FanOut: staged.FanOut, Unstarted: staged.Unstarted, Ranks: ranksOf(staged.Marks)}
 	l.Calls.Asked.List = nil
 	l.dropTakenCalls(step, staged.Before(*asked))
 }
@@ -122,7 +120,7 @@ func (s *State) spillCalls(job *Job) {
 		return
 	}
 
-	spilled := &Calls{Asked: c.Asked, Open: c.Open, FanOut: eventlog.FanOut{First: l.CallRows + 1, Calls: len(c.Results)}}
+	spilled := &Calls{Asked: c.Asked, Open: c.Open, Ranks: c.Ranks, FanOut: eventlog.FanOut{First: l.CallRows + 1, Calls: len(c.Results)}}
 	spilled.Asked.List = nil
 
 	failures := map[int]*eventlog.CallFailure{}

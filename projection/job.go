@@ -113,6 +113,8 @@ type LiveJob struct {
 	// Work and OtherUser are those of the run's eventlog.RunCreated. State.Work knows the work of every job.
 	Work      string `json:"work,omitzero" cbor:"work,omitempty"`
 	OtherUser bool   `json:"other_user,omitzero" cbor:"other_user,omitempty"`
+	// WorkID is that of the run's eventlog.RunCreated. State.WorkID knows that of every job.
+	WorkID string `json:"work_id,omitzero" cbor:"work_id,omitempty"`
 	// KeepsSteps says that the run began with steps or calls of its Original.
 	KeepsSteps bool `json:"keeps_steps,omitzero" cbor:"keeps_steps,omitempty"`
 	// MessagePosition is that of the message from which a rule has made the item, as in MissedMessage. For a resend, it is that
@@ -400,6 +402,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	}
 
 	l.Work = d.Work
+	l.WorkID = d.WorkID
 	l.OtherUser = d.OtherUser
 	job.countKeptSteps(d.Steps, d.Partial, d.KeptCalls)
 	job.beginCopy(d.CopyFrom)

@@ -42,6 +42,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		}
 	}
 	s.keepSteps(job, e)
+	s.noteTaskSteps(job, e)
 	s.keepCallRows(job, e)
 	s.keepScheduled(e)
 	s.keepMergedID(e)

@@ -83,10 +83,16 @@ func (s *State) target(id string) Record {
 	return s.Record(eventlog.EntityAutomation, id, true)
 }
 
-// UsesSteps says that an id is that of an automation, or of a function whose newest code uses steps.
+// UsesSteps says that an id is that of an automation, of a function whose newest code uses steps, or of a task that has used some.
 func (s *State) UsesSteps(target string) bool {
 	f := s.FunctionByRef(target, true)
-	return f != nil && f.UsesSteps || s.AutomationByRef(target, true) != nil
+	switch {
+	case f == nil:
+		return s.AutomationByRef(target, true) != nil
+	case f.IsTask():
+		return f.TaskUsedSteps
+	}
+	return f.UsesSteps
 }
 
 // AutomationByRef is FunctionByRef for an automation.

@@ -27,6 +27,8 @@ type Function struct {
 	VersionBy   string        `json:"version_by"`
 	// UsesSteps says that its code needs an executor that knows steps.
 	UsesSteps bool `json:"uses_steps" cbor:"uses_steps,omitempty"`
+	// TaskUsedSteps says that a run of this task has stored a step, or has waited. A task has no code to search.
+	TaskUsedSteps bool `json:"task_used_steps,omitzero" cbor:"task_used_steps,omitempty"`
 	// NamesApprovers says that it also needs one that knows the argument by of wait_for.
 	NamesApprovers bool `json:"names_approvers" cbor:"names_approvers,omitempty"`
 	// HadFiles says that this version or an earlier one has files or a lock. Without it, a turn need not read the versions of

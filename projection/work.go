@@ -28,7 +28,15 @@ type dueTime struct {
 
 // Work returns the work of a job.
 func (s *State) Work(job *Job) work.Row {
-	return s.storedWork(s.workID(job)).With(job.Entry().WorkRun())
+	return s.storedWork(s.workRowID(job)).With(job.Entry().WorkRun())
+}
+
+// WorkID returns the valstorm.run.work_id of a job.
+func (s *State) WorkID(job *Job) string {
+	if job.Live.WorkID != "" {
+		return job.Live.WorkID
+	}
+	return work.UUID(s.workRowID(job))
 }
 
 // DueWork returns the work of a due time, which may have no run.
@@ -55,7 +63,7 @@ func (s *State) storedWork(id string) work.Row {
 	return work.Row{ID: id, Runs: s.work.runs.peek(id), Settlement: s.work.settlements.peek(id)}
 }
 
-func (s *State) workID(job *Job) string {
+func (s *State) workRowID(job *Job) string {
 	switch {
 	case job.dueTime() != 0:
 		return work.DueID(job.Trigger, job.dueTime())
@@ -121,7 +129,7 @@ func (s *State) rowOfWork(job *Job) work.Row {
 		return work.Row{}
 	}
 
-	id := s.workID(job)
+	id := s.workRowID(job)
 	return work.Row{ID: id, Runs: s.work.runs.peek(id)}
 }
 

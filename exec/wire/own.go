@@ -29,11 +29,12 @@ type Own struct {
 	Origins           []string       `json:"origins,omitzero"`
 	OriginsLeftOut    int            `json:"origins_left_out,omitzero"`
 	Trace             Trace          `json:"trace,omitzero"`
+	WorkID            string         `json:"work_id,omitzero"`
 }
 
 // Own returns what the attempt has of its own.
 func (s *RunSpec) Own() Own {
-	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.KeepsCalls, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace}
+	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.KeepsCalls, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace, s.WorkID}
 }
 
 // With returns an attempt that is like s, with these own fields and without code, files and lock.
@@ -46,6 +47,7 @@ func (s RunSpec) With(o Own) RunSpec {
 	s.Origins = o.Origins
 	s.OriginsLeftOut = o.OriginsLeftOut
 	s.Trace = o.Trace
+	s.WorkID = o.WorkID
 	s.Code, s.Files, s.Lock = "", "", ""
 	return s
 }

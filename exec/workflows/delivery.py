@@ -10,7 +10,7 @@ from valstorm.models import User
 def post(url: str, event: Any) -> None:
     from urllib.request import Request, urlopen
 
-    headers = {"Content-Type": "application/json", "Idempotency-Key": valstorm.run.id}
+    headers = {"Content-Type": "application/json", "Idempotency-Key": valstorm.run.work_id}
     urlopen(Request(url, json.dumps(event).encode(), headers), timeout=30).close()
 
 

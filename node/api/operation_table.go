@@ -320,7 +320,7 @@ var operations = []Operation{
 		"Cancels a run, and stops its code."),
 	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates|scoped,
 		"Cancels all unfinished runs that match the filters."),
-	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID,
+	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID|trait.Signals,
 		"Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id."),
 	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID|operates,
 		"Ends the current wait of a run early."),

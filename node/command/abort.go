@@ -16,6 +16,7 @@ import (
 type abort struct {
 	Task     string         `json:"task"`
 	Run      string         `json:"run"`
+	WorkID   string         `json:"work_id"`
 	Cause    string         `json:"cause"` // failed, canceled, expired, or stopped for a cancel during an attempt
 	Error    string         `json:"error,omitzero"`
 	Reason   string         `json:"reason"`
@@ -89,7 +90,7 @@ func abortReport(state *projection.State, end *eventlog.Event, job *projection.J
 func describeAbort(state *projection.State, end *eventlog.Event, job *projection.Job) abort {
 	f := state.FunctionOf(job)
 	a := abort{
-		Task: f.Task.Name, Run: job.RunID(), Data: job.Live.Data, DataFrom: job.Live.DataFrom,
+		Task: f.Task.Name, Run: job.RunID(), WorkID: state.WorkID(job), Data: job.Live.Data, DataFrom: job.Live.DataFrom,
 		Pool: job.Live.Pool, Priority: job.Live.Priority, Timeout: time.Duration(job.Live.TimeoutOr(f.Timeout)).Seconds(),
 	}
 

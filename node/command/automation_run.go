@@ -28,6 +28,7 @@ type AutomationRun struct {
 	Site       string // as in Rulebook
 	Zones      Zones
 	Rule       *projection.Rule // of the job; nil without one
+	WorkID     string           // of the job
 }
 
 // ErrorReplayDiffers is the type of the error of a run whose code comes to another step than it has stored.
@@ -124,6 +125,7 @@ func (r AutomationRun) variable() map[string]any {
 	a := r.Automation
 	spec := wire.RunSpec{Function: job.Target, FunctionName: a.Name, Version: int(a.Revision), Link: r.Site + "/runs/" + job.RunID()}
 	runcontext.Describe(&spec, job, r.Rule)
+	spec.WorkID = r.WorkID
 	spec.MaxAttempts = spec.Attempt // only the calls of an automation are retried
 
 	run := runcontext.Fields(&spec)

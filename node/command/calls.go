@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/record"
@@ -125,6 +126,7 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 		call.StartedBy = c.inheritedStarter(caller)
 		call.InheritedUser = departed
 		call.DataFrom = dataFromCode(state, asked.Function.ID)
+		call.WorkID = workIDOfCall(state, caller, n, next)
 
 		size += inheritedBytes(departed) + provenanceBytes(call.Provenance)
 		size += continueCall(state, call, state.Run(next.Run))
@@ -136,6 +138,21 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 		size += len(next.Data) + len(have.Wait.Step) + len(top.Key) + len(caller.Live.LedBy)*len(id)
 	}
 	return events, nil
+}
+
+// workIDOfCall returns the eventlog.RunCreated.WorkID of a call that a run waits for, or "" if its rank is lost.
+func workIDOfCall(state *projection.State, caller *projection.Job, index int, call eventlog.Call) string {
+	if continued := state.Run(call.Run); continued != nil {
+		return state.WorkID(continued)
+	}
+
+	have := caller.Progress()
+	if len(have.Calls.Ranks) != have.Calls.Count() {
+		return ""
+	}
+
+	target := have.Calls.Asked.Function.ID + have.Calls.Asked.Automation.ID
+	return work.UUID(work.CallID(state.WorkID(caller), have.Wait.Step, target, call.Mark(), have.Calls.Ranks[index]))
 }
 
 // calledID follows from the caller, its step and the call's index. It falls into the caller's partition.

@@ -76,9 +76,11 @@ func (c StageCalls) resolve(state *projection.State, caller *projection.Job) ([]
 		return nil, err
 	}
 
-	// Earlier portions have taken their kept calls first.
-	taken, _ := projection.TakeCalls(keptCallsOf(caller.Progress()), c.Wait.Name, caller.Staged().Before(*calls))
-	taken = taken[len(taken)-len(calls.List):]
+	taken := make([]eventlog.Call, len(calls.List))
+	if caller.KeepsCalls() { // earlier portions have taken their kept calls first
+		taken, _ = projection.TakeCalls(keptCallsOf(caller.Progress()), c.Wait.Name, caller.Staged().Before(*calls))
+		taken = taken[len(taken)-len(calls.List):]
+	}
 
 	var room portion
 	for n := range calls.List {

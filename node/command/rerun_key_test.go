@@ -27,3 +27,35 @@ func TestNoRerunOfABulkOvertakesOneThatFoundTheQueueFull(t *testing.T) {
 		t.Errorf("the reruns get %v, %v and %v; want room only for the first", first, second, third)
 	}
 }
+
+func TestTheRerunOfATaskInheritsItsKeyOnceTheTaskHasUsedSteps(t *testing.T) {
+	for name, c := range map[string]struct {
+		ofOtherRun eventlog.Payload
+		want       string
+	}{
+		"no step":           {&eventlog.Completed{}, ""},
+		"a step":            {&eventlog.StepEnded{Number: 1, RunStep: eventlog.RunStep{Name: "pay"}}, "k"},
+		"a wait":            {&eventlog.Suspended{}, "k"},
+		"a retry of Celery": {&eventlog.StepEnded{Number: 1, RunStep: eventlog.RunStep{Name: "Celery retry 1", Thread: true}}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			task := function()
+			task.Task.Name = "shop.pay"
+			keyed := item(func(i *eventlog.ItemCreated) { i.Key = "k" })
+			s := given(keyed.Function.ID, task, "sci_other", item(), claimed(1), c.ofOtherRun, itemID, keyed, claimed(1), &eventlog.Failed{})
+
+			rerun, err := command.NewRetry(by("admin"), api.Call{}, s.Job(itemID), "run_again")
+			if err != nil {
+				t.Fatal(err)
+			}
+			events, err := command.Decide(s.State, rerun)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if got := events[0].Data.(*eventlog.RunCreated).Key; got != c.want {
+				t.Errorf("the rerun has the key %q, want %q", got, c.want)
+			}
+		})
+	}
+}

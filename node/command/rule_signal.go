@@ -131,7 +131,7 @@ func (m *ruleMatch) stepsAfterEvents(job *projection.Job) *steps {
 
 // receiver returns the job of a key that gets a signal, or nil. It prefers the one that run.signal chooses.
 func (m *ruleMatch) receiver(key string) *projection.Job {
-	preferred := cmp.Or(m.state.QueueHead(key), m.state.ByKey(key, projection.Processing))
+	preferred := cmp.Or(m.state.QueueHead(key), m.state.SignalReceiver(key))
 	if preferred == nil || m.canReceive(preferred) {
 		return preferred
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -103,9 +104,14 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 	}
 	err := rd.Read(ctx, by, func(st *projection.State) {
 		job = projection.Job{} // a view may be called again
+		found := st.ByKey(key, prefer)
+		if api.OperationOf(by.Verb).Has(trait.Signals) {
+			found = st.SignalReceiver(key)
+		}
+
 		if head := st.QueueHead(key); head != nil {
 			job = *head
-		} else if found := beginningOf(st).kept(st.ByKey(key, prefer)); found != nil {
+		} else if beginningOf(st).kept(found) != nil {
 			job = *found
 		}
 		refusal = access.CheckWork(st, by.Functions, &job)

@@ -28,6 +28,7 @@ func (t *attempts) carryOut(a *attempt) {
 	job := state.Job(a.job).Copy()
 	run := command.AutomationRun{Job: job, Automation: a.automation, Journal: state.Journal(&job), User: a.user, Site: t.cfg.Site, Zones: t.cfg.Zones}
 	run.Rule = state.Rule(string(job.Live.Rule))
+	run.WorkID = state.WorkID(&job)
 	if job.HasSteps() {
 		run.Automation = state.Version(job.Target, job.Pinned()).Automation
 	}

@@ -83,6 +83,9 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	if !t.cfg.storesChoices() {
 		spec.StepTries = 0
 	}
+	if !t.cfg.keepsWorkIDs() {
+		spec.WorkID = ""
+	}
 	spec.Link = t.cfg.Site + "/runs/" + a.run
 	if l := t.decider.state.LimitOf(job.Target); l != nil {
 		spec.Limit = l.ID

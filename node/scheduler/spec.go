@@ -29,6 +29,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 		ProcessLimit: f.ProcessLimit, FileLimit: f.FileLimit, FileSizeLimit: int64(f.FileSizeLimit), OutputLimit: int64(f.OutputLimit), Env: f.Env,
 	}
 	spec.Task = f.Task.Name
+	spec.WorkID = state.WorkID(job)
 	spec.StepTries = max(1, job.Live.RetryOr(f.Retry).MaxAttempts)
 	runcontext.Describe(&spec, job, state.Rule(string(job.Live.Rule)))
 	if spec.Data == nil {
@@ -37,6 +38,15 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 	spec.KeepsCalls = job.KeepsCalls()
 	addSteps(&spec, state.Steps(job))
 	return spec
+}
+
+// levelWorkIDs is the first level of the release that has brought eventlog.RunCreated.WorkID.
+var levelWorkIDs = eventlog.Type("belfry.user.token_scoped").Level()
+
+// keepsWorkIDs says that all members know work ids. An older leader would drop that of a call, whose rerun would then see another.
+func (c *Config) keepsWorkIDs() bool {
+	level, _ := c.EventLevel()
+	return level >= levelWorkIDs
 }
 
 // lastAttempt is the number of the attempt after which a failure ends the run. An

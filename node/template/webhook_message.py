@@ -15,7 +15,7 @@ def execute(current_user: User, text: Any = ..., belfry_test: bool = False, **da
         data["text"] = text
     warn_ignored([name for name in data if has_file(data[name])], "it sends the reference, and not the file")
     run = valstorm.run
-    # A repeated attempt has the same id, so the receiver can drop it.
+    # A repeated attempt has the same id, so the receiver can drop it. To cover reruns too, send run.work_id.
     body = {"id": run.id, "text": compose(data), "rule": run.rule, "key": run.key, "count": run.count, "data": data}
     try:
         post("WEBHOOK_URL", body)

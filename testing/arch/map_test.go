@@ -117,7 +117,7 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "exec/ansi node/internal/textmatch internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
+			path: "node/query", imports: "node/internal/trait exec/ansi node/internal/textmatch internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{

@@ -64,6 +64,7 @@ func Fields(spec *wire.RunSpec) map[string]any {
 
 	return map[string]any{
 		"id":                  spec.Run,
+		"work_id":             spec.WorkID,
 		"attempt":             spec.Attempt - spec.UnstartedClaims,
 		"max_attempts":        spec.MaxAttempts - spec.UnstartedClaims,
 		"scheduled_for":       eventlog.TimeOf(spec.ScheduledFor),

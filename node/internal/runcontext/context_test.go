@@ -35,7 +35,7 @@ func TestExpressionsSeeTheSameRunAsPython(t *testing.T) {
 		"item":    {Key: "lead/7", Rule: "follow up", DataFrom: "rule", AfterMS: 1500, Count: 5, UnstartedClaims: 1, Origins: []string{"schedule a"}, OriginsLeftOut: 2},
 	} {
 		t.Run(kind, func(t *testing.T) {
-			decode(t, []byte(`{"run":"run_1","attempt":2,"max_attempts":3,"link":"/runs/run_1","function":"fun_1","function_name":"f","function_version":4}`), &spec)
+			decode(t, []byte(`{"run":"run_1","work_id":"w","attempt":2,"max_attempts":3,"link":"/runs/run_1","function":"fun_1","function_name":"f","function_version":4}`), &spec)
 			spec.Source = wire.Source{Kind: kind, ID: "id_1"}
 			spec.ScheduledFor = due
 

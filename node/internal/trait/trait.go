@@ -34,4 +34,6 @@ const (
 	Confidential
 	// Scoped marks an operation that a token for some functions may have. It must pass each job to access.CheckWork.
 	Scoped
+	// Signals makes a key select the run that gets its signals: see projection.State.SignalReceiver.
+	Signals
 )

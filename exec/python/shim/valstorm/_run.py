@@ -69,6 +69,15 @@ class Run:
         return self._spec.get("run")
 
     @property
+    def work_id(self) -> "str | None":
+        """A UUID that is the same in all retries, reruns and backfills of one item, due time, call or manual start.
+        Give it to other services as an idempotency key. Raises `RuntimeError` while a node or the executor is older
+        than 0.7.0."""
+        if self._spec and "work_id" not in self._spec:  # as a key, "None" would merge all work
+            raise RuntimeError("run.work_id needs Belfry 0.7.0: upgrade all nodes and executors, then rerun the run")
+        return self._spec.get("work_id")
+
+    @property
     def attempt(self):
         """The number of this attempt, from 1. Snoozed attempts count too."""
         return _attempt_number(self._spec, "attempt")

@@ -20,7 +20,7 @@ from valstorm._retry import Fail
 from valstorm._run import run
 from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, request_of
-from valstorm.celery._retries import latest_message
+from valstorm.celery._retries import WORK_ID, latest_message
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
 
@@ -190,6 +190,8 @@ def _redeliver(context: Any, report: Record) -> str | None:
     data = report.get("data") or {}
     properties = data.setdefault(ENVELOPE, {}).setdefault("properties", {})
     properties["redeliveries"] = properties.get("redeliveries", 0) + 1
+    if "work_id" in report:
+        properties.setdefault(WORK_ID, report["work_id"])
 
     fields = {
         "function": report["task"], "name": str(context.id)[:NAME_LENGTH_MAX], "after": "0s", "data": data,

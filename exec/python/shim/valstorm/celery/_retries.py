@@ -20,7 +20,9 @@ from valstorm.celery._item import pool_of, time_of
 from valstorm.celery._message import ENVELOPE, bare_request
 from valstorm.client._request import Record
 
-_STEP = "Celery retry "  # and a number
+WORK_ID = "belfry_work_id"  # a property of a message that retries a run
+
+_STEP = "Celery retry "  # and a number; projection/task_steps.go knows this name
 _METADATA = ("headers", "properties")
 
 _current: ContextVar[Retries | None] = ContextVar("retries", default=None)
@@ -46,10 +48,13 @@ class Retries:
         finally:
             _current.reset(token)
 
-    def intercept(self, broker: Broker, headers: Record, item: Record) -> bool:
+    def is_retry(self, headers: Record) -> bool:
         request = self._request
         is_same_task = headers["id"] == request["id"] and headers["task"] == request["task"]
-        if self._published or not is_same_task or headers.get("retries") != request["retries"] + 1:
+        return bool(is_same_task and headers.get("retries") == request["retries"] + 1)
+
+    def intercept(self, broker: Broker, headers: Record, item: Record) -> bool:
+        if self._published or not self.is_retry(headers):
             return False
 
         self._published = (broker, item)
@@ -102,6 +107,13 @@ def intercept(broker: Broker, headers: Record, items: list[Record]) -> bool:
     if headers["task"] == "celery.chord_unlock":  # it polls each second, and each attempt would read all its steps
         return False
     return retries.intercept(broker, headers, items[0])
+
+
+def pass_work_id(message: Record) -> None:
+    """A retry may become an item of its own, which Belfry takes for new work."""
+    retries = _current.get()
+    if retries and retries.is_retry(message["headers"]) and "work_id" in run._spec:
+        message["properties"][WORK_ID] = run.work_id
 
 
 def latest_message(data: Record, steps: list[Record], run_id: str) -> tuple[Record, int]:

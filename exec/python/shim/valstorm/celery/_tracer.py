@@ -23,7 +23,7 @@ from valstorm._run import run
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, request_of
-from valstorm.celery._retries import Retries
+from valstorm.celery._retries import WORK_ID, Retries
 from valstorm.celery._revoke import has_marker, is_revoked
 from valstorm.celery._soft_limit import SoftLimit
 from valstorm.client._request import Record
@@ -70,6 +70,9 @@ class Tracer:
         request["hostname"] = self._worker.hostname
         is_redelivered = run.attempt > retries.first_attempt or "redeliveries" in request["properties"]
         request["delivery_info"]["redelivered"] = is_redelivered
+
+        if WORK_ID in request["properties"]:
+            run._spec["work_id"] = request["properties"][WORK_ID]
 
         is_retry = retries.first_attempt > 1
         discard = _discard_retry if is_retry else _discard

@@ -62,6 +62,7 @@ class Channel(virtual.Channel):
 
         if _ITEMS not in properties:
             properties["delivery_info"] = {"exchange": exchange, "routing_key": routing_key}
+            _retries.pass_work_id(message)
             properties[_ITEMS] = self._items(message, self._route(exchange, routing_key))
 
         is_retry = _retries.intercept(self.connection.broker, message["headers"], properties[_ITEMS])

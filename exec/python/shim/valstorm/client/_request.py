@@ -16,6 +16,7 @@ from valstorm._times import parse_duration
 from valstorm._trace import current_context
 from valstorm.client._error import BelfryError
 from valstorm.client._filters import refuse_empty_filters
+from valstorm.client._own_key import warn_of_own_key
 from valstorm.client._settings import header
 
 Record = dict[str, Any]
@@ -41,6 +42,7 @@ class Request:
             raise BelfryError("invalid", "%s cannot be written as JSON: %s" % (verb, error)) from None
         refuse_empty_filters(verb, fields)
         _warn_of_local_times("", fields)
+        warn_of_own_key(verb, fields)
 
         self.fields = fields
         self.trace = current_context()

@@ -45,6 +45,7 @@ def play(
     key: str | None = None,
     start: datetime | None = None,
     started_by: str | None = None,
+    work_id: str | None = None,
 ) -> Played:
     """Plays one run to its end, and replays it before and after each step, as after a crash. Steps really run, once.
 
@@ -60,6 +61,7 @@ def play(
     - `key`: the idempotency key of the run.
     - `start`: the time at which the simulated clock starts. Defaults to now.
     - `started_by`: the value of `valstorm.run.started_by`. Defaults to the id of `user`.
+    - `work_id`: the value of `valstorm.run.work_id`. Defaults to a new one. Give two plays the same to test a rerun.
 
     Raises `PlayFailed` if a replay differs, or if the run cannot end.
     """
@@ -71,6 +73,7 @@ def play(
     user = User(id=user) if isinstance(user, str) else user
     sent = [Send(signal) if isinstance(signal, str) else signal for signal in signals]
     leader = Leader(start or datetime.now(timezone.utc), user.id, sent, results or {}, max_attempts, started_by)
+    leader.work_id = work_id or leader.work_id
 
     if isinstance(function, Task):
         code = Code(function._definition)

@@ -93,6 +93,9 @@ class Queue:
     def _merge(self, job: Job, other: Job) -> Job:
         """Returns the job that has the key afterwards."""
         again = job._fields.get("again")
+        if "scheduled_by" in job._fields and other.status == "Processing":  # the running job schedules its successor
+            return self._store(job)
+
         if again == "replace" and other.status == "Queued":
             self.cancel(other, "replaced")
             return self._store(job)

@@ -99,7 +99,7 @@ class _Leader(Leader):
     def new_item(self, function: str, item: Message, data: Message | None) -> str:
         due = {"run_date_time": item["at"]} if "at" in item else {"after": item["after"]}
         body = {"function": function, "data": data, "key": item["key"] or None, "again": item.get("again"), **due}
-        return self._queue.add({**body, "running_user": self.user}).id
+        return self._queue.add({**body, "running_user": self.user, "scheduled_by": self.run}).id
 
     def schedule(self, item: Message, data: Message | None) -> Message:
         try:

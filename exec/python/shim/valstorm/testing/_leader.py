@@ -38,6 +38,7 @@ class Leader:
         self.user, self.results, self.max_attempts = user, results, max_attempts
         self.played = Played(signals_left=sorted(signals, key=self._arrival))
         self.run = "run_" + uuid.uuid4().hex[:26].upper()
+        self.work_id = str(uuid.uuid4())
         self.attempt = 1
         self.started_by = started_by or user
         self.trace = span_context()
@@ -50,7 +51,7 @@ class Leader:
         """What the leader says of the next attempt: a part of the RunSpec of exec/wire."""
         left = self.max_attempts - 1 - max(self.failures.values(), default=0)
         return {
-            "run": self.run, "attempt": self.attempt, "max_attempts": self.attempt + left,
+            "run": self.run, "work_id": self.work_id, "attempt": self.attempt, "max_attempts": self.attempt + left,
             "step_tries": self.max_attempts, "started_by": self.started_by, "trace": self.trace,
             "scheduled_for": _text(self.start), "source": {"kind": "call", "id": "fun_" + self.run[4:]},
             "function": "fun_" + self.run[4:], "function_version": 1,

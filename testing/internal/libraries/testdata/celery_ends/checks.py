@@ -173,6 +173,10 @@ class Ends(Case):
         result = shop.idempotent.delay("exit", always=True)
         self.expect(result, WorkerLostError, *["began"] * 4, "failure:WorkerLostError")
 
+    def test_redeliveries_and_retries_keep_the_work_id(self):
+        first, *later = get(shop.work_ids.delay([]))
+        self.assertEqual(later, [first] * 3)
+
     def test_a_crash_repeats_only_the_last_retry(self):
         self.assertEqual(get(shop.crash_on_page_two.delay(1)), {"page": 2, "retries": 1})
 

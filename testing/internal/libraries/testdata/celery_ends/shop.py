@@ -99,6 +99,20 @@ def idempotent(self, how, always=False):
 
 
 @app.task(bind=True, acks_late=True, reject_on_worker_lost=True)
+def work_ids(self, seen):
+    """Crashes, retries within its run, and then retries as a new item."""
+    first = Path(self.request.id)
+    if not first.exists():
+        first.write_text(valstorm.run.work_id)
+        os._exit(1)
+
+    seen = [*seen, valstorm.run.work_id]
+    if len(seen) < 3:
+        raise self.retry([seen], countdown=0, priority=self.request.retries)
+    return [first.read_text(), *seen]
+
+
+@app.task(bind=True, acks_late=True, reject_on_worker_lost=True)
 def crash_on_page_two(self, page):
     if self.request.delivery_info["redelivered"]:
         return {"page": page, "retries": self.request.retries}

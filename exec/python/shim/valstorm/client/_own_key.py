@@ -1,0 +1,30 @@
+"""Warns a run that enqueues under its own key. Belfry takes the run itself for the duplicate, so a poller stops."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from valstorm._json import RESULT
+from valstorm._run import run
+
+_ENQUEUES = ("item.create", "item.create_many", "function.run", "automation.run")
+
+_WARNING = (
+    "this run enqueues under its own key %r, which creates nothing while the run has that key: "
+    "for a successor, use valstorm.schedule(…, key=…), or task.using(key=…).schedule(…)"
+)
+
+
+def warn_of_own_key(verb: str, fields: dict[str, Any]) -> None:
+    """Warns once in an attempt. It reads the request, since the outbox gives no response."""
+    if not run.key or verb not in _ENQUEUES or "warned_of_own_key" in run._spec:
+        return
+
+    items = fields.get("items")
+    if not isinstance(items, (list, tuple)):
+        items = [fields]
+
+    if any(isinstance(item, dict) and item.get("key") == run.key for item in items):
+        run._spec["warned_of_own_key"] = True
+        if RESULT.warn:
+            RESULT.warn(_WARNING % run.key)
