@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -85,4 +86,35 @@ for run in runs:
 		must(t, err)
 		return open <= 2*slots
 	})
+}
+
+func TestTheThreadsOfStoredCodeSurviveARestartOfTheDatabase(t *testing.T) {
+	begin(t)
+	db := startPostgres(t)
+	w := startWorkers(t, interpreter(t), map[string]string{"DATABASE_URL": db.database("shop")})
+
+	code := strings.Replace(job(t, "django"), `"ENGINE"`, `"CONN_MAX_AGE": 600, "ENGINE"`, 1) + `
+import asyncio, concurrent.futures
+pool = concurrent.futures.ThreadPoolExecutor(1)
+Order.objects.count()  # imports in a thread would cause a cold start
+
+async def execute(current_user, **data):
+    await asyncio.to_thread(Order.objects.count)
+    await asyncio.wrap_future(pool.submit(Order.objects.count))
+    return {"PID": os.getpid()}
+`
+	for name, change := range map[string]func(*wire.RunSpec){
+		"default":         func(*wire.RunSpec) {},
+		"keep_worker":     func(spec *wire.RunSpec) { spec.KeepWorker = true },
+		"runs_per_worker": func(spec *wire.RunSpec) { spec.RunsPerWorker = 2 },
+	} {
+		f := w.function(name, "")
+		f.spec.Code = code
+		change(&f.spec)
+		first := f.run(t, input{n: 1})
+
+		db.stop()
+		db.start()
+		expectSameWorker(t, first, f.run(t, input{n: 2}))
+	}
 }

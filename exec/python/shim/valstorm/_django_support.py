@@ -32,6 +32,13 @@ def close_stale_connections(ping: bool) -> None:
 
     Call it before an attempt with `ping`, which also tests persistent ones, and after the attempt without.
     """
+    if has_databases():
+        _close_in_this_thread(ping)
+        close_in_other_threads(ping)
+
+
+def close_in_other_threads(ping: bool) -> None:
+    """The part of close_stale_connections that Celery's support for Django leaves out."""
     if not has_databases():
         return
 
@@ -41,7 +48,6 @@ def close_stale_connections(ping: bool) -> None:
         for thread in end_attempt():
             thread.release()
 
-    _close_in_this_thread(ping)
     if pool := pool_of_async_orm():
         pool.submit(_close_in_this_thread, ping).result()
 

@@ -11,6 +11,8 @@ from celery import signals
 from celery.fixups.django import DjangoWorkerFixup
 from celery.utils.dispatch import Signal
 
+from valstorm._django_support import close_in_other_threads
+
 
 class Connections:
     """Create it after worker_init, at which Celery connects those receivers."""
@@ -23,6 +25,7 @@ class Connections:
         signal = self._before if before else self._after
         if signal.receivers:
             signal.send(sender=task)
+            close_in_other_threads(ping=before)
 
 
 def _take_receivers(signal: Any) -> Any:

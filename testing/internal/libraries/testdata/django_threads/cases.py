@@ -4,6 +4,7 @@ import unittest
 import shop
 from asgiref.sync import async_to_sync
 from django.db import transaction
+from valstorm.client import Client
 from valstorm.testing import inline
 
 PATIENCE = 120
@@ -23,6 +24,12 @@ class Attempts(unittest.TestCase):
     def test_a_connection_lasts_for_one_attempt(self):
         for task in [shop.in_thread, shop.on_loop] * 2:
             run(task, 0, "default", "create temporary table once (n int)", "select * from once")
+
+    def test_celery_tasks_get_new_connections_too(self):
+        belfry = Client()
+        for _ in range(2):
+            item = belfry.enqueue("shop.of_celery", sql="create temporary table of_celery (n int)")
+            self.assertIsNone(belfry.wait(item, PATIENCE).get("error"))
 
     def test_persistent_connections_and_those_of_an_initializer_stay(self):
         for task in shop.in_thread, shop.on_loop:

@@ -5,8 +5,9 @@ import os
 from concurrent.futures import ThreadPoolExecutor
 
 import django
-import valstorm
+import valstorm.celery
 from asgiref.sync import sync_to_async
+from celery import Celery
 from django.conf import settings
 from django.db import connection, connections
 
@@ -18,6 +19,9 @@ settings.configure(DATABASES={
     "default": {**DATABASE}, "persistent": {**DATABASE, "CONN_MAX_AGE": None}, "pooled": {**DATABASE, **POOL},
 })
 django.setup()
+
+os.environ["DJANGO_SETTINGS_MODULE"] = "shop"  # turns Celery's support for Django on
+app = Celery("shop")
 
 
 def execute(sql="select 1", alias="default"):
@@ -41,6 +45,11 @@ events = {}
 def in_thread(number: int, alias: str, *statements: str):
     for sql in statements:
         [*threads, prepared][number].submit(execute, sql, alias).result()
+
+
+@app.task
+def of_celery(sql):
+    in_thread(0, "default", sql)
 
 
 @valstorm.task(runs_per_worker=4)
