@@ -13,7 +13,7 @@ from valstorm._retry import Fail
 from valstorm._tasks.annotations import Annotations, qualifier_of, unreadable
 from valstorm._tasks.codec import Codec, Mismatch, at
 from valstorm._tasks.containers import Elements
-from valstorm._tasks.conversion import converting
+from valstorm._tasks.conversion import Conversion
 from valstorm._tasks.records import Fields
 
 _BY_POSITION = (Parameter.POSITIONAL_ONLY, Parameter.VAR_POSITIONAL)
@@ -85,7 +85,7 @@ class Contract:
         if self._result is None:
             return value
 
-        with converting() as conversion:
+        with Conversion() as conversion:
             with suppress(Exception):
                 return self._result.encode(value)
 

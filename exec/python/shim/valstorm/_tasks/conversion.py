@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any
 
@@ -13,6 +12,13 @@ class Conversion:
         self.warnings: list[str] = []
         self.unfinished: Exception | None = None  # of a generator, whose body is part of the task's work
         self._drained: dict[int, tuple[Iterator[Any], list[Any]]] = {}  # it keeps each iterator, and so its id
+
+    def __enter__(self) -> Conversion:
+        self._before = _current.set(self)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        _current.reset(self._before)
 
     def drain(self, iterator: Iterator[Any]) -> list[Any]:
         """Returns the same elements each time."""
@@ -29,15 +35,6 @@ class Conversion:
 
 
 _current: ContextVar[Conversion] = ContextVar("valstorm.conversion")
-
-
-@contextmanager
-def converting() -> Iterator[Conversion]:
-    before = _current.set(Conversion())
-    try:
-        yield _current.get()
-    finally:
-        _current.reset(before)
 
 
 def elements_of(value: Any) -> Any:
