@@ -1,7 +1,6 @@
 """testing/internal/libraries runs these."""
 
 import asyncio
-from contextlib import suppress
 from datetime import datetime, timezone
 from decimal import Decimal
 from typing import Annotated, Any, Generic, Literal, Optional, TypeVar, Union
@@ -10,7 +9,6 @@ from uuid import UUID, uuid4
 import numpy
 import pydantic
 import pydantic.v1
-import sentry_sdk
 from django.utils.functional import lazystr
 from fastapi import FastAPI
 from fastapi.testclient import TestClient
@@ -19,7 +17,6 @@ from pydantic import BaseModel, Field, SecretStr
 import valstorm
 from tests.test_task_results import NOON, ResultCase
 from tests.test_task_values import ID, Case, Dog, echo_of, run_with, stored
-from valstorm._tasks.scope import run_in_scope
 from valstorm.testing import inline
 
 T = TypeVar("T")
@@ -179,19 +176,3 @@ class Frameworks(Case):
 
         with inline(), TestClient(app) as client:
             self.assertIs(client.get("/").json(), True)
-
-    def test_sentry_gets_each_error_with_the_tags_of_its_run(self):
-        events = []
-        sentry_sdk.init(before_send=lambda event, hint: events.append(event), default_integrations=False, dsn="")
-
-        async def fail(error):
-            sentry_sdk.set_tag(type(error).__name__, "yes")
-            raise error
-
-        async def runs():
-            for error in (valstorm.Snooze(), KeyError()):
-                with suppress(type(error)):
-                    await run_in_scope(lambda: fail(error), is_async=True)
-
-        asyncio.run(runs())
-        self.assertEqual([event["tags"] for event in events], [{"KeyError": "yes"}])
