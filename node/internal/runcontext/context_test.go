@@ -49,6 +49,7 @@ func TestExpressionsSeeTheSameRunAsPython(t *testing.T) {
 
 			var got, want map[string]any
 			decode(t, printed, &want)
+			delete(want, "user") // expressions have it as a variable of its own
 			decode(t, encode(t, runcontext.Fields(&spec)), &got)
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("expressions see\n%v\nand Python sees\n%v", got, want)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from valstorm._json import RESULT
+from valstorm import _host
 from valstorm._run import run
 
 _ENQUEUES = ("item.create", "item.create_many", "function.run", "automation.run")
@@ -26,5 +26,4 @@ def warn_of_own_key(verb: str, fields: dict[str, Any]) -> None:
 
     if any(isinstance(item, dict) and item.get("key") == run.key for item in items):
         run._spec["warned_of_own_key"] = True
-        if RESULT.warn:
-            RESULT.warn(_WARNING % run.key)
+        _host.current.warn(_WARNING % run.key)

@@ -83,3 +83,18 @@ async def execute(current_user, **kwargs):
 	}
 	wait.Until(t, "only the scheduled successor has run", func() bool { return strings.Join(n.notes(), " ") == "3" })
 }
+
+func TestATaskSeesTheSameUserAsStoredCode(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	n := startTask(t, `note((valstorm.run.user.id, valstorm.run.user.name))`)
+	n.function("stored", `note((current_user.id, current_user.name))`)
+	n.do("user.create", fields{"id": "ann", "name": "Ann"})
+
+	for _, user := range []string{"ann", api.Admin} {
+		n.awaitEnd(n.item("stored", 1, fields{"running_user": user}))
+		n.awaitEnd(n.item("shop.job", 1, fields{"running_user": user}))
+	}
+
+	n.wantPattern("aa bb")
+}
