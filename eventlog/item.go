@@ -52,8 +52,12 @@ type ItemCreated struct {
 	// DataFrom is "rule" if the item's rule had data, and "message" if it passed on its message. Earlier releases leave it out.
 	// It is "code" for a task that a run has scheduled or called.
 	DataFrom string `json:"data_from,omitzero"`
-	// AbortOf is the item or run whose end this item reports: see Task.OnAbort.
+	// AbortOf is the item or run whose end this item reports to on_abort or on_failure.
 	AbortOf string `json:"abort_of,omitzero"`
+	// Handles is the failure that an item of on_failure handles.
+	Handles *JobFailure `json:"handles,omitzero"`
+	// InheritedUser is the current_user of such an item, if the user of the failed job has departed.
+	InheritedUser *FormerUser `json:"inherited_user,omitzero"`
 
 	Merged
 	Provenance

@@ -111,6 +111,9 @@ func (d *Interrupted) level() int {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
+	if e.hasFailureSettings() {
+		return Type("belfry.user.token_scoped").Level()
+	}
 	if e.ofTasks() {
 		return levelTasks
 	}

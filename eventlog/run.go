@@ -52,6 +52,8 @@ type RunCreated struct {
 
 	// InheritedUser is the current_user of a run that continues the work of a departed user.
 	InheritedUser *FormerUser `json:"inherited_user,omitzero"`
+	// Handles is the failure that the rerun of a failure handler handles.
+	Handles *JobFailure `json:"handles,omitzero"`
 	// Work is the id of the work of RetryOf or Continues, since that run may be pruned.
 	Work string `json:"work,omitzero"`
 	// WorkID is the valstorm.run.work_id of a called run and its reruns. It derives from the caller, which may be pruned.

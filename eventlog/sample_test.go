@@ -216,6 +216,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, payloadOf{eventlog.EntityUser, &eventlog.TokenScoped{Token: "2c26b46b68ff", Patterns: []string{"shop.*"}}})
 	payloads = append(payloads, fromRuleSamples(head)...)
 	payloads = append(payloads, workIDSample())
+	payloads = append(payloads, failureSamples()...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -36,7 +36,9 @@ type Due struct {
 	arrival   uint64  // see Job.Arrival
 	names     string  // "rule/pool": one string keeps a Due at 128 bytes
 	expiry    *expiry // nil for most
-	place     int     // in the heap, plus one; 0 when not in it
+	place     int32   // in the heap, plus one; 0 when not in it
+
+	HandlesFailure bool // see LiveJob.Handles; here it keeps a Due at 128 bytes
 }
 
 // Holder keeps entries that TakeDue has returned. Evolve tells it when one becomes stale, so that its counts are exact.
@@ -47,7 +49,7 @@ func dueOf(job *Job) *Due {
 		ID: job.ID, Target: job.Target, At: job.Live.Due, For: job.RunDateTime, Priority: int32(job.Live.Priority),
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), names: dueNames(job), expiry: expiryOf(job.ID, job.Expires()),
-		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
+		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival, HandlesFailure: job.Live.Handles != nil,
 		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
 	}
 }
@@ -86,14 +88,14 @@ func (d *Due) Compare(other *Due) int {
 
 func (d *Due) due() eventlog.Time { return d.At }
 func (d *Due) id() string         { return d.ID }
-func (d *Due) slot() *int         { return &d.place }
+func (d *Due) slot() *int32       { return &d.place }
 func (d *Due) rank() uint64       { return d.arrival }
 
 // key has the arrival, because claims may begin while LoadDue has read only a part of a backlog.
 func (d *Due) key() string { return timeKey(prefixDue, d.At, numberKey(d.arrival)) + d.ID }
 
 func (d *Due) row() indexRow {
-	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft, d.HasChoices)}, eventlog.Time(0)
+	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft, d.HasChoices, d.HandlesFailure)}, eventlog.Time(0)
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
@@ -118,6 +120,7 @@ func parseDue(key, value []byte) *Due {
 	d.mayQueue = bit(flags, 4)
 	d.Draft = bit(flags, 5)
 	d.HasChoices = bit(flags, 6)
+	d.HandlesFailure = bit(flags, 7)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.hold = uint32(number())
 	d.Target, d.names, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts

@@ -26,7 +26,7 @@ func (d *Due) Expires() bool { return d.expiry != nil }
 type expiry struct {
 	job   string
 	at    eventlog.Time // see Job.Expires
-	place int
+	place int32
 }
 
 func expiryOf(job string, at eventlog.Time) *expiry {
@@ -39,7 +39,7 @@ func expiryOf(job string, at eventlog.Time) *expiry {
 func (e *expiry) due() eventlog.Time { return e.at + 1 }
 func (e *expiry) id() string         { return e.job }
 func (e *expiry) rank() uint64       { return 0 }
-func (e *expiry) slot() *int         { return &e.place }
+func (e *expiry) slot() *int32       { return &e.place }
 
 // TakeExpired returns the id of a job that has not begun in time, or "". The caller must cancel it.
 func (s *State) TakeExpired(now eventlog.Time) string {

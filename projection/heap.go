@@ -11,7 +11,7 @@ type timed interface {
 	due() eventlog.Time
 	rank() uint64 // orders those of one time, before the id does
 	id() string
-	slot() *int // its place in the index, plus one; 0 when not in it
+	slot() *int32 // its place in the index, plus one; 0 when not in it
 }
 
 // dueHeap is a heap by due time. Its entries know their place, so removing one is fast.
@@ -31,14 +31,14 @@ func (d dueHeap[T]) Less(a, b int) bool {
 
 func (d dueHeap[T]) Swap(a, b int) {
 	d[a], d[b] = d[b], d[a]
-	*d[a].slot(), *d[b].slot() = a+1, b+1
+	*d[a].slot(), *d[b].slot() = int32(a+1), int32(b+1)
 }
 
 // Push implements heap.Interface.
 func (d *dueHeap[T]) Push(x any) {
 	t := x.(T)
 	*d = append(*d, t)
-	*t.slot() = len(*d)
+	*t.slot() = int32(len(*d))
 }
 
 // Pop implements heap.Interface.
@@ -53,7 +53,7 @@ func (d *dueHeap[T]) Pop() any {
 
 // put adds an entry, or finds its new place.
 func (d *dueHeap[T]) put(t T) {
-	if place := *t.slot(); place > 0 {
+	if place := int(*t.slot()); place > 0 {
 		heap.Fix(d, place-1)
 		return
 	}
@@ -61,7 +61,7 @@ func (d *dueHeap[T]) put(t T) {
 }
 
 func (d *dueHeap[T]) remove(t T) {
-	if place := *t.slot(); place > 0 {
+	if place := int(*t.slot()); place > 0 {
 		heap.Remove(d, place-1)
 	}
 }

@@ -94,6 +94,8 @@ type LiveJob struct {
 	FirstTrigger string `json:"first_trigger,omitempty"`
 	// DataFrom is that of the eventlog.ItemCreated, which reruns inherit.
 	DataFrom string `json:"data_from,omitzero" cbor:"data_from,omitempty"`
+	// Handles is nil unless the job is that of a failure handler.
+	Handles *eventlog.JobFailure `json:"handles,omitzero" cbor:"handles,omitempty"`
 	// Manual marks a run of a trigger by hand.
 	Manual bool `json:"manual,omitempty"`
 	// Forked says that the run is the Original of several. Rows that an earlier release has restated lack it.
@@ -337,6 +339,8 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.Live.Merged = d.Merged
 	job.Live.Provenance = d.Provenance
 	job.Live.DataFrom = d.DataFrom
+	job.Live.Handles = d.Handles
+	job.Live.InheritedUser = d.InheritedUser
 	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
 }
@@ -387,6 +391,7 @@ func (job *Job) called(e *eventlog.Event, d *eventlog.RunCreated) {
 	l.Merged = d.Merged
 	l.Provenance = d.Provenance
 	l.DataFrom = d.DataFrom
+	l.Handles = d.Handles
 	l.InheritedUser = d.InheritedUser
 	job.Key, l.Key, l.Rule, l.Count, l.LedBy = d.Key, cmp.Or(d.Key, d.FirstKey), d.Rule, d.Count, d.LedBy
 	job.RetryOf, job.Try, job.Runner, job.NamedByKey = d.RetryOf, d.Try, l.Runner(), namedByKey(d.Name, l.Key)

@@ -46,7 +46,7 @@ type Trigger struct {
 	open  *openRuns     // the index of its state, for the deprecated OpenRuns; nil in a copy
 	days  *Calendar     // the one that Calendar names
 	wake  eventlog.Time // when the leader has something to decide: see State.schedule
-	place int           // in the index of schedules, plus one; 0 when not in it
+	place int32         // in the index of schedules, plus one; 0 when not in it
 }
 
 func (t *Trigger) clone() Record { c := t.Copy(); return &c }
@@ -54,7 +54,7 @@ func (t *Trigger) clone() Record { c := t.Copy(); return &c }
 func (t *Trigger) due() eventlog.Time { return t.wake }
 func (t *Trigger) id() string         { return t.ID }
 func (t *Trigger) rank() uint64       { return 0 }
-func (t *Trigger) slot() *int         { return &t.place }
+func (t *Trigger) slot() *int32       { return &t.place }
 
 // Days returns the trigger's calendar, or nil. Its value never changes.
 func (t *Trigger) Days() *Calendar { return t.days }

@@ -30,7 +30,10 @@ var appName = regexp.MustCompile(`^[\pL\pN_-]+([.:][\pL\pN_-]+)*$`)
 
 // taskKeys are the fields of a function that [[task]] may set.
 func taskKeys() []string {
-	return []string{"name", "description", "timeout", "kill_after", "runs_per_worker", "memory_limit", "cpu_limit", "output_limit", "retry", "on_executor_loss", "pool"}
+	return []string{
+		"name", "description", "timeout", "kill_after", "runs_per_worker", "memory_limit", "cpu_limit", "output_limit",
+		"retry", "retry_on", "no_retry_on", onFailureKey, "on_executor_loss", "pool",
+	}
 }
 
 // app is the installed application of a project. The zero value is that of a project without one.

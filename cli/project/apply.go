@@ -197,7 +197,9 @@ func (a *applier) check(ctx context.Context, d *deploy) error {
 	if err := d.check(ctx); err != nil {
 		return err
 	}
-	return append(d.faults, refused...).orNil()
+
+	_, cycles := handlersFirst(d.all)
+	return slices.Concat(d.faults, refused, cycles).orNil()
 }
 
 // store writes the functions, and then all other records in one commit. Everything that changed code may call precedes that code.
@@ -220,8 +222,14 @@ func (a *applier) store(ctx context.Context, d *deploy) error {
 		}
 	}
 
+	created, _ := handlersFirst(d.all) // check has refused cycles
+	for _, round := range created {
+		if err := write(round, function); err != nil {
+			return err
+		}
+	}
+
 	for _, step := range []func() error{
-		func() error { return write(functionsAmong(d.all, Create), function) },
 		func() error { return write(slices.Collect(maps.Keys(limits)), limit) },
 		func() error { return d.store(ctx, [][]group{inGroups(automations, false)}, stored) },
 		func() error { return write(renamed, function) },

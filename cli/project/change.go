@@ -126,12 +126,13 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 	return c
 }
 
-// settable is api.Settable without the new fields that the pair does not use. A leader of 0.5.0 refuses their names, even with null.
+// settable is api.Settable without the new fields that the pair does not use. An earlier leader refuses their names, even with null.
 func (x *pair) settable() []string {
 	return slices.DeleteFunc(api.Settable(x.entity), func(field string) bool {
 		r := x.record
 		isStored := r != nil && (r.fields[field] != nil || r.Applied != nil && r.Applied.Sent[field] != "")
-		return slices.Contains([]string{"signal", "keep_worker", "runs_per_worker", "kill_after", "task"}, field) && x.wanted[field] == nil && !isStored
+		isNew := slices.Contains([]string{"signal", "keep_worker", "runs_per_worker", "kill_after", "task", "retry_on", "no_retry_on", onFailureKey}, field)
+		return isNew && x.wanted[field] == nil && !isStored
 	})
 }
 

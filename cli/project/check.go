@@ -28,6 +28,9 @@ func (c *Change) try(ctx context.Context, belfry Belfry, m *pairing) error {
 	request := maps.Clone(c.request)
 	request["dry_run"] = api.JSON(true)
 	request["applied"] = api.JSON(api.Applied{Project: m.project.Name, File: c.File})
+	if handler := m.byID[idOf(request[onFailureKey])]; handler != nil {
+		request["assume"] = api.JSON([]string{handler.id})
+	}
 
 	response, err := m.locks.dryRun(ctx, belfry, c, request)
 	if err != nil {

@@ -178,6 +178,8 @@ func (d *deploy) assumptions(changes []*Change) (assumed []api.Assumed) {
 	for _, c := range d.all {
 		switch {
 		case own[c.ID] != nil, c.Stays != "":
+		case isPruned(c.droppedHandler()):
+			assumed = append(assumed, api.Assumed{Kind: c.Kind, ID: c.ID, Name: c.Name, DropsOnFailure: true})
 		case c.Action == Create && needed[c.ID], c.storesFunction() && c.losesName():
 			assumed = append(assumed, api.Assumed{Kind: c.Kind, ID: c.ID, Name: c.Name})
 		case c.Kind == eventlog.EntityRule && c.Action == Delete, c.startsWork() && slices.ContainsFunc(targets(c.oldFields()), isPruned):

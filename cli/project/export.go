@@ -220,7 +220,7 @@ func inFile(r *record) api.Fields {
 // asText returns inFile as people write it.
 func (x *exporter) asText(r *record) api.Fields {
 	if r.entity == eventlog.EntityFunction {
-		return x.settings.overrides(inFile(r), r)
+		return x.settings.overrides(x.pairing.withNames(inFile(r)), x.pairing.withNames(r.fields))
 	}
 
 	fields := withData(x.pairing.withNames(inFile(r)), func(data jsontext.Value) jsontext.Value {

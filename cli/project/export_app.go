@@ -63,11 +63,12 @@ func (x *exporter) takeTask(r *record, table *entry, fresh, overwrite bool) {
 
 func (x *exporter) editTaskTable(table *entry, r *record, keys []string, overwrite bool) {
 	written := table.fields.Hashes()
+	sent := x.pairing.resolve(table).Hashes()
 	for _, key := range keys {
-		value := taskSetting(r, key)
+		value := x.taskSetting(r, key)
 		switch {
 		case written[key] == hashOf(value):
-		case written[key] != "" && written[key] != r.Applied.Sent[key] && !overwrite:
+		case written[key] != "" && sent[key] != r.Applied.Sent[key] && !overwrite:
 			x.faults = append(x.faults, table.fault(key, api.Conflict, changedTwice, key, r))
 		default:
 			x.set(table, key, value)
@@ -79,20 +80,22 @@ func (x *exporter) addTaskTable(r *record, keys []string) {
 	text, _ := x.tree.read(manifest) // it was read before
 	lines := []string{strings.TrimRight(text, "\n"), "", "[[" + taskTable + "]]", keyLine("name", api.JSON(r.Task.Name))}
 	for _, key := range keys {
-		lines = append(lines, keyLine(key, taskSetting(r, key)))
+		lines = append(lines, keyLine(key, x.taskSetting(r, key)))
 	}
 	x.tree.edits[manifest] = strings.Join(lines, "\n") + "\n"
 }
 
 // taskSetting spells out a default too, since an absent key has the application's value.
-func taskSetting(r *record, key string) jsontext.Value {
+func (x *exporter) taskSetting(r *record, key string) jsontext.Value {
 	switch {
 	case r.fields[key] != nil:
-		return r.fields[key]
+		return x.pairing.withNames(r.fields)[key]
 	case key == "kill_after": // the only duration that a record leaves out
 		return api.JSON("0s")
 	case key == "runs_per_worker":
 		return api.JSON(0)
+	case key == "retry_on", key == "no_retry_on":
+		return jsontext.Value("[]")
 	}
 	return api.JSON("")
 }

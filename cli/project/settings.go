@@ -90,7 +90,8 @@ func (p *Project) readDefaults() {
 func (s *settings) inherit(e *entry) {
 	e.settings = s
 	for key, value := range s.fields {
-		if e.fields[key] == nil {
+		isHandler := key == onFailureKey && textOf(value) == e.name
+		if e.fields[key] == nil && !isHandler {
 			e.fields[key] = value
 			e.inherited = append(e.inherited, key)
 		}
@@ -98,17 +99,17 @@ func (s *settings) inherit(e *entry) {
 }
 
 // overrides adapts the keys of a function's record to the defaults. It leaves out those that equal them, and spells out Belfry's
-// own default where the project has another.
-func (s *settings) overrides(keys api.Fields, r *record) api.Fields {
+// own default where the project has another. all has each field of the record.
+func (s *settings) overrides(keys, all api.Fields) api.Fields {
 	keys = maps.Clone(keys)
 	defaults := s.fields.Hashes()
-	stored := r.fields.Hashes()
+	stored := all.Hashes()
 	for key, value := range s.fields {
 		switch {
 		case stored[key] == defaults[key]:
 			delete(keys, key)
-		case r.fields[key] != nil:
-			keys[key] = r.fields[key]
+		case all[key] != nil:
+			keys[key] = all[key]
 		case key == "kill_after": // the only duration that a record leaves out
 			keys[key] = api.JSON("0s")
 		default:

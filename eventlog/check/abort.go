@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// aborts judges R9: each aborted task has one report, in the commit of its end.
+// aborts judges R9: each aborted task has one report, and each failure one item of on_failure, in the commit of its end.
 type aborts struct {
 	findings *Findings
 	past     *past
@@ -15,6 +15,10 @@ type aborts struct {
 	onAbort  map[string]string // by the id of the task's function
 	reports  map[string]bool   // the unfinished reports
 	owed     map[string]owedReport
+
+	onFailure   map[string]string // the id of the handler, by that of the function
+	handling    map[string]bool   // the unfinished jobs of failure handlers
+	owedHandler map[string]owedReport
 }
 
 // owedReport is a report that the current commit must still create.
@@ -27,6 +31,7 @@ func newAborts(findings *Findings, past *past) *aborts {
 	return &aborts{
 		findings: findings, past: past, names: map[string]string{}, ids: map[string]string{}, onAbort: map[string]string{},
 		reports: map[string]bool{}, owed: map[string]owedReport{},
+		onFailure: map[string]string{}, handling: map[string]bool{}, owedHandler: map[string]owedReport{},
 	}
 }
 
@@ -36,13 +41,41 @@ func (a *aborts) event(e *Event, j *jobs) {
 	case a.past.isLost():
 	case e.Entity == "function":
 		a.noteFunction(e)
+	case e.Data.Handles != nil:
+		a.handling[e.Subject] = true
+		if e.Data.RetryOf == "" {
+			a.judgeReport(e, a.owedHandler)
+		}
 	case e.Data.AbortOf != "":
-		a.judgeReport(e)
-	case e.verb == "completed", e.verb == "failed" && e.Data.Recorded:
+		a.judgeReport(e, a.owed)
+	case e.verb == "completed", e.verb == "canceled", e.verb == "failed":
+		a.noteEnd(e, j)
 		delete(a.reports, e.Subject)
-	case e.verb == "canceled", e.verb == "failed":
+		delete(a.handling, e.Subject)
+	}
+}
+
+func (a *aborts) noteEnd(e *Event, j *jobs) {
+	if e.verb == "completed" || a.handling[e.Subject] {
+		return
+	}
+
+	if !e.Data.Recorded {
 		a.noteAbort(e, j)
-		delete(a.reports, e.Subject)
+	}
+	if e.verb == "failed" {
+		a.noteFailure(e, j)
+	}
+}
+
+func (a *aborts) noteFailure(e *Event, j *jobs) {
+	l := j.get(e.Subject)
+	if run := j.runs[e.Subject]; l == nil || run != nil && run.try {
+		return
+	}
+
+	if handler := a.onFailure[l.target]; handler != "" {
+		a.owedHandler[l.ID] = owedReport{at: e.place(), handler: handler}
 	}
 }
 
@@ -52,6 +85,7 @@ func (a *aborts) noteFunction(e *Event) {
 		delete(a.ids, a.names[id])
 		delete(a.names, id)
 		delete(a.onAbort, id)
+		delete(a.onFailure, id)
 		return
 	}
 
@@ -59,6 +93,14 @@ func (a *aborts) noteFunction(e *Event) {
 		delete(a.ids, a.names[id])
 		a.names[id] = name
 		a.ids[name] = id
+	}
+
+	if e.Data.OnFailure != nil {
+		var handler struct {
+			ID string `json:"id"`
+		}
+		_ = json.Unmarshal(e.Data.OnFailure, &handler) // null names no function
+		a.onFailure[id] = handler.ID
 	}
 
 	if e.Data.Task != nil {
@@ -91,10 +133,10 @@ func (a *aborts) noteAbort(e *Event, j *jobs) {
 	}
 }
 
-func (a *aborts) judgeReport(e *Event) {
+func (a *aborts) judgeReport(e *Event, owed map[string]owedReport) {
 	of := e.Data.AbortOf
-	want, isOwed := a.owed[of]
-	delete(a.owed, of)
+	want, isOwed := owed[of]
+	delete(owed, of)
 	a.reports[e.Subject] = true
 
 	switch {
@@ -106,13 +148,18 @@ func (a *aborts) judgeReport(e *Event) {
 }
 
 func (a *aborts) judgeCommit() {
-	if len(a.owed) == 0 {
+	a.judgeMissing(a.owed, "%s is aborted at %d, and that commit has no report of it")
+	a.judgeMissing(a.owedHandler, "%s fails at %d, and that commit has no item of its on_failure")
+}
+
+func (a *aborts) judgeMissing(owed map[string]owedReport, format string) {
+	if len(owed) == 0 {
 		return
 	}
 
-	for _, id := range slices.Sorted(maps.Keys(a.owed)) {
-		at := a.owed[id].at
-		a.findings.fail("R9", at, "%s is aborted at %d, and that commit has no report of it", id, at.seq)
+	for _, id := range slices.Sorted(maps.Keys(owed)) {
+		at := owed[id].at
+		a.findings.fail("R9", at, format, id, at.seq)
 	}
-	clear(a.owed)
+	clear(owed)
 }

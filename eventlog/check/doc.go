@@ -87,7 +87,8 @@
 //	    completed run of a function has one. Journal: the same by counts alone.
 //	R8  AllEnded: each item and run has exactly one end.
 //	R9  A cancel or an unrecorded failure of a task has one item of its on_abort in the same commit. Such
-//	    an item has none itself, nor has a queued job of a schedule or a rule.
+//	    an item has none itself, nor has a queued job of a schedule or a rule. Likewise, each failure has
+//	    one item of on_failure, except that of a test run. Such an item and its reruns have neither.
 //
 // Of keys, messages and rules, judged by Commit:
 //
@@ -199,7 +200,7 @@
 //	keys       the open items and runs with a key
 //	limits     the current revision of each limit, with its open attempts and last claims
 //	expiries   the start_within of the jobs that have not begun
-//	aborts     the on_abort of each task, and the reports that the current commit needs
+//	aborts     each on_abort and on_failure, and the reports that the current commit needs
 //	rules      the current revision of each rule
 //	messages   what rules can act on in the current commit
 //	effects    the events that have to follow the current message

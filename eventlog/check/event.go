@@ -128,6 +128,9 @@ type Facts struct {
 	AbortOf  string          `json:"abort_of"`
 	SharedBy int             `json:"shared_by"`
 
+	OnFailure json.RawMessage `json:"on_failure"`
+	Handles   *struct{}       `json:"handles"`
+
 	LimitFacts
 	HistoryFacts
 

@@ -23,6 +23,9 @@ func (j *jobs) item(e *Event) {
 			partition: e.Partition, born: e.Seq, target: e.Data.target(), runner: runner(e), priority: e.Data.priorityOr(0),
 		}}
 		j.judgeScheduled(i, e)
+		if failed := j.get(e.Data.AbortOf); failed != nil {
+			j.judgeKeptUser(&i.Job, failed, e)
+		}
 		j.items[e.Subject] = i
 		return
 	}

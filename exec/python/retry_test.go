@@ -1,6 +1,7 @@
 package python_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -65,5 +66,24 @@ func TestCodeKnowsItsLastAttempt(t *testing.T) {
 	j.Attempt, j.MaxAttempts = 2, 2
 	if err := failed(t, r, j, "Retry"); !strings.Contains(err.Message, "raise its max_attempts") {
 		t.Errorf("got message %q, want it to say why no attempt follows", err.Message)
+	}
+}
+
+func TestEachWorkerAppliesRetryOnAndSaysSo(t *testing.T) {
+	t.Parallel()
+	r := borrow(t)
+	for _, runsPerWorker := range []int{0, 10} {
+		for class, final := range map[string]bool{"KeyError": true, "ConnectionError": false} {
+			j := job(t, "async def execute(current_user): raise "+class)
+			j.RunsPerWorker = runsPerWorker
+			j.RetryOn = []string{"OSError"}
+
+			outcome, output := run(t, r, j)
+
+			saysSo := strings.Contains(fmt.Sprint(output), "not retried: "+class)
+			if outcome.Final != final || saysSo != final {
+				t.Errorf("%s with %d runs per worker: got final %t and the output %v, want %t", class, runsPerWorker, outcome.Final, output, final)
+			}
+		}
 	}
 }

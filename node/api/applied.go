@@ -80,6 +80,8 @@ func (f Fields) refs(path string, replace func(eventlog.Entity, jsontext.Value, 
 		case value.Kind() == jsontext.KindNull:
 		case name == "function" || name == "automation" || name == "calendar":
 			value = replace(eventlog.Entity(name), value, path+name)
+		case name == "on_failure" && string(value) != `""`:
+			value = replace(eventlog.EntityFunction, value, path+name)
 		case name == "running_user":
 			value = replace(eventlog.EntityUser, value, path+name)
 		case (name == "functions" || name == "steps") && json.Unmarshal(value, &list) == nil:

@@ -37,6 +37,8 @@ type Assumed struct {
 	Kind eventlog.Entity `json:"kind"`          // the kind of the record
 	ID   string          `json:"id"`            // the id of the record
 	Name string          `json:"name,omitzero"` // the name that it will have
+
+	DropsOnFailure bool `json:"drops_on_failure,omitzero"` // true for a function that will no longer have its present on_failure
 }
 
 // Deployed is the response of project.deploy.

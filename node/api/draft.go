@@ -21,7 +21,7 @@ type DraftRun struct {
 // DraftSettings lists the fields that DraftRun.Settings may have. A draft queues with its function, and gets a new worker.
 func DraftSettings() []string {
 	return []string{
-		"env", "timeout", "kill_after", "retry", "on_executor_loss", "sandbox", "runs_per_worker",
+		"env", "timeout", "kill_after", "retry", "retry_on", "no_retry_on", "on_executor_loss", "sandbox", "runs_per_worker",
 		"memory_limit", "cpu_limit", "process_limit", "file_limit", "file_size_limit", "output_limit",
 	}
 }

@@ -221,6 +221,8 @@ const (
 	DefaultOutputLimit  = eventlog.Size(1 << 20)
 	// CPULimitMin is the least processor time: with less, code can hardly do anything.
 	CPULimitMin = eventlog.Duration(100 * time.Millisecond)
+	// RetryClassesMax bounds retry_on and no_retry_on, which travel with each attempt.
+	RetryClassesMax = 50
 	// KillAfterMin lets code receive its exception before it is killed.
 	KillAfterMin = eventlog.Duration(100 * time.Millisecond)
 	// KillAfterMax bounds how long a cancel may wait for code that ignores it.

@@ -28,40 +28,43 @@ type abort struct {
 	Steps    jsontext.Value `json:"steps,omitzero"` // of a failed run
 }
 
-// AbortReports returns an item of eventlog.Task.OnAbort for each job that the events of one command abort. Call it before
-// the events are folded, and store the items in their commit.
+// AbortReports returns an item of eventlog.Task.OnAbort for each job that the events of one command abort, and one of
+// eventlog.FunctionSpec.OnFailure for each that they fail. Call it before the events are folded, and store the items in their commit.
 func AbortReports(state *projection.State, events []eventlog.Event) (reports []eventlog.Event) {
 	for n := range events {
 		e := &events[n]
-		if !isAbort(e) {
+		failed, isFailure := e.Data.(*eventlog.Failed)
+		if _, isCancel := e.Data.(*eventlog.Canceled); !isCancel && !isFailure {
 			continue
 		}
 
 		job := state.Job(e.Subject)
-		if job == nil || !needsReport(job) {
+		if job == nil {
 			continue
 		}
 
 		f := state.FunctionOf(job)
-		if f == nil || f.Task.OnAbort == "" {
+		if f == nil {
 			continue
 		}
 
-		if handler := state.FunctionByRef(f.Task.OnAbort, false); handler != nil {
+		isRecorded := isFailure && failed.Recorded
+		if handler := abortHandler(state, job, f); handler != nil && !isRecorded {
 			reports = append(reports, abortReport(state, e, job, handler))
+		}
+		if handler := failureHandler(state, job, f); handler != nil && isFailure {
+			reports = append(reports, failureReport(state, e, job, handler))
 		}
 	}
 	return reports
 }
 
-func isAbort(e *eventlog.Event) bool {
-	switch d := e.Data.(type) {
-	case *eventlog.Canceled:
-		return true
-	case *eventlog.Failed:
-		return !d.Recorded
+// abortHandler returns the function that hears of the abort of a job of f, or nil.
+func abortHandler(state *projection.State, job *projection.Job, f *projection.Function) *projection.Function {
+	if f.Task.OnAbort == "" || !needsReport(job) {
+		return nil
 	}
-	return false
+	return state.FunctionByRef(f.Task.OnAbort, false)
 }
 
 func needsReport(job *projection.Job) bool {
@@ -71,16 +74,23 @@ func needsReport(job *projection.Job) bool {
 	}
 
 	isReport := job.Kind == projection.KindItem && job.Live.CreatedBy == eventlog.System
-	return !isReport
+	return !isReport && job.Live.Handles == nil
 }
 
-func abortReport(state *projection.State, end *eventlog.Event, job *projection.Job, handler *projection.Function) eventlog.Event {
-	item := &eventlog.ItemCreated{Name: "Abort report", AbortOf: job.ID}
+// newReport returns an item that tells a handler of the end of a job, without its name and its data.
+func newReport(state *projection.State, end *eventlog.Event, job *projection.Job, handler *projection.Function) *eventlog.ItemCreated {
+	item := &eventlog.ItemCreated{AbortOf: job.ID}
 	item.Function, _ = record.Target(state, handler.ID)
 	item.RunDateTime = end.Time
 	item.RunningUser = eventlog.UserID(job.Live.Runner())
 	item.LedBy = job.Live.LedBy
 	item.Trace = job.Live.Trace
+	return item
+}
+
+func abortReport(state *projection.State, end *eventlog.Event, job *projection.Job, handler *projection.Function) eventlog.Event {
+	item := newReport(state, end, job, handler)
+	item.Name = "Abort report"
 	item.Data, _ = json.Marshal(describeAbort(state, end, job), jsontext.AllowInvalidUTF8(true)) // stored data is valid
 
 	id := derivedID(eventlog.PrefixItem, end.Time, "abort", job.ID)

@@ -78,7 +78,7 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 		Name: of.Live.Name, Data: of.Live.Data, RunningUser: of.Live.Runner(), Retry: of.Live.Retry, RetryOf: of.RunID(), Try: of.Try || in.Try,
 		FirstTrigger: cmp.Or(of.Trigger, of.Live.FirstTrigger),
 		Timeout:      of.Live.Timeout, Rule: of.Live.Rule, FirstKey: of.Live.Key, Count: of.Live.Count, Merged: of.Live.Merged,
-		DataFrom: of.Live.DataFrom, Pool: of.Live.Pool, Work: of.Live.Work, WorkID: of.Live.WorkID,
+		DataFrom: of.Live.DataFrom, Pool: of.Live.Pool, Work: of.Live.Work, WorkID: of.Live.WorkID, Handles: of.Live.Handles,
 	}
 	runcontext.Inherit(&c.New, of)
 	if of.Live.Progress != nil { // signals come by key

@@ -46,8 +46,10 @@ func (c Call) chooseUser(state *projection.State, created *eventlog.RunCreated) 
 	return nil
 }
 
-// worksForCaller reports whether a job is a call, or a rerun of one.
-func worksForCaller(job *projection.Job) bool { return job.Caller != "" || job.Live.FirstCaller != "" }
+// worksForCaller reports whether a job is a call or handles a failure, also as a rerun.
+func worksForCaller(job *projection.Job) bool {
+	return job.Caller != "" || job.Live.FirstCaller != "" || job.Live.Handles != nil
+}
 
 // continuesWork reports whether a job is a part of work that another run has begun.
 func continuesWork(job *projection.Job) bool {

@@ -138,6 +138,10 @@ func (d *deployment) assume() {
 		} else {
 			d.fork.Name(a.Kind, a.ID, a.Name)
 		}
+
+		if a.DropsOnFailure && a.Kind == eventlog.EntityFunction {
+			d.fork.Evolve(new(d.by.event(a.Kind, a.ID, 0, &eventlog.Updated{Changes: []byte(`{"on_failure":null}`)})))
+		}
 	}
 }
 

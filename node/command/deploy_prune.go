@@ -103,7 +103,14 @@ func (d *deployment) findRetained() {
 	}
 
 	var need func(id, reason string)
+	needHandlerOf := func(f *projection.Function) {
+		if f != nil && f.OnFailure != nil {
+			need(f.OnFailure.ID, "it is on_failure of "+describeRecord(eventlog.EntityFunction, f))
+		}
+	}
 	needCallsOf := func(id string) {
+		needHandlerOf(d.after.FunctionByRef(id, true))
+
 		if a := d.after.AutomationByRef(id, true); a != nil {
 			for _, step := range a.Spec.Steps {
 				need(step.Target(), describeRecord(eventlog.EntityAutomation, a)+" refers to it")
@@ -128,6 +135,27 @@ func (d *deployment) findRetained() {
 		need(c.id, d.openWorkOf(c.id))
 	}
 
+	d.needTargets(unused, need)
+
+	for _, c := range pruned {
+		need(c.id, d.limitNeeding(c.id))
+	}
+
+	for _, a := range d.after.Records(eventlog.EntityAutomation) {
+		if !unused[a.Header().ID] {
+			needCallsOf(a.Header().ID)
+		}
+	}
+
+	for _, f := range d.after.WithFailureHandlers() {
+		if !unused[f.ID] {
+			needHandlerOf(f)
+		}
+	}
+}
+
+// needTargets calls need for the records to which schedules and rules refer.
+func (d *deployment) needTargets(unused map[string]bool, need func(id, reason string)) {
 	d.after.Triggers(func(t *projection.Trigger) bool {
 		for _, id := range []string{t.Target(), t.Calendar.ID} {
 			if unused[id] {
@@ -139,16 +167,6 @@ func (d *deployment) findRetained() {
 
 	for _, r := range d.after.Rules() {
 		need(r.Target(), describeRecord(eventlog.EntityRule, r)+" refers to it")
-	}
-
-	for _, c := range pruned {
-		need(c.id, d.limitNeeding(c.id))
-	}
-
-	for _, a := range d.after.Records(eventlog.EntityAutomation) {
-		if !unused[a.Header().ID] {
-			needCallsOf(a.Header().ID)
-		}
 	}
 }
 

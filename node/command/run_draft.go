@@ -104,6 +104,7 @@ func (c RunDraft) ownSettings(state *projection.State) (*eventlog.FunctionSpec, 
 	saved.Files = nil
 	saved.Lock = ""
 	saved.Applied = nil
+	saved.OnFailure = nil
 
 	next, changed, err := c.settings.revise(saved, runner{}, state)
 	if err != nil || changed == nil {

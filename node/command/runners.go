@@ -26,11 +26,14 @@ type use struct {
 	rule    *projection.Rule
 }
 
-// usesOf returns a use for each user as whom a target is due to run, also as a step of an automation. It prefers triggers
-// and rules to the jobs that they keep making.
+// usesOf returns a use for each user as whom a target is due to run, also as a step of an automation or as a failure
+// handler. It prefers triggers and rules to the jobs that they keep making.
 func usesOf(state *projection.State, target string) map[string]use {
 	uses := map[string]use{}
 	targets := leadingTo(state, target)
+	for _, handled := range handledBy(state, target) {
+		targets = append(targets, leadingTo(state, handled)...)
+	}
 
 	for _, target := range targets {
 		// An open run continues with the steps of the revision in which it began.

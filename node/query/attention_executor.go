@@ -17,7 +17,7 @@ func explainNoExecutor(p *present, f *projection.Function, pool string, a *api.A
 
 	a.Message = fmt.Sprintf("the pool %q has no executor", pool)
 	if p.live.Serves(pool) {
-		a.Message += " that supports the function's steps, files, packages, secrets or runs_per_worker"
+		a.Message += " that supports the function's steps, files, packages, secrets or settings"
 	}
 	a.Remedy = startExecutor + pool
 }

@@ -27,10 +27,14 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 	switch r := r.(type) {
 	case *projection.Function:
 		execute := signature.Of(&r.FunctionSpec)
-		return &api.Function{
+		f := &api.Function{
 			Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: execute.Named(), DataFields: execute.Fields,
 			Paused: (*api.FunctionPaused)(r.Paused),
 		}
+		if r.OnFailure != nil {
+			f.OnFailure = new(present(names, *r.OnFailure))
+		}
+		return f
 	case *projection.User:
 		return user(r)
 	case *projection.Automation:

@@ -153,8 +153,8 @@ func (d *decider) gather(events []eventlog.Event) error {
 	return nil
 }
 
-// bytesMaxOf bounds the events of one command. An abort report copies the data of its job, so it may use the room of rules.
-// Otherwise a job with large data and a large error could never end.
+// bytesMaxOf bounds the events of one command. An abort report and the item of a failure handler copy the data of their job,
+// so they may use the room of rules. Otherwise a job with large data and a large error could never end.
 func bytesMaxOf(events []eventlog.Event) int {
 	if last, ok := events[len(events)-1].Data.(*eventlog.ItemCreated); ok && last.AbortOf != "" {
 		return eventlog.CommitWithRulesBytesMax - command.NoRoomBytesMax

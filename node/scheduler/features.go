@@ -6,7 +6,7 @@ import (
 )
 
 // features are what code may use, and executors of earlier releases lack. An executor with a later one has the earlier ones.
-type features struct{ steps, approvers, files, secrets, variables, choices, async bool }
+type features struct{ steps, approvers, files, secrets, variables, choices, async, failureSettings bool }
 
 // functionOfDue returns the function of a due job with the files, the lock and the env that the job gets; nil if there is none.
 // It reads the job only if these may differ from the saved ones.
@@ -33,8 +33,13 @@ func needsOf(state *projection.State, due *projection.Due) features {
 	// An earlier executor would mask a plain variable, and knows only required names.
 	needs := features{secrets: usesSecrets(state, f), variables: usesVariables(state, f)}
 	needs.async = f.RunsPerWorker > 0 && !due.NeedsSteps
+	needs.failureSettings = f.FiltersRetries() || due.HandlesFailure
 	if due.Draft { // its code may use any
-		return features{steps: true, approvers: true, files: true, async: needs.async, secrets: needs.secrets, variables: needs.variables || !envlist.AllRequired(f.Env)}
+		needs.steps = true
+		needs.approvers = true
+		needs.files = true
+		needs.variables = needs.variables || !envlist.AllRequired(f.Env)
+		return needs
 	}
 
 	saved := state.FunctionByRef(f.ID, true) // requiredEnv translates the names of an earlier version
@@ -49,5 +54,5 @@ func needsOf(state *projection.State, due *projection.Due) features {
 func (f features) cover(needs features) bool {
 	return (f.steps || !needs.steps) && (f.approvers || !needs.approvers) && (f.files || !needs.files) &&
 		(f.secrets || !needs.secrets) && (f.variables || !needs.variables) && (f.choices || !needs.choices) &&
-		(f.async || !needs.async)
+		(f.async || !needs.async) && (f.failureSettings || !needs.failureSettings)
 }

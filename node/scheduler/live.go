@@ -61,7 +61,7 @@ func (l Live) Executors(pool string) (names []string) {
 // TooOld says that all live executors of a pool are of an earlier release than a job needs.
 func (l Live) TooOld(pool string, job *projection.Job, state *projection.State) bool {
 	needs := needsOf(state, &projection.Due{
-		ID: job.ID, Target: job.Target, Draft: job.Live.Draft != nil,
+		ID: job.ID, Target: job.Target, Draft: job.Live.Draft != nil, HandlesFailure: job.Live.Handles != nil,
 		NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
 	})
 	for _, e := range l.dispatcher.executors.byName {

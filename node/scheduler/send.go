@@ -126,9 +126,11 @@ func bytesInBatch(s *wire.RunSpec) int {
 	if s.Code != "" || len(s.Steps) > 0 {
 		return batchBytesMax
 	}
-	bytes := len(s.Data) + len(s.User) + len(s.Group) + specBytes
-	for _, name := range s.Env {
-		bytes += len(name) + len(`"",`)
+	bytes := len(s.Data) + len(s.User) + len(s.Group) + len(s.Failure) + specBytes
+	for _, names := range [][]string{s.Env, s.RetryOn, s.NoRetryOn} {
+		for _, name := range names {
+			bytes += len(name) + len(`"",`)
+		}
 	}
 	for _, secret := range s.Secrets {
 		bytes += len(`{"name":"","value":"","plain":true},`) + len(secret.Name) + len(secret.Error) + len(`\u0000`)*len(secret.Value)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
@@ -30,10 +31,15 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 	}
 	spec.Task = f.Task.Name
 	spec.WorkID = state.WorkID(job)
+	spec.RetryOn = f.RetryOn
+	spec.NoRetryOn = f.NoRetryOn
 	spec.StepTries = max(1, job.Live.RetryOr(f.Retry).MaxAttempts)
 	runcontext.Describe(&spec, job, state.Rule(string(job.Live.Rule)))
 	if spec.Data == nil {
 		spec.Data = []byte("{}")
+	}
+	if job.Live.Handles != nil {
+		spec.Failure = api.JSON(job.Live.Handles)
 	}
 	spec.KeepsCalls = job.KeepsCalls()
 	addSteps(&spec, state.Steps(job))

@@ -29,5 +29,15 @@ func exportReasons() map[string]string {
 		"projection.Token.Functions":                "the state stores it",
 		"projection.Signal.FromRule":                "the state stores it",
 		"eventlog/check.Facts.FromRule":             "the verifier decodes signals into it",
+
+		"eventlog/check.Facts.Handles":         "the verifier decodes the jobs of failure handlers into it",
+		"eventlog/check.Facts.OnFailure":       "the verifier decodes functions into it",
+		"exec/wire.Heartbeat.FailureSettings":  "executors send it as JSON",
+		"exec/wire.RunSpec.Failure":            "the leader sends it to executors as JSON",
+		"exec/wire.RunSpec.NoRetryOn":          "the leader sends it to executors as JSON",
+		"exec/wire.RunSpec.RetryOn":            "the leader sends it to executors as JSON",
+		"projection.Due.HandlesFailure":        "the scheduler keeps such a job from older executors",
+		"projection.LiveJob.Handles":           "it is a stored field",
+		"projection.State.WithFailureHandlers": "rights and prunes in node/command depend on it",
 	}
 }

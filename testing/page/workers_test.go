@@ -53,3 +53,21 @@ func TestTheSettingsTurnKeepWorkerOn(t *testing.T) {
 		t.Errorf("got keep_worker %t and kill_after %s, want true and 30s", f.KeepWorker, f.KillAfter)
 	}
 }
+
+func TestTheSettingsChooseRetriesAndAFailureHandler(t *testing.T) {
+	p, c := startNode(t)
+	code := new("def execute(current_user, **kwargs): pass")
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("release"), Code: code}))(t)
+	f := must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("charge"), Code: code, NoRetryOn: &[]string{"KeyError"}}))(t)
+
+	u := visit(t, p, "/functions/"+f.ID)
+	u.click("Settings")
+	u.fill("Retry only", "OSError, requests.Timeout")
+	u.fill("Failure handler", "release")
+	u.click("Save the settings")
+	u.hears("The settings are saved")
+
+	if f := must(c.Functions().Get(patient(t), "charge"))(t); len(f.RetryOn) != 2 || len(f.NoRetryOn) != 1 || f.OnFailure == nil {
+		t.Errorf("got %q, %q and %v, want two classes, one class and a handler", f.RetryOn, f.NoRetryOn, f.OnFailure)
+	}
+}

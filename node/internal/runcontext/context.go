@@ -70,6 +70,7 @@ func Fields(spec *wire.RunSpec) map[string]any {
 		"scheduled_for":       eventlog.TimeOf(spec.ScheduledFor),
 		"first_scheduled_for": cmp.Or(eventlog.TimeOf(spec.FirstScheduledFor), eventlog.TimeOf(spec.ScheduledFor)),
 		"time_zone":           cmp.Or(spec.TimeZone, record.UTC),
+		"failure":             nil, // only functions handle failures
 		"deadline":            nil,
 		"link":                spec.Link,
 		"key":                 nilIfEmpty(spec.Key),

@@ -77,9 +77,13 @@ func bindForm(form *crud.Form) *formOptions {
 	form.Parse("code", bind.StringFlag("file", "the `FILE` with the code; - for standard input"), opts.readCode)
 	form.Parse("lock", bind.StringFlag("lock", "the `FILE` with the exact versions of its packages; '' for the newest ones (default: Belfry keeps or makes one)"), readLock)
 	form.Parse("env", bind.StringsFlag("env", "`NAME` of a secret or a variable that the code gets in its environment, 'NAME?' if it is optional, or 'PREFIX*'; repeat it for more; '' for none"),
-		func(v bind.Value) (any, error) { return v.Names(), nil })
+		readNames)
+	form.Repeat("retry_on", readNames)
+	form.Repeat("no_retry_on", readNames)
 	return opts
 }
+
+func readNames(v bind.Value) (any, error) { return v.Names(), nil }
 
 func (o *formOptions) readCode(v bind.Value) (any, error) {
 	o.file = v.Text

@@ -163,6 +163,8 @@ func readFunction(files textfile.Reader, name, path string) (rehearsal.Function,
 	delete(f.Fields, "pool")
 	delete(f.Fields, "sandbox")
 
+	delete(f.Fields, "on_failure") // a rehearsal ends with its run
+
 	name = cmp.Or(name, f.Name, strings.TrimSuffix(filepath.Base(path), ".py"))
 	return rehearsal.Function{Name: name, Code: string(code), Files: f.Files, Lock: f.Lock, Prefer: f.VersionsOfUV(), Settings: f.Fields}, nil
 }

@@ -43,6 +43,27 @@ class Source:
         return "Source(kind=%r, id=%r)" % (self.kind, self.id)
 
 
+class Failure:
+    """The failure of another run, for its `on_failure`. See `Run.failure`."""
+
+    def __init__(self, fields: dict) -> None:
+        self.run = fields["run"]
+        self.function = fields["function"]
+        self.attempts = fields["attempts"]
+        self.key = fields.get("key")
+        self.first_scheduled_for = _time(fields["first_scheduled_for"])
+
+        self.type = fields["error"]["type"]
+        self.message = fields["error"]["message"]
+        self.traceback = fields["error"].get("traceback", "")
+
+    def __str__(self) -> str:
+        return "%s: %s" % (self.type, self.message)
+
+    def __repr__(self) -> str:
+        return "Failure(run=%r, type=%r, message=%r)" % (self.run, self.type, self.message)
+
+
 class Run:
     """The current run. Outside of a run, all fields are `None`.
 
@@ -209,6 +230,14 @@ class Run:
         """The W3C trace context that came with the run, as the headers `traceparent` and `tracestate`. It is empty
         without a context."""
         return dict(self._spec.get("trace", ())) if self._spec else None
+
+    @property
+    def failure(self) -> "Failure | None":
+        """The failure that this run handles as `on_failure` of another function, or `None`. It has the `type`,
+        `message` and `traceback` of the error. `run` is the id of the failed run, and `function`, `attempts`, `key` and
+        `first_scheduled_for` describe that run."""
+        failure = self._spec.get("failure")
+        return Failure(failure) if failure else None
 
     def _id_of(self, kind):
         source = self.source

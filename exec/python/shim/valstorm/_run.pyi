@@ -19,6 +19,17 @@ class Source:
     id: str
     def __init__(self, kind: str, id: str) -> None: ...
 
+class Failure:
+    run: str
+    function: str
+    attempts: int
+    key: str | None
+    first_scheduled_for: datetime
+    type: str
+    message: str
+    traceback: str
+    def __init__(self, fields: dict[str, Any]) -> None: ...
+
 class Run:
     _spec: dict[str, Any]
     @property
@@ -71,6 +82,8 @@ class Run:
     def started_by(self) -> str | None: ...
     @property
     def trace(self) -> dict[str, str] | None: ...
+    @property
+    def failure(self) -> Failure | None: ...
 
 run: Run
 

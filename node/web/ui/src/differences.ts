@@ -16,7 +16,7 @@ const names: Record<string, string> = { cron_schedule: "schedule", run_date_time
 export const fieldName = (key: string) => names[key] ?? key.replaceAll("_", " ")
 
 /** The fields that name other records. In data, an object with an id is no reference. */
-const references = ["function", "automation", "running_user", "calendar", "rule", "hook", "limit", "sender", "functions", "triggers"]
+const references = ["function", "automation", "running_user", "calendar", "rule", "hook", "limit", "sender", "functions", "triggers", "on_failure"]
 const longest = 300 // characters of a value
 const context = 40 // equal characters before and after what differs
 const listedMax = 50 // dates, packages or files

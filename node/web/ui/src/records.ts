@@ -311,6 +311,12 @@ export interface Function extends Meta {
   runs_per_worker?: number
   /** how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second */
   kill_after?: string
+  /** the only exception classes that are retried, with their subclasses, such as `requests.Timeout`; absent or empty for all */
+  retry_on?: string[]
+  /** the exception classes that are never retried, with their subclasses; it wins over `retry_on` */
+  no_retry_on?: string[]
+  /** the function that runs once after a run has failed, with that run's data; absent for none */
+  on_failure?: Ref
   /** modules and data beside the code, as an object from path to content; absent if empty, and in lists */
   files?: Record<string, string>
   /** the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists */

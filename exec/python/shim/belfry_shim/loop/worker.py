@@ -275,6 +275,8 @@ class LoopWorker:
         else:
             run.answer["stderr"] = outcome.captured(error)
             run.done = {**self._code.describe(error), **_attempt.outcome_of(error)}
+            if not run.stop:
+                _attempt.explain_retry(error)
 
         if self._channel.is_ours():
             scope.report([error], run.done, run.stop, run.answer.get("hung", ""))

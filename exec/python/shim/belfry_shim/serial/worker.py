@@ -340,6 +340,8 @@ class Worker:
         """Returns the outcome of an attempt that ends with an exception."""
         self.errors.append(error)
         self.stderr = outcome.captured(error)
+        if not final and not self.stop:
+            _attempt.explain_retry(error)
         return {**self.code.describe(error), **_attempt.outcome_of(error, final)}
 
     def leave(self, ending):

@@ -12,9 +12,11 @@ from pathlib import Path
 from typing import Any, Awaitable, Callable, Union
 
 from valstorm._json import Unstorable
+from valstorm import _retry_classes
 from valstorm._schedule import NAME_MAX
 from valstorm._tasks.contract import Contract, InvalidResult
 from valstorm._tasks.describe import describe_task
+from valstorm._tasks.on_failure import check_handler
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record, Request
 
@@ -40,7 +42,8 @@ class Definition:
         self.function = function
         self.name = "%s.%s" % (_module_of(function), function.__qualname__) if name is None else name
         self.is_async = inspect.iscoroutinefunction(function)
-        self.settings = settings
+        self.settings = _with_names(settings)
+        self._handler: Definition | None = getattr(settings.get("on_failure"), "_definition", None)
         self._rate = rate
         self._schedules: Sequence[Any] = [] if schedule is None else _as_list(schedule)
         self._check()
@@ -69,6 +72,8 @@ class Definition:
 
     def describe(self) -> Record:
         self.contract  # so that belfry apply refuses an annotation, and workers share the codecs
+        if self._handler:
+            check_handler(self.function, self._handler.function)
 
         settings = self._as_json(self.settings)
         description = describe_task(self.name, self.function, settings)
@@ -126,6 +131,21 @@ def with_durations(fields: Record) -> Record:
         name: timedelta(seconds=value) if name in _DURATIONS and type(value) in (int, float) else value
         for name, value in fields.items() if value is not None
     }
+
+
+def _with_names(settings: Record) -> Record:
+    """Replaces exception classes and the failure handler by their names."""
+    named = dict(settings)
+    for setting in _retry_classes.SETTINGS:
+        if named.get(setting) is not None:
+            named[setting] = _retry_classes.names_of(setting, named[setting])
+
+    handler = named.get("on_failure")
+    if isinstance(getattr(handler, "_definition", None), Definition):
+        named["on_failure"] = getattr(handler, "name")
+    elif not isinstance(handler, (str, type(None))):
+        raise TypeError("on_failure is %.100r: mark it with @valstorm.task, or give a function's name" % (handler,))
+    return named
 
 
 def _is_method(function: Any) -> bool:

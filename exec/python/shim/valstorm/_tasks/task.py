@@ -214,7 +214,8 @@ def task(
     - `name`: the name of its function in Belfry. Defaults to its full name, such as "shop.tasks.summarize".
     - `schedule`: a cron expression, a dict with the fields of a trigger, or a list of these.
     - `rate`: a rate limit for all executors together, such as "100/1m".
-    - `settings`: fields of a function, such as `retry`, `timeout`, `pool` or `runs_per_worker`.
+    - `settings`: fields of a function, such as `retry`, `timeout`, `pool` or `runs_per_worker`. `retry_on` and
+      `no_retry_on` also take exception classes, and `on_failure` takes a task.
     """
 
     def mark(function: Callable[..., Any]) -> Task[Any, Any, Any]:

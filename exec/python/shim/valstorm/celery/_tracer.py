@@ -67,6 +67,9 @@ class Tracer:
         task = self._app.tasks[name]
         retries = Retries(data)
         request = request_of(self._app, name, retries.data, run.id)
+        if run.failure:  # an opaque body contains the canvas of the failed task, which must not continue
+            request.update(callbacks=None, errbacks=None, chain=None, chord=None)
+
         request["hostname"] = self._worker.hostname
         is_redelivered = run.attempt > retries.first_attempt or "redeliveries" in request["properties"]
         request["delivery_info"]["redelivered"] = is_redelivered

@@ -31,6 +31,9 @@ class FunctionOperations:
         keep_worker: bool | None = ...,
         runs_per_worker: int | None = ...,
         kill_after: _Duration | None = ...,
+        retry_on: Sequence[_String] | None = ...,
+        no_retry_on: Sequence[_String] | None = ...,
+        on_failure: _String | RefByID | _Object | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         task: TaskInput | _Object | None = ...,
@@ -63,6 +66,9 @@ class FunctionOperations:
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
+            retry_on: the only exception classes that are retried, with their subclasses, such as `requests.Timeout`; absent or empty for all
+            no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
+            on_failure: the function that runs once after a run has failed, with that run's data; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             task: the task of an application that it runs, in place of `code`; absent for stored code
@@ -138,6 +144,9 @@ class FunctionOperations:
         keep_worker: bool | None = ...,
         runs_per_worker: int | None = ...,
         kill_after: _Duration | None = ...,
+        retry_on: Sequence[_String] | None = ...,
+        no_retry_on: Sequence[_String] | None = ...,
+        on_failure: _String | RefByID | _Object | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         task: TaskInput | _Object | None = ...,
@@ -172,6 +181,9 @@ class FunctionOperations:
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
+            retry_on: the only exception classes that are retried, with their subclasses, such as `requests.Timeout`; absent or empty for all
+            no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
+            on_failure: the function that runs once after a run has failed, with that run's data; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             task: the task of an application that it runs, in place of `code`; absent for stored code
@@ -3259,6 +3271,9 @@ class AsyncFunctionOperations:
         keep_worker: bool | None = ...,
         runs_per_worker: int | None = ...,
         kill_after: _Duration | None = ...,
+        retry_on: Sequence[_String] | None = ...,
+        no_retry_on: Sequence[_String] | None = ...,
+        on_failure: _String | RefByID | _Object | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         task: TaskInput | _Object | None = ...,
@@ -3291,6 +3306,9 @@ class AsyncFunctionOperations:
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
+            retry_on: the only exception classes that are retried, with their subclasses, such as `requests.Timeout`; absent or empty for all
+            no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
+            on_failure: the function that runs once after a run has failed, with that run's data; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             task: the task of an application that it runs, in place of `code`; absent for stored code
@@ -3366,6 +3384,9 @@ class AsyncFunctionOperations:
         keep_worker: bool | None = ...,
         runs_per_worker: int | None = ...,
         kill_after: _Duration | None = ...,
+        retry_on: Sequence[_String] | None = ...,
+        no_retry_on: Sequence[_String] | None = ...,
+        on_failure: _String | RefByID | _Object | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         task: TaskInput | _Object | None = ...,
@@ -3400,6 +3421,9 @@ class AsyncFunctionOperations:
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
+            retry_on: the only exception classes that are retried, with their subclasses, such as `requests.Timeout`; absent or empty for all
+            no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
+            on_failure: the function that runs once after a run has failed, with that run's data; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             task: the task of an application that it runs, in place of `code`; absent for stored code

@@ -53,6 +53,8 @@ class AssumedInput(TypedDict):
     """the id of the record"""
     name: NotRequired[_String | None]
     """the name that it will have"""
+    drops_on_failure: NotRequired[bool | None]
+    """true for a function that will no longer have its present on_failure"""
 
 class Attention(TypedDict):
     """Attention is work that is not being done, with its cause and its remedy."""
@@ -852,6 +854,12 @@ class Function(TypedDict):
     """how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time"""
     kill_after: NotRequired[str]
     """how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second"""
+    retry_on: NotRequired[list[str]]
+    """the only exception classes that are retried, with their subclasses, such as `requests.Timeout`; absent or empty for all"""
+    no_retry_on: NotRequired[list[str]]
+    """the exception classes that are never retried, with their subclasses; it wins over `retry_on`"""
+    on_failure: NotRequired[Ref]
+    """the function that runs once after a run has failed, with that run's data; absent for none"""
     files: NotRequired[dict[str, str]]
     """modules and data beside the code, as an object from path to content; absent if empty, and in lists"""
     lock: NotRequired[str]

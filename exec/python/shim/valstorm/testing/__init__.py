@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import asyncio
 import os
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextvars import copy_context
 from datetime import datetime, timezone
@@ -21,6 +21,7 @@ from valstorm._tasks.task import Task
 from valstorm.models import User
 from valstorm.testing._client import Enqueued, FakeAsyncClient, FakeClient
 from valstorm.testing._code import Code
+from valstorm.testing._failure import failure_of
 from valstorm.testing._files import file
 from valstorm.testing._inline import Inline, inline
 from valstorm.testing._inline_queue import Job
@@ -46,6 +47,9 @@ def play(
     start: datetime | None = None,
     started_by: str | None = None,
     work_id: str | None = None,
+    retry_on: Sequence[type[BaseException] | str] | None = None,
+    no_retry_on: Sequence[type[BaseException] | str] | None = None,
+    failure: BaseException | None = None,
 ) -> Played:
     """Plays one run to its end, and replays it before and after each step, as after a crash. Steps really run, once.
 
@@ -62,6 +66,8 @@ def play(
     - `start`: the time at which the simulated clock starts. Defaults to now.
     - `started_by`: the value of `valstorm.run.started_by`. Defaults to the id of `user`.
     - `work_id`: the value of `valstorm.run.work_id`. Defaults to a new one. Give two plays the same to test a rerun.
+    - `retry_on` and `no_retry_on`: exception classes or their names. Default to the settings of the task or the file.
+    - `failure`: the exception that `valstorm.run.failure` describes, to test a failure handler.
 
     Raises `PlayFailed` if a replay differs, or if the run cannot end.
     """
@@ -70,6 +76,8 @@ def play(
         raise TypeError("signals must be a list: write signals=[%r]" % (signals,))
     if not isinstance(data, (Mapping, type(None))):
         raise TypeError("data must be a dict of arguments, not %s" % type(data).__name__)
+    if not isinstance(failure, (BaseException, type(None))):
+        raise TypeError('failure must be an exception, such as OSError("down"), not %.100r' % (failure,))
     user = User(id=user) if isinstance(user, str) else user
     sent = [Send(signal) if isinstance(signal, str) else signal for signal in signals]
     leader = Leader(start or datetime.now(timezone.utc), user.id, sent, results or {}, max_attempts, started_by)
@@ -80,6 +88,10 @@ def play(
         data = function._definition.contract.data_of(data or {})
     else:
         code = Code(function)
+
+    code.set_retry_classes({"retry_on": retry_on, "no_retry_on": no_retry_on})
+    if failure is not None:
+        leader.handles = failure_of(failure, "failed", None, leader)
 
     worker = Worker(code, dict(data or {}), user, key, leader)
     if asyncio._get_running_loop() is None:

@@ -5,13 +5,14 @@ from __future__ import annotations
 import codecs
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Any, Callable
 
 from valstorm._own_code import declare
+from valstorm._retry_classes import SETTINGS, names_of
 from valstorm._tasks.definition import Definition
 from valstorm.testing._helpers import Helpers
 
@@ -23,6 +24,7 @@ class Code:
         self.function = function
         self.is_task = isinstance(function, Definition)
         self.shares_loop = isinstance(function, Definition) and bool(function.settings.get("runs_per_worker"))
+        self.retry_classes: dict[str, list[str]] = {}
         self.compiled: CodeType | None = None
         if isinstance(function, (str, os.PathLike)):
             self.path = Path(function).resolve()
@@ -30,12 +32,19 @@ class Code:
             wide = source.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
             self.compiled = compile(source.decode("utf-16") if wide else source, self.path, "exec", dont_inherit=True)
             self.helpers = Helpers(self.path)
+            self.set_retry_classes(self.helpers.project.settings())
         elif isinstance(function, Definition):
             self.name = function.name
+            self.set_retry_classes(function.settings)
             declare([function.function.__module__])
         else:
             module = function.__name__ if isinstance(function, ModuleType) else getattr(function, "__module__", "")
             self.name = module.rpartition(".")[2]
+
+    def set_retry_classes(self, settings: Mapping[str, Any]) -> None:
+        for setting in SETTINGS:
+            if settings.get(setting) is not None:
+                self.retry_classes[setting] = names_of(setting, settings[setting])
 
     def globals_of(self, execute: Callable[..., Any]) -> dict[str, Any]:
         function = self.function.function if isinstance(self.function, Definition) else execute

@@ -13,6 +13,7 @@ from valstorm._tasks.definition import Definition, registered
 from valstorm.client._error import BelfryError
 from valstorm.models import User
 from valstorm.testing._code import Code
+from valstorm.testing._failure import failure_of
 from valstorm.testing._inline_django import sharing
 from valstorm.testing._inline_queue import Job, Queue
 from valstorm.testing._leader import Leader, Message
@@ -83,10 +84,19 @@ class Runner:
         retry = fields.get("retry") or definition.settings.get("retry") or {}
         results = {name: partial(call, called) for name, called in _definitions().items()}
         leader = _Leader(self._queue, job.at, user.id, [], results, retry.get("max_attempts", 1))
+        leader.handles = fields.get("handles")
 
         arguments = Code(definition), fields.get("data") or {}, user, fields.get("key"), leader
         worker = _WorkerOnLoop(caller, *arguments) if caller and definition.is_async else Worker(*arguments)
-        return worker.play()
+        played = worker.play()
+
+        handler = definition.settings.get("on_failure")
+        if handler and played.error is not None and not leader.handles:
+            self._queue.add({
+                "function": handler, "data": fields.get("data"), "after": "0s", "running_user": user.id,
+                "handles": failure_of(played.error, definition.name, fields.get("key"), leader),
+            })
+        return played
 
 
 class _Leader(Leader):

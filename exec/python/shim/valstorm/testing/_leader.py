@@ -43,6 +43,7 @@ class Leader:
         self.started_by = started_by or user
         self.trace = span_context()
         self.failures: dict[str, int] = {}  # by step; "" counts those outside of steps since the last step
+        self.handles: Message | None = None  # the failure, for the run of a failure handler
         self.snoozes = 0
         self.stored: list[str] = []  # as JSON, since the code may change what a step has returned
         self.items: dict[tuple[str, str], Message] = {}  # the answers, by step or request id, and name
@@ -54,7 +55,7 @@ class Leader:
             "run": self.run, "work_id": self.work_id, "attempt": self.attempt, "max_attempts": self.attempt + left,
             "step_tries": self.max_attempts, "started_by": self.started_by, "trace": self.trace,
             "scheduled_for": _text(self.start), "source": {"kind": "call", "id": "fun_" + self.run[4:]},
-            "function": "fun_" + self.run[4:], "function_version": 1,
+            "function": "fun_" + self.run[4:], "function_version": 1, "failure": self.handles,
             "link": "https://belfry.example/runs/" + self.run,
             "steps": decode("[%s]" % ",".join(self.stored)),
         }

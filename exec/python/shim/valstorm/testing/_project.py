@@ -41,6 +41,9 @@ class Project:
             if found:
                 yield name, found[0]
 
+    def settings(self) -> Table:
+        return {**self.manifest.get("defaults", {}), **self._table()}
+
     def excludes(self, path: Path) -> bool:
         paths = [path.relative_to(top).parts for top in (self.root, self.source_root) if path.is_relative_to(top)]
         return any(_matches(pattern, parts) for pattern in self.patterns for parts in paths)

@@ -5,6 +5,7 @@ import time
 import unittest
 from collections import Counter
 from contextlib import contextmanager
+from datetime import date
 from pathlib import Path
 
 import shop
@@ -84,6 +85,19 @@ class Case(unittest.TestCase):
 
 
 class Ends(Case):
+    def test_a_failure_handler_gets_the_arguments_and_leaves_the_message_alone(self):
+        for how, options, error, want in [
+            ("raise", {}, ValueError, ["ValueError", 1]),
+            ("exit", {"argsrepr": "hidden", "compression": "zlib"}, WorkerLostError, ["WorkerCrashed", 2]),
+        ]:
+            result = shop.charge.apply_async([how, date(2020, 1, 2)], link=echo.si("after charge"), **options)
+            settle(result)
+
+            [handler] = belfry.each("item.list", name="Failure of run_" + item_of(result)["id"][4:])
+            self.assertEqual(belfry.wait(handler, PATIENCE)["result"], [how, 2020, *want])
+            self.assertRaises(error, get, result)
+            self.assertEqual(belfry.item.count(function="shop.echo", where={"value": "after charge"})["count"], 0)
+
     def test_ordinary_ends_have_no_report(self):
         self.assertEqual(settle(echo.delay()), [])
         self.assertEqual(settle(end.delay("raise")), [])

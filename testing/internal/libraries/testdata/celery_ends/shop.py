@@ -66,6 +66,16 @@ def end(how):
 
 
 @app.task
+def charge(how, day):
+    end(how)
+
+
+@app.task
+def release(how, day):
+    return [how, day.year, valstorm.run.failure.type, valstorm.run.failure.attempts]
+
+
+@app.task
 def unserializable(is_result):
     return object() if is_result else echo.delay(object())
 

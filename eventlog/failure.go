@@ -1,0 +1,29 @@
+package eventlog
+
+// JobFailure is the failure for which a job of FunctionSpec.OnFailure runs. It is a copy, since the failed job may be pruned
+// while its handler waits. Reruns of the handler share it, so it never changes.
+type JobFailure struct {
+	Run      string `json:"run"`          // the id of the failed run
+	Function string `json:"function"`     // the name of its function
+	Attempts int    `json:"attempts"`     // how many attempts it has had
+	Key      string `json:"key,omitzero"` // its idempotency key
+	Error    Error  `json:"error"`        // the error of its last attempt
+
+	FirstScheduledFor Time `json:"first_scheduled_for"` // when its work was first due
+}
+
+// FiltersRetries says whether the class of an exception decides on its retry.
+func (f *FunctionSpec) FiltersRetries() bool { return len(f.RetryOn)+len(f.NoRetryOn) > 0 }
+
+// hasFailureSettings says whether an event sets retry_on, no_retry_on or on_failure. An earlier leader would ignore them.
+func (e *Event) hasFailureSettings() bool {
+	switch d := e.Data.(type) {
+	case *FunctionCreated:
+		return d.FiltersRetries() || d.OnFailure != nil
+	case *RunCreated:
+		return d.Draft != nil && d.Draft.Settings != nil && d.Draft.Settings.FiltersRetries()
+	case *Updated:
+		return e.Entity == EntityFunction && (d.Has("retry_on") || d.Has("no_retry_on") || d.Has("on_failure"))
+	}
+	return false
+}

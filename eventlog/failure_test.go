@@ -1,0 +1,44 @@
+package eventlog_test
+
+import (
+	"testing"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+func failureSamples() []payloadOf {
+	spec := eventlog.FunctionSpec{RetryOn: []string{"OSError"}, NoRetryOn: []string{"shop.Declined"}, OnFailure: &eventlog.Ref{ID: "fun_2", Name: "release"}}
+	failure := &eventlog.JobFailure{
+		Run: "run_1", Function: "charge", Attempts: 3, Key: "order/7", FirstScheduledFor: 1_750_000_000_000,
+		Error: eventlog.Error{Type: "Declined", Message: "no funds", Traceback: "line 1", ClassPath: "shop.Declined"},
+	}
+
+	return []payloadOf{
+		{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "charge", FunctionSpec: spec}},
+		{eventlog.EntityItem, &eventlog.ItemCreated{
+			Name: "failure", ItemSpec: eventlog.ItemSpec{Data: jsontext.Value(`{}`)}, AbortOf: "sci_1", Handles: failure,
+			InheritedUser: &eventlog.FormerUser{Meta: eventlog.Meta{ID: "bob"}},
+		}},
+		{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_15", Handles: failure}},
+	}
+}
+
+func TestFailureSettingsWaitForTheUpgrade(t *testing.T) {
+	lastRelease := eventlog.Type("belfry.run.work_copied").Level()
+	filters := eventlog.FunctionSpec{RetryOn: []string{"OSError"}}
+
+	for _, p := range []payloadOf{
+		{eventlog.EntityFunction, &eventlog.FunctionCreated{FunctionSpec: filters}},
+		{eventlog.EntityFunction, &eventlog.FunctionCreated{FunctionSpec: eventlog.FunctionSpec{Task: eventlog.Task{Name: "t"}, OnFailure: &eventlog.Ref{ID: "fun_2"}}}},
+		{eventlog.EntityFunction, &eventlog.Updated{Changes: []byte(`{"retry_on":["OSError"]}`)}},
+		{eventlog.EntityFunction, &eventlog.Updated{Changes: []byte(`{"no_retry_on":["OSError"],"keep_worker":true}`)}},
+		{eventlog.EntityFunction, &eventlog.Updated{Changes: []byte(`{"on_failure":{"id":"fun_2"}}`)}},
+		{eventlog.EntityRun, &eventlog.RunCreated{Draft: &eventlog.Draft{Settings: &filters}}},
+	} {
+		if e := sample(0, p); e.Level() <= lastRelease {
+			t.Errorf("%+v: got level %d, want more than %d", e.Data, e.Level(), lastRelease)
+		}
+	}
+}

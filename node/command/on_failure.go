@@ -1,0 +1,92 @@
+package command
+
+import (
+	"cmp"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/runcontext"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// resolveOnFailure finds the function's failure handler. was is the function before an update.
+func (f *functionDraft) resolveOnFailure(state *projection.State, was *functionDraft) error {
+	if f.OnFailure == nil || *f.OnFailure == (eventlog.Ref{}) {
+		f.OnFailure = nil
+		return nil
+	}
+
+	if f.OnFailure == was.OnFailure { // the request leaves it alone
+		return nil
+	}
+
+	handler, err := functionRef(state, "on_failure", *f.OnFailure)
+	switch {
+	case handler.Name == cmp.Or(was.Name, f.Name):
+		return api.Errorf(api.Invalid, "on_failure", "a function cannot handle its own failures: name another function, or raise max_attempts of retry")
+	case err != nil:
+		return err
+	case was.OnFailure != nil && was.OnFailure.ID == handler.ID:
+		f.OnFailure = was.OnFailure // so that no event has a new name as its only change
+	default:
+		f.OnFailure = &handler
+	}
+	return nil
+}
+
+// failureHandler returns the function that runs after a job of f has failed, or nil. A test run starts no other work, and
+// the job of a handler has no handler, so no loop can form.
+func failureHandler(state *projection.State, job *projection.Job, f *projection.Function) *projection.Function {
+	if f.OnFailure == nil || job.Try || job.Live.Handles != nil {
+		return nil
+	}
+	return state.FunctionByRef(f.OnFailure.ID, true)
+}
+
+// failureReport returns the item of a failure handler. end is the job's eventlog.Failed.
+func failureReport(state *projection.State, end *eventlog.Event, job *projection.Job, handler *projection.Function) eventlog.Event {
+	f := state.FunctionOf(job)
+
+	item := newReport(state, end, job, handler)
+	item.Name = "Failure of " + job.RunID()
+	item.Handles = describeJobFailure(job, f, end.Data.(*eventlog.Failed))
+	item.Data = handlerData(job.Live.Data, f, handler)
+	item.Priority = job.Live.Priority
+	item.TimeZone = job.Live.TimeZone
+	item.StartedBy = runcontext.StartedBy(job)
+
+	// As for a call: the successor of a departed user is responsible, and the code still sees that user.
+	item.RunningUser = cmp.Or(eventlog.UserID(state.UserOrSuccessor(job.Runner)), item.RunningUser)
+	item.InheritedUser = state.DepartedUser(job)
+
+	item.DataFrom = job.Live.DataFrom
+	if !isCeleryTask(f) && item.DataFrom != "message" { // Celery must not take other data for a message of its own
+		item.DataFrom = cmp.Or(dataFromCode(state, handler.ID), item.DataFrom)
+	}
+
+	id := derivedID(eventlog.PrefixItem, end.Time, "failure", job.ID)
+	return BySystem(end.Time).event(eventlog.EntityItem, id, 1, item)
+}
+
+func describeJobFailure(job *projection.Job, f *projection.Function, failed *eventlog.Failed) *eventlog.JobFailure {
+	failure := &eventlog.JobFailure{
+		Run: job.RunID(), Function: f.Name, Attempts: failed.Attempts(), Key: projection.FamilyOf(job.Live.Key), Error: failed.Error,
+		FirstScheduledFor: cmp.Or(job.Live.FirstDue, job.RunDateTime),
+	}
+
+	// Control characters grow sixfold in JSON. The commit must have room for this item beside an abort report.
+	if len(api.JSON(failure.Error)) > tracebackMax {
+		failure.Error.Traceback = ""
+	}
+	return failure
+}
+
+// handledBy lists the ids of the functions whose on_failure is the handler.
+func handledBy(state *projection.State, handler string) (ids []string) {
+	for _, f := range state.WithFailureHandlers() {
+		if f.OnFailure.ID == handler {
+			ids = append(ids, f.ID)
+		}
+	}
+	return ids
+}

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-WH5RLFXK.js";import"./chunk-E2IGXMVR.js";import"./chunk-424BUSPD.js";import"./chunk-GEE22HGD.js";import"./chunk-7NXUZRV3.js";import"./chunk-GEK2C4ZZ.js";import"./chunk-D6537R3V.js";import"./chunk-GWXBOKFS.js";import"./chunk-4X6J3JN2.js";import"./chunk-6LQAQTX4.js";import"./chunk-YDHEU5MG.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-BFJ4Y4MD.js";

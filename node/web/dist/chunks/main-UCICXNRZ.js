@@ -1,1 +1,0 @@
-import"./chunk-YDHEU5MG.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-WNRRNDGM.js";import"./chunk-HSLSMOB7.js";import"./chunk-ITLPPDH2.js";import"./chunk-SYACUNYG.js";import"./chunk-KSOJE7Q3.js";import"./chunk-D6537R3V.js";import"./chunk-GWXBOKFS.js";import"./chunk-4X6J3JN2.js";import"./chunk-6LQAQTX4.js";import"./chunk-YDHEU5MG.js";export{r as Rules,m as counted};

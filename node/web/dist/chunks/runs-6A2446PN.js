@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-AJJDJPL5.js";import"./chunk-GEE22HGD.js";import"./chunk-7NXUZRV3.js";import"./chunk-KSOJE7Q3.js";import"./chunk-4X6J3JN2.js";import"./chunk-6LQAQTX4.js";import"./chunk-YDHEU5MG.js";export{m as RunTable,r as Runs,p as Took};
