@@ -4,7 +4,7 @@
 
 # It skips only the tests that simulate months.
 race: ## run the tests with the race detector, RACE_TIMES (1) times
-	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS) ./testing/internal/libraries ./testing/internal/promises)
+	$(RACE) -skip '^(TestAYear|TestLeapDays|TestLongOutages)$$' $(call all-but,$(PROGRAMS) ./testing/internal/jobs ./testing/internal/libraries ./testing/internal/promises)
 	$(LONG) -race -p 1 -parallel 4 $(PROGRAMS)
 
 # A directory with the interpreter as python3 goes first in PATH: tests take that one.

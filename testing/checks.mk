@@ -4,7 +4,7 @@
 # .ci/check makes these three lists side by side. The first two use real processes and real time. The third one gets the
 # processor time that they leave. Keep the race detector out of the second list: beside the many processes of the first,
 # its clusters get too little processor time to meet their own timeouts.
-CHECKS_BUSY := programs page effects libraries promises race-packages race-programs long-packages python-range
+CHECKS_BUSY := programs page effects libraries jobs promises race-packages race-programs long-packages python-range
 CHECKS_WAITING := chaos-short kubernetes
 CHECKS_COMPUTING := sim-short modules lint race-simulated
 
@@ -19,7 +19,7 @@ race race-packages race-simulated race-programs: export CGO_ENABLED = 1
 
 # LONG_ONLY contain long tests and no product code. make test does not compile them, so make check runs all their tests.
 LONG_ONLY := ./testing/page ./testing/chaos ./testing/sequence ./testing/bench ./testing/compare \
-	./testing/internal/libraries ./testing/internal/promises
+	./testing/internal/jobs ./testing/internal/libraries ./testing/internal/promises
 
 # The race detector makes tests several times slower. A package has it for all its tests, unless one of these lists names it.
 # The tests of PROGRAMS drive the built program. That has it only for the kills and failovers of RACED.
@@ -89,6 +89,9 @@ effects: ## combine features on real nodes, and check what the functions did: EF
 
 libraries: library-environment ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
 	$(LONG) -parallel 4 ./testing/internal/libraries
+
+jobs: library-environment ## run one table of jobs in every way, also on the last release; needs micromamba
+	$(LONG) -parallel 8 ./testing/internal/jobs
 
 library-environment:
 	@if command -v micromamba >/dev/null; then $(MAKE) -s bin/libraries/environment.yml; \

@@ -236,6 +236,7 @@ func packages() []entry {
 		{path: "testing/memlog", imports: "eventlog", sentence: "an event log in memory, with faults, for simulation"},
 		{path: "testing/sim", imports: everything, sentence: "clusters in simulated time"},
 		{path: "testing/cluster", imports: everything, sentence: "tests with real processes"},
+		{path: "testing/internal/jobs", imports: everything, sentence: "runs one table of jobs in every kind of worker, also on the last release"},
 		{path: "testing/internal/libraries", imports: everything, sentence: "tests of functions with real Python libraries and databases"},
 		{path: "testing/internal/examples", sentence: "reads the examples of the manual"},
 		{path: "testing/page", imports: everything, sentence: "tests of the web page in a real browser"},

@@ -74,10 +74,6 @@ class Results(unittest.TestCase):
         self.assertEqual((wrong.attempts, belfry.item.get(wrong.id)["error"]["type"]), (1, "ResultNotJSON"))
         self.assertEqual(output_of(wrong), ["RUNNING NoneType", "FAILED TypeError"])
 
-    def test_a_retry_repeats_a_step_whose_timeout_the_task_has_raised(self):
-        belfry.function.update("shop.jobs.alert_and_raise", retry={"max_attempts": 2, "backoff": "10ms"})
-        self.assertEqual(finished(jobs.alert_and_raise.enqueue()).return_value, "rows")
-
     def test_the_context_counts_attempts(self):
         belfry.function.update("shop.jobs.succeed_in", retry={"max_attempts": 2, "backoff": "1s"})
         result = finished(jobs.succeed_in.enqueue(2))

@@ -94,22 +94,6 @@ breaks_shared_lifespan = valstorm.task(name="shared", runs_per_worker=5)(breaks_
 
 
 @valstorm.task
-async def race() -> list[str]:
-    """The slow side is fast in the replay."""
-    slow = asyncio.create_task(asyncio.sleep(0 if valstorm.run.attempt > 1 else 3600), name="slow")
-    fast = asyncio.create_task(valstorm.aio.step("fast", asyncio.sleep, 0), name="fast")
-    done, _ = await asyncio.wait([slow, fast], return_when=asyncio.FIRST_COMPLETED)
-    slow.cancel()
-    await valstorm.aio.sleep(0)
-    return [task.get_name() for task in done]
-
-
-@valstorm.task
-async def fails_in_gather() -> None:
-    await asyncio.gather(hangs("sibling"), fail())
-
-
-@valstorm.task
 async def is_connected(path: str) -> bool:
     global connection
     connection = connection or await asyncio.open_unix_connection(path)

@@ -95,18 +95,9 @@ class Tasks(unittest.TestCase):
         self.assertIn("cleaned up canceled", journal())
         until(lambda: f"closed {pid}" in journal())
 
-    def test_a_failure_ends_the_rest_of_a_gather(self):
-        with self.assertRaisesRegex(valstorm.TaskFailed, "KeyError") as caught:
-            shop.fails_in_gather.enqueue().result(PATIENCE)
-        self.assertIn("cleaned up sibling", journal())
-        self.assertIn("in fails_in_gather", caught.exception.traceback.splitlines()[1])
-
     def test_a_worker_ends_with_its_lifespan(self):
         for task in (shop.breaks_lifespan, shop.breaks_shared_lifespan):
             self.assertNotEqual(task.enqueue().result(PATIENCE), task.enqueue().result(PATIENCE))
-
-    def test_a_replay_sees_a_race_end_as_before(self):
-        self.assertEqual(shop.race.enqueue().result(PATIENCE), ["fast"])
 
     def test_a_run_sees_that_a_connection_has_closed_since_the_last_run(self):
         with socket.create_server("peer", family=socket.AF_UNIX) as server:

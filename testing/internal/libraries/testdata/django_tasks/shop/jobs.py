@@ -82,13 +82,3 @@ def process_id():
 @valstorm.task
 def shares_connection() -> bool:
     return server_pid() == PID_OF_IMPORT
-
-
-@task
-async def alert_and_raise():
-    delay, limit = (600, 0.01) if valstorm.run.attempt == 1 else (0, 60)
-    try:
-        return await asyncio.wait_for(valstorm.aio.step("fetch", asyncio.sleep, delay, "rows"), limit)
-    except TimeoutError:
-        await valstorm.aio.step("alert", print, "slow")
-        raise
