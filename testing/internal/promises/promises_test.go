@@ -8,11 +8,12 @@ import (
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-// suite is a set of test files of the last release. All their tests run.
+// suite is a set of test files of the last release. All their tests run, except unchanged costly ones.
 type suite struct {
 	dir     string
 	files   []string                // patterns of sources and embedded files; each must match
 	program func(testing.TB) string // builds the present program
+	costly  func(*testing.T) []costly
 	// inProcess says that the tests call the product's packages, so they must link the present ones.
 	// Other suites keep the release's client and log verifier.
 	inProcess bool
@@ -30,14 +31,17 @@ func QuickCuts(t testing.TB) string { return Binary(t) }
 func suites() map[string]suite {
 	return map[string]suite{
 		"guides": {
-			dir: "testing/cluster", program: cluster.Binary,
+			dir: "testing/cluster", program: cluster.Binary, costly: costlyGuides,
 			files: []string{"guide_test.go", "tour_test.go", "*manual*_test.go"},
 		},
 		"effects": {
 			dir: "testing/internal/effects", files: []string{"*_test.go", "testdata/*.py"}, program: cluster.QuickCuts,
-			helpers: map[string]string{"testing/cluster/quick_cuts.go": givenQuickCuts},
+			helpers: map[string]string{"testing/cluster/quick_cuts.go": givenQuickCuts}, costly: costlyEffects,
 		},
-		"libraries": {dir: "testing/internal/libraries", files: []string{"*_test.go"}, program: cluster.Binary, inProcess: true},
+		"libraries": {
+			dir: "testing/internal/libraries", files: []string{"*_test.go"}, program: cluster.Binary, inProcess: true,
+			costly: costlyLibraries,
+		},
 	}
 }
 
@@ -48,7 +52,7 @@ func TestTheTestsOfTheLastReleasePass(t *testing.T) {
 			t.Parallel()
 			listed := exceptions()[name]
 
-			outcome := s.run(t, listed, ".")
+			outcome := s.run(t, listed, "-test.skip="+s.unchangedTests(t))
 			if problems := outcome.problems(); len(problems) > 0 {
 				t.Fatalf("%s\n%q\nKeep the release's behaviour. If it was a wrong result, list it in exceptions_test.go.", outcome.output, problems)
 			}
@@ -56,7 +60,7 @@ func TestTheTestsOfTheLastReleasePass(t *testing.T) {
 
 			for n, e := range listed {
 				others := slices.Delete(slices.Clone(listed), n, n+1)
-				without := s.run(t, others, patternOf(e.test))
+				without := s.run(t, others, "-test.run="+patternOf(e.test))
 				if !slices.Contains(without.tests("FAIL"), e.test) {
 					t.Errorf("%s does not fail without the exception for %q: remove the exception", e.test, e.old)
 				}

@@ -46,15 +46,15 @@ func patternOf(test string) string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
-// run runs the tests that match a pattern.
-func (s suite) run(t *testing.T, listed []exception, pattern string) outcome {
+// run runs the tests that a flag selects.
+func (s suite) run(t *testing.T, listed []exception, selection string) outcome {
 	t.Helper()
 	workspace := s.newWorkspace(t)
 	for _, e := range listed {
 		e.apply(t, workspace)
 	}
 
-	cmd := exec.CommandContext(t.Context(), s.compile(t, workspace), "-test.v", "-test.run", pattern, "-test.parallel=4", "-test.timeout=25m")
+	cmd := exec.CommandContext(t.Context(), s.compile(t, workspace), "-test.v", selection, "-test.parallel=4", "-test.timeout=25m")
 	cmd.Dir = filepath.Join(workspace, s.dir)
 	cmd.Env = append(cmd.Environ(),
 		"BELFRY_PROGRAM="+s.program(t),
