@@ -72,7 +72,7 @@ func takeFiles(to draft, request Body) jsontext.Value {
 func (c Update) Function(old eventlog.FunctionSpec) eventlog.FunctionSpec {
 	next := &functionDraft{FunctionSpec: old}
 	rest := takeFiles(next, c.Fields)
-	_ = eventlog.Merge(&next.FunctionSpec, rest, nil) // the decision returns the error
+	_ = eventlog.Merge(&next.FunctionSpec, rest, nil, callerValues) // the decision returns the error
 	return next.FunctionSpec
 }
 

@@ -181,6 +181,7 @@ func TestAnOldExecutorGetsNeitherHandlersNorRetryClasses(t *testing.T) {
 func TestAFailureHandlerGetsOnlyTheArgumentsOfATask(t *testing.T) {
 	const message = `{"a":1,"_celery":{"id":"7","positional":["a"],"canvas":{"chain":[]},"headers":{"group":"g"}}}`
 	largest := `{"a":"` + strings.Repeat("x", 262_000) + `"}`
+	logs := []wire.LogLine{{Stream: "stdout", Text: strings.Repeat("\x01", wire.InlineLogBytesMax)}}
 	worst := &wire.Error{Type: "E", Message: strings.Repeat("\x01", wire.MessageBytesMax), Traceback: strings.Repeat("\x01", wire.TracebackBytesMax)}
 
 	for name, c := range map[string]struct{ task, handler, data, want, from string }{
@@ -198,7 +199,7 @@ func TestAFailureHandlerGetsOnlyTheArgumentsOfATask(t *testing.T) {
 			h.update(eventlog.EntityFunction, "fun_"+c.task, `"on_failure":"`+c.handler+`"`)
 			e := h.serveApp("x", "default", "typed celery celery2", declining, func(e *executor) {
 				e.run = func(wire.Run) (wire.Outcome, time.Duration) {
-					return wire.Outcome{Kind: wire.Failed, Error: worst}, time.Second
+					return wire.Outcome{Kind: wire.Failed, Error: worst, Logs: logs}, time.Second
 				}
 			})
 
