@@ -206,7 +206,11 @@ func TestAFailureHandlerGetsOnlyTheArgumentsOfATask(t *testing.T) {
 			h.do(h.newUser("bob"))
 			h.do(h.newItem("one", c.task, 0, ofBob(c.data)))
 
-			if got := h.wantHandlers(e, 1)[0]; string(got.Data) != c.want || got.DataFrom != c.from {
+			got := h.wantHandlers(e, 1)[0]
+			if failed := failureOf(got).Error; failed.Message != worst.Message {
+				t.Errorf("%s: got the error %s: %.200q, want that of the task", name, failed.Type, failed.Message)
+			}
+			if string(got.Data) != c.want || got.DataFrom != c.from {
 				t.Errorf("%s: got %.200s from %q, want %.200s from %q", name, got.Data, got.DataFrom, c.want, c.from)
 			}
 		})
