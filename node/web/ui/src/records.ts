@@ -311,7 +311,7 @@ export interface Function extends Meta {
   runs_per_worker?: number
   /** how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second */
   kill_after?: string
-  /** the only exception classes that are retried, with their subclasses, such as `ConnectionError`; absent or empty for all */
+  /** the only exception classes that are retried, with their subclasses; absent or empty for all */
   retry_on?: string[]
   /** the exception classes that are never retried, with their subclasses; it wins over `retry_on` */
   no_retry_on?: string[]

@@ -66,7 +66,7 @@ class FunctionOperations:
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
-            retry_on: the only exception classes that are retried, with their subclasses, such as `ConnectionError`; absent or empty for all
+            retry_on: the only exception classes that are retried, with their subclasses; absent or empty for all
             no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
             on_failure: the function that runs once after a run has failed, with that run's data; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
@@ -181,7 +181,7 @@ class FunctionOperations:
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
-            retry_on: the only exception classes that are retried, with their subclasses, such as `ConnectionError`; absent or empty for all
+            retry_on: the only exception classes that are retried, with their subclasses; absent or empty for all
             no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
             on_failure: the function that runs once after a run has failed, with that run's data; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
@@ -3306,7 +3306,7 @@ class AsyncFunctionOperations:
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
-            retry_on: the only exception classes that are retried, with their subclasses, such as `ConnectionError`; absent or empty for all
+            retry_on: the only exception classes that are retried, with their subclasses; absent or empty for all
             no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
             on_failure: the function that runs once after a run has failed, with that run's data; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
@@ -3421,7 +3421,7 @@ class AsyncFunctionOperations:
             keep_worker: `true` keeps a worker after exceptions, and undoes nothing between runs; not with the isolation `fresh`; absent if `false`
             runs_per_worker: how many runs of an `async def` share one worker, up to 10,000; it implies `keep_worker`; absent or 0 for one run at a time
             kill_after: how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second
-            retry_on: the only exception classes that are retried, with their subclasses, such as `ConnectionError`; absent or empty for all
+            retry_on: the only exception classes that are retried, with their subclasses; absent or empty for all
             no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
             on_failure: the function that runs once after a run has failed, with that run's data; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists

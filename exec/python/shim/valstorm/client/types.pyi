@@ -855,7 +855,7 @@ class Function(TypedDict):
     kill_after: NotRequired[str]
     """how long the code may take to end after the exception of a timeout or a cancel, before it is killed; from `100ms` to `1h`; absent or `0s` for one second"""
     retry_on: NotRequired[list[str]]
-    """the only exception classes that are retried, with their subclasses, such as `ConnectionError`; absent or empty for all"""
+    """the only exception classes that are retried, with their subclasses; absent or empty for all"""
     no_retry_on: NotRequired[list[str]]
     """the exception classes that are never retried, with their subclasses; it wins over `retry_on`"""
     on_failure: NotRequired[Ref]
