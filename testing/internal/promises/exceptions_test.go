@@ -9,10 +9,31 @@ type exception struct {
 	wrongResult string // what the release did, and why that was wrong
 }
 
+const withoutTheTestOfTheScope = `
+def load_tests(loader, tests, pattern):
+    kept = (test for suite in tests for test in suite if "test_sentry_gets_each_error" not in test.id())
+    return loader.suiteClass(kept)
+
+`
+
 // exceptions returns the exceptions by the name of their suite. Each release begins with none.
 func exceptions() map[string][]exception {
 	const secrets = "testing/internal/effects/secret_result_test.go"
+	const tags = "belfry.function belfry.run belfry.will_retry"
 	return map[string][]exception{
+		"libraries": {{
+			test:        "TestSentryGetsEachFailureOfAKeptWorkerInItsOwnScope",
+			file:        "testing/internal/libraries/keep_worker_test.go",
+			old:         "[[1 run1] [2 run2]]",
+			new:         "[[1 run1 " + tags + "] [2 run2 " + tags + "]]",
+			wrongResult: "Sentry's events did not name the function and the run, or say whether a retry follows.",
+		}, {
+			test:        "TestTheSDKWorksWithNumpyPydanticAndDjango",
+			file:        "exec/python/shim/tests/tasks_with_libraries.py",
+			old:         "from valstorm._tasks.scope import run_in_scope\n",
+			new:         withoutTheTestOfTheScope,
+			wrongResult: "A private function opened a task's scope after its hooks, so Sentry missed their errors. The table of jobs tests the new scope.",
+		}},
 		"effects": {{
 			test:        "TestCodeReadsTheSecretsInResultsAndPeopleDoNot",
 			file:        secrets,
