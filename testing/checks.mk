@@ -11,11 +11,19 @@ CHECKS_COMPUTING := sim-short modules lint race-simulated
 # The oldest and the newest version that workers support.
 PYTHON_RANGE := 3.9 3.15
 
-.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat $(PYTHON_RANGE:%=python-%) python-system library-environment ui-built lint-go lint-new lint-workflows
+.PHONY: $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING) compat $(PYTHON_RANGE:%=python-%) python-system library-environment shim-bytecode ui-built lint-go lint-new lint-workflows
 
 # The tests draw the same random cases each time. With RAPID_SEED=0 they draw new ones, as go test does.
 test race $(CHECKS_BUSY) $(CHECKS_WAITING) $(CHECKS_COMPUTING): export RAPID_SEED ?= 1
 race race-packages race-simulated race-programs: export CGO_ENABLED = 1
+
+# The tests' workers share the bytecode of the shim. Those of PYTHON_RANGE compile it at each start, as users' workers do.
+SHIM := $(CURDIR)/exec/python/shim
+COMPILE_SHIM := -m compileall -qf --invalidation-mode checked-hash "$(SHIM)/belfry_shim" "$(SHIM)/valstorm"
+test check $(CHECKS_BUSY): export GOFLAGS := $(GOFLAGS) '-ldflags=-w -X "github.com/belfryhq/belfry/exec/python.compiledShim=$(SHIM)"'
+test check: shim-bytecode
+shim-bytecode:
+	@python3 $(COMPILE_SHIM)
 
 # LONG_ONLY contain long tests and no product code. make test does not compile them, so make check runs all their tests.
 LONG_ONLY := ./testing/page ./testing/chaos ./testing/sequence ./testing/bench ./testing/compare \
@@ -94,7 +102,7 @@ jobs: library-environment ## run one table of jobs in every way, also on the las
 	$(LONG) -parallel 8 ./testing/internal/jobs
 
 library-environment:
-	@if command -v micromamba >/dev/null; then $(MAKE) -s bin/libraries/environment.yml; \
+	@if command -v micromamba >/dev/null; then $(MAKE) -s bin/libraries/environment.yml && bin/libraries/bin/python $(COMPILE_SHIM); \
 	else .ci/missing micromamba "install micromamba"; fi
 
 bin/libraries/environment.yml: testing/internal/libraries/environment.yml
