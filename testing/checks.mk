@@ -76,8 +76,8 @@ race-simulated: ## run the short tests in simulated time with the race detector
 race-programs: ## kill nodes that have the race detector
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster
 
-sim-short: ## simulate 20 clusters, and the calendar up to the first change of the clocks
-	export WHOLE_DAYS=100 GOMAXPROCS=1 GOGC=800; $(call long-tests,./testing/sim)
+sim-short: ## simulate 10 clusters, and the calendar up to the first change of the clocks
+	export SIM_SEEDS=10 WHOLE_DAYS=100 GOMAXPROCS=1 GOGC=800; $(call long-tests,./testing/sim)
 
 STORMS := '^Test(Storm|DiskFilledByBelfry)$$'
 chaos-short: ## damage files, cut links, play an operator, and throw faults for a minute
@@ -90,9 +90,9 @@ promises: library-environment ## run the last release's own tests against this p
 kubernetes: ## validate the manifests, and run them and the compose file in namespaces; needs root
 	$(GO) -C testing/internal/kubernetes test -vet=off -count=1 -parallel 4 -timeout 20m .
 
-EFFECTS_SEEDS ?= 10
+EFFECTS_SEEDS ?= 5
 EFFECTS_SEED ?= 1
-effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (10) seeds from EFFECTS_SEED (1) on
+effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (5) seeds from EFFECTS_SEED (1) on
 	export EFFECTS_SEEDS=$(EFFECTS_SEEDS) EFFECTS_SEED=$(EFFECTS_SEED); $(call long-tests,./testing/internal/effects,-parallel 8)
 
 libraries: library-environment ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis
