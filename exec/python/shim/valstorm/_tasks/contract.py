@@ -8,7 +8,8 @@ from contextlib import contextmanager, suppress
 from inspect import Parameter
 from typing import Any, Callable, Optional
 
-from valstorm._json import RESULT, OwnError, conversion_failure
+from valstorm import _host
+from valstorm._json import OwnError, conversion_failure
 from valstorm._retry import Fail
 from valstorm._tasks.annotations import Annotations, qualifier_of, unreadable
 from valstorm._tasks.codec import Codec, Mismatch, at
@@ -95,8 +96,8 @@ class Contract:
             except Exception as error:
                 raise conversion.unfinished or self._as_invalid_result(error) from None
 
-        if conversion.warnings and RESULT.warn:
-            RESULT.warn("%s: %s" % (self._name, conversion.warnings[0]))
+        if conversion.warnings:
+            _host.current.warn("%s: %s" % (self._name, conversion.warnings[0]))
         return form
 
     def _as_invalid_result(self, error: Exception) -> InvalidResult:

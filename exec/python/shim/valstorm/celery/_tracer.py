@@ -145,9 +145,10 @@ class Tracer:
         request.update(received.request_dict)
 
 
-def _is_about_result(error: object) -> bool:
+def _is_about_result(error: Any) -> bool:
     """Whether Celery's tracer has failed to serialize a result. A task raises the same class for a wrong delay()."""
-    if not isinstance(error, EncodeError) or error.__traceback__ is None:
+    is_of_pickle = type(error).__name__ == "StatementError"  # of the database backend; an outage raises a subclass
+    if not (isinstance(error, EncodeError) or is_of_pickle) or error.__traceback__ is None:
         return False
     return bool(locals_of(error.__traceback__.tb_frame).get("state") == states.SUCCESS)
 

@@ -77,7 +77,7 @@ def release(how, day):
 
 @app.task
 def unserializable(is_result):
-    return object() if is_result else echo.delay(object())
+    return (lambda: None) if is_result else echo.delay(object())
 
 
 @app.task
