@@ -10,6 +10,10 @@ _OPEN_TRANSACTION = (
     "a transaction of SQLAlchemy on the database %r keeps its locks, and workers do not see its changes: "
     "commit or close its Session or Connection during the import"
 )
+_HELD = (
+    "the import keeps a connection of SQLAlchemy to the database %r, and each worker gets a new one in its place: "
+    "put statements such as SET or PRAGMA into the engine's connect event"
+)
 
 
 class Engines:
@@ -35,6 +39,10 @@ class Engines:
         databases = {found.engine.url.database for found in self._checked_out if found.in_transaction()}
         self.warnings = sorted(_OPEN_TRANSACTION % database for database in databases)
 
+        holders = [found.engine for found in self._checked_out]
+        holders += [engine for engine, pool in self._pools.items() if "connection" in vars(pool)]  # a StaticPool
+        self.warnings += sorted({_HELD % engine.url.database for engine in holders})
+
     def drop(self) -> None:
         """Like dispose(close=False). Sessions and connections stay usable, and connect again."""
         renewed = {pool: pool.recreate() for pool in set(self._pools.values())}
@@ -43,6 +51,7 @@ class Engines:
 
         for connection in filter(_is_connected, self._checked_out):
             _disconnect(connection)
+            _keep_options(connection)
 
         for session in self._sessions:
             while transaction := session.get_nested_transaction() or session.get_transaction():
@@ -58,7 +67,20 @@ def _disconnect(connection: Any) -> None:
     record = connection.connection._connection_record
     if record is not None:
         record.dbapi_connection = None
+        record.finalize_callback.clear()  # they would reset its options
     connection.invalidate()
+
+
+def _keep_options(connection: Any) -> None:
+    """SQLAlchemy connects again without options such as AUTOCOMMIT, so writes would be lost."""
+    connect = connection._revalidate_connection
+
+    def connect_with_options() -> Any:
+        connected = connect()
+        connection.dialect.set_connection_execution_options(connection, connection.get_execution_options())
+        return connected
+
+    connection._revalidate_connection = connect_with_options
 
 
 def _is_connected(connection: Any) -> bool:

@@ -55,7 +55,7 @@ class Seeds:
             return False
 
         # Another state may have been assigned, as in the copy of a seeded generator.
-        return bits is _global_of_numpy() or pickle.dumps(bits.state) == pickle.dumps(type(bits)(bits._seed_seq).state)
+        return bits is _global_of_numpy() or _stream_of(bits) == _stream_of(type(bits)(bits._seed_seq))
 
     def _record(self, seed: Any, setstate: Any, urandom: Any) -> None:
         @wraps(seed)
@@ -77,6 +77,11 @@ class Seeds:
         setattr(random.Random, "seed", noted_seed)
         setattr(random.Random, "setstate", noted_setstate)
         setattr(random, "_urandom", noted_urandom)
+
+
+def _stream_of(bits: Any) -> object:
+    """The default generator has a constant that follows from its seed. Others can be compared only before a draw."""
+    return bits.state["state"].get("inc") or pickle.dumps(bits.state)
 
 
 def _global_of_numpy() -> Any:

@@ -65,11 +65,6 @@ class Descriptors:
             self._poll.register(fd, 0)
 
 
-def has_connection_or_lock() -> bool:
-    """Whether the process is connected to a server, or has locked a file."""
-    return any(_is_connection(fd) or _is_locked(fd) for fd in _open())
-
-
 def _open() -> set[int]:
     """The descriptors of all open files."""
     return {fd for fd in map(int, os.listdir("/proc/self/fd")) if _mode(fd)}
@@ -90,14 +85,11 @@ def _affects_next_run(fd: int) -> bool:
         if not info.st_nlink or fcntl.fcntl(fd, fcntl.F_GETFL) & os.O_ACCMODE != os.O_RDONLY:
             return True
 
-        return _is_locked(fd)  # libraries keep files open for reading, as matplotlib does with its fonts
+        # Libraries keep files open for reading, as matplotlib does with its fonts.
+        with open("/proc/self/fdinfo/%d" % fd, "rb") as details:
+            return b"lock:" in details.read()
     except OSError:
         return bool(_mode(fd))  # a background thread may have closed it
-
-
-def _is_locked(fd: int) -> bool:
-    with open("/proc/self/fdinfo/%d" % fd, "rb") as details:
-        return b"lock:" in details.read()
 
 
 def _is_connection(fd: int) -> bool:

@@ -37,6 +37,10 @@ holders = []
 for engine in engines[::2]:
     holders += [orm.Session(engine), orm.scoped_session(orm.sessionmaker(engine)), orm.Session(engine.connect())]
     holders.append(engine.execution_options(logging_token="a").connect())
+with_options = [
+    engine.connect().execution_options(isolation_level="READ UNCOMMITTED")
+    for engine in [sa.create_engine(url, future=True) for url in URLS]
+]
 savepoint = holders[0].begin_nested()
 
 async_engines = []
@@ -52,6 +56,7 @@ with memory.begin() as setup:
 
 numpy.random.normal()
 unseeded = [random, random.Random(), numpy.random, numpy.random.default_rng(), numpy.random.RandomState()]
+unseeded[3].random()
 seeded = [random.Random(1), numpy.random.default_rng(1), numpy.random.RandomState(1)]
 seeded += copy.deepcopy(seeded)
 
@@ -89,6 +94,10 @@ async def look(me: str, other: str):
     gc.collect()
     with memory.connect() as connection:
         rate = connection.scalar(sa.text("select * from rates"))
+
+    for connection in with_options:
+        connection.execute(sa.text("select 1"))
+        assert connection.get_isolation_level() == "READ UNCOMMITTED"
 
     own = [numpy.random.normal()] + [generator.random() for generator in unseeded] + await connections()
     for holder in holders:
