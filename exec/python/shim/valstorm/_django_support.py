@@ -75,6 +75,27 @@ async def aclose_stale_connections(ping: bool, in_use: bool) -> None:
         await asyncio.wrap_future(pool.submit(_close_in_this_thread, ping))
 
 
+def close_broken_connections() -> None:
+    """Lets an after-hook connect again. A broken transaction stays, so that its commit fails."""
+    if not has_databases():
+        return
+
+    _close_broken()
+    if pool := pool_of_async_orm():
+        Context().run(pool.submit, _close_broken)  # its only thread does this before the queries of the hook
+
+
+def _close_broken() -> None:
+    for database in databases_of_thread():
+        with suppress(Exception):  # Django closes no connection on an event loop
+            if database.autocommit and _is_broken(database):
+                database.close()
+
+
+def _is_broken(database: Any) -> bool:
+    return bool(database.errors_occurred and database.connection and not database.is_usable())
+
+
 def has_databases() -> bool:
     return "django.db" in sys.modules and sys.modules["django.conf"].settings.configured
 
@@ -87,7 +108,7 @@ def _releaser() -> Any:
 
 def _close_in_this_thread(ping: bool, in_use: bool = False) -> None:
     for database in databases_of_thread():
-        if in_use and not (database.errors_occurred and database.connection and not database.is_usable()):
+        if in_use and not _is_broken(database):
             continue
 
         database.queries_log.clear()

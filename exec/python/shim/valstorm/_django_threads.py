@@ -36,6 +36,10 @@ def databases_of_thread() -> list[Any]:
     return [database for database in databases if database is not None]
 
 
+def _has_pool(database: Any) -> bool:
+    return bool(database.settings_dict.get("OPTIONS", {}).get("pool"))
+
+
 class PoolThread:
     def __init__(self, has_initializer: bool) -> None:
         self.attempts: set[_Attempt] = set()  # in progress, which have used it
@@ -54,6 +58,8 @@ class PoolThread:
                     return job()
                 finally:
                     self._databases = databases_of_thread()
+                    if attempt and any(map(_has_pool, self._databases)):
+                        attempt.borrowers.add(self)
         finally:
             if attempt and attempt.has_ended:
                 self.release()
@@ -95,6 +101,7 @@ class PoolThread:
 class _Attempt:
     def __init__(self) -> None:
         self.has_ended = False
+        self.borrowers: set[PoolThread] = set()  # even after such a thread has ended, its pool needs a release
         self._threads: WeakSet[PoolThread] = WeakSet()  # a thread that ends frees its connections
         self._lock = threading.Lock()
 

@@ -9,6 +9,7 @@ from types import FrameType
 from typing import Any, Awaitable, Callable, NamedTuple, TypeVar
 
 import valstorm._host as _host
+from valstorm._django_support import close_broken_connections
 from valstorm._run import current, run
 
 Hook = TypeVar("Hook", bound=Callable[[], object])
@@ -104,6 +105,7 @@ class Hooks:
         if self._ended or not registered:
             return []
         self._ended = True
+        close_broken_connections()
 
         errors: list[Exception] = []
         for hook in reversed(self._hooks("after")):
@@ -140,8 +142,12 @@ async def await_before() -> None:
 
 async def await_after(of_run: list[Registration], returned: bool) -> None:
     """Is Hooks.after there."""
+    if not registered and not of_run:
+        return
+    close_broken_connections()
+
     errors: list[Exception] = []
-    for hook in reversed(hooks_of(registered + of_run, "after")) if registered or of_run else ():
+    for hook in reversed(hooks_of(registered + of_run, "after")):
         try:
             await _await(hook)
         except Exception as error:

@@ -42,6 +42,14 @@ class Attempts(unittest.TestCase):
             for thread in 0, 1:
                 run(task, thread, "pooled", "select 1")
 
+    def test_so_does_a_thread_that_has_ended(self):
+        for _ in range(3):
+            run(shop.in_new_thread, "pooled")
+
+    def test_an_after_hook_gets_no_broken_connection(self):
+        for task in shop.losers if shop.HAS_SERVERS else ():
+            run(task)
+
     def test_a_run_keeps_its_connection_while_others_use_its_thread(self):
         slow = shop.on_loop.enqueue(0, "default", "create temporary table slow (n int)", "wait", "select * from slow")
         while not slow.progress() and slow.status() != "Failed":

@@ -3,13 +3,14 @@
 import asyncio
 import os
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import django
 import valstorm.celery
 from asgiref.sync import sync_to_async
 from celery import Celery
 from django.conf import settings
-from django.db import connection, connections
+from django.db import Error, connection, connections
 
 HAS_SERVERS = "REDIS_URL" in os.environ
 DATABASE = {"ENGINE": "django.db.backends." + ("postgresql" if HAS_SERVERS else "sqlite3"), "NAME": "shop"}
@@ -47,6 +48,12 @@ def in_thread(number: int, alias: str, *statements: str):
         [*threads, prepared][number].submit(execute, sql, alias).result()
 
 
+@valstorm.task
+def in_new_thread(alias: str):
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(execute, "select 1", alias).result()
+
+
 @app.task
 def of_celery(sql):
     in_thread(0, "default", sql)
@@ -82,3 +89,20 @@ def is_atomic() -> bool:
 @valstorm.task
 async def ais_atomic() -> bool:
     return await sync_to_async(lambda: is_atomic())()
+
+
+def lose():
+    with suppress(Error):
+        execute("select pg_terminate_backend(pg_backend_pid())")
+
+
+async def alose():
+    await sync_to_async(lose)()
+
+
+@valstorm.after_run
+def audit():
+    return {"shop.lose": execute, "shop.alose": sync_to_async(execute)}.get(valstorm.run.function, str)()
+
+
+losers = [valstorm.task(lose), valstorm.task(runs_per_worker=4)(alose)]
