@@ -80,6 +80,18 @@ class RetryClasses(unittest.TestCase):
             charge.using(retry={"max_attempts": 5}).enqueue()
         self.assertEqual(repr(tasks.jobs[0].error), "Declined(2)")
 
+    def test_a_task_keeps_its_lists_as_a_step(self):
+        def charge() -> None:
+            raise Declined(valstorm.run.attempt)
+
+        async def acharge() -> None:
+            charge()
+
+        for task in map(valstorm.task(no_retry_on=Declined), (charge, acharge)):
+            with redirect_stderr(io.StringIO()):
+                played = play(lambda _: task.step(), max_attempts=3)
+            self.assertEqual(played.error.__cause__.args, (1,))
+
     def test_play_reads_the_block_of_a_file(self):
         with tempfile.TemporaryDirectory() as folder, redirect_stderr(io.StringIO()):
             file = Path(folder, "charge.py")

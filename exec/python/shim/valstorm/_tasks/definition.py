@@ -5,14 +5,16 @@ from __future__ import annotations
 import inspect
 import json
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from datetime import timedelta
 from functools import cached_property
 from pathlib import Path
 from typing import Any, Awaitable, Callable, Union
 
 from valstorm._json import Unstorable
-from valstorm import _retry_classes
+from valstorm import _host, _retry_classes
+from valstorm._attempt import mark_final
 from valstorm._schedule import NAME_MAX
 from valstorm._tasks.contract import Contract, InvalidResult
 from valstorm._tasks.describe import describe_task
@@ -104,6 +106,26 @@ class Definition:
         """Like `run`, with arguments in place of their forms."""
         value = self.function(*args, **kwargs)
         return self._awaited(value) if inspect.isawaitable(value) else self._form_of(value)
+
+    def call_as_step(self, /, *args: Any, **kwargs: Any) -> Any:
+        """Like `call`. The exceptions that this task never retries fail the step at once."""
+        with self._ruling_out_retries():
+            value = self.call(*args, **kwargs)
+        return self._awaited_step(value) if inspect.isawaitable(value) else value
+
+    async def _awaited_step(self, value: Awaitable[Any]) -> Any:
+        with self._ruling_out_retries():
+            return await value
+
+    @contextmanager
+    def _ruling_out_retries(self) -> Iterator[None]:
+        try:
+            yield
+        except Exception as error:
+            if reason := _retry_classes.why_not_retried(error, self.settings):
+                _host.current.warn("not retried: %s of %s" % (reason, self.name))
+                mark_final(error)
+            raise
 
     async def _awaited(self, value: Awaitable[Any]) -> Any:
         return self._form_of(await value)

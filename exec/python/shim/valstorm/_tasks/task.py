@@ -114,13 +114,13 @@ class Task(Generic[P, R, T]):
 
         self._definition.contract.data_of_call(args, kwargs)  # checks them
         name = self._only("step", "name").get("name", self.name)
-        return self._typed(_steps.step(name, self._definition.call, *args, **kwargs))
+        return self._typed(_steps.step(name, self._definition.call_as_step, *args, **kwargs))
 
     async def astep(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `step`."""
         self._definition.contract.data_of_call(args, kwargs)  # checks them
         name = self._only("astep", "name").get("name", self.name)
-        return self._typed(await aio.step(name, self._definition.call, *args, **kwargs))
+        return self._typed(await aio.step(name, self._definition.call_as_step, *args, **kwargs))
 
     def call(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `valstorm.call`, with typed arguments and a typed result. `using(name=…)` names the step."""

@@ -27,3 +27,9 @@ def warn_of_own_key(verb: str, fields: dict[str, Any]) -> None:
     if any(isinstance(item, dict) and item.get("key") == run.key for item in items):
         run._spec["warned_of_own_key"] = True
         _host.current.warn(_WARNING % run.key)
+
+
+def explain(error: dict[str, Any], fields: dict[str, Any]) -> str:
+    """Returns the message of a refusal. For the run's own key, the node's advice to set `again` would not help."""
+    is_own = run.key and fields.get("key") == run.key and error["code"] in ("already_exists", "illegal_transition")
+    return _WARNING % run.key if is_own else str(error["message"])
