@@ -7,10 +7,11 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-func TestAWaitOfATaskKeepsItsWorkerUnlessItLeavesSomethingOpen(t *testing.T) {
+func TestATaskWithKeepWorkerSurvivesAWaitThatSkipsNoCleanup(t *testing.T) {
 	t.Parallel()
 	a := startApp(t, 1, `
-import asyncio, socket, sqlite3, valstorm
+import asyncio, valstorm
+DESCRIPTION = {"tasks": [{"name": "evaluate", "settings": {"keep_worker": True}}]}
 kept = []
 
 @valstorm.lifespan
@@ -28,20 +29,10 @@ def in_finally():
 async def beside_task():
     kept.append(asyncio.create_task(asyncio.sleep(600)))
     await awaited()
-
-def in_transaction():
-    kept.append(sqlite3.connect("db"))
-    kept[0].execute("begin immediate")
-    plain()
-
-def connected():
-    server = socket.create_server(("127.0.0.1", 0))
-    kept.extend([server, socket.create_connection(server.getsockname())])
-    plain()
 `)
 
 	for job, want := range map[string]bool{
-		"plain": true, "awaited": true, "in_finally": false, "beside_task": false, "in_transaction": false, "connected": false,
+		"plain": true, "awaited": true, "in_finally": false, "beside_task": false,
 	} {
 		before := a.value("os.getpid()")
 		outcome, output := a.run(evaluation(job + "()"))

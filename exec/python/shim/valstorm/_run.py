@@ -174,7 +174,7 @@ class Run:
     def deadline(self):
         """When the run times out, as an aware datetime in UTC, or `None`."""
         spec = self._spec
-        if "deadline" in spec or not spec.get("timeout_ms"):
+        if "deadline" in spec or not spec.get("timeout_ms") or "began" not in spec:
             return _time(spec.get("deadline"))
         from datetime import datetime, timezone
 

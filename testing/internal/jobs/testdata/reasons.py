@@ -18,7 +18,7 @@ CELERY_RESULT = "Celery's result backend has the exact value. Belfry keeps its `
 CELERY_ERRORS = "If an attempt fails outside of its task, Celery's handlers and Sentry get an exception of Celery."
 EXCEPTHOOK = "Stored code passes each exception but `Snooze` to `sys.excepthook`, so Sentry also gets each `Retry`."
 CELERY_CONNECTIONS = "Celery itself closes Django's connections around each task, whatever `CONN_MAX_AGE` says."
-CELERY_WAIT = "A wait skips Celery's cleanup after the task, so it ends the worker."
+TASK_WAIT = "A wait ends a task's worker, which discards half-done work. Typed tasks can set `keep_worker=True`."
 ASYNC_WAIT = "A wait in async stored code ends the worker, unless the function has `keep_worker`."
 NO_STORED_SECRETS = "All tasks of a worker share one environment, so they get no stored secrets. Use `--secrets-file`."
 NO_SECRETS_IN_TESTS = "A test has its own environment variables. It reads no stored secrets, and masks nothing."

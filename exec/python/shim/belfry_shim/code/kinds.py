@@ -19,7 +19,7 @@ class Job(Protocol):
     is_loaded: bool
     idle: bool  # only its top level does work
     seed: Any  # the state of `random` with which each run begins, or None
-    reports_failures: bool  # its framework tells Sentry when a run has failed
+    reports_aborts: bool  # see Application
 
     @property
     def is_async(self) -> bool:

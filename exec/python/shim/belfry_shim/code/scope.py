@@ -6,6 +6,7 @@ import traceback
 from contextlib import ExitStack
 
 from valstorm import _attempt, _sentry_support
+from valstorm._application import is_recorded
 from valstorm._django_support import aclose_stale_connections
 from valstorm._retry import Retry
 from valstorm._run import run
@@ -75,14 +76,18 @@ class Scope:
                 self._job.excepthook(error)
                 self._capture(error, will_retry)
 
+        if not will_retry and self not in _on_loop:  # there it would block the other runs
+            _sentry_support.await_delivery()
+
     def _capture(self, error: BaseException, will_retry: bool) -> None:
         is_expected = will_retry and isinstance(error, Retry)
-        is_left_to_framework = self._job.reports_failures and not will_retry
+        is_left_to_framework = self._job.reports_aborts and not will_retry and not is_recorded(error)
         if not is_expected and not is_left_to_framework:
             _sentry_support.capture(error, is_last=not will_retry)
 
 
 def _stand_in(error: Message) -> Exception:
     """An exception for a failure that has none, such as a crash."""
-    kind: type[Exception] = type(error["type"], (Exception,), {"__module__": "belfry"})
+    name = TimedOut.__name__ if error["type"] == "Timeout" else error["type"]  # as if the code had got it
+    kind: type[Exception] = type(name, (Exception,), {"__module__": "belfry"})
     return kind(error["message"])

@@ -346,7 +346,7 @@ class Worker:
 
     def leave(self, ending):
         """Ends the process if the code could notice an exception."""
-        if self.life.may_leave("wait" in ending):
+        if self.life.may_leave():
             return
 
         try:

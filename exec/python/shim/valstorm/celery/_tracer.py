@@ -14,7 +14,7 @@ from celery.exceptions import Reject, Retry
 from celery.worker.request import Request
 from kombu.exceptions import EncodeError
 
-from valstorm import _json
+from valstorm import _json, _sentry_support
 from valstorm._application import mark_recorded
 from valstorm._attempt import has_next_attempt
 from valstorm._frames import locals_of
@@ -106,6 +106,9 @@ class Tracer:
 
         if info is None:
             return _storable(value, text)
+        if isinstance(info.retried_error or info.retval, task.throws or ()):
+            _sentry_support.skip(info.retried_error or info.retval)
+
         if info.has_wrong_result:
             return _json.Unstorable(mark_recorded(_json.ResultNotJSON(_json.conversion_failure(info.retval))))
         if info.retried_error is not None:

@@ -3,6 +3,7 @@
 import os
 import sys
 import time
+from logging import getLogger
 from pathlib import Path
 
 import valstorm
@@ -132,3 +133,16 @@ def reports_that_a_finished_step_gives_a_new_retry():
         valstorm.step("pay", int)
     if run.attempt < 3:
         raise ValueError(run.function)
+
+
+@row(
+    [failed("OSError"), event("OSError", "false"), event("OSError")],
+    NEEDS_NODE,
+    script=on_a_node, one_form=True, new=True,
+)
+async def reports_a_final_failure_that_the_job_has_logged():
+    try:
+        raise OSError(run.function)
+    except OSError:
+        getLogger("shop").exception("the payment has failed")
+        raise

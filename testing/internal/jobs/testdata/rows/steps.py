@@ -7,7 +7,7 @@ from valstorm import Fail, Retry, StepFailed, aio, run, step
 
 from corrections import KEY_LOST, WORKER_LOST
 from journal import note
-from reasons import ASYNC_WAIT, CELERY_WAIT, NEEDS_NODE, NEEDS_STEPS, NO_STEPS, PLAY_LOADS_AGAIN
+from reasons import ASYNC_WAIT, NEEDS_NODE, NEEDS_STEPS, NO_STEPS, PLAY_LOADS_AGAIN, TASK_WAIT
 from scripts import rerun
 from table import REFUSED, Corrected, Differs, completed, failed, row
 
@@ -69,12 +69,25 @@ async def waits_in_vain():
 @row(
     [completed(True)],
     Differs("stored/async", [completed(False)], ASYNC_WAIT),
-    Differs("celery", [completed(False)], CELERY_WAIT),
+    Differs("typed installed django celery", [completed(False)], TASK_WAIT),
     Differs("play", [completed(False)], PLAY_LOADS_AGAIN),
     *NEEDS_STEPS,
-    Corrected("typed installed django", [completed(False)], WORKER_LOST),
 )
 async def keeps_its_worker_at_a_wait():
+    await aio.step("remember", lambda: SLEPT.add(run.id))
+    await aio.sleep(0.01)
+    return run.id in SLEPT
+
+
+@row(
+    [completed(True)],
+    Differs("django celery", [completed(False)], TASK_WAIT),
+    Differs("play", [completed(False)], PLAY_LOADS_AGAIN),
+    *NEEDS_STEPS,
+    Corrected("typed installed", [completed(False)], WORKER_LOST),
+    keep_worker=True,
+)
+async def keeps_its_worker_at_a_wait_if_it_asks():
     await aio.step("remember", lambda: SLEPT.add(run.id))
     await aio.sleep(0.01)
     return run.id in SLEPT

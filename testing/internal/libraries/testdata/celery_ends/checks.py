@@ -106,7 +106,7 @@ class Ends(Case):
         belfry.function.update("shop.unserializable", retry={"max_attempts": 2, "backoff": "10ms"})
         for is_result, attempts, kind in (True, 1, "ResultNotJSON"), (False, 2, "EncodeError"):
             result = shop.unserializable.delay(is_result)
-            raised = "StatementError" if is_result and not has_redis else "EncodeError"  # the database pickles
+            raised = "SQLAlchemyError" if is_result and not has_redis else "EncodeError"  # the database pickles
             error = EncodeError if raised == "EncodeError" else Exception
             self.expect(result, error, *["began"] * attempts, "failure:" + raised)
             self.assertEqual((item_of(result)["error"]["type"], reports(result)), (kind, []))

@@ -7,6 +7,7 @@ import sys
 import time
 from pathlib import Path
 
+import kombu
 import valstorm.celery  # noqa: F401
 from celery import Celery, signals
 
@@ -72,7 +73,8 @@ def charge(how, day):
 
 @app.task
 def release(how, day):
-    return [how, day.year, valstorm.run.failure.type, valstorm.run.failure.attempts]
+    year = day.year if kombu.VERSION >= (5, 3) else int(day[:4])  # earlier versions send dates as strings
+    return [how, year, valstorm.run.failure.type, valstorm.run.failure.attempts]
 
 
 @app.task
