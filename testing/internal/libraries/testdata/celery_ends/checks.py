@@ -106,9 +106,12 @@ class Ends(Case):
         belfry.function.update("shop.unserializable", retry={"max_attempts": 2, "backoff": "10ms"})
         for is_result, attempts, kind in (True, 1, "ResultNotJSON"), (False, 2, "EncodeError"):
             result = shop.unserializable.delay(is_result)
-            raised = "SQLAlchemyError" if is_result and not has_redis else "EncodeError"  # the database pickles
-            error = EncodeError if raised == "EncodeError" else Exception
-            self.expect(result, error, *["began"] * attempts, "failure:" + raised)
+            if is_result and not has_redis:  # the database pickles, and each Celery reports another class
+                self.assertRaises(Exception, get, result)
+                settle(result)
+                self.assertEqual(notes(result).count("began"), 1)
+            else:
+                self.expect(result, EncodeError, *["began"] * attempts, "failure:EncodeError")
             self.assertEqual((item_of(result)["error"]["type"], reports(result)), (kind, []))
 
     def test_a_crash_fails_once(self):
