@@ -1,6 +1,6 @@
 package eventlog
 
-// JobFailure is the failure for which a job of FunctionSpec.OnFailure runs. It is a copy, since the failed job may be pruned
+// JobFailure is the failure for which a failure handler runs. It is a copy, since the failed job may be pruned
 // while its handler waits. Reruns of the handler share it, so it never changes.
 type JobFailure struct {
 	Run      string `json:"run"`          // the id of the failed run
@@ -10,6 +10,9 @@ type JobFailure struct {
 	Error    Error  `json:"error"`        // the error of its last attempt
 
 	FirstScheduledFor Time `json:"first_scheduled_for"` // when its work was first due
+
+	WorkID string `json:"work_id,omitzero"` // its valstorm.run.work_id
+	Doubt  string `json:"doubt,omitzero"`   // why its work may have been done; absent after ordinary exceptions
 }
 
 // FiltersRetries says whether the class of an exception decides on its retry.

@@ -22,6 +22,9 @@ func failureSamples() []payloadOf {
 			InheritedUser: &eventlog.FormerUser{Meta: eventlog.Meta{ID: "bob"}},
 		}},
 		{eventlog.EntityRun, &eventlog.RunCreated{Run: "run_15", Handles: failure}},
+		{eventlog.EntityItem, &eventlog.ItemCreated{Name: "doubtful", ItemSpec: eventlog.ItemSpec{Data: []byte("{}")}, Handles: &eventlog.JobFailure{
+			Run: "run_1", FirstScheduledFor: 1_750_000_000_000, WorkID: "0c1e5a52-7d0b-8f43-9a6e-3b1f2c4d5e6f", Doubt: "its code was cut off by Timeout",
+		}}},
 	}
 }
 

@@ -12,28 +12,37 @@ import (
 	noderecord "github.com/belfryhq/belfry/node/record"
 )
 
-// missingData finds the triggers, rules and steps whose data is missing a required parameter of a function in the files.
-// The node cannot tell, since it sees new code before the new data.
-func (p *Project) missingData() (found []Fault) {
-	parameters := map[string][]api.Parameter{}
+// signatures returns those of the functions and tasks, by their names and former names.
+func (p *Project) signatures() map[string]signature.Signature {
+	signatures := map[string]signature.Signature{}
 	for _, e := range p.entries {
-		if e.function != nil {
-			parameters[e.name] = noderecord.DataFields(e.function.Code)
+		if e.entity != eventlog.EntityFunction {
+			continue
 		}
 
 		var spec eventlog.FunctionSpec
 		_ = json.Unmarshal(e.fields["task"], &spec.Task) // only tasks have it
-		if spec.IsTask() {
-			parameters[e.name] = signature.Of(&spec).Fields
+		if e.function != nil {
+			spec.Code = e.function.Code
+		}
+
+		signatures[e.name] = signature.Of(&spec)
+		if e.was != "" {
+			signatures[e.was] = signatures[e.name]
 		}
 	}
+	return signatures
+}
 
+// missingData finds the triggers, rules and steps whose data is missing a required parameter of a function in the files.
+// The node cannot tell, since it sees new code before the new data.
+func (p *Project) missingData(signatures map[string]signature.Signature) (found []Fault) {
 	check := func(e *entry, field, owner string, function, data jsontext.Value) {
 		var ref api.Fields
 		_ = json.Unmarshal(function, &ref) // most references are plain names
 		name := cmp.Or(textOf(function), textOf(ref["name"]))
 
-		if missing := noderecord.MissingData(name, parameters[name], data); missing != "" {
+		if missing := noderecord.MissingData(name, signatures[name].Fields, data); missing != "" {
 			found = append(found, e.fault(field, api.Invalid, "%s: add that to the data of %s, or its runs fail", missing, owner))
 		}
 	}

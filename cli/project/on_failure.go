@@ -3,6 +3,7 @@ package project
 import (
 	"slices"
 
+	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -41,4 +42,15 @@ func (c *Change) droppedHandler() string {
 		return ""
 	}
 	return old
+}
+
+// unfitHandlers finds the functions whose failure handler in the files may not take their data.
+func (p *Project) unfitHandlers(signatures map[string]signature.Signature) (found []Fault) {
+	for _, e := range p.entries {
+		handler := textOf(e.fields[onFailureKey])
+		if warning := signature.HandlerWarning(e.name, signatures[e.name], handler, signatures[handler]); warning != "" {
+			found = append(found, e.fault(onFailureKey, api.Invalid, "%s", warning))
+		}
+	}
+	return found
 }

@@ -90,7 +90,7 @@ func (p *Project) readDefaults() {
 func (s *settings) inherit(e *entry) {
 	e.settings = s
 	for key, value := range s.fields {
-		isHandler := key == onFailureKey && textOf(value) == e.name
+		isHandler := key == onFailureKey && (textOf(value) == e.name || e.was != "" && textOf(value) == e.was)
 		if e.fields[key] == nil && !isHandler {
 			e.fields[key] = value
 			e.inherited = append(e.inherited, key)

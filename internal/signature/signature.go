@@ -27,6 +27,8 @@ type Signature struct {
 	// Annotated names the Fields whose Type comes from an annotation. A default only suggests a type.
 	Annotated []string
 	decorated bool
+	known     bool // execute was found, and no decorator may change it
+	hasKwargs bool
 }
 
 // Named returns the named parameters, with only Name and Required. It returns nil if a decorator may change them.
@@ -71,7 +73,10 @@ func Read(code string) Signature {
 		}
 		decorated = head.text(0) == "@"
 	}
-	return Signature{Fields: last.parameters, Annotated: last.annotated, decorated: last.decorated}
+	return Signature{
+		Fields: last.parameters, Annotated: last.annotated, decorated: last.decorated,
+		known: last.code != "" && !last.decorated, hasKwargs: last.kwargs != "",
+	}
 }
 
 // definition is one def of execute, as far as it has been read.

@@ -21,6 +21,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note secret_note",
 		"Held": "group error", "Progress": "note", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
 		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason", "FunctionPaused": "reason", "Task": "signature",
+		"JobFailure": "key error work_id doubt",
 	}
 	for of, declared := range harmless() {
 		var all []string

@@ -35,7 +35,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[eventlog.StepWait]():  "for timeout",
 
 		reflect.TypeFor[api.FunctionCallers](): "callers more",
-		reflect.TypeFor[api.FunctionCaller]():  "function target in_code in_unfinished_runs last_call",
+		reflect.TypeFor[api.FunctionCaller]():  "function target in_code in_unfinished_runs last_call on_failure",
 
 		reflect.TypeFor[api.Trigger](): job + owned + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
@@ -67,7 +67,10 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Item](): job + `status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
 			started_date finished_date canceled_by start_within pool timeout held progress cold_start`,
 		reflect.TypeFor[api.Run](): job + `source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
-			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since`,
+			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since
+			handled_by handles`,
+		reflect.TypeFor[eventlog.JobFailure](): "run function attempts first_scheduled_for",
+
 		reflect.TypeFor[api.Source]():        "kind id",
 		reflect.TypeFor[api.ColdStart]():     "reason load_ms words",
 		reflect.TypeFor[eventlog.Progress](): "done total",

@@ -23,4 +23,6 @@ type FunctionCaller struct {
 	InCode           bool          `json:"in_code"`            // true if its newest code has the target's name or id as a string
 	InUnfinishedRuns bool          `json:"in_unfinished_runs"` // true if the code of its unfinished runs has that string
 	LastCall         eventlog.Time `json:"last_call,omitzero"` // when it last called or scheduled one of the target's recent runs
+
+	OnFailure bool `json:"on_failure,omitzero"` // true if the target is its failure handler
 }

@@ -64,6 +64,11 @@ type Run struct {
 	// Note says what a rerun does again, one sentence to a line. Only the response to run.retry has it.
 	Note string `json:"note,omitzero"`
 
+	// HandledBy is the id of the run of its failure handler, or of the item until that begins. Only run.get has it.
+	HandledBy string `json:"handled_by,omitzero"`
+	// Handles is the failure for which a failure handler runs. Only run.get has it.
+	Handles *eventlog.JobFailure `json:"handles,omitzero"`
+
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 	// HistorySince is when history begins. It is set if pruning has removed the first Steps, or may have removed Logs.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`

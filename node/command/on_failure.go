@@ -4,6 +4,8 @@ import (
 	"cmp"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/projection"
@@ -49,7 +51,7 @@ func failureReport(state *projection.State, end *eventlog.Event, job *projection
 
 	item := newReport(state, end, job, handler)
 	item.Name = "Failure of " + job.RunID()
-	item.Handles = describeJobFailure(job, f, end.Data.(*eventlog.Failed))
+	item.Handles = describeJobFailure(state, job, f, end.Data.(*eventlog.Failed))
 	item.Data = handlerData(job.Live.Data, f, handler)
 	item.Priority = job.Live.Priority
 	item.TimeZone = job.Live.TimeZone
@@ -64,14 +66,36 @@ func failureReport(state *projection.State, end *eventlog.Event, job *projection
 		item.DataFrom = cmp.Or(dataFromCode(state, handler.ID), item.DataFrom)
 	}
 
-	id := derivedID(eventlog.PrefixItem, end.Time, "failure", job.ID)
-	return BySystem(end.Time).event(eventlog.EntityItem, id, 1, item)
+	return BySystem(end.Time).event(eventlog.EntityItem, handlerItemID(job, end.Time), 1, item)
 }
 
-func describeJobFailure(job *projection.Job, f *projection.Function, failed *eventlog.Failed) *eventlog.JobFailure {
+func handlerItemID(job *projection.Job, failed eventlog.Time) string {
+	return derivedID(eventlog.PrefixItem, failed, "failure", job.ID)
+}
+
+// HandlerJob returns the item that handles the failure of a job, or nil.
+func HandlerJob(state *projection.State, job *projection.Job) *projection.Job {
+	if job.Status != projection.Failed {
+		return nil
+	}
+	return state.Job(handlerItemID(job, job.Live.Modified))
+}
+
+func describeJobFailure(state *projection.State, job *projection.Job, f *projection.Function, failed *eventlog.Failed) *eventlog.JobFailure {
+	doubtful := work.DoubtfulType(&failed.Error)
+	if earlier := job.Live.Run; earlier != nil {
+		doubtful = cmp.Or(doubtful, earlier.DoubtfulError, earlier.DoubtfulStepError)
+	}
+
 	failure := &eventlog.JobFailure{
 		Run: job.RunID(), Function: f.Name, Attempts: failed.Attempts(), Key: projection.FamilyOf(job.Live.Key), Error: failed.Error,
-		FirstScheduledFor: cmp.Or(job.Live.FirstDue, job.RunDateTime),
+		FirstScheduledFor: cmp.Or(job.Live.FirstDue, job.RunDateTime), WorkID: state.WorkID(job), Doubt: work.DoubtOf(doubtful),
+	}
+
+	if isCeleryTask(f) { // a retry may be a new message: see valstorm/celery/_retries.py
+		if id := stringIn(job.Live.Data, signature.Envelope, "properties", "belfry_work_id"); len(id) == len(failure.WorkID) {
+			failure.WorkID = id
+		}
 	}
 
 	// Control characters grow sixfold in JSON. The commit must have room for this item beside an abort report.

@@ -33,13 +33,21 @@ func handlerData(data jsontext.Value, f, handler *projection.Function) jsontext.
 		delete(fields, signature.DjangoArgs)
 	}
 
-	if fields[signature.Envelope] != nil {
-		envelope := celeryArguments(fields[signature.Envelope])
-		fields[signature.Envelope] = api.JSON(envelope)
+	if fields[signature.Envelope] == nil {
+		return api.JSON(fields)
+	}
 
-		if len(envelope) == 0 && !isCeleryTask(handler) { // an empty one still lets Celery decode dates and the like
-			delete(fields, signature.Envelope)
-		}
+	envelope := celeryArguments(fields[signature.Envelope])
+	fields[signature.Envelope] = api.JSON(envelope)
+	if isCeleryTask(handler) { // even an empty envelope lets Celery decode dates and the like
+		return api.JSON(fields)
+	}
+
+	if len(envelope) == 0 {
+		delete(fields, signature.Envelope)
+	}
+	if plain := withoutKombuTypes(api.JSON(fields)); len(plain) <= api.DataBytesMax { // bytes grow in Base64
+		return plain
 	}
 	return api.JSON(fields)
 }

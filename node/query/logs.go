@@ -71,6 +71,7 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 	var view *runView
 	err = rd.readRun(ctx, by, id, func(job *projection.Job, st *projection.State) {
 		run = record.RunWithSteps(job, st)
+		linkFailure(run, job, st, by)
 		rd.present(st).complete(run)
 		view = rd.viewOf(job, st)
 	})

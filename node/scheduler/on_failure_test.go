@@ -90,6 +90,9 @@ func TestAFailureHandlerRunsOnceThroughAFailover(t *testing.T) {
 			if f := failureOf(got); f.Run != "run_one" || f.Function != "charge" || f.Attempts != 2 || f.Error.Message != "no funds" {
 				t.Errorf("got %+v, want the second failure of run_one", f)
 			}
+			if f := failureOf(got); f.Doubt != "" || f.WorkID == "" || f.WorkID == got.WorkID {
+				t.Errorf("got %+v, want no doubt, and the work id of run_one", f)
+			}
 			h.compareStates(n1, n2)
 		})
 	}
@@ -133,7 +136,7 @@ func TestEachRunOfALostExecutorHasItsFailureHandler(t *testing.T) {
 		lost.kill()
 
 		for _, got := range h.wantHandlers(h.serveDeclining("x"), 5) {
-			if failureOf(got).Error.Type != command.ErrorExecutorLost || len(got.Data) < 262_000 {
+			if failureOf(got).Error.Type != command.ErrorExecutorLost || failureOf(got).Doubt == "" || len(got.Data) < 262_000 {
 				t.Errorf("got %s with %d bytes, want ExecutorLost and all data", got.Failure, len(got.Data))
 			}
 		}
@@ -180,6 +183,9 @@ func TestAnOldExecutorGetsNeitherHandlersNorRetryClasses(t *testing.T) {
 
 func TestAFailureHandlerGetsOnlyTheArgumentsOfATask(t *testing.T) {
 	const message = `{"a":1,"_celery":{"id":"7","positional":["a"],"canvas":{"chain":[]},"headers":{"group":"g"}}}`
+	const marked = `{"a":[{"z":{"__type__":"decimal","__value__":"1.10"},"b":{"__type__":"bytes","__value__":"hi"}},` +
+		`{"__type__":"uuid","__value__":{"hex":"0123456789abcdef0123456789abcdef"}},{"__type__":"own","__value__":1.0}],"_celery":{"id":"7"}}`
+	const plain = `{"a":[{"z":"1.10","b":"aGk="},"01234567-89ab-cdef-0123-456789abcdef",{"__type__":"own","__value__":1.0}]}`
 	largest := `{"a":"` + strings.Repeat("x", 262_000) + `"}`
 	logs := []wire.LogLine{{Stream: "stdout", Text: strings.Repeat("\x01", wire.InlineLogBytesMax)}}
 	worst := &wire.Error{Type: "E", Message: strings.Repeat("\x01", wire.MessageBytesMax), Traceback: strings.Repeat("\x01", wire.TracebackBytesMax)}
@@ -187,6 +193,7 @@ func TestAFailureHandlerGetsOnlyTheArgumentsOfATask(t *testing.T) {
 	for name, c := range map[string]struct{ task, handler, data, want, from string }{
 		"Celery to typed":  {"celery", "typed", message, `{"a":1}`, ""},
 		"Celery to Celery": {"celery", "celery2", message, `{"_celery":{},"a":1}`, ""},
+		"marked types":     {"celery", "typed", marked, plain, ""},
 		"unnamed":          {"celery", "typed", `{"_celery":{"id":"7","args":[1]}}`, `{"_celery":{"args":[1]}}`, ""},
 		"Django":           {"typed", "celery", `{"a":1,"_django_args":["a"]}`, `{"a":1}`, "code"},
 		"the largest data and error, beside an abort report": {"celery", "typed", largest, largest, ""},
@@ -215,4 +222,19 @@ func TestAFailureHandlerGetsOnlyTheArgumentsOfATask(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAFailureHandlerHearsOfTheDoubtOfAnEarlierAttempt(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createHandled()
+		lost := h.serve(1, succeed(time.Hour))
+		h.do(h.newItem("one", "charge", 0))
+		time.Sleep(5 * time.Second)
+
+		lost.kill()
+
+		if got := failureOf(h.wantHandlers(h.serveDeclining("x"), 1)[0]); got.Error.Type != "Declined" || got.Doubt == "" {
+			t.Errorf("got %+v, want Declined with a doubt", got)
+		}
+	})
 }

@@ -48,8 +48,8 @@ func namesInCode(r projection.Record) []string {
 	return append([]string{r.Header().ID, r.Header().Name}, command.FormerNames(r)...)
 }
 
-// findCallers says which functions use some functions or automations: by the strings in their code, and by recent runs. names
-// has the strings that stand for each target, by its id. A function may be its own caller.
+// findCallers says which functions use some functions or automations: by the strings in their code, on_failure and recent runs.
+// names has the strings that stand for each target, by its id. A function may be its own caller.
 func findCallers(ctx context.Context, sched *scheduler.Scheduler, names map[string][]string) ([]*codeCaller, error) {
 	if len(names) == 0 {
 		return nil, nil
@@ -89,6 +89,10 @@ func findCallers(ctx context.Context, sched *scheduler.Scheduler, names map[stri
 		f := r.(*projection.Function)
 		if err := s.search(f, open[f.ID], recent[f.ID]); err != nil {
 			return nil, err
+		}
+
+		if f.OnFailure != nil && names[f.OnFailure.ID] != nil {
+			s.entry(f, f.OnFailure.ID).OnFailure = true
 		}
 	}
 

@@ -149,7 +149,7 @@ func (h *deploys) mentions(ctx context.Context, in api.Deploy, ids []string) (fo
 	}
 
 	callers, err := findCallers(ctx, h.scheduler, names)
-	for _, c := range callers {
+	for _, c := range onlyCalls(callers) {
 		found = append(found, command.Mention{
 			Caller: c.Function.ID, Target: c.Target, Open: c.InUnfinishedRuns, UsesClient: c.usesClient, Computed: !c.InCode && !c.InUnfinishedRuns,
 		})

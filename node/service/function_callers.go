@@ -53,6 +53,11 @@ func callableRecords(st *projection.State) []projection.Record {
 	return slices.Concat(st.Records(eventlog.EntityFunction), st.Records(eventlog.EntityAutomation))
 }
 
+// onlyCalls leaves out mere uses as a failure handler. Those follow a rename, and prevent a deletion.
+func onlyCalls(callers []*codeCaller) []*codeCaller {
+	return slices.DeleteFunc(callers, func(c *codeCaller) bool { return !c.InCode && !c.InUnfinishedRuns && c.LastCall == 0 })
+}
+
 func withoutRecursion(callers []*codeCaller) []*codeCaller {
 	return slices.DeleteFunc(callers, func(c *codeCaller) bool { return c.Function.ID == c.Target })
 }
@@ -89,6 +94,7 @@ func (ch *changer) warningOfCallers(entity eventlog.Entity, do verb) verb {
 			return after, nil
 		case *api.Function:
 			after.Note = strings.TrimSpace(after.Note + "\n" + ch.newNameNote(ctx, r, before, after.Name))
+			after.Note = strings.TrimSpace(after.Note + "\n" + ch.handlerNote(r, after))
 		case *api.Automation:
 			after.Note = strings.TrimSpace(after.Note + "\n" + ch.newNameNote(ctx, r, before, after.Name))
 		}
@@ -131,7 +137,7 @@ func (ch *changer) callersNote(ctx context.Context, target string, names []strin
 	}
 
 	var lines []string
-	for _, c := range withoutRecursion(found) {
+	for _, c := range withoutRecursion(onlyCalls(found)) {
 		subject := "the function"
 		if c.InUnfinishedRuns && !c.InCode {
 			subject = "unfinished runs of the function"

@@ -1,8 +1,12 @@
 package service
 
 import (
+	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 func TestTheSettingOnFailure(t *testing.T) {
@@ -14,6 +18,7 @@ func TestTheSettingOnFailure(t *testing.T) {
 			function.update {"id":"charge","name":"pay","on_failure":"charge"} => invalid on_failure
 			function.create {"name":"f","code":"pass","on_failure":"f"} => invalid on_failure
 			function.update {"id":"charge","on_failure":7} => invalid on_failure`,
+		"it is a use of the handler": charge + `function.callers {"function":"hello"} => {"callers":[{"function":{"name":"charge"},"on_failure":true}]}`,
 		"it follows a rename": charge + `function.update {"id":"hello","name":"release"}
 			function.update {"id":"charge","on_failure":"release"} => ={"on_failure":{"name":"release"}}
 			function.update {"id":"charge","timeout":"1s"} => {"on_failure":{"id":"$hello"}}`,
@@ -41,5 +46,44 @@ func TestTheSettingsRetryOnAndNoRetryOn(t *testing.T) {
 			function.update {"id":"hello","retry_on":[` + story(strings.Repeat(`"A",`, 50)) + `"A"]} => too_large retry_on
 			function.update {"id":"hello","retry_on":null,"no_retry_on":["OSError"]} => {"no_retry_on":["OSError"]}
 			function.update {"id":"hello","retry_on":[]} => ={"name":"hello"}`,
+	})
+}
+
+func TestWhoSeesTheLinksOfAFailureHandler(t *testing.T) {
+	withPayroll(t, func(p *payroll) {
+		p.must("a", "user.set_role", "", `{"id":"pay","role":"viewer"}`)
+		p.must("a", "function.update", "", `{"id":"pay","on_failure":"shop.mail"}`)
+		failed := &byHand{testCluster: p.testCluster, id: p.must("a", "function.run", "", `{"id":"pay"}`)}
+		failed.claim()
+		failed.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "E", Message: "confidential"}})
+
+		get := func(user, fields, run string) string {
+			got, err := p.token(user, fields)("run.get", "", `{"strong":true,"id":"`+run+`"}`)
+			if err != nil {
+				p.t.Fatal(err)
+			}
+			return got
+		}
+
+		const all = `"only":["run.get"]`
+		handler := &byHand{testCluster: p.testCluster, id: regexp.MustCompile(`sci_\w+`).FindString(get("shop", all, failed.id))}
+		handler.claim()
+		handlerRun := eventlog.PrefixRun + eventlog.Suffix(handler.id)
+
+		for _, c := range []struct {
+			user, fields, run, text string
+			want                    bool
+		}{
+			{"shop", all, handlerRun, "confidential", true},
+			{"pay", all, handlerRun, "confidential", false},
+			{"pay", all, handlerRun, failed.id, true},
+			{"pay", all, failed.id, handlerRun, true},
+			{"shop", forShop, handlerRun, `"handles"`, false},
+			{"shop", `"functions":["pay"]`, failed.id, `"handled_by"`, false},
+		} {
+			if got := get(c.user, c.fields, c.run); strings.Contains(got, c.text) != c.want {
+				t.Errorf("%+v: got %s", c, got)
+			}
+		}
 	})
 }

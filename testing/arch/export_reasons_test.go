@@ -36,6 +36,7 @@ func exportReasons() map[string]string {
 		"exec/wire.RunSpec.Failure":            "the leader sends it to executors as JSON",
 		"exec/wire.RunSpec.NoRetryOn":          "the leader sends it to executors as JSON",
 		"exec/wire.RunSpec.RetryOn":            "the leader sends it to executors as JSON",
+		"node/command.HandlerJob":              "run.get in node/query links a failed run to its handler",
 		"projection.Due.HandlesFailure":        "the scheduler keeps such a job from older executors",
 		"projection.LiveJob.Handles":           "it is a stored field",
 		"projection.State.WithFailureHandlers": "rights and prunes in node/command depend on it",

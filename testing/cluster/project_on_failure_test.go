@@ -30,7 +30,7 @@ func TestAProjectDeploysAndExportsFailureSettings(t *testing.T) {
 	r.run(0, "function get charge", "release", "OSError")
 	r.run(0, "function rehearse "+filepath.Join(r.dir, "charge.py"))
 
-	r.run(0, "function update quiet --on-failure release --no-retry-on KeyError --no-retry-on shop.Declined")
+	r.run(0, "function update quiet --on-failure release --no-retry-on KeyError,shop.Declined")
 	r.run(0, "export .")
 	if got := r.read("quiet.py"); !strings.Contains(got, `on_failure = "release"`) || !strings.Contains(got, `no_retry_on = ["KeyError", "shop.Declined"]`) {
 		t.Errorf("export has not written the settings:\n%s", got)
@@ -47,4 +47,20 @@ func TestAProjectDeploysAndExportsFailureSettings(t *testing.T) {
 	r.run(0, "apply . --prune", `on_failure of the function "outside"`)
 	r.run(0, "function delete outside")
 	r.run(0, "apply .", "1 deleted")
+
+	r.write("tell.py", inBlock("name = 'alert'", "was = 'tell'"))
+	r.run(0, "apply .")
+}
+
+func TestAHandlerThatCannotTakeTheDataGetsAWarning(t *testing.T) {
+	t.Parallel()
+	r := newRepo(t, start(cluster.New(t)), map[string]string{
+		"belfry.toml": "project = 'shop'\n[[function]]\nfile = 'charge.py'\non_failure = 'release'\n[[function]]\nfile = 'release.py'\n",
+		"charge.py":   "def execute(current_user, order, **kwargs): pass\n",
+		"release.py":  "def execute(current_user, error, **kwargs): pass\n",
+	})
+
+	for _, command := range []string{"apply .", "function update charge --timeout 9s", "function update release --timeout 9s"} {
+		r.run(0, command, `release may fail on the data of charge (it needs "error")`)
+	}
 }

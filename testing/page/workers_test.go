@@ -3,6 +3,7 @@ package page_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -70,4 +71,25 @@ func TestTheSettingsChooseRetriesAndAFailureHandler(t *testing.T) {
 	if f := must(c.Functions().Get(patient(t), "charge"))(t); len(f.RetryOn) != 2 || len(f.NoRetryOn) != 1 || f.OnFailure == nil {
 		t.Errorf("got %q, %q and %v, want two classes, one class and a handler", f.RetryOn, f.NoRetryOn, f.OnFailure)
 	}
+}
+
+func TestAFailedRunAndItsHandlerLinkToEachOther(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("release"), Code: new("def execute(current_user, **kwargs): pass")}))(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{
+		Name: new("charge"), Code: new("def execute(current_user, **kwargs): raise TimeoutError('no response')"), OnFailure: &api.RefInput{IDOrName: "release"},
+	}))(t)
+
+	failed := must(c.RunFunction(patient(t), api.Call{ID: "charge", Wait: "30s"}))(t)
+	handler := must(c.GetRun(patient(t), failed.ID))(t).HandledBy
+	_, suffix, found := strings.Cut(handler, "_")
+	if !found {
+		t.Fatal("the failed run has no handled_by")
+	}
+
+	u := visit(t, p, "/runs/run_"+suffix)
+	u.sees("may have done its work")
+	u.sees("no response")
+	u.click("a failed run of charge")
+	u.sees("Its failure handler")
 }

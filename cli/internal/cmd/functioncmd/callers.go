@@ -2,6 +2,7 @@ package functioncmd
 
 import (
 	"context"
+	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
@@ -29,13 +30,15 @@ func functionCallers(n crud.Entity[api.Function]) cmdkit.Command {
 }
 
 func namedIn(c api.FunctionCaller) string {
-	switch {
-	case c.InCode && c.InUnfinishedRuns:
-		return "code, unfinished runs"
-	case c.InCode:
-		return "code"
-	case c.InUnfinishedRuns:
-		return "unfinished runs"
+	var places []string
+	if c.InCode {
+		places = append(places, "code")
 	}
-	return ""
+	if c.InUnfinishedRuns {
+		places = append(places, "unfinished runs")
+	}
+	if c.OnFailure {
+		places = append(places, "on_failure")
+	}
+	return strings.Join(places, ", ")
 }

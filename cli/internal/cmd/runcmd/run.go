@@ -115,5 +115,19 @@ func runFields(r api.Run) map[string]string {
 	if by := r.CalledBy; by != nil {
 		shown["called_by"] = fmt.Sprintf("%s, step %s, index %d", by.Run, by.Step, by.Index)
 	}
+	if r.Handles != nil {
+		shown["handles"] = describeHandled(r.Handles)
+	}
 	return shown
+}
+
+func describeHandled(failure *eventlog.JobFailure) string {
+	text := failure.Run + " of " + failure.Function
+	if failure.Error.Type != "" { // a viewer gets none
+		text += ", which failed with " + failure.Error.Type + ": " + failure.Error.Message
+	}
+	if failure.Doubt != "" {
+		text += " (its work may be done: " + failure.Doubt + ")"
+	}
+	return render.Printable(text)
 }

@@ -23,6 +23,22 @@ def order(price: Decimal) -> None:
     charge.call(price)
 
 
+work_ids = []
+
+
+@valstorm.task
+def review(how: str) -> list:
+    return [valstorm.run.failure.may_be_done, valstorm.run.failure.work_id]
+
+
+@valstorm.task(retry={"max_attempts": 2}, on_failure=review)
+def pay(how: str):
+    work_ids.append(valstorm.run.work_id)
+    if how == "bad result":
+        return object()
+    raise TimeoutError() if how == "timeout first" and valstorm.run.attempt == 1 else ValueError()
+
+
 class OnFailure(unittest.TestCase):
     def test_the_handler_runs_once_with_typed_arguments(self):
         with inline(check=False) as tasks:
@@ -42,15 +58,18 @@ class OnFailure(unittest.TestCase):
     def test_play_gives_a_handler_its_failure(self):
         self.assertIn("OSError: down", play(release, {"price": Decimal(1)}, failure=OSError("down")).result)
 
-    def test_a_deploy_refuses_a_handler_that_cannot_take_the_arguments(self):
-        def describe(handler):
-            task = valstorm.task(on_failure=valstorm.task(name="handler")(handler))(lambda a, b=1: None)
-            return task._definition.describe()["settings"]
+    def test_the_handler_learns_the_work_id_and_whether_the_work_may_be_done(self):
+        for how, want in [("declined", False), ("timeout first", True), ("bad result", True)]:
+            with self.subTest(how):
+                with inline(check=False) as tasks:
+                    pay.enqueue(how)
+                self.assertEqual(tasks.jobs[-1].result, [want, work_ids[-1]])
 
-        for handler in (lambda a, b=1: None, lambda **data: None, lambda a, c=2, **data: None):
-            self.assertEqual(describe(handler), {"on_failure": "handler"})
-        for handler in (lambda a: None, lambda a, b: None, lambda error, **data: None):
-            self.assertRaisesRegex(TypeError, "on_failure", describe, handler)
+    def test_play_looks_at_the_causes_of_a_failure(self):
+        for name, want in [("Wrapped", True), ("ConnectTimeout", False)]:
+            error = type(name, (Exception,), {})()
+            error.__cause__ = TimeoutError()
+            self.assertEqual(play(review, {"how": ""}, failure=error, work_id="w").result, [want, "w"])
 
     def test_the_handler_must_be_a_task(self):
         self.assertRaisesRegex(TypeError, "mark it", valstorm.task(on_failure=print), lambda: None)

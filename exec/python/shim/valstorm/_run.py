@@ -51,6 +51,8 @@ class Failure:
         self.function = fields["function"]
         self.attempts = fields["attempts"]
         self.key = fields.get("key")
+        self.work_id = fields.get("work_id")
+        self.may_be_done = bool(fields.get("doubt"))
         self.first_scheduled_for = _time(fields["first_scheduled_for"])
 
         self.type = fields["error"]["type"]
@@ -92,8 +94,8 @@ class Run:
     @property
     def work_id(self) -> "str | None":
         """A UUID that is the same in all retries, reruns and backfills of one item, due time, call or manual start.
-        Give it to other services as an idempotency key. Raises `RuntimeError` while a node or the executor is older
-        than 0.7.0."""
+        Give it to other services as an idempotency key. Raises `RuntimeError` while a node is older than 0.7.0.
+        An older executor still gets such runs, and there it raises `AttributeError`."""
         if self._spec and "work_id" not in self._spec:  # as a key, "None" would merge all work
             raise RuntimeError("run.work_id needs Belfry 0.7.0: upgrade all nodes and executors, then rerun the run")
         return self._spec.get("work_id")
@@ -234,8 +236,9 @@ class Run:
     @property
     def failure(self) -> "Failure | None":
         """The failure that this run handles as `on_failure` of another function, or `None`. It has the `type`,
-        `message` and `traceback` of the error. `run` is the id of the failed run, and `function`, `attempts`, `key` and
-        `first_scheduled_for` describe that run."""
+        `message` and `traceback` of the error. `run` is the id of the failed run, and `function`, `attempts`, `key`,
+        `work_id` and `first_scheduled_for` describe that run. `may_be_done` is true if it may have done its work
+        anyway, as after a timeout, a crash or a result that Belfry could not store."""
         failure = self._spec.get("failure")
         return Failure(failure) if failure else None
 

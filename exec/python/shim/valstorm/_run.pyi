@@ -24,6 +24,8 @@ class Failure:
     function: str
     attempts: int
     key: str | None
+    work_id: str
+    may_be_done: bool
     first_scheduled_for: datetime
     type: str
     message: str

@@ -347,6 +347,7 @@ export interface FunctionCaller {
   in_code: boolean
   in_unfinished_runs: boolean
   last_call?: string
+  on_failure?: boolean
 }
 
 export interface FunctionCallers {
@@ -593,6 +594,17 @@ export interface Item extends Meta {
   note?: string
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
+}
+
+export interface JobFailure {
+  run: string
+  function: string
+  attempts: number
+  key?: string
+  error: Error
+  first_scheduled_for: string
+  work_id?: string
+  doubt?: string
 }
 
 export interface LastRun {
@@ -1121,6 +1133,8 @@ export interface Run extends Meta {
   file_count?: number
   /** what a rerun does again, one sentence to a line; only in the response to `run.retry` */
   note?: string
+  handled_by?: string
+  handles?: JobFailure
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
   /** when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs` */

@@ -18,7 +18,6 @@ from valstorm._attempt import mark_final
 from valstorm._schedule import NAME_MAX
 from valstorm._tasks.contract import Contract, InvalidResult
 from valstorm._tasks.describe import describe_task
-from valstorm._tasks.on_failure import check_handler
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record, Request
 
@@ -45,7 +44,6 @@ class Definition:
         self.name = "%s.%s" % (_module_of(function), function.__qualname__) if name is None else name
         self.is_async = inspect.iscoroutinefunction(function)
         self.settings = _with_names(settings)
-        self._handler: Definition | None = getattr(settings.get("on_failure"), "_definition", None)
         self._rate = rate
         self._schedules: Sequence[Any] = [] if schedule is None else _as_list(schedule)
         self._check()
@@ -74,8 +72,6 @@ class Definition:
 
     def describe(self) -> Record:
         self.contract  # so that belfry apply refuses an annotation, and workers share the codecs
-        if self._handler:
-            check_handler(self.function, self._handler.function)
 
         settings = self._as_json(self.settings)
         description = describe_task(self.name, self.function, settings)

@@ -897,6 +897,8 @@ class FunctionCaller(TypedDict):
     """true if the code of its unfinished runs has that string"""
     last_call: NotRequired[str]
     """when it last called or scheduled one of the target's recent runs"""
+    on_failure: NotRequired[bool]
+    """true if the target is its failure handler"""
 
 class FunctionCallers(TypedDict):
     """FunctionCallers is the response of function.callers."""
@@ -1475,6 +1477,25 @@ class ItemResults(TypedDict):
     """true if the records are shortened, as whole ones would be too long for one response. They omit data, result and error. If that is not enough, they have only id, revision, seq and status. item.get returns the whole record"""
     existing: NotRequired[list[int]]
     """the indexes, from 0, of items that existed before with the same id or key"""
+
+class JobFailure(TypedDict):
+    """JobFailure is the failure for which a failure handler runs. It is a copy, since the failed job may be pruned while its handler waits. Reruns of the handler share it, so it never changes."""
+    run: str
+    """the id of the failed run"""
+    function: str
+    """the name of its function"""
+    attempts: int
+    """how many attempts it has had"""
+    key: NotRequired[str]
+    """its idempotency key"""
+    error: RunError
+    """the error of its last attempt"""
+    first_scheduled_for: str
+    """when its work was first due"""
+    work_id: NotRequired[str]
+    """its valstorm.run.work_id"""
+    doubt: NotRequired[str]
+    """why its work may have been done; absent after ordinary exceptions"""
 
 class LastRun(TypedDict):
     """LastRun is a schedule's newest run."""
@@ -2525,6 +2546,10 @@ class Run(_RunKeywords):
     """how many files it has attached; `run.files` lists them"""
     note: NotRequired[str]
     """what a rerun does again, one sentence to a line; only in the response to `run.retry`"""
+    handled_by: NotRequired[str]
+    """the id of the run of its failure handler, or of the item until that begins. Only run.get has it"""
+    handles: NotRequired[JobFailure]
+    """the failure for which a failure handler runs. Only run.get has it"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
     history_since: NotRequired[str]

@@ -67,7 +67,8 @@ def play(
     - `started_by`: the value of `valstorm.run.started_by`. Defaults to the id of `user`.
     - `work_id`: the value of `valstorm.run.work_id`. Defaults to a new one. Give two plays the same to test a rerun.
     - `retry_on` and `no_retry_on`: exception classes or their names. Default to the settings of the task or the file.
-    - `failure`: the exception that `valstorm.run.failure` describes, to test a failure handler.
+    - `failure`: the exception that `valstorm.run.failure` describes, to test a failure handler. With a
+      `TimeoutError`, its `may_be_done` is true. Its `work_id` is that of the play.
 
     Raises `PlayFailed` if a replay differs, or if the run cannot end.
     """

@@ -14,6 +14,7 @@ from valstorm._schedule import AFTER_MAX, _duration
 from valstorm._steps import CallsFailed
 from valstorm._times import parse_duration, parse_time
 from valstorm._trace import span_context
+from valstorm.testing._doubt import is_doubtful
 from valstorm.testing._played import Item, Played, PlayFailed, Send, Step
 
 Message = dict[str, Any]
@@ -44,6 +45,8 @@ class Leader:
         self.trace = span_context()
         self.failures: dict[str, int] = {}  # by step; "" counts those outside of steps since the last step
         self.handles: Message | None = None  # the failure, for the run of a failure handler
+        self.has_doubt = False  # see DoubtfulError and DoubtfulStepError in projection/job.go
+        self.has_doubtful_step = False
         self.snoozes = 0
         self.stored: list[str] = []  # as JSON, since the code may change what a step has returned
         self.items: dict[tuple[str, str], Message] = {}  # the answers, by step or request id, and name
@@ -73,6 +76,11 @@ class Leader:
         self.snoozes = 0
         for name in (step["name"], ""):
             self.failures.pop(name, None)
+
+        if error is None and not step.get("thread"):
+            self.has_doubt = False
+        elif error is not None and step["kind"] == "step":
+            self.has_doubtful_step |= self.has_doubt or is_doubtful(error)
         return step
 
     def store_failure(self, step: Message) -> Message:
@@ -113,6 +121,8 @@ class Leader:
                 raise PlayFailed("the run has snoozed %d times in a row: let your mock succeed" % SNOOZES_MAX)
             self._advance(self.now + timedelta(seconds=delay or BACKOFF))
             return True
+
+        self.has_doubt |= is_doubtful(ending["error"].get("is"))
         again = 0
         for step in steps or [{"name": ""}]:
             tries = self.failures[step["name"]] = self.failures.get(step["name"], 0) + 1

@@ -20,6 +20,7 @@ import { Output } from "./output"
 import { ProgressBar, useProgress } from "./progress"
 import { DraftCode } from "./run-draft"
 import { RunFiles } from "./run-files"
+import { HandledBy, HandledFailure } from "./run-handler"
 import { Took } from "./runs"
 import { sent } from "./signal"
 import { Steps } from "./steps"
@@ -78,6 +79,8 @@ function Details({ run, open }: { run: Run; open: boolean }) {
     <Trace run={run} />
     {!open && <Repetitions run={run} />}
     <Failed of={run} />
+    {run.handled_by && <HandledBy id={run.handled_by} />}
+    <HandledFailure run={run} />
     <RunFiles run={run} />
     <Steps run={run} />
     {run.automation && may("run.logs") && <div class="sheet later"><Output key={run.id} run={run} /></div>}

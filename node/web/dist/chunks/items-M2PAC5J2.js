@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-727WIDP5.js";import"./chunk-L3IWRQ5K.js";import"./chunk-TB6QM3VK.js";import"./chunk-FFMCMEDN.js";import"./chunk-P43AXLKU.js";import"./chunk-XXGQFVUK.js";import"./chunk-J66LSNIK.js";import"./chunk-GWXBOKFS.js";import"./chunk-TIC7Z4L7.js";import"./chunk-C66AZHWE.js";import"./chunk-BFJ4Y4MD.js";export{r as Items,m as Says};

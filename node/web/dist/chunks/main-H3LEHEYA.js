@@ -1,1 +1,0 @@
-import"./chunk-BFJ4Y4MD.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-QD2YOXZ2.js";import"./chunk-Z477IDPN.js";import"./chunk-NEFI4MOG.js";import"./chunk-J6S6LW6Z.js";import"./chunk-EA26IH7X.js";import"./chunk-J66LSNIK.js";import"./chunk-GWXBOKFS.js";import"./chunk-TIC7Z4L7.js";import"./chunk-C66AZHWE.js";import"./chunk-BFJ4Y4MD.js";export{r as Rules,m as counted};

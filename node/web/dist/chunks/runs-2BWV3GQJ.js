@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-IXNODPIJ.js";import"./chunk-FFMCMEDN.js";import"./chunk-P43AXLKU.js";import"./chunk-EA26IH7X.js";import"./chunk-TIC7Z4L7.js";import"./chunk-C66AZHWE.js";import"./chunk-BFJ4Y4MD.js";export{m as RunTable,r as Runs,p as Took};
