@@ -38,3 +38,29 @@ def work(n, fail):
 		t.Errorf("the worker has sent these exceptions and tags: %s, want %s", got, want)
 	}
 }
+
+func TestAKeptWorkerAwaitsItsFinalEventsOnlyBriefly(t *testing.T) {
+	begin(t)
+	f := startWorkers(t, interpreter(t), nil).function("slow", `import sentry_sdk, valstorm._sentry_support
+waits = []
+valstorm._sentry_support.monotonic = lambda: sum(waits)
+
+class Slow(sentry_sdk.transport.Transport):
+    def capture_envelope(self, envelope): pass
+    def flush(self, timeout, callback=None): waits.append(min(timeout, 0.75))
+
+sentry_sdk.init(transport=Slow(), default_integrations=False)
+
+def work(n, fail):
+    return 1 / 0 if fail else waits
+`)
+	f.spec.KeepWorker = true
+
+	for n := range 3 {
+		f.run(t, input{n: n, fail: true})
+	}
+
+	if got := fmt.Sprint(f.run(t, input{n: 3}).Value); got != "[0.75 0.25]" {
+		t.Errorf("the worker has waited for %s seconds, want one in all", got)
+	}
+}

@@ -76,9 +76,6 @@ class Scope:
                 self._job.excepthook(error)
                 self._capture(error, will_retry)
 
-        if not will_retry and self not in _on_loop:  # there it would block the other runs
-            _sentry_support.await_delivery()
-
     def _capture(self, error: BaseException, will_retry: bool) -> None:
         is_expected = will_retry and isinstance(error, Retry)
         is_left_to_framework = self._job.reports_aborts and not will_retry and not is_recorded(error)

@@ -278,6 +278,8 @@ class Worker:
 
             if self.unreported is not None:
                 self.report()
+                if "error" in done and not _attempt.continues_after(done):
+                    _sentry_support.await_delivery()
             self.context.run(self.scope.close)
 
             return self.life.end_run(waits="wait" in done) or self.code.end_run(began)
