@@ -77,6 +77,7 @@ func (f *functionDraft) checkTask() []error {
 		must(f.MemoryLimit == 0 || f.MemoryLimit >= api.MemoryMin && f.MemoryLimit <= api.MemoryMax, api.Invalid, "memory_limit",
 			"%v is out of range: use %v to %v, or 0B for no limit", f.MemoryLimit, api.MemoryMin, api.MemoryMax),
 		must(f.Code == "", api.Invalid, "code", "a task has its code in its application: change it there, or set task to null to store code instead"),
+		must(f.KeepWorker, api.Invalid, "keep_worker", "keep_worker has no effect on a task here: leave it out, or change it in @valstorm.task"),
 	}
 
 	changed, _ := changes(functionDefaults(true), f) // it was read from JSON

@@ -5,8 +5,7 @@ from __future__ import annotations
 import inspect
 import json
 import sys
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Mapping, Sequence
 from datetime import timedelta
 from functools import cached_property
 from pathlib import Path
@@ -105,23 +104,24 @@ class Definition:
 
     def call_as_step(self, /, *args: Any, **kwargs: Any) -> Any:
         """Like `call`. The exceptions that this task never retries fail the step at once."""
-        with self._ruling_out_retries():
+        try:
             value = self.call(*args, **kwargs)
+        except Exception as error:
+            self._rule_out_retry(error)
+            raise
         return self._awaited_step(value) if inspect.isawaitable(value) else value
 
     async def _awaited_step(self, value: Awaitable[Any]) -> Any:
-        with self._ruling_out_retries():
-            return await value
-
-    @contextmanager
-    def _ruling_out_retries(self) -> Iterator[None]:
         try:
-            yield
+            return await value
         except Exception as error:
-            if reason := _retry_classes.why_not_retried(error, self.settings):
-                _host.current.warn("not retried: %s of %s" % (reason, self.name))
-                mark_final(error)
+            self._rule_out_retry(error)
             raise
+
+    def _rule_out_retry(self, error: Exception) -> None:
+        if reason := _retry_classes.why_not_retried(error, self.settings):
+            _host.current.warn("not retried: %s of %s" % (reason, self.name))
+            mark_final(error)
 
     async def _awaited(self, value: Awaitable[Any]) -> Any:
         return self._form_of(await value)
