@@ -79,6 +79,8 @@ type Snoozed struct {
 	// HoldsRevision is the revision of Holds. It is 0 before LevelRuns. Such a snooze ends with any update of its function,
 	// and outlasts the grouping of its limit.
 	HoldsRevision uint64 `json:"holds_revision,omitzero"`
+	// DoubtfulError is the type of the exception behind the snooze, if the work may be done after it, such as ReadTimeout.
+	DoubtfulError string `json:"doubtful_error,omitzero"`
 }
 
 // FieldResumed makes an Updated end the snooze of a function. It comes alone or with a new version. Its value is an object with a reason.

@@ -217,6 +217,9 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, fromRuleSamples(head)...)
 	payloads = append(payloads, workIDSample())
 	payloads = append(payloads, failureSamples()...)
+	for _, entity := range []eventlog.Entity{eventlog.EntityRun, eventlog.EntityItem} {
+		payloads = append(payloads, payloadOf{entity, &eventlog.Snoozed{Until: later, DoubtfulError: "ReadTimeout"}})
+	}
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -296,6 +296,7 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.ended(d.Ended, nil)
 		r := job.run()
 		r.RetryAt, r.Snoozes = d.Until, r.Snoozes+1
+		r.DoubtfulError = cmp.Or(d.DoubtfulError, r.DoubtfulError)
 	case *eventlog.RetryAdvanced:
 		job.Live.Due = d.RetryAt
 		job.run().RetryAt = d.RetryAt

@@ -14,7 +14,7 @@ func DoubtOf(errorType string) string {
 	switch errorType {
 	case "InvalidResult", "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData":
 		return "its code had returned when it failed with " + errorType
-	case "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded":
+	case "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded", "SoftTimeLimitExceeded":
 		return "its code was cut off by " + errorType
 	case "RemoteDisconnected", "ServerDisconnectedError", "RemoteProtocolError", "ConnectionResetError", "IncompleteRead":
 		return "it lost a connection before the response: " + errorType

@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -81,15 +82,26 @@ func HandlerJob(state *projection.State, job *projection.Job) *projection.Job {
 	return state.Job(handlerItemID(job, job.Live.Modified))
 }
 
-func describeJobFailure(state *projection.State, job *projection.Job, f *projection.Function, failed *eventlog.Failed) *eventlog.JobFailure {
+// doubtOfWork says why a job that fails now, or another run of its work, may have done that work; else "".
+func doubtOfWork(state *projection.State, job *projection.Job, failed *eventlog.Failed) string {
 	doubtful := work.DoubtfulType(&failed.Error)
 	if earlier := job.Live.Run; earlier != nil {
 		doubtful = cmp.Or(doubtful, earlier.DoubtfulError, earlier.DoubtfulStepError)
 	}
+	if doubtful != "" {
+		return work.DoubtOf(doubtful)
+	}
 
+	if doubts := samework.In(state).Doubts(state.Work(job), nil); len(doubts) > 0 {
+		return doubts[0].Run + ": " + doubts[0].Reason
+	}
+	return ""
+}
+
+func describeJobFailure(state *projection.State, job *projection.Job, f *projection.Function, failed *eventlog.Failed) *eventlog.JobFailure {
 	failure := &eventlog.JobFailure{
 		Run: job.RunID(), Function: f.Name, Attempts: failed.Attempts(), Key: projection.FamilyOf(job.Live.Key), Error: failed.Error,
-		FirstScheduledFor: cmp.Or(job.Live.FirstDue, job.RunDateTime), WorkID: state.WorkID(job), Doubt: work.DoubtOf(doubtful),
+		FirstScheduledFor: cmp.Or(job.Live.FirstDue, job.RunDateTime), WorkID: state.WorkID(job), Doubt: doubtOfWork(state, job, failed),
 	}
 
 	if isCeleryTask(f) { // a retry may be a new message: see valstorm/celery/_retries.py

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -22,6 +23,7 @@ const (
 // snoozed is the event that ends an attempt whose code has raised Snooze.
 func (c FinishAttempt) snoozed(job *projection.Job, state *projection.State) *eventlog.Snoozed {
 	e := &eventlog.Snoozed{RunAttempt: attemptOf(job), Ended: c.ended(job), Until: c.nextTry(retryOf(job, state), 1), Reason: cut(c.Error.Message, api.ReasonLengthMax)}
+	e.DoubtfulError = work.DoubtfulType(&c.Error)
 	if job.Live.Run.Snoozes > 0 { // else "Retry-After: 0" would make hundreds of calls a second
 		e.Until = max(e.Until, c.Now+eventlog.Time(api.SnoozeAgainMin.Milliseconds()))
 	}

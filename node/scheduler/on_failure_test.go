@@ -124,6 +124,35 @@ func TestWhichEndsHaveAFailureHandler(t *testing.T) {
 	})
 }
 
+func TestADoubtOutlastsASnoozeAndARerun(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createHandled()
+		e := h.startExecutor("x", "i1", 20, nil, func(e *executor) {
+			declining(e)
+			decline := e.run
+			e.run = func(r wire.Run) (wire.Outcome, time.Duration) {
+				o, took := decline(r)
+				if r.Run == "run_one" && r.Attempt == 1 {
+					o.Snooze = wire.SnoozeRun
+					o.Error = &wire.Error{Type: "Snooze", Traceback: "billiard.exceptions.SoftTimeLimitExceeded: late\n"}
+				}
+				return o, took
+			}
+		})
+		t.Cleanup(e.kill)
+
+		h.do(h.newItem("one", "charge", 0))
+		h.wantHandlers(e, 1)
+		h.made(command.NewRetry(h.by("admin"), api.Call{}, h.job("sci_one"), "run_again"))
+
+		for _, got := range h.wantHandlers(e, 2) {
+			if !strings.Contains(failureOf(got).Doubt, "SoftTimeLimitExceeded") {
+				t.Errorf("got %s, want the doubt of the first attempt", got.Failure)
+			}
+		}
+	})
+}
+
 func TestEachRunOfALostExecutorHasItsFailureHandler(t *testing.T) {
 	withStore(t, func(t *testing.T, h *harness) {
 		h.createHandled()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 _DOUBTFUL = frozenset((
     "InvalidResult", "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData",
-    "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded",
+    "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded", "SoftTimeLimitExceeded",
     "RemoteDisconnected", "ServerDisconnectedError", "RemoteProtocolError", "ConnectionResetError", "IncompleteRead",
 ))
 
