@@ -77,17 +77,23 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Called]():        "runs failed",
 		reflect.TypeFor[eventlog.CalledBy](): "run index depth",
 		reflect.TypeFor[api.Wait]():          "kind since until by in_place_of calls calls_left",
+	}
+	maps.Copy(fields, harmlessInFailures())
+	maps.Copy(fields, harmlessInStatistics())
+	maps.Copy(fields, harmlessInLedger())
+	maps.Copy(fields, harmlessInStatus())
+	return fields
+}
 
+// harmlessInFailures is the part of harmless for failures and attention.
+func harmlessInFailures() map[reflect.Type]string {
+	return map[reflect.Type]string{
 		reflect.TypeFor[api.FailuresView]():    "failures more since resolved rules history_since attention more_attention attention_incomplete unanswered",
 		reflect.TypeFor[api.Attention]():       "id kind reason function automation trigger rule hook limit user blocked_by count estimated since until message",
 		reflect.TypeFor[api.Failure]():         "run function automation count first last has_steps triggers resolved_by resolved_date",
 		reflect.TypeFor[api.ResolvedFailure](): "run function automation hook rule resolved_by resolved_date",
 		reflect.TypeFor[api.FailedRule]():      "rule count last",
 	}
-	maps.Copy(fields, harmlessInStatistics())
-	maps.Copy(fields, harmlessInLedger())
-	maps.Copy(fields, harmlessInStatus())
-	return fields
 }
 
 // harmlessInStatistics is the part of harmless for statistics and the timeline.
