@@ -57,3 +57,28 @@ func TestDjangosConnectionsInOtherThreads(t *testing.T) {
 		a.types("python3 -m unittest cases.Queries")
 	})
 }
+
+// The check before the after-hooks is still in progress when the run ends.
+func TestTheCheckOfDjangosConnectionsIsNoLeftoverOfARun(t *testing.T) {
+	begin(t)
+	f := startWorkers(t, interpreter(t), nil).function("query", `
+import time, valstorm
+from functools import partial
+from asgiref.sync import sync_to_async
+from django.conf import settings
+from django.db import connection
+
+settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}})
+valstorm.after_run(str)
+
+def make_the_check_slow():
+    connection.ensure_connection()
+    connection.errors_occurred = True
+    connection.is_usable = partial(time.sleep, 0.1)
+
+async def work(n, fail):
+    await sync_to_async(make_the_check_slow)()
+`)
+
+	expectSameWorker(t, f.run(t, input{n: 1}), f.run(t, input{n: 2}))
+}

@@ -12,6 +12,8 @@ from typing import Any, ContextManager
 
 from valstorm._django_threads import begin_attempt, databases_of_thread, end_attempt, pool_of_async_orm
 
+_unwatched_submit = ThreadPoolExecutor.submit  # workers and the replay wrap it later
+
 
 def keep_setup(django: Any, lasting: ContextManager[None]) -> None:
     """Lets the effects of django.setup() last, like those of an import. It sets the time zone only once."""
@@ -82,7 +84,8 @@ def close_broken_connections() -> None:
 
     _close_broken()
     if pool := pool_of_async_orm():
-        Context().run(pool.submit, _close_broken)  # its only thread does this before the queries of the hook
+        # Its only thread does this before the queries of the hook. A worker would take it for a leftover of the run.
+        _unwatched_submit(pool, _close_broken)
 
 
 def _close_broken() -> None:
