@@ -30,6 +30,7 @@ func announces(uv bool, preparing ...wire.Preparing) func(*executor) {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		e.changeHeartbeat = func(beat *wire.Heartbeat) {
+			beat.FailureSettings = true
 			beat.Steps, beat.Approvers, beat.Files, beat.Packages, beat.Preparing = true, true, true, uv, preparing
 			beat.Secrets = true
 			beat.Patterns = true
