@@ -79,15 +79,21 @@ def observe(cells: list[Cell], phase: str, sentry: Sentry) -> dict[Cell, Story]:
         except (BelfryError, TimeoutError) as error:  # its run may occupy the only slot
             return {cell: [*cell.story(), f"the column ends here: {error!r}"]}
 
+        if cell.row.topic == "sentry":
+            await_events(cell, phase, sentry)
+
     stories = {cell: cell.story() for cell in cells}  # only now, so that late notes count
     if phase == "released":
         for cell in filter(waits_for_upgrade, cells):
             leave_waiting(cell)
-
-    due = {cell: text_of(expected(cell, phase)).count('"sentry":') for cell in cells if cell.row.topic == "sentry"}
-    with suppress(TimeoutError):  # the comparison names the missing events
-        until(lambda: all(len(sentry.events_of(cell)) >= count for cell, count in due.items()))
     return stories
+
+
+def await_events(cell: Cell, phase: str, sentry: Sentry) -> None:
+    """The next cell may crash the worker. A worker waits only briefly for its events, and only for final ones."""
+    count = text_of(expected(cell, phase)).count('"sentry":')
+    with suppress(TimeoutError):  # the comparison names the missing events
+        until(lambda: len(sentry.events_of(cell)) >= count)
 
 
 def main(phase: str, name: str, directory: str, program: str, data: str) -> None:

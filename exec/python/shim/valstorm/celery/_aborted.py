@@ -92,6 +92,8 @@ def _handle(app: Any, report: Record) -> Record:
 
     with _sentry_support.tagging(report["task"], report["run"], will_retry=False):
         _announce_failure(task, context, error)
+
+    _sentry_support.await_delivery()  # the worker does that only after a run that fails
     return {"task_id": context.id, "state": states.FAILURE}
 
 

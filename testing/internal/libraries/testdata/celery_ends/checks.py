@@ -1,5 +1,6 @@
 """What a caller sees of the tasks in shop.py. celery_ends_test.go runs each class."""
 
+import os
 import sqlite3
 import time
 import unittest
@@ -113,6 +114,14 @@ class Ends(Case):
             else:
                 self.expect(result, EncodeError, *["began"] * attempts, "failure:EncodeError")
             self.assertEqual((item_of(result)["error"]["type"], reports(result)), (kind, []))
+
+    def test_a_report_awaits_its_event_of_sentry(self):
+        """A crash of the worker's next run would lose it."""
+        result = end.delay("exit")
+        settle(result)
+
+        [report] = reports(result)
+        self.assertTrue(os.path.exists("awaited-" + report["id"]))
 
     def test_a_crash_fails_once(self):
         for how in ("exit", "sys.exit", "segfault"):

@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import kombu
+import valstorm._sentry_support
 import valstorm.celery  # noqa: F401
 from celery import Celery, signals
 
@@ -142,3 +143,6 @@ def revoke(task_id):
 def revoke_with_a_wrong_url():
     with app.connection_for_write(app.conf.broker_url + "?unknown=1") as connection:
         app.control.Mailbox("celery", type="fanout")(connection).abcast("revoke", {"task_id": "x"})
+
+
+valstorm._sentry_support.await_delivery = lambda: open("awaited-%s" % valstorm.run.item, "w").close()
