@@ -31,8 +31,12 @@ def hang() -> None:
 
 
 async def ahang() -> None:
-    note("hangs")
-    await asyncio.Event().wait()
+    """The note comes once the job awaits. Code that is still executing gets another exception for a cancel."""
+    noting = asyncio.get_running_loop().call_soon(note, "hangs")
+    try:
+        await asyncio.Event().wait()
+    finally:
+        noting.cancel()
 
 
 def set_up_django(**more: object) -> None:
