@@ -40,10 +40,7 @@ def close_stale_connections(ping: bool) -> None:
 
 
 def close_in_other_threads(ping: bool) -> None:
-    """The part of close_stale_connections that Celery's support for Django leaves out."""
-    if not has_databases():
-        return
-
+    """The part of close_stale_connections that Celery's support for Django leaves out. It needs has_databases."""
     if ping:
         begin_attempt()
     else:

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import cache, partial, wraps
 from typing import Any, Callable
-from weakref import WeakSet
+from weakref import ref
 
 from valstorm._forms import is_of
 from valstorm._run import current
@@ -102,22 +102,23 @@ class _Attempt:
     def __init__(self) -> None:
         self.has_ended = False
         self.borrowers: set[PoolThread] = set()  # even after such a thread has ended, its pool needs a release
-        self._threads: WeakSet[PoolThread] = WeakSet()  # a thread that ends frees its connections
+        self._threads: list[ref[PoolThread]] = []  # a thread that ends frees its connections
         self._lock = threading.Lock()
 
     def add(self, thread: PoolThread) -> None:
         with self._lock:
             if not self.has_ended:
-                self._threads.add(thread)
+                self._threads.append(ref(thread))
                 thread.attempts.add(self)
 
     def end(self) -> list[PoolThread]:
         with self._lock:
             self.has_ended = True
 
-        for thread in self._threads:
+        threads = list(filter(None, [reference() for reference in self._threads]))
+        for thread in threads:
             thread.attempts.discard(self)
-        return [thread for thread in self._threads if not thread.attempts and thread.is_connected()]
+        return [thread for thread in threads if not thread.attempts and thread.is_connected()]
 
 
 _attempts: dict[object, _Attempt] = {}  # by run; a worker that serves one run at a time has only the key None

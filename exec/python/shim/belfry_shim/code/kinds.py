@@ -34,7 +34,7 @@ class Job(Protocol):
     def excepthook(self, error: BaseException) -> None:
         """Gets each exception that the code has not caught."""
 
-    def renew_connections(self, before: bool) -> None:
+    def renew_connections(self, before: bool, /) -> None:
         """Closes Django's stale connections, before or after an attempt."""
 
 

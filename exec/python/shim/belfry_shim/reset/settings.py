@@ -70,15 +70,20 @@ class Glance:
 
     def __init__(self) -> None:
         self._parts = [part.copy() for part in _quick_parts()]
+        self._decimal = decimal.getcontext().copy()  # comparing its traps is much faster than copying them
+        self._rounding = _rounding_of(self._decimal)
 
     def is_current(self) -> bool:
+        context = decimal.getcontext()
+        if context.traps != self._decimal.traps or _rounding_of(context) != self._rounding:
+            return False
         return _quick_parts() == self._parts
 
 
 def _quick_parts() -> list[Any]:
     return [
         _environ, sys.path, sys.meta_path, sys.path_hooks, warnings.filters, logging.root.handlers,
-        list(map(dict.get, _NAMESPACES, _NAMES)), [get() for get in _READERS], rounding(decimal.getcontext()),
+        list(map(dict.get, _NAMESPACES, _NAMES)), [get() for get in _READERS],
     ]
 
 

@@ -45,8 +45,8 @@ class Worker:
 
         self.function = None  # of the run: a Job of kinds.py
         self.hooks = None  # of that function
+        self.scope = None  # the same; each run opens it
         self.context = self.life.new_context()  # of the run
-        self.scope = None  # of the run
         self.span = None  # of the attempt, if OpenTelemetry is loaded
         self.errors = []  # the exceptions with which the run or its steps have failed
         self.stderr = ""  # of the program that has failed last, if the code has captured it
@@ -107,7 +107,7 @@ class Worker:
         self.capture.begin()
         self.prepare()
 
-        Scope(self.function).report([], failure, None, failure["error"].get("traceback", ""))
+        self.scope.report([], failure, None, failure["error"].get("traceback", ""))
         _sentry_support.flush()
         self.exit({"done": {}})
 
@@ -129,6 +129,7 @@ class Worker:
 
         self.function = self.code.select(spec)
         self.hooks = Hooks(self.function.module, self.life.finish_hook)
+        self.scope = Scope(self.function)
 
     def run(self, spec, more):
         """Executes a run, and answers. If more runs follow, it returns whether the next one begins."""
@@ -161,7 +162,6 @@ class Worker:
         """Returns the result as JSON, or else None and how the attempt has ended."""
         self.spec = run._spec = spec
         self.stderr = ""
-        self.scope = Scope(self.function)
         self.running = True
         self.signals.received = False
         self.capture.begin()

@@ -11,7 +11,7 @@ from celery import signals
 from celery.fixups.django import DjangoWorkerFixup
 from celery.utils.dispatch import Signal
 
-from valstorm._django_support import close_in_other_threads
+from valstorm._django_support import close_in_other_threads, has_databases
 
 
 class Connections:
@@ -25,7 +25,8 @@ class Connections:
         signal = self._before if before else self._after
         if signal.receivers:
             signal.send(sender=task)
-            close_in_other_threads(ping=before)
+            if has_databases():
+                close_in_other_threads(ping=before)
 
 
 def _take_receivers(signal: Any) -> Any:
