@@ -55,6 +55,7 @@ func TestARunSeesNoChangesOfEarlierRuns(t *testing.T) {
 		"files in the working directory": {read: "import os; return os.listdir()", change: "import os; open('x', 'w').close(); os.makedirs('a/b')"},
 		"a removed temporary file":       {read: "import os; return os.listdir(os.environ['TMPDIR'])", change: "import tempfile; tempfile.NamedTemporaryFile().close()"},
 		"decimal arithmetic":             {read: "import decimal; return any(decimal.getcontext().flags.values())", change: "import decimal; decimal.Decimal(1) / 3"},
+		"a decimal trap":                 {read: "import decimal; return str(decimal.Decimal(1) / 3)", change: "import decimal; decimal.getcontext().traps[decimal.Inexact] = True", retired: true},
 		"a local decimal context":        {read: "import decimal; return decimal.getcontext().prec", change: "import decimal\nwith decimal.localcontext() as c: c.prec = 3"},
 		"an entry of sys.path again":     {read: "import sys; return len(sys.path)", change: "import sys; sys.path.insert(0, sys.path[-1])"},
 		"file left open":                 {read: "import os; return os.dup(1)", change: "import os; os.open('x', os.O_CREAT)", retired: true},

@@ -70,7 +70,7 @@ class Glance:
 
     def __init__(self) -> None:
         self._parts = [part.copy() for part in _quick_parts()]
-        self._decimal = decimal.getcontext().copy()  # comparing its traps is much faster than copying them
+        self._decimal = decimal.getcontext().copy()  # `!=` on its traps is much faster than `==` or a copy
         self._rounding = _rounding_of(self._decimal)
 
     def is_current(self) -> bool:
