@@ -33,7 +33,7 @@ func TestForkedWorkersShareNeitherConnectionsNorRandomNumbers(t *testing.T) {
 		for text, want := range map[string]int{
 			"the parent has its connections": 1,
 			"a transaction of SQLAlchemy":    1,
-			"the import keeps a connection":  1,
+			"the import keeps a connection":  2,
 			"all workers share":              0,
 			"Traceback":                      0,
 		} {

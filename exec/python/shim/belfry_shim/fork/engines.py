@@ -36,7 +36,7 @@ class Engines:
             if record._ConnectionRecord__pool in pools and (record.fairy_ref is None or record in in_use)
         ]
 
-        databases = {found.engine.url.database for found in self._checked_out if found.in_transaction()}
+        databases = {found.engine.url.database for found in self._checked_out if _may_hold_locks(found)}
         self.warnings = sorted(_OPEN_TRANSACTION % database for database in databases)
 
         holders = [found.engine for found in self._checked_out]
@@ -81,6 +81,11 @@ def _keep_options(connection: Any) -> None:
         return connected
 
     connection._revalidate_connection = connect_with_options
+
+
+def _may_hold_locks(connection: Any) -> bool:
+    is_autocommit = hasattr(connection, "_is_autocommit_isolation") and connection._is_autocommit_isolation()
+    return connection.in_transaction() and not is_autocommit
 
 
 def _is_connected(connection: Any) -> bool:

@@ -43,6 +43,9 @@ with_options = [
 ]
 savepoint = holders[0].begin_nested()
 
+autocommit = sa.create_engine("sqlite:///audit.db", future=True, isolation_level="AUTOCOMMIT").connect()
+autocommit.execute(sa.text("select 1"))  # SQLAlchemy counts this as a transaction, which has no locks
+
 async_engines = []
 if HAS_SERVERS:
     async_engines = [create_async_engine(f"postgresql+{driver}:///shop") for driver in ("asyncpg", "psycopg")]
