@@ -26,7 +26,8 @@ class Sentry:
         events = []
         for line in self._file.read_text().split("\n")[:-1]:
             kind, message, tags = json.loads(line)
-            if cell.function not in (message, tags.get("belfry.function")) or tags.get("belfry.run") in cell.discarded:
+            function = tags.get("belfry.function", "").removesuffix("_handler")
+            if cell.function not in (message, function) or tags.get("belfry.run") in cell.discarded:
                 continue
 
             is_tagged = tags.get("belfry.function") == cell.function and tags.get("belfry.run") in cell.runs

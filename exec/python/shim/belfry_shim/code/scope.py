@@ -78,7 +78,8 @@ class Scope:
 
     def _capture(self, error: BaseException, will_retry: bool) -> None:
         is_expected = will_retry and isinstance(error, Retry)
-        is_left_to_framework = self._job.reports_aborts and not will_retry and not is_recorded(error)
+        has_abort_report = self._job.reports_aborts and not run.failure  # a failure handler has none
+        is_left_to_framework = has_abort_report and not will_retry and not is_recorded(error)
         if not is_expected and not is_left_to_framework:
             _sentry_support.capture(error, is_last=not will_retry)
 

@@ -10,7 +10,7 @@ import valstorm
 from valstorm import Fail, Retry, Snooze, before_run, run
 
 from corrections import RETRY_UNREPORTED, SNOOZE_REPORTED, UNTAGGED
-from journal import FOLDER, ahang, is_row
+from journal import FOLDER, ahang, is_row, note
 from reasons import CELERY_ERRORS, EXCEPTHOOK, NEEDS_NODE, NO_SENTRY_IN_TESTS
 from scripts import canceled, on_a_node, timed_out
 from table import CANCELED, Corrected, Differs, completed, event, failed, row
@@ -37,7 +37,7 @@ if FOLDER:
 
     sentry_sdk.init(
         Path(FOLDER, "sentry.dsn").read_text(), integrations=integrations, default_integrations=False,
-        release="1", http_proxy="", shutdown_timeout=60, include_local_variables=False,
+        release="1", http_proxy="", shutdown_timeout=60, include_local_variables=False, ignore_errors=[BufferError],
         _experiments={"transport_compression_algo": "gzip"},
     )
     before_run(hook)
@@ -104,6 +104,19 @@ async def reports_a_timeout():
 async def reports_a_crash():
     if run.attempt == 1:
         os._exit(1)
+
+
+@row(
+    ["handled", failed("BufferError"), event("WorkerCrashed")],
+    NEEDS_NODE,
+    script=on_a_node, handler=True, one_form=True, new=True,
+)
+async def reports_the_crash_of_a_failure_handler():
+    if not run.failure:
+        raise BufferError  # Sentry ignores it, since the crash could lose its event
+
+    note("handled")
+    os._exit(1)
 
 
 @row(
