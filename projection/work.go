@@ -39,6 +39,9 @@ func (s *State) WorkID(job *Job) string {
 	return work.UUID(s.workRowID(job))
 }
 
+// Restored is Snapshot.Restored.
+func (s *State) Restored() eventlog.Time { return s.local.Restored }
+
 // DueWork returns the work of a due time, which may have no run.
 func (s *State) DueWork(trigger string, at eventlog.Time) work.Row {
 	row := s.storedWork(work.DueID(trigger, at))

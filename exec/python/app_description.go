@@ -12,9 +12,10 @@ import (
 // appDescription is what an executor needs of Application.describe in shim/valstorm/_application.py.
 type appDescription struct {
 	Tasks []struct {
-		Name     string `json:"name"`
-		Builtin  bool   `json:"builtin"`
-		Settings struct {
+		Name       string `json:"name"`
+		Builtin    bool   `json:"builtin"`
+		Redelivers bool   `json:"redelivers"`
+		Settings   struct {
 			Pool string `json:"pool"`
 		} `json:"settings"`
 	} `json:"tasks"`
@@ -34,6 +35,20 @@ func (d *appDescription) offer(cfg AppConfig) *wire.App {
 		return wire.NewApp(cfg.Module, cfg.Pools, names)
 	}
 	return wire.NewApp(cfg.Module, d.Pools, names)
+}
+
+// redelivers is wire.Outcome.Redeliver. shim/valstorm/celery/_aborted.py counts the same errors as crashes.
+func (d *appDescription) redelivers(name string, failure *wire.Error) bool {
+	if failure == nil || !slices.Contains([]string{errorCrashed, errorMemory, errorProcesses}, failure.Type) {
+		return false
+	}
+
+	for _, task := range d.Tasks {
+		if task.Name == name {
+			return task.Redelivers
+		}
+	}
+	return false
 }
 
 // unserved returns the pools that tasks are routed to, without those in served.

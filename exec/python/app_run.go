@@ -97,6 +97,7 @@ func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 	a.memory.runBegins(w.worker)
 
 	o, state, err := w.serve(c, math.MaxInt, a.sentry) // the worker counts its runs itself
+	o.Redeliver = w.generation.parent.hello.App.redelivers(c.spec.Task, o.Error)
 
 	a.memory.runEnds(w.worker)
 	endLimit()

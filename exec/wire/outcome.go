@@ -110,6 +110,8 @@ type Outcome struct {
 	Final bool `json:"final,omitzero"`
 	// Recorded says that the application of a task has recorded this failure itself.
 	Recorded bool `json:"recorded,omitzero"`
+	// Redeliver says that a task has crashed, and that its application wants it to run again, whatever `retry` says.
+	Redeliver bool `json:"redeliver,omitzero"`
 	// Tries is how often the Steps have failed, if the worker counts that for concurrent steps. It then decides on the retry and
 	// its backoff, in place of the failures of the run.
 	Tries int `json:"tries,omitzero"`

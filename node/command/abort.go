@@ -26,6 +26,7 @@ type abort struct {
 	Data     jsontext.Value `json:"data,omitzero"`
 	DataFrom string         `json:"data_from,omitzero"`
 	Steps    jsontext.Value `json:"steps,omitzero"` // of a failed run
+	Final    bool           `json:"final,omitzero"` // a failure handler runs, so the task must not be sent again
 }
 
 // AbortReports returns an item of eventlog.Task.OnAbort for each job that the events of one command abort, and one of
@@ -109,6 +110,7 @@ func describeAbort(state *projection.State, end *eventlog.Event, job *projection
 		a.Error = failed.Error.Type
 		a.Reason = failed.Error.Message
 		a.Steps = stepResults(state, job)
+		a.Final = failureHandler(state, job, f) != nil
 		return a
 	}
 

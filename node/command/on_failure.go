@@ -46,6 +46,20 @@ func failureHandler(state *projection.State, job *projection.Job, f *projection.
 	return state.FunctionByRef(f.OnFailure.ID, true)
 }
 
+// redeliveries returns how many attempts a crashed task gets beyond its retry. Usually its abort report sends it again, as a
+// new item. But a failure handler would have run by then, and a handler itself has no abort report.
+func (c FinishAttempt) redeliveries(job *projection.Job, state *projection.State) int {
+	if !c.Redeliver || len(c.Trying) > 0 { // after a crash in a step, the code gets StepFailed
+		return 0
+	}
+
+	f := state.FunctionOf(job)
+	if job.Live.Handles != nil || f != nil && failureHandler(state, job, f) != nil {
+		return LossesMax
+	}
+	return 0
+}
+
 // failureReport returns the item of a failure handler. end is the job's eventlog.Failed.
 func failureReport(state *projection.State, end *eventlog.Event, job *projection.Job, handler *projection.Function) eventlog.Event {
 	f := state.FunctionOf(job)
@@ -92,10 +106,7 @@ func doubtOfWork(state *projection.State, job *projection.Job, failed *eventlog.
 		return work.DoubtOf(doubtful)
 	}
 
-	if doubts := samework.In(state).Doubts(state.Work(job), nil); len(doubts) > 0 {
-		return doubts[0].Run + ": " + doubts[0].Reason
-	}
-	return ""
+	return samework.In(state).DoubtBefore(job, state.Restored())
 }
 
 func describeJobFailure(state *projection.State, job *projection.Job, f *projection.Function, failed *eventlog.Failed) *eventlog.JobFailure {
@@ -107,6 +118,7 @@ func describeJobFailure(state *projection.State, job *projection.Job, f *project
 	if isCeleryTask(f) { // a retry may be a new message: see valstorm/celery/_retries.py
 		if id := stringIn(job.Live.Data, signature.Envelope, "properties", "belfry_work_id"); len(id) == len(failure.WorkID) {
 			failure.WorkID = id
+			failure.Doubt = cmp.Or(failure.Doubt, "it retries an earlier run of the task")
 		}
 	}
 

@@ -93,6 +93,8 @@ type Reported struct {
 	Final bool
 	// Recorded is that of eventlog.Failed.
 	Recorded bool
+	// Redeliver is that of wire.Outcome.
+	Redeliver bool
 	// Tries is how often the steps in Trying have failed; 0 leaves the count to the run.
 	Tries int
 	// RetryAfterMS is how long the code wants to wait for the next attempt; 0 leaves that to the
@@ -319,7 +321,7 @@ func (c FinishAttempt) failure(job *projection.Job, state *projection.State, noR
 	if c.Tries > 0 && failures <= job.Progress().Choices { // each such failure stores its count, so the run has an end
 		failures = c.Tries
 	}
-	if !noRetry && failures < retry.MaxAttempts {
+	if !noRetry && failures < retry.MaxAttempts+c.redeliveries(job, state) {
 		return &eventlog.RetryScheduled{RunAttempt: head, Ended: ended, Error: failed, RetryAt: c.nextTry(retry, failures)}
 	}
 	return &eventlog.Failed{RunAttempt: head, Ended: ended, Error: failed, Recorded: c.Recorded}

@@ -112,7 +112,7 @@ func (w *works) doubts(job *projection.Job, keepSteps bool, schedules []*project
 		first = job
 	}
 
-	if max(first.Created, first.RunDateTime) <= w.restored {
+	if samework.DueSince(first) <= w.restored {
 		doubt := samework.Restored(w.restored)
 		doubt.Run = job.RunID()
 		doubts = append(doubts, doubt)

@@ -267,3 +267,56 @@ func TestAFailureHandlerHearsOfTheDoubtOfAnEarlierAttempt(t *testing.T) {
 		}
 	})
 }
+
+func TestAFailureHandlerDoubtsWorkThatWasDueAtARestore(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createHandled()
+		h.do(h.newItem("due", "charge", time.Minute), h.newItem("later", "charge", 90*time.Minute+20*time.Second))
+		h.do(h.newTrigger("tick", "@every 1h", "charge"))
+
+		h.restore(90 * time.Minute)
+		h.do(h.endHold(eventlog.OverdueRun))
+
+		for _, got := range h.wantHandlers(h.serveDeclining("x"), 3) {
+			failure := failureOf(got)
+			if strings.Contains(failure.Doubt, "restore") == (failure.Run == "run_later") {
+				t.Errorf("got %+v, want a doubt for all but run_later", failure)
+			}
+		}
+	})
+}
+
+func TestAFailureHandlerDoubtsACeleryRetryWithItsOwnItem(t *testing.T) {
+	const workID = "01234567-89ab-cdef-0123-456789abcdef"
+
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createTasks("typed", "celery")
+		h.update(eventlog.EntityFunction, "fun_celery", `"task":{"name":"celery","on_abort":"hello"},"on_failure":"typed"`)
+		e := h.serveApp("x", "default", "typed celery", declining)
+
+		h.do(h.newUser("bob"))
+		h.do(h.newItem("one", "celery", 0, ofBob(`{"_celery":{"properties":{"belfry_work_id":"`+workID+`"}}}`)))
+
+		if got := failureOf(h.wantHandlers(e, 1)[0]); got.WorkID != workID || got.Doubt == "" {
+			t.Errorf("got %+v, want the work id of the message, and a doubt", got)
+		}
+	})
+}
+
+func TestAFailureHandlerDoubtsTheRerunOfAPrunedRun(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createHandled()
+		e := h.serveDeclining("x")
+		h.do(h.newItem("one", "charge", 0))
+		h.wantHandlers(e, 1)
+		e.kill()
+		time.Sleep(time.Minute)
+
+		h.made(command.NewRetry(h.by("admin"), api.Call{}, h.job("sci_one"), "run_again"))
+		h.erase()
+
+		if got := failureOf(h.wantHandlers(h.serveDeclining("y"), 1)[0]); !strings.Contains(got.Doubt, "pruned") {
+			t.Errorf("got %+v, want the doubt of a pruned run", got)
+		}
+	})
+}

@@ -16,6 +16,8 @@ import (
 // doubtsNamed is how many doubts a sentence names. It counts the rest.
 const doubtsNamed = 5
 
+const reasonPruned = "follows a run that retention has pruned"
+
 // Doubts lists the runs whose effects a further run of some work may repeat. kept is the run whose steps it keeps, or nil.
 func (r Runs) Doubts(row work.Row, kept *projection.Job) (doubts []api.Doubt) {
 	for _, run := range row.Runs {
@@ -43,13 +45,41 @@ func (r Runs) doubtOf(job *projection.Job, row work.Row, kept *projection.Job) s
 		return "completed"
 	case HasProgress(job) && !r.keepsStepsOf(job, row, kept):
 		return "has finished steps, which would run again"
-	case job.Original() != "" && r.Get(job.Original()) == nil:
-		return "follows a run that retention has pruned"
+	case r.followsPruned(job):
+		return reasonPruned
 	case hasPassed(kept, job):
 		return ""
 	}
 	return interruption(job)
 }
+
+func (r Runs) followsPruned(job *projection.Job) bool {
+	return job.Original() != "" && r.Get(job.Original()) == nil
+}
+
+// DoubtBefore says why the work of an unfinished job may have been done before that job; else "". restored is the time of the
+// last restore.
+func (r Runs) DoubtBefore(job *projection.Job, restored eventlog.Time) string {
+	row := r.Row(job)
+	if doubts := r.Doubts(row, nil); len(doubts) > 0 {
+		return doubts[0].Run + ": " + doubts[0].Reason
+	}
+	if r.followsPruned(job) {
+		return reasonPruned
+	}
+
+	trigger, due := work.DueTime(row.ID)
+	if trigger == "" {
+		due = DueSince(cmp.Or(r.Get(row.ID), job))
+	}
+	if due <= restored {
+		return Restored(restored).Reason
+	}
+	return ""
+}
+
+// DueSince returns the earliest time at which a job could run.
+func DueSince(job *projection.Job) eventlog.Time { return max(job.Created, job.RunDateTime) }
 
 // keepsStepsOf is false if a run has begun again after the job, unless kept has come at least as far.
 func (r Runs) keepsStepsOf(job *projection.Job, row work.Row, kept *projection.Job) bool {

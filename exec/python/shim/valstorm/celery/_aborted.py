@@ -182,8 +182,8 @@ def _fail_chord(app: Any, body: Any, cause: Exception) -> Record:
 
 
 def _wants_redelivery(task: Any, context: Any, report: Record) -> bool:
-    """The leader itself retries after a lost executor."""
-    if not (task.acks_late and task.reject_on_worker_lost):
+    """The leader itself retries after a lost executor, and before a failure handler."""
+    if report.get("final") or not (task.acks_late and task.reject_on_worker_lost):
         return False
     return report["error"] in _CRASHES and context.properties.get("redeliveries", 0) < _REDELIVERIES_MAX
 

@@ -36,5 +36,6 @@ def _describe_task(name: str, task: Any) -> dict[str, Any]:
         "builtin": _settings.is_builtin(task),
         "settings": _settings.settings_of(task),
         "on_abort": _settings.on_abort_of(task),
+        "redelivers": bool(task.acks_late and task.reject_on_worker_lost),
         "rate": _settings.rate_of(task),
     }

@@ -99,6 +99,21 @@ class Ends(Case):
             self.assertRaises(error, get, result)
             self.assertEqual(belfry.item.count(function="shop.echo", where={"value": "after charge"})["count"], 0)
 
+    def test_a_failure_handler_follows_only_the_last_redelivery(self):
+        for ends, attempts, want in [
+            (["exit"], 2, []),
+            (["exit", "raise"], 2, [["ValueError", True]]),
+            (["exit"] * 9, 4, [["WorkerCrashed", True]]),
+        ]:
+            result = shop.reserve.delay(ends)
+            result.get(timeout=PATIENCE, interval=0.05, propagate=False)
+            settle(result)
+
+            handlers = [item for item in belfry.each("item.list", function="shop.unreserve")
+                        if item["data"]["ends"] == ends]
+            self.assertEqual([belfry.wait(handler, PATIENCE).get("result") for handler in handlers], want)
+            self.assertEqual(notes(result).count("began"), attempts)
+
     def test_ordinary_ends_have_no_report(self):
         self.assertEqual(settle(echo.delay()), [])
         self.assertEqual(settle(end.delay("raise")), [])

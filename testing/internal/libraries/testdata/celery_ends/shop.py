@@ -78,6 +78,20 @@ def release(how, day):
     return [how, year, valstorm.run.failure.type, valstorm.run.failure.attempts]
 
 
+@app.task(acks_late=True, reject_on_worker_lost=True)
+def reserve(ends):
+    """Each attempt has one of the ends."""
+    if valstorm.run.attempt <= len(ends):
+        end(ends[valstorm.run.attempt - 1])
+
+
+@app.task(acks_late=True, reject_on_worker_lost=True)
+def unreserve(ends):
+    if valstorm.run.attempt == 1:
+        end("exit")
+    return [valstorm.run.failure.type, valstorm.run.failure.may_be_done]
+
+
 @app.task
 def unserializable(is_result):
     return (lambda: None) if is_result else echo.delay(object())
