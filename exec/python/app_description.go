@@ -37,12 +37,8 @@ func (d *appDescription) offer(cfg AppConfig) *wire.App {
 	return wire.NewApp(cfg.Module, d.Pools, names)
 }
 
-// redelivers is wire.Outcome.Redeliver. shim/valstorm/celery/_aborted.py counts the same errors as crashes.
-func (d *appDescription) redelivers(name string, failure *wire.Error) bool {
-	if failure == nil || !slices.Contains([]string{errorCrashed, errorMemory, errorProcesses}, failure.Type) {
-		return false
-	}
-
+// redelivers says whether a task wants to run again after a crash.
+func (d *appDescription) redelivers(name string) bool {
 	for _, task := range d.Tasks {
 		if task.Name == name {
 			return task.Redelivers

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/belfryhq/belfry/exec"
@@ -45,6 +46,11 @@ func (a *App) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) wi
 		w, found := a.workerFor(ctx, spec)
 		if !found {
 			return handedBack()
+		}
+
+		if spec.MayRedeliver && !w.generation.parent.hello.App.redelivers(spec.Task) {
+			spec = new(*spec)
+			spec.MayRedeliver = false
 		}
 
 		c := newCall(ctx, spec, do)
@@ -97,7 +103,7 @@ func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 	a.memory.runBegins(w.worker)
 
 	o, state, err := w.serve(c, math.MaxInt, a.sentry) // the worker counts its runs itself
-	o.Redeliver = w.generation.parent.hello.App.redelivers(c.spec.Task, o.Error)
+	o.Redeliver = c.spec.MayRedeliver && isCrash(&o)
 
 	a.memory.runEnds(w.worker)
 	endLimit()
@@ -112,4 +118,9 @@ func (a *App) serve(w appWorker, c *call) (wire.Outcome, error) {
 		a.workers.discard(w, cmp.Or(w.retiredFor, wire.ColdFailure))
 	}
 	return o, err
+}
+
+// isCrash knows the CRASHES of shim/valstorm/_attempt.py.
+func isCrash(o *wire.Outcome) bool {
+	return o.Error != nil && !o.Recorded && slices.Contains([]string{errorCrashed, errorMemory, errorProcesses}, o.Error.Type)
 }

@@ -46,18 +46,14 @@ func failureHandler(state *projection.State, job *projection.Job, f *projection.
 	return state.FunctionByRef(f.OnFailure.ID, true)
 }
 
-// redeliveries returns how many attempts a crashed task gets beyond its retry. Usually its abort report sends it again, as a
-// new item. But a failure handler would have run by then, and a handler itself has no abort report.
-func (c FinishAttempt) redeliveries(job *projection.Job, state *projection.State) int {
-	if !c.Redeliver || len(c.Trying) > 0 { // after a crash in a step, the code gets StepFailed
-		return 0
-	}
-
+// MayRedeliver says whether a crash of the open attempt may get a retry beyond max_attempts. Usually the abort report sends a
+// crashed task again, as a new item. But a failure handler would have run by then, and a handler itself has no abort report.
+func MayRedeliver(state *projection.State, job *projection.Job) bool {
 	f := state.FunctionOf(job)
-	if job.Live.Handles != nil || f != nil && failureHandler(state, job, f) != nil {
-		return LossesMax
+	if f == nil || !isCeleryTask(f) || job.Live.Handles == nil && failureHandler(state, job, f) == nil {
+		return false
 	}
-	return 0
+	return job.Live.Run.Failures+1 < retryOf(job, state).MaxAttempts+LossesMax
 }
 
 // failureReport returns the item of a failure handler. end is the job's eventlog.Failed.

@@ -321,8 +321,13 @@ func (c FinishAttempt) failure(job *projection.Job, state *projection.State, noR
 	if c.Tries > 0 && failures <= job.Progress().Choices { // each such failure stores its count, so the run has an end
 		failures = c.Tries
 	}
-	if !noRetry && failures < retry.MaxAttempts+c.redeliveries(job, state) {
+	if !noRetry && failures < retry.MaxAttempts {
 		return &eventlog.RetryScheduled{RunAttempt: head, Ended: ended, Error: failed, RetryAt: c.nextTry(retry, failures)}
+	}
+
+	isInStep := len(c.Trying) > 0 // then the code gets StepFailed
+	if !noRetry && c.Redeliver && !isInStep && MayRedeliver(state, job) {
+		return &eventlog.RetryScheduled{RunAttempt: head, Ended: ended, Error: failed, RetryAt: c.Now}
 	}
 	return &eventlog.Failed{RunAttempt: head, Ended: ended, Error: failed, Recorded: c.Recorded}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
@@ -33,6 +34,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 	spec.WorkID = state.WorkID(job)
 	spec.RetryOn = f.RetryOn
 	spec.NoRetryOn = f.NoRetryOn
+	spec.MayRedeliver = f.IsTask() && command.MayRedeliver(state, job)
 	spec.StepTries = max(1, job.Live.RetryOr(f.Retry).MaxAttempts)
 	runcontext.Describe(&spec, job, state.Rule(string(job.Live.Rule)))
 	if spec.Data == nil {

@@ -36,6 +36,8 @@ func exportReasons() map[string]string {
 		"exec/wire.Outcome.Redeliver":          "executors send it as JSON",
 		"node/command.Reported.Redeliver":      "the scheduler passes it on from an outcome",
 		"projection.State.Restored":            "failure handlers doubt the work that was due at a restore",
+		"node/command.MayRedeliver":            "the scheduler tells workers, which tell Sentry whether a retry follows",
+		"exec/wire.RunSpec.MayRedeliver":       "the leader sends it to executors as JSON",
 		"exec/wire.RunSpec.Failure":            "the leader sends it to executors as JSON",
 		"exec/wire.RunSpec.NoRetryOn":          "the leader sends it to executors as JSON",
 		"exec/wire.RunSpec.RetryOn":            "the leader sends it to executors as JSON",

@@ -16,6 +16,7 @@ from celery.backends.base import DisabledBackend
 from celery.exceptions import ChordError, TaskError, TaskRevokedError, TimeLimitExceeded, WorkerLostError
 
 from valstorm import _sentry_support
+from valstorm._attempt import CRASHES
 from valstorm._retry import Fail
 from valstorm._run import run
 from valstorm.celery._item import NAME_LENGTH_MAX
@@ -32,7 +33,6 @@ _SETTINGS = {
     "retry": {"max_attempts": 100, "backoff": "1s", "multiplier": 2, "max_backoff": "15m"},
 }
 
-_CRASHES = ("WorkerCrashed", "MemoryLimitExceeded", "ProcessLimitExceeded")
 _REDELIVERIES_MAX = 3  # as after lost executors; Celery would repeat a crashing task forever
 
 _log = logging.getLogger("celery.worker.request")  # where Celery reports these failures, and Sentry finds them
@@ -126,7 +126,7 @@ def _exception(report: Record) -> Exception:
     if report["error"] == "Timeout":
         return TimeLimitExceeded(report.get("timeout"))
 
-    kind = WorkerLostError if report["error"] in (*_CRASHES, "ExecutorLost") else TaskError
+    kind = WorkerLostError if report["error"] in (*CRASHES, "ExecutorLost") else TaskError
     return kind("%s: %s" % (report["error"], report["reason"]))
 
 
@@ -185,7 +185,7 @@ def _wants_redelivery(task: Any, context: Any, report: Record) -> bool:
     """The leader itself retries after a lost executor, and before a failure handler."""
     if report.get("final") or not (task.acks_late and task.reject_on_worker_lost):
         return False
-    return report["error"] in _CRASHES and context.properties.get("redeliveries", 0) < _REDELIVERIES_MAX
+    return report["error"] in CRASHES and context.properties.get("redeliveries", 0) < _REDELIVERIES_MAX
 
 
 def _redeliver(context: Any, report: Record) -> str | None:

@@ -78,7 +78,7 @@ class Tracer:
             run._spec["work_id"] = request["properties"][WORK_ID]
 
         is_retry = retries.first_attempt > 1
-        discard = _discard_retry if is_retry else _discard
+        discard = _discard_retry if run.attempt > 1 else _discard
         if request["expires"] and not is_retry and _is_rerun():
             request["expires"] = None
         if request["expires"] and time_of(request["expires"]) < datetime.now(timezone.utc):

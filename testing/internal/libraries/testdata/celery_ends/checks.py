@@ -103,6 +103,7 @@ class Ends(Case):
         for ends, attempts, want in [
             (["exit"], 2, []),
             (["exit", "raise"], 2, [["ValueError", True]]),
+            (["revoke"], 1, [["Fail", True]]),
             (["exit"] * 9, 4, [["WorkerCrashed", True]]),
         ]:
             result = shop.reserve.delay(ends)
@@ -113,6 +114,9 @@ class Ends(Case):
                         if item["data"]["ends"] == ends]
             self.assertEqual([belfry.wait(handler, PATIENCE).get("result") for handler in handlers], want)
             self.assertEqual(notes(result).count("began"), attempts)
+
+        for_sentry = [note for note in notes(result) if note.startswith("will_retry")]
+        self.assertEqual(for_sentry, ["will_retry:True"] * 3 + ["will_retry:False"])
 
     def test_ordinary_ends_have_no_report(self):
         self.assertEqual(settle(echo.delay()), [])

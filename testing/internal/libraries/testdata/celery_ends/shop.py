@@ -11,6 +11,7 @@ import kombu
 import valstorm._sentry_support
 import valstorm.celery  # noqa: F401
 from celery import Celery, signals
+from valstorm._attempt import continues_after
 
 app = Celery("shop")
 
@@ -81,7 +82,12 @@ def release(how, day):
 @app.task(acks_late=True, reject_on_worker_lost=True)
 def reserve(ends):
     """Each attempt has one of the ends."""
+    if ends == ["revoke"]:
+        app.control.revoke(reserve.request.id)
+        end("exit")
+
     if valstorm.run.attempt <= len(ends):
+        note(reserve.request.id, "will_retry:%s" % continues_after({"error": {"type": "WorkerCrashed"}}))
         end(ends[valstorm.run.attempt - 1])
 
 
