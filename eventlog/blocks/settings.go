@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -17,6 +18,16 @@ const (
 	sumFile      = "meta.sum"
 )
 
+// settingsChanges are the changes that Belfry makes between two known values. The old checksum proves that nothing else differs.
+var settingsChanges = []struct{ before, after string }{
+	{`"compression":"none"`, `"compression":"s2"`},
+	{`"num_replicas":3`, `"num_replicas":5`},
+	{`"num_replicas":5`, `"num_replicas":3`},
+}
+
+// erasureNote matches the description that an erasure gives to the stream of output, or to that of files.
+var erasureNote = regexp.MustCompile(`"description":"(erased|rewritten) at `)
+
 // CheckSettings compares the settings of the stream in dir with their checksum. A server forgets a stream where they
 // differ. It returns nil if they are whole, or if FinishSettings can complete them.
 func CheckSettings(dir string) *Fault {
@@ -24,8 +35,8 @@ func CheckSettings(dir string) *Fault {
 	return fault
 }
 
-// FinishSettings completes a change that turns compression on or notes an erasure, if a crash has interrupted it. Call it before a server
-// opens the stream, and after Check.
+// FinishSettings completes a change that a crash has interrupted: of compression, of the number of replicas, or of the note
+// of an erasure. Call it before a server opens the stream, and after Check.
 func FinishSettings(dir string) error {
 	sum, fault := unfinished(dir)
 	if fault != nil || sum == "" {
@@ -51,14 +62,21 @@ func unfinished(dir string) (sum string, _ *Fault) {
 		_, _ = hash.Write(settings)
 		return hex.EncodeToString(hash.Sum(nil))
 	}
-	switch sum = sumOf(settings); stored {
-	case sum:
+
+	sum = sumOf(settings)
+	if stored == sum {
 		return "", nil
-	case sumOf(bytes.Replace(settings, []byte(`"compression":"s2"`), []byte(`"compression":"none"`), 1)):
-		return sum, nil
 	}
+
+	for _, change := range settingsChanges {
+		before := bytes.Replace(settings, []byte(change.after), []byte(change.before), 1)
+		if stored == sumOf(before) {
+			return sum, nil
+		}
+	}
+
 	// The note of the erasure before is unknown, so only the times of the files tell a crash from damage.
-	if bytes.Contains(settings, []byte(`"description":"erased at `)) && jsontext.Value(settings).IsValid() && written(dir, settingsFile).After(written(dir, sumFile)) {
+	if erasureNote.Match(settings) && jsontext.Value(settings).IsValid() && written(dir, settingsFile).After(written(dir, sumFile)) {
 		return sum, nil
 	}
 	return "", &Fault{File: filepath.Join(dir, settingsFile), Err: errors.New("the file does not match its checksum in meta.sum")}
