@@ -16,6 +16,11 @@ type Task struct {
 	Signature string `json:"signature,omitzero"` // its parameters as Python writes them, such as "order_id, notify=False"
 	Async     bool   `json:"async,omitzero"`     // true for a task with async def, which may have runs_per_worker
 
+	// Hash changes with the task's source and its signature. It misses a change to a helper that the task calls.
+	Hash string `json:"hash,omitzero"`
+	// TypesHash changes with the types of a typed task's parameters, such as the fields of a dataclass.
+	TypesHash string `json:"types_hash,omitzero"`
+
 	// OnAbort names the function that tells the application of a cancel, or of a failure that it has not recorded.
 	OnAbort string `json:"on_abort,omitzero"`
 }

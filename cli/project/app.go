@@ -142,7 +142,10 @@ func (p *Project) addTask(task application.Task) *entry {
 	e := cmp.Or(p.app.tableOf(task.Name), &entry{entity: eventlog.EntityFunction, name: task.Name, fields: api.Fields{}})
 	e.builtin = task.Builtin
 
-	spec := eventlog.Task{Name: task.Name, Module: task.Module, Signature: task.Signature, OnAbort: task.OnAbort, Async: task.Async}
+	spec := eventlog.Task{
+		Name: task.Name, Module: task.Module, Signature: task.Signature, OnAbort: task.OnAbort, Async: task.Async,
+		Hash: task.Hash, TypesHash: task.TypesHash,
+	}
 	if !task.Builtin {
 		spec.App = p.app.module
 	}

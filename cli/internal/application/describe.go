@@ -51,6 +51,8 @@ type Task struct {
 	Name        string     `json:"name"`
 	Module      string     `json:"module"`
 	Signature   string     `json:"signature"`
+	Hash        string     `json:"hash"`
+	TypesHash   string     `json:"types_hash"`
 	Description string     `json:"description"`
 	OnAbort     string     `json:"on_abort"`
 	Async       bool       `json:"is_async"`
