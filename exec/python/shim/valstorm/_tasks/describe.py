@@ -7,16 +7,19 @@ from collections.abc import Mapping
 from typing import Any, Callable
 
 from valstorm._tasks.signature import signature_of
+from valstorm._tasks.source import hash_of
 
 _DESCRIPTION_LENGTH_MAX = 1000
 
 
 def describe_task(name: str, function: Callable[..., Any], settings: Mapping[str, Any]) -> dict[str, Any]:
     """`settings` are fields of function.create."""
+    signature = signature_of(function)
     return {
         "name": name,
         "module": function.__module__,
-        "signature": signature_of(function),
+        "signature": signature,
+        "hash": hash_of(function, signature),
         "description": summary_of(function),
         "settings": dict(settings),
         "is_async": inspect.iscoroutinefunction(function),

@@ -6,6 +6,7 @@ from typing import Any
 
 from valstorm._tasks.describe import summary_of
 from valstorm._tasks.signature import signature_of
+from valstorm._tasks.source import hash_of
 from valstorm.celery import _aborted, _beat, _item, _settings, _unsupported
 
 
@@ -28,10 +29,14 @@ def describe(app: Any) -> dict[str, Any]:
 
 
 def _describe_task(name: str, task: Any) -> dict[str, Any]:
+    signature = signature_of(task.run)
+    is_provided = _settings.is_builtin(task) or _settings.is_ours(task)
+
     return {
         "name": name,
         "module": task.__module__,
-        "signature": signature_of(task.run),
+        "signature": signature,
+        "hash": "" if is_provided else hash_of(task.run, signature),
         "description": summary_of(task),
         "builtin": _settings.is_builtin(task),
         "settings": _settings.settings_of(task),
