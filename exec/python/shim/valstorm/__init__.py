@@ -6,6 +6,7 @@
     from valstorm import Retry, Fail  # raise Retry to try again later, Fail to give up
     from valstorm import Snooze       # raise it to come back later, without a failure
     from valstorm import step, sleep, wait_for, call, call_each, now  # durable steps
+    from valstorm import patched      # changes the steps of a task while its runs wait
     from valstorm import aio          # the same calls for await
     from valstorm import before_run, after_run  # hooks around each attempt
     from valstorm import attach       # stores a file with the run; valstorm.open reads it
@@ -21,7 +22,9 @@ from valstorm._progress import progress  # noqa: F401
 from valstorm._retry import Fail, Retry, Snooze  # noqa: F401
 from valstorm._run import run  # noqa: F401
 from valstorm._schedule import Scheduled, ScheduleRefused, scheduler as _scheduler  # noqa: F401
-from valstorm._steps import CallsFailed, Signal, StepFailed, call, call_each, now, sleep, step, wait_for  # noqa: F401
+from valstorm._steps import (  # noqa: F401
+    CallsFailed, Signal, StepFailed, call, call_each, now, patched, sleep, step, wait_for,
+)
 from valstorm._stop import Canceled, Stopped, TimedOut  # noqa: F401
 
 schedule = _scheduler.schedule

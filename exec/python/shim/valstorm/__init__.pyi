@@ -9,7 +9,7 @@ from valstorm._run import run as run
 from valstorm._schedule import Scheduled as Scheduled, ScheduleRefused as ScheduleRefused, scheduler as _scheduler
 from valstorm._steps import (
     CallsFailed as CallsFailed, Signal as Signal, StepFailed as StepFailed, call as call, call_each as call_each,
-    now as now, sleep as sleep, step as step, wait_for as wait_for,
+    now as now, patched as patched, sleep as sleep, step as step, wait_for as wait_for,
 )
 from valstorm._stop import Canceled as Canceled, Stopped as Stopped, TimedOut as TimedOut
 from valstorm._tasks.handle import TaskFailed as TaskFailed, TaskHandle as TaskHandle

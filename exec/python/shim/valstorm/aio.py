@@ -60,6 +60,11 @@ async def now() -> datetime:
     return _steps.now()
 
 
+async def patched(name: str) -> bool:
+    """Like `valstorm.patched`."""
+    return _steps.patched(name)
+
+
 async def schedule(function: str | dict[str, str], **item: Any) -> Scheduled:
     """Like `valstorm.schedule`."""
     import asyncio

@@ -19,7 +19,7 @@ WARNINGS_MAX = 5  # they become one note
 LONG_SLEEP = 60  # seconds
 SLEEP_WARNING = "time.sleep() keeps a process, and counts for the timeout: use valstorm.sleep() outside of steps"
 
-NOT_AWAITED = {"valstorm." + name for name in (*CALLS, "now", "schedule")}
+NOT_AWAITED = {"valstorm." + name for name in (*CALLS, "now", "patched", "schedule")}
 CLOCKS = {
     "time.time", "time.time_ns", "datetime.date.today",
     "datetime.datetime.now", "datetime.datetime.utcnow", "datetime.datetime.today",
@@ -78,6 +78,9 @@ def _awaits(module: Module) -> list[tuple[int, str]]:
                 found.append((node.lineno, "%s() cannot be awaited: write await %s()" % (name, awaitable)))
             elif isinstance(node, ast.Expr) and name.startswith("valstorm.aio."):
                 found.append((node.lineno, "%s() does nothing without await: write await before it" % name))
+        elif isinstance(node, (ast.If, ast.IfExp)) and isinstance(node.test, ast.Call):
+            if call_names(module)[node.test] == "valstorm.aio.patched":
+                found.append((node.lineno, "valstorm.aio.patched() is always true without await: add await"))
     return found
 
 

@@ -11,6 +11,7 @@ from valstorm._replay.expiries import REVOKED, Expiries
 from valstorm._replay.failures import CANCELED, Failures, Message
 from valstorm._replay.jobs import Job, Jobs, key_of
 from valstorm._replay.order import Order
+from valstorm._replay.patches import Patches, Place
 from valstorm._replay.uses import Use
 
 # 0.5.0 stored a timeout as a step. Its name has the number of the next main step, and counts the futures that waits
@@ -70,7 +71,7 @@ class Attempt:
         self.spec = spec = worker.spec
         journal = spec.get("steps", ())
         self.stored: dict[str, Message] = {}  # not yet handed out, in their order
-        self.optional: dict[str, Message] = {}  # likewise, but a replay may pass them by: see expiries.py
+        self.optional: dict[str, Message] = {}  # likewise, but a replay may pass them by: see expiries and matching
         self.canceled: set[str] = set()  # the names of stored steps that the code has canceled
         self.names: dict[str, int] = {}  # see next_name
         self.now: str = spec["scheduled_for"]
@@ -93,6 +94,13 @@ class Attempt:
         self.journaled = {key_of("step", "")}  # the keys of the stored steps, and of no step
         self._expired = 0  # timeouts in the whole run
 
+        # For code that has changed:
+        self.patches = Patches(self.choices)
+        self.renames: dict[str, str] = {}  # the name that the journal has for a function
+        self.positions: dict[str, int] = {}  # numbers the finished steps of the main thread, from 0
+        self.finished = 0  # steps in the journal
+        self.main_turn = 0  # of the last step that the main thread has got
+
         # For waits whose choices are not stored:
         self.old_timeouts: dict[str, float] = {}  # by name: the turn before each
         self.main_steps = 0  # that the code has come to
@@ -107,6 +115,27 @@ class Attempt:
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next."""
         return next((step for step in self.stored.values() if not step.get("thread")), None)
+
+    def end_of_journal(self) -> Place:
+        return Place(len(self.positions), self.finished)
+
+    def note_finished(self, step: Message) -> None:
+        self.finished += 1
+        if not step.get("thread"):
+            self.positions[step["name"]] = len(self.positions)
+
+    def count_step(self, main: bool, is_known: bool) -> None:
+        """The code has come to a step. `is_known` says that the journal has it."""
+        self.count += not is_known
+        if main:
+            self.main_steps += 1
+            self.timed_waits = 0
+            self.failures.note_main_step()
+        else:
+            self.order.parallel = True
+
+        if not (is_known and self.stored):
+            self.unmute()
 
     def outer(self) -> Any:
         """The step in progress within which the caller runs."""
@@ -154,7 +183,7 @@ class Attempt:
             return True
 
         uses = self.expiries.optional
-        earlier = uses[key_of("step", step["name"])]
+        earlier = uses.get(key_of("step", step["name"]), Use())
         if not earlier.handler:
             return earlier.call in ("", use.call)
 
@@ -162,7 +191,7 @@ class Attempt:
         if is_same or earlier.handler == use.handler:
             return True
 
-        others = (uses[key_of("step", other)] for other in self.optional)
+        others = (uses.get(key_of("step", other), Use()) for other in self.optional)
         if any(other.call == use.call and not other.handler for other in others):  # it had another number
             return False
 
@@ -236,6 +265,7 @@ class Attempt:
             elif name:
                 place = self.optional if key in self.expiries.optional else self.stored
                 place[name] = step
+                self.note_finished(step)
                 self._add_turn(name, key, main=not step.get("thread"))
 
             for topic in timeouts.get(key, ()):

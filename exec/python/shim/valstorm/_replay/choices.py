@@ -63,6 +63,9 @@ class Choices:
         fits = self._bytes + len(compact(topics)) + SPARE_BYTES <= BYTES_MAX
         return fits and self._number < ENTRIES_MAX and self._lost.isdisjoint(topics)
 
+    def is_half_empty(self) -> bool:
+        return self._bytes < BYTES_MAX // 2 and self._number < ENTRIES_MAX // 2
+
     def store_before(self, job: Job, store: Callable[[str, Topics], bool], only: tuple[str, ...]) -> bool:
         """Stores the new choices if the next step of a job may depend on them. Returns False if some had no room."""
         with self._lock:

@@ -25,11 +25,6 @@ def final_failure(kind: str, message: str) -> Message:
     return {"error": {"type": kind, "message": message}, "final": True}
 
 
-def mismatch(stored: Message, now: str) -> str:
-    advice = "put clocks, random numbers and what it reads into steps, and change no steps that a rerun keeps"
-    return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, advice)
-
-
 def outdated(kind: str, name: str) -> str:
     return (
         'the %s "%s" has finished after a timeout, and the retry now asks it for other work, which is not done: do '

@@ -10,11 +10,12 @@ from typing import Any, Awaitable, Callable, NoReturn
 
 from valstorm._hooks import in_hook
 from valstorm._json import decode, encode
-from valstorm._replay import fan_out, inputs, starts, timeouts
+from valstorm._replay import fan_out, inputs, matching, starts, timeouts
 from valstorm._replay.attempt import Attempt, Worker, within
-from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_failure, mismatch, outdated
+from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_failure, outdated
 from valstorm._replay.jobs import Job
 from valstorm._replay.loops import Loops
+from valstorm._replay.matching import DIFFERS, mismatch
 from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
 from valstorm._replay.work import Work
 from valstorm._stop import Canceled, exits_well
@@ -71,6 +72,11 @@ class Steps:
 
     def now(self) -> str:
         return self._begin().now
+
+    def patched(self, name: str) -> bool:
+        attempt = self._begin()
+        with self.lock:
+            return matching.patched(attempt, name)
 
     def work(self, name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Message:
         """Returns the step as it is stored. If it is not stored yet, it does it first."""
@@ -161,7 +167,7 @@ class Steps:
             results = stored.get("result")
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
-                self._fail(attempt, "ReplayDiffers", mismatch(stored, now))
+                self._fail(attempt, DIFFERS, mismatch(attempt, stored, now))
             return self._take_turn(work)
         except Leave:
             self._leave(attempt)
@@ -174,7 +180,7 @@ class Steps:
     def give_up(self, attempt: Attempt) -> NoReturn:
         """Fails a replay in which all threads and tasks are blocked."""
         with self.lock:
-            attempt.ending = attempt.ending or final_failure("ReplayDiffers", STUCK)
+            attempt.ending = attempt.ending or final_failure(DIFFERS, STUCK)
         self._leave(attempt)
 
     def end(self, returned: bool, outcome: Message) -> Message | None:
@@ -196,13 +202,13 @@ class Steps:
 
             if "error" in outcome and attempt.ending is None and not self.worker.stop:
                 attempt.note_exception(self.worker.errors[-1], outcome)
+            if attempt.ending is None and returned and (left := matching.left_at_return(attempt)):
+                attempt.ending = final_failure(DIFFERS, mismatch(attempt, left, "returns"))
+
             self._conclude(attempt)
             self.attempt = None
             self.task = None
 
-        left = attempt.next_stored()
-        if attempt.ending is None and returned and left:
-            return final_failure("ReplayDiffers", mismatch(left, "returns"))
         return attempt.ending
 
     def _in_main_thread(self) -> bool:
@@ -233,38 +239,21 @@ class Steps:
         if attempt.ending is not None and not outer:
             raise Leave
 
+        name = matching.follow_rename(attempt, name, function)
         fingerprint = inputs.fingerprint(given)
         use = attempt.expiries.use_of(kind, name, function, given, fingerprint)
 
         with self.lock:
             first_name = attempt.take_name(name, main)
             if not attempt.reconcile(first_name, kind, use):
-                self._fail(attempt, "ReplayDiffers", outdated(kind, first_name))
+                self._fail(attempt, DIFFERS, outdated(kind, first_name))
 
             name = attempt.expiries.journal_name(first_name)
-            optional = attempt.optional.pop(name, None)
-            stored = optional or attempt.stored.get(name)
-            expected = attempt.next_stored()
-            is_known = bool(stored) or name in attempt.canceled
+            stored, other = matching.take(attempt, name, kind, main)
+            attempt.count_step(main, is_known=bool(stored) or name in attempt.canceled)
 
-            has_order = not optional and name not in attempt.canceled and not (stored and stored.get("thread"))
-            differs = main and has_order and expected and stored is not expected
-            differs = differs or stored and stored["kind"] != kind
-            if not differs:
-                attempt.stored.pop(name, None)
-
-            attempt.count += not is_known
-            if main:
-                attempt.main_steps += 1
-                attempt.timed_waits = 0
-                attempt.failures.note_main_step()
-            else:
-                attempt.order.parallel = True
-            if not (is_known and attempt.stored):
-                attempt.unmute()
-
-        if differs:
-            self._fail(attempt, "ReplayDiffers", mismatch(expected or stored or {}, 'comes to %s "%s"' % (kind, name)))
+        if other:
+            self._fail(attempt, DIFFERS, mismatch(attempt, other, 'comes to %s "%s"' % (kind, name)))
         if attempt.count > STEPS_MAX:
             self._fail(attempt, "TooManySteps", "a run may have %d steps: let it schedule a successor" % STEPS_MAX)
         if stored and main:
@@ -354,6 +343,7 @@ class Steps:
             if "error" not in work.stored:
                 work.stored["result"] = decode(result.decode())
             attempt.turns[work.name] = attempt.order.add(main=not work.fields["thread"])
+            attempt.note_finished(work.fields)
 
         if not work.fields["thread"]:
             attempt.now = work.stored["finished"]
@@ -377,11 +367,16 @@ class Steps:
         if not work.jobs:
             return
 
+        attempt = work.attempt
         with self.lock:
-            for step in work.attempt.failures.take_canceled(work.jobs[0]):
+            if other := matching.replaced_by(attempt, work.name):
+                self._fail(attempt, DIFFERS, mismatch(attempt, other, 'comes to "%s"' % work.name))
+
+            attempt.patches.note_new_step(work.name, work.jobs[0], attempt.end_of_journal())
+            for step in attempt.failures.take_canceled(work.jobs[0]):
                 self._send(step)
-                work.attempt.canceled.add(step["name"])
-        self._store_choices(work.attempt, work.jobs[0])
+                attempt.canceled.add(step["name"])
+        self._store_choices(attempt, work.jobs[0])
 
     def _send(self, step: Message, result: bytes | None = None) -> Message:
         """Has the leader store a step with its result or its error. That starts the timeout again."""
@@ -411,10 +406,7 @@ class Steps:
             job.new_steps.discard(work)
 
         yield from attempt.order.turn(attempt.turns[work.name], pause)
-        attempt.latest = work.name
-        attempt.expiries.note_return(work.name, work.began, work.use)
-        if "error" in work.stored and work.fields["thread"]:
-            attempt.failures.replayed.add(work.name)
+        work.note_return()
 
     async def _end_tasks(self) -> None:
         attempt = self.attempt
@@ -443,14 +435,16 @@ class Steps:
         if attempt.warnings:
             attempt.unmute()
 
-        if self.worker.stop:  # the runtime stores nothing more
+        differs = (attempt.ending or {}).get("error", {}).get("type") == DIFFERS  # other code may continue the run
+        if differs or self.worker.stop:  # after a stop, the runtime stores nothing more
             return
 
         for step in attempt.failures.take_canceled(None):
             self._send(step)
 
         failure = attempt.failures.conclude(attempt.order.parallel, self._send)
-        has_room = self._store_choices(attempt, attempt.jobs.main, (TRIES, UNCAUGHT, *attempt.expiries.amended))
+        topics = (TRIES, UNCAUGHT, *attempt.expiries.amended, *(attempt.patches.topics() if attempt.ending else ()))
+        has_room = self._store_choices(attempt, attempt.jobs.main, topics)
         if failure and not has_room:
             failure["tries"] = 0  # so the leader counts them
         if failure and "error" not in (attempt.ending or {}):

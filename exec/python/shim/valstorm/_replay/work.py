@@ -38,6 +38,17 @@ class Work:
         self.value: Any = None
         self.jobs = attempt.come_to(name)
 
+    def note_return(self) -> None:
+        """The step has had its turn, and the code gets its result."""
+        attempt = self.attempt
+        attempt.latest = self.name
+        attempt.expiries.note_return(self.name, self.began, self.use)
+
+        if not self.fields["thread"]:
+            attempt.main_turn = max(attempt.main_turn, attempt.turns[self.name])
+        elif "error" in self.stored:
+            attempt.failures.replayed.add(self.name)
+
     def __enter__(self) -> None:
         within.set(self)
         if not asyncio._get_running_loop():  # else the thread runs other tasks meanwhile

@@ -1,0 +1,115 @@
+"""Finds the steps of the code in a journal that other code may have written. Callers hold Steps.lock."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from valstorm._replay.attempt import Attempt
+from valstorm._replay.failures import Message
+from valstorm._replay.patches import Place
+
+DIFFERS = "ReplayDiffers"
+
+UNREPEATABLE = "put clocks, random numbers and what it reads into steps"
+RERUN = "continue this run with: belfry run retry %s --keep-steps"
+
+
+def patched(attempt: Attempt, name: str) -> bool:
+    if attempt.outer():  # no replay comes here
+        return attempt.patches.answers.get(name, True)
+
+    job = attempt.jobs.current()
+    keeps_calls = attempt.spec.get("keeps_calls") and not attempt.spec.get("has_new_steps")
+    has_passed = attempt.next_stored() or _left(attempt, job.last) or keeps_calls
+    return attempt.patches.ask(name, job, place_of(attempt), bool(has_passed))
+
+
+def place_of(attempt: Attempt) -> Place:
+    expected = attempt.next_stored()
+    return Place(attempt.positions[expected["name"]], attempt.finished) if expected else attempt.end_of_journal()
+
+
+def follow_rename(attempt: Attempt, name: str, function: Any) -> str:
+    """A step that is named after a function keeps the name with which its run began."""
+    stored = attempt.spec.get("changes", {}).get("steps", {}).get(name)
+    if not stored:
+        return name
+
+    callee = function if isinstance(function, str) else getattr(getattr(function, "__self__", None), "name", None)
+    if callee != name:
+        return name
+    return attempt.renames.setdefault(name, stored if attempt.has_step(stored) else name)
+
+
+def take(attempt: Attempt, name: str, kind: str, main: bool) -> tuple[Message | None, Message | None]:
+    """Returns the stored step of a name, and the stored step that contradicts the code. Each may be None."""
+    optional = attempt.optional.pop(name, None)
+    stored = optional or attempt.stored.get(name)
+    has_order = main and not optional and name not in attempt.canceled and not (stored and stored.get("thread"))
+
+    expected = attempt.next_stored()
+    if stored and stored["kind"] != kind:
+        return stored, expected or stored
+
+    if has_order and expected and stored is not expected:
+        may_pass = attempt.patches.may_pass(place_of(attempt).position) if stored else _is_announced(attempt, name)
+        if not may_pass:
+            return stored, expected
+        _pass_to(attempt, stored)
+
+    attempt.stored.pop(name, None)
+    attempt.patches.come_to_step()
+    return stored, None
+
+
+def replaced_by(attempt: Attempt, name: str) -> Message | None:
+    """A stored step of an unknown patch that may have done the work of a new step. Steps of threads have no order, so
+    `take` cannot tell."""
+    if not attempt.patches.unknown(place_of(attempt).position) or _is_announced(attempt, name):
+        return None
+    return next((step for step in _left(attempt, 0) if step["name"] in attempt.stored), None)
+
+
+def left_at_return(attempt: Attempt) -> Message | None:
+    return None if attempt.patches.may_pass(place_of(attempt).position) else attempt.next_stored()
+
+
+def mismatch(attempt: Attempt, stored: Message, now: str) -> str:
+    return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, _advice(attempt))
+
+
+def _advice(attempt: Attempt) -> str:
+    spec = attempt.spec
+    rerun = RERUN % spec.get("run")
+    deploy = spec.get("changes", {}).get("deploy")
+    changed = "the code has changed since the run began" + (" (%s)" % deploy if deploy else "")
+
+    if unknown := attempt.patches.unknown(place_of(attempt).position):
+        lost = 'the run has the patch "%s", which this code does not ask for' % unknown[-1]
+        return "%s, and %s: deploy code with that patch and the run's steps, and %s" % (changed, lost, rerun)
+    if not spec.get("task"):
+        return UNREPEATABLE + ", and change the steps that a rerun keeps only under valstorm.patched"
+
+    remedy = 'put the change under if valstorm.patched("NAME"), deploy that, and ' + rerun
+    if deploy:
+        return "%s: %s" % (changed, remedy)
+    return "%s; or if a deploy has changed the steps since the run began, %s" % (UNREPEATABLE, remedy)
+
+
+def _is_announced(attempt: Attempt, name: str) -> bool:
+    return attempt.patches.is_announced(name, place_of(attempt).position, len(attempt.positions))
+
+
+def _left(attempt: Attempt, after: int) -> list[Message]:
+    """The stored steps to which the code has not come, after a turn and after the last step of the main thread."""
+    after = max(after, attempt.main_turn)
+    steps = (*attempt.stored.values(), *attempt.optional.values())
+    return [step for step in steps if attempt.turns[step["name"]] > after]
+
+
+def _pass_to(attempt: Attempt, target: Message | None) -> None:
+    """The passed steps keep their results, since a patch may have moved one that this code has further on."""
+    while (step := attempt.next_stored()) and step is not target:
+        name = step["name"]
+        attempt.optional[name] = attempt.stored.pop(name)
+        attempt.order.returned(attempt.turns[name])
