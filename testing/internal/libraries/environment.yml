@@ -3,6 +3,7 @@
 dependencies:
   - python=3.13
   - aiohttp=3.14
+  - alembic=1.18
   - asyncpg=0.31
   - boto3=1.43
   - celery=5.6

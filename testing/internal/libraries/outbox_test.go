@@ -101,8 +101,10 @@ func TestTheOutboxWorksWithEachDriver(t *testing.T) {
 	a.env = append(a.env, "POSTGRES="+net.JoinHostPort(db.host, db.port), "PGBOUNCER="+startPgBouncer(t, db))
 	a.start()
 	a.apply()
-	a.python("import scenes")
+	a.python("import scenes, unittest; unittest.main('setups')")
 	a.types("belfry audit verify")
+
+	playAlembicGuide(t, a, db)
 }
 
 // startPgBouncer returns the address of a pooler that forgets all state of a session after each transaction.

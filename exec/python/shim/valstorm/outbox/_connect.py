@@ -8,11 +8,10 @@ from importlib import import_module
 from importlib.util import find_spec
 from typing import Any
 
-from valstorm.outbox._databases import URL, Database
+from valstorm.outbox._databases import Database
 from valstorm.outbox._drivers import Asyncpg, Connection, Psycopg, Psycopg2
 from valstorm.outbox._libraries import is_instance
-
-DRIVERS = ("psycopg", "asyncpg", "psycopg2")
+from valstorm.outbox._url import DRIVERS, parts_of, read_with_sqlalchemy
 
 _UNSUPPORTED = "the outbox needs PostgreSQL with psycopg, psycopg2 or asyncpg: use one of them"
 
@@ -38,12 +37,13 @@ class Connector:
         raise RuntimeError(_UNSUPPORTED)
 
     def _to_url(self, url: str) -> Any:
-        parts = URL.fullmatch(url)
-        assert parts  # declare has checked it
-        driver = _choose_driver(parts["driver"])
+        parts = parts_of(url)
+        plain = "postgresql://" + parts["rest"]
+        driver, keywords = read_with_sqlalchemy(url) or (_choose_driver(parts["driver"]), {})
 
         try:
-            connection = import_module(driver).connect("postgresql://" + parts["rest"])
+            connect = import_module(driver).connect
+            connection = connect(**keywords) if keywords else connect(plain)
             return self._loop.run_until_complete(connection) if driver == "asyncpg" else connection
         except Exception as error:  # drivers quote a URL that they cannot parse
             password = (parts["login"] or "").partition(":")[2]

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any, Literal, NamedTuple
 
 from valstorm.outbox._libraries import is_django, is_instance
+from valstorm.outbox._url import parts_of
 
 DATABASES_MAX = 32  # each has a process; exec/wire has the same limit
-
-URL = re.compile(r"postgres(?:ql)?(?:\+(?P<driver>\w+))?://(?P<rest>(?:(?P<login>[^?]*)@)?[^/?]*/?(?P<name>[^?]*).*)")
 
 
 class Database(NamedTuple):
@@ -38,10 +36,7 @@ def declare(database: object) -> None:
 
 def _recognize(database: Any) -> Database:
     if isinstance(database, str):
-        url = URL.fullmatch(database)
-        if not url:
-            raise ValueError("the outbox needs a PostgreSQL URL: write it like postgresql://user@host/database")
-        return Database("url", database, url["name"] or "default")
+        return Database("url", database, parts_of(database)["name"] or "default")
 
     if is_django(database):
         return Database("django", database.alias, database.alias)
