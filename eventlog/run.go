@@ -188,8 +188,16 @@ type Interrupted struct {
 	SharedBy int `json:"shared_by,omitzero"`
 	// WorkerError is the type of the error with which that worker died, such as WorkerCrashed.
 	WorkerError string `json:"worker_error,omitzero"`
+	// Declined is set if the executor's version of a task cannot take the run, which waits for another version.
+	Declined *Declined `json:"declined,omitzero"`
 	// Limited is set if the claim's start under a rate is refunded. It has the next starts without that claim.
 	Limited
+}
+
+// Declined says which versions of a task cannot take a run.
+type Declined struct {
+	Error    string   `json:"error"`    // with which the attempt would have failed: InvalidArguments, NotAsync or ReplayDiffers
+	Versions []string `json:"versions"` // hashes of their code; that of the executor is first
 }
 
 // Interruption is why an attempt was interrupted.

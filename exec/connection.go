@@ -79,6 +79,7 @@ func brief(h wire.Heartbeat) *wire.Heartbeat {
 	if h.App != nil {
 		h.App = new(*h.App)
 		h.App.Tasks = nil
+		h.App.Definitions = nil
 	}
 
 	h.Pack()

@@ -139,6 +139,7 @@ func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
 	if epoch == 0 && answer.App != nil {
 		answer.Attempts = nil
 		answer.Progress = nil
+		answer.App = answer.App.Page(m.DefinitionsFrom)
 	} else {
 		answer = brief(*answer)
 	}

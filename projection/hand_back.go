@@ -66,7 +66,7 @@ func (job *Job) undoClaim() {
 
 	if r.Attempts() == 0 {
 		job.FirstClaimed = 0
-		*r = Execution{Attempt: r.Attempt, UnstartedClaims: r.UnstartedClaims, Claimed: r.Claimed}
+		*r = Execution{Attempt: r.Attempt, UnstartedClaims: r.UnstartedClaims, Claimed: r.Claimed, Declined: r.Declined}
 		return
 	}
 

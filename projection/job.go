@@ -168,6 +168,9 @@ type Execution struct {
 	UnstartedClaims int        `json:"unstarted_claims" cbor:"40,keyasint,omitempty"`
 	Undo            *ClaimUndo `json:"undo" cbor:"41,keyasint,omitempty"` // of the open claim
 
+	// Declined is the last decline since an attempt has ended or the item has changed. Its value never changes.
+	Declined *eventlog.Declined `json:"declined,omitzero" cbor:"93,keyasint,omitempty"`
+
 	// FormerUser is the current_user of a run that had begun before its hand-over. Its value never changes.
 	FormerUser *eventlog.FormerUser `json:"former_user,omitzero" cbor:"43,keyasint,omitempty"`
 
@@ -281,6 +284,9 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 	case *eventlog.Updated:
 		_ = d.Apply(job.Live) // a field that cannot be read stays as it was: a fold never refuses
 		job.specChanged(e)
+		if r := job.Live.Run; r != nil {
+			r.Declined = nil
+		}
 	case *eventlog.Claimed:
 		job.claimed(e, d, seq)
 	case *eventlog.Interrupted:
@@ -435,6 +441,10 @@ func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
 }
 
 func (job *Job) interrupted(e *eventlog.Event, d *eventlog.Interrupted) {
+	if d.Declined != nil {
+		job.run().Declined = d.Declined
+	}
+
 	if d.Unstarted {
 		job.undoClaim()
 		return
@@ -468,6 +478,7 @@ func (job *Job) ended(ended eventlog.Ended, failure *eventlog.Error) {
 	r := job.run()
 	r.Open, r.Ended, r.Error, r.RetryAt, r.Expires = false, ended, failure, 0, 0
 	r.Undo = nil
+	r.Declined = nil
 	r.noteError(failure)
 	if ended.Started != 0 && ended.Finished != 0 {
 		job.Took = uint32(min(eventlog.Time(job.Took)+max(ended.Finished-ended.Started, 1), math.MaxUint32))

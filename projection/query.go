@@ -3,6 +3,7 @@ package projection
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 )
@@ -24,6 +25,16 @@ func (s *State) Superusers() int {
 		}
 	}
 	return n
+}
+
+// HasDeleted says whether a record that is deleted now had this name. It reads all deletions.
+func (s *State) HasDeleted(entity eventlog.Entity, name string) bool {
+	for key, d := range s.deleted.inMemory() {
+		if d.Name == name && strings.HasPrefix(key, entityKey(entity, "")) {
+			return true
+		}
+	}
+	return false
 }
 
 // Deletion is the last event of a record that is deleted now; zero for any other.

@@ -214,6 +214,11 @@ func fold(r Record, e *eventlog.Event, seq uint64) {
 		m.ModifiedDate, m.ModifiedBy = e.Time, e.Actor
 	}
 	r.apply(e)
+
+	// Belfry creates the function of a task at its first send. The user who applies it takes its place, also for an outbox.
+	if f, ok := r.(*Function); ok && f.CreatedBy == eventlog.System && f.IsTask() && f.Applied != nil {
+		f.CreatedBy = e.Actor
+	}
 }
 
 // RecordFromLog folds the events of one record, oldest first, each with the sequence of

@@ -1,40 +1,33 @@
 package python
 
 import (
-	"cmp"
 	"log/slog"
 	"slices"
 	"strings"
+
+	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
 // appDescription is what an executor needs of Application.describe in shim/valstorm/_application.py.
 type appDescription struct {
-	Tasks []struct {
-		Name       string `json:"name"`
-		Builtin    bool   `json:"builtin"`
-		Redelivers bool   `json:"redelivers"`
-		Settings   struct {
-			Pool string `json:"pool"`
-		} `json:"settings"`
-	} `json:"tasks"`
-	Pools    []string `json:"pools"`
-	Workers  int      `json:"workers"`
-	Warnings []string `json:"warnings"`
+	Tasks    []wire.Task `json:"tasks"`
+	CodeHash string      `json:"code_hash"`
+	Pools    []string    `json:"pools"`
+	Workers  int         `json:"workers"`
+	Warnings []string    `json:"warnings"`
 }
 
 // offer returns what the executor tells the nodes.
 func (d *appDescription) offer(cfg AppConfig) *wire.App {
-	var names []string
-	for _, task := range d.Tasks {
-		names = append(names, task.Name)
+	offer := &wire.App{Module: cfg.Module, Pools: d.Pools}
+	if len(cfg.Pools) > 0 {
+		offer.Pools = cfg.Pools
 	}
 
-	if len(cfg.Pools) > 0 {
-		return wire.NewApp(cfg.Module, cfg.Pools, names)
-	}
-	return wire.NewApp(cfg.Module, d.Pools, names)
+	offer.Define(d.Tasks, d.CodeHash)
+	return offer
 }
 
 // redelivers says whether a task wants to run again after a crash.
@@ -54,7 +47,9 @@ func (d *appDescription) unserved(served []string) (pools []string) {
 	}
 
 	for _, task := range d.Tasks {
-		pool := cmp.Or(task.Settings.Pool, "default")
+		pool := "default"
+		_ = json.Unmarshal(task.Settings["pool"], &pool) // it may be missing
+
 		if !task.Builtin && pool != wire.AbortPool && !slices.Contains(served, pool) {
 			pools = append(pools, pool)
 		}

@@ -127,9 +127,10 @@ func (g *generation) errorOf(f appFailure, what, remedy string) error {
 	return &appError{fmt.Sprintf("%s (%s): %s", what, cause, remedy), strings.TrimSpace(g.mask.errorText(f.Traceback))}
 }
 
-func (g *generation) has(task string) bool {
-	_, found := slices.BinarySearch(g.offer.Tasks, task)
-	return found
+// has says whether this import has the task of an attempt, in the version that the leader expects.
+func (g *generation) has(spec *wire.RunSpec) bool {
+	_, found := slices.BinarySearch(g.offer.Tasks, spec.Task)
+	return found && (spec.AppDigest == "" || spec.AppDigest == g.offer.Digest)
 }
 
 // close kills the workers that are left, and lets the application stop.

@@ -24,8 +24,8 @@ func (a *App) Check(context.Context, wire.Check) (wire.Checked, error) {
 
 // Run executes one attempt of a task; see exec.Runtime. The timeout begins once a worker is ready.
 //
-// An attempt that no worker has got is handed back, since a lost one may not be repeated. That includes a task that the
-// application does not have: the leader may have claimed it just before a reload.
+// An attempt that no worker has got is handed back, since a lost one may not be repeated. That includes one that the leader
+// has claimed for the code before a reload.
 func (a *App) Run(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) wire.Outcome {
 	if spec.Task == "" || spec.Code != "" || spec.Files != "" || spec.Lock != "" {
 		o := failed(errorInternal, errOnlyTasks.Error())
@@ -74,7 +74,7 @@ func (a *App) workerFor(ctx context.Context, spec *wire.RunSpec) (_ appWorker, f
 		case err != nil:
 			a.noteFailedStart(ctx, err)
 			return w, false
-		case !w.generation.has(spec.Task):
+		case !w.generation.has(spec):
 			a.workers.put(w)
 			return w, false
 		case w.runs > 0 && spec.MemoryLimit > 0 && memoryOf(w.proc.id()) > spec.MemoryLimit/2: // earlier runs have left that

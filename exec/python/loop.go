@@ -65,7 +65,7 @@ func allowedFiles(wanted int) int {
 func (a *App) runOnLoop(ctx context.Context, spec *wire.RunSpec, do exec.Callbacks) wire.Outcome {
 	key := workerKey{level: LevelNone, memory: spec.MemoryLimit, runs: spec.RunsPerWorker}
 
-	for g := a.workers.generation(); g.has(spec.Task); g = a.workers.generation() {
+	for g := a.workers.generation(); g.has(spec); g = a.workers.generation() {
 		o, err := a.loops.run(ctx, loopKey{key, g}, spec, do)
 		if err == nil {
 			return o

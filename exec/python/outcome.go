@@ -39,6 +39,8 @@ const (
 	errorExit = "SystemExit"
 	// errorLineBytesMax bounds the line of output that is shown in an error, so that a command has space, too.
 	errorLineBytesMax = 1 << 10
+	// unfitVersionsMax is more than a leader names in one run.
+	unfitVersionsMax = 32
 )
 
 func failed(kind, message string) wire.Outcome {
@@ -115,6 +117,9 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 			},
 		}
 		o.Recorded = answer.Recorded
+		for _, id := range answer.UnfitVersions[:min(len(answer.UnfitVersions), unfitVersionsMax)] {
+			o.UnfitVersions = append(o.UnfitVersions, cut(id, errorTypeBytesMax))
+		}
 		if slices.Contains([]wire.Snooze{wire.SnoozeGroup, wire.SnoozeLimit, wire.SnoozeRun}, answer.Snooze) {
 			o.Snooze = answer.Snooze
 		}

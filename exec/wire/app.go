@@ -32,7 +32,10 @@ type App struct {
 	Pools  []string `json:"pools"`  // from which the executor takes tasks
 	// Tasks has their names, sorted. Only the answer to an Ask has them.
 	Tasks []string `json:"tasks,omitzero"`
-	// Digest changes with Tasks. Each node then sends an Ask.
+	// Definitions replace Tasks in the answer to an Ask with DefinitionsFrom. MoreDefinitions says that some did not fit.
+	Definitions     []Task `json:"definitions,omitzero"`
+	MoreDefinitions bool   `json:"more_definitions,omitzero"`
+	// Digest changes with the tasks and the code of the application. Each node then sends an Ask.
 	Digest string `json:"digest"`
 
 	OutboxProblems []OutboxProblem `json:"outbox_problems,omitzero"`

@@ -112,6 +112,9 @@ type Outcome struct {
 	Recorded bool `json:"recorded,omitzero"`
 	// Redeliver says that a task has crashed, and that its application wants it to run again, whatever `retry` says.
 	Redeliver bool `json:"redeliver,omitzero"`
+	// UnfitVersions is set if a Failed task has not begun, because only one of RunSpec.OtherVersions may take the run. It has
+	// RunSpec.AppDigest, and then the ids of the others that cannot.
+	UnfitVersions []string `json:"unfit_versions,omitzero"`
 	// Tries is how often the Steps have failed, if the worker counts that for concurrent steps. It then decides on the retry and
 	// its backoff, in place of the failures of the run.
 	Tries int `json:"tries,omitzero"`
@@ -130,10 +133,10 @@ type Outcome struct {
 	Signaled bool `json:"signaled,omitzero"`
 }
 
-// Unstarted says that the attempt is handed back, and none of its code has run. Code that runs while it is loaded has a
-// Sandbox and no Started.
+// Unstarted says that the attempt is handed back or declined, and none of its code has run. Code that runs while it is loaded
+// has a Sandbox and no Started.
 func (o *Outcome) Unstarted() bool {
-	return o.Kind == HandedBack && o.Started.IsZero() && o.Sandbox == ""
+	return o.Kind == HandedBack && o.Started.IsZero() && o.Sandbox == "" || len(o.UnfitVersions) > 0
 }
 
 // Error is why an attempt failed.

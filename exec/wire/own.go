@@ -63,7 +63,7 @@ func (s *RunSpec) Like(other *RunSpec) bool {
 		slices.Equal(s.Env, other.Env) && s.Rehearsal == other.Rehearsal && s.Shared == other.Shared && s.Slots == other.Slots &&
 		s.RunsPerWorker == other.RunsPerWorker &&
 		slices.Equal(s.RetryOn, other.RetryOn) && slices.Equal(s.NoRetryOn, other.NoRetryOn) && bytes.Equal(s.Failure, other.Failure) &&
-		s.MayRedeliver == other.MayRedeliver &&
+		s.MayRedeliver == other.MayRedeliver && s.AppDigest == other.AppDigest && slices.Equal(s.OtherVersions, other.OtherVersions) &&
 		s.KeepWorker == other.KeepWorker && s.StepTries == other.StepTries && s.KillAfterMS == other.KillAfterMS &&
 		s.Limit == other.Limit && s.Recalled == other.Recalled && s.EncryptsResults == other.EncryptsResults && slices.Equal(s.Secrets, other.Secrets)
 }

@@ -50,7 +50,7 @@ func (c FinishAttempt) handBack(state *projection.State, job *projection.Job) []
 	h := handBack{by: c.By, state: state, job: job}
 	h.add(job, &eventlog.Interrupted{
 		RunAttempt: attemptOf(job), Reason: eventlog.InterruptionHandedBack,
-		Unstarted: true, Recalled: c.Recalled, Limited: state.Refund(job),
+		Unstarted: true, Recalled: c.Recalled, Declined: c.Declined, Limited: state.Refund(job),
 	})
 	waitsUnderKey := job.Kind == projection.KindItem && job.Key != "" && job.Live.Run.Attempts() == 1
 

@@ -75,7 +75,7 @@ func (c outboxItem) decide(state *projection.State) ([]eventlog.Event, error) {
 func (c outboxItem) user(state *projection.State) (string, error) {
 	item := c.create.Item()
 	name := item.Function.ID + item.Function.Name
-	f := state.FunctionByRef(name, item.Function.ID != "")
+	f := sentFunction(state, item.Function)
 
 	switch {
 	case f == nil && name != "":
@@ -86,9 +86,14 @@ func (c outboxItem) user(state *projection.State) (string, error) {
 		return "", api.Errorf(api.Forbidden, "running_user", "a job from an outbox runs as the creator of its function: leave running_user out")
 	}
 
-	user := state.UserOrSuccessor(f.CreatedBy)
+	creator := creatorOfTask(state, f)
+	if creator == "" {
+		return "", api.Errorf(api.NotFound, "function", "the application of %s was never applied, so the job has no user: run belfry apply in its project", show(name))
+	}
+
+	user := state.UserOrSuccessor(creator)
 	if user == "" {
-		return "", api.Errorf(api.UnknownUser, "", "%s has created the function %s, and was deleted without a successor: create that user again", f.CreatedBy, show(f.Name))
+		return "", api.Errorf(api.UnknownUser, "", "%s has created the function %s, and was deleted without a successor: create that user again", creator, show(f.Name))
 	}
 	return user, nil
 }

@@ -95,6 +95,8 @@ type Reported struct {
 	Recorded bool
 	// Redeliver is that of wire.Outcome.
 	Redeliver bool
+	// Declined is that of eventlog.Interrupted.
+	Declined *eventlog.Declined
 	// Tries is how often the steps in Trying have failed; 0 leaves the count to the run.
 	Tries int
 	// RetryAfterMS is how long the code wants to wait for the next attempt; 0 leaves that to the
@@ -266,7 +268,7 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 		if noRetry {
 			return &eventlog.Canceled{RunAttempt: head, Ended: ended, Reason: reasonTriggerDeleted}
 		}
-		return &eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack}
+		return &eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack, Declined: c.Declined}
 	default: // EndedLost
 		return c.lost(job, state, noRetry)
 	}

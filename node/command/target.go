@@ -53,7 +53,7 @@ func resolveTarget(state *projection.State, function, automation *eventlog.Ref, 
 }
 
 func functionRef(state *projection.State, field string, ref eventlog.Ref) (eventlog.Ref, error) {
-	f := state.FunctionByRef(ref.ID+ref.Name, ref.ID != "")
+	f := sentFunction(state, ref)
 	if f == nil {
 		return ref, api.Errorf(api.NotFound, field, "there is no function %s: see function.list", show(ref.ID+ref.Name))
 	}

@@ -60,7 +60,11 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 		explainDrain(name, poolOf(job, p.state.FunctionOf(job)), a)
 	case api.HeldNoExecutor, api.HeldOldExecutor:
 		f := p.state.FunctionOf(job)
-		explainNoExecutor(p, f, poolOf(job, f), a)
+		if held.Error != "" && held.Error == p.live.AwaitedVersion(job, f) {
+			explainAwaitedVersion(held.Error, a)
+		} else {
+			explainNoExecutor(p, f, poolOf(job, f), a)
+		}
 	case api.HeldSecretsKey:
 		a.Message = "a secret of the function cannot be decrypted; set it again, or bring back secrets.key"
 		a.Remedy = "belfry secret list"

@@ -30,6 +30,12 @@ func explainMissingTask(p *present, f *projection.Function, pool string, a *api.
 	a.Remedy = startExecutor + shellQuote(pool) + " --app " + shellQuote(app)
 }
 
+func explainAwaitedVersion(awaited string, a *api.Attention) {
+	a.Message = awaited + "; install that version for the pool and reload, or finish the deploy with belfry apply"
+	a.Detail = "" // it would repeat the message
+	a.Remedy = "belfry cluster reload"
+}
+
 // missingTask says whether the task or the pool is missing, given that no executor has both. It is "" for stored code.
 func (p *present) missingTask(f *projection.Function, pool string) string {
 	switch {

@@ -40,7 +40,7 @@ func (s *sample) isEstimate() bool { return s.mixed && s.count > 1 }
 
 // sampler bounds how many runs of a backlog are read. A class whose runs all wait for the same reason needs one sample.
 type sampler struct {
-	grouped map[string]bool // the functions whose limit has groups
+	grouped map[string]bool // the functions whose limit has groups, or whose task has several versions
 	queues  bool            // some rule has one_at_a_time
 	classes map[class]*sampled
 	samples []*sample
@@ -53,12 +53,18 @@ type sampled struct {
 	runs   int
 }
 
-func newSampler(st *projection.State) *sampler {
+func newSampler(p *present) *sampler {
+	st := p.state
 	s := &sampler{grouped: map[string]bool{}, classes: map[class]*sampled{}}
 	for _, r := range st.Records(eventlog.EntityLimit) {
 		l := r.(*projection.Limit)
 		for _, f := range l.Functions {
 			s.grouped[f.ID] = l.GroupBy != ""
+		}
+	}
+	for _, r := range st.Records(eventlog.EntityFunction) {
+		if f := r.(*projection.Function); p.live.HasVersions(f) {
+			s.grouped[f.ID] = true
 		}
 	}
 	for _, r := range st.Rules() {
@@ -96,7 +102,7 @@ func (s *sampler) isFull(of *sampled) bool {
 // findOverdue lists the overdue runs that are blocked, by function and cause.
 func (s *survey) findOverdue(ctx context.Context) error {
 	var runs *sampler
-	if err := s.reader.scheduler.Look(func(st *projection.State) { runs = newSampler(st) }); err != nil {
+	if err := s.reader.scheduler.Look(func(st *projection.State) { runs = newSampler(s.reader.present(st)) }); err != nil {
 		return err
 	}
 	for _, sampleIndex := range []func(*snapshot, *sampler){s.sampleOverdue, s.sampleSnoozed} {

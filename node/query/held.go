@@ -101,6 +101,9 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	if f != nil && !p.live.For(f).Serves(poolOf(job, f)) {
 		return &api.Held{Reason: api.HeldNoExecutor, Error: p.missingTask(f, poolOf(job, f))}
 	}
+	if awaited := p.live.AwaitedVersion(job, f); awaited != "" {
+		return &api.Held{Reason: api.HeldNoExecutor, Error: awaited}
+	}
 	if f != nil && p.live.For(f).TooOld(poolOf(job, f), job, p.state) {
 		return &api.Held{Reason: api.HeldOldExecutor}
 	}

@@ -11,12 +11,14 @@ import (
 
 // application is what this node knows of the application that an executor runs.
 type application struct {
-	module string
-	pools  []string
-	digest string   // in the last heartbeat
-	tasks  []string // sorted; nil while they are outdated
+	module  string
+	pools   []string
+	digest  string   // in the last heartbeat
+	tasks   []string // sorted; nil while they are outdated
+	catalog catalog  // likewise
 
-	outdated bool // the executor has not sent the tasks of this digest yet
+	changed  time.Time // when this node first heard the digest
+	outdated bool      // the executor has not sent the tasks of this digest yet
 	asking   bool
 	checkAt  time.Time // see checkApplications; zero after the check
 
@@ -91,28 +93,12 @@ func (d *dispatcher) hearApp(e *executor, app *wire.App) {
 
 	if e.app.digest != app.Digest {
 		e.app.digest = app.Digest
+		e.app.changed = time.Now()
 		e.app.tasks = nil
+		e.app.catalog = nil
 		e.app.outdated = true
 	}
 	if e.app.outdated && !e.app.asking {
 		d.askForTasks(e)
 	}
-}
-
-// askForTasks names no epoch, so standbys can ask, too. After a failure, the next heartbeat repeats the question.
-func (d *dispatcher) askForTasks(e *executor) {
-	e.app.asking = true
-
-	question := wire.Ask{Owner: d.cfg.Node, Stream: d.cfg.Stream, Incarnation: e.id.incarnation}
-	d.request(e, question, func(answer wire.Heartbeat, err error) {
-		e.app.asking = false
-		if err != nil || answer.App == nil || answer.App.Digest != e.app.digest {
-			return
-		}
-
-		e.app.tasks = answer.App.Tasks
-		e.app.outdated = false
-		e.app.checkAt = time.Now().Add(applyTime)
-		d.decider.ready.Unpark()
-	})
 }

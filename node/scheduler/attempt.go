@@ -26,7 +26,8 @@ type attempt struct {
 	function *projection.Function
 	user     *projection.User
 	// envNames are the names that its patterns matched when it was sent. A deleted name matches no longer.
-	envNames []string
+	envNames  []string
+	appDigest string // see wire.RunSpec
 	// progress is from the last heartbeat, for an attempt that ends without a report.
 	progress *eventlog.Progress
 	// answers belongs to the loop, in which commands and their views run.

@@ -90,8 +90,15 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 	d.stats.Examined.Add(1)
 	next = d.limitPrefetch(next)
 
+	unfit, waits := d.unfitExecutors(next, now)
+	if waits {
+		queue.ParkRun(next)
+		d.decider.holds++
+		return true
+	}
+
 	needs := needsOf(d.decider.state, next.Due)
-	passedOver := d.executors.unprepared(next.Due)
+	passedOver := append(unfit, d.executors.unprepared(next.Due)...)
 	if needs.steps {
 		passedOver = append(passedOver, d.executors.withoutUnmasking(pool, next.Due)...)
 	}
@@ -148,7 +155,9 @@ func (d *dispatcher) claimJob(next fair.Choice, e *executor, at eventlog.Time, n
 	}
 	n, err := d.decider.decide(command.ClaimJob{By: by, ID: next.ID, Executor: e.id.name, Incarnation: e.id.incarnation, Pool: next.Pool, Group: next.Group})
 	if job := d.decider.state.Job(next.ID); n > 0 && job.Status == projection.Processing {
-		e.add(d.attempts.begin(job), next.Slots, now)
+		a := d.attempts.begin(job)
+		a.appDigest = e.app.digest
+		e.add(a, next.Slots, now)
 	}
 	return err
 }

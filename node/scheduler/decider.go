@@ -20,6 +20,8 @@ type decider struct {
 	stats    *Stats
 	ids      *idSource
 	rulebook *command.Rulebook
+	// executors is executors.byName, which the dispatcher writes. The first send of a task needs their definitions.
+	executors map[string]*executor
 
 	// mu guards all fields below, and what they have. The loop writes, readers share.
 	mu           sync.RWMutex
@@ -51,7 +53,7 @@ type decider struct {
 func newDecider(cfg *Config, stats *Stats, ids *idSource) *decider {
 	state := projection.NewState()
 	return &decider{
-		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site},
+		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site}, executors: map[string]*executor{},
 		state: state, checkpoints: checkpoints{changed: make(chan struct{})}, ready: fair.New(state), watchers: runWatchers{},
 		clock: clockWatch{cfg: cfg, stats: stats}, leadership: newLeadership(cfg), deferred: deferredTriggers{},
 	}
@@ -102,6 +104,10 @@ func (d *decider) decide(c command.Command) (events int, err error) {
 
 // result is decide for a caller.
 func (d *decider) result(c command.Command) Result {
+	if err := d.registerTask(c); err != nil {
+		return Result{Err: err}
+	}
+
 	events, err := d.runCommand(c)
 	if err != nil {
 		d.stats.Refusals.Add(1)

@@ -103,10 +103,10 @@ func (e *executor) sendHeartbeats() {
 }
 
 // heartbeat encodes the present heartbeat. The caller holds mu.
-func (e *executor) heartbeat() []byte { return e.describe(false) }
+func (e *executor) heartbeat() []byte { return e.describe(nil) }
 
 // describe lists the tasks only in an answer.
-func (e *executor) describe(isAnswer bool) []byte {
+func (e *executor) describe(question *wire.Ask) []byte {
 	a := wire.Heartbeat{
 		Version: wire.Version, Name: e.name, Incarnation: e.incarnation, Pool: "default", Slots: max(1, e.slots),
 		Windows: map[string]int{"local": e.slots, "n1": e.slots, "n2": e.slots}, Reconnects: e.reconnects, Secrets: e.knowsSecrets.Load(),
@@ -117,9 +117,10 @@ func (e *executor) describe(isAnswer bool) []byte {
 	}
 	if e.app != nil {
 		a.Pool = wire.AppPool
-		a.App = new(*e.app)
-		if !isAnswer {
-			a.App.Tasks = nil
+		a.App = e.app.Page(nil)
+		a.App.Tasks = nil
+		if question != nil {
+			a.App = e.app.Page(question.DefinitionsFrom)
 		}
 	}
 	if e.changeHeartbeat != nil {
@@ -135,7 +136,7 @@ func (e *executor) ask(body []byte) {
 	_ = json.Unmarshal(body, &a)
 	e.mu.Lock()
 	e.questions = append(e.questions, a)
-	answer := e.describe(true)
+	answer := e.describe(&a)
 	unanswered := e.unanswered
 	e.unanswered = max(0, unanswered-1)
 	e.mu.Unlock()

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -86,6 +87,11 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	if !t.cfg.keepsWorkIDs() {
 		spec.WorkID = ""
 	}
+	if a.function.IsTask() {
+		a.appDigest = cmp.Or(a.appDigest, e.app.digest) // a former leader has claimed it
+		spec.AppDigest = a.appDigest
+		spec.OtherVersions = t.executors.otherVersions(job, a.function, a.appDigest)
+	}
 	spec.Link = t.cfg.Site + "/runs/" + a.run
 	if l := t.decider.state.LimitOf(job.Target); l != nil {
 		spec.Limit = l.ID
@@ -131,6 +137,9 @@ func bytesInBatch(s *wire.RunSpec) int {
 		for _, name := range names {
 			bytes += len(name) + len(`"",`)
 		}
+	}
+	for _, version := range s.OtherVersions {
+		bytes += 2*len(version.Signature) + specBytes // with escapes
 	}
 	for _, secret := range s.Secrets {
 		bytes += len(`{"name":"","value":"","plain":true},`) + len(secret.Name) + len(secret.Error) + len(`\u0000`)*len(secret.Value)

@@ -83,6 +83,7 @@ func (d *dispatcher) status() Status {
 	for name := range d.decider.ready.Pools() {
 		st.countReady(d.decider.ready.Ready(name))
 	}
+	st.countReady(d.decider.ready.ParkedRuns)
 	for _, runs := range d.decider.ready.Parked() {
 		st.countReady(runs)
 	}

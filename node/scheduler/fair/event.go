@@ -13,7 +13,7 @@ import (
 // Applied follows an event that the state has folded. The state itself removes the runs that an event has changed: see
 // projection.Holder.
 func (q *Queue) Applied(e *eventlog.Event) {
-	if len(q.flows) == 0 {
+	if len(q.flows) == 0 && len(q.parkedRuns) == 0 {
 		return // a standby
 	}
 	now := max(q.now, e.Time)
@@ -30,6 +30,7 @@ func (q *Queue) Applied(e *eventlog.Event) {
 			q.catchUp(now)
 			q.rebuild(q.flows[q.ownerOf(e.Subject)])
 			q.rebuild(q.flows[callsOf(e.Subject)])
+			q.UnparkRuns()
 		}
 	case eventlog.EntityCluster: // a drain may have ended
 		q.Unpark()

@@ -38,6 +38,7 @@ type Queue struct {
 	linesAside   []*node
 	classesAside []*entry
 	parked       map[*line]struct{} // see Park
+	parkedRuns   []*projection.Due  // see ParkRun
 	turn         uint64
 	now          eventlog.Time
 	stalled      bool // see Advance
@@ -68,6 +69,7 @@ func (q *Queue) adopt(job *projection.Job) {
 
 // Clear returns all jobs to the state, and forgets the open attempts.
 func (q *Queue) Clear() {
+	q.UnparkRuns()
 	for _, f := range q.flows {
 		f.dissolve()
 	}

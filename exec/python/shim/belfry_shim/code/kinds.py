@@ -11,6 +11,14 @@ from valstorm.models import User
 Message = dict[str, Any]
 
 
+class Declined(Exception):
+    """Leaves a run to another version of its task, before any hook. `unfit` has the versions that cannot take it."""
+
+    def __init__(self, cause: str, unfit: list[str]) -> None:
+        error = {"type": cause, "message": "this version of the task cannot take the run"}
+        self.outcome = {"error": error, "final": True, "unfit_versions": unfit}
+
+
 class Job(Protocol):
     """A stored function or a task."""
 
@@ -26,7 +34,7 @@ class Job(Protocol):
         """Needs a loaded job."""
 
     def bind(self, spec: Message) -> Callable[[], Any]:
-        """Returns the call for a run. It takes the data out of the spec."""
+        """Returns the call for a run, or raises Declined. It takes the data out of the spec."""
 
     def check_exit(self, error: SystemExit) -> None:
         """Raises if sys.exit counts as a crash."""

@@ -52,6 +52,9 @@ class Scope:
         if stop is TimedOut:  # whatever the code has made of its exception
             done = {"error": {"type": "Timeout", "message": stop.__doc__}, "steps": done.get("steps")}
 
+        if _attempt.is_left_to_other_version(done):
+            return
+
         if stop is Canceled or "error" not in done or not _sentry_support.is_active():
             for error in errors:
                 self._job.excepthook(error)

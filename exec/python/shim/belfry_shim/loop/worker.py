@@ -23,7 +23,7 @@ from valstorm import _attempt, _host, _json, _sentry_support, _steps
 from valstorm._run import current, run as valstorm_run
 from valstorm._stop import Canceled, TimedOut
 
-from belfry_shim.code.kinds import Code, Job, take_user
+from belfry_shim.code.kinds import Code, Declined, Job, take_user
 from belfry_shim.code.scope import Scope
 from belfry_shim.loop.channel import Message, Questions, RunChannel
 from belfry_shim.loop.monitor import Monitor, awaits_of
@@ -254,11 +254,13 @@ class LoopWorker:
         if self._load_error:
             run.answer["retired"] = "failure"
             raise self._load_error.with_traceback(self._load_traceback)
+
+        call = job.bind(run.spec)
         if not job.is_async:
             raise _attempt.mark_final(NotAsync(job.name))
 
         try:
-            return await _attempt.acall(job.bind(run.spec), run.hooks, partial(cancel_rest_of_gather, run))
+            return await _attempt.acall(call, run.hooks, partial(cancel_rest_of_gather, run))
         except SystemExit as error:
             job.check_exit(error)
             raise
@@ -272,6 +274,8 @@ class LoopWorker:
 
         if run.stop and isinstance(error, asyncio.CancelledError):
             error = run.stop(run.stop.__doc__).with_traceback(error.__traceback__)
+        elif isinstance(error, Declined):
+            run.done = error.outcome
         else:
             run.answer["stderr"] = outcome.captured(error)
             run.done = {**self._code.describe(error), **_attempt.outcome_of(error)}

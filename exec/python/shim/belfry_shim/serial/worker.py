@@ -13,7 +13,7 @@ from valstorm._run import run
 from valstorm._steps import is_failed_step
 from valstorm._stop import Canceled, TimedOut
 
-from belfry_shim.code.kinds import take_user
+from belfry_shim.code.kinds import Declined, take_user
 from belfry_shim.code.scope import Scope
 from belfry_shim.process import outcome
 from belfry_shim.process.imported import now
@@ -182,6 +182,8 @@ class Worker:
             self.life.disarm()
             if _attempt.completes(error):
                 result = b"null"
+            elif isinstance(error, Declined):
+                done = error.outcome
             elif not isinstance(error, Leave):
                 done = self.failure(error, is_failed_step(error))
 

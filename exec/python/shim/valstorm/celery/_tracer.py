@@ -23,7 +23,7 @@ from valstorm._run import run
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, request_of
-from valstorm.celery._retries import WORK_ID, Retries
+from valstorm.celery._retries import WORK_ID, Retries, latest_message
 from valstorm.celery._revoke import has_marker, is_revoked
 from valstorm.celery._soft_limit import SoftLimit
 from valstorm.client._request import Record
@@ -60,9 +60,16 @@ class Tracer:
         self._app = worker.app
         self._soft_limit = SoftLimit()
 
+    def arguments_of(self, name: str, data: Record) -> tuple[list[Any], Record]:
+        """Returns those that `run` would pass."""
+        _check_origin(data)
+
+        latest, _ = latest_message(data, run._spec.get("steps", []), run.id)
+        request = request_of(self._app, name, latest, run.id)
+        return request["args"], request["kwargs"]
+
     def run(self, name: str, data: Record) -> Any:
-        if run.data_from in ARGUMENTS_ONLY and ENVELOPE in data:
-            raise TypeError("the data of a rule's message, call() or schedule() may not contain _celery: remove it")
+        _check_origin(data)
 
         task = self._app.tasks[name]
         retries = Retries(data)
@@ -146,6 +153,11 @@ class Tracer:
         received = Request(message, app=self._app, task=task, hostname=self._worker.hostname, decoded=True)
         signals.task_received.send(sender=self._worker, request=received)
         request.update(received.request_dict)
+
+
+def _check_origin(data: Record) -> None:
+    if run.data_from in ARGUMENTS_ONLY and ENVELOPE in data:
+        raise TypeError("the data of a rule's message, call() or schedule() may not contain _celery: remove it")
 
 
 def _is_about_result(error: Any) -> bool:

@@ -1,0 +1,56 @@
+package scheduler
+
+import (
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+)
+
+// registerTask creates the function of a task that a command is the first to send. It returns nil if the command should
+// be decided as usual, with or without that function.
+func (d *decider) registerTask(c command.Command) error {
+	name, mayRefuse := command.UnknownTask(d.state, c)
+	if name == "" {
+		return nil
+	}
+
+	e := d.newestWith(name)
+	if e == nil {
+		if mayRefuse && d.anyLearning() {
+			return api.Errorf(api.Unavailable, "", "an executor has just loaded new code, which may have the task %.200q: try again; nothing was stored", name)
+		}
+		return nil
+	}
+
+	newID := func(entity eventlog.Entity) string { return api.Prefix(string(entity)) + d.ids.ULID(d.cfg.Clock()) }
+	events, err := d.decide(command.RegisterTask{
+		By: d.system(), Name: name, App: e.app.module, Tasks: e.app.catalog, Send: c, NewID: newID,
+	})
+	if events > 0 {
+		d.cfg.Logger.Info("a task was sent before belfry apply, so its function has the settings in its code", "task", name, "executor", e.id.name)
+	}
+
+	if mayRefuse || d.stale {
+		return err
+	}
+	return nil
+}
+
+// newestWith returns the executor with a task that has loaded its code last, or nil.
+func (d *decider) newestWith(task string) (newest *executor) {
+	for _, e := range d.executors {
+		if e.app.catalog[task] != nil && (newest == nil || e.app.changed.After(newest.app.changed)) {
+			newest = e
+		}
+	}
+	return newest
+}
+
+func (d *decider) anyLearning() bool {
+	for _, e := range d.executors {
+		if e.isLearning(d.cfg) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,135 @@
+package scheduler_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/projection"
+)
+
+func (h *harness) serveTasks(tasks ...wire.Task) *executor {
+	e := h.startExecutor("app", "i1", 1, succeed(time.Second), func(e *executor) { e.define("default", "", tasks...) })
+	h.t.Cleanup(e.kill)
+	time.Sleep(time.Second)
+	return e
+}
+
+func (h *harness) refusalOf(c command.Command) error {
+	h.t.Helper()
+	answer, err := h.Do(h.t.Context(), scheduler.Request{Commands: []command.Command{c}})
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return answer.Results[0].Err
+}
+
+// wantRegistered compares the sorted names of the functions that Belfry has created.
+func (h *harness) wantRegistered(want ...string) {
+	h.t.Helper()
+	var got []string
+	h.see(func(s *projection.State) {
+		for _, r := range s.Records(eventlog.EntityFunction) {
+			if r.Header().CreatedBy == eventlog.System {
+				got = append(got, r.Header().Name)
+			}
+		}
+	})
+
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
+		h.t.Errorf("Belfry has created the functions %q, want %q", got, want)
+	}
+}
+
+func TestTheFirstSendCreatesAFunctionWithItsLimitAndItsHandlers(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		settings := api.Fields{"timeout": api.JSON("7s"), "on_failure": api.JSON("refund")}
+		tasks := []wire.Task{{Name: "pay", OnAbort: "aborted", Rate: "5/1s", Settings: settings}, {Name: "refund", OnAbort: "aborted"}, {Name: "aborted"}}
+		for n := range 2000 { // they fill several messages
+			tasks = append(tasks, wire.Task{Name: fmt.Sprint("other", n), Description: strings.Repeat("x", 500)})
+		}
+		e := h.serveTasks(tasks...)
+
+		h.do(h.newItem("a", "pay", 0), h.newItem("b", "pay", 0))
+
+		h.wantReceived(e, "a b")
+		h.wantRegistered("aborted", "pay", "refund")
+		if got := e.runs()["run_a"][0]; got.TimeoutMS != 7000 || got.Limit == "" {
+			t.Errorf("the run has the timeout %d and the limit %q", got.TimeoutMS, got.Limit)
+		}
+		h.judge()
+	})
+}
+
+func TestARefusedSendCreatesNoFunction(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.createTasks("pruned", "renamed")
+		h.do(command.Delete{By: h.by("admin"), Entity: eventlog.EntityFunction, ID: eventlog.PrefixFunction + "pruned"})
+		h.updateFunction("renamed", api.FunctionInput{Name: new("by hand")})
+		h.serveTasks(
+			wire.Task{Name: "pruned"}, wire.Task{Name: "renamed"}, wire.Task{Name: "good"},
+			wire.Task{Name: "with code", OnAbort: "good", Settings: api.Fields{"code": api.JSON("pass")}},
+			wire.Task{Name: "cycle", Settings: api.Fields{"on_failure": api.JSON("cycle")}},
+		)
+
+		for _, name := range []string{"pruned", "renamed", "with code", "cycle", "typo"} {
+			if err := h.refusalOf(h.newItem("a", name, 0)); !api.Is(err, api.NotFound) {
+				t.Errorf("%s: got %v, want not_found", name, err)
+			}
+		}
+
+		scoped := h.newItem("a", "good", 0)
+		scoped.Functions = &[]string{"other"}
+		if err := h.refusalOf(scoped); !api.Is(err, api.Forbidden) {
+			t.Errorf("a token for another function: got %v, want forbidden", err)
+		}
+		h.wantRegistered()
+	})
+}
+
+func TestASendJustAfterAReloadIsToldToTryAgain(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		e := h.serveTasks(wire.Task{Name: "old"})
+		e.mu.Lock()
+		e.unanswered = 1000
+		e.mu.Unlock()
+		e.define("default", "", wire.Task{Name: "new"})
+
+		for _, want := range []api.Code{api.Unavailable, api.NotFound} {
+			time.Sleep(4 * time.Second)
+			if err := h.refusalOf(h.newItem("a", "new", 0)); !api.Is(err, want) {
+				t.Errorf("got %v, want %s", err, want)
+			}
+		}
+	})
+}
+
+func TestAnOutboxSendsANewTaskAsTheUserWhoApplies(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		e := h.serveTasks(wire.Task{Name: "old"}, wire.Task{Name: "new"})
+		row := command.NewOutboxItem(h.by(eventlog.System), wire.OutboxRow{ID: "sci_row0123456789abcdef", Item: `{"name":"n","function":"new","after":"0s"}`})
+		if err := h.refusalOf(row); !api.Is(err, api.NotFound) {
+			t.Errorf("before the first apply: got %v, want not_found", err)
+		}
+
+		h.do(h.newItem("first", "old", 0))
+		h.wantReceived(e, "first")
+		h.do(h.edit(eventlog.EntityFunction, `{"id":"`+e.runs()["run_first"][0].Function+`","applied":{"project":"shop","file":"app:shop"}}`))
+
+		h.do(row)
+		h.wantReceived(e, "first row0123456789abcdef")
+		h.wantRegistered("new")
+		if got := e.runs()["run_row0123456789abcdef"][0].UserID; got != "admin" {
+			t.Errorf("the job runs as %q, want admin", got)
+		}
+		h.judge()
+	})
+}

@@ -1,0 +1,235 @@
+package scheduler
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/scheduler/fair"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// During a deploy, a task has several versions. A worker declines a run that only another version may take, and the log
+// notes which versions cannot. The run waits for one of the others. Once none is left, any executor gets the run, and fails it.
+
+const (
+	// otherVersionsMax bounds wire.RunSpec.OtherVersions. A deploy has one or two.
+	otherVersionsMax = 8
+	// errorNotAsync is why a plain function declines a run with runs_per_worker.
+	errorNotAsync = "NotAsync"
+)
+
+// taskVersion is a version that an executor has, or the applied one.
+type taskVersion struct {
+	wire.TaskVersion
+	hash     string
+	executor string // one that has it; "" if none does
+}
+
+// versionOf names a version after its task alone.
+func versionOf(task *wire.Task, executor string) taskVersion {
+	version := wire.TaskVersion{ID: task.Hash + task.TypesHash, Signature: task.Signature, TypesHash: task.TypesHash, Async: task.Async}
+	return taskVersion{TaskVersion: version, hash: version.ID, executor: executor}
+}
+
+// versions lists the known versions of a function's task. In the pool of the run, a version is named after the whole
+// application, since a changed helper may have other steps. The rest count only if the task itself differs: no run can try them.
+func (x *executors) versions(f *projection.Function, pool string) (known []taskVersion) {
+	applied := wire.Task{Signature: f.Task.Signature, Hash: f.Task.Hash, TypesHash: f.Task.TypesHash, Async: f.Task.Async}
+	var elsewhere []taskVersion
+
+	for _, e := range x.byName {
+		task := e.definitionOf(f)
+		if e.isLearning(x.cfg) {
+			task = &wire.Task{Signature: "*args, **kwargs", TypesHash: "unknown", Async: true}
+		}
+		if task == nil {
+			continue
+		}
+
+		version := versionOf(task, e.id.name)
+		if !e.hasPool(pool) {
+			elsewhere = append(elsewhere, version)
+		} else if !hasVersion(known, e.app.digest) {
+			version.ID = e.app.digest
+			known = append(known, version)
+		}
+	}
+
+	for _, version := range append(elsewhere, versionOf(&applied, "")) {
+		isKnown := slices.ContainsFunc(known, func(v taskVersion) bool { return v.hash == version.hash })
+		if version.hash != "" && !isKnown {
+			known = append(known, version)
+		}
+	}
+
+	slices.SortFunc(known, func(a, b taskVersion) int { return cmp.Compare(a.ID, b.ID) })
+	return known
+}
+
+func hasVersion(versions []taskVersion, id string) bool {
+	return slices.ContainsFunc(versions, func(v taskVersion) bool { return v.ID == id })
+}
+
+// definitionOf returns the executor's version of a function's task, or nil.
+func (e *executor) definitionOf(f *projection.Function) *wire.Task {
+	return e.app.catalog[f.Task.Name]
+}
+
+// unfitVersions returns the ids of the versions that cannot take a job.
+func unfitVersions(job *projection.Job, f *projection.Function) []string {
+	r := job.Live.Run
+	if r == nil || r.Declined == nil || r.Declined.Error == errorNotAsync && f.RunsPerWorker == 0 {
+		return nil
+	}
+	return r.Declined.Versions
+}
+
+// candidates lists the versions that may take a job.
+func (x *executors) candidates(job *projection.Job, f *projection.Function) []taskVersion {
+	unfit := unfitVersions(job, f)
+	return slices.DeleteFunc(x.versions(f, cmp.Or(job.Live.Pool, f.Pool)), func(v taskVersion) bool { return slices.Contains(unfit, v.ID) })
+}
+
+// otherVersions returns the candidates beside the version with this id.
+func (x *executors) otherVersions(job *projection.Job, f *projection.Function, own string) (others []wire.TaskVersion) {
+	if !x.cfg.storesDeclines() {
+		return nil
+	}
+
+	for _, version := range x.candidates(job, f) {
+		if version.ID != own && len(others) < otherVersionsMax {
+			others = append(others, version.TaskVersion)
+		}
+	}
+	return others
+}
+
+// storesDeclines says that all members know eventlog.Declined, which came in the same release as work ids.
+func (c *Config) storesDeclines() bool { return c.keepsWorkIDs() }
+
+// withoutVersion lists the executors that have none of some versions. waits says that no other one takes the runs of the pool.
+func (x *executors) withoutVersion(versions []taskVersion, pool string) (without []*executor, waits bool) {
+	waits = true
+	for _, e := range x.byName {
+		if !hasVersion(versions, e.app.digest) {
+			without = append(without, e)
+		} else if e.hasPool(pool) && !x.drained(e) && !e.draining {
+			waits = false
+		}
+	}
+	return without, waits
+}
+
+// unfitExecutors is withoutVersion for the next run. It returns nothing unless a worker has declined that run.
+func (d *dispatcher) unfitExecutors(next fair.Choice, now time.Time) (unfit []*executor, waits bool) {
+	if next.Task == "" {
+		return nil, false
+	}
+
+	job := d.decider.state.Job(next.ID)
+	f := d.decider.state.FunctionOf(job)
+	if unfitVersions(job, f) == nil {
+		return nil, false
+	}
+
+	candidates := d.executors.candidates(job, f)
+	if len(candidates) == 0 {
+		return nil, !d.knowsAllExecutors(now)
+	}
+	return d.executors.withoutVersion(candidates, next.Pool)
+}
+
+// knowsAllExecutors is false just after a restart or an election, while executors may still reconnect.
+func (d *dispatcher) knowsAllExecutors(now time.Time) bool {
+	return now.Sub(d.restarted) > d.cfg.lostAfter()
+}
+
+// checkVersions lets the waiting runs look again after a version has gone. learnTasks does so for a new one.
+func (d *dispatcher) checkVersions(now time.Time) {
+	seen := []string{fmt.Sprint(d.knowsAllExecutors(now), d.decider.shuttingDown)}
+	for name, e := range d.executors.byName {
+		if e.hasApp() {
+			seen = append(seen, fmt.Sprint(name, e.app.digest, e.isLearning(d.cfg)))
+		}
+	}
+	slices.Sort(seen)
+
+	if !slices.Equal(seen, d.seenVersions) {
+		d.seenVersions = seen
+		d.decider.ready.UnparkRuns()
+	}
+}
+
+// declined returns nil unless an attempt has failed only because its version cannot take the run, and another one may.
+func (t *attempts) declined(a *attempt, o *wire.Outcome) *eventlog.Declined {
+	isReplay := o.Error != nil && o.Error.Type == command.ErrorReplayDiffers
+	if o.Kind != wire.Failed || o.Error == nil || !isReplay && len(o.UnfitVersions) == 0 {
+		return nil
+	}
+
+	job := t.decider.state.Job(a.job)
+	f := t.decider.state.FunctionOf(job)
+	if f == nil || !f.IsTask() {
+		return nil
+	}
+
+	unfit := o.UnfitVersions
+	if isReplay {
+		own := a.appDigest
+		if e := t.executors.of(a); e != nil {
+			own = cmp.Or(own, e.app.digest) // a former leader has sent it
+		}
+		if len(t.executors.otherVersions(job, f, own)) == 0 {
+			return nil
+		}
+		unfit = []string{own}
+	}
+
+	// Versions that have gone are left out, so the list stays short over many deploys.
+	declined := &eventlog.Declined{Error: o.Error.Type, Versions: []string{unfit[0]}}
+	unfit = slices.Concat(unfit, unfitVersions(job, f))
+	for _, version := range t.executors.versions(f, cmp.Or(job.Live.Pool, f.Pool)) {
+		if version.ID != unfit[0] && slices.Contains(unfit, version.ID) {
+			declined.Versions = append(declined.Versions, version.ID)
+		}
+	}
+	return declined
+}
+
+// HasVersions says that the runs of a function may wait for different versions of its task.
+func (l Live) HasVersions(f *projection.Function) bool {
+	return f.IsTask() && len(l.dispatcher.executors.versions(f, f.Pool)) > 1
+}
+
+// AwaitedVersion says for which version of its task a queued job waits, and why. It is "" if the job waits for none.
+func (l Live) AwaitedVersion(job *projection.Job, f *projection.Function) string {
+	if f == nil || unfitVersions(job, f) == nil {
+		return ""
+	}
+
+	x := l.dispatcher.executors
+	pool := cmp.Or(job.Live.Pool, f.Pool)
+	candidates := x.candidates(job, f)
+	if _, waits := x.withoutVersion(candidates, pool); !waits || len(candidates) == 0 {
+		return ""
+	}
+
+	cause := "does not take the run's arguments"
+	switch job.Live.Run.Declined.Error {
+	case errorNotAsync:
+		cause = "is not async, as runs_per_worker requires"
+	case command.ErrorReplayDiffers:
+		cause = "has other steps than the run"
+	}
+
+	awaited := "the applied version"
+	if name := candidates[0].executor; name != "" {
+		awaited = "the version of executor " + name
+	}
+	return fmt.Sprintf("the task %q in the pool %q %s, so the run waits for %s, which takes (%.300s)", f.Task.Name, pool, cause, awaited, candidates[0].Signature)
+}

@@ -1,0 +1,207 @@
+package scheduler_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// define gives an executor the definitions of its tasks.
+func (e *executor) define(pool, codeHash string, tasks ...wire.Task) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+
+	e.app = &wire.App{Module: "shop", Pools: []string{pool}}
+	e.app.Define(tasks, codeHash)
+}
+
+// serveVersion starts an executor with a version of the task mail, which is named after its only parameter. It takes the
+// runs whose id contains that name.
+func (h *harness) serveVersion(version, pool string) *executor {
+	run := func(r wire.Run) (wire.Outcome, time.Duration) {
+		if strings.Contains(r.Run, version) {
+			return succeed(time.Millisecond)(r)
+		}
+
+		unfit := []string{r.AppDigest}
+		for _, other := range r.OtherVersions {
+			if !strings.Contains(r.Run, other.Signature) {
+				unfit = append(unfit, other.ID)
+			}
+		}
+		if len(unfit) > len(r.OtherVersions) {
+			unfit = nil
+		}
+		return wire.Outcome{Kind: wire.Failed, Final: true, Error: &wire.Error{Type: "InvalidArguments"}, UnfitVersions: unfit}, 0
+	}
+
+	e := h.startExecutor(version+"-"+pool, "i1", 2, run, func(e *executor) {
+		e.define(pool, "", wire.Task{Name: "mail", Signature: version, Hash: version})
+	})
+	h.t.Cleanup(e.kill)
+	return e
+}
+
+func (h *harness) applyVersion(version string) {
+	h.t.Helper()
+	h.updateFunction("mail", api.FunctionInput{Task: &eventlog.Task{Name: "mail", Signature: version, Hash: version}})
+}
+
+func (h *harness) awaitedVersion(item string) (awaited string) {
+	h.see(func(s *projection.State) {
+		job := s.Job(eventlog.PrefixItem + item)
+		awaited = h.Live().AwaitedVersion(job, s.FunctionOf(job))
+	})
+	return awaited
+}
+
+// withOldExecutor runs a test in which the version old is applied and running.
+func withOldExecutor(t *testing.T, test func(t *testing.T, h *harness, old *executor)) {
+	t.Helper()
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createTasks("mail")
+		h.applyVersion("old")
+		old := h.serveVersion("old", "default")
+		time.Sleep(10 * time.Second)
+
+		test(t, h, old)
+		h.judge()
+	})
+}
+
+func TestARunWaitsForAVersionThatTakesIt(t *testing.T) {
+	for awaited, announce := range map[string]func(h *harness){
+		"the applied version":               func(h *harness) { h.applyVersion("new") },
+		"the version of executor new-other": func(h *harness) { h.serveVersion("new", "other") },
+	} {
+		t.Run(awaited, func(t *testing.T) {
+			withOldExecutor(t, func(t *testing.T, h *harness, old *executor) {
+				announce(h)
+				time.Sleep(time.Second)
+				h.do(h.newItem("new", "mail", 0), h.newItem("wrong", "mail", 0), h.newItem("old", "mail", 0))
+				time.Sleep(time.Second)
+				h.wantStatuses(map[string]projection.Status{"new": projection.Queued, "wrong": projection.Failed, "old": projection.Completed})
+
+				h.restart(time.Second)
+				time.Sleep(time.Minute)
+				if got := h.awaitedVersion("new"); !strings.Contains(got, awaited+", which takes (new)") || len(old.runs()["run_new"]) != 1 {
+					t.Errorf("after %d claims, the run says %q", len(old.runs()["run_new"]), got)
+				}
+
+				h.wantReceived(h.serveVersion("new", "default"), "new")
+				if run := h.runOf("new"); run.Status != api.Completed || run.Attempt != 1 {
+					t.Errorf("the run is %s in attempt %d, want Completed in the first", run.Status, run.Attempt)
+				}
+			})
+		})
+	}
+}
+
+func TestAWaitingRunFailsWhenItsVersionIsGone(t *testing.T) {
+	for name, announce := range map[string]func(h *harness) (remove func()){
+		"the apply is rolled back": func(h *harness) func() {
+			h.applyVersion("new")
+			return func() { h.applyVersion("old") }
+		},
+		"the executor stops": func(h *harness) func() { return h.serveVersion("new", "other").kill },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withOldExecutor(t, func(_ *testing.T, h *harness, _ *executor) {
+				remove := announce(h)
+				h.do(h.newItem("new", "mail", time.Second))
+				time.Sleep(10 * time.Second)
+				h.wantStatuses(map[string]projection.Status{"new": projection.Queued})
+
+				remove()
+				time.Sleep(10 * time.Second)
+				h.wantStatuses(map[string]projection.Status{"new": projection.Failed})
+			})
+		})
+	}
+}
+
+func TestARestartWaitsForTheExecutorsBeforeItFailsADeclinedRun(t *testing.T) {
+	withOldExecutor(t, func(_ *testing.T, h *harness, _ *executor) {
+		elsewhere := h.serveVersion("new", "other")
+		h.do(h.newItem("new", "mail", time.Second))
+		time.Sleep(10 * time.Second)
+
+		elsewhere.kill()
+		h.restart(time.Second)
+		time.Sleep(3 * time.Second)
+
+		h.wantReceived(h.serveVersion("new", "default"), "new")
+	})
+}
+
+func TestDeclinedRunsCostOtherRunsNothing(t *testing.T) {
+	withOldExecutor(t, func(t *testing.T, h *harness, _ *executor) {
+		h.applyVersion("new")
+		h.burst("mail", "new", 200)
+		time.Sleep(time.Minute)
+
+		h.do(h.newItem("old", "mail", time.Second))
+		if got := h.examinedIn(10 * time.Second); got != 1 || h.status("old") != projection.Completed {
+			t.Errorf("the item is %v after %d runs were examined, want Completed after 1", h.status("old"), got)
+		}
+		if got := h.Status(t.Context()).Ready; got != 200 {
+			t.Errorf("the status counts %d waiting runs, want 200", got)
+		}
+	})
+}
+
+func TestEachRunOfARollingDeployFindsItsVersion(t *testing.T) {
+	withOldExecutor(t, func(_ *testing.T, h *harness, _ *executor) {
+		h.serveVersion("new", "default")
+
+		want := map[string]projection.Status{}
+		for n := range 100 {
+			id := fmt.Sprint([]string{"old", "new"}[n%2], n)
+			h.do(h.newItem(id, "mail", time.Second))
+			want[id] = projection.Completed
+		}
+
+		time.Sleep(time.Minute)
+		h.wantStatuses(want)
+	})
+}
+
+func TestEachVersionOfAnApplicationTriesAReplayOnce(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		differs := func(wire.Run) (wire.Outcome, time.Duration) {
+			return wire.Outcome{Kind: wire.Failed, Final: true, Error: &wire.Error{Type: command.ErrorReplayDiffers}}, 0
+		}
+		for name, helpers := range map[string]string{"a": "old", "b": "old", "c": "new"} {
+			e := h.startExecutor(name, "i1", 1, differs, func(e *executor) { e.define("default", helpers, wire.Task{Name: "mail", Hash: "same"}) })
+			t.Cleanup(e.kill)
+		}
+
+		h.createTasks("mail")
+		h.do(h.newItem("one", "mail", time.Second))
+		time.Sleep(time.Minute)
+
+		if run := h.runOf("one"); run.Status != api.Failed || run.Attempt != 2 {
+			t.Errorf("the run is %s in attempt %d, want Failed in the second", run.Status, run.Attempt)
+		}
+		h.judge()
+	})
+}
+
+func TestNoRunIsDeclinedBesideAnOlderNode(t *testing.T) {
+	withOldExecutor(t, func(_ *testing.T, h *harness, _ *executor) {
+		h.serveVersion("new", "other")
+		h.eventLevel = func() (int, []string) { return eventlog.Type("belfry.run.work_copied").Level(), []string{"n2"} }
+		h.restart(time.Second)
+
+		h.do(h.newItem("new", "mail", 10*time.Second))
+		time.Sleep(time.Minute)
+		h.wantStatuses(map[string]projection.Status{"new": projection.Failed})
+	})
+}

@@ -1,0 +1,60 @@
+package libraries_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/testing/wait"
+)
+
+// sees waits until the journal of testdata/task_versions has as many lines as want, compares them, and empties it.
+func (a *celeryApp) sees(want ...string) {
+	a.t.Helper()
+	var got []string
+	wait.Until(a.t, "these have run: "+strings.Join(want, ", "), func() bool {
+		text, _ := os.ReadFile(a.path("journal"))
+		got = strings.FieldsFunc(strings.ReplaceAll(string(text), "shop.", ""), func(r rune) bool { return r == '\n' })
+		return len(got) >= len(want)
+	})
+
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
+		a.t.Fatalf("the journal has %q, want %q", got, want)
+	}
+	must(a.t, os.Remove(a.path("journal")))
+}
+
+func TestEachKindOfTaskIsSentBeforeAndAfterApply(t *testing.T) {
+	begin(t)
+	a := newCeleryApp(t, interpreter(t), "testdata/task_versions")
+	a.start("--slots", "1")
+	wait.Until(t, "the executor has its tasks", func() bool { return strings.Contains(a.types("belfry cluster status -o json"), `"tasks"`) })
+
+	// 1. Only the executor has the tasks.
+	a.python(`shop.caller.enqueue(); shop.of_celery.delay("ann"); shop.of_django.enqueue("ann")`)
+	a.sees("called 1 old", "caller 1 old", "caller 2 old", "of_celery 1 old", "of_django 1 old", "scheduled 1 old")
+
+	// 2. Only apply has the new version. The last two runs pass the others: one fits, and one fits no version.
+	a.save("new", "")
+	a.apply()
+	a.python(`
+shop.awaited.enqueue()
+shop.member.enqueue(shop.Color.green)
+shop.typed.enqueue("ann", "bob", language="de")
+shop.of_celery.delay("ann", "de")
+shop.of_celery.apply_async(["ann"], {"language": "de"}, serializer="pickle")
+shop.of_django.enqueue("ann", "de")
+shop.typed.enqueue("ann")
+shop.of_django.enqueue("ann", typo=1)`)
+	a.sees("of_django 1 old", "typed 1 old")
+	wait.Until(t, "six runs say what they wait for", func() bool {
+		return strings.Count(a.types("belfry item list -o json"), "waits for the applied version") == 6
+	})
+
+	// 3. The executor follows.
+	a.types("belfry cluster reload")
+	a.sees("awaited 1 new", "member 1 new", "of_celery 1 new", "of_celery 1 new", "of_django 1 new", "typed 1 new")
+	a.types("belfry audit verify")
+}
