@@ -46,6 +46,13 @@ func runControls() []control {
 			g.find("item.completed", 0).data["attempt"] = 104
 			g.lines[1].Attempt = 104
 		}},
+		{"R3", "a decline that uses an attempt", func(g *validLog) {
+			g.undoSecondClaim("handed_back")
+			decline := g.find("item.interrupted", 1).data
+			decline["declined"] = fields{"error": "InvalidArguments"}
+			delete(decline, "unstarted")
+			delete(g.find("item.claimed", 2).data, "unstarted_claims")
+		}},
 		{"R8", "an item that never ends", func(g *validLog) {
 			g.remove(g.find("item.completed", 0))
 		}},

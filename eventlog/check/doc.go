@@ -80,6 +80,7 @@
 //	    result was stored. An election names the stream of the first commit, or of the last restore.
 //	R3  Attempts are 1, 2, 3 … A claim that is handed back as unstarted has stored no step and no
 //	    item, and later claims count it. For C5, C7, M2, M5, M6, Q3, Q6 and R6, it was never made.
+//	    A run that a version of its task declines keeps its attempts.
 //	R4  Nothing follows the end.
 //	R5  No run is interrupted more than a hundred times within a minute, unless the leader recalls it.
 //	    Each shared worker that a run loses has several runs, and at most a tenth of those of the last, rounded up.

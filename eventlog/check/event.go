@@ -51,6 +51,7 @@ type Facts struct {
 	Attempt           int       `json:"attempt"`
 	UnstartedClaims   int       `json:"unstarted_claims"`
 	Unstarted         bool      `json:"unstarted"`
+	Declined          *declined `json:"declined"`
 	Recalled          bool      `json:"recalled"`
 	ScheduledFor      time.Time `json:"scheduled_for"`
 	Executor          string    `json:"executor"`

@@ -35,6 +35,19 @@ func (j *jobs) undoClaim(l *Job, e *Event) {
 	l.unstarted++
 }
 
+// declined says why a version of a task could not take a run.
+type declined struct {
+	Error string `json:"error"`
+}
+
+// judgeDecline judges R3 of a decline: the run keeps its attempts. Only a replay has run code by then.
+func (j *jobs) judgeDecline(l *Job, e *Event) {
+	d := e.Data.Declined
+	if d != nil && (e.Data.Reason != "handed_back" || !e.Data.Unstarted && d.Error != "ReplayDiffers") {
+		j.findings.fail("R3", e.place(), "%s %s is declined at %d, and loses an attempt", l.Kind, l.ID, e.Seq)
+	}
+}
+
 // noteWork notes that the code of the open attempt has stored something. The job may be nil.
 func (l *Job) noteWork() {
 	if l != nil && l.open {

@@ -163,6 +163,7 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		if undoesClaim(e) {
 			j.undoClaim(l, e)
 		}
+		j.judgeDecline(l, e)
 		j.judgeEnd(l, e)
 		j.judgeBackoff(l, e)
 		j.judgeSeparation(l, e)
