@@ -220,6 +220,7 @@ func samples() []eventlog.Event {
 	for _, entity := range []eventlog.Entity{eventlog.EntityRun, eventlog.EntityItem} {
 		payloads = append(payloads, payloadOf{entity, &eventlog.Snoozed{Until: later, DoubtfulError: "ReadTimeout"}})
 	}
+	payloads = append(payloads, taskHashSample())
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -3,6 +3,8 @@ package eventlog
 import (
 	"regexp"
 	"unicode/utf8"
+
+	"github.com/go-json-experiment/json"
 )
 
 // levelTasks is the first Schema with tasks. An earlier leader would run a task as empty code, and ignore the pool of an item.
@@ -23,6 +25,15 @@ type Task struct {
 
 	// OnAbort names the function that tells the application of a cancel, or of a failure that it has not recorded.
 	OnAbort string `json:"on_abort,omitzero"`
+}
+
+// Matches says whether two tasks are equal as far as is known. Releases up to 0.6.0 describe a task without hashes.
+func (t Task) Matches(other Task) bool {
+	if t.Hash == "" || other.Hash == "" {
+		t.Hash = other.Hash
+		t.TypesHash = other.TypesHash
+	}
+	return t == other
 }
 
 // IsTask says whether an application defines the function.
@@ -52,4 +63,20 @@ func (e *Event) ofTasks() bool {
 		return e.Entity == EntityFunction && d.Has("task") || e.Entity == EntityItem && (d.Has("pool") || d.Has("timeout"))
 	}
 	return false
+}
+
+// hasTaskHashes says whether an event gives a task a hash. An older member would drop it, and take that for a change by hand.
+func (e *Event) hasTaskHashes() bool {
+	if e.Entity != EntityFunction {
+		return false
+	}
+
+	var f FunctionSpec
+	switch d := e.Data.(type) {
+	case *FunctionCreated:
+		f = d.FunctionSpec
+	case *Updated:
+		_ = json.Unmarshal(d.Changes, &f, lenient()) // a field that cannot be read sets nothing
+	}
+	return f.Task.Hash != "" || f.Task.TypesHash != ""
 }

@@ -48,3 +48,19 @@ func abortSamples(head eventlog.RunAttempt) []payloadOf {
 		{eventlog.EntityRun, &eventlog.Failed{RunAttempt: head, Recorded: true}},
 	}
 }
+
+func taskHashSample() payloadOf {
+	task := eventlog.Task{Name: "shop.mail", Hash: "384707decccf", TypesHash: "3e00cbe04251"}
+	return payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "mail", FunctionSpec: eventlog.FunctionSpec{Task: task}}}
+}
+
+func TestTheHashesOfATaskWaitForTheUpgrade(t *testing.T) {
+	lastRelease := eventlog.Type("belfry.run.work_copied").Level()
+	update := &eventlog.Updated{Changes: jsontext.Value(`{"task":{"name":"shop.mail","hash":"a"}}`)}
+
+	for _, p := range []payloadOf{taskHashSample(), {eventlog.EntityFunction, update}} {
+		if e := sample(0, p); e.Level() <= lastRelease {
+			t.Errorf("%+v: got level %d, want more than %d", e.Data, e.Level(), lastRelease)
+		}
+	}
+}

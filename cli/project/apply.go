@@ -73,7 +73,15 @@ func (p *Project) Apply(ctx context.Context, belfry Belfry, options Options) (Re
 		if attempt > 0 && rs.fingerprint() == seen {
 			break
 		}
-		if seen, failure = rs.fingerprint(), a.attempt(ctx, rs); !mayBeStale(failure) {
+
+		seen = rs.fingerprint()
+		failure = a.attempt(ctx, rs)
+		if needsFallback(failure, rs) {
+			a.withoutHashes = true
+			failure = a.attempt(ctx, rs)
+		}
+
+		if !mayBeStale(failure) {
 			break
 		}
 	}
@@ -92,6 +100,8 @@ type applier struct {
 	project *Project
 	belfry  Belfry
 	options Options
+
+	withoutHashes bool // of tasks: see needsFallback
 
 	mu      sync.Mutex
 	done    []*Change // in all attempts
@@ -126,6 +136,10 @@ func (a *applier) result() Result {
 
 func (a *applier) attempt(ctx context.Context, rs *records) error {
 	m := newPairing(a.project, rs)
+	if a.withoutHashes {
+		m.dropHashes()
+	}
+
 	m.faults = append(m.faults, a.project.unlocked...)
 	for _, f := range a.project.Functions() {
 		if f.StaleLock() {

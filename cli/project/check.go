@@ -59,6 +59,10 @@ func (c *Change) refusal(err error) error {
 	if err == nil {
 		return nil
 	}
+	if c.refusesHashes(err) {
+		return noHashesError{err}
+	}
+
 	wrong := api.AsError(err)
 	switch wrong.Code {
 	case api.Invalid, api.InvalidCron, api.InvalidTime, api.InvalidCode, api.Forbidden, api.NotFound, api.AlreadyExists, api.Conflict, api.InUse, api.TooLarge,

@@ -70,6 +70,8 @@ func (f *functionDraft) checkTask() []error {
 		checkTaskText("task.app", f.Task.App),
 		checkTaskText("task.module", f.Task.Module),
 		checkTaskText("task.on_abort", f.Task.OnAbort),
+		checkTaskText("task.hash", f.Task.Hash),
+		checkTaskText("task.types_hash", f.Task.TypesHash),
 		must(len(f.Task.Signature) <= signatureBytesMax, api.TooLarge, "task.signature",
 			"task.signature has %d bytes, more than %d: shorten its defaults, or leave it out", len(f.Task.Signature), signatureBytesMax),
 		checkTaskPool(f.Pool),
@@ -120,6 +122,11 @@ func (f *functionDraft) checkConversion(state *projection.State, stored *project
 	return must(open == 0, api.InUse, "task",
 		"%s cannot change between stored code and a task while it has %d unfinished items or runs: cancel them or let them end, or rename it and create a new function",
 		show(stored.Name), open)
+}
+
+// keepsTask says that an update leaves a task as it is, or only adds or removes its hashes.
+func (f *functionDraft) keepsTask(old draft) bool {
+	return f.IsTask() && f.Task.Matches(old.(*functionDraft).Task)
 }
 
 // checkOverrides refuses the pool and the timeout of an item unless it runs a task. The target must be resolved.

@@ -182,7 +182,7 @@ func (c Update) definition(state *projection.State) ([]eventlog.Event, error) {
 	if u, ok := r.(*projection.User); ok && isLastSuperuser(state, u) && !next.(*userDraft).superuser() {
 		return nil, api.Errorf(api.Forbidden, projection.FieldSuperuser, "%s is the last superuser: make another one first", u.ID)
 	}
-	if c.Entity == eventlog.EntityFunction && state.Gate(m.ID, nil, c.Now).Snoozed != 0 {
+	if f, ok := next.(*functionDraft); ok && !f.keepsTask(old) && state.Gate(m.ID, nil, c.Now).Snoozed != 0 {
 		changed = resumingNewCode(changed.(*eventlog.Updated))
 	}
 	return []eventlog.Event{c.event(c.Entity, m.ID, m.Revision+1, changed)}, nil

@@ -64,6 +64,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 	var name string
 	var old eventlog.FunctionSpec
 	var revision uint64
+	var usedSteps bool                 // of a task; the stored retries of Celery do not count
 	var changed *eventlog.FunctionSpec // nil unless it is a new version, moves to another pool, or becomes async
 	if err := h.scheduler.Read(ctx, func(st *projection.State) {
 		f := st.FunctionByRef(c.ID, true)
@@ -75,6 +76,7 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 		name = f.Name
 		old = f.FunctionSpec
 		revision = f.Revision
+		usedSteps = f.TaskUsedSteps
 
 		if !next.SameVersion(f.FunctionSpec) || next.Pool != f.Pool || becomesAsync(&old, &next) {
 			changed = &next
@@ -93,6 +95,8 @@ func (h *functions) update(ctx context.Context, r *request) (any, error) {
 	if f, ok := answer.(*api.Function); ok && isNew {
 		if !f.IsTask() {
 			f.Note = strings.TrimSpace(f.Note + "\n" + oldCodeNote(ctx, h.reader, r, f.ID, f.Version))
+		} else if usedSteps && !f.Task.Matches(old.Task) {
+			f.Note = strings.TrimSpace(f.Note + "\n" + h.replayNote(ctx, r, f.ID))
 		}
 		f.Note = strings.TrimSpace(f.Note + "\n" + h.brokenUsesNote(ctx, r, f))
 	}
@@ -110,6 +114,9 @@ func (h *functions) withCode(ctx context.Context, r *request, name string, old, 
 		return nil, err
 	}
 	if version != nil && version.Task != (eventlog.Task{}) {
+		if err := h.checkTaskLevel(version); err != nil {
+			return nil, err
+		}
 		version = nil // it has no code to check
 	}
 	if version != nil && old.IsTask() && len(past) == 0 {

@@ -33,6 +33,7 @@ func TestTasksAreFunctions(t *testing.T) {
 			function.create {"name":"t","task":{"module":"m"}} => invalid task.name
 			function.create {"name":"t","task":{"name":"a\nb"}} => invalid task.name
 			function.create {"name":"t","task":{"name":"t","signature":"` + story(strings.Repeat("a", 17_000)) + `"}} => too_large task.signature
+			function.create {"name":"t","task":{"name":"t","hash":"a\nb"}} => invalid task.hash
 			function.run_draft {"id":"mail","code":"pass"} => invalid id
 			function.update {"id":"mail","task":{"module":"m"}} => invalid task.name
 			function.update {"id":"mail","code":"pass"} => invalid code

@@ -15,6 +15,7 @@ func exportReasons() map[string]string {
 		"node/command.AutomationRun.WorkID":         "the scheduler gives it to the expressions of an automation",
 		"projection.Calls.Ranks":                    "it is a stored field, from which node/command derives work ids",
 		"projection.Function.TaskUsedSteps":         "it is a stored field",
+		"node/query.Reader.ReplayingRuns":           "the service names them in the note of a changed task",
 		"projection.LiveJob.WorkID":                 "it is a stored field",
 		"projection.State.SignalReceiver":           "rules and run.signal choose the same run",
 		"projection.State.WorkID":                   "commands and the scheduler share one id for a piece of work",

@@ -53,13 +53,30 @@ timeout = "2m"
 	r.has("limit", "shop.mail", "rate", `"10/1m"`)
 
 	r.edit("described.json", `"signature": "to"`, `"signature": "to, cc"`)
-	r.run(0, apply, "(belfry.toml): task\n", "1 updated", `needs "cc"`)
+	r.run(0, apply, "(belfry.toml): task\n", "task: signature (to) -> (to, cc)", "1 updated", `needs "cc"`)
 
 	for _, step := range []func(*repo, string){
-		refusesWrongTasks, exportsTheSettingsOfTasks, sharesOnlyBuiltinTasks, retainsARemovedTask, replacesARateLimit, replacesStoredCode,
+		showsChangedCode, refusesWrongTasks, exportsTheSettingsOfTasks, sharesOnlyBuiltinTasks, retainsARemovedTask, replacesARateLimit, replacesStoredCode,
 	} {
 		step(r, apply)
 	}
+}
+
+func showsChangedCode(r *repo, apply string) {
+	r.edit("described.json", `"signature"`, `"hash": "h1", "types_hash": "t1", "signature"`)
+	r.run(0, apply, "task: hash recorded")
+
+	r.edit("described.json", "h1", "h2")
+	r.run(0, apply+" --dry-run", "task: code changed\n")
+	r.run(0, apply, "task: code changed")
+
+	r.edit("described.json", "t1", "t2")
+	r.run(0, apply, "task: parameter types changed")
+	r.run(0, apply, "shop: 8 unchanged")
+
+	r.run(0, "function get shop.mail", "h2")
+	r.run(0, "function versions shop.mail", "code changed")
+	r.run(0, "trigger ledger yearly", "task: code changed")
 }
 
 func refusesWrongTasks(r *repo, apply string) {

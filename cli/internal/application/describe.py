@@ -19,11 +19,14 @@ def main() -> None:
     module, source_root, result_file = sys.argv[1:]
     sys.argv = ["belfry"]
 
-    from valstorm._frameworks import load  # the copy beside this file
+    from belfry_shim.checks.application import warnings_of  # the copies beside this file
+    from valstorm._frameworks import load
 
     sys.path[:1] = [os.getcwd(), source_root]
     try:
-        result = json.dumps({"description": load(module).describe()})
+        description = load(module).describe()
+        description["warnings"] += warnings_of(description["tasks"])
+        result = json.dumps({"description": description})
     except BaseException as error:  # settings may call sys.exit
         result = json.dumps(failure(error))
 

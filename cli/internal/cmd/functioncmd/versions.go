@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -35,7 +36,7 @@ func filesInWords(f api.Function) map[string]string {
 
 // changedColumn names what each version has changed. It is nil if the versions have only code.
 func changedColumn(versions []api.FunctionVersion) []render.Column[api.FunctionVersion] {
-	if !slices.ContainsFunc(versions, func(v api.FunctionVersion) bool { return v.Files != nil || v.Lock != "" }) {
+	if !slices.ContainsFunc(versions, func(v api.FunctionVersion) bool { return v.Files != nil || v.Lock != "" || v.Task.Hash != "" }) {
 		return nil
 	}
 	changed := map[int]string{}
@@ -53,6 +54,9 @@ func changesOf(before, v api.FunctionVersion) (parts []string) {
 	}
 	if before.Lock != v.Lock {
 		parts = append(parts, "lock")
+	}
+	if changes := describe.TaskChanges(before.Task, v.Task); changes != "" {
+		parts = append(parts, changes)
 	}
 	none := &map[string]string{}
 	old, files := *cmp.Or(before.Files, none), *cmp.Or(v.Files, none)

@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/cli/internal/venv"
@@ -195,7 +196,9 @@ func printChanges(t *terminal.Terminal, result project.Result, dryRun bool, last
 		}
 		b.WriteString("\n")
 		for _, d := range c.Fields {
-			if dryRun {
+			if changes := describe.TaskFieldChanges(d.Name, d.From, d.To); changes != "" {
+				detail("task: " + changes)
+			} else if dryRun {
 				detail(showDifference(d, c.Action == project.Create))
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -193,7 +194,11 @@ func (l *ledgerText) changeTable() string {
 }
 
 func fieldValues(c api.LedgerChange, f api.LedgerField) string {
+	ofTask := describe.TaskFieldChanges(f.Field, f.Old, f.New)
+
 	switch {
+	case ofTask != "":
+		return ": " + render.Printable(ofTask)
 	case f.Omitted:
 		return fmt.Sprintf(": see belfry audit at %s --seq %d", c.ID, c.Seq)
 	case c.Verb == "updated":

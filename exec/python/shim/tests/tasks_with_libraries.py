@@ -17,6 +17,8 @@ from pydantic import BaseModel, Field, SecretStr
 import valstorm
 from tests.test_task_results import NOON, ResultCase
 from tests.test_task_values import ID, Case, Dog, echo_of, run_with, stored
+from tests.test_task_versions import HashCase
+from valstorm.celery._describe import describe
 from valstorm.testing import inline
 
 T = TypeVar("T")
@@ -176,3 +178,29 @@ class Frameworks(Case):
 
         with inline(), TestClient(app) as client:
             self.assertIs(client.get("/").json(), True)
+
+
+class Hashes(HashCase):
+    def test_the_fields_of_a_model_count(self):
+        for package in ("pydantic", "pydantic.v1"):
+            source = "from %s import BaseModel, Field\n" % package + (
+                "class Line(BaseModel):\n count: int = Field(alias='n')\n id: str = str(uuid.uuid4())\n"
+                "class Order(BaseModel):\n lines: list[Line]\n parent: Optional['Order']\n"
+                "@valstorm.task\ndef f(order: Order): pass"
+            )
+            self.assert_edits_change(
+                lambda shop: shop.f._definition.describe()["types_hash"], source,
+                (": int", ": str"), ("'n'", "'m'"), ("(alias", "(1, alias"), ("(alias", "(gt=0, alias"),
+            )
+
+    def test_celery_does_not_hide_the_code(self):
+        def only_hash(shop):
+            found, = [task["hash"] for task in describe(shop.app)["tasks"] if task["hash"]]
+            return found
+
+        app = "import celery\napp = celery.Celery('shop', broker='memory://', set_as_current=False)\n"
+        for source in (
+            "@app.task(bind=True, shared=False, autoretry_for=(OSError,))\ndef f(self): return 1",
+            "class C(celery.Task):\n name = 'c'\n def run(self): return 1\napp.register_task(C())",
+        ):
+            self.assert_edits_change(only_hash, app + source, ("1", "2"))

@@ -95,12 +95,20 @@ function listDifferences(name: string, before: string[], after: string[]): strin
   return [...only(after, before, "added"), ...only(before, after, "removed")]
 }
 
+function taskDifferences({ hash: oldHash, types_hash: oldTypes, ...old }: Values, { hash, types_hash: types, ...next }: Values): string[] {
+  const found = valueDifferences("task", old, next)
+  if (oldTypes && types && oldTypes !== types && old.signature === next.signature) found.unshift("task: parameter types changed")
+  if (oldHash !== hash) found.unshift(!oldHash ? "task: hash recorded" : !hash ? "task: hash removed" : "task: code changed")
+  return found
+}
+
 /** Each field that differs, as "schedule: 0 12 * * 5 → 0 13 * * 5". */
 export function differences(before: object, after: object, within = ""): string[] {
   const old = before as Values, next = after as Values
   return unequal(old, next).flatMap(([key, was, is]) => {
     if (!within && derived.includes(key)) return []
     if (!within && key === "code") return [`code: version ${old.version} → version ${next.version}`]
+    if (!within && key === "task" && was && is) return taskDifferences(was as Values, is as Values)
     if (!within && key === "steps" && Array.isArray(was) && Array.isArray(is)) return stepDifferences(was, is)
     if (!within && key === "dates" && Array.isArray(was) && Array.isArray(is)) return listDifferences(key, was, is)
     if (!within && key === "lock") {

@@ -33,6 +33,7 @@ class Module:
         self.name = path.removesuffix(".py").removesuffix("/__init__").replace("/", ".")
         self.nodes = list(ast.walk(self.tree))
         self.facts: dict[object, Any] = {}  # see once
+        self.task_steps: dict[ast.Call, str] = {}  # bill.step() counts as valstorm.step; set before any analysis
 
         for node in self.nodes:
             if isinstance(node, ast.ImportFrom) and 0 < node.level <= path.count("/"):

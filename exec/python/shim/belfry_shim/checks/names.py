@@ -14,7 +14,8 @@ STEPS = {module + name for module in ("valstorm.", "valstorm.aio.") for name in 
 def call_names(module: Module) -> dict[ast.Call, str]:
     """The full name of each call of something imported; "" for other calls."""
     imported = imported_names(module)
-    return {node: full_name(node.func, imported) for node in module.nodes if isinstance(node, ast.Call)}
+    names = {node: full_name(node.func, imported) for node in module.nodes if isinstance(node, ast.Call)}
+    return {**names, **module.task_steps}
 
 
 @once

@@ -38,6 +38,9 @@ class Transactions:
             added = {name for names in found for name in names} - self.stepping
             self.stepping |= added
 
+    def reaches_step(self, module: Module, body: list[ast.stmt]) -> bool:
+        return not self.stepping.isdisjoint(_called(module, body))
+
     def around_steps(self, module: Module) -> Iterator[int]:
         """Yields the lines at which a module opens such a transaction."""
         imported = imported_names(module)

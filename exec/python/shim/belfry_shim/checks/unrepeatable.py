@@ -21,7 +21,7 @@ SLEEP_WARNING = "time.sleep() keeps a process, and counts for the timeout: use v
 
 NOT_AWAITED = {"valstorm." + name for name in (*CALLS, "now", "patched", "schedule")}
 CLOCKS = {
-    "time.time", "time.time_ns", "datetime.date.today",
+    "time.time", "time.time_ns", "datetime.date.today", "django.utils.timezone.now",
     "datetime.datetime.now", "datetime.datetime.utcnow", "datetime.datetime.today",
 }
 CLOCKS_WITHOUT_ARGUMENTS = {"time.gmtime", "time.localtime", "time.ctime"}
@@ -46,8 +46,31 @@ def unrepeatable(code: str, files: dict[str, str] | None = None) -> list[str]:
         found.update((module.path, line, WARNING) for line in transactions.around_steps(module))
         found.update((module.path, line, SLEEP_WARNING) for line in _long_sleeps(module))
 
+    found.update(_changing_values(modules, _outside_of_steps(modules, _stored_entry_points(modules))))
+    return _lines(found)
+
+
+def in_application(transactions: Transactions) -> set[tuple[str, int, str]]:
+    """Returns the path, line and text of each warning. Only functions that reach a step are entry points."""
+    modules = transactions.modules
+    found = {(module.path, *warning) for module in modules for warning in _awaits(module)}
+
+    entry_points: list[Body] = []
+    for module in modules:
+        found.update((module.path, line, WARNING) for line in transactions.around_steps(module))
+        bodies = [node.body for node in module.nodes if isinstance(node, FUNCTIONS)]
+        entry_points += [(module, list(_calls(body))) for body in bodies if transactions.reaches_step(module, body)]
+
+    calls = list(_outside_of_steps(modules, entry_points))
+    for module, call in calls:
+        if call.lineno in _long_sleeps(module):
+            found.add((module.path, call.lineno, SLEEP_WARNING))
+    return found.union(_changing_values(modules, calls))
+
+
+def _changing_values(modules: list[Module], calls: Iterable[tuple[Module, ast.Call]]) -> Iterator[tuple[str, int, str]]:
     seeded = any("random.seed" in called_names(module) for module in modules)
-    for module, call in _outside_of_steps(modules):
+    for module, call in calls:
         name = call_names(module)[call]
         advice = ""
         if name in CLOCKS or name in CLOCKS_WITHOUT_ARGUMENTS and not call.args:
@@ -56,9 +79,7 @@ def unrepeatable(code: str, files: dict[str, str] | None = None) -> list[str]:
             advice = "" if name in NOT_RANDOM else "put it into valstorm.step"
         if advice:
             short = ".".join(name.split(".")[-2:])
-            found.add((module.path, call.lineno,
-                       "%s() gives another value each time the run resumes: %s" % (short, advice)))
-    return _lines(found)
+            yield module.path, call.lineno, "%s() gives another value each time the run resumes: %s" % (short, advice)
 
 
 @once
@@ -73,11 +94,12 @@ def _awaits(module: Module) -> list[tuple[int, str]]:
     for node in module.nodes:
         if isinstance(node, (ast.Await, ast.Expr)) and isinstance(node.value, ast.Call):
             name = call_names(module)[node.value]
+            method = getattr(node.value.func, "attr") if node.value in module.task_steps else ""
             if isinstance(node, ast.Await) and name in NOT_AWAITED:
-                awaitable = name.replace(".", ".aio.")
-                found.append((node.lineno, "%s() cannot be awaited: write await %s()" % (name, awaitable)))
+                awaitable = "a" + method if method else name.replace(".", ".aio.")
+                found.append((node.lineno, "%s() cannot be awaited: write await %s()" % (method or name, awaitable)))
             elif isinstance(node, ast.Expr) and name.startswith("valstorm.aio."):
-                found.append((node.lineno, "%s() does nothing without await: write await before it" % name))
+                found.append((node.lineno, "%s() does nothing without await: write await before it" % (method or name)))
         elif isinstance(node, (ast.If, ast.IfExp)) and isinstance(node.test, ast.Call):
             if call_names(module)[node.test] == "valstorm.aio.patched":
                 found.append((node.lineno, "valstorm.aio.patched() is always true without await: add await"))
@@ -91,17 +113,24 @@ def _lines(found: set[tuple[str, int, str]]) -> list[str]:
     return warnings
 
 
-def _outside_of_steps(modules: list[Module]) -> Iterator[tuple[Module, ast.Call]]:
-    """Yields the calls of the modules, of execute, of functions that have steps, and of all that these call by name.
+def _stored_entry_points(modules: list[Module]) -> list[Body]:
+    """The top levels, execute, and the functions that have steps."""
+    found: list[Body] = []
+    for module in modules:
+        found += _entry_points(module)
+        for name in (MAIN + ".execute", imported_names(modules[0]).get("execute", "")):
+            found += _functions(module).get(name, [])
+    return found
+
+
+def _outside_of_steps(modules: list[Module], entry_points: list[Body]) -> Iterator[tuple[Module, ast.Call]]:
+    """Yields the calls of the entry points, and of all that these call by name.
     A function that is only passed on, as to valstorm.step, is not among them."""
     defined: dict[str, list[Body]] = {}
-    waiting: list[Body] = []
     for module in modules:
         defined.update(_functions(module))
-        waiting += _entry_points(module)
-    for name in (MAIN + ".execute", imported_names(modules[0]).get("execute", "")):
-        waiting += defined.get(name, [])
 
+    waiting = list(entry_points)
     while waiting:
         module, calls = waiting.pop()
         for call in calls:

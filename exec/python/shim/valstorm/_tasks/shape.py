@@ -9,7 +9,7 @@ import types
 import typing
 from collections.abc import Iterable
 from decimal import Decimal
-from enum import Enum
+from enum import EnumMeta
 from functools import lru_cache
 from typing import Any, Callable
 
@@ -77,9 +77,9 @@ class _Shapes:
             return self.of(kind.__supertype__)
         if isinstance(kind, typing.TypeVar):
             return self.of(kind.__bound__)
-        if not isinstance(kind, type) and type(kind).__name__ != "TypeAliasType":
+        if not issubclass(type(kind), type) and type(kind).__name__ != "TypeAliasType":
             return "Any"
-        if isinstance(kind, type) and issubclass(kind, Enum):
+        if issubclass(type(kind), EnumMeta):
             return _choices(kind.__members__.values())
         if _fields_of(kind) is None:
             return str(kind.__name__)

@@ -22,14 +22,14 @@ _files: dict[str, tuple[list[str], dict[int, str]]] = {}
 
 def hash_of(task: object, signature: str) -> str:
     """If the source is not installed, only the signature counts."""
-    return digest("\n".join([signature, *map(_hash_of_source, functions_of(task))]))
+    return digest("\n".join([signature, *map(_hash_of_source, _functions_of(task))]))
 
 
 def digest(text: str) -> str:
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:_HASH_LENGTH]
 
 
-def functions_of(task: object) -> list[FunctionType]:
+def _functions_of(task: object) -> list[FunctionType]:
     """Returns the function inside all decorators. A wrapper without functools.wraps comes with those it encloses."""
     found: list[FunctionType] = []
     waiting = [task]
@@ -46,7 +46,7 @@ def functions_of(task: object) -> list[FunctionType]:
     return found
 
 
-def first_line(node: ast.FunctionDef | ast.AsyncFunctionDef) -> int:
+def _first_line(node: ast.FunctionDef | ast.AsyncFunctionDef) -> int:
     """Returns the co_firstlineno of a function."""
     return node.decorator_list[0].lineno if node.decorator_list else node.lineno
 
@@ -91,7 +91,7 @@ def _hashes_in(lines: list[str]) -> dict[int, str]:
         # The arguments of a decorator are mostly settings, which the plan shows by themselves.
         decorators = [ast.unparse(getattr(decorator, "func", decorator)) for decorator in node.decorator_list]
         body = [line.rstrip() for line in lines[node.lineno - 1:node.end_lineno]]
-        hashes[first_line(node)] = digest("\n".join(decorators + body))
+        hashes[_first_line(node)] = digest("\n".join(decorators + body))
     return hashes
 
 

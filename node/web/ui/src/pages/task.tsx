@@ -8,7 +8,7 @@ import { argumentsByName, describedArguments, envelopeOf, isEncoded } from "../t
 
 /** In place of the editor. */
 export function TaskSource({ task }: { task: Task }) {
-  const rows = [["Module", task.module], ["Application", task.app], ["Task name", task.name], ["Parameters", task.signature]]
+  const rows = [["Module", task.module], ["Application", task.app], ["Task name", task.name], ["Parameters", task.signature], ["Hash of the code", task.hash], ["Hash of the types", task.types_hash]]
 
   return <div class="sheet pad">
     <h2>Task of an application</h2>
