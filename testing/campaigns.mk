@@ -1,6 +1,6 @@
 # Long campaigns, which the Makefile includes. make check has a short round of each kind.
 
-.PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences remedies grow nats backup faults cuts upgrade guest
+.PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences remedies app-deploys grow nats backup faults cuts upgrade guest
 
 # It skips only the tests that simulate months.
 race: ## run the tests with the race detector, RACE_TIMES (1) times
@@ -78,6 +78,10 @@ REMEDIES_SEED ?= 1
 REMEDIES_AT_ONCE ?= 16
 remedies: ## follow all printed advice in random order: REMEDIES_SEEDS (300) seeds from REMEDIES_SEED (1) on
 	REMEDIES_SEEDS=$(REMEDIES_SEEDS) REMEDIES_SEED=$(REMEDIES_SEED) $(GO) test -count=1 -exec 'env GOMAXPROCS=1 GOGC=400' -run TestRemedies -parallel $(REMEDIES_AT_ONCE) -timeout 0 ./testing/internal/effects
+
+EFFECTS_AT_ONCE ?= 4
+app-deploys: ## deploy an application in random order: EFFECTS_SEEDS (100) seeds from EFFECTS_SEED (1) on
+	EFFECTS_SEEDS=$(or $(EFFECTS_SEEDS),100) EFFECTS_SEED=$(EFFECTS_SEED) $(GO) test -count=1 -run TestApplicationDeploys -parallel $(EFFECTS_AT_ONCE) -timeout 0 ./testing/internal/effects
 
 INIT_ITEMS ?= 100000
 grow: ## kill backup, restore and cluster init at each step, with INIT_ITEMS (100000) items

@@ -90,9 +90,9 @@ promises: library-environment ## run the last release's own tests against this p
 kubernetes: ## validate the manifests, and run them and the compose file in namespaces; needs root
 	$(GO) -C testing/internal/kubernetes test -vet=off -count=1 -parallel 4 -timeout 20m .
 
-EFFECTS_SEEDS ?= 5
+# Without EFFECTS_SEEDS, each test plays its own short round.
 EFFECTS_SEED ?= 1
-effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS (5) seeds from EFFECTS_SEED (1) on
+effects: ## combine features on real nodes, and check what the functions did: EFFECTS_SEEDS seeds from EFFECTS_SEED (1) on
 	export EFFECTS_SEEDS=$(EFFECTS_SEEDS) EFFECTS_SEED=$(EFFECTS_SEED); $(call long-tests,./testing/internal/effects,-parallel 8)
 
 libraries: library-environment ## run functions with real Python libraries; needs micromamba, PostgreSQL and Redis

@@ -33,7 +33,7 @@ const actionsPerSeed = 80
 func TestModel(t *testing.T) {
 	setting.Long(t)
 	first := setting.Number[uint64](t, "EFFECTS_SEED", 1)
-	seeds := setting.Number[uint64](t, "EFFECTS_SEEDS", 4)
+	seeds := setting.Number[uint64](t, "EFFECTS_SEEDS", 5)
 	program := pruningProgram(t)
 
 	for seed := first; seed < first+seeds; seed++ {
@@ -102,11 +102,15 @@ func (m *model) finding(rule, format string, args ...any) {
 	m.t.Errorf("[%s] %s", rule, fmt.Sprintf(format, args...))
 }
 
+// patience is how long a test waits for stuck work.
+func patience(t *testing.T) time.Duration {
+	return time.Duration(setting.Number(t, "EFFECTS_PATIENCE", int(wait.Timeout.Seconds()))) * time.Second
+}
+
 // eventually reports a finding if a problem lasts. problem returns "" when it is gone.
 func (m *model) eventually(rule string, problem func() string) bool {
 	m.t.Helper()
-	seconds := setting.Number(m.t, "EFFECTS_PATIENCE", int(wait.Timeout.Seconds()))
-	deadline := time.Now().Add(time.Duration(seconds) * time.Second)
+	deadline := time.Now().Add(patience(m.t))
 
 	for {
 		text := problem()
