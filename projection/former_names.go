@@ -26,6 +26,19 @@ func (s *State) FormerlyNamed(name string, entities ...eventlog.Entity) (found [
 	return found
 }
 
+// NamesOfRenamed has a list for each function or automation with FormerNames: its name, and then these. The lists are sorted.
+func (s *State) NamesOfRenamed() (lists [][]string) {
+	for _, d := range s.definitions {
+		for id := range d.renamed {
+			r := d.byID.get(id)
+			lists = append(lists, append([]string{r.Header().Name}, FormerNames(r)...))
+		}
+	}
+
+	slices.SortFunc(lists, slices.Compare)
+	return lists
+}
+
 // FormerNames lists the names that a project has given a function or an automation before.
 func FormerNames(r Record) []string {
 	var applied *eventlog.Applied

@@ -24,6 +24,7 @@ type Own struct {
 	Data              jsontext.Value `json:"data"`
 	Steps             []Step         `json:"steps,omitzero"`
 	KeepsCalls        bool           `json:"keeps_calls,omitzero"`
+	Changes           Changes        `json:"changes,omitzero"`
 	UnstartedClaims   int            `json:"unstarted_claims,omitzero"`
 	Group             string         `json:"group,omitzero"`
 	Origins           []string       `json:"origins,omitzero"`
@@ -34,7 +35,7 @@ type Own struct {
 
 // Own returns what the attempt has of its own.
 func (s *RunSpec) Own() Own {
-	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.KeepsCalls, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace, s.WorkID}
+	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.KeepsCalls, s.Changes, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace, s.WorkID}
 }
 
 // With returns an attempt that is like s, with these own fields and without code, files and lock.
@@ -42,6 +43,7 @@ func (s RunSpec) With(o Own) RunSpec {
 	s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone = o.Run, o.Attempt, o.Source, o.ScheduledFor, o.FirstScheduledFor, o.TimeZone
 	s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps = o.Key, o.Link, o.Count, o.MaxAttempts, o.Data, o.Steps
 	s.KeepsCalls = o.KeepsCalls
+	s.Changes = o.Changes
 	s.UnstartedClaims = o.UnstartedClaims
 	s.Group = o.Group
 	s.Origins = o.Origins

@@ -45,6 +45,14 @@ type Step struct {
 // The name says it, so that leaders of earlier releases store it too. The name of a step has no tab.
 func (s *Step) HasChoices() bool { return strings.HasPrefix(s.Name, "choices\t") }
 
+// Changes say what deploys have changed since a run began.
+type Changes struct {
+	// Deploy describes the new version of a task, for the message of ReplayDiffers.
+	Deploy string `json:"deploy,omitzero"`
+	// Steps maps the names of renamed functions to those that the run has given its steps.
+	Steps map[string]string `json:"steps,omitzero"`
+}
+
 // Rehearsal has the steps of an attempt report their Inputs.
 type Rehearsal string
 

@@ -64,6 +64,9 @@ type Run struct {
 	// Note says what a rerun does again, one sentence to a line. Only the response to run.retry has it.
 	Note string `json:"note,omitzero"`
 
+	// Choices are what a replay needs beside Steps, such as the answers of valstorm.patched. Their form may change.
+	Choices []jsontext.Value `json:"choices,omitzero"`
+
 	// HandledBy is the id of the run of its failure handler, or of the item until that begins. Only run.get has it.
 	HandledBy string `json:"handled_by,omitzero"`
 	// Handles is the failure for which a failure handler runs. Only run.get has it.

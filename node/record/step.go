@@ -40,6 +40,12 @@ func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
 			run.HistorySince = state.History().First.Time
 		}
 		nameRules(run.Steps, state)
+
+		for _, step := range ended {
+			if step.Choices && step.Result != nil {
+				run.Choices = append(run.Choices, step.Result)
+			}
+		}
 	}
 	return run
 }

@@ -32,6 +32,8 @@ type attempt struct {
 	progress *eventlog.Progress
 	// answers belongs to the loop, in which commands and their views run.
 	answers command.AnswerIndex
+	// askedItems has the hashed step and name of each item that is named after its function: see followRename.
+	askedItems map[[2]string]bool
 
 	// automation is set if the leader carries the attempt out itself: see attempts.carryOut.
 	automation *projection.Automation

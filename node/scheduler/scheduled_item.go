@@ -72,12 +72,18 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 		index = &a.answers
 	}
 
+	refusal := q.followRename(a, &ask.Item)
+
 	q.loop.background(questionTimeout, func(ctx context.Context) {
 		defer func() { <-q.answering }()
 		reply := wire.CallbackReply{Stream: ask.Stream, Incarnation: ask.Incarnation, Partition: ask.Partition, Number: ask.Number}
 
 		var isFinal bool
 		switch {
+		case refusal != nil:
+			reply.Answer.Error = refusal
+			_, err := q.decider.look(func(state *projection.State) { reply.Epoch = state.Cluster().Leader.Seq })
+			isFinal = err == nil
 		case ask.Step != nil:
 			isFinal = q.storeStep(ctx, executor, ask, version, &reply)
 		case ask.Calls != nil:

@@ -184,7 +184,9 @@ func (t *attempts) declined(a *attempt, o *wire.Outcome) *eventlog.Declined {
 		if e := t.executors.of(a); e != nil {
 			own = cmp.Or(own, e.app.digest) // a former leader has sent it
 		}
-		if len(t.executors.otherVersions(job, f, own)) == 0 {
+
+		missedApply := a.function != nil && a.function.Task != f.Task && t.executors.cfg.storesDeclines() // it may have renamed a callee
+		if !missedApply && len(t.executors.otherVersions(job, f, own)) == 0 {
 			return nil
 		}
 		unfit = []string{own}

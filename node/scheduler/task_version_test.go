@@ -141,6 +141,33 @@ func TestARestartWaitsForTheExecutorsBeforeItFailsADeclinedRun(t *testing.T) {
 	})
 }
 
+func TestAReplayThatDiffersDuringAnApplyGetsOneMoreTry(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		h.createTasks("mail")
+		h.applyVersion("old")
+
+		differ := func(wire.Run) (wire.Outcome, time.Duration) {
+			return wire.Outcome{Kind: wire.Failed, Final: true, Error: &wire.Error{Type: command.ErrorReplayDiffers}}, 2 * time.Second
+		}
+		e := h.startExecutor("new", "i1", 2, differ, func(e *executor) {
+			e.define("default", "", wire.Task{Name: "mail", Signature: "new", Hash: "new"})
+		})
+		t.Cleanup(e.kill)
+		time.Sleep(time.Minute)
+
+		h.do(h.newItem("one", "mail", 0))
+		time.Sleep(time.Second)
+		h.applyVersion("new")
+		time.Sleep(time.Minute)
+
+		h.wantStatuses(map[string]projection.Status{"one": projection.Failed})
+		if claims := len(e.runs()["run_one"]); claims != 2 {
+			t.Errorf("the run had %d claims, want 2", claims)
+		}
+		h.judge()
+	})
+}
+
 func TestDeclinedRunsCostOtherRunsNothing(t *testing.T) {
 	withOldExecutor(t, func(t *testing.T, h *harness, _ *executor) {
 		h.applyVersion("new")

@@ -18,6 +18,15 @@ func TestTypedTasksRunOnANode(t *testing.T) {
 	a.python(`import unittest; unittest.main("test_tasks")`)
 }
 
+func TestWaitingRunsSurviveChangedSteps(t *testing.T) {
+	begin(t)
+	a := newCeleryApp(t, interpreter(t), "testdata/changed_steps")
+	a.start("--slots", "1")
+	a.apply()
+
+	a.python(`import unittest; unittest.main("checks")`)
+}
+
 func TestTheGuideToTypedTasks(t *testing.T) {
 	begin(t)
 	u := newUser(t)

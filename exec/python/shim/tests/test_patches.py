@@ -4,9 +4,11 @@ import asyncio
 import itertools
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 from valstorm import aio, patched, run, sleep, step
 from valstorm.testing import PlayFailed, play
+from valstorm.testing._leader import Leader
 
 
 class Releases(unittest.TestCase):
@@ -55,6 +57,7 @@ class Releases(unittest.TestCase):
             ("after steps of threads", "a&b c | a&b p?x c .", "c", "a b x c"),
             ("removed", "p?x:a . b . | x . b .", "", "x b"),
             ("removed while its step is retried", "p?x:a . b | x . b | p?x:a . b", "x", "x b"),
+            ("removed after steps of threads", "p?x&y:a&b | x&y c . | p?x&y:a&b c .", "y", "x y c"),
             ("added a release too late", "a x . b | a p?x . b", "", "a x b"),
             ("rolled back at a wait", "a p?x,y . b | a . b", "", "a x y b"),
             ("rolled back at the next step", "a p?x b . | a b . | a p?x b .", "b", "a x b"),
@@ -108,6 +111,18 @@ class Releases(unittest.TestCase):
 
         self.assertEqual(self.deploy(lambda: execute(False), execute, flaky=["old2"]), "old1 old2")
         self.assertEqual(self.deploy(execute, flaky=["new2"]), "new1 new2")
+
+    def test_an_attempt_that_differs_stores_no_answer(self):
+        with mock.patch.object(Leader, "store_choices") as store, self.assertRaises(PlayFailed):
+            self.story("a . | p?x:b .")
+        store.assert_not_called()
+
+    def test_a_rerun_has_passed_what_precedes_its_kept_calls(self):
+        def execute(_):
+            getattr(run, "_spec")["keeps_calls"] = True
+            return patched("p")
+
+        self.assertIs(play(execute).result, False)
 
     def test_within_a_step(self):
         self.assertIs(play(lambda _: step("a", patched, "p")).result, True)

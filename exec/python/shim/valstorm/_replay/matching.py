@@ -75,10 +75,11 @@ def left_at_return(attempt: Attempt) -> Message | None:
 
 
 def mismatch(attempt: Attempt, stored: Message, now: str) -> str:
-    return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, _advice(attempt))
+    advice = _advice(attempt, stored)
+    return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, advice)
 
 
-def _advice(attempt: Attempt) -> str:
+def _advice(attempt: Attempt, stored: Message) -> str:
     spec = attempt.spec
     rerun = RERUN % spec.get("run")
     deploy = spec.get("changes", {}).get("deploy")
@@ -88,9 +89,11 @@ def _advice(attempt: Attempt) -> str:
         lost = 'the run has the patch "%s", which this code does not ask for' % unknown[-1]
         return "%s, and %s: deploy code with that patch and the run's steps, and %s" % (changed, lost, rerun)
     if not spec.get("task"):
-        return UNREPEATABLE + ", and change the steps that a rerun keeps only under valstorm.patched"
+        return UNREPEATABLE + ", and put a change to the steps of a begun run under valstorm.patched"
 
     remedy = 'put the change under if valstorm.patched("NAME"), deploy that, and ' + rerun
+    if stored["kind"] in ("call", "call_each"):
+        remedy = "apply a renamed task with was, or else " + remedy
     if deploy:
         return "%s: %s" % (changed, remedy)
     return "%s; or if a deploy has changed the steps since the run began, %s" % (UNREPEATABLE, remedy)

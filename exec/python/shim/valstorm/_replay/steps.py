@@ -177,10 +177,10 @@ class Steps:
         attempt = self._attempt() if self.worker.is_in_run() and not in_hook.get() else None
         return None if attempt is None or attempt.outer() else attempt
 
-    def give_up(self, attempt: Attempt) -> NoReturn:
-        """Fails a replay in which all threads and tasks are blocked."""
+    def give_up(self, attempt: Attempt, reason: str = STUCK) -> NoReturn:
+        """Fails a replay. By default, the reason is that all threads and tasks are blocked."""
         with self.lock:
-            attempt.ending = attempt.ending or final_failure(DIFFERS, STUCK)
+            attempt.ending = attempt.ending or final_failure(DIFFERS, reason)
         self._leave(attempt)
 
     def end(self, returned: bool, outcome: Message) -> Message | None:

@@ -26,7 +26,9 @@ from valstorm.testing._files import file
 from valstorm.testing._inline import Inline, inline
 from valstorm.testing._inline_queue import Job
 from valstorm.testing._leader import Leader
+from valstorm.testing._library_tasks import library_task
 from valstorm.testing._played import Item, Played, PlayFailed, Send, Step
+from valstorm.testing._real_run import worker_for
 from valstorm.testing._worker import Worker
 
 __all__ = [
@@ -50,6 +52,8 @@ def play(
     retry_on: Sequence[type[BaseException] | str] | None = None,
     no_retry_on: Sequence[type[BaseException] | str] | None = None,
     failure: BaseException | None = None,
+    run: Mapping[str, Any] | None = None,
+    was: Mapping[str, str] | None = None,
 ) -> Played:
     """Plays one run to its end, and replays it before and after each step, as after a crash. Steps really run, once.
 
@@ -69,10 +73,19 @@ def play(
     - `retry_on` and `no_retry_on`: exception classes or their names. Default to the settings of the task or the file.
     - `failure`: the exception that `valstorm.run.failure` describes, to test a failure handler. With a
       `TimeoutError`, its `may_be_done` is true. Its `work_id` is that of the play.
+    - `run`: a real run, as `run.get` returns it. `play` then only checks that the code comes to that run's steps and to
+      its wait. It stops there, and executes no step. `function` may then also be a task of Celery or Django.
+    - `was`: with `run`, the former name of each renamed task that the code calls, by its new name.
 
     Raises `PlayFailed` if a replay differs, or if the run cannot end.
     """
     __tracebackhide__ = True  # pytest shows the line of the test
+    if run is not None:
+        if data is not None or signals or failure is not None:
+            raise TypeError("a real run has its own data, signals and failure: leave them out")
+        code = Code(function._definition if isinstance(function, Task) else library_task(function) or function)
+        return _play(worker_for(code, run, user, results or {}, was or {}))
+
     if isinstance(signals, (str, Send)):
         raise TypeError("signals must be a list: write signals=[%r]" % (signals,))
     if not isinstance(data, (Mapping, type(None))):
@@ -94,7 +107,11 @@ def play(
     if failure is not None:
         leader.handles = failure_of(failure, "failed", None, leader)
 
-    worker = Worker(code, dict(data or {}), user, key, leader)
+    return _play(Worker(code, dict(data or {}), user, key, leader))
+
+
+def _play(worker: Worker) -> Played:
+    __tracebackhide__ = True
     if asyncio._get_running_loop() is None:
         return worker.play()
     with ThreadPoolExecutor(1) as pool:  # an async test: its loop occupies this thread

@@ -15,14 +15,17 @@ from valstorm._own_code import declare
 from valstorm._retry_classes import SETTINGS, names_of
 from valstorm._tasks.definition import Definition
 from valstorm.testing._helpers import Helpers
+from valstorm.testing._library_tasks import LibraryTask
 
 MODULE = "belfry_function"  # as in a worker
 
 
 class Code:
-    def __init__(self, function: ModuleType | Callable[..., Any] | Definition | str | os.PathLike[str]) -> None:
+    def __init__(
+        self, function: ModuleType | Callable[..., Any] | Definition | LibraryTask | str | os.PathLike[str]
+    ) -> None:
         self.function = function
-        self.is_task = isinstance(function, Definition)
+        self.is_task = isinstance(function, (Definition, LibraryTask))
         self.shares_loop = isinstance(function, Definition) and bool(function.settings.get("runs_per_worker"))
         self.retry_classes: dict[str, list[str]] = {}
         self.compiled: CodeType | None = None
@@ -33,9 +36,9 @@ class Code:
             self.compiled = compile(source.decode("utf-16") if wide else source, self.path, "exec", dont_inherit=True)
             self.helpers = Helpers(self.path)
             self.set_retry_classes(self.helpers.project.settings())
-        elif isinstance(function, Definition):
+        elif isinstance(function, (Definition, LibraryTask)):
             self.name = function.name
-            self.set_retry_classes(function.settings)
+            self.set_retry_classes(getattr(function, "settings", {}))
             declare([function.function.__module__])
         else:
             module = function.__name__ if isinstance(function, ModuleType) else getattr(function, "__module__", "")
@@ -47,7 +50,7 @@ class Code:
                 self.retry_classes[setting] = names_of(setting, settings[setting])
 
     def globals_of(self, execute: Callable[..., Any]) -> dict[str, Any]:
-        function = self.function.function if isinstance(self.function, Definition) else execute
+        function = self.function.function if isinstance(self.function, (Definition, LibraryTask)) else execute
         return getattr(function, "__globals__", {})
 
     @contextmanager
@@ -67,7 +70,7 @@ class Code:
 
 
 def _execute(module: object) -> Callable[..., Any]:
-    if isinstance(module, Definition):
+    if isinstance(module, (Definition, LibraryTask)):
         run = module.run
         return lambda current_user, /, **data: run(data)
 
