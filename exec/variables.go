@@ -20,6 +20,7 @@ type Variables struct {
 	log     *slog.Logger
 	current atomic.Pointer[variableValues] // Secret does not wait for a slow file
 	names   atomic.Pointer[[]string]       // of the values that the runtime has
+	failed  atomic.Bool                    // the last reload has failed
 
 	mu     sync.Mutex // one reload at a time, so that older values never replace newer ones
 	apply  func(env, secrets map[string]string) error
@@ -71,7 +72,7 @@ func (v *Variables) OnCheckedReload(apply func(env, secrets map[string]string) e
 	if v.missed {
 		values := v.current.Load()
 		if err := apply(values.env, values.secrets); err != nil {
-			v.logFailure(err)
+			v.noteFailure(err)
 		}
 	}
 }
@@ -95,12 +96,13 @@ func (v *Variables) Reload() error {
 	before := v.current.Load()
 	if err := v.rereadAndApply(); err != nil {
 		v.current.Store(before)
-		v.logFailure(err)
+		v.noteFailure(err)
 		return err
 	}
 
 	values := v.current.Load()
 	v.names.Store(new(values.names()))
+	v.failed.Store(false)
 	v.log.Info("reloaded", "reload", v.count, "variables", len(values.env)+len(values.secrets))
 	return nil
 }
@@ -118,7 +120,8 @@ func (v *Variables) rereadAndApply() error {
 	return v.apply(values.env, values.secrets)
 }
 
-func (v *Variables) logFailure(err error) {
+func (v *Variables) noteFailure(err error) {
+	v.failed.Store(true)
 	v.log.Error("the reload has failed, so the old variables and workers stay: fix the cause, and reload again", "reload", v.count, "error", err)
 }
 

@@ -3,10 +3,14 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/internal/appexec"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/problem"
 )
 
 func (c Config) hasApp() bool { return c.App.Module != "" }
@@ -26,9 +30,9 @@ func (c Config) executorNames() []string {
 	return []string{c.name()}
 }
 
-// loadApp imports the application, if the node has one.
+// loadApp imports the application, unless it has done so.
 func (n *Node) loadApp(ctx context.Context) (err error) {
-	if !n.cfg.hasApp() {
+	if n.app != nil {
 		return nil
 	}
 
@@ -64,11 +68,22 @@ func (n *Node) addressVariables() []string {
 }
 
 // startApp starts the application and its executor, if the node has one.
-func (n *Node) startApp(ctx context.Context) error {
-	if n.app == nil {
+func (n *Node) startApp(ctx context.Context) (err error) {
+	if !n.cfg.hasApp() {
 		return nil
 	}
 
+	defer func() {
+		if err != nil && ctx.Err() == nil { // the caller reports it only after the grace
+			cause, _, _ := strings.Cut(err.Error(), "\n")
+			n.cfg.Logger.Error("the application has not started, so this node stops after its runs in progress", "error", cause)
+		}
+	}()
+
+	n.cfg.Logger.Info("this node accepts work, and loads its application", "app", n.cfg.App.Module)
+	if err := n.loadApp(ctx); err != nil {
+		return err
+	}
 	if err := n.app.Start(ctx); err != nil {
 		return err
 	}
@@ -77,5 +92,38 @@ func (n *Node) startApp(ctx context.Context) error {
 	cfg := n.executorConfig()
 	cfg.Name = appexec.Name(cfg.Name)
 	cfg.Variables = n.appVariables
-	return n.startOwnExecutor(ctx, cfg, n.app)
+	if err := n.startOwnExecutor(ctx, cfg, n.app); err != nil {
+		return err
+	}
+
+	n.appLoading.Store(false)
+	return nil
+}
+
+// checkAppLoaded fails until the node runs the tasks of its application.
+func (n *Node) checkAppLoaded() error {
+	if n.appLoading.Load() {
+		return fmt.Errorf("node %s is still loading the application %s", n.cfg.name(), n.cfg.App.Module)
+	}
+	return nil
+}
+
+// addAppStatus reports a problem rather than a note, because scripts wait for a start with cluster status --check.
+func (n *Node) addAppStatus(st *api.ClusterStatus) {
+	if err := n.checkAppLoaded(); err != nil && n.phase.Err() == nil {
+		problem.Add(st, problem.NotReady, err.Error()+": it accepts tasks, and runs them when it is ready")
+	}
+}
+
+// nodeSecrets is the service.SecretSource of a node.
+type nodeSecrets struct{ node *Node }
+
+func (s nodeSecrets) Secret(name string) string { return s.node.variables.Secret(name) }
+
+// Reread fails while the application loads. It has no executor yet, so cluster.reload would miss it and report success.
+func (s nodeSecrets) Reread() error {
+	if err := s.node.checkAppLoaded(); err != nil {
+		return fmt.Errorf("%w: reload again when it is ready", err)
+	}
+	return s.node.variables.Reread()
 }

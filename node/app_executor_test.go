@@ -33,6 +33,15 @@ def slow():
 TASKS = {"slow": slow}
 `
 
+const slowImport = `
+import os, time
+
+while not os.path.exists("imported"):
+    time.sleep(0.01)
+
+TASKS = {}
+`
+
 func TestANodeRunsAnApplicationBesideStoredCode(t *testing.T) {
 	ctx := wait.Context(t)
 	dir := t.TempDir()
@@ -50,7 +59,7 @@ func TestANodeRunsAnApplicationBesideStoredCode(t *testing.T) {
 
 	double, err := filepath.Abs("../exec/python/testdata/app")
 	check(err)
-	write("shop.py", "TASKS = {}")
+	write("shop.py", slowImport)
 
 	cfg := quietConfig(t)
 	cfg.NoExec = false
@@ -61,7 +70,11 @@ func TestANodeRunsAnApplicationBesideStoredCode(t *testing.T) {
 	n, err := New(cfg)
 	check(err)
 	t.Cleanup(func() { _ = n.Stop(context.Background()) })
-	check(n.Start(ctx))
+
+	started := make(chan error, 1)
+	go func() { started <- n.Start(ctx) }()
+	problems := func() string { return strings.Join(n.Status(ctx).Problems, "; ") }
+	wait.Until(t, "the status shows the import", func() bool { return strings.Contains(problems(), "loading the application shop") })
 
 	conn, err := n.CallerConn("test")
 	check(err)
@@ -74,10 +87,23 @@ func TestANodeRunsAnApplicationBesideStoredCode(t *testing.T) {
 		return item.ID
 	}
 
-	// The task waits until a reload brings it.
+	// The node accepts a task during the import.
 	enqueue(api.FunctionInput{Name: new("slow"), Task: &eventlog.Task{Name: "slow"}})
+	check(n.ready())
+	if len(started) > 0 || (nodeSecrets{n}).Reread() == nil {
+		t.Error("the start or a reload is complete before the import")
+	}
+	write("imported", "")
+	check(<-started)
+
+	// A failed reload is a problem until one succeeds, which brings the task.
+	write("shop.py", "1 / 0")
+	_ = n.Reload()
+	wait.Until(t, "the status shows the failure", func() bool { return strings.Contains(problems(), "reload of executor local-app") })
+
 	write("shop.py", shopSource)
 	check(n.Reload())
+	wait.Until(t, "the problems end", func() bool { return !strings.Contains(problems(), "load") })
 	wait.Until(t, "the task begins", func() bool { return strings.Contains(journal(), "began") })
 
 	const code = "import sys\ndef execute(current_user, **kwargs):\n    assert 'shop' not in sys.modules"
@@ -86,17 +112,18 @@ func TestANodeRunsAnApplicationBesideStoredCode(t *testing.T) {
 		t.Errorf("got %s, %v, want stored code to run apart from the application", item.Status, err)
 	}
 
-	// A stop lets the task finish.
+	// A stop lets the task finish, and accepts others meanwhile.
 	stopped := make(chan error, 1)
 	go func() { stopped <- n.Stop(ctx) }()
 	wait.Until(t, "the executor stops", func() bool {
 		_, stopping, _ := n.scheduler.OpenAttempts(ctx)
 		return stopping > 0
 	})
+	enqueue(api.FunctionInput{Name: new("late"), Task: &eventlog.Task{Name: "late"}})
 	write("gate", "")
 	check(<-stopped)
 
-	if want := "start start_worker " + n.web.URL() + " began ended stop_worker stop "; journal() != want {
+	if want := "start start_worker stop_worker start_worker " + n.web.URL() + " began ended stop_worker stop "; journal() != want {
 		t.Errorf("got %q, want %q", journal(), want)
 	}
 }

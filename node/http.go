@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -81,6 +82,11 @@ func (n *Node) serveAPI() error {
 func (n *Node) ready() error {
 	if !n.phase.Started() {
 		return n.phase.Err()
+	}
+
+	// A rolling restart must stop at the first broken import. A single node is ready, since no other can accept its work.
+	if n.cfg.Cluster != nil {
+		return cmp.Or(n.health.Ready(), n.checkAppLoaded())
 	}
 	return n.health.Ready()
 }

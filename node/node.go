@@ -89,6 +89,7 @@ type Node struct {
 
 	app          *python.App     // nil without Config.App
 	appVariables *exec.Variables // of its own, so that a reload of all executors imports it once
+	appLoading   atomic.Bool     // from New until the executor of Config.App has joined
 
 	foundersStream string // the id of the event stream that a deprecated Founder brings
 
@@ -113,12 +114,13 @@ func New(cfg Config) (*Node, error) {
 	n.metrics = n.newMetrics()
 	n.variables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger)
 	n.appVariables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger.With("executor", appexec.Name(cfg.name())))
+	n.appLoading.Store(cfg.hasApp())
 	n.secretsKey = cfg.newSecretsRing()
 	return n, given.Validate()
 }
 
-// Start starts the node, and returns when it answers callers. After an error, call Stop to stop the parts that
-// were started.
+// Start starts the node, and returns when it answers callers and runs Config.App. After an error, call Stop to stop the
+// parts that were started.
 func (n *Node) Start(ctx context.Context) error {
 	err := n.start(ctx)
 	if err == nil || errors.Is(err, ErrRenamed) {
@@ -230,7 +232,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.life.Go(n.runBackups)
 	n.life.Go(n.sweepFiles)
 
-	// 9. Start the application. Its startup code may call this node.
+	// 9. Import and start the application. The node accepts its tasks meanwhile, also from its startup code.
 	return n.startApp(ctx)
 }
 
@@ -253,8 +255,12 @@ func (n *Node) prepareMachine(ctx context.Context) (exec.Runtime, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := n.loadApp(ctx); err != nil {
-		return nil, err
+
+	// A new member that exits for a broken import could cost its cluster the quorum.
+	if n.cfg.hasApp() && n.cfg.Cluster != nil && !n.dir.Identity.Member {
+		if err := n.loadApp(ctx); err != nil {
+			return nil, err
+		}
 	}
 
 	n.reportClusterWait(true)

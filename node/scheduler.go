@@ -132,7 +132,7 @@ func (n *Node) startService(ctx context.Context) error {
 		Callers: callers, Node: n.conn, Listen: broker.Messenger{Conn: n.conn}.Listen, Prefix: wire.Prefix(n.cfg.Prefix), Name: n.cfg.serviceName(),
 		Scheduler: n.scheduler, Log: n.events.cached, Version: n.cfg.Version, Logger: n.cfg.Logger, Status: n.fillStatus, Output: outputs, Site: n.site(),
 		Logins: n.logins, PrivateInboxes: n.closed() && n.broker != nil, Judge: judge.Config{Command: n.cfg.Judge, Memory: n.cfg.VerifyMemory},
-		SecretSource: n.variables, Losses: n.losses, MemberStatus: n.memberStatus, Settings: n.settings, Failed: n.isolation.NoteFailure, Budget: n.budget,
+		SecretSource: nodeSecrets{n}, Losses: n.losses, MemberStatus: n.memberStatus, Settings: n.settings, Failed: n.isolation.NoteFailure, Budget: n.budget,
 		BackupAttention: n.backupAttention, Files: n.fileKeeper, AuthOff: !n.closed(),
 	}
 	if n.cfg.OIDC != nil {

@@ -37,7 +37,9 @@ func (n *Node) windDown(ctx context.Context) {
 		// Nodes that got their signal at the same moment must hear of each other. Load balancers see /readyz meanwhile.
 		retry.Sleep(ctx, time.Until(began.Add(n.cfg.Idle)))
 	}
-	n.awaitResults(ctx, began.Add(n.cfg.grace()))
+	if !n.appLoading.Load() { // else the runs of other executors would delay the error of a broken import by the grace
+		n.awaitResults(ctx, began.Add(n.cfg.grace()))
+	}
 
 	if n.web != nil {
 		n.web.ClosePort()

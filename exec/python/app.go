@@ -23,7 +23,7 @@ const (
 type App struct {
 	cfg      Config
 	app      AppConfig
-	python   string // path of the interpreter
+	releases *releases
 	executor string // its name
 	workers  *appWorkers
 	loops    *loopPool
@@ -51,14 +51,20 @@ func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, sl
 	if err != nil {
 		return nil, &SettingError{err}
 	}
-	first, err := loadGeneration(ctx, python, app, &variables{cfg.Env, cfg.Secrets}, cfg.Logger)
+
+	releases := newReleases(app.Dir, python)
+	rel, err := releases.current()
+	if err != nil {
+		return nil, err
+	}
+	first, err := loadGeneration(ctx, rel, app, &variables{cfg.Env, cfg.Secrets}, cfg.Logger)
 	if err != nil {
 		return nil, err
 	}
 
 	slots = cmp.Or(slots, max(first.parent.hello.App.Workers, 0), runtime.NumCPU())
 	a := &App{
-		cfg: cfg, app: app, python: python, executor: executor, workers: newAppWorkers(cfg, slots, first),
+		cfg: cfg, app: app, releases: releases, executor: executor, workers: newAppWorkers(cfg, slots, first),
 		life: lifecycle.New(), changed: make(chan struct{}, 1),
 	}
 	a.sentry = newSentryReports(cfg.Logger, a.startReporter)
@@ -100,30 +106,51 @@ func (a *App) Tasks() *wire.App {
 // TasksChanged gets a value when Tasks may have changed.
 func (a *App) TasksChanged() <-chan struct{} { return a.changed }
 
-// Reload imports the application again, with these values in place of Config.Env and Config.Secrets. Runs in progress
-// finish with the old code. After an error nothing has changed.
+// Reload imports the application again, with these values in place of Config.Env and Config.Secrets. It follows the links
+// in AppConfig.Dir, and fails unless a worker starts. Runs in progress finish with the old code. After an error nothing
+// has changed.
 func (a *App) Reload(env, secrets map[string]string) error {
 	a.loading.Lock()
 	defer a.loading.Unlock()
-	return a.load(&variables{env, secrets})
-}
 
-// load replaces the current generation. The caller holds the lock.
-func (a *App) load(vars *variables) error {
-	ctx := a.life.Context()
-	g, err := loadGeneration(ctx, a.python, a.app, vars, a.cfg.Logger)
+	rel, err := a.releases.current()
 	if err != nil {
 		return err
 	}
-	if err := g.start(ctx, a.executor, a.cfg.Logger); err != nil {
+	g, err := a.load(rel, &variables{env, secrets})
+	if err != nil {
+		return err
+	}
+
+	if err := g.tryWorker(a.life.Context(), a.cfg); err != nil {
 		g.close()
 		return err
 	}
 
+	a.switchTo(g)
+	return nil
+}
+
+// load imports and starts a further generation.
+func (a *App) load(rel release, vars *variables) (*generation, error) {
+	ctx := a.life.Context()
+	g, err := loadGeneration(ctx, rel, a.app, vars, a.cfg.Logger)
+	if err != nil {
+		return nil, err
+	}
+
+	if err := g.start(ctx, a.executor, a.cfg.Logger); err != nil {
+		g.close()
+		return nil, err
+	}
+	return g, nil
+}
+
+// switchTo replaces the current generation. The caller holds the lock.
+func (a *App) switchTo(g *generation) {
 	a.workers.replace(g)
 	a.loops.reload()
 	a.adopt(g)
-	return nil
 }
 
 func (a *App) adopt(g *generation) {
@@ -204,15 +231,31 @@ func (a *App) awaitWorker(ctx context.Context) {
 	}
 }
 
-// succeed replaces a generation, unless a reload has done so.
-func (a *App) succeed(g *generation) error {
+// succeed replaces a generation, unless a reload has done so. It keeps the release, since a link may already lead to one
+// whose reload has failed, or is still to come.
+func (a *App) succeed(g *generation) (err error) {
 	a.loading.Lock()
 	defer a.loading.Unlock()
 
 	if a.workers.generation() != g {
 		return nil
 	}
-	return a.load(g.variables)
+
+	rel := g.release
+	if !rel.exists() {
+		rel, err = a.releases.current()
+		if err != nil {
+			return err
+		}
+	}
+
+	next, err := a.load(rel, g.variables)
+	if err != nil {
+		return err
+	}
+
+	a.switchTo(next)
+	return nil
 }
 
 // Close lets the idle workers and the application stop, and kills busy workers. It may be called more than once.

@@ -17,7 +17,7 @@ type AppConfig struct {
 	Module string
 	// Pools are those from which the executor takes tasks, or wire.AllPools. Defaults to the application's own.
 	Pools []string
-	// Dir is the working directory of the application. Defaults to that of this process.
+	// Dir is the working directory of the application. Each reload follows its links again. Defaults to that of this process.
 	Dir string
 	// Env has entries such as NAME=value, which win over all other variables. Optional.
 	Env []string

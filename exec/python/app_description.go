@@ -63,7 +63,7 @@ func (d *appDescription) unserved(served []string) (pools []string) {
 func (g *generation) logLoaded(log *slog.Logger) {
 	description := g.parent.hello.App
 	log.Info("the application is loaded, and runs without a sandbox",
-		"tasks", len(g.offer.Tasks), "pools", strings.Join(g.offer.Pools, ","), "python", g.parent.hello.Python)
+		"tasks", len(g.offer.Tasks), "pools", strings.Join(g.offer.Pools, ","), "python", g.parent.hello.Python, "directory", g.release.dir)
 
 	for _, warning := range description.Warnings {
 		log.Warn("Belfry does not support a setting of the application", "do", g.mask.text(warning))

@@ -1,6 +1,7 @@
 package python
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -13,13 +14,14 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// appLoadMax bounds the import of an application, and also its start. Some load large models.
+// appLoadMax bounds the import of an application, its start, and that of the worker which a reload tries. Some load large models.
 const appLoadMax = 10 * time.Minute
 
 // generation is one import of an application: a parent process with its own copy of the shim.
 type generation struct {
 	parent    *parent
 	dir       string // has the shim
+	release   release
 	variables *variables
 	mask      mask
 	offer     *wire.App
@@ -43,8 +45,8 @@ type appStarted struct {
 }
 
 // loadGeneration imports the application in a new parent process.
-func loadGeneration(ctx context.Context, python string, cfg AppConfig, vars *variables, log *slog.Logger) (_ *generation, err error) {
-	g := &generation{variables: vars, mask: newMask(vars.secrets), replaced: make(chan struct{})}
+func loadGeneration(ctx context.Context, rel release, cfg AppConfig, vars *variables, log *slog.Logger) (_ *generation, err error) {
+	g := &generation{release: rel, variables: vars, mask: newMask(vars.secrets), replaced: make(chan struct{})}
 	g.dir, err = makeDir("")
 	if err != nil {
 		return nil, err
@@ -60,9 +62,10 @@ func loadGeneration(ctx context.Context, python string, cfg AppConfig, vars *var
 		return nil, err
 	}
 
+	python := rel.python
 	cmd := exec.Command(python, entry, "3", cfg.Module, g.dir)
-	cmd.Dir = cfg.Dir
-	cmd.Env = append(vars.appEnvironment(), cfg.Env...)
+	cmd.Dir = rel.dir
+	cmd.Env = rel.environment(append(vars.appEnvironment(), cfg.Env...))
 	cmd.Stdout = &parentOutput{lines: splitter{secrets: g.mask}, log: log}
 
 	g.parent, err = startParent(ctx, cmd, appLoadMax)
@@ -111,6 +114,21 @@ func (g *generation) start(ctx context.Context, hostname string, log *slog.Logge
 	if failure.Error != "" {
 		return g.errorOf(failure, "cannot start the application "+g.offer.Module, "fix the code that runs when a worker starts")
 	}
+	return nil
+}
+
+// tryWorker starts a worker, and lets it exit. That worker takes no slot, since long runs may have all of them.
+func (g *generation) tryWorker(ctx context.Context, cfg Config) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, appLoadMax, errSilent)
+	defer cancel()
+
+	w, err := g.startWorker(ctx, cfg, workerKey{level: LevelNone}, func() {})
+	if err != nil {
+		failure := appFailure{Error: cmp.Or(context.Cause(ctx), err).Error()}
+		return g.errorOf(failure, "cannot start a worker of the application "+g.offer.Module, "fix its lifespan, whose output is in the log")
+	}
+
+	w.exit()
 	return nil
 }
 

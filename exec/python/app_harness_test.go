@@ -61,9 +61,16 @@ func startApp(t *testing.T, slots int, code string) *testApp {
 	t.Helper()
 	a := newTestApp(t)
 	a.write("worker.py", appSource+code)
+	a.start(python.AppConfig{Module: "worker", Dir: a.dir}, slots)
+	return a
+}
+
+func (a *testApp) start(app python.AppConfig, slots int) {
+	t := a.t
+	t.Helper()
 
 	var err error
-	a.App, err = python.LoadApp(t.Context(), a.cfg, python.AppConfig{Module: "worker", Dir: a.dir}, "e1", slots)
+	a.App, err = python.LoadApp(t.Context(), a.cfg, app, "e1", slots)
 	if err != nil {
 		t.Fatal(err, a.read("log"))
 	}
@@ -72,7 +79,6 @@ func startApp(t *testing.T, slots int, code string) *testApp {
 	if err := a.Start(t.Context()); err != nil {
 		t.Fatal(err, a.read("log"))
 	}
-	return a
 }
 
 func (a *testApp) write(name, text string) {

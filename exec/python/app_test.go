@@ -200,6 +200,10 @@ func TestAReloadImportsTheApplicationAgain(t *testing.T) {
 	oldWorker := a.pid("os.getpid()")
 	old := a.begin("at_gate() or VERSION")
 
+	// The only slot is busy.
+	wantAll(t, fmt.Sprint(a.reload("def on(event): assert event != 'start_worker', os.environ['PASSWORD']")), "cannot start a worker", "AssertionError: ***")
+	wantAll(t, fmt.Sprint(a.reload("def on(event): event == 'start_worker' and os._exit(3)")), "cannot start a worker")
+
 	if err := a.reload("VERSION = 2\nTASKS['new'] = evaluate"); err != nil {
 		t.Fatal(err)
 	}

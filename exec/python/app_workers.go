@@ -2,6 +2,7 @@ package python
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -101,6 +102,11 @@ func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey,
 	if err != nil || !isAlive {
 		how, _ := proc.exit()
 		return nil, fmt.Errorf("the worker ended before its first run: %s", how)
+	}
+
+	if hello.Hello != nil && *hello.Hello != "" {
+		w.exit() // it prints the traceback
+		return nil, errors.New(g.mask.errorText(*hello.Hello))
 	}
 
 	proc.pipes.drain() // this output belongs to no run

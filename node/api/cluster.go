@@ -170,6 +170,8 @@ type ExecStatus struct {
 	Tasks int `json:"tasks,omitzero"`
 	// AsyncRuns is how many runs with runs_per_worker it executes now. They use no slots.
 	AsyncRuns int `json:"async_runs,omitzero"`
+	// ReloadFailed says that its last reload has failed, so it still has its earlier code and variables.
+	ReloadFailed bool `json:"reload_failed,omitzero"`
 }
 
 // StreamStatus is the status of the event stream.

@@ -74,6 +74,7 @@ func (d *dispatcher) status() Status {
 		st.Executors = append(st.Executors, api.ExecStatus{
 			Name: e.id.name, Pool: e.shownPool(), Slots: e.slots, Busy: e.busy, Python: e.python, Alive: alive,
 			Drained: drained, App: e.app.module, Tasks: len(e.app.tasks), AsyncRuns: e.async.reported.Running,
+			ReloadFailed: e.reloadFailed,
 		})
 	}
 	slices.SortFunc(st.Executors, func(a, b api.ExecStatus) int { return cmp.Compare(a.Name, b.Name) })

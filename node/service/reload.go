@@ -183,3 +183,18 @@ func reloadUnanswered(name string) api.ReloadResult {
 func reloadUnsupported(name string) api.ReloadResult {
 	return api.ReloadResult{Name: name, Status: api.ReloadUnsupported, Error: "it runs an earlier release, which cannot reload: upgrade or restart it"}
 }
+
+// failedReloads names the executors whose last reload has failed, or is "". It omits their errors, which viewers may not see.
+func failedReloads(st scheduler.Status) string {
+	var names []string
+	for _, e := range st.Executors {
+		if e.ReloadFailed && e.Alive && !st.Draining[e.Name] {
+			names = append(names, e.Name)
+		}
+	}
+
+	if len(names) == 0 {
+		return ""
+	}
+	return "the last reload of " + nameExecutors(names) + " has failed, so the earlier code and variables stay: fix the error in the executor's log, and reload again"
+}

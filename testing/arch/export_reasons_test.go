@@ -7,6 +7,7 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 func exportReasons() map[string]string {
 	return map[string]string{
 		"exec/wire.FileResult.SizeMax":              "the leader sends it to executors as JSON",
+		"exec/wire.Heartbeat.ReloadFailed":          "executors send it to the nodes as JSON",
 		"exec/wire.MaskedFields":                    "executors and expressions give the same warning",
 		"exec/wire.MaskedFields.Add":                "executors and expressions give the same warning",
 		"exec/wire.MaskedFields.Warning":            "executors and expressions give the same warning",

@@ -158,7 +158,7 @@ func TestAReloadReachesTheHooksOfAllNodes(t *testing.T) {
 	m := cluster.NewMembers(t, 3, "--no-exec", "--secrets-file", secrets)
 	m.Start()
 	waitSettled(t, m, 3)
-	start(m.Nodes[0].Executor("x1"))
+	start(m.Nodes[0].Executor("x1", "--secrets-file", secrets))
 	c := m.Client(api.Admin)
 	hook := must[api.Hook](t)(c.Hooks().Create(wait.Context(t), api.HookInput{Name: new("git"), Subject: new("git"), Signature: new("github"), Secret: new("TOKEN")}))
 	deliver := func(secret string) int {
@@ -183,4 +183,14 @@ func TestAReloadReachesTheHooksOfAllNodes(t *testing.T) {
 		old = secret
 	}
 	hangUp(t, m.Nodes[0])
+
+	// Each node knows of a failed reload, so a failover cannot hide it.
+	os.Remove(secrets)
+	wantReload(t, m.Nodes[0], 1, "executor x1 failed")
+	for _, node := range m.Nodes {
+		wait.Until(t, "the node reports the failed reload", func() bool {
+			out, _, status := node.Belfry("cluster", "status", "--check")
+			return status == 1 && strings.Contains(out, "reload of executor x1")
+		})
+	}
 }

@@ -29,6 +29,7 @@ const (
 	SecretsKey
 	CertificateExpired
 	Backup
+	ReloadFailed
 	Other // stays last
 )
 
@@ -60,6 +61,7 @@ func (k Kind) describe() description {
 		SecretsKey:         {"secrets_key", "A member cannot decrypt some secrets with its secrets.key."},
 		CertificateExpired: {"certificate_expired", "The node's certificate has expired."},
 		Backup:             {"backup", "A scheduled backup has failed or is overdue, or old ones cannot be deleted."},
+		ReloadFailed:       {"reload_failed", "The last reload of an executor has failed, so it still has its earlier code and variables."},
 		Other:              {"other", "A member of another release reports a problem whose kind this node does not know."},
 	}[k]
 }

@@ -48,19 +48,19 @@ func TestTheCeleryGuide(t *testing.T) {
 	dev.stop()
 
 	// 3. Go to production, and deploy again.
-	up := startInTerminal(u, g.next("belfry up"))
-	up.sees("ready nats=")
+	startInTerminal(u, g.next("belfry up")).sees("ready nats=")
+	executor := startExecutor(u, g.next("belfry exec"))
 	deploy := g.next("belfry apply")
 	u.types(deploy)
 	u.types(send)
-	up.sees(`On its way" extra.order=7`)
+	executor.sees(`On its way" extra.order=7`)
 
 	u.save("shop/templates/receipt.txt", "Delivered")
 	u.types(deploy)
-	must(t, up.cmd.Process.Signal(syscall.SIGHUP))
-	up.sees("msg=reloaded")
+	must(t, executor.cmd.Process.Signal(syscall.SIGHUP))
+	executor.sees("msg=reloaded")
 	u.types(send)
-	up.sees("Delivered")
+	executor.sees("Delivered")
 
 	if schedules := u.types("belfry trigger list"); !strings.Contains(schedules, "daily report") {
 		t.Errorf("the beat entry has no schedule: %s", schedules)
@@ -72,13 +72,13 @@ func TestTheCeleryGuide(t *testing.T) {
 	// 4. The commands of the table work.
 	const task = "0b1e7c52-5d0a-4c57-9a53-1c2f6f1f4e11"
 	u.types(strings.Replace(send, "delay(7)", `apply_async([8], task_id="`+task+`")`, 1))
-	up.sees("extra.order=8")
+	executor.sees("extra.order=8")
 	for _, command := range regexp.MustCompile("belfry (run|item) [^`]+").FindAllString(text, -1) {
 		u.types(strings.NewReplacer("TASK_ID", task, "cancel-many", "cancel-many --yes").Replace(command))
 	}
 }
 
-// terminal runs a node at the user's addresses.
+// terminal runs a node or an executor at the user's addresses.
 type terminal struct {
 	t    *testing.T
 	cmd  *exec.Cmd
@@ -97,6 +97,16 @@ func startInTerminal(u *user, command string) *terminal {
 		}
 	})
 	return &terminal{t: t, cmd: cmd, stop: serve(t, cmd, u.node.HTTP, os.Interrupt)}
+}
+
+// startExecutor returns when the executor is ready.
+func startExecutor(u *user, command string) *terminal {
+	u.t.Helper()
+	cmd := u.server(command)
+
+	m := &terminal{t: u.t, cmd: cmd, stop: serve(u.t, cmd, u.node.HTTP, os.Interrupt)}
+	m.sees("ready name=")
+	return m
 }
 
 // sees waits for these texts, in this order, after those that were seen before.

@@ -3,6 +3,8 @@
 package servercmd
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +23,32 @@ func graceFor(app python.AppConfig, grace time.Duration, isGiven bool) time.Dura
 		return grace
 	}
 	return appGrace
+}
+
+// anchorApp names the working directory of an application by its path, which has the links of PWD. A reload then finds the
+// release that is there now, with its Python and its variables. The process itself stays in the first release.
+func (o *runtimeOptions) anchorApp(app *python.AppConfig) {
+	dir, err := os.Getwd()
+	if err != nil || app.Module == "" {
+		return
+	}
+	if _, err := os.Stat(dir + "/."); err != nil { // as after sudo -u in a private directory
+		return
+	}
+
+	app.Dir = dir
+	o.variables.env.path = anchored(dir, o.variables.env.path)
+	o.variables.secrets.path = anchored(dir, o.variables.secrets.path)
+	if strings.Contains(o.program, "/") && filepath.IsLocal(o.program) {
+		o.program = anchored(dir, o.program)
+	}
+}
+
+func anchored(dir, path string) string {
+	if path == "" || filepath.IsAbs(path) {
+		return path
+	}
+	return dir + "/" + path // filepath.Join would apply a ".." to the link, and not to its target
 }
 
 func appFlag(field *string) bind.Flag {

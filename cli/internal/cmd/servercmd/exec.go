@@ -95,6 +95,8 @@ func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 func (o *execOptions) config(conn connection.Options, log *slog.Logger) (cfg executor.Config, err error) {
 	cfg = o.cfg
+	o.runtime.anchorApp(&cfg.App)
+
 	cfg.URL = conn.URL
 	cfg.Creds = conn.Creds
 	cfg.Fingerprint = conn.Fingerprint

@@ -111,6 +111,7 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 		return cfg, err
 	}
 
+	o.runtime.anchorApp(&cfg.App)
 	runtime, err := o.runtime.config(log, cfg.DataDir, cfg.BackupDir, natsCreds, o.oidc.secretFile.path, cfg.TLSKey, cfg.ClusterKey, cfg.ExecutorsKey, cfg.SecretsKey)
 	if err != nil {
 		return cfg, err

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import resource
+from typing import Any, Awaitable, Callable
 
 from valstorm import _sentry_support
 
 from belfry_shim.code.application import AppCode
 from belfry_shim.loop.channel import RunChannel
 from belfry_shim.loop.worker import LoopWorker
+from belfry_shim.process import outcome
 from belfry_shim.process.channel import Channel
 from belfry_shim.process.last_stacks import LastStacks
 from belfry_shim.reporting.capture import Capture
@@ -24,7 +26,7 @@ def serve_in_turn(channel: Channel, stacks: LastStacks, capture: Capture, code: 
     worker = Worker(channel, stacks, life, code)
 
     with life.opening():
-        code.open(life.loop.loops.finish)
+        _open(channel, code, life.loop.loops.finish)
 
     worker.install()
     channel.send(hello="", sentry=_sentry_support.is_active())
@@ -39,7 +41,15 @@ def serve_on_loop(channel: Channel, capture: Capture, code: AppCode, runs: int) 
     capture.attach(output, output.in_background)
 
     worker = LoopWorker(channel, output, capture, code, threads=runs + SPARE_THREADS)
-    code.open(worker.loop.run_until_complete)
+    _open(channel, code, worker.loop.run_until_complete)
 
     channel.send(hello="")
     worker.serve()
+
+
+def _open(channel: Channel, code: AppCode, finish: Callable[[Awaitable[Any]], Any]) -> None:
+    try:
+        code.open(finish)
+    except BaseException as error:
+        channel.send(hello="%(type)s: %(message)s" % outcome.describe(error, None))
+        raise
