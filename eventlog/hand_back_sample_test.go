@@ -14,7 +14,6 @@ func handBackSamples(head eventlog.RunAttempt) (payloads []payloadOf) {
 	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
 		for _, data := range []eventlog.Payload{
 			&eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack, Unstarted: true, Recalled: true, Limited: refund},
-			&eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack, Declined: &eventlog.Declined{Error: "ReplayDiffers", Versions: []string{"5f0c"}}},
 			&eventlog.Claimed{RunAttempt: head},
 			&eventlog.StepEnded{RunAttempt: head},
 			&eventlog.Completed{RunAttempt: head, Result: jsontext.Value(`1`)},

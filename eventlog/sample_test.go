@@ -221,6 +221,10 @@ func samples() []eventlog.Event {
 		payloads = append(payloads, payloadOf{entity, &eventlog.Snoozed{Until: later, DoubtfulError: "ReadTimeout"}})
 	}
 	payloads = append(payloads, taskHashSample())
+	for _, entity := range []eventlog.Entity{eventlog.EntityRun, eventlog.EntityItem} {
+		declined := &eventlog.Declined{Error: "ReplayDiffers", Versions: []string{"5f0c"}}
+		payloads = append(payloads, payloadOf{entity, &eventlog.Interrupted{Reason: eventlog.InterruptionHandedBack, Declined: declined}})
+	}
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -10,7 +10,7 @@ import (
 // be decided as usual, with or without that function.
 func (d *decider) registerTask(c command.Command) error {
 	name, mayRefuse := command.UnknownTask(d.state, c)
-	if name == "" {
+	if name == "" || !d.cfg.knowsTaskVersions() {
 		return nil
 	}
 

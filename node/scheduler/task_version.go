@@ -97,7 +97,7 @@ func (x *executors) candidates(job *projection.Job, f *projection.Function) []ta
 
 // otherVersions returns the candidates beside the version with this id.
 func (x *executors) otherVersions(job *projection.Job, f *projection.Function, own string) (others []wire.TaskVersion) {
-	if !x.cfg.storesDeclines() {
+	if !x.cfg.knowsTaskVersions() {
 		return nil
 	}
 
@@ -109,8 +109,8 @@ func (x *executors) otherVersions(job *projection.Job, f *projection.Function, o
 	return others
 }
 
-// storesDeclines says that all members know eventlog.Declined, which came in the same release as work ids.
-func (c *Config) storesDeclines() bool { return c.keepsWorkIDs() }
+// knowsTaskVersions says that all members know declines and the hashes of tasks, which came in the release of work ids.
+func (c *Config) knowsTaskVersions() bool { return c.keepsWorkIDs() }
 
 // withoutVersion lists the executors that have none of some versions. waits says that no other one takes the runs of the pool.
 func (x *executors) withoutVersion(versions []taskVersion, pool string) (without []*executor, waits bool) {
@@ -185,7 +185,7 @@ func (t *attempts) declined(a *attempt, o *wire.Outcome) *eventlog.Declined {
 			own = cmp.Or(own, e.app.digest) // a former leader has sent it
 		}
 
-		missedApply := a.function != nil && a.function.Task != f.Task && t.executors.cfg.storesDeclines() // it may have renamed a callee
+		missedApply := a.function != nil && a.function.Task != f.Task && t.executors.cfg.knowsTaskVersions() // it may have renamed a callee
 		if !missedApply && len(t.executors.otherVersions(job, f, own)) == 0 {
 			return nil
 		}
