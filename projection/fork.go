@@ -18,7 +18,7 @@ func (s *State) Fork() *Fork {
 	view := *s
 	view.definitions = map[eventlog.Entity]*definitions{}
 	for entity, d := range s.definitions {
-		view.definitions[entity] = &definitions{d.byID.fork(), maps.Clone(d.byName), maps.Clone(d.renamed)}
+		view.definitions[entity] = &definitions{byID: d.byID.fork(), byName: maps.Clone(d.byName), renamed: maps.Clone(d.renamed)}
 	}
 
 	view.triggers = s.triggers.fork()

@@ -251,13 +251,17 @@ type definitions struct {
 	byID    table[Record]
 	byName  map[string]string // name → id
 	renamed map[string]bool   // the ids of those with FormerNames
+	changes uint64            // see FunctionChanges
 }
 
 func newDefinitions(b *backing, entity eventlog.Entity, adopt func(eventlog.Entity, Record)) *definitions {
 	options := tableOptions[Record]{resident: true, blank: func() Record { return newRecord(entity) }}
 	life := lifeOptions[Record]{kind: string(entity), open: always[Record], adopt: func(_ string, r Record) { adopt(entity, r) }}
-	return &definitions{newTable(b, prefixDefinition+entityKey(entity, ""), options, life), map[string]string{}, map[string]bool{}}
+	return &definitions{byID: newTable(b, prefixDefinition+entityKey(entity, ""), options, life), byName: map[string]string{}, renamed: map[string]bool{}}
 }
+
+// FunctionChanges grows with each change of a function in this State, so callers can cache what they derive from all of them.
+func (s *State) FunctionChanges() uint64 { return s.definitions[eventlog.EntityFunction].changes }
 
 // adoptDefinition takes a restated definition.
 func (s *State) adoptDefinition(entity eventlog.Entity, r Record) {
@@ -284,6 +288,7 @@ func (d *definitions) readAll() {
 }
 
 func (d *definitions) indexNames(id string, r Record) {
+	d.changes++
 	d.byName[r.Header().Name] = id
 	if len(FormerNames(r)) > 0 {
 		d.renamed[id] = true
@@ -318,6 +323,7 @@ func (d *definitions) evolve(e *eventlog.Event, seq uint64) {
 		delete(d.renamed, e.Subject)
 	}
 	if _, deleted := e.Data.(*eventlog.Deleted); deleted {
+		d.changes++
 		d.byID.delete(e.Subject)
 		return
 	}

@@ -19,6 +19,7 @@ import (
 const (
 	appKey    = "app"
 	taskTable = "task"
+	sharedKey = "shared"
 
 	// appFilePrefix and the module stand in place of the file of a record that an application defines alone.
 	appFilePrefix = "app:"
@@ -42,6 +43,26 @@ type app struct {
 	tables   []*entry // [[task]]. ImportApp completes them, and adds them to the project's entries
 	imported bool
 	warnings []string
+
+	namesProject bool // the project is named after the package, which another application may have too
+}
+
+func (a *app) file() string { return appFilePrefix + a.module }
+
+func (a *app) shares(task string) bool {
+	table := a.tableOf(task)
+	return table != nil && table.shared
+}
+
+// SetName replaces the name that the project has from its manifest or its application.
+func (p *Project) SetName(name string) error {
+	if !projectName.MatchString(name) {
+		return fmt.Errorf("%q is not the name of a project: %s", name, nameAdvice)
+	}
+
+	p.Name = name
+	p.app.namesProject = false
+	return nil
 }
 
 // App returns the module of the project's application, or "".
@@ -57,9 +78,8 @@ func (p *Project) SourceRoot() string {
 func ofAppAlone(t *tree, module string) *Project {
 	p := newProject(t, &settings{doc: new(document)})
 	p.app.module = module
-
-	top, _, _ := strings.Cut(strings.ReplaceAll(module, ":", "."), ".")
-	p.Name = slug(top, "app")
+	p.app.namesProject = true
+	p.Name = slug(eventlog.PackageOf(module), "app")
 	return p
 }
 
@@ -72,7 +92,7 @@ func (p *Project) readApp(top *entry) {
 	}
 	p.app.module = module
 
-	keys := append(taskKeys(), "was")
+	keys := append(taskKeys(), "was", sharedKey)
 	p.eachTable(doc, taskTable, doc.values[taskTable], func(path string, table map[string]any) {
 		for key := range table {
 			if !slices.Contains(keys, key) {
@@ -81,7 +101,14 @@ func (p *Project) readApp(top *entry) {
 			}
 		}
 
+		shared, isBool := table[sharedKey].(bool)
+		if !isBool && table[sharedKey] != nil {
+			p.faults = append(p.faults, top.fault(join(path, sharedKey), api.Invalid, "shared is not a boolean: write true or false"))
+		}
+		delete(table, sharedKey)
+
 		e := p.newEntry(eventlog.EntityFunction, doc, path, table, "")
+		e.shared = shared
 		if e.name != "" && p.app.tableOf(e.name) != nil {
 			p.faults = append(p.faults, e.fault("name", api.AlreadyExists, "the task %q has two tables: merge them", e.name))
 		}
@@ -132,7 +159,7 @@ func (p *Project) ImportApp(ctx context.Context, python string, env []string) er
 
 func (p *Project) addOfApp(e *entry) {
 	e.ofApp = true
-	e.doc = cmp.Or(e.doc, &document{file: appFilePrefix + p.app.module})
+	e.doc = cmp.Or(e.doc, &document{file: p.app.file()})
 	e.fields["name"] = api.JSON(e.name)
 	p.entries = append(p.entries, e)
 }
@@ -149,6 +176,7 @@ func (p *Project) addTask(task application.Task) *entry {
 	if !task.Builtin {
 		spec.App = p.app.module
 	}
+	e.task = spec
 	e.fields["task"] = api.JSON(spec)
 
 	if e.fields["description"] == nil && task.Description != "" {

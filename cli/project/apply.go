@@ -53,6 +53,8 @@ type Result struct {
 	Unchanged int       `json:"unchanged"`
 	// Commits is more than 1 if the changes beside the functions are too large for one commit.
 	Commits int `json:"commits,omitzero"`
+	// Warnings concern other applications on the same Belfry.
+	Warnings []string `json:"warnings,omitzero"`
 }
 
 // Apply makes Belfry agree with the project. It checks all before it writes, and returns what it refuses as Faults. It stores the
@@ -103,18 +105,19 @@ type applier struct {
 
 	withoutHashes bool // of tasks: see needsFallback
 
-	mu      sync.Mutex
-	done    []*Change // in all attempts
-	kept    []*Change // in the last one
-	commits int
+	mu       sync.Mutex
+	done     []*Change // in all attempts
+	kept     []*Change // in the last one
+	commits  int
+	warnings []string
 }
 
 func (a *applier) result() Result {
-	r := Result{Project: a.project.Name, Changes: []*Change{}, Unchanged: len(a.project.entries), Commits: a.commits}
+	r := Result{Project: a.project.Name, Changes: []*Change{}, Unchanged: len(a.project.entries), Commits: a.commits, Warnings: a.warnings}
 	listed := map[string]bool{}
 	for _, c := range slices.Concat(a.done, a.kept) {
 		if !listed[c.ID] {
-			if r.Changes, listed[c.ID] = append(r.Changes, c), true; c.Action != Delete {
+			if r.Changes, listed[c.ID] = append(r.Changes, c), true; c.Action != Delete && c.pair.successor == nil {
 				r.Unchanged--
 			}
 		}
@@ -135,11 +138,17 @@ func (a *applier) result() Result {
 }
 
 func (a *applier) attempt(ctx context.Context, rs *records) error {
+	warnings, err := a.project.checkIdentity(rs)
+	if err != nil {
+		return err
+	}
+
 	m := newPairing(a.project, rs)
 	if a.withoutHashes {
 		m.dropHashes()
 	}
 
+	a.warnings = slices.Concat(warnings, m.warnings)
 	m.faults = append(m.faults, a.project.unlocked...)
 	for _, f := range a.project.Functions() {
 		if f.StaleLock() {
@@ -174,6 +183,10 @@ func (a *applier) attempt(ctx context.Context, rs *records) error {
 // compare lists the records that apply writes, and those that differ from their files only by changes that were made by hand.
 func (a *applier) compare(m *pairing) (changes, kept []*Change, faults Faults) {
 	for _, x := range m.pairs {
+		if x.ofApp && m.isForeign(x.record) && x.record.isTask() && !a.options.Overwrite {
+			faults = append(faults, x.taken())
+		}
+
 		if c := x.compare(a.project.Name, a.options.Overwrite); c != nil && c.Action == Keep {
 			kept = append(kept, c)
 		} else if c != nil {
@@ -182,9 +195,13 @@ func (a *applier) compare(m *pairing) (changes, kept []*Change, faults Faults) {
 	}
 
 	for _, r := range m.records.all {
+		prunes := a.options.Prune || r.pruned() || m.isSpareLimit(r)
+
 		switch {
+		case prunes && m.isAbandoned(r):
+			changes = append(changes, &Change{Action: Delete, Kind: r.entity, Name: r.Name, ID: r.ID, File: a.project.app.file(), before: r})
 		case !m.gone(r):
-		case a.options.Prune || r.pruned():
+		case prunes:
 			changes = append(changes, deletion(r))
 			if !a.options.Overwrite {
 				faults = append(faults, lostByDeletion(r, m, a.options.ReleasePaused)...)
@@ -220,8 +237,9 @@ func (a *applier) check(ctx context.Context, d *deploy) error {
 func (a *applier) store(ctx context.Context, d *deploy) error {
 	limits, automations := neededEarly(d.all)
 	updated := functionsAmong(d.all, Update, Adopt)
-	renamed := slices.DeleteFunc(slices.Clone(updated), func(c *Change) bool { return !c.losesName() })
-	others := slices.DeleteFunc(updated, (*Change).losesName)
+	isRenamed := func(c *Change) bool { return c.losesName() || c.pair.successor != nil }
+	renamed := slices.DeleteFunc(slices.Clone(updated), func(c *Change) bool { return !isRenamed(c) })
+	others := slices.DeleteFunc(updated, isRenamed)
 
 	write := func(changes []*Change, one func(*Change) error) error {
 		refused, err := a.each(ctx, "writing", changes, one)

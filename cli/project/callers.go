@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -24,7 +25,7 @@ func (d *deploy) withPlannedCode(changes []*Change, impacts []api.Impact) []api.
 
 		literals := caller.literals()
 		for _, c := range deleted {
-			names := append([]string{c.ID, c.Name}, c.before.Applied.Was...)
+			names := append([]string{c.ID, c.Name}, cmp.Or(c.before.Applied, new(api.Applied)).Was...)
 			if slices.ContainsFunc(names, func(name string) bool { return literals[name] }) {
 				message := "the " + describe(caller.Kind, caller.Name) + " may still call it: such a call fails after the deletion"
 				impacts = append(impacts, api.Impact{ID: c.ID, Message: message})

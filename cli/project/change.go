@@ -80,7 +80,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 	c.request["if_revision"] = api.JSON(r.Revision)
 	last, adopts := cmp.Or(r.Applied, new(api.Applied)), r.Applied == nil
 	sent := essentials(x.wanted)
-	writes := last.Project != project || last.File != c.File || last.Pruned
+	writes := last.Project != project || last.File != c.File || last.Pruned || x.successor != nil
 	for _, field := range x.settable() {
 		inFile, byHand := sent[field] != last.Sent[field], r.changedByHand(field)
 		if byHand && field == "code" && essentials(r.fields)[field] == sent[field] { // a person has edited only the block, which has no effect there
@@ -103,7 +103,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 			c.Kept = append(c.Kept, field)
 			delete(c.request, field)
 		default:
-			if (byHand || adopts) && !overwrite {
+			if (byHand || adopts && !x.isFromCode(field)) && !overwrite {
 				c.contested = append(c.contested, field)
 			}
 			c.endsTimedPause = c.endsTimedPause || field == "active" && inFile && isPaused(x.wanted) && r.PausedUntil != 0
@@ -124,6 +124,12 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 		return nil
 	}
 	return c
+}
+
+// isFromCode says that a first send has stored a field, from this or another release of the application.
+func (x *pair) isFromCode(field string) bool {
+	r := x.record
+	return x.ofApp && r.isFirstSent() && (r.ModifiedBy == eventlog.System || field == "task")
 }
 
 // settable is api.Settable without the new fields that the pair does not use. An earlier leader refuses their names, even with null.
@@ -176,8 +182,11 @@ func (c *Change) settle(m *pairing) {
 		stored["active"] = hashOf(true)
 	}
 	if !c.pair.builtin {
-		c.request["applied"] = api.JSON(api.Applied{Project: m.project.Name, File: c.File, Was: c.formerNames(), Sent: essentials(c.pair.wanted), Stored: stored})
+		c.request["applied"] = api.JSON(api.Applied{
+			Project: m.project.Name, File: c.File, Was: c.formerNames(), Sent: essentials(c.pair.wanted), Stored: stored, Pruned: c.pair.successor != nil,
+		})
 	}
+	c.noteSuccessor()
 	if lock := c.after.fields["lock"]; lock != nil { // the index may have newer versions by now
 		c.request["lock"] = lock
 		c.warn(c.after.Note) // only the dry run says how the lock was chosen

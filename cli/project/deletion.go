@@ -46,7 +46,7 @@ func lostByDeletion(r *record, m *pairing, releasePaused bool) Faults {
 			r, strings.Join(edited, ", "), r.entity, r.ID)}
 	}
 
-	if r.pruned() {
+	if r.pruned() || m.isSpareLimit(r) {
 		return nil
 	}
 

@@ -28,6 +28,8 @@ type entry struct {
 	// Of what an application defines:
 	ofApp   bool
 	builtin bool // all applications have this task. The first apply creates it, and no project owns it
+	shared  bool // another application may own the function of this task
+	task    eventlog.Task
 
 	// Of a function:
 	settings  *settings

@@ -19,6 +19,8 @@ type pair struct {
 	id     string
 	record *record    // nil if Belfry lacks it
 	wanted api.Fields // those of the entry, with references by id
+
+	successor *pair // see addSuperseded; nil for an entry of the files
 }
 
 // pairing says which record belongs to which entry.
@@ -30,6 +32,9 @@ type pairing struct {
 	byName  map[named]*pair // also by former names
 	faults  Faults
 	locks   sharedLocks
+
+	claimed  map[string]bool // by id: see claimFirstSent
+	warnings []string
 }
 
 // owns says whether a record belongs to the project.
@@ -38,12 +43,13 @@ func (p *Project) owns(r *record) bool {
 }
 
 func newPairing(p *Project, rs *records) *pairing {
-	m := &pairing{project: p, records: rs, byID: map[string]*pair{}, byName: map[named]*pair{}}
-	for _, e := range p.entries {
-		x := &pair{entry: e}
-		m.pairs, m.byName[named{e.entity, e.name}], m.byName[named{e.entity, cmp.Or(e.was, e.name)}] = append(m.pairs, x), x, x
-		if rs.byID[e.givenID] != nil {
-			m.bind(x, e.givenID)
+	m := &pairing{project: p, records: rs, byID: map[string]*pair{}, byName: map[named]*pair{}, claimed: map[string]bool{}}
+	m.claimFirstSent()
+	m.addPairs()
+
+	for _, x := range m.pairs {
+		if rs.byID[x.givenID] != nil {
+			m.bind(x, x.givenID)
 		}
 	}
 	asApplied := map[named][]*record{} // by the hash of the name in the file: a person may have renamed the record since
@@ -62,9 +68,14 @@ func newPairing(p *Project, rs *records) *pairing {
 			return slices.DeleteFunc(slices.Clone(asApplied[named{e.entity, hashOf(e.name)}]), func(r *record) bool { return r.Applied.File != e.file() })
 		},
 		func(e *entry) []*record { return asApplied[named{e.entity, hashOf(e.name)}] },
+		func(e *entry) []*record { // no record can be renamed to the name of a first send
+			return slices.DeleteFunc(slices.Clone(rs.byName[named{e.entity, e.name}]), func(r *record) bool { return !r.isFirstSent() })
+		},
 		func(e *entry) []*record { return asApplied[named{e.entity, hashOf(e.was)}] },
 		func(e *entry) []*record { return rs.byName[named{e.entity, e.name}] },
-		func(e *entry) []*record { return rs.byName[named{e.entity, e.was}] },
+		func(e *entry) []*record { // a task may be renamed because another application has its name
+			return slices.DeleteFunc(slices.Clone(rs.byName[named{e.entity, e.was}]), func(r *record) bool { return e.ofApp && m.isForeign(r) })
+		},
 		func(e *entry) []*record { return formerly[named{e.entity, e.name}] }, // a rollback over a rename
 	} {
 		for _, x := range m.pairs {
@@ -80,9 +91,12 @@ func newPairing(p *Project, rs *records) *pairing {
 			}
 		}
 	}
+
+	m.addSuperseded()
 	for _, x := range m.pairs {
 		x.wanted = m.resolve(x.entry)
 	}
+	m.limitSuperseded()
 	return m
 }
 
@@ -115,7 +129,14 @@ func (m *pairing) bind(x *pair, id string) {
 	if r == nil || r.entity != x.entity {
 		return
 	}
-	if x.record = r; r.Applied != nil && !m.project.owns(r) {
+	x.record = r
+
+	switch {
+	case r.Applied == nil, m.project.owns(r):
+	case x.ofApp && r.isTask():
+		m.faults = append(m.faults, x.taken())
+	case x.ofApp && m.isForeign(m.records.named(eventlog.EntityFunction, x.name)) && len(m.faults) > 0: // the limit of such a task
+	default:
 		m.faults = append(m.faults, x.fault("name", api.Conflict, "%v belongs to %s of the project %s: choose another name, or release it with belfry %s update %s --disown; if that project is this one, write was = %[3]q in %[6]s",
 			r, r.Applied.File, r.Applied.Project, r.entity, r.ID, manifest))
 	}

@@ -76,6 +76,14 @@ type records struct {
 	byName map[named][]*record
 }
 
+// named returns the oldest record of a name, or nil.
+func (rs *records) named(entity eventlog.Entity, name string) *record {
+	if found := rs.byName[named{entity, name}]; len(found) > 0 {
+		return found[0]
+	}
+	return nil
+}
+
 func readRecords(ctx context.Context, belfry Belfry) (*records, error) {
 	rs := &records{byID: map[string]*record{}, byName: map[named][]*record{}}
 	for _, entity := range api.Ownable() {

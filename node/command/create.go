@@ -64,6 +64,9 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 	if f, ok := c.record.(*functionDraft); ok {
 		f.setDefaults(request, false)
 	}
+	if i, ok := c.record.(*itemDraft); ok {
+		i.sender = celerySender(i.Data)
+	}
 	if entity != eventlog.EntityUser {
 		if err := cmp.Or(checkName(h.Name), checkGiven(c.record, request), checkDescription(request), checkApplied(entity, request)); err != nil {
 			return c, err

@@ -24,6 +24,8 @@ type itemDraft struct {
 	// Requests have these, records do not. check turns After into RunDateTime.
 	After *eventlog.Duration `json:"after"`
 	Again eventlog.Again     `json:"again"`
+
+	sender string // see celerySender; only in a create
 }
 
 // askedAt returns the item as the same request would have made it at another time.
@@ -119,6 +121,10 @@ func (c Create) item(state *projection.State, created eventlog.Event, item *item
 }
 
 func (i *itemDraft) resolve(who runner, state *projection.State, old draft) error {
+	if f := i.sendersFunction(state); f != nil {
+		i.Function = eventlog.Ref{ID: f.ID}
+	}
+
 	was := before[itemDraft](old)
 	if err := resolveTarget(state, &i.Function, &i.Automation, was.Function, was.Automation); err != nil {
 		return err

@@ -25,9 +25,9 @@ func checkScope(state *projection.State, c Command) error {
 	case CancelJob:
 		return c.checkJobs(state, state.Job(c.ID))
 	case Create:
-		if item := c.Item(); item != nil && item.Function != (eventlog.Ref{}) {
+		if item, ok := c.record.(*itemDraft); ok && item.Function != (eventlog.Ref{}) {
 			return cmp.Or(
-				c.checkStart(state, item.Function, item.Data),
+				c.checkStart(state, item.scopedFunction(state), item.Data),
 				c.checkJobs(state, state.Job(c.ID), state.MergedInto(c.ID)),
 				c.checkJobs(state, state.OpenFamily(item.Key)...),
 			)
@@ -54,6 +54,10 @@ func (by By) checkStart(state *projection.State, function eventlog.Ref, data jso
 	name := functionName(state, function)
 	if err := access.CheckFunction(by.Functions, name); err != nil {
 		return err
+	}
+
+	if f := state.FunctionByRef(name, false); f != nil && f.Task.IsBuiltin() { // its function may be named TASK@APP
+		name = f.Task.Name
 	}
 
 	further, err := canvas.Tasks(name, data)

@@ -41,6 +41,8 @@ func (p *present) missingTask(f *projection.Function, pool string) string {
 	switch {
 	case !f.IsTask():
 		return ""
+	case p.live.AppWith(f.Task.Name) != "" && !p.live.OwnerHas(f, f.Task.Name):
+		return fmt.Sprintf("only executors of another application have the task %q (if the application was renamed, run belfry apply)", f.Task.Name)
 	case p.live.AppWith(f.Task.Name) != "":
 		return fmt.Sprintf("the executors that have the task %q do not serve the pool %q", f.Task.Name, pool)
 	}

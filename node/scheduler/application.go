@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/scheduler/fair"
 )
@@ -22,11 +23,31 @@ type application struct {
 	asking   bool
 	checkAt  time.Time // see checkApplications; zero after the check
 
+	abortHandler eventlog.Task // it has the name of a Celery application; zero for others
+
 	outboxProblems []wire.OutboxProblem
 }
 
 func (a *application) hasPool(name string) bool {
 	return name == wire.AbortPool || slices.Contains(a.pools, name) || slices.Contains(a.pools, wire.AllPools)
+}
+
+func abortHandlerAmong(tasks []string) eventlog.Task {
+	for _, name := range tasks {
+		if task := (eventlog.Task{Name: name}); task.CeleryApp() != "" {
+			return task
+		}
+	}
+	return eventlog.Task{}
+}
+
+// declares returns the fields of a task that tell applications apart.
+func (a *application) declares(name string) eventlog.Task {
+	task := eventlog.Task{Name: name, App: a.module, OnAbort: a.abortHandler.Name}
+	if definition := a.catalog[name]; definition != nil {
+		task.Module = definition.Module
+	}
+	return task
 }
 
 func (e *executor) hasApp() bool { return e.pool == wire.AppPool }
@@ -45,7 +66,7 @@ func (e *executor) hasPool(name string) bool {
 	return e.app.hasPool(name)
 }
 
-// canRun takes the name of a task, or "" for stored code.
+// canRun takes the name of a task, or "" for stored code. The function may belong to another application: see mayRun.
 func (e *executor) canRun(task string) bool {
 	if task == "" {
 		return !e.hasApp()
@@ -64,13 +85,13 @@ func (e *executor) shownPool() string {
 }
 
 // missTask says that no executor of a pool would take a task, even with free slots. It is false for stored code.
-func (x *executors) missTask(pool, task string) bool {
-	if task == "" || x.decider.shuttingDown { // that ends without an event, so nothing would unpark the task
+func (x *executors) missTask(pool string, next fair.Choice) bool {
+	if next.Task == "" || x.decider.shuttingDown { // that ends without an event, so nothing would unpark the task
 		return false
 	}
 
 	for _, e := range x.byName {
-		if x.serves(e, pool) && e.canRun(task) {
+		if x.serves(e, pool) && x.mayTake(e, next) {
 			return false
 		}
 	}

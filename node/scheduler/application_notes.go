@@ -39,7 +39,7 @@ func (d *dispatcher) checkApplications(now time.Time) {
 	}
 	if other, pool := e.app.sharesPool(all); other != "" {
 		d.cfg.Logger.Warn("two applications serve one pool, so either may run a task that both define: give each its own pools",
-			"pool", pool, "app", e.app.module, "other_app", other)
+			"pool", pool, "app", e.app.label(), "other_app", other)
 	}
 }
 
@@ -77,7 +77,7 @@ func (l Live) taskNotes() (notes []string) {
 		}
 		if other, pool := e.app.sharesPool(all); other != "" {
 			notes = append(notes, fmt.Sprintf("the applications %s and %s serve the pool %q, so either may run a task that both define: give each its own pools",
-				min(e.app.module, other), max(e.app.module, other), pool))
+				min(e.app.label(), other), max(e.app.label(), other), pool))
 		}
 	}
 	return notes
@@ -113,17 +113,25 @@ func (a *application) unapplied(applied map[string]bool) (tasks []string) {
 	return tasks
 }
 
+// label names the application for people. Two may have the same module.
+func (a *application) label() string {
+	if name := a.abortHandler.CeleryApp(); name != "" {
+		return name
+	}
+	return a.module
+}
+
 // sharesPool finds another application in one of the pools. Two modules with the same tasks are one application, and so
-// are two versions of one module.
+// are two versions with one label.
 func (a *application) sharesPool(all []*executor) (module, pool string) {
 	for _, other := range all {
-		if other.app.module == a.module || other.app.digest == a.digest {
+		if other.app.label() == a.label() || other.app.digest == a.digest {
 			continue
 		}
 
 		for _, pool := range slices.Concat(a.pools, other.app.pools) {
 			if pool != wire.AbortPool && a.hasPool(pool) && other.app.hasPool(pool) {
-				return other.app.module, pool
+				return other.app.label(), pool
 			}
 		}
 	}

@@ -122,7 +122,7 @@ func (e *executor) asyncRoom(next fair.Choice, kind workerKind, now time.Time) i
 func (d *dispatcher) passAsync(pool string, next fair.Choice, kind workerKind, now time.Time) {
 	for _, e := range d.executors.byName {
 		hasNoWorker := e.async.byFunction[next.Target] == 0 && e.async.places(kind) == 0
-		if hasNoWorker && d.executors.serves(e, pool) && e.canRun(next.Task) {
+		if hasNoWorker && d.executors.serves(e, pool) && d.executors.mayTake(e, next) {
 			e.async.awaited = true
 		}
 	}

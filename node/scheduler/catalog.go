@@ -55,6 +55,7 @@ func (d *dispatcher) askForPage(e *executor, read catalog) {
 
 func (d *dispatcher) learnTasks(e *executor, names []string, definitions catalog) {
 	e.app.tasks = names
+	e.app.abortHandler = abortHandlerAmong(names)
 	e.app.catalog = definitions
 	e.app.outdated = false
 	e.app.checkAt = time.Now().Add(applyTime)

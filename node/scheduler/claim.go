@@ -120,7 +120,7 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 		}
 		return true
 	}
-	if e == nil && d.executors.missTask(pool, next.Task) {
+	if e == nil && d.executors.missTask(pool, next) {
 		queue.Park(next)
 		return true
 	}

@@ -12,7 +12,7 @@ import (
 // Live is what a scheduler knows besides its state. Use it only within a View, which holds the lock.
 type Live struct {
 	dispatcher *dispatcher
-	task       string // see For
+	function   *projection.Function // see For
 }
 
 // Live returns the scheduler's Live.
@@ -20,13 +20,13 @@ func (s *Scheduler) Live() Live { return Live{dispatcher: s.dispatcher} }
 
 // For returns a Live whose pools have the executors that can run a function. Otherwise they have those for stored code.
 func (l Live) For(f *projection.Function) Live {
-	l.task = f.Task.Name
+	l.function = f
 	return l
 }
 
 // counts says that an executor is a live member of a pool.
 func (l Live) counts(e *executor, pool string) bool {
-	return e.hasPool(pool) && e.canRun(l.task) && l.isAlive(e)
+	return e.hasPool(pool) && l.dispatcher.executors.mayRun(e, l.function, pool) && l.isAlive(e)
 }
 
 func (l Live) isAlive(e *executor) bool {

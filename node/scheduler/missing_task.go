@@ -20,7 +20,7 @@ func (d *dispatcher) checkTasks(now time.Time) {
 
 	missing := map[taskInPool]time.Time{}
 	for first := range d.decider.ready.Parked() {
-		live := Live{dispatcher: d, task: first.Task}
+		live := Live{dispatcher: d, function: d.decider.state.FunctionByRef(first.Target, true)}
 		if !held && !live.Serves(first.Pool) { // else a drain has parked it
 			key := taskInPool{task: first.Task, pool: first.Pool}
 			missing[key] = cmp.Or(d.missing[key], now)

@@ -43,7 +43,7 @@ func (x *executors) versions(f *projection.Function, pool string) (known []taskV
 	var elsewhere []taskVersion
 
 	for _, e := range x.byName {
-		task := e.definitionOf(f)
+		task := x.definitionOf(e, f, pool)
 		if e.isLearning(x.cfg) {
 			task = &wire.Task{Signature: "*args, **kwargs", TypesHash: "unknown", Async: true}
 		}
@@ -76,7 +76,10 @@ func hasVersion(versions []taskVersion, id string) bool {
 }
 
 // definitionOf returns the executor's version of a function's task, or nil.
-func (e *executor) definitionOf(f *projection.Function) *wire.Task {
+func (x *executors) definitionOf(e *executor, f *projection.Function, pool string) *wire.Task {
+	if !x.mayRun(e, f, pool) {
+		return nil
+	}
 	return e.app.catalog[f.Task.Name]
 }
 

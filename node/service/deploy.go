@@ -133,11 +133,19 @@ func (h *deploys) liveTasks(ctx context.Context, in api.Deploy, ids []string) (m
 		for n, id := range ids {
 			f := st.FunctionByRef(id, true)
 			if f != nil && f.IsTask() && in.Changes[n].Prune != nil {
-				live[id] = h.scheduler.Live().AppWith(f.Task.Name) != ""
+				live[id] = h.scheduler.Live().OwnerHas(f, sentAs(st, f))
 			}
 		}
 	})
 	return live, err
+}
+
+// sentAs returns the task whose senders need a function. After a rename, the function of the old name may run the new task.
+func sentAs(st *projection.State, f *projection.Function) string {
+	if st.FunctionByRef(f.Task.Name, false) == nil || f.Name == f.Task.NameIn(f.Task.CeleryApp()) {
+		return f.Task.Name
+	}
+	return f.Name
 }
 
 // mentions finds the callers of the records that a deploy prunes or renames.

@@ -149,3 +149,19 @@ func TestATokenKeepsItsFunctionsAfterRetention(t *testing.T) {
 		c.wantPart("b", "user.token_list", `{}`, forShop)
 	})
 }
+
+func TestATokenNeedsTheFunctionOfTheSendingApplication(t *testing.T) {
+	withPayroll(t, func(p *payroll) {
+		ask := p.token("shop", `"functions":["shop.mail","celery.map"]`)
+		p.must("a", "function.create", "", `{"name":"shop.mail@crm","task":{"name":"shop.mail","on_abort":"belfry.aborted.crm"}}`)
+		p.must("a", "function.create", "", `{"name":"celery.map@crm","task":{"name":"celery.map","module":"celery.app.builtins","on_abort":"belfry.aborted.crm"}}`)
+
+		const item = `{"name":"n","after":"1h","data":{"task":{"task":"shop.mail"},"it":[],"_celery":{"id":"1","app":"crm"}},"function":`
+		if got, err := ask("item.create", "", item+`"shop.mail"}`); !api.Is(err, api.Forbidden) {
+			t.Errorf("the task of another application: got %s, %v", got, err)
+		}
+		if got, err := ask("item.create", "", item+`"celery.map"}`); !strings.Contains(got, "celery.map@crm") {
+			t.Errorf("a built-in task: got %s, %v", got, err)
+		}
+	})
+}

@@ -38,6 +38,16 @@ func exportReasons() map[string]string {
 		"projection.Signal.FromRule":                "the state stores it",
 		"eventlog/check.Facts.FromRule":             "the verifier decodes signals into it",
 
+		"cli/project.Project.SetName":      "belfry apply --project calls it",
+		"cli/project.Result.Warnings":      "belfry apply prints them",
+		"eventlog.PackageOf":               "apply compares the packages of tasks",
+		"eventlog.Task.CeleryApp":          "apply and the leader must agree on the application of a task",
+		"eventlog.Task.IsBuiltin":          "apply and the leader must agree on the application of a task",
+		"eventlog.Task.NameIn":             "apply creates such functions, and the leader finds them",
+		"eventlog.Task.OfOtherApp":         "apply and the leader must agree on the application of a task",
+		"node/scheduler.Live.OwnerHas":     "prunes and attention ignore the executors of other applications",
+		"projection.State.FunctionChanges": "the scheduler caches the pools of applications",
+
 		"eventlog/check.Facts.Handles":         "the verifier decodes the jobs of failure handlers into it",
 		"eventlog/check.Facts.OnFailure":       "the verifier decodes functions into it",
 		"exec/wire.Heartbeat.FailureSettings":  "executors send it as JSON",

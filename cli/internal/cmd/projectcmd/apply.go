@@ -32,7 +32,7 @@ const faultsShownMax = 50
 // Apply is belfry apply.
 func Apply() cmdkit.Command {
 	var options project.Options
-	var module, python string
+	var module, name, python string
 	return cmdkit.Command{
 		Name: "apply", Usage: "deploy a project: create and update records to match its files", Argument: "[DIR]",
 		Notes: `DIR contains belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
@@ -52,18 +52,22 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 			bind.Bool(&options.BreakWaiting, "break-waiting", "allow changes by which a waiting run may fail or be lost"),
 			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and schedules that affect each other"),
 			bind.String(&module, "app", "the `MODULE` of an application, such as shop.tasks or shop.celery").NotEmpty().DefaultText("app in belfry.toml"),
+			bind.String(&name, "project", "the `NAME` of the project; each application needs its own").NotEmpty().DefaultText("project in belfry.toml, or the package of --app"),
 			bind.String(&python, "python", "`PROGRAM` that imports the application").Default(venv.DefaultPython()),
 		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, module, python, options) },
+		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, module, name, python, options) },
 	}
 }
 
-func apply(ctx context.Context, s *cmdkit.Session, module, python string, options project.Options) error {
+func apply(ctx context.Context, s *cmdkit.Session, module, name, python string, options project.Options) error {
 	if s.Arg() == "" && module == "" {
 		return cmderr.Usagef("DIR is missing: name the project's directory, as in belfry apply ., or give --app")
 	}
 
 	p, err := project.OpenWithApp(cmp.Or(s.Arg(), "."), module, usertext.ToUTF8)
+	if err == nil && name != "" {
+		err = p.SetName(name)
+	}
 	if err == nil {
 		err = printTraceback(s.Term, p.ImportApp(ctx, python, nil))
 	}
@@ -83,6 +87,9 @@ func apply(ctx context.Context, s *cmdkit.Session, module, python string, option
 	options.Progress = func(doing string, done, all int) { s.Term.Progress("%s %d of %d", doing, done, all) }
 	result, err := p.Apply(ctx, belfry, options)
 	s.Term.EndProgress()
+	for _, warning := range result.Warnings {
+		s.Term.Note("warning: %s", render.Printable(warning))
+	}
 
 	switch {
 	case err == nil && s.JSON:

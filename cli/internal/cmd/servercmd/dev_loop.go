@@ -114,6 +114,9 @@ func (l *devLoop) load(ctx context.Context) (cfg node.Config, err error) {
 		return cfg, err
 	}
 	l.project.IgnorePools()
+	if err := l.project.SetName(l.project.Name); err != nil { // this node has no other application, whatever a save changes
+		return cfg, err
+	}
 
 	cfg = l.cfg
 	cfg.FunctionEnv, cfg.FunctionSecrets, err = cfg.ReadVariables()

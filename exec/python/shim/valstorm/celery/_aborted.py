@@ -20,7 +20,7 @@ from valstorm._attempt import CRASHES
 from valstorm._retry import Fail
 from valstorm._run import run
 from valstorm.celery._item import NAME_LENGTH_MAX
-from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, request_of
+from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, name_of, request_of
 from valstorm.celery._retries import WORK_ID, latest_message
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
@@ -52,7 +52,7 @@ def register(app: Any) -> None:
 
 def handler_of(app: Any) -> str:
     """Each application has its own, since each has its own backend."""
-    return "%s.%s" % (SHARED_HANDLER, app.main or "app")
+    return "%s.%s" % (SHARED_HANDLER, name_of(app))
 
 
 def announce_revoked(task: Any, context: Any, reason: str) -> None:
@@ -88,7 +88,7 @@ def _handle(app: Any, report: Record) -> Record:
 
     if _wants_redelivery(task, context, report):
         _log.error("Task %s[%s] crashed, and is sent again: %r", task.name, context.id, error)
-        return {"task_id": context.id, "redelivered_as": _redeliver(context, report)}
+        return {"task_id": context.id, "redelivered_as": _redeliver(app, context, report)}
 
     with _sentry_support.tagging(report["task"], report["run"], will_retry=False):
         _announce_failure(task, context, error)
@@ -188,9 +188,12 @@ def _wants_redelivery(task: Any, context: Any, report: Record) -> bool:
     return report["error"] in CRASHES and context.properties.get("redeliveries", 0) < _REDELIVERIES_MAX
 
 
-def _redeliver(context: Any, report: Record) -> str | None:
+def _redeliver(app: Any, context: Any, report: Record) -> str | None:
     data = report.get("data") or {}
-    properties = data.setdefault(ENVELOPE, {}).setdefault("properties", {})
+    envelope = data.setdefault(ENVELOPE, {})
+    envelope["app"] = name_of(app)
+
+    properties = envelope.setdefault("properties", {})
     properties["redeliveries"] = properties.get("redeliveries", 0) + 1
     if "work_id" in report:
         properties.setdefault(WORK_ID, report["work_id"])

@@ -183,7 +183,7 @@ def _register_sender(app: Any, entry: Any) -> str:
         return getattr(result, "id", None)
 
     send.__doc__ = f"Sends {entry.task} for an entry of beat_schedule, and returns the task id."
-    name = record_name(f"belfry.beat.{app.main or 'app'}.{entry.name}")
+    name = record_name(f"belfry.beat.{_message.name_of(app)}.{entry.name}")
     settings = {"pool": _EVERY_EXECUTOR, "on_executor_loss": "fail"}
     app.task(send, name=name, base=celery.Task, shared=False, lazy=False, ignore_result=True, belfry_settings=settings)
     return name

@@ -3,6 +3,7 @@
 The data has the arguments by name. The rest is in its envelope, `_celery`, whose fields are all optional:
 
     id            the task id; absent if no message was sent, as for a schedule
+    app           the name of the sending application, if it has the task; Belfry then prefers the function TASK@APP
     positional    the names of the arguments that are passed by position
     args          further positional arguments, whose names the sender does not know
     kwargs        the keyword arguments, if one of them has a reserved name
@@ -48,6 +49,11 @@ _TYPES = {
 }
 
 
+def name_of(app: Any) -> str:
+    """Returns the name by which Belfry tells Celery applications apart."""
+    return str(app.main or "app")
+
+
 def data_of_call(
     task: Any, args: Sequence[Any], kwargs: Mapping[str, Any], headers: Record | None = None,
     properties: Record | None = None, serializer: str | None = None,
@@ -68,6 +74,7 @@ def data_of_message(task: Any, message: Record) -> Record:
     headers = message["headers"]
     envelope = {
         "id": headers["id"],
+        "app": name_of(task.app) if task else "",
         "headers": _changed(headers, _default_headers(headers["task"], headers["id"])),
         "properties": _changed(message["properties"], _default_properties(headers["id"])),
     }

@@ -40,7 +40,7 @@ class Arguments(unittest.TestCase):
         envelope = stored["data"].pop("_celery")
 
         self.assertEqual((stored["name"], stored["data"]), (result.id, {"x": [1], "y": [2]}))
-        self.assertEqual(list(envelope), ["id", "headers", "properties", "positional"])
+        self.assertEqual(list(envelope), ["id", "app", "headers", "properties", "positional"])
         self.assertEqual([*envelope["headers"], *envelope["properties"]], ["origin", "reply_to"])
 
     def test_they_arrive_as_through_any_broker(self):

@@ -1,0 +1,133 @@
+package project
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// declaredTask is what an application says about one of its tasks, now or in an earlier release.
+type declaredTask struct {
+	eventlog.Task
+	was  string
+	pool string // "" if a manual change hides it
+}
+
+// declaration has the tasks of an application, without the built-in ones.
+type declaration []declaredTask
+
+func (p *Project) declaration() (d declaration) {
+	for _, e := range p.entries {
+		if e.task.Name != "" && !e.builtin {
+			d = append(d, declaredTask{Task: e.task, was: e.was, pool: e.pool()})
+		}
+	}
+	return d
+}
+
+func (e *entry) pool() string { return cmp.Or(textOf(e.fields["pool"]), api.DefaultPool) }
+
+func (r *record) declared() declaredTask {
+	if r.changedByHand("pool") {
+		return declaredTask{Task: r.Task}
+	}
+	return declaredTask{Task: r.Task, pool: textOf(r.fields["pool"])}
+}
+
+// appliedTasks returns what the last applies of this project and of all others have stored.
+func (p *Project) appliedTasks(rs *records) (own, others declaration) {
+	for _, r := range rs.all {
+		switch {
+		case !r.isTask(), r.Task.IsBuiltin(), r.Applied == nil, r.pruned():
+		case p.owns(r):
+			own = append(own, r.declared())
+		default:
+			others = append(others, r.declared())
+		}
+	}
+	return own, others
+}
+
+func (d declaration) celeryApp() string {
+	for _, t := range d {
+		if name := t.CeleryApp(); name != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+func (d declaration) filter(keep func(declaredTask) bool) declaration {
+	return slices.DeleteFunc(slices.Clone(d), func(t declaredTask) bool { return !keep(t) })
+}
+
+func (d declaration) hasPoolOf(t declaredTask) bool {
+	return t.pool == "" || slices.ContainsFunc(d, func(own declaredTask) bool { return own.pool == t.pool })
+}
+
+func (d declaration) hasNameOf(t declaredTask) bool {
+	return slices.ContainsFunc(d, func(own declaredTask) bool { return own.Name == t.Name || own.was == t.Name })
+}
+
+// hasCodeOf goes by the name for a task that was renamed, or stored without a hash.
+func (d declaration) hasCodeOf(t declaredTask) bool {
+	return slices.ContainsFunc(d, func(own declaredTask) bool {
+		return own.was == t.Name || t.Hash == "" && own.Name == t.Name || t.Hash != "" && own.Hash == t.Hash
+	})
+}
+
+// differenceFrom says why stored tasks may be those of another application, or "". isOther is true for another Celery
+// name, and if all pools and all code differ. One of the last two alone is an ordinary release.
+func (d declaration) differenceFrom(stored declaration) (difference string, isOther bool) {
+	name := d.celeryApp()
+	hasName := slices.ContainsFunc(stored, func(t declaredTask) bool { return t.CeleryApp() == name }) // an interrupted rename has two
+	if name != "" && stored.celeryApp() != "" && !hasName {
+		return fmt.Sprintf("the Celery name %q, not %q", stored.celeryApp(), name), true
+	}
+
+	stored = stored.filter(func(t declaredTask) bool { return t.pool != wire.AbortPool }) // Belfry has added those
+
+	// The tasks of a library are equal in all applications.
+	inPackage := stored.filter(func(t declaredTask) bool { return eventlog.PackageOf(t.Module) == eventlog.PackageOf(t.App) })
+	if len(inPackage) == 0 {
+		inPackage = stored
+	}
+	if len(stored) > 0 && !slices.ContainsFunc(inPackage, d.hasPoolOf) {
+		return fmt.Sprintf("other pools, such as %q", inPackage[0].pool), !slices.ContainsFunc(inPackage, d.hasCodeOf)
+	}
+
+	hasNew := slices.ContainsFunc(d, func(t declaredTask) bool { return t.pool != wire.AbortPool && !stored.hasNameOf(t) })
+	for _, tasks := range []declaration{inPackage, stored} {
+		gone := tasks.filter(func(t declaredTask) bool { return !d.hasNameOf(t) })
+		if hasNew && len(gone) > 0 && 2*len(gone) >= len(tasks) {
+			return fmt.Sprintf("other tasks, such as %q", gone[0].Name), false
+		}
+	}
+	return "", false
+}
+
+// checkIdentity keeps an application out of the project of another one. It refuses only a name that the user has not chosen.
+func (p *Project) checkIdentity(rs *records) (warnings []string, _ error) {
+	if p.app.module == "" {
+		return nil, nil
+	}
+
+	stored, _ := p.appliedTasks(rs)
+	difference, isOther := p.declaration().differenceFrom(stored)
+
+	switch {
+	case isOther && p.app.namesProject:
+		return nil, Faults{faultf(p.app.file(), 0, api.Conflict,
+			"the project %s has an application with %s: give this one its own project with --project NAME; if it is a new release of that application, add --project %[1]s",
+			p.Name, difference)}
+	case isOther, difference != "" && p.app.namesProject:
+		warnings = append(warnings, fmt.Sprintf(
+			"the last apply of the project %s had %s: if that was another application, apply it again with --prune, and then this one with --project NAME",
+			p.Name, difference))
+	}
+	return warnings, nil
+}

@@ -1,0 +1,48 @@
+package project
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+// declare reads tasks of the form NAME/POOL/HASH/CELERY_NAME.
+func declare(tasks string) (d declaration) {
+	for task := range strings.FieldsSeq(tasks) {
+		parts := strings.Split(task, "/")
+		t := eventlog.Task{Name: parts[0], App: "app.tasks", Module: parts[0], Hash: parts[2]}
+		if len(parts) > 3 {
+			t.OnAbort = "belfry.aborted." + parts[3]
+		}
+		d = append(d, declaredTask{Task: t, pool: parts[1]})
+	}
+	return d
+}
+
+func TestAReleaseIsToldFromAnotherApplication(t *testing.T) {
+	for _, c := range []struct{ name, stored, now, want string }{
+		{"the first apply", "", "app.a/p/1", "same"},
+		{"new code", "app.a/p/1", "app.a/p/2", "same"},
+		{"a new pool", "app.a/p/1 app.b/p/2", "app.a/p/3 app.b/q/4", "same"},
+		{"a removed task", "app.a/p/1 app.b/q/2", "app.a/p/1", "same"},
+		{"an interrupted rename", "app.a/p/1/x app.b/p/2/y", "app.a/p/3/y app.b/p/2/y", "same"},
+		{"the only pool is renamed", "app.a/p/1 app.b/p/2", "app.a/q/1 app.b/q/3", "unsure"},
+		{"likewise, after 0.6.0", "app.a/p/", "app.a/q/1", "unsure"},
+		{"a new Celery name", "app.a/p/1/x", "app.a/p/1/y", "other"},
+		{"other tasks in one pool", "app.a/p/1", "app.b/p/2", "unsure"},
+		{"other pools and code", "app.a/p/1", "app.a/q/2", "other"},
+		{"likewise, with a library", "app.a/p/1 lib.a/r/3", "app.a/q/2 lib.a/r/3", "other"},
+	} {
+		got := "same"
+		if difference, isOther := declare(c.now).differenceFrom(declare(c.stored)); isOther {
+			got = "other"
+		} else if difference != "" {
+			got = "unsure"
+		}
+
+		if got != c.want {
+			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
+	}
+}
