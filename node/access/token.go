@@ -49,7 +49,14 @@ func CheckWork(state *projection.State, functions *[]string, job *projection.Job
 	return errOtherFunction(*functions, "the id or the key of other work")
 }
 
+// matches lets the name of a built-in task of Celery cover its function in each application, such as celery.map@crm.
+// Otherwise a token would stop working when its application gets that function.
 func matches(patterns []string, name string) bool {
+	task, _, isOfApp := strings.Cut(name, "@")
+	if isOfApp && strings.HasPrefix(task, "celery.") && slices.Contains(patterns, task) {
+		return true
+	}
+
 	return name != "" && slices.ContainsFunc(patterns, func(pattern string) bool {
 		prefix, isPrefix := strings.CutSuffix(pattern, "*")
 		return name == pattern || isPrefix && strings.HasPrefix(name, prefix)

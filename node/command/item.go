@@ -121,9 +121,7 @@ func (c Create) item(state *projection.State, created eventlog.Event, item *item
 }
 
 func (i *itemDraft) resolve(who runner, state *projection.State, old draft) error {
-	if f := i.sendersFunction(state); f != nil {
-		i.Function = eventlog.Ref{ID: f.ID}
-	}
+	i.Function = i.sendersFunction(state)
 
 	was := before[itemDraft](old)
 	if err := resolveTarget(state, &i.Function, &i.Automation, was.Function, was.Automation); err != nil {

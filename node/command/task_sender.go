@@ -27,25 +27,16 @@ func celerySender(data jsontext.Value) string {
 	return message.Envelope.App
 }
 
-// sendersFunction returns the function that the sender of a new item has for a task of several applications, or nil.
-func (i *itemDraft) sendersFunction(state *projection.State) *projection.Function {
+// sendersFunction returns the item's function, or the sender's own one for a task that several applications have.
+func (i *itemDraft) sendersFunction(state *projection.State) eventlog.Ref {
 	if i.sender == "" {
-		return nil
+		return i.Function
 	}
 
 	task := eventlog.Task{Name: i.Function.Name}
-	f := state.FunctionByRef(task.NameIn(i.sender), false)
-	if f == nil || f.Task.CeleryApp() != i.sender {
-		return nil
+	f := sentFunction(state, eventlog.Ref{Name: task.NameIn(i.sender)})
+	if f == nil || f.Task.CeleryApp() == "" {
+		return i.Function
 	}
-	return f
-}
-
-// scopedFunction returns the function that a token needs for a new item. The name of a built-in task stands for that of
-// each application. Otherwise tokens would stop working when their application gets its own.
-func (i *itemDraft) scopedFunction(state *projection.State) eventlog.Ref {
-	if f := i.sendersFunction(state); f != nil && !f.Task.IsBuiltin() {
-		return eventlog.Ref{ID: f.ID}
-	}
-	return i.Function
+	return eventlog.Ref{ID: f.ID}
 }

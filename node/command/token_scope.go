@@ -27,7 +27,7 @@ func checkScope(state *projection.State, c Command) error {
 	case Create:
 		if item, ok := c.record.(*itemDraft); ok && item.Function != (eventlog.Ref{}) {
 			return cmp.Or(
-				c.checkStart(state, item.scopedFunction(state), item.Data),
+				c.checkStart(state, item.sendersFunction(state), item.Data),
 				c.checkJobs(state, state.Job(c.ID), state.MergedInto(c.ID)),
 				c.checkJobs(state, state.OpenFamily(item.Key)...),
 			)

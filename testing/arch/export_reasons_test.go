@@ -40,11 +40,6 @@ func exportReasons() map[string]string {
 
 		"cli/project.Project.SetName":      "belfry apply --project calls it",
 		"cli/project.Result.Warnings":      "belfry apply prints them",
-		"eventlog.PackageOf":               "apply compares the packages of tasks",
-		"eventlog.Task.CeleryApp":          "apply and the leader must agree on the application of a task",
-		"eventlog.Task.IsBuiltin":          "apply and the leader must agree on the application of a task",
-		"eventlog.Task.NameIn":             "apply creates such functions, and the leader finds them",
-		"eventlog.Task.OfOtherApp":         "apply and the leader must agree on the application of a task",
 		"node/scheduler.Live.OwnerHas":     "prunes and attention ignore the executors of other applications",
 		"projection.State.FunctionChanges": "the scheduler caches the pools of applications",
 
