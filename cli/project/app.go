@@ -13,7 +13,9 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/application"
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 const (
@@ -144,8 +146,9 @@ func (p *Project) ImportApp(ctx context.Context, python string, env []string) er
 	p.app.warnings = described.Warnings
 	limits := p.limitsByFunction()
 	for _, task := range described.Tasks {
-		function := p.addTask(task)
-		p.addRate(function, task.Rate, limits[task.Name])
+		function, limit := command.RecordsOfTask(&task, p.app.module)
+		added := p.addTask(&task, function)
+		p.addRate(added, limit, limits[task.Name])
 	}
 	for _, fields := range described.Schedules {
 		p.addOfApp(&entry{entity: eventlog.EntityTrigger, name: textOf(fields["name"]), fields: fields})
@@ -165,24 +168,12 @@ func (p *Project) addOfApp(e *entry) {
 }
 
 // addTask adds a function. The keys of its table win over the application.
-func (p *Project) addTask(task application.Task) *entry {
+func (p *Project) addTask(task *wire.Task, declared api.Fields) *entry {
 	e := cmp.Or(p.app.tableOf(task.Name), &entry{entity: eventlog.EntityFunction, name: task.Name, fields: api.Fields{}})
 	e.builtin = task.Builtin
+	e.task = taskIn(declared)
 
-	spec := eventlog.Task{
-		Name: task.Name, Module: task.Module, Signature: task.Signature, OnAbort: task.OnAbort, Async: task.Async,
-		Hash: task.Hash, TypesHash: task.TypesHash,
-	}
-	if !task.Builtin {
-		spec.App = p.app.module
-	}
-	e.task = spec
-	e.fields["task"] = api.JSON(spec)
-
-	if e.fields["description"] == nil && task.Description != "" {
-		e.fields["description"] = api.JSON(task.Description)
-	}
-	for key, value := range task.Settings {
+	for key, value := range declared {
 		if e.fields[key] == nil {
 			e.fields[key] = value
 		}
@@ -193,17 +184,13 @@ func (p *Project) addTask(task application.Task) *entry {
 }
 
 // addRate adds the limit of a task with a rate. A function has at most one limit, so one in the files replaces it.
-func (p *Project) addRate(task *entry, rate string, inFiles *entry) {
+func (p *Project) addRate(task *entry, declared api.Fields, inFiles *entry) {
 	switch {
-	case rate == "":
+	case declared == nil:
 	case inFiles == nil:
-		p.addOfApp(&entry{entity: eventlog.EntityLimit, name: task.name, was: task.was, fields: api.Fields{
-			"description": api.JSON("The rate limit of the task. It counts the runs of all executors together."),
-			"functions":   api.JSON([]string{task.name}),
-			"rate":        api.JSON(rate),
-		}})
+		p.addOfApp(&entry{entity: eventlog.EntityLimit, name: task.name, was: task.was, fields: declared})
 	case inFiles.fields["rate"] == nil:
-		p.app.warnings = append(p.app.warnings, fmt.Sprintf("%v replaces the rate limit of %s: add rate = %q to it in %s", inFiles, task.name, rate, manifest))
+		p.app.warnings = append(p.app.warnings, fmt.Sprintf("%v replaces the rate limit of %s: add rate = %s to it in %s", inFiles, task.name, declared["rate"], manifest))
 	}
 }
 

@@ -72,29 +72,34 @@ func UnknownTask(state *projection.State, c Command) (name string, mayRefuse boo
 }
 
 // RegisterTask creates the function of a task that an executor has, with its limit and its handlers. It changes no record.
-type RegisterTask struct {
+// tasks are all those of the application, whose module is app. If send would be refused, it creates nothing.
+func RegisterTask(by By, send Command, app string, tasks map[string]*wire.Task, newID func(eventlog.Entity) string) Command {
+	return registerTask{By: by, send: send, app: app, tasks: tasks, newID: newID}
+}
+
+type registerTask struct {
 	By
-	Name  string
-	App   string                // the module of the application
-	Tasks map[string]*wire.Task // all of the executor
-	Send  Command               // it starts the task; if it would be refused, nothing is created
-	NewID func(eventlog.Entity) string
+	send  Command
+	app   string
+	tasks map[string]*wire.Task
+	newID func(eventlog.Entity) string
 }
 
 // Target implements Command.
-func (RegisterTask) Target() (eventlog.Entity, string) { return eventlog.EntityFunction, "" }
+func (registerTask) Target() (eventlog.Entity, string) { return eventlog.EntityFunction, "" }
 
-func (c RegisterTask) decide(state *projection.State) ([]eventlog.Event, error) {
-	if !isNewTask(state, c.Name) {
+func (c registerTask) decide(state *projection.State) ([]eventlog.Event, error) {
+	name, _ := UnknownTask(state, c.send)
+	if !isNewTask(state, name) {
 		return nil, nil
 	}
 
 	r := registration{command: c, fork: state.Fork(), seen: map[string]bool{}}
-	if err := r.add(c.Name); err != nil {
-		return nil, api.Errorf(api.NotFound, "function", "the task %s has no function yet, and its settings do not allow one (%v): run belfry apply in its project", show(c.Name), err)
+	if err := r.add(name); err != nil {
+		return nil, api.Errorf(api.NotFound, "function", "the task %s has no function yet, and its settings do not allow one (%v): run belfry apply in its project", show(name), err)
 	}
 
-	if _, err := Decide(r.fork.State(), c.Send); err != nil {
+	if _, err := Decide(r.fork.State(), c.send); err != nil {
 		return nil, err
 	}
 	return r.events, nil
@@ -109,7 +114,7 @@ func isNewTask(state *projection.State, name string) bool {
 
 // registration is the decision of a RegisterTask so far.
 type registration struct {
-	command RegisterTask
+	command registerTask
 	fork    *projection.Fork
 	seen    map[string]bool // handlers may form a cycle
 	events  []eventlog.Event
@@ -117,7 +122,7 @@ type registration struct {
 
 // add creates the records of a task after those of its handlers. It ignores a name that is not that of a new task.
 func (r *registration) add(name string) error {
-	task := r.command.Tasks[name]
+	task := r.command.tasks[name]
 	if task == nil || r.seen[name] || !isNewTask(r.fork.State(), name) {
 		return nil
 	}
@@ -129,7 +134,7 @@ func (r *registration) add(name string) error {
 		return err
 	}
 
-	function, limit := RecordsOfTask(task, r.command.App)
+	function, limit := RecordsOfTask(task, r.command.app)
 	if err := r.create(eventlog.EntityFunction, function); err != nil || limit == nil {
 		return err
 	}
@@ -141,7 +146,7 @@ func (r *registration) create(entity eventlog.Entity, fields api.Fields) error {
 	delete(fields, "id")
 	delete(fields, "applied")
 
-	c, err := NewCreate(r.command.By, entity, api.JSON(fields), r.command.NewID(entity))
+	c, err := NewCreate(r.command.By, entity, api.JSON(fields), r.command.newID(entity))
 	if err != nil {
 		return err
 	}

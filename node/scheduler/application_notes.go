@@ -34,7 +34,7 @@ func (d *dispatcher) checkApplications(now time.Time) {
 	e.app.checkAt = time.Time{}
 
 	if tasks := e.app.unapplied(appliedTasks(d.decider.state)); len(tasks) > 0 {
-		d.cfg.Logger.Warn("an executor has tasks that are not functions yet, so they cannot be enqueued: run belfry apply --app MODULE",
+		d.cfg.Logger.Warn("an executor has tasks that are not applied, so their schedules do not run: run belfry apply --app MODULE",
 			"executor", e.id.name, "task", tasks[0], "more_tasks", len(tasks)-1)
 	}
 	if other, pool := e.app.sharesPool(all); other != "" {
@@ -72,7 +72,7 @@ func (l Live) taskNotes() (notes []string) {
 	applied := appliedTasks(l.dispatcher.decider.state)
 	for _, e := range all {
 		if tasks := e.app.unapplied(applied); len(tasks) > 0 {
-			notes = append(notes, fmt.Sprintf(`no function names %d of the tasks of %s, such as %.200q, so they cannot be enqueued: run "belfry apply --app %[2]s" in its project`,
+			notes = append(notes, fmt.Sprintf(`%d of the tasks of %s, such as %.200q, are not applied, so they have no schedules or project settings: run "belfry apply --app %[2]s" in its project`,
 				len(tasks), e.app.module, tasks[0]))
 		}
 		if other, pool := e.app.sharesPool(all); other != "" {
@@ -95,11 +95,13 @@ func (l Live) applicationExecutors() (all []*executor) {
 	return all
 }
 
-// appliedTasks has the tasks that functions name.
+// appliedTasks has the tasks that functions name, without those that only a first send has created.
 func appliedTasks(state *projection.State) map[string]bool {
 	applied := map[string]bool{}
 	for _, r := range state.Records(eventlog.EntityFunction) {
-		applied[r.(*projection.Function).Task.Name] = true
+		if f := r.(*projection.Function); f.CreatedBy != eventlog.System || f.Task.IsBuiltin() {
+			applied[f.Task.Name] = true
+		}
 	}
 	return applied
 }
@@ -125,7 +127,7 @@ func (a *application) label() string {
 // are two versions with one label.
 func (a *application) sharesPool(all []*executor) (module, pool string) {
 	for _, other := range all {
-		if other.app.label() == a.label() || other.app.digest == a.digest {
+		if other.app.label() == a.label() || slices.Equal(other.app.tasks, a.tasks) {
 			continue
 		}
 

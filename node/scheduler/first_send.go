@@ -23,9 +23,7 @@ func (d *decider) registerTask(c command.Command) error {
 	}
 
 	newID := func(entity eventlog.Entity) string { return api.Prefix(string(entity)) + d.ids.ULID(d.cfg.Clock()) }
-	events, err := d.decide(command.RegisterTask{
-		By: d.system(), Name: name, App: e.app.module, Tasks: e.app.catalog, Send: c, NewID: newID,
-	})
+	events, err := d.decide(command.RegisterTask(d.system(), c, e.app.module, e.app.catalog, newID))
 	if events > 0 {
 		d.cfg.Logger.Info("a task was sent before belfry apply, so its function has the settings in its code", "task", name, "executor", e.id.name)
 	}
@@ -36,10 +34,17 @@ func (d *decider) registerTask(c command.Command) error {
 	return nil
 }
 
-// newestWith returns the executor with a task that has loaded its code last, or nil.
+// newestWith returns the executor with a task that has loaded its code last. It is nil if no executor has the task, or if two
+// applications have it: only apply can keep those apart.
 func (d *decider) newestWith(task string) (newest *executor) {
 	for _, e := range d.executors {
-		if e.app.catalog[task] != nil && (newest == nil || e.app.changed.After(newest.app.changed)) {
+		definition := e.app.catalog[task]
+
+		switch {
+		case definition == nil:
+		case newest != nil && !definition.Builtin && e.app.declares(task).OfOtherApp(newest.app.declares(task)):
+			return nil
+		case newest == nil || e.app.changed.After(newest.app.changed):
 			newest = e
 		}
 	}

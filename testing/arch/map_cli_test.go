@@ -18,7 +18,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
 		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile internal/usertext node/zone", sentence: "reads the closed days of an iCalendar file"},
 		{path: "cli/internal/venv", sentence: "finds the Python of the virtual environment that has the program's wheel"},
-		{path: "cli/internal/application", imports: "exec/python/shim node/api", sentence: "imports an application in a local Python, and returns its tasks"},
+		{path: "cli/internal/application", imports: "exec/python/shim exec/wire node/api", sentence: "imports an application in a local Python, and returns its tasks"},
 		{path: "cli/internal/watch", sentence: "notices when source files are saved, added or deleted"},
 		{path: "cli/internal/runwait", imports: commandKit + " exec/ansi node/manual", sentence: "waits for a run and follows its output"},
 		{path: "cli/internal/crud", imports: commandKit + " cli/internal/runwait", sentence: "derives create, get, list, update and delete from a kind of record in node/api"},

@@ -14,6 +14,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python/shim"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -41,24 +42,9 @@ type Config struct {
 
 // Description is the part of describe in valstorm/_application.py that becomes records.
 type Description struct {
-	Tasks     []Task       `json:"tasks"`
+	Tasks     []wire.Task  `json:"tasks"`
 	Schedules []api.Fields `json:"schedules"` // of triggers
 	Warnings  []string     `json:"warnings"`
-}
-
-// Task is one task of an application.
-type Task struct {
-	Name        string     `json:"name"`
-	Module      string     `json:"module"`
-	Signature   string     `json:"signature"`
-	Hash        string     `json:"hash"`
-	TypesHash   string     `json:"types_hash"`
-	Description string     `json:"description"`
-	OnAbort     string     `json:"on_abort"`
-	Async       bool       `json:"is_async"`
-	Builtin     bool       `json:"builtin"`  // the framework gives it to every application
-	Settings    api.Fields `json:"settings"` // of its function
-	Rate        string     `json:"rate"`     // of its limit; "" for none
 }
 
 type result struct {

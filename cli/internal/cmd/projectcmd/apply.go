@@ -55,7 +55,9 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 			bind.String(&name, "project", "the `NAME` of the project; each application needs its own").NotEmpty().DefaultText("project in belfry.toml, or the package of --app"),
 			bind.String(&python, "python", "`PROGRAM` that imports the application").Default(venv.DefaultPython()),
 		},
-		Run: func(ctx context.Context, s *cmdkit.Session) error { return apply(ctx, s, module, name, python, options) },
+		Run: func(ctx context.Context, s *cmdkit.Session) error {
+			return apply(ctx, s, module, name, python, options)
+		},
 	}
 }
 
