@@ -225,6 +225,7 @@ func samples() []eventlog.Event {
 		declined := &eventlog.Declined{Error: "ReplayDiffers", Versions: []string{"5f0c"}}
 		payloads = append(payloads, payloadOf{entity, &eventlog.Interrupted{Reason: eventlog.InterruptionHandedBack, Declined: declined}})
 	}
+	payloads = append(payloads, codePoolSample())
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -25,6 +25,10 @@ type Task struct {
 
 	// OnAbort names the function that tells the application of a cancel, or of a failure that it has not recorded.
 	OnAbort string `json:"on_abort,omitzero"`
+
+	// CodePool is the queue in the code of a Django or Celery task, if the project file sets another pool. A new item that
+	// names it runs in the function's pool.
+	CodePool string `json:"code_pool,omitzero"`
 }
 
 // Matches says whether two tasks are equal as far as is known. Releases up to 0.6.0 describe a task without hashes.
@@ -33,6 +37,8 @@ func (t Task) Matches(other Task) bool {
 		t.Hash = other.Hash
 		t.TypesHash = other.TypesHash
 	}
+
+	t.CodePool = other.CodePool // it changes with the project file
 	return t == other
 }
 
@@ -65,7 +71,8 @@ func (e *Event) ofTasks() bool {
 	return false
 }
 
-// hasTaskHashes says whether an event gives a task a hash. An older member would drop it, and take that for a change by hand.
+// hasTaskHashes says whether an event gives a task a hash or a CodePool. An older member would drop it,
+// and take that for a change by hand.
 func (e *Event) hasTaskHashes() bool {
 	if e.Entity != EntityFunction {
 		return false
@@ -78,5 +85,5 @@ func (e *Event) hasTaskHashes() bool {
 	case *Updated:
 		_ = json.Unmarshal(d.Changes, &f, lenient()) // a field that cannot be read sets nothing
 	}
-	return f.Task.Hash != "" || f.Task.TypesHash != ""
+	return f.Task.Hash != "" || f.Task.TypesHash != "" || f.Task.CodePool != ""
 }

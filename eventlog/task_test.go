@@ -54,11 +54,16 @@ func taskHashSample() payloadOf {
 	return payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "mail", FunctionSpec: eventlog.FunctionSpec{Task: task}}}
 }
 
+func codePoolSample() payloadOf {
+	task := eventlog.Task{Name: "shop.mail", CodePool: "default"}
+	return payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "mail", FunctionSpec: eventlog.FunctionSpec{Task: task}}}
+}
+
 func TestTheHashesOfATaskWaitForTheUpgrade(t *testing.T) {
 	lastRelease := eventlog.Type("belfry.run.work_copied").Level()
 	update := &eventlog.Updated{Changes: jsontext.Value(`{"task":{"name":"shop.mail","hash":"a"}}`)}
 
-	for _, p := range []payloadOf{taskHashSample(), {eventlog.EntityFunction, update}} {
+	for _, p := range []payloadOf{taskHashSample(), codePoolSample(), {eventlog.EntityFunction, update}} {
 		if e := sample(0, p); e.Level() <= lastRelease {
 			t.Errorf("%+v: got level %d, want more than %d", e.Data, e.Level(), lastRelease)
 		}

@@ -154,6 +154,7 @@ func (p *Project) ImportApp(ctx context.Context, python string, env []string) er
 		p.addOfApp(&entry{entity: eventlog.EntityTrigger, name: textOf(fields["name"]), fields: fields})
 	}
 
+	p.app.warnings = append(p.app.warnings, p.zoneWarnings(described.DjangoZone)...)
 	p.checkTaskTables()
 	p.checkNames()
 	p.app.imported = len(p.faults) == 0
@@ -172,6 +173,8 @@ func (p *Project) addTask(task *wire.Task, declared api.Fields) *entry {
 	e := cmp.Or(p.app.tableOf(task.Name), &entry{entity: eventlog.EntityFunction, name: task.Name, fields: api.Fields{}})
 	e.builtin = task.Builtin
 	e.task = taskIn(declared)
+	e.task.CodePool = e.codePool(task.SentPool)
+	e.fields["task"] = api.JSON(e.task)
 
 	for key, value := range declared {
 		if e.fields[key] == nil {

@@ -53,7 +53,7 @@ type Result struct {
 	Unchanged int       `json:"unchanged"`
 	// Commits is more than 1 if the changes beside the functions are too large for one commit.
 	Commits int `json:"commits,omitzero"`
-	// Warnings concern other applications on the same Belfry.
+	// Warnings concern other applications on the same Belfry, and pools without an executor.
 	Warnings []string `json:"warnings,omitzero"`
 }
 
@@ -158,6 +158,12 @@ func (a *applier) attempt(ctx context.Context, rs *records) error {
 	if err := m.faults.orNil(); err != nil {
 		return err
 	}
+
+	unserved, err := m.checkPools(ctx, a.belfry)
+	if err != nil {
+		return err
+	}
+	a.warnings = append(a.warnings, unserved...)
 
 	changes, kept, faults := a.compare(m)
 	d := &deploy{belfry: a.belfry, pairing: m, allow: a.options.hazards(), allowSplit: a.options.AllowSplit, all: changes, faults: faults}

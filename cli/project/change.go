@@ -191,6 +191,8 @@ func (c *Change) settle(m *pairing) {
 		c.request["lock"] = lock
 		c.warn(c.after.Note) // only the dry run says how the lock was chosen
 	}
+	c.noteZone(m.project)
+
 	from, to := api.Fields{}, m.withNames(c.after.fields)
 	before := map[string]string{}
 	if c.before != nil {

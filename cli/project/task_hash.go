@@ -31,12 +31,13 @@ func needsFallback(err error, rs *records) bool {
 func (m *pairing) dropHashes() {
 	for _, x := range m.pairs {
 		task := taskIn(x.wanted)
-		if task.Hash == "" {
+		if task.Hash == "" && task.CodePool == "" {
 			continue
 		}
 
 		task.Hash = ""
 		task.TypesHash = ""
+		task.CodePool = ""
 		x.wanted["task"] = api.JSON(task)
 	}
 }

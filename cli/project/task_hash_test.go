@@ -7,8 +7,9 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/application"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 // oldBelfry refuses the hashes of tasks, and echoes other requests.
@@ -18,7 +19,7 @@ func (b oldBelfry) Ask(_ context.Context, _, verb string, request any) (jsontext
 	switch body := api.JSON(request); {
 	case verb == "list":
 		return jsontext.Value(`{"records":[]}`), nil
-	case strings.Contains(string(body), `hash"`):
+	case strings.Contains(string(body), `hash"`), strings.Contains(string(body), "code_pool"):
 		return nil, b.refusal
 	default:
 		return body, nil
@@ -28,7 +29,11 @@ func (b oldBelfry) Ask(_ context.Context, _, verb string, request any) (jsontext
 func TestApplyLeavesOutHashesUntilAllNodesKnowThem(t *testing.T) {
 	for _, refusal := range []error{api.Errorf(api.Invalid, "task.hash", "unknown"), api.Errorf(api.UpgradePending, "", "n2 is older")} {
 		p := &Project{Name: "shop", settings: &settings{doc: new(document)}, app: app{module: "shop"}}
-		p.addTask(application.Task{Name: "shop.mail", Hash: "a", TypesHash: "b"})
+		p.app.tables = []*entry{{entity: "function", name: "shop.mail", fields: api.Fields{"pool": api.JSON("heavy")}}}
+
+		task := &wire.Task{Name: "shop.mail", Hash: "a", TypesHash: "b", SentPool: "default"}
+		declared, _ := command.RecordsOfTask(task, "shop")
+		p.addTask(task, declared)
 		p.app.imported = true
 
 		result, err := p.Apply(t.Context(), oldBelfry{refusal}, Options{})

@@ -28,6 +28,9 @@ type Task struct {
 
 	Settings map[string]jsontext.Value `json:"settings,omitzero"` // of its function
 	Rate     string                    `json:"rate,omitzero"`     // of its limit; "" for none
+
+	// SentPool is the pool that a call names unless it chooses another. It is "" for a typed task.
+	SentPool string `json:"sent_pool,omitzero"`
 }
 
 // TaskVersion has what a worker needs to tell whether another version of its task may take a run.

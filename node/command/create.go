@@ -187,6 +187,10 @@ func (c Create) Repeats(life []eventlog.Event, state *projection.State) (same bo
 	asked.normalize(c.User)
 	for _, events := range [][]eventlog.Event{life[:1], life} {
 		was := draftFromLog(events)
+		if item, ok := was.(*itemDraft); ok {
+			item.choosePool(state) // an apply may have come between the two requests
+		}
+
 		was.normalize(creator)
 		difference, unwritable := changes(was, asked)
 		if unwritable != nil {

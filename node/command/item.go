@@ -101,7 +101,9 @@ func (i *itemDraft) checkKey(old draft) error {
 // item creates an item, whose first event is given.
 func (c Create) item(state *projection.State, created eventlog.Event, item *itemDraft) ([]eventlog.Event, error) {
 	next := keyed{id: c.ID, key: item.Key, again: item.Again, scheduledBy: item.ScheduledBy, differs: func(open *projection.Job) []string {
-		return differences(draftOfItem(open), open.Live.CreatedBy, item.askedAt(open.Created), c.User)
+		was := draftOfItem(open)
+		was.choosePool(state) // an apply may have come between the two requests
+		return differences(was, open.Live.CreatedBy, item.askedAt(open.Created), c.User)
 	}}
 	if earlier := next.mergedBefore(state); earlier != nil {
 		return nil, &ExistingError{ID: earlier.ID}
@@ -129,6 +131,10 @@ func (i *itemDraft) resolve(who runner, state *projection.State, old draft) erro
 	}
 	if err := i.checkOverrides(state); err != nil {
 		return err
+	}
+
+	if old == nil {
+		i.choosePool(state)
 	}
 	return who.resolve(state, &i.RunningUser, was.RunningUser)
 }

@@ -74,6 +74,7 @@ func (f *functionDraft) checkTask() []error {
 		checkTaskText("task.types_hash", f.Task.TypesHash),
 		must(len(f.Task.Signature) <= signatureBytesMax, api.TooLarge, "task.signature",
 			"task.signature has %d bytes, more than %d: shorten its defaults, or leave it out", len(f.Task.Signature), signatureBytesMax),
+		checkTaskText("task.code_pool", f.Task.CodePool),
 		checkTaskPool(f.Pool),
 		checkRange("timeout", f.Timeout, 0, api.TimeoutMax),
 		must(f.MemoryLimit == 0 || f.MemoryLimit >= api.MemoryMin && f.MemoryLimit <= api.MemoryMax, api.Invalid, "memory_limit",

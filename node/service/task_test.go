@@ -64,6 +64,17 @@ func TestTasksAreFunctions(t *testing.T) {
 			function.update {"id":"hello","task":{"name":"t"}} => in_use task
 			item.create {"name":"a","after":"1h","function":"mail","pool":"High"}
 			function.update {"id":"mail","task":null,"code":"pass"} => in_use task`,
+		"an item that names the pool of the code follows its function": createMailTask + `
+			item.create {"name":"a","key":"k","after":"1h","function":"mail","pool":"default"}
+			item.create {"name":"b","id":"sci_0000000000000000","after":"1h","function":"mail","pool":"default"}
+			function.update {"id":"mail","pool":"heavy","task":{"name":"shop.mail","code_pool":"default"}}
+			item.create {"name":"a","key":"k","after":"1h","function":"mail","pool":"default"} => ={"pool":"default"}
+			item.create {"name":"b","id":"sci_0000000000000000","after":"1h","function":"mail","pool":"default"} => ={"pool":"default"}
+			item.create {"name":"c","after":"1h","function":"mail","pool":"default"} => {"pool":null}
+			item.create {"name":"d","after":"1h","function":"mail","pool":"urgent"} => {"pool":"urgent"}
+			item.update {"id":"c","pool":"default"} => {"pool":"default"}
+			function.update {"id":"mail","task":{"name":"shop.mail"}}
+			item.create {"name":"e","after":"1h","function":"mail","pool":"default"} => {"pool":"default"}`,
 		"only the item of a task has a pool and a timeout": createMailTask + `
 			item.create {"name":"a","after":"1h","function":"hello","pool":"gpu"} => invalid pool
 			item.create {"name":"a","after":"1h","function":"hello","timeout":"1s"} => invalid timeout

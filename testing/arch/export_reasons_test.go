@@ -78,6 +78,7 @@ func exportReasons() map[string]string {
 		"exec/wire.Task.OnAbort":               "executors send it as JSON",
 		"exec/wire.Task.Rate":                  "executors send it as JSON",
 		"exec/wire.Task.Redelivers":            "executors send it as JSON",
+		"exec/wire.Task.SentPool":              "executors send it as JSON",
 		"exec/wire.Task.Settings":              "executors send it as JSON",
 		"exec/wire.Task.Signature":             "executors send it as JSON",
 		"exec/wire.Task.TypesHash":             "executors send it as JSON",

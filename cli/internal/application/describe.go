@@ -45,6 +45,8 @@ type Description struct {
 	Tasks     []wire.Task  `json:"tasks"`
 	Schedules []api.Fields `json:"schedules"` // of triggers
 	Warnings  []string     `json:"warnings"`
+
+	DjangoZone string `json:"django_zone"` // TIME_ZONE; "" for UTC, and without Django
 }
 
 type result struct {

@@ -39,6 +39,7 @@ func TaskChanges(old, next eventlog.Task) string {
 		{"module", old.Module, next.Module},
 		{"app", old.App, next.App},
 		{"on_abort", old.OnAbort, next.OnAbort},
+		{"code_pool", old.CodePool, next.CodePool},
 	} {
 		if field.from != field.to {
 			changes = append(changes, fmt.Sprintf("%s %s -> %s", field.name, cmp.Or(field.from, "none"), cmp.Or(field.to, "none")))

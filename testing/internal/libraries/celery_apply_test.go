@@ -83,7 +83,32 @@ func TestApplyDeploysACeleryApplication(t *testing.T) {
 		// A rolling deploy: the old release still runs.
 		a.typesAndSees("TASK=shop.new belfry apply --app shop --prune", `created function "shop.new"`, "an executor still has this task")
 		a.typesAndSees("belfry function run shop.old --wait", "done")
+
+		a.checkPoolOfProjectFile()
 	})
+}
+
+// checkPoolOfProjectFile needs an executor of the pools default and other.
+func (a *celeryApp) checkPoolOfProjectFile() {
+	a.t.Helper()
+	const send = `from valstorm.client import Client
+calls = shop.renamed.delay(), shop.app.send_task("shop.old"), shop.renamed.apply_async(queue="own")
+print(*(Client().item.get(call.id).get("pool", "-") for call in calls))`
+
+	// 0.6.0 has stored the table's pool in this way.
+	a.types("belfry function update shop.old --pool unserved")
+
+	for _, step := range []struct{ pool, printed, pools string }{
+		{"unserved", `the calls of shop.old stay in the pool "default"`, "default default own"},
+		{"other", `updated function "shop.old"`, "- - own"},
+	} {
+		a.save("belfry.toml", "project = 'shop'\napp = 'shop'\n[[task]]\nname = 'shop.old'\npool = '"+step.pool+"'\n")
+		a.typesAndSees("belfry apply . --prune", step.printed)
+
+		if got := a.python(send); !strings.HasSuffix(got, step.pools) {
+			a.t.Errorf("with the pool %s, the items have the pools %q, want %q", step.pool, got, step.pools)
+		}
+	}
 }
 
 func TestEitherBeatOrBelfryFiresAnEntry(t *testing.T) {

@@ -18,6 +18,23 @@ from valstorm.client import Client
 TASKS["refused"] = {**TASKS["default"], "OPTIONS": {"client": Client(user="unknown")}}
 `
 
+// moreTables follows the guide's belfry.toml.
+const moreTables = `
+[[task]]
+name = "shop.jobs.fail"
+pool = "mail"
+
+[[trigger]]
+name = "unzoned"
+function = "shop.jobs.count_orders"
+cron_schedule = "0 9 29 2 *"
+
+[[trigger]]
+name = "zoned"
+function = "shop.jobs.count_orders"
+cron_schedule = "CRON_TZ=Europe/Berlin 0 9 29 2 *"
+`
+
 // The guide sets up the project in testdata/django_tasks. The cases there then share its node.
 func TestTheBackendOfDjangoTasks(t *testing.T) {
 	begin(t)
@@ -54,7 +71,21 @@ func TestTheBackendOfDjangoTasks(t *testing.T) {
 
 	// 3. With Django's variable, the application may also be a module that imports models.
 	g.saveFiles()
-	u.types("DJANGO_SETTINGS_MODULE=shop.settings belfry apply . --app shop.jobs")
+	u.save("belfry.toml", read(t, u.path("belfry.toml"))+moreTables)
+	applied := u.types("DJANGO_SETTINGS_MODULE=shop.settings belfry apply . --app shop.jobs")
+
+	for text, want := range map[string]bool{
+		`"unzoned" uses UTC, but Django's TIME_ZONE is Asia/Tokyo`: true,
+
+		"its time zone is UTC":           true,
+		"its time zone is Europe/Berlin": true,
+		`"zoned" uses UTC`:               false,
+		"no executor serves":             false,
+	} {
+		if strings.Contains(applied, text) != want {
+			t.Errorf("apply prints %q: %t, want %t:\n%s", text, !want, want, applied)
+		}
+	}
 
 	// 4. Before any case breaks a connection: the first worker must have its own.
 	if shared := u.types("belfry function run shop.jobs.shares_connection --wait"); !strings.Contains(shared, "false") {

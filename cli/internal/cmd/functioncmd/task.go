@@ -33,7 +33,7 @@ func taskInWords(f api.Function) map[string]string {
 	var rows [][]string
 	for _, row := range [][]string{
 		{"name", f.Task.Name}, {"app", f.Task.App}, {"module", f.Task.Module}, {"signature", f.Task.Signature}, {"on_abort", f.Task.OnAbort},
-		{"hash", f.Task.Hash}, {"types_hash", f.Task.TypesHash},
+		{"hash", f.Task.Hash}, {"types_hash", f.Task.TypesHash}, {"code_pool", f.Task.CodePool},
 	} {
 		if row[1] != "" {
 			rows = append(rows, []string{row[0], render.Printable(row[1])})

@@ -40,6 +40,12 @@ def set_up() -> None:
         django.setup()
 
 
+def local_zone() -> str:
+    """Returns TIME_ZONE, or "" for UTC and without Django."""
+    zone = import_module("django.conf").settings.TIME_ZONE if is_configured() else None
+    return "" if zone in (None, "UTC", "Etc/UTC", "GMT", "Etc/GMT") else str(zone)
+
+
 def has_our_backend() -> bool:
     if not find_spec("django.tasks"):  # before Django 6
         return False
@@ -63,7 +69,7 @@ class Connections(Application):
     """Closes the connections that the import has opened. Workers would share them, and read each other's rows."""
 
     def describe(self) -> dict[str, Any]:
-        return {}
+        return {"django_zone": local_zone()}
 
     def start(self, hostname: str) -> None:
         from django.core.cache import close_caches

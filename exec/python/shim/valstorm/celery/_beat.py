@@ -12,6 +12,7 @@ from celery import beat, signals
 from celery.backends.base import DisabledBackend
 from celery.schedules import crontab
 
+from valstorm._django_project import local_zone
 from valstorm.celery import _cron, _item, _message, _settings
 from valstorm.celery._receivers import receivers_of
 
@@ -59,6 +60,8 @@ def schedules_of(app: Any) -> tuple[list[dict[str, Any]], list[str]]:
 
     if triggers and not app.conf.timezone and not app.conf.enable_utc:
         warnings.append("enable_utc: schedules use UTC, not the zone of the machine: set timezone")
+    elif not app.conf.timezone and local_zone() and any("time_zone" in trigger for trigger in triggers):
+        warnings.append(f"timezone: schedules use UTC, but Django's TIME_ZONE is {local_zone()}: set timezone")
 
     if undecided and any(name.startswith("django_celery_beat") for name in app.conf.get("INSTALLED_APPS") or ()):
         warnings.append(_DATABASE)

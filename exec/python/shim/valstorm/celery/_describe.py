@@ -29,6 +29,7 @@ def describe(app: Any) -> dict[str, Any]:
 
 
 def _describe_task(name: str, task: Any) -> dict[str, Any]:
+    settings = _settings.settings_of(task)
     signature = signature_of(task.run)
     is_provided = _settings.is_builtin(task) or _settings.is_ours(task)
 
@@ -39,7 +40,8 @@ def _describe_task(name: str, task: Any) -> dict[str, Any]:
         "hash": "" if is_provided else hash_of(task.run, signature),
         "description": summary_of(task),
         "builtin": _settings.is_builtin(task),
-        "settings": _settings.settings_of(task),
+        "settings": settings,
+        "sent_pool": settings.get("pool", "default"),
         "on_abort": _settings.on_abort_of(task),
         "redelivers": bool(task.acks_late and task.reject_on_worker_lost),
         "rate": _settings.rate_of(task),

@@ -205,6 +205,11 @@ class Warnings(Case):
             with self.subTest(beginning):
                 self.warns(app, beginning)
 
+    def test_a_crontab_without_the_zone_of_django_has_one(self):
+        with mock.patch("valstorm.celery._beat.local_zone", return_value="Asia/Tokyo"):
+            self.warns(application(**entry(schedule=crontab())), "timezone: ")
+            self.has(describe(application(timezone="UTC", **entry(schedule=crontab()))), warnings=[])
+
     def test_bootsteps_and_signals_have_one(self):
         app = application()
         app.steps["worker"].add(bootsteps.StartStopStep)

@@ -122,6 +122,11 @@ class Workers(unittest.TestCase):
             with connection.cursor() as cursor:
                 cursor.execute(DISCONNECT_WORKERS)
 
+    def test_the_project_file_sets_the_pool(self):
+        result = finished(jobs.fail.enqueue("raise"))
+        self.assertNotIn("pool", belfry.item.get(result.id))
+        self.assertEqual((result.status, belfry.function.get("shop.jobs.fail")["pool"]), ("FAILED", "mail"))
+
     def test_a_function_follows_the_definition_of_its_task(self):
         self.assertEqual(belfry.function.get("shop.jobs.echo")["pool"], "default")
         self.assertEqual(belfry.function.get("shop.jobs.succeed_in")["task"]["signature"], "attempt")
