@@ -81,7 +81,7 @@ func (d declaration) hasCodeOf(t declaredTask) bool {
 }
 
 // differenceFrom says why stored tasks may be those of another application, or "". isOther is true for another Celery
-// name, and if all pools and all code differ. One of the last two alone is an ordinary release.
+// name, and if all pools differ, unless the same tasks have moved there.
 func (d declaration) differenceFrom(stored declaration) (difference string, isOther bool) {
 	name := d.celeryApp()
 	hasName := slices.ContainsFunc(stored, func(t declaredTask) bool { return t.CeleryApp() == name }) // an interrupted rename has two
@@ -96,13 +96,17 @@ func (d declaration) differenceFrom(stored declaration) (difference string, isOt
 	if len(inPackage) == 0 {
 		inPackage = stored
 	}
+
+	isGone := func(t declaredTask) bool { return !d.hasNameOf(t) }
 	if len(stored) > 0 && !slices.ContainsFunc(inPackage, d.hasPoolOf) {
-		return fmt.Sprintf("other pools, such as %q", inPackage[0].pool), !slices.ContainsFunc(inPackage, d.hasCodeOf)
+		// Services from one template have equal tasks too, so equal code alone proves nothing.
+		hasMoved := slices.ContainsFunc(inPackage, d.hasCodeOf) && !slices.ContainsFunc(inPackage, isGone)
+		return fmt.Sprintf("other pools, such as %q", inPackage[0].pool), !hasMoved
 	}
 
 	hasNew := slices.ContainsFunc(d, func(t declaredTask) bool { return t.pool != wire.AbortPool && !stored.hasNameOf(t) })
 	for _, tasks := range []declaration{inPackage, stored} {
-		gone := tasks.filter(func(t declaredTask) bool { return !d.hasNameOf(t) })
+		gone := tasks.filter(isGone)
 		if hasNew && len(gone) > 0 && 2*len(gone) >= len(tasks) {
 			return fmt.Sprintf("other tasks, such as %q", gone[0].Name), false
 		}
