@@ -216,6 +216,7 @@ export interface ExecStatus {
   app?: string
   tasks?: number
   async_runs?: number
+  reload_failed?: boolean
 }
 
 export interface FailedRule {
@@ -1133,6 +1134,7 @@ export interface Run extends Meta {
   file_count?: number
   /** what a rerun does again, one sentence to a line; only in the response to `run.retry` */
   note?: string
+  choices?: unknown[]
   handled_by?: string
   handles?: JobFailure
   /** the fields that your role may not see; absent if the record is complete */
@@ -1337,7 +1339,10 @@ export interface Task {
   module?: string
   signature?: string
   async?: boolean
+  hash?: string
+  types_hash?: string
   on_abort?: string
+  code_pool?: string
 }
 
 export interface TestedItem {

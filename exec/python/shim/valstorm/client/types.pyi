@@ -696,6 +696,8 @@ class ExecStatus(TypedDict):
     """how many tasks that application has"""
     async_runs: NotRequired[int]
     """how many runs with runs_per_worker it executes now. They use no slots"""
+    reload_failed: NotRequired[bool]
+    """true if its last reload has failed, so it still has its earlier code and variables"""
 
 class FailedRule(TypedDict):
     """FailedRule is a rule that could not act on a message."""
@@ -2546,6 +2548,8 @@ class Run(_RunKeywords):
     """how many files it has attached; `run.files` lists them"""
     note: NotRequired[str]
     """what a rerun does again, one sentence to a line; only in the response to `run.retry`"""
+    choices: NotRequired[list[Any]]
+    """what a replay needs beside `steps`, such as the answers of valstorm.patched. Their form may change"""
     handled_by: NotRequired[str]
     """the id of the run of its failure handler, or of the item until that begins. Only run.get has it"""
     handles: NotRequired[JobFailure]
@@ -2945,8 +2949,14 @@ class Task(_TaskKeywords):
     signature: NotRequired[str]
     """its parameters as Python writes them, such as "order_id, notify=False"
     """
+    hash: NotRequired[str]
+    """changes with the task's source and its signature. It misses a change to a helper that the task calls"""
+    types_hash: NotRequired[str]
+    """changes with the types of a typed task's parameters, such as the fields of a dataclass"""
     on_abort: NotRequired[str]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
+    code_pool: NotRequired[str]
+    """the queue in the code of a Django or Celery task, if the project file sets another pool. A new item that names it runs in the function's pool"""
 
 _TaskInputKeywords = TypedDict("_TaskInputKeywords", {"async": NotRequired[bool | None]})
 
@@ -2961,8 +2971,14 @@ class TaskInput(_TaskInputKeywords):
     signature: NotRequired[_String | None]
     """its parameters as Python writes them, such as "order_id, notify=False"
     """
+    hash: NotRequired[_String | None]
+    """changes with the task's source and its signature. It misses a change to a helper that the task calls"""
+    types_hash: NotRequired[_String | None]
+    """changes with the types of a typed task's parameters, such as the fields of a dataclass"""
     on_abort: NotRequired[_String | None]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
+    code_pool: NotRequired[_String | None]
+    """the queue in the code of a Django or Celery task, if the project file sets another pool. A new item that names it runs in the function's pool"""
 
 class TestedItem(TypedDict):
     """TestedItem is an item that is not stored."""
