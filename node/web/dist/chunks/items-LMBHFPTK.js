@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-2XDIGXDT.js";import"./chunk-ASF7D7C7.js";import"./chunk-4OEHCKZQ.js";import"./chunk-446IMV2I.js";import"./chunk-PFG64GN7.js";import"./chunk-G7N7A4KC.js";import"./chunk-LPHYTZ5U.js";import"./chunk-GWXBOKFS.js";import"./chunk-P7UC2V5H.js";import"./chunk-2RGTAMGA.js";import"./chunk-C2V7LWQH.js";export{r as Items,m as Says};

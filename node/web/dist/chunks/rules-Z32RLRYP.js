@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-2BDQUWRK.js";import"./chunk-3YXQQW7J.js";import"./chunk-5DWBUY5A.js";import"./chunk-O2KOF4O7.js";import"./chunk-GGORS5AC.js";import"./chunk-LPHYTZ5U.js";import"./chunk-GWXBOKFS.js";import"./chunk-P7UC2V5H.js";import"./chunk-2RGTAMGA.js";import"./chunk-C2V7LWQH.js";export{r as Rules,m as counted};

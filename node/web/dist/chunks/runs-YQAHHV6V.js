@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-B4AFO2J6.js";import"./chunk-446IMV2I.js";import"./chunk-PFG64GN7.js";import"./chunk-GGORS5AC.js";import"./chunk-P7UC2V5H.js";import"./chunk-2RGTAMGA.js";import"./chunk-C2V7LWQH.js";export{m as RunTable,r as Runs,p as Took};
