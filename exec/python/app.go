@@ -122,7 +122,11 @@ func (a *App) Reload(env, secrets map[string]string) error {
 		return err
 	}
 
-	if err := g.tryWorker(a.life.Context(), a.cfg); err != nil {
+	err = g.tryWorker(a.life.Context(), a.cfg)
+	if err != nil && a.workers.endIdle() { // one may have had a port or a lock that the lifespan needs
+		err = g.tryWorker(a.life.Context(), a.cfg)
+	}
+	if err != nil {
 		g.close()
 		return err
 	}

@@ -125,7 +125,7 @@ func (g *generation) tryWorker(ctx context.Context, cfg Config) error {
 	w, err := g.startWorker(ctx, cfg, workerKey{level: LevelNone}, func() {})
 	if err != nil {
 		failure := appFailure{Error: cmp.Or(context.Cause(ctx), err).Error()}
-		return g.errorOf(failure, "cannot start a worker of the application "+g.offer.Module, "fix its lifespan, whose output is in the log")
+		return g.errorOf(failure, "cannot start a worker of the application "+g.offer.Module, "fix its lifespan, whose output is in the log, or restart if it needs a port or a lock of the old code")
 	}
 
 	w.exit()

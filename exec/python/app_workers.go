@@ -146,6 +146,23 @@ func (s *appWorkers) replace(next *generation) {
 	s.retireIdle()
 }
 
+// endIdle lets the idle workers exit, and waits for that. It returns false if there were none.
+func (s *appWorkers) endIdle() (hadAny bool) {
+	var exiting sync.WaitGroup
+	defer exiting.Wait()
+
+	for {
+		select {
+		case w := <-s.idle:
+			hadAny = true
+			s.census.remove(workerKey{}, wire.ColdReload)
+			exiting.Go(w.exit)
+		default:
+			return hadAny
+		}
+	}
+}
+
 // close lets the idle workers exit, and waits for that.
 func (s *appWorkers) close() {
 	s.mu.Lock()

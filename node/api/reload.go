@@ -3,6 +3,8 @@ package api
 // ClusterReload is the request of cluster.reload.
 type ClusterReload struct {
 	Wait string `json:"wait,omitzero"` // how long executors may take to import their applications; default: 3 seconds
+	// Executors is a name or a pattern, such as shop-*. Only these executors reload then, and no node.
+	Executors string `json:"executors,omitzero"`
 }
 
 // Reloaded is the response of cluster.reload. Executors reread their variables and retire their warm workers. Nodes reread

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"sync"
 
@@ -72,6 +73,16 @@ func (h *reloads) reload(ctx context.Context, r *request, in api.ClusterReload) 
 		return nil, err
 	}
 
+	if in.Executors != "" {
+		st.Executors = slices.DeleteFunc(st.Executors, func(e api.ExecStatus) bool {
+			matches, _ := path.Match(in.Executors, e.Name) // a malformed pattern matches none
+			return !matches || st.Draining[e.Name]
+		})
+		if len(st.Executors) == 0 {
+			return nil, api.Errorf(api.NotFound, "executors", "no executor matches %q: see cluster.status", api.Cut(in.Executors, api.NameLengthMax))
+		}
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
 	defer cancel()
 
@@ -91,7 +102,9 @@ func (h *reloads) reload(ctx context.Context, r *request, in api.ClusterReload) 
 	var answer api.Reloaded
 	var asked sync.WaitGroup
 	asked.Go(func() { answer.Executors = h.reloadExecutors(ctx, importing, st) })
-	answer.Nodes = h.reloadNodes(ctx)
+	if in.Executors == "" {
+		answer.Nodes = h.reloadNodes(ctx)
+	}
 	asked.Wait()
 
 	answer.Complete = !slices.ContainsFunc(slices.Concat(answer.Executors, answer.Nodes), func(r api.ReloadResult) bool { return r.Status != api.ReloadDone })

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
@@ -15,12 +16,16 @@ import (
 const importWait = "5m"
 
 func reloadCommand() cmdkit.Command {
+	var executors string
 	return cmdkit.Command{
 		Name: "reload", Usage: "retire warm workers and reread --env-file and --secrets-file everywhere, without interrupting a run",
-		Example: "belfry cluster reload",
+		Example: "belfry cluster reload\nbelfry cluster reload --executors 'shop-*'",
+		Flags: bind.Flags{
+			bind.String(&executors, "executors", "reload only the executors whose names match `PATTERN`"),
+		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			raw, err := s.Conn.Ask(ctx, "cluster", "reload", api.ClusterReload{Wait: importWait})
-			if api.Is(err, api.UpgradePending) { // nodes up to 0.5.0 take no wait
+			raw, err := s.Conn.Ask(ctx, "cluster", "reload", api.ClusterReload{Wait: importWait, Executors: executors})
+			if api.Is(err, api.UpgradePending) && executors == "" { // nodes up to 0.5.0 take no wait
 				raw, err = s.Conn.Ask(ctx, "cluster", "reload", api.ClusterReload{})
 			}
 			if err != nil {
