@@ -73,10 +73,10 @@ func (d declaration) likeness(t declaredTask) (most int) {
 
 		switch {
 		case own.OfOtherApp(t.Task), t.CeleryApp() != "" && own.CeleryApp() == "":
+		case own.pool != t.pool: // two services may have the same Celery name, as with Celery(__name__)
+			most = max(most, samePackage)
 		case t.CeleryApp() != "":
 			return sameCeleryApp
-		case own.pool != t.pool:
-			most = max(most, samePackage)
 		case sameApp:
 			most = max(most, sameAppAndPool)
 		case t.pool != wire.AbortPool: // those tasks have the same module in all applications

@@ -123,11 +123,16 @@ func (p *Project) checkIdentity(rs *records) (warnings []string, _ error) {
 	stored, _ := p.appliedTasks(rs)
 	difference, isOther := p.declaration().differenceFrom(stored)
 
+	remedy := "its own project with --project NAME"
+	if name := stored.celeryApp(); name != "" && name == p.declaration().celeryApp() {
+		remedy += `, and its own name, as in Celery("NAME")`
+	}
+
 	switch {
 	case isOther && p.app.namesProject:
 		return nil, Faults{faultf(p.app.file(), 0, api.Conflict,
-			"the project %s has an application with %s: give this one its own project with --project NAME; if it is a new release of that application, add --project %[1]s",
-			p.Name, difference)}
+			"the project %s has an application with %s: give this one %s; if it is a new release of that application, add --project %[1]s",
+			p.Name, difference, remedy)}
 	case isOther, difference != "" && p.app.namesProject:
 		warnings = append(warnings, fmt.Sprintf(
 			"the last apply of the project %s had %s: if that was another application, apply it again with --prune, and then this one with --project NAME",

@@ -32,10 +32,16 @@ func (p *Project) zoneWarnings(djangoZone string) (warnings []string) {
 	}
 
 	for _, e := range p.entries {
-		if zone, matters := zoneOf(e.entity, e.fields); matters && zone == "" {
-			warnings = append(warnings, fmt.Sprintf(
-				`the schedule %q uses UTC, but Django's TIME_ZONE is %s: give it the time_zone %[2]q, or "UTC" to keep it`, e.name, djangoZone))
+		if zone, matters := zoneOf(e.entity, e.fields); !matters || zone != "" {
+			continue
 		}
+
+		remedy := fmt.Sprintf("time_zone = %q", djangoZone)
+		if e.ofApp {
+			remedy = fmt.Sprintf(`schedule={"cron_schedule": %s, "time_zone": %q}`, e.fields["cron_schedule"], djangoZone)
+		}
+		warnings = append(warnings, fmt.Sprintf(
+			`the schedule %q uses UTC, but Django's TIME_ZONE is %s: write %s, or name "UTC" to keep it`, e.name, djangoZone, remedy))
 	}
 	return warnings
 }

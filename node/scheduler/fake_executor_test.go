@@ -143,7 +143,7 @@ func (e *executor) ask(body []byte) {
 	if unanswered > 0 {
 		return
 	}
-	_ = e.bus.Publish("answer:"+wire.DefaultPrefix.ExecSubject(e.name, wire.VerbAsk), answer)
+	_ = e.bus.Publish(answerSubject(wire.DefaultPrefix.ExecSubject(e.name, wire.VerbAsk), body), answer)
 }
 
 func (e *executor) receive(body []byte) {

@@ -2,6 +2,7 @@ package scheduler_test
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"log/slog"
 	"strings"
@@ -271,6 +272,11 @@ func (b *localBus) Subscribe(subject string, handle func(string, []byte)) (func(
 	}, nil
 }
 
+// answerSubject keeps the answers to concurrent questions apart, as the inboxes of NATS do.
+func answerSubject(subject string, question []byte) string {
+	return "answer:" + subject + hex.EncodeToString(question)
+}
+
 // Request sends a message to the subscription "ask:"+subject and waits for the answer.
 func (b *localBus) Request(ctx context.Context, subject string, body []byte) ([]byte, error) {
 	answer := make(chan []byte, 1)
@@ -280,7 +286,7 @@ func (b *localBus) Request(ctx context.Context, subject string, body []byte) ([]
 	if len(subs) == 0 {
 		return nil, errors.New("no responder")
 	}
-	stop, err := b.Subscribe("answer:"+subject, func(_ string, body []byte) { answer <- body })
+	stop, err := b.Subscribe(answerSubject(subject, body), func(_ string, body []byte) { answer <- body })
 	if err != nil {
 		return nil, err
 	}

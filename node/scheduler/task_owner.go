@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/scheduler/fair"
@@ -31,9 +32,13 @@ func (x *executors) mayTake(e *executor, next fair.Choice) bool {
 func (x *executors) isOwner(e *executor, f *projection.Function) bool {
 	if isSharedBuiltin(f) {
 		owners := x.celeryApps().ownersOf(f)
-		return len(owners) == 0 || slices.Contains(owners, e.app.abortHandler.CeleryApp())
+		return len(owners) == 0 || slices.Contains(owners, e.app.abortHandler.CeleryApp()) || slices.Contains(owners, x.celeryApps().renamedBy(&e.app))
 	}
-	return !f.Task.OfOtherApp(e.app.declares(f.Task.Name))
+
+	if !f.Task.OfOtherApp(e.app.declares(f.Task.Name)) {
+		return true
+	}
+	return f.Task.CeleryApp() != "" && f.Task.CeleryApp() == x.celeryApps().renamedBy(&e.app)
 }
 
 // ownerUses says whether the application of a function has a task or an executor in a pool.
@@ -66,6 +71,33 @@ type celeryApps struct {
 
 	pools   map[string]map[string]bool // those of the tasks, by application
 	sharing []string                   // the applications without built-in functions of their own
+
+	applied map[string][]*projection.Function // by application, without those of Celery and Belfry
+	renamed sync.Map                          // the results of renamedBy, by digest
+}
+
+// renamedBy returns the applied application to which an executor's release gives another Celery name, or "". Such a release
+// has all of its tasks, and a name that no apply has stored.
+func (c *celeryApps) renamedBy(a *application) (name string) {
+	if c.applied[a.abortHandler.CeleryApp()] != nil || a.outdated {
+		return ""
+	}
+	if known, found := c.renamed.Load(a.digest); found {
+		return known.(string)
+	}
+
+	isMissing := func(f *projection.Function) bool {
+		_, found := slices.BinarySearch(a.tasks, f.Task.Name)
+		return !found || eventlog.PackageOf(f.Task.App) != eventlog.PackageOf(a.module)
+	}
+	for other, functions := range c.applied {
+		if !slices.ContainsFunc(functions, isMissing) {
+			name = max(name, other)
+		}
+	}
+
+	c.renamed.Store(a.digest, name)
+	return name
 }
 
 func (c *celeryApps) ownersOf(f *projection.Function) []string {
@@ -82,11 +114,16 @@ func (x *executors) celeryApps() *celeryApps {
 		return c
 	}
 
-	c := &celeryApps{state: state, changes: state.FunctionChanges(), pools: map[string]map[string]bool{}}
+	c := &celeryApps{state: state, changes: state.FunctionChanges(), pools: map[string]map[string]bool{}, applied: map[string][]*projection.Function{}}
 	hasBuiltins := map[string]bool{}
 	for _, r := range state.Records(eventlog.EntityFunction) {
 		f := r.(*projection.Function)
 		name := f.Task.CeleryApp()
+
+		isCurrent := f.CreatedBy != eventlog.System && (f.Applied == nil || !f.Applied.Pruned)
+		if isCurrent && f.Task.OnAbort != "" && !f.Task.IsBuiltin() {
+			c.applied[name] = append(c.applied[name], f)
+		}
 
 		switch {
 		case name == "":

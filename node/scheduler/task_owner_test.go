@@ -38,3 +38,26 @@ func TestARunStaysInItsApplication(t *testing.T) {
 		h.wantReceived(billing, "high0000 high0001 mail report unlock")
 	})
 }
+
+func TestAReleaseWithAnotherCeleryNameGetsItsRuns(t *testing.T) {
+	for tasks, beforeApply := range map[string]string{"mail gone": "mail unlock", "mail": ""} {
+		t.Run(tasks, func(t *testing.T) {
+			withScheduler(t, func(_ *testing.T, h *harness) {
+				apply := func(task, app string) {
+					h.updateFunction(task, api.FunctionInput{Task: &eventlog.Task{Name: task, App: "shop", OnAbort: "belfry.aborted." + app}})
+				}
+				h.createTasks("mail", "gone", "unlock")
+				h.updateFunction("unlock", api.FunctionInput{Task: &eventlog.Task{Name: "unlock", Module: "celery.app.builtins"}})
+				apply("mail", "old")
+				apply("gone", "old")
+
+				e := h.serveApp("app", "default", tasks+" unlock belfry.aborted.new")
+				h.do(h.newItem("mail", "mail", 0), h.newItem("unlock", "unlock", 0))
+				h.wantReceived(e, beforeApply)
+
+				apply("mail", "new")
+				h.wantReceived(e, "mail unlock")
+			})
+		})
+	}
+}

@@ -152,9 +152,9 @@ func (d *dispatcher) knowsAllExecutors(now time.Time) bool {
 	return now.Sub(d.restarted) > d.cfg.lostAfter()
 }
 
-// checkVersions lets the waiting runs look again after a version has gone. learnTasks does so for a new one.
+// checkVersions lets the waiting runs look again after an executor or a version has gone. learnTasks does so for a new one.
 func (d *dispatcher) checkVersions(now time.Time) {
-	seen := []string{fmt.Sprint(d.knowsAllExecutors(now), d.decider.shuttingDown)}
+	var seen []string
 	for name, e := range d.executors.byName {
 		if e.hasApp() {
 			seen = append(seen, fmt.Sprint(name, e.app.digest, e.isLearning(d.cfg)))
@@ -164,8 +164,14 @@ func (d *dispatcher) checkVersions(now time.Time) {
 
 	if !slices.Equal(seen, d.seenVersions) {
 		d.seenVersions = seen
+		d.decider.ready.Unpark()
+	}
+
+	isSettled := d.knowsAllExecutors(now) && !d.decider.shuttingDown // both end without an event
+	if isSettled && !d.wasSettled {
 		d.decider.ready.UnparkRuns()
 	}
+	d.wasSettled = isSettled
 }
 
 // declined returns nil unless an attempt has failed only because its version cannot take the run, and another one may.
