@@ -223,7 +223,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, taskHashSample())
 	for _, entity := range []eventlog.Entity{eventlog.EntityRun, eventlog.EntityItem} {
 		declined := &eventlog.Declined{Error: "ReplayDiffers", Versions: []string{"5f0c"}}
-		payloads = append(payloads, payloadOf{entity, &eventlog.Interrupted{Reason: eventlog.InterruptionHandedBack, Declined: declined}})
+		payloads = append(payloads, payloadOf{entity, &eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack, Declined: declined}})
 	}
 	payloads = append(payloads, codePoolSample())
 	events := make([]eventlog.Event, len(payloads))

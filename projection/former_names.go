@@ -54,3 +54,23 @@ func FormerNames(r Record) []string {
 	}
 	return applied.Was
 }
+
+// TaskAliases lists the other names under which programs know a renamed task. It is empty for stored code, and if f is nil.
+func (s *State) TaskAliases(f *Function) (aliases []string) {
+	if f == nil || !f.IsTask() || f.Applied == nil {
+		return nil
+	}
+
+	names := f.Applied.Was
+	if f.Applied.Pruned { // a first send may have created the function of its new name
+		names = append(slices.Clone(names), f.Task.Name)
+	}
+
+	for _, name := range names {
+		holder := s.FunctionByRef(name, false)
+		if holder == nil || holder.ID != f.ID && holder.Task.Name == f.Task.Name && !holder.Task.OfOtherApp(f.Task) {
+			aliases = append(aliases, name)
+		}
+	}
+	return aliases
+}

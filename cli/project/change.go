@@ -204,7 +204,7 @@ func (c *Change) settle(m *pairing) {
 			c.Fields = append(c.Fields, Difference{field, from[field], to[field]})
 		}
 	}
-	if c.before != nil && c.before.Name != c.after.Name && (c.Kind == eventlog.EntityFunction || c.Kind == eventlog.EntityAutomation) {
+	if c.before != nil && c.before.Name != c.after.Name && !c.after.isTask() && (c.Kind == eventlog.EntityFunction || c.Kind == eventlog.EntityAutomation) {
 		c.warn(fmt.Sprintf("requests to the API that still name %q fail; valstorm.call and valstorm.schedule follow the rename", c.before.Name))
 	}
 }

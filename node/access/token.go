@@ -28,9 +28,11 @@ func CheckLogin(token projection.Token) error {
 	return api.Errorf(api.Forbidden, "token", "a narrowed token cannot log in to the web UI: use another token, or a login link")
 }
 
-// CheckFunction refuses the name of a function that the Functions of a token do not match. nil allows all.
-func CheckFunction(functions *[]string, name string) error {
-	if functions == nil || matches(*functions, name) {
+// CheckFunction refuses the name of a function that the Functions of a token do not match, unless they match one of its
+// projection.State.TaskAliases. nil allows all.
+func CheckFunction(functions *[]string, name string, aliases ...string) error {
+	isMatch := func(name string) bool { return matches(*functions, name) }
+	if functions == nil || isMatch(name) || slices.ContainsFunc(aliases, isMatch) {
 		return nil
 	}
 	return errOtherFunction(*functions, fmt.Sprintf("%q", api.Cut(name, api.NameLengthMax)))
@@ -43,7 +45,7 @@ func CheckWork(state *projection.State, functions *[]string, job *projection.Job
 		return nil
 	}
 
-	if f := state.FunctionByRef(job.Target, true); f != nil && matches(*functions, f.Name) {
+	if f := state.FunctionByRef(job.Target, true); f != nil && CheckFunction(functions, f.Name, state.TaskAliases(f)...) == nil {
 		return nil
 	}
 	return errOtherFunction(*functions, "the id or the key of other work")

@@ -29,6 +29,9 @@ type Item struct {
 	Result    jsontext.Value     `json:"result,omitzero"`
 	Error     *eventlog.Error    `json:"error,omitzero"`
 
+	// TaskAliases are the other names of its task, after a rename with was.
+	TaskAliases []string `json:"task_aliases,omitzero"`
+
 	CanceledBy   string `json:"canceled_by,omitzero"`
 	CancelReason string `json:"cancel_reason,omitzero"`
 

@@ -41,6 +41,7 @@ type Run struct {
 	Match           *TextMatch         `json:"match,omitzero"`  // only in searches
 	Called          Called             `json:"called,omitzero"` // only in lists with TopLevel
 	Waiting         *Wait              `json:"waiting,omitzero"`
+	TaskAliases     []string           `json:"task_aliases,omitzero"` // the other names of its task, after a rename with was
 	Held            *Held              `json:"held,omitzero"`
 	Progress        *eventlog.Progress `json:"progress,omitzero"`
 	Signals         []string           `json:"signals,omitzero"`   // the names of those that it has not taken

@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
@@ -69,3 +70,29 @@ func formerlyNamed(state *projection.State, name string, kinds ...eventlog.Entit
 
 // FormerNames lists the names that a project has given a function or an automation before.
 func FormerNames(r projection.Record) []string { return projection.FormerNames(r) }
+
+// sentFunction finds the function of new work, or nil. A renamed task keeps its former names, since a deploy reaches the
+// programs that send it one by one.
+func sentFunction(state *projection.State, ref eventlog.Ref) *projection.Function {
+	if f := state.FunctionByRef(ref.ID+ref.Name, ref.ID != ""); f != nil || ref.ID != "" {
+		return f
+	}
+
+	if f, found := formerlyNamed(state, ref.Name, eventlog.EntityFunction).(*projection.Function); found && f.IsTask() {
+		return f
+	}
+	return nil
+}
+
+// followRename gives an item the name of another one, if both are named after one task.
+func (i *itemDraft) followRename(state *projection.State, other *itemDraft) {
+	f := state.FunctionByRef(i.Function.ID, true)
+	if f == nil {
+		return
+	}
+
+	names := append(state.TaskAliases(f), f.Name)
+	if slices.Contains(names, i.Name) && slices.Contains(names, other.Name) {
+		i.Name = other.Name
+	}
+}

@@ -103,6 +103,7 @@ func (c Create) item(state *projection.State, created eventlog.Event, item *item
 	next := keyed{id: c.ID, key: item.Key, again: item.Again, scheduledBy: item.ScheduledBy, differs: func(open *projection.Job) []string {
 		was := draftOfItem(open)
 		was.choosePool(state) // an apply may have come between the two requests
+		was.followRename(state, item)
 		return differences(was, open.Live.CreatedBy, item.askedAt(open.Created), c.User)
 	}}
 	if earlier := next.mergedBefore(state); earlier != nil {

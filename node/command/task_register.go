@@ -160,19 +160,6 @@ func (r *registration) create(entity eventlog.Entity, fields api.Fields) error {
 	return err
 }
 
-// sentFunction finds the function of new work, or nil. A renamed task keeps its former names, since a deploy reaches the
-// programs that send it one by one.
-func sentFunction(state *projection.State, ref eventlog.Ref) *projection.Function {
-	if f := state.FunctionByRef(ref.ID+ref.Name, ref.ID != ""); f != nil || ref.ID != "" {
-		return f
-	}
-
-	if f, found := formerlyNamed(state, ref.Name, eventlog.EntityFunction).(*projection.Function); found && f.IsTask() {
-		return f
-	}
-	return nil
-}
-
 // creatorOfTask returns the user who has created the function of a task. Until apply adopts the function of a first send, that
 // is the creator of the application's newest function, or "".
 func creatorOfTask(state *projection.State, f *projection.Function) string {

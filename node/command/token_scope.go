@@ -51,8 +51,8 @@ func (by By) checkJobs(state *projection.State, jobs ...*projection.Job) error {
 
 // checkStart checks the function of new work, and the further tasks that Celery would start because its data names them.
 func (by By) checkStart(state *projection.State, function eventlog.Ref, data jsontext.Value) error {
-	name := functionName(state, function)
-	if err := access.CheckFunction(by.Functions, name); err != nil {
+	name, aliases := functionNames(state, function)
+	if err := access.CheckFunction(by.Functions, name, aliases...); err != nil {
 		return err
 	}
 
@@ -66,17 +66,18 @@ func (by By) checkStart(state *projection.State, function eventlog.Ref, data jso
 	}
 
 	for _, task := range further {
-		if err := access.CheckFunction(by.Functions, functionName(state, eventlog.Ref{Name: task})); err != nil {
+		name, aliases := functionNames(state, eventlog.Ref{Name: task})
+		if err := access.CheckFunction(by.Functions, name, aliases...); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// functionName returns the reference itself if there is no such function.
-func functionName(state *projection.State, ref eventlog.Ref) string {
-	if f := state.FunctionByRef(ref.ID+ref.Name, ref.ID != ""); f != nil {
-		return f.Name
+// functionNames returns the reference itself if there is no such function.
+func functionNames(state *projection.State, ref eventlog.Ref) (name string, aliases []string) {
+	if f := sentFunction(state, ref); f != nil {
+		return f.Name, state.TaskAliases(f)
 	}
-	return ref.ID + ref.Name
+	return ref.ID + ref.Name, nil
 }

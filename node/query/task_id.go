@@ -33,9 +33,12 @@ func (rd *Reader) idByTaskID(ctx context.Context, by Caller, entity eventlog.Ent
 		return "", err
 	}
 
-	var f *projection.Function
-	err = rd.Read(ctx, by, func(st *projection.State) { f = st.FunctionByRef(newest.Target, true) })
-	if err != nil || f == nil || !f.IsTask() || access.CheckFunction(by.Functions, f.Name) != nil {
+	var isAllowed bool
+	err = rd.Read(ctx, by, func(st *projection.State) {
+		f := st.FunctionByRef(newest.Target, true)
+		isAllowed = f != nil && f.IsTask() && access.CheckFunction(by.Functions, f.Name, st.TaskAliases(f)...) == nil
+	})
+	if err != nil || !isAllowed {
 		return "", err
 	}
 	return jobs.idOf(newest), nil

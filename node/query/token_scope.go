@@ -32,12 +32,12 @@ func (rd *Reader) allowedTargets(ctx context.Context, by Caller) (map[string]boo
 		return nil, nil
 	}
 
-	var functions []projection.Record
-	err := rd.Read(ctx, by, func(st *projection.State) { functions = st.Records(eventlog.EntityFunction) })
-
 	allowed := map[string]bool{}
-	for _, f := range functions {
-		allowed[f.Header().ID] = access.CheckFunction(by.Functions, f.Header().Name) == nil
-	}
+	err := rd.Read(ctx, by, func(st *projection.State) {
+		for _, r := range st.Records(eventlog.EntityFunction) {
+			f := r.(*projection.Function)
+			allowed[f.ID] = access.CheckFunction(by.Functions, f.Name, st.TaskAliases(f)...) == nil
+		}
+	})
 	return allowed, err
 }

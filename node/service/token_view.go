@@ -123,14 +123,14 @@ func errNotShown(of reflect.Type) error {
 
 // checkFunction matters for a duplicate request, which is not decided again. Another token may have sent the original.
 func (v tokenView) checkFunction(typed any) error {
-	var function eventlog.Ref
+	functions := v.r.token.Functions
 	switch r := typed.(type) {
 	case *api.Item:
-		function = r.Function
+		return access.CheckFunction(functions, r.Function.Name, r.TaskAliases...)
 	case *api.Run:
-		function = r.Function
+		return access.CheckFunction(functions, r.Function.Name, r.TaskAliases...)
 	}
-	return access.CheckFunction(v.r.token.Functions, function.Name)
+	return access.CheckFunction(functions, "")
 }
 
 // isOwn reports whether the payloads of a record come from the caller's user.

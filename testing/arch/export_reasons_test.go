@@ -97,6 +97,7 @@ func exportReasons() map[string]string {
 		"node/scheduler/fair.Queue.ParkedRuns": "the scheduler sets aside the runs that wait for a version",
 		"node/scheduler/fair.Queue.UnparkRuns": "the scheduler sets aside the runs that wait for a version",
 		"projection.Execution.Declined":        "it is a stored field",
+		"projection.State.TaskAliases":         "tokens, keys and records follow a renamed task by one list",
 		"projection.State.HasDeleted":          "a first send must not revive a pruned task",
 	}
 }

@@ -41,6 +41,8 @@ func TestEachKindOfTaskIsSentBeforeAndAfterApply(t *testing.T) {
 	a.apply()
 	a.python(`
 shop.awaited.enqueue()
+shop.model.enqueue([shop.Order(gift=True)])
+(shop.link.s() | shop.of_celery.s(language="de")).delay()
 shop.member.enqueue(shop.Color.green)
 shop.typed.enqueue("ann", "bob", language="de")
 shop.of_celery.delay("ann", "de")
@@ -48,13 +50,31 @@ shop.of_celery.apply_async(["ann"], {"language": "de"}, serializer="pickle")
 shop.of_django.enqueue("ann", "de")
 shop.typed.enqueue("ann")
 shop.of_django.enqueue("ann", typo=1)`)
-	a.sees("of_django 1 old", "typed 1 old")
-	wait.Until(t, "six runs say what they wait for", func() bool {
-		return strings.Count(a.types("belfry item list -o json"), "waits for the applied version") == 6
+	a.sees("link 1 old", "of_django 1 old", "typed 1 old")
+	wait.Until(t, "eight runs say what they wait for", func() bool {
+		return strings.Count(a.types("belfry item list -o json"), "waits for the applied version") == 8
 	})
 
 	// 3. The executor follows.
-	a.types("belfry cluster reload")
-	a.sees("awaited 1 new", "member 1 new", "of_celery 1 new", "of_celery 1 new", "of_django 1 new", "typed 1 new")
+	a.types("if belfry cluster reload --executors typo; then exit 1; fi")
+	a.types("belfry cluster reload --executors '*-app'")
+	a.sees("awaited 1 new", "member 1 new", "model 1 new", "of_celery 1 new", "of_celery 1 new", "of_celery 1 new", "of_django 1 new", "typed 1 new")
+
+	// 4. Only apply has a rename, and a token has the old name.
+	token := strings.TrimSpace(a.types("belfry user token create admin --name web --functions shop.called 2>/dev/null"))
+	a.python(`shop.called.using(key="k", after="1h").enqueue()`)
+
+	source := read(t, a.path("shop.py"))
+	a.save("shop.py", strings.NewReplacer("called", "renamed", "of_django", "renamed_django").Replace(source))
+	a.save("belfry.toml", read(t, a.path("belfry.toml"))+
+		`task = [{name = "shop.renamed", was = "shop.called"}, {name = "shop.renamed_django", was = "shop.of_django"}]`)
+	a.apply()
+	a.python(`shop.renamed.using(key="k", after="1h").enqueue()`)
+
+	a.save("shop.py", source)
+	a.python(`
+shop.of_django.enqueue("ann").refresh()
+shop.os.environ["BELFRY_TOKEN"] = "` + token + `"
+assert shop.called.enqueue().cancel()`)
 	a.types("belfry audit verify")
 }

@@ -10,6 +10,7 @@ from typing import Generic, Literal, TypeVar, cast
 from valstorm._progress import Progress
 from valstorm._tasks import clients
 from valstorm._tasks.definition import Definition
+from valstorm._tasks.item import task_names
 from valstorm.client._entity import _finish
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record, Request
@@ -107,7 +108,7 @@ class TaskHandle(Generic[T]):
             raise
 
         self._pending = False  # from now on, not_found means pruned
-        if item.get("function", {}).get("name") != self._definition.name:
+        if self._definition.name not in task_names(item):
             message = "%s is not an item of %s: use the handle of its own task, and give each task its own keys"
             raise BelfryError("not_found", message % (self.id, self._definition.name), "id")
         return item

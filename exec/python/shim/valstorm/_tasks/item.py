@@ -1,4 +1,4 @@
-"""Builds the body of item.create for a task."""
+"""The item of a task."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _OPTIONS_OF_SCHEDULE = ("after", "at", "key", "again", "user", "priority", "requ
 
 
 def build(function: str, data: Record, **options: Any) -> Record:
-    """Returns plain JSON. It takes the options of Client.schedule, and other fields of item.create. None is absent."""
+    """Returns the JSON body of item.create, from the options of Client.schedule and other fields. None is absent."""
     request = item_request(function, data, **{name: options.get(name) for name in _OPTIONS_OF_SCHEDULE})
     body: Record = json.loads(request.body)
 
@@ -22,3 +22,8 @@ def build(function: str, data: Record, **options: Any) -> Record:
     if options.get("request_id"):
         body["request_id"] = request.id
     return body
+
+
+def task_names(record: Record) -> list[str]:
+    """Returns the names of the task of an item or a run. After a rename, this program may know any of them."""
+    return [record.get("function", {}).get("name", ""), *record.get("task_aliases", ())]

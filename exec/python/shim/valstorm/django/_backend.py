@@ -16,7 +16,7 @@ from django.utils import timezone
 from django.utils.json import normalize_json
 
 from valstorm._tasks import clients
-from valstorm._tasks.item import build
+from valstorm._tasks.item import build, task_names
 from valstorm._tasks.send import asend, send
 from valstorm.client import Client
 from valstorm.client._entity import _finish
@@ -80,7 +80,7 @@ class Backend(BaseTaskBackend):
 
         # In this order, because the relay deletes a row only after Belfry has stored its item.
         record = self._read_outbox(result_id) or self._read_belfry(result_id)
-        task = find_task(record.get("function", {}).get("name", ""))
+        task = next(filter(None, map(find_task, task_names(record))), None)
         if task is None:
             raise TaskResultDoesNotExist(result_id)
         if {"data", "result"} & set(record.get("hidden", ())):

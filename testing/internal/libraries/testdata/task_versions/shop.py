@@ -4,6 +4,7 @@ import enum
 import os
 
 import django
+import pydantic
 from celery import Celery
 from django.conf import settings
 
@@ -20,6 +21,7 @@ app.conf.accept_content = ["json", "pickle"]
 
 IS_NEW = os.path.exists("new")
 Color = enum.Enum("Color", "red green" if IS_NEW else "red")
+Order = pydantic.create_model("Order", **{"gift": (bool, False)} if IS_NEW else {})
 
 
 @valstorm.before_run
@@ -30,6 +32,14 @@ def note():
 
 @valstorm.task
 def member(color: Color): pass
+
+
+@valstorm.task
+def model(orders: list[Order]): pass
+
+
+@app.task
+def link(): pass
 
 
 if IS_NEW:
