@@ -583,6 +583,7 @@ export interface Item extends Meta {
   result?: unknown
   /** why it failed */
   error?: Error
+  task_aliases?: string[]
   /** the id of the user who canceled it */
   canceled_by?: string
   /** why it was canceled */
@@ -1092,6 +1093,7 @@ export interface Run extends Meta {
   called?: Called
   /** the step in which it waits */
   waiting?: Wait
+  task_aliases?: string[]
   /** why it is blocked although it is due: see rate limits */
   held?: Held
   /** how far the code has come: see progress */

@@ -2925,12 +2925,14 @@ class ClusterOperations:
     def reload(
         self, *,
         wait: _String | None = ...,
+        executors: _String | None = ...,
         request_id: str | None = ...,
     ) -> Reloaded:
         """Makes all nodes and executors read their secrets again.
 
         Args:
             wait: how long executors may take to import their applications; default: 3 seconds
+            executors: a name or a pattern, such as shop-*. Only these executors reload then, and no node
         """
     def backup(
         self, *,
@@ -6165,12 +6167,14 @@ class AsyncClusterOperations:
     async def reload(
         self, *,
         wait: _String | None = ...,
+        executors: _String | None = ...,
         request_id: str | None = ...,
     ) -> Reloaded:
         """Makes all nodes and executors read their secrets again.
 
         Args:
             wait: how long executors may take to import their applications; default: 3 seconds
+            executors: a name or a pattern, such as shop-*. Only these executors reload then, and no node
         """
     async def backup(
         self, *,

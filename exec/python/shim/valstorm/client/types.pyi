@@ -1307,6 +1307,8 @@ class Item(TypedDict):
     """what the function returned"""
     error: NotRequired[RunError]
     """why it failed"""
+    task_aliases: NotRequired[list[str]]
+    """the other names of its task, after a rename with was"""
     canceled_by: NotRequired[str]
     """the id of the user who canceled it"""
     cancel_reason: NotRequired[str]
@@ -1458,6 +1460,8 @@ class ItemResult(TypedDict):
     result: NotRequired[Any]
     """what the function returned"""
     error: NotRequired[Any]
+    task_aliases: NotRequired[list[str]]
+    """the other names of its task, after a rename with was"""
     canceled_by: NotRequired[str]
     """the id of the user who canceled it"""
     cancel_reason: NotRequired[str]
@@ -2506,6 +2510,8 @@ class Run(_RunKeywords):
     """counts the runs that it has called, except pruned ones; only in lists with `top_level`"""
     waiting: NotRequired[Wait]
     """the step in which it waits"""
+    task_aliases: NotRequired[list[str]]
+    """the other names of its task, after a rename with was"""
     held: NotRequired[Held]
     """why it is blocked although it is due: see rate limits"""
     progress: NotRequired[Progress]
