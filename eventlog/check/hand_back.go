@@ -23,7 +23,7 @@ func (l *Job) began() time.Time {
 
 // undoClaim judges R3 of a hand-back before the start, and applies it. Call it while the claim is open.
 func (j *jobs) undoClaim(l *Job, e *Event) {
-	if !l.open {
+	if !l.open || !undoesClaim(e) {
 		return
 	}
 

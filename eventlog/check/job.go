@@ -160,9 +160,7 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.steps.suspended(l, e)
 		l.Status, l.retry = queued, time.Time{}
 	case "interrupted", "retry_scheduled":
-		if undoesClaim(e) {
-			j.undoClaim(l, e)
-		}
+		j.undoClaim(l, e)
 		j.judgeDecline(l, e)
 		j.judgeEnd(l, e)
 		j.judgeBackoff(l, e)

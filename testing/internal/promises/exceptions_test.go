@@ -33,6 +33,12 @@ func exceptions() map[string][]exception {
 			old:         "from valstorm._tasks.scope import run_in_scope\n",
 			new:         withoutTheTestOfTheScope,
 			wrongResult: "A private function opened a task's scope after its hooks, so Sentry missed their errors. The table of jobs tests the new scope.",
+		}, {
+			test:        "TestCeleryMessagesRunAsOnCelery",
+			file:        "testing/internal/libraries/testdata/celery_messages/test_sending.py",
+			old:         `["id", "headers", "properties", "positional"]`,
+			new:         `["id", "app", "headers", "properties", "positional"]`,
+			wrongResult: "A message did not name its application, so another one with a task of that name could run it. The envelope has one more field.",
 		}},
 		"effects": {{
 			test:        "TestCodeReadsTheSecretsInResultsAndPeopleDoNot",
