@@ -38,6 +38,7 @@ def imported(source, **others):
         earlier = list(definition.registered)
         for name, text in {"shop": source, **others}.items():
             Path(folder, name + ".py").write_text(IMPORTS + text)
+            sys.modules.pop(name, None)  # another test may have played a project with this name
 
         try:
             yield importlib.import_module("shop")
