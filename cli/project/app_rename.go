@@ -27,6 +27,11 @@ func (m *pairing) addSuperseded() {
 		}
 
 		next := entries[n]
+		if r.Applied != nil {
+			next.inherited = append(next.inherited, r.Applied.Was...)
+		}
+		next.inherited = append(next.inherited, r.Name)
+
 		hasPool := r.changedByHand("pool") || textOf(r.fields["pool"]) == next.pool()
 		if r.pruned() && r.Task.Name == next.task.Name && r.Task.Async == next.task.Async && hasPool {
 			continue
@@ -72,6 +77,27 @@ func (m *pairing) isSpareLimit(r *record) bool {
 		x := m.byID[id]
 		return x != nil && (r.isFirstSent() || x.successor != nil && x.name == r.Name)
 	})
+}
+
+// renamesFirst divides the updates of functions into rounds. Runs that wait for this apply continue once the last old name
+// has gone, so each successor must know its former name by then.
+func renamesFirst(updates []*Change) (successors, renamed, others []*Change) {
+	isSuccessor := map[*pair]bool{}
+	for _, c := range updates {
+		isSuccessor[c.pair.successor] = true
+	}
+
+	for _, c := range updates {
+		switch {
+		case isSuccessor[c.pair]:
+			successors = append(successors, c)
+		case c.losesName() || c.pair.successor != nil:
+			renamed = append(renamed, c)
+		default:
+			others = append(others, c)
+		}
+	}
+	return successors, renamed, others
 }
 
 // noteSuccessor explains the change of a superseded function.

@@ -242,10 +242,7 @@ func (a *applier) check(ctx context.Context, d *deploy) error {
 // store writes the functions, and then all other records in one commit. Everything that changed code may call precedes that code.
 func (a *applier) store(ctx context.Context, d *deploy) error {
 	limits, automations := neededEarly(d.all)
-	updated := functionsAmong(d.all, Update, Adopt)
-	isRenamed := func(c *Change) bool { return c.losesName() || c.pair.successor != nil }
-	renamed := slices.DeleteFunc(slices.Clone(updated), func(c *Change) bool { return !isRenamed(c) })
-	others := slices.DeleteFunc(updated, isRenamed)
+	successors, renamed, others := renamesFirst(functionsAmong(d.all, Update, Adopt))
 
 	write := func(changes []*Change, one func(*Change) error) error {
 		refused, err := a.each(ctx, "writing", changes, one)
@@ -270,6 +267,7 @@ func (a *applier) store(ctx context.Context, d *deploy) error {
 	for _, step := range []func() error{
 		func() error { return write(slices.Collect(maps.Keys(limits)), limit) },
 		func() error { return d.store(ctx, [][]group{inGroups(automations, false)}, stored) },
+		func() error { return write(successors, function) },
 		func() error { return write(renamed, function) },
 		func() error { return write(others, function) },
 		func() error { return d.store(ctx, d.commits, stored) },

@@ -217,7 +217,7 @@ func (c *Change) formerNames() (names []string) {
 	}
 
 	name := cmp.Or(textOf(c.request["name"]), before.Name)
-	for _, former := range []string{c.pair.was, before.Name} {
+	for _, former := range slices.Concat(c.pair.inherited, []string{c.pair.was, before.Name}) {
 		if former != "" && former != name {
 			names = slices.DeleteFunc(names, func(other string) bool { return other == former })
 			names = append(names, former)

@@ -21,6 +21,8 @@ type pair struct {
 	wanted api.Fields // those of the entry, with references by id
 
 	successor *pair // see addSuperseded; nil for an entry of the files
+	// inherited are the names of the functions whose successor this one is. Waiting runs know them after those are deleted.
+	inherited []string
 }
 
 // pairing says which record belongs to which entry.

@@ -38,7 +38,7 @@ func (p *Project) zoneWarnings(djangoZone string) (warnings []string) {
 
 		remedy := fmt.Sprintf("time_zone = %q", djangoZone)
 		if e.ofApp {
-			remedy = fmt.Sprintf(`schedule={"cron_schedule": %s, "time_zone": %q}`, e.fields["cron_schedule"], djangoZone)
+			remedy = fmt.Sprintf(`it as a dict that includes "cron_schedule": %s, "time_zone": %q`, e.fields["cron_schedule"], djangoZone)
 		}
 		warnings = append(warnings, fmt.Sprintf(
 			`the schedule %q uses UTC, but Django's TIME_ZONE is %s: write %s, or name "UTC" to keep it`, e.name, djangoZone, remedy))

@@ -84,7 +84,7 @@ func sentFunction(state *projection.State, ref eventlog.Ref) *projection.Functio
 	return nil
 }
 
-// followRename gives an item the name of another one, if both are named after one task.
+// followRename gives an item the function and the name of another one, as far as only the rename of a task separates them.
 func (i *itemDraft) followRename(state *projection.State, other *itemDraft) {
 	f := state.FunctionByRef(i.Function.ID, true)
 	if f == nil {
@@ -92,6 +92,9 @@ func (i *itemDraft) followRename(state *projection.State, other *itemDraft) {
 	}
 
 	names := append(state.TaskAliases(f), f.Name)
+	if slices.Contains(names, other.Function.Name) {
+		i.Function = other.Function
+	}
 	if slices.Contains(names, i.Name) && slices.Contains(names, other.Name) {
 		i.Name = other.Name
 	}

@@ -171,7 +171,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	l := job.Live
 	r := &api.Item{Meta: meta(job), Status: api.Status(job.Status.String()), ItemSpec: l.ItemSpec, RunningUser: userRef(names, l.Runner())}
 	r.Function, r.Automation = Target(names, job.Target)
-	r.TaskAliases = names.TaskAliases(names.FunctionByRef(job.Target, true))
+	r.TaskAliases = taskAliases(names, job.Target)
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
 	r.TimeZone = l.TimeZone
 	r.Timeout = l.Timeout
@@ -293,7 +293,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()
 	r.Trace = l.Trace
 	r.Function, r.Automation = Target(names, job.Target)
-	r.TaskAliases = names.TaskAliases(names.FunctionByRef(job.Target, true))
+	r.TaskAliases = taskAliases(names, job.Target)
 	r.CanceledBy, r.CancelReason = canceled(job)
 	return r
 }
