@@ -22,6 +22,8 @@ type Task struct {
 	Hash string `json:"hash,omitzero"`
 	// TypesHash changes with the types of a typed task's parameters, such as the fields of a dataclass.
 	TypesHash string `json:"types_hash,omitzero"`
+	// ModelFields lists the fields of the pydantic models in its parameters, such as "order.id order.total".
+	ModelFields string `json:"model_fields,omitzero"`
 
 	// OnAbort names the function that tells the application of a cancel, or of a failure that it has not recorded.
 	OnAbort string `json:"on_abort,omitzero"`
@@ -36,6 +38,7 @@ func (t Task) Matches(other Task) bool {
 	if t.Hash == "" || other.Hash == "" {
 		t.Hash = other.Hash
 		t.TypesHash = other.TypesHash
+		t.ModelFields = other.ModelFields
 	}
 
 	t.CodePool = other.CodePool // it changes with the project file
@@ -85,5 +88,5 @@ func (e *Event) hasTaskHashes() bool {
 	case *Updated:
 		_ = json.Unmarshal(d.Changes, &f, lenient()) // a field that cannot be read sets nothing
 	}
-	return f.Task.Hash != "" || f.Task.TypesHash != "" || f.Task.CodePool != ""
+	return f.Task.Hash != "" || f.Task.TypesHash != "" || f.Task.ModelFields != "" || f.Task.CodePool != ""
 }

@@ -50,7 +50,7 @@ func abortSamples(head eventlog.RunAttempt) []payloadOf {
 }
 
 func taskHashSample() payloadOf {
-	task := eventlog.Task{Name: "shop.mail", Hash: "384707decccf", TypesHash: "3e00cbe04251"}
+	task := eventlog.Task{Name: "shop.mail", Hash: "384707decccf", TypesHash: "3e00cbe04251", ModelFields: "order.id"}
 	return payloadOf{eventlog.EntityFunction, &eventlog.FunctionCreated{Name: "mail", FunctionSpec: eventlog.FunctionSpec{Task: task}}}
 }
 

@@ -37,6 +37,7 @@ func (m *pairing) dropHashes() {
 
 		task.Hash = ""
 		task.TypesHash = ""
+		task.ModelFields = ""
 		task.CodePool = ""
 		x.wanted["task"] = api.JSON(task)
 	}

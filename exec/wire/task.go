@@ -20,6 +20,7 @@ type Task struct {
 	Signature   string `json:"signature,omitzero"`
 	Hash        string `json:"hash,omitzero"`
 	TypesHash   string `json:"types_hash,omitzero"`
+	ModelFields string `json:"model_fields,omitzero"`
 	Description string `json:"description,omitzero"`
 	OnAbort     string `json:"on_abort,omitzero"`
 	Async       bool   `json:"is_async,omitzero"`
@@ -35,10 +36,11 @@ type Task struct {
 
 // TaskVersion has what a worker needs to tell whether another version of its task may take a run.
 type TaskVersion struct {
-	ID        string `json:"id"`
-	Signature string `json:"signature"`
-	TypesHash string `json:"types_hash"`
-	Async     bool   `json:"is_async"`
+	ID          string `json:"id"`
+	Signature   string `json:"signature"`
+	TypesHash   string `json:"types_hash"`
+	ModelFields string `json:"model_fields"`
+	Async       bool   `json:"is_async"`
 }
 
 // Define sets the tasks with their definitions. codeHash covers all modules of the application.

@@ -47,12 +47,30 @@ func (c ResumeFunction) decide(state *projection.State) ([]eventlog.Event, error
 	if l := state.LimitOf(in.ID); l != nil {
 		return nil, api.Errorf(api.Conflict, "id", "the function is not paused, and its snoozes belong to its limit %s: resume that limit, or one of its groups", show(l.Name))
 	}
-	if state.Gate(in.ID, nil, c.Now).Snoozed == 0 {
+	return endSnooze{By: c.By, function: in.ID, reason: in.Reason}.decide(state)
+}
+
+// EndSnooze ends the snooze of a function whose executors have got new code. A pause stays.
+func EndSnooze(by By, function string) Command {
+	return endSnooze{By: by, function: function, reason: "new code"}
+}
+
+type endSnooze struct {
+	By
+	function, reason string
+}
+
+// Target implements Command.
+func (c endSnooze) Target() (eventlog.Entity, string) { return eventlog.EntityFunction, c.function }
+
+func (c endSnooze) decide(state *projection.State) ([]eventlog.Event, error) {
+	f := state.FunctionByRef(c.function, true)
+	if f == nil || state.Gate(f.ID, nil, c.Now).Snoozed == 0 {
 		return nil, nil
 	}
 
-	resumed, _ := json.Marshal(map[string]map[string]string{eventlog.FieldResumed: {"reason": in.Reason}}) // it was read from JSON
-	return []eventlog.Event{c.event(eventlog.EntityFunction, in.ID, f.Header().Revision+1, &eventlog.Updated{Changes: resumed})}, nil
+	resumed, _ := json.Marshal(map[string]map[string]string{eventlog.FieldResumed: {"reason": c.reason}}) // it was read from JSON
+	return []eventlog.Event{c.event(eventlog.EntityFunction, f.ID, f.Revision+1, &eventlog.Updated{Changes: resumed})}, nil
 }
 
 // resumingNewCode makes the update of a snoozed function end that snooze, if the update stores a new version.

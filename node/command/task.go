@@ -75,6 +75,8 @@ func (f *functionDraft) checkTask() []error {
 		must(len(f.Task.Signature) <= signatureBytesMax, api.TooLarge, "task.signature",
 			"task.signature has %d bytes, more than %d: shorten its defaults, or leave it out", len(f.Task.Signature), signatureBytesMax),
 		checkTaskText("task.code_pool", f.Task.CodePool),
+		must(len(f.Task.ModelFields) <= signatureBytesMax, api.TooLarge, "task.model_fields",
+			"task.model_fields has %d bytes, more than %d: leave it out", len(f.Task.ModelFields), signatureBytesMax),
 		checkTaskPool(f.Pool),
 		checkRange("timeout", f.Timeout, 0, api.TimeoutMax),
 		must(f.MemoryLimit == 0 || f.MemoryLimit >= api.MemoryMin && f.MemoryLimit <= api.MemoryMax, api.Invalid, "memory_limit",

@@ -26,8 +26,9 @@ type attempt struct {
 	function *projection.Function
 	user     *projection.User
 	// envNames are the names that its patterns matched when it was sent. A deleted name matches no longer.
-	envNames  []string
-	appDigest string // see wire.RunSpec
+	envNames        []string
+	appDigest       string // see wire.RunSpec
+	functionChanges uint64 // projection.State.FunctionChanges when it was sent
 	// progress is from the last heartbeat, for an attempt that ends without a report.
 	progress *eventlog.Progress
 	// answers belongs to the loop, in which commands and their views run.

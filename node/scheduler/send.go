@@ -89,6 +89,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	}
 	if a.function.IsTask() {
 		a.appDigest = cmp.Or(a.appDigest, e.app.digest) // a former leader has claimed it
+		a.functionChanges = t.decider.state.FunctionChanges()
 		spec.AppDigest = a.appDigest
 		spec.OtherVersions = t.executors.otherVersions(job, a.function, a.appDigest)
 	}
@@ -139,7 +140,7 @@ func bytesInBatch(s *wire.RunSpec) int {
 		}
 	}
 	for _, version := range s.OtherVersions {
-		bytes += 2*len(version.Signature) + specBytes // with escapes
+		bytes += 2*(len(version.Signature)+len(version.ModelFields)) + specBytes // with escapes
 	}
 	for _, secret := range s.Secrets {
 		bytes += len(`{"name":"","value":"","plain":true},`) + len(secret.Name) + len(secret.Error) + len(`\u0000`)*len(secret.Value)

@@ -2,9 +2,7 @@ package scheduler
 
 import (
 	"slices"
-	"sync"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/scheduler/fair"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -31,14 +29,14 @@ func (x *executors) mayTake(e *executor, next fair.Choice) bool {
 // isOwner says that nothing tells an executor's application from that of a function.
 func (x *executors) isOwner(e *executor, f *projection.Function) bool {
 	if isSharedBuiltin(f) {
-		owners := x.celeryApps().ownersOf(f)
-		return len(owners) == 0 || slices.Contains(owners, e.app.abortHandler.CeleryApp()) || slices.Contains(owners, x.celeryApps().renamedBy(&e.app))
+		owners := x.applications().ownersOf(f)
+		return len(owners) == 0 || slices.Contains(owners, e.app.abortHandler.CeleryApp()) || slices.Contains(owners, x.applications().renamedBy(&e.app))
 	}
 
 	if !f.Task.OfOtherApp(e.app.declares(f.Task.Name)) {
 		return true
 	}
-	return f.Task.CeleryApp() != "" && f.Task.CeleryApp() == x.celeryApps().renamedBy(&e.app)
+	return f.Task.CeleryApp() != "" && f.Task.CeleryApp() == x.applications().renamedBy(&e.app)
 }
 
 // ownerUses says whether the application of a function has a task or an executor in a pool.
@@ -47,7 +45,7 @@ func (x *executors) ownerUses(f *projection.Function, pool string) bool {
 		return true
 	}
 
-	apps := x.celeryApps()
+	apps := x.applications()
 	if slices.ContainsFunc(apps.ownersOf(f), func(name string) bool { return apps.pools[name][pool] }) {
 		return true
 	}
@@ -62,88 +60,6 @@ func (x *executors) ownerUses(f *projection.Function, pool string) bool {
 
 func isSharedBuiltin(f *projection.Function) bool {
 	return f.Task.IsBuiltin() && f.Task.CeleryApp() == ""
-}
-
-// celeryApps is what the functions of one state say about Celery applications.
-type celeryApps struct {
-	state   *projection.State
-	changes uint64
-
-	pools   map[string]map[string]bool // those of the tasks, by application
-	sharing []string                   // the applications without built-in functions of their own
-
-	applied map[string][]*projection.Function // by application, without those of Celery and Belfry
-	renamed sync.Map                          // the results of renamedBy, by digest
-}
-
-// renamedBy returns the applied application to which an executor's release gives another Celery name, or "". Such a release
-// has all of its tasks, and a name that no apply has stored.
-func (c *celeryApps) renamedBy(a *application) (name string) {
-	if c.applied[a.abortHandler.CeleryApp()] != nil || a.outdated {
-		return ""
-	}
-	if known, found := c.renamed.Load(a.digest); found {
-		return known.(string)
-	}
-
-	isMissing := func(f *projection.Function) bool {
-		_, found := slices.BinarySearch(a.tasks, f.Task.Name)
-		return !found || eventlog.PackageOf(f.Task.App) != eventlog.PackageOf(a.module)
-	}
-	for other, functions := range c.applied {
-		if !slices.ContainsFunc(functions, isMissing) {
-			name = max(name, other)
-		}
-	}
-
-	c.renamed.Store(a.digest, name)
-	return name
-}
-
-func (c *celeryApps) ownersOf(f *projection.Function) []string {
-	if isSharedBuiltin(f) {
-		return c.sharing
-	}
-	return []string{f.Task.CeleryApp()}
-}
-
-// celeryApps reads all functions only after one has changed. Readers call it too.
-func (x *executors) celeryApps() *celeryApps {
-	state := x.decider.state
-	if c := x.knownApps.Load(); c != nil && c.state == state && c.changes == state.FunctionChanges() {
-		return c
-	}
-
-	c := &celeryApps{state: state, changes: state.FunctionChanges(), pools: map[string]map[string]bool{}, applied: map[string][]*projection.Function{}}
-	hasBuiltins := map[string]bool{}
-	for _, r := range state.Records(eventlog.EntityFunction) {
-		f := r.(*projection.Function)
-		name := f.Task.CeleryApp()
-
-		isCurrent := f.CreatedBy != eventlog.System && (f.Applied == nil || !f.Applied.Pruned)
-		if isCurrent && f.Task.OnAbort != "" && !f.Task.IsBuiltin() {
-			c.applied[name] = append(c.applied[name], f)
-		}
-
-		switch {
-		case name == "":
-		case f.Task.IsBuiltin():
-			hasBuiltins[name] = true
-		case c.pools[name] == nil:
-			c.pools[name] = map[string]bool{f.Pool: true}
-		default:
-			c.pools[name][f.Pool] = true
-		}
-	}
-
-	for name := range c.pools {
-		if !hasBuiltins[name] {
-			c.sharing = append(c.sharing, name)
-		}
-	}
-
-	x.knownApps.Store(c)
-	return c
 }
 
 // OwnerHas says whether a live executor of a function's application has a task, in any pool.

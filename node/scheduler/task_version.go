@@ -32,26 +32,32 @@ type taskVersion struct {
 
 // versionOf names a version after its task alone.
 func versionOf(task *wire.Task, executor string) taskVersion {
-	version := wire.TaskVersion{ID: task.Hash + task.TypesHash, Signature: task.Signature, TypesHash: task.TypesHash, Async: task.Async}
+	version := wire.TaskVersion{
+		ID: task.Hash + task.TypesHash, Signature: task.Signature, TypesHash: task.TypesHash, ModelFields: task.ModelFields, Async: task.Async,
+	}
 	return taskVersion{TaskVersion: version, hash: version.ID, executor: executor}
 }
 
 // versions lists the known versions of a function's task. In the pool of the run, a version is named after the whole
 // application, since a changed helper may have other steps. The rest count only if the task itself differs: no run can try them.
 func (x *executors) versions(f *projection.Function, pool string) (known []taskVersion) {
-	applied := wire.Task{Signature: f.Task.Signature, Hash: f.Task.Hash, TypesHash: f.Task.TypesHash, Async: f.Task.Async}
+	applied := wire.Task{Signature: f.Task.Signature, Hash: f.Task.Hash, TypesHash: f.Task.TypesHash, ModelFields: f.Task.ModelFields, Async: f.Task.Async}
 	var elsewhere []taskVersion
 
 	for _, e := range x.byName {
 		task := x.definitionOf(e, f, pool)
 		if e.isLearning(x.cfg) {
-			task = &wire.Task{Signature: "*args, **kwargs", TypesHash: "unknown", Async: true}
+			task = &wire.Task{Signature: "*args, **kwargs", TypesHash: "unknown", ModelFields: "*", Async: true}
 		}
 		if task == nil {
 			continue
 		}
 
 		version := versionOf(task, e.id.name)
+		if version.hash != "" && x.applications().isMissingTask(&e.app, f) { // so a run waits for apply, which may rename one of its callees
+			version.hash += " in another release"
+		}
+
 		if !e.hasPool(pool) {
 			elsewhere = append(elsewhere, version)
 		} else if !hasVersion(known, e.app.digest) {
@@ -194,7 +200,7 @@ func (t *attempts) declined(a *attempt, o *wire.Outcome) *eventlog.Declined {
 			own = cmp.Or(own, e.app.digest) // a former leader has sent it
 		}
 
-		missedApply := a.function != nil && a.function.Task != f.Task && t.executors.cfg.knowsTaskVersions() // it may have renamed a callee
+		missedApply := a.functionChanges != t.decider.state.FunctionChanges() && t.executors.cfg.knowsTaskVersions() // it may have renamed a callee
 		if !missedApply && len(t.executors.otherVersions(job, f, own)) == 0 {
 			return nil
 		}

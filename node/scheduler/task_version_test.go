@@ -232,3 +232,54 @@ func TestNoRunIsDeclinedBesideAnOlderNode(t *testing.T) {
 		h.wantStatuses(map[string]projection.Status{"new": projection.Failed})
 	})
 }
+
+func TestAnUnchangedCallerWaitsForTheApplyOfARename(t *testing.T) {
+	withStore(t, func(t *testing.T, h *harness) {
+		apply := func(function, task string) {
+			h.do(h.edit(eventlog.EntityFunction, fmt.Sprintf(
+				`{"id":"fun_%s","task":{"name":%q,"app":"shop","hash":"same"},"applied":{"project":"shop","file":"app:shop"}}`, function, task)))
+		}
+		h.createTasks("order", "bill")
+		apply("order", "order")
+		apply("bill", "bill")
+
+		replay := func(r wire.Run) (wire.Outcome, time.Duration) {
+			if r.Attempt > 1 {
+				return succeed(0)(r)
+			}
+			return wire.Outcome{Kind: wire.Failed, Final: true, Error: &wire.Error{Type: command.ErrorReplayDiffers}}, 0
+		}
+		e := h.startExecutor("app", "i1", 1, replay, func(e *executor) {
+			e.define("default", "", wire.Task{Name: "order", Hash: "same"}, wire.Task{Name: "invoice", Hash: "same"})
+		})
+		t.Cleanup(e.kill)
+
+		h.do(h.newItem("one", "order", time.Second))
+		time.Sleep(time.Minute)
+		h.wantStatuses(map[string]projection.Status{"one": projection.Queued})
+
+		apply("bill", "invoice")
+		time.Sleep(time.Second)
+		h.wantStatuses(map[string]projection.Status{"one": projection.Completed})
+	})
+}
+
+func TestASnoozeEndsWhenTheExecutorsReplaceItsCode(t *testing.T) {
+	withOldExecutor(t, func(_ *testing.T, h *harness, old *executor) {
+		old.mu.Lock()
+		old.run = func(wire.Run) (wire.Outcome, time.Duration) {
+			return wire.Outcome{Kind: wire.Failed, Error: &wire.Error{Type: "Snooze"}, Snooze: wire.SnoozeGroup, RetryAfterMS: time.Hour.Milliseconds()}, 0
+		}
+		old.mu.Unlock()
+
+		h.applyVersion("new")
+		h.do(h.newItem("snoozed", "mail", 0), h.newItem("new", "mail", time.Second))
+		time.Sleep(time.Minute)
+
+		updated := h.serveVersion("new", "default")
+		h.wantReceived(updated, "")
+
+		old.kill()
+		h.wantReceived(updated, "new")
+	})
+}

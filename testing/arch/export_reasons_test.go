@@ -98,6 +98,9 @@ func exportReasons() map[string]string {
 		"node/scheduler/fair.Queue.UnparkRuns": "the scheduler sets aside the runs that wait for a version",
 		"projection.Execution.Declined":        "it is a stored field",
 		"projection.State.TaskAliases":         "tokens, keys and records follow a renamed task by one list",
+		"exec/wire.Task.ModelFields":           "executors send it as JSON",
+		"exec/wire.TaskVersion.ModelFields":    "the leader sends it to executors as JSON",
+		"node/command.EndSnooze":               "the scheduler decides it when executors have new code",
 		"projection.State.HasDeleted":          "a first send must not revive a pruned task",
 	}
 }

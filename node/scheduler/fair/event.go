@@ -30,8 +30,8 @@ func (q *Queue) Applied(e *eventlog.Event) {
 			q.catchUp(now)
 			q.rebuild(q.flows[q.ownerOf(e.Subject)])
 			q.rebuild(q.flows[callsOf(e.Subject)])
-			q.Unpark() // which executors may run a task also depends on other functions
 		}
+		q.Unpark() // which executors may run a task also depends on other functions
 	case eventlog.EntityCluster: // a drain may have ended
 		q.Unpark()
 	default:

@@ -36,12 +36,14 @@ func TestEachKindOfTaskIsSentBeforeAndAfterApply(t *testing.T) {
 	a.python(`shop.caller.enqueue(); shop.of_celery.delay("ann"); shop.of_django.enqueue("ann")`)
 	a.sees("called 1 old", "caller 1 old", "caller 2 old", "of_celery 1 old", "of_django 1 old", "scheduled 1 old")
 
-	// 2. Only apply has the new version. The last two runs pass the others: one fits, and one fits no version.
+	// 2. Only apply has the new version. Runs pass the others if they fit the old version, or none.
 	a.save("new", "")
 	a.apply()
 	a.python(`
 shop.awaited.enqueue()
-shop.model.enqueue([shop.Order(gift=True)])
+shop.model.enqueue(shop.Cart(byShop={"north": [shop.Order(gift=True)]}))
+shop.model_of_celery.delay({"gift": True, "extra": 1})
+shop.model_of_celery.delay({"extra": 1})
 (shop.link.s() | shop.of_celery.s(language="de")).delay()
 shop.member.enqueue(shop.Color.green)
 shop.typed.enqueue("ann", "bob", language="de")
@@ -50,15 +52,15 @@ shop.of_celery.apply_async(["ann"], {"language": "de"}, serializer="pickle")
 shop.of_django.enqueue("ann", "de")
 shop.typed.enqueue("ann")
 shop.of_django.enqueue("ann", typo=1)`)
-	a.sees("link 1 old", "of_django 1 old", "typed 1 old")
-	wait.Until(t, "eight runs say what they wait for", func() bool {
-		return strings.Count(a.types("belfry item list -o json"), "waits for the applied version") == 8
+	a.sees("link 1 old", "model_of_celery 1 old", "of_django 1 old", "typed 1 old")
+	wait.Until(t, "nine runs say what they wait for", func() bool {
+		return strings.Count(a.types("belfry item list -o json"), "waits for the applied version") == 9
 	})
 
 	// 3. The executor follows.
 	a.types("if belfry cluster reload --executors typo; then exit 1; fi")
 	a.types("belfry cluster reload --executors '*-app'")
-	a.sees("awaited 1 new", "member 1 new", "model 1 new", "of_celery 1 new", "of_celery 1 new", "of_celery 1 new", "of_django 1 new", "typed 1 new")
+	a.sees("awaited 1 new", "member 1 new", "model 1 new", "model_of_celery 1 new", "of_celery 1 new", "of_celery 1 new", "of_celery 1 new", "of_django 1 new", "typed 1 new")
 
 	// 4. Only apply has a rename, and a token has the old name.
 	token := strings.TrimSpace(a.types("belfry user token create admin --name web --functions shop.called 2>/dev/null"))

@@ -96,7 +96,7 @@ function listDifferences(name: string, before: string[], after: string[]): strin
 }
 
 function taskDifferences({ hash: oldHash, types_hash: oldTypes, ...old }: Values, { hash, types_hash: types, ...next }: Values): string[] {
-  const found = valueDifferences("task", old, next)
+  const found = valueDifferences("task", { ...old, model_fields: "" }, { ...next, model_fields: "" }) // the hash of the types covers them
   if (oldTypes && types && oldTypes !== types && old.signature === next.signature) found.unshift("task: parameter types changed")
   if (oldHash !== hash) found.unshift(!oldHash ? "task: hash recorded" : !hash ? "task: hash removed" : "task: code changed")
   return found

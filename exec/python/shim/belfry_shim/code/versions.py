@@ -9,10 +9,11 @@ import sys
 from contextlib import suppress
 from functools import lru_cache
 from inspect import Parameter
-from typing import Any, Callable
+from typing import Any
 
 from valstorm._application import Application
 from valstorm._own_code import is_own_file
+from valstorm._tasks import model_fields
 
 from belfry_shim.code.kinds import Declined, Message
 
@@ -27,11 +28,13 @@ def check(part: Application, own: Message, spec: Message) -> None:
         return bool(spec.get("runs_per_worker")) and not version.get("is_async")
 
     def may_take(version: Message) -> bool:
-        if has_wrong_kind(version) or _raises(part.check_call, task, data, _signature(version["signature"])):
+        try:
+            arguments = part.bind(task, data, _signature(version["signature"])).arguments
+            if version.get("types_hash", "") == own.get("types_hash", ""):  # only its code knows other types
+                part.check_values(task, data)
+            return not has_wrong_kind(version) and not _drops_fields(version, [own, *others], arguments)
+        except Exception:
             return False
-
-        has_our_types = version.get("types_hash", "") == own.get("types_hash", "")  # only its code knows other types
-        return not (has_our_types and _raises(part.check_values, task, data))
 
     if all(_terms(version) == _terms(own) for version in others) or may_take(own):
         return
@@ -56,12 +59,11 @@ def _terms(version: Message) -> tuple[str, str, bool]:
     return version["signature"], version.get("types_hash", ""), bool(version.get("is_async"))
 
 
-def _raises(function: Callable[..., None], *args: Any) -> bool:
-    try:
-        function(*args)
-    except Exception:
-        return True
-    return False
+def _drops_fields(version: Message, known: list[Message], arguments: Message) -> bool:
+    """Whether the models of a version would ignore a part of the arguments that those of another version read."""
+    fields = version.get("model_fields", "")
+    missing = {field for other in known for field in other.get("model_fields", "").split()}.difference(fields.split())
+    return fields != model_fields.ALL and bool(missing) and not missing.isdisjoint(model_fields.used_in(arguments))
 
 
 @lru_cache(maxsize=256)

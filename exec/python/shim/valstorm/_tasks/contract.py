@@ -5,7 +5,6 @@ from __future__ import annotations
 import inspect
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from copy import deepcopy
 from inspect import Parameter
 from typing import Any, Callable, Optional
 
@@ -16,7 +15,6 @@ from valstorm._tasks.annotations import Annotations, qualifier_of, unreadable
 from valstorm._tasks.codec import Codec, Mismatch, at
 from valstorm._tasks.containers import Elements
 from valstorm._tasks.conversion import Conversion
-from valstorm._tasks.models import drops_keys
 from valstorm._tasks.records import Fields
 
 _BY_POSITION = (Parameter.POSITIONAL_ONLY, Parameter.VAR_POSITIONAL)
@@ -82,12 +80,6 @@ class Contract:
             value = kwargs.pop(parameter.name, parameter.default)
             args.extend(value if parameter.kind is Parameter.VAR_POSITIONAL else [value])
         return args, kwargs
-
-    def check_whole(self, data: dict[str, Any]) -> None:
-        """Raises unless the task would get all of the data. A pydantic model ignores the fields of later versions."""
-        arguments = self._fields.decode(deepcopy(data))  # a constructor may change what it gets
-        if drops_keys(data, arguments):
-            raise Mismatch("has fields that a model would drop")
 
     def encode_result(self, value: Any) -> Any:
         """Raises InvalidResult, or the exception of a generator that the task has returned."""

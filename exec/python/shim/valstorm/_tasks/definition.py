@@ -16,8 +16,7 @@ from valstorm import _host, _retry_classes
 from valstorm._attempt import mark_final
 from valstorm._schedule import NAME_MAX
 from valstorm._tasks.contract import Contract, InvalidResult
-from valstorm._tasks.describe import describe_task
-from valstorm._tasks.shape import types_hash_of
+from valstorm._tasks.describe import describe_task, describe_types
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record, Request
 
@@ -77,7 +76,7 @@ class Definition:
         description = describe_task(self.name, self.function, settings)
         if "description" in settings:
             del description["description"]  # that of the docstring
-        return {**description, "rate": self._rate or "", "types_hash": types_hash_of(self.function)}
+        return {**description, "rate": self._rate or "", **describe_types(self.function)}
 
     def triggers(self) -> list[Record]:
         """Of several schedules, each is named after its expression, so that removing one changes no other."""

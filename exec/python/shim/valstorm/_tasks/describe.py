@@ -6,6 +6,8 @@ import inspect
 from collections.abc import Mapping
 from typing import Any, Callable
 
+from valstorm._tasks.model_fields import declared_by
+from valstorm._tasks.shape import annotations_of, types_hash_of
 from valstorm._tasks.signature import signature_of
 from valstorm._tasks.source import hash_of
 
@@ -24,6 +26,11 @@ def describe_task(name: str, function: Callable[..., Any], settings: Mapping[str
         "settings": dict(settings),
         "is_async": inspect.iscoroutinefunction(function),
     }
+
+
+def describe_types(function: Callable[..., Any]) -> dict[str, str]:
+    """Returns the further keys of a task whose arguments are converted by their annotations."""
+    return {"types_hash": types_hash_of(function), "model_fields": declared_by(annotations_of(function))}
 
 
 def summary_of(function: object) -> str:

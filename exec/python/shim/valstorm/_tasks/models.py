@@ -73,7 +73,7 @@ class _Validated(Codec):
     def _from_dict(self, fields: dict[Any, Any]) -> Any:
         """Refuses keys that the model would drop."""
         model = self.decode(Untyped().encode_result(fields))
-        if drops_keys(fields, model):
+        if _drops_keys(fields, model):
             raise Mismatch("has keys that %s would drop: remove them" % name_of(self.kind))
         return model
 
@@ -241,7 +241,7 @@ def _refuse_iterators(value: Any) -> None:
         at(place, _refuse_iterators, part)
 
 
-def drops_keys(given: Any, read: Any) -> bool:
+def _drops_keys(given: Any, read: Any) -> bool:
     if getattr(read, "__pydantic_root_model__", False):
         read = read.root
 
@@ -250,7 +250,7 @@ def drops_keys(given: Any, read: Any) -> bool:
         return True
 
     parts = parts_of(read) or {}
-    return any(drops_keys(part, parts.get(place)) for place, part in (parts_of(given) or {}).items())
+    return any(_drops_keys(part, parts.get(place)) for place, part in (parts_of(given) or {}).items())
 
 
 def _changed_part(value: Any, back: Any) -> str | None:

@@ -27,13 +27,21 @@ _CONSTRAINTS = (
 _CACHED_TYPES_MAX = 4096
 
 
-def types_hash_of(function: Callable[..., Any]) -> str:
-    """Needs a function that has a Contract."""
+def annotations_of(function: Callable[..., Any]) -> dict[str, Any]:
+    """Returns those of the parameters. It raises for one that a typed task may not have."""
     annotations = Annotations(getattr(inspect.unwrap(function), "__globals__", {}), omits_unset=True)
+    return {
+        name: Any if parameter.annotation is parameter.empty else annotations.resolve(parameter.annotation)
+        for name, parameter in inspect.signature(function).parameters.items()
+    }
+
+
+def types_hash_of(function: Callable[..., Any]) -> str:
+    annotations = annotations_of(function)
 
     fields: _Fields = {}
     for name, parameter in inspect.signature(function).parameters.items():
-        annotation = Any if parameter.annotation is parameter.empty else annotations.resolve(parameter.annotation)
+        annotation = annotations[name]
         if parameter.default is None:
             annotation = typing.Optional[annotation]
 
@@ -43,7 +51,7 @@ def types_hash_of(function: Callable[..., Any]) -> str:
     shapes = _Shapes()
     lines = [shapes.of_fields(fields)]
     for record in shapes.records:  # it grows meanwhile
-        lines.append(shapes.of_fields(_fields_of(record) or {}))
+        lines.append(shapes.of_fields(fields_of(record) or {}))
     return digest("\n".join(lines))
 
 
@@ -77,11 +85,11 @@ class _Shapes:
             return self.of(kind.__supertype__)
         if isinstance(kind, typing.TypeVar):
             return self.of(kind.__bound__)
-        if not issubclass(type(kind), type) and type(kind).__name__ != "TypeAliasType":
+        if not _is_named(kind):
             return "Any"
         if issubclass(type(kind), EnumMeta):
             return _choices(kind.__members__.values())
-        if _fields_of(kind) is None:
+        if fields_of(kind) is None:
             return str(kind.__name__)
 
         if kind not in self.records:
@@ -89,8 +97,16 @@ class _Shapes:
         return "#%d" % self.records.index(kind)
 
 
+def is_record(kind: Any) -> bool:
+    return _is_named(kind) and fields_of(kind) is not None
+
+
+def _is_named(kind: Any) -> bool:
+    return issubclass(type(kind), type) or type(kind).__name__ == "TypeAliasType"
+
+
 @lru_cache(maxsize=_CACHED_TYPES_MAX)
-def _fields_of(kind: Any) -> _Fields | None:
+def fields_of(kind: Any) -> _Fields | None:
     try:
         return _read_fields(kind)
     except Exception:  # pydantic resolves names that typing cannot find, and a hash must not stop an application

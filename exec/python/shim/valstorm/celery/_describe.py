@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import sys
+from contextlib import suppress
 from typing import Any
 
-from valstorm._tasks.describe import summary_of
+from valstorm._tasks.describe import describe_types, summary_of
 from valstorm._tasks.signature import signature_of
 from valstorm._tasks.source import hash_of
 from valstorm.celery import _aborted, _beat, _item, _settings, _unsupported
@@ -45,4 +47,15 @@ def _describe_task(name: str, task: Any) -> dict[str, Any]:
         "on_abort": _settings.on_abort_of(task),
         "redelivers": bool(task.acks_late and task.reject_on_worker_lost),
         "rate": _settings.rate_of(task),
+        **_describe_models(task),
     }
+
+
+def _describe_models(task: Any) -> dict[str, str]:
+    """With pydantic=True, Celery builds the models that the annotations name. Other annotations have no effect."""
+    if "pydantic" in sys.modules:
+        with suppress(Exception):  # Celery allows any annotation
+            types = describe_types(task.run)
+            if types["model_fields"]:
+                return types
+    return {}

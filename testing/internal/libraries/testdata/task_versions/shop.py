@@ -22,6 +22,7 @@ app.conf.accept_content = ["json", "pickle"]
 IS_NEW = os.path.exists("new")
 Color = enum.Enum("Color", "red green" if IS_NEW else "red")
 Order = pydantic.create_model("Order", **{"gift": (bool, False)} if IS_NEW else {})
+Cart = pydantic.create_model("Cart", orders=(dict[str, list[Order]], pydantic.Field(alias="byShop")))
 
 
 @valstorm.before_run
@@ -35,7 +36,11 @@ def member(color: Color): pass
 
 
 @valstorm.task
-def model(orders: list[Order]): pass
+def model(cart: Cart): pass
+
+
+@app.task(pydantic=True)
+def model_of_celery(order: Order): pass
 
 
 @app.task
