@@ -1343,6 +1343,7 @@ export interface Task {
   async?: boolean
   hash?: string
   types_hash?: string
+  model_fields?: string
   on_abort?: string
   code_pool?: string
 }

@@ -2959,6 +2959,9 @@ class Task(_TaskKeywords):
     """changes with the task's source and its signature. It misses a change to a helper that the task calls"""
     types_hash: NotRequired[str]
     """changes with the types of a typed task's parameters, such as the fields of a dataclass"""
+    model_fields: NotRequired[str]
+    """lists the fields of the pydantic models in its parameters, such as "order.id order.total"
+    """
     on_abort: NotRequired[str]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
     code_pool: NotRequired[str]
@@ -2981,6 +2984,9 @@ class TaskInput(_TaskInputKeywords):
     """changes with the task's source and its signature. It misses a change to a helper that the task calls"""
     types_hash: NotRequired[_String | None]
     """changes with the types of a typed task's parameters, such as the fields of a dataclass"""
+    model_fields: NotRequired[_String | None]
+    """lists the fields of the pydantic models in its parameters, such as "order.id order.total"
+    """
     on_abort: NotRequired[_String | None]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
     code_pool: NotRequired[_String | None]

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-Z7POIQP3.js";import"./chunk-4SWGBGTR.js";import"./chunk-GHXXYGXB.js";import"./chunk-3ASSLOFR.js";import"./chunk-3AIHXXDI.js";import"./chunk-SEGFXUYL.js";import"./chunk-KQIQOG3F.js";import"./chunk-GWXBOKFS.js";import"./chunk-SFQ5E34X.js";import"./chunk-ZDZHTVQ2.js";import"./chunk-6MCEFXNS.js";export{r as Items,m as Says};

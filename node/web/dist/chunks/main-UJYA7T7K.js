@@ -1,0 +1,1 @@
+import"./chunk-DL3CDUEM.js";

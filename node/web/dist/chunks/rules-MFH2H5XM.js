@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-56XSAOBB.js";import"./chunk-BLZQF2GQ.js";import"./chunk-TEUTJKEI.js";import"./chunk-RMGDDXVU.js";import"./chunk-3HXTI5EU.js";import"./chunk-KQIQOG3F.js";import"./chunk-GWXBOKFS.js";import"./chunk-SFQ5E34X.js";import"./chunk-ZDZHTVQ2.js";import"./chunk-6MCEFXNS.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-6U2KB75O.js";import"./chunk-3ASSLOFR.js";import"./chunk-3AIHXXDI.js";import"./chunk-3HXTI5EU.js";import"./chunk-SFQ5E34X.js";import"./chunk-ZDZHTVQ2.js";import"./chunk-6MCEFXNS.js";export{m as RunTable,r as Runs,p as Took};
