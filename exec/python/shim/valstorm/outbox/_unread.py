@@ -1,6 +1,7 @@
 """Warns a caller who enqueues in a database that no relay reads.
 
-An undeclared address may lead to a declared database, so the warning needs two of three signs:
+An undeclared address may lead to a declared database, and the executors may declare other addresses than the caller.
+So the warning needs two of three signs:
 
 - No declared database has its name.
 - No row has ever left its outbox.
@@ -32,7 +33,7 @@ _TEST_NAME = re.compile(r"(?<![a-z])(py|unit)?test(s|ing|db)?(?![a-z])", re.IGNO
 
 _WARNING = (
     "no executor seems to relay the outbox of the database %r at %s, so its jobs stay there: "
-    "call valstorm.outbox.declare for it beside the tasks, and reload the executors"
+    "call valstorm.outbox.declare for it beside the tasks, and run an executor that has this address"
 )
 
 
@@ -46,9 +47,7 @@ _last: dict[Address, _Check] = {}
 
 
 def needs_check(address: Address) -> bool:
-    if not address.name or address in map(of_declared, list(declared.values())):
-        return False
-    if _TEST_NAME.search(address.name) or "PYTEST_CURRENT_TEST" in os.environ:
+    if not address.name or _TEST_NAME.search(address.name) or "PYTEST_CURRENT_TEST" in os.environ:
         return False
     return address not in _last or monotonic() >= _last[address].time + CHECK_EVERY
 

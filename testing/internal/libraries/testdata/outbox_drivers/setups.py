@@ -125,10 +125,10 @@ class Undeclared(unittest.TestCase):
         with only_declared(url("alias", server="PGBOUNCER")):
             self.assertFalse(warns(url("engine")))
 
-    def test_a_declared_name_at_another_address_warns_only_when_its_rows_stay(self):
+    def test_a_database_that_only_the_caller_declares_warns_when_its_rows_stay(self):
         with only_declared(url("twin", server="PGBOUNCER")), mock.patch.object(_unread, "CHECK_EVERY", 0):
             self.assertFalse(warns(url("twin")))
             await_statistics("twin", "n_live_tup > 0")
 
             self.assertEqual([warns(url("twin")) for _ in range(2)], [False, True])
-            self.assertEqual([warns(url("twin", server="PGBOUNCER")) for _ in range(2)], [False, False])
+            self.assertEqual([warns(url("twin", server="PGBOUNCER")) for _ in range(2)], [False, True])
