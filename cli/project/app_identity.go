@@ -13,8 +13,9 @@ import (
 // declaredTask is what an application says about one of its tasks, now or in an earlier release.
 type declaredTask struct {
 	eventlog.Task
-	was  string
-	pool string // "" if a manual change hides it
+	was         string
+	pool        string // "" if a manual change hides it
+	hasSchedule bool   // known only for a stored task
 }
 
 // declaration has the tasks of an application, without the built-in ones.
@@ -40,11 +41,20 @@ func (r *record) declared() declaredTask {
 
 // appliedTasks returns what the last applies of this project and of all others have stored.
 func (p *Project) appliedTasks(rs *records) (own, others declaration) {
+	scheduled := map[string]bool{}
+	for _, r := range rs.all {
+		if r.entity == eventlog.EntityTrigger {
+			scheduled[idOf(r.fields["function"])] = true
+		}
+	}
+
 	for _, r := range rs.all {
 		switch {
 		case !r.isTask(), r.Task.IsBuiltin(), r.Applied == nil, r.pruned():
 		case p.owns(r):
-			own = append(own, r.declared())
+			task := r.declared()
+			task.hasSchedule = scheduled[r.ID]
+			own = append(own, task)
 		default:
 			others = append(others, r.declared())
 		}
@@ -80,35 +90,41 @@ func (d declaration) hasCodeOf(t declaredTask) bool {
 	})
 }
 
-// differenceFrom says why stored tasks may be those of another application, or "". isOther is true for another Celery
-// name, and if all pools differ, unless the same tasks have moved there.
+// differenceFrom says why stored tasks may be those of another application, or "". isOther is true if they also declare
+// another application, unless the same tasks have only moved there.
 func (d declaration) differenceFrom(stored declaration) (difference string, isOther bool) {
-	name := d.celeryApp()
-	hasName := slices.ContainsFunc(stored, func(t declaredTask) bool { return t.CeleryApp() == name }) // an interrupted rename has two
-	if name != "" && stored.celeryApp() != "" && !hasName {
-		return fmt.Sprintf("the Celery name %q, not %q", stored.celeryApp(), name), true
-	}
-
-	stored = stored.filter(func(t declaredTask) bool { return t.pool != wire.AbortPool }) // Belfry has added those
+	ofApp := stored.filter(func(t declaredTask) bool { return t.pool != wire.AbortPool }) // Belfry has added the rest
 
 	// The tasks of a library are equal in all applications.
-	inPackage := stored.filter(func(t declaredTask) bool { return eventlog.PackageOf(t.Module) == eventlog.PackageOf(t.App) })
+	inPackage := ofApp.filter(func(t declaredTask) bool { return eventlog.PackageOf(t.Module) == eventlog.PackageOf(t.App) })
 	if len(inPackage) == 0 {
-		inPackage = stored
+		inPackage = ofApp
 	}
 
 	isGone := func(t declaredTask) bool { return !d.hasNameOf(t) }
-	if len(stored) > 0 && !slices.ContainsFunc(inPackage, d.hasPoolOf) {
-		// Services from one template have equal tasks too, so equal code alone proves nothing.
-		hasMoved := slices.ContainsFunc(inPackage, d.hasCodeOf) && !slices.ContainsFunc(inPackage, isGone)
+	gone := inPackage.filter(isGone)
+	hasNew := slices.ContainsFunc(d, func(t declaredTask) bool { return t.pool != wire.AbortPool && !ofApp.hasNameOf(t) })
+
+	// Services from one template have equal tasks too, but each has some that the other is missing.
+	sharesCode := slices.ContainsFunc(inPackage, d.hasCodeOf)
+	hasMoved := sharesCode && (len(gone) == 0 || !hasNew)
+
+	name := d.celeryApp()
+	hasName := slices.ContainsFunc(stored, func(t declaredTask) bool { return t.CeleryApp() == name }) // an interrupted rename has two
+	if name != "" && stored.celeryApp() != "" && !hasName {
+		return fmt.Sprintf("the Celery name %q, not %q", stored.celeryApp(), name), !hasMoved
+	}
+	if len(inPackage) > 0 && !slices.ContainsFunc(inPackage, d.hasPoolOf) {
 		return fmt.Sprintf("other pools, such as %q", inPackage[0].pool), !hasMoved
 	}
 
-	hasNew := slices.ContainsFunc(d, func(t declaredTask) bool { return t.pool != wire.AbortPool && !stored.hasNameOf(t) })
-	for _, tasks := range []declaration{inPackage, stored} {
-		gone := tasks.filter(isGone)
-		if hasNew && len(gone) > 0 && 2*len(gone) >= len(tasks) {
-			return fmt.Sprintf("other tasks, such as %q", gone[0].Name), false
+	onlyOneHasCelery := (name == "") != (stored.celeryApp() == "")
+	for _, tasks := range []declaration{inPackage, ofApp} {
+		missing := tasks.filter(isGone)
+		losesSchedule := slices.ContainsFunc(missing, func(t declaredTask) bool { return t.hasSchedule })
+
+		if hasNew && len(missing) > 0 && (losesSchedule || 2*len(missing) >= len(tasks)) {
+			return fmt.Sprintf("other tasks, such as %q", missing[0].Name), onlyOneHasCelery && len(gone) == len(inPackage) && !sharesCode
 		}
 	}
 	return "", false
@@ -121,6 +137,10 @@ func (p *Project) checkIdentity(rs *records) (warnings []string, _ error) {
 	}
 
 	stored, _ := p.appliedTasks(rs)
+	if len(stored) == 0 && p.app.namesProject {
+		return nil, p.checkRenamedPackage(rs)
+	}
+
 	difference, isOther := p.declaration().differenceFrom(stored)
 
 	remedy := "its own project with --project NAME"
@@ -139,4 +159,20 @@ func (p *Project) checkIdentity(rs *records) (warnings []string, _ error) {
 			p.Name, difference))
 	}
 	return warnings, nil
+}
+
+// checkRenamedPackage refuses a new project with a Celery task of another one. It may be that application in a new package,
+// whose queued jobs would wait for ever while its schedules ran twice.
+func (p *Project) checkRenamedPackage(rs *records) error {
+	for _, t := range p.declaration() {
+		r := rs.named(eventlog.EntityFunction, t.Name)
+		if t.OnAbort == "" || r == nil || !r.isTask() || r.Applied == nil || r.pruned() {
+			continue
+		}
+
+		return Faults{faultf(p.app.file(), 0, api.Conflict,
+			"the project %s also has the task %s: if this is a new release of its application, add --project %[1]s; otherwise add --project %[3]s",
+			r.Applied.Project, t.Name, p.Name)}
+	}
+	return nil
 }

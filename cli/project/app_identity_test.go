@@ -15,7 +15,7 @@ func declare(tasks string) (d declaration) {
 		if len(parts) > 3 {
 			t.OnAbort = "belfry.aborted." + parts[3]
 		}
-		d = append(d, declaredTask{Task: t, pool: parts[1]})
+		d = append(d, declaredTask{Task: t, pool: parts[1], hasSchedule: t.Name == "app.nightly"})
 	}
 	return d
 }
@@ -29,7 +29,15 @@ func TestAReleaseIsToldFromAnotherApplication(t *testing.T) {
 		{"an interrupted rename", "app.a/p/1/x app.b/p/2/y", "app.a/p/3/y app.b/p/2/y", "same"},
 		{"the only pool is renamed", "app.a/p/1 app.b/p/2", "app.a/q/1 app.b/q/3", "unsure"},
 		{"likewise, after 0.6.0", "app.a/p/", "app.a/q/1", "unsure"},
-		{"a new Celery name", "app.a/p/1/x", "app.a/p/1/y", "other"},
+		{"likewise, with a removed task", "app.a/p/1 app.b/p/2", "app.a/q/1", "unsure"},
+		{"a new Celery name", "app.a/p/1/x", "app.a/p/1/y", "unsure"},
+		{"another Celery name and other code", "app.a/p/1/x", "app.a/p/2/y", "other"},
+		{"one template with another Celery name", "app.a/p/1/x app.b/p/2/x", "app.a/p/1/y app.c/p/3/y", "other"},
+		{"one template with other pools", "app.a/p/1 app.b/p/2", "app.a/q/1 app.c/q/3", "other"},
+		{"the tasks leave Celery", "app.a/p/1/x", "app.a/p/2", "same"},
+		{"other tasks without Celery", "app.a/p/1/x", "app.b/p/2", "other"},
+		{"one of three tasks is replaced", "app.a/p/1 app.b/p/2 app.c/p/3", "app.a/p/1 app.b/p/2 app.d/p/4", "same"},
+		{"likewise, if it has a schedule", "app.a/p/1 app.b/p/2 app.nightly/p/3", "app.a/p/1 app.b/p/2 app.d/p/4", "unsure"},
 		{"other tasks in one pool", "app.a/p/1", "app.b/p/2", "unsure"},
 		{"other pools and code", "app.a/p/1", "app.a/q/2", "other"},
 		{"likewise, with a library", "app.a/p/1 lib.a/r/3", "app.a/q/2 lib.a/r/3", "other"},

@@ -21,8 +21,7 @@ func (m *pairing) addPairs() {
 		e := given
 		isOfTask := e.ofApp && e.entity != eventlog.EntityTrigger // its function or its limit
 
-		holder := m.records.named(eventlog.EntityFunction, e.name)
-		if isOfTask && m.project.app.shares(e.name) && m.isForeign(holder) {
+		if m.isLeftToOther(e) {
 			continue
 		}
 		if was, isApart := apart[e.name]; isOfTask && isApart {
@@ -37,6 +36,21 @@ func (m *pairing) addPairs() {
 			}
 		}
 	}
+}
+
+// isLeftToOther says that an entry is part of a shared task that another application has. That includes the schedule in a
+// typed task's decorator, but no beat entry.
+func (m *pairing) isLeftToOther(e *entry) bool {
+	task := e.name
+	if e.entity == eventlog.EntityTrigger {
+		task = textOf(e.fields["function"])
+	}
+
+	holder := m.records.named(eventlog.EntityFunction, task)
+	if !e.ofApp || !m.project.app.shares(task) || !m.isForeign(holder) {
+		return false
+	}
+	return e.entity != eventlog.EntityTrigger || holder.Task.OnAbort == ""
 }
 
 // tasksApart finds the tasks that need a function TASK@APP. Its values are the former names of these functions, or "".
@@ -62,7 +76,8 @@ func (m *pairing) tasksApart(app string) map[string]string {
 		case m.isForeign(holder) && !slices.Contains([]string{"", app}, holder.Task.CeleryApp()):
 			apart[e.name] = e.was
 			m.warnings = append(m.warnings, fmt.Sprintf(
-				"the application %s also has the task %s, so this one gets the function %q: use that name outside of Celery, and upgrade senders that have valstorm 0.6",
+				"the application %s also has the task %s, so this one gets the function %q: use that name outside of Celery, and upgrade senders that have valstorm 0.6; "+
+					"if it is one task, write shared = true in its [[task]]",
 				holder.Task.CeleryApp(), e.name, e.task.NameIn(app)))
 		}
 	}
