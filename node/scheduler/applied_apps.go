@@ -5,22 +5,28 @@ import (
 	"sync"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// applications is what the functions of one state say about their applications. Celery applications go by their names.
+// applications is what the functions of one state say about their applications.
 type applications struct {
 	state   *projection.State
 	changes uint64
 
-	pools   map[string]map[string]bool // those of the tasks, by application
-	sharing []string                   // the applications without built-in functions of their own
-
-	applied map[string][]*projection.Function // by application, without those of Celery and Belfry
-	renamed sync.Map                          // the results of renamedBy, by digest
+	functions map[identity][]*projection.Function // the tasks, without the built-in ones
+	sharing   []identity                          // the Celery applications without built-in functions of their own
+	renames   sync.Map                            // the results of hasHalfOf, by its arguments
 
 	tasks   map[release][]string // the applied ones
 	missing sync.Map             // the results of isMissingTask, by release and digest
+}
+
+// identity is what an application declares about itself. Only Celery's tasks know their Celery name.
+type identity struct{ celeryName, topPackage string }
+
+func identityOf(task eventlog.Task) identity {
+	return identity{task.CeleryApp(), eventlog.PackageOf(task.App)}
 }
 
 // release names the last apply of an application.
@@ -42,35 +48,58 @@ func (c *applications) isMissingTask(a *application, f *projection.Function) boo
 	return isMissing
 }
 
-// renamedBy returns the applied application to which an executor's release gives another Celery name, or "". Such a release
-// has all of its tasks, and a name that no apply has stored.
-func (c *applications) renamedBy(a *application) (name string) {
-	if c.applied[a.abortHandler.CeleryApp()] != nil || a.outdated {
-		return ""
-	}
-	if known, found := c.renamed.Load(a.digest); found {
-		return known.(string)
+// declaresSame says that nothing tells an executor's application from that of a function.
+func (c *applications) declaresSame(a *application, f *projection.Function) bool {
+	if !isSharedBuiltin(f) {
+		return !f.Task.OfOtherApp(a.declares(f.Task.Name))
 	}
 
-	isMissing := func(f *projection.Function) bool {
-		_, found := slices.BinarySearch(a.tasks, f.Task.Name)
-		return !found || eventlog.PackageOf(f.Task.App) != eventlog.PackageOf(a.module)
+	name := a.abortHandler.CeleryApp()
+	return len(c.sharing) == 0 || slices.ContainsFunc(c.sharing, func(owner identity) bool { return owner.celeryName == name })
+}
+
+// mayRename says that an executor may have the application of a function under another name: no apply has stored its own
+// identity, and it has at least half of that application's tasks.
+func (c *applications) mayRename(a *application, f *projection.Function) bool {
+	if a.outdated || slices.ContainsFunc(c.functions[identityOf(a.declares(""))], isCurrent) {
+		return false
 	}
-	for other, functions := range c.applied {
-		if !slices.ContainsFunc(functions, isMissing) {
-			name = max(name, other)
+	return slices.ContainsFunc(c.ownersOf(f), func(owner identity) bool { return c.hasHalfOf(a, owner) })
+}
+
+func (c *applications) hasHalfOf(a *application, owner identity) bool {
+	key := [...]any{a.digest, owner}
+	if known, found := c.renames.Load(key); found {
+		return known.(bool)
+	}
+
+	var kept, all int
+	for _, f := range c.functions[owner] {
+		if !isCurrent(f) || f.Pool == wire.AbortPool {
+			continue
+		}
+
+		all++
+		if _, found := slices.BinarySearch(a.tasks, f.Task.Name); found {
+			kept++
 		}
 	}
 
-	c.renamed.Store(a.digest, name)
-	return name
+	hasHalf := kept > 0 && 2*kept >= all
+	c.renames.Store(key, hasHalf)
+	return hasHalf
 }
 
-func (c *applications) ownersOf(f *projection.Function) []string {
+func (c *applications) ownersOf(f *projection.Function) []identity {
 	if isSharedBuiltin(f) {
 		return c.sharing
 	}
-	return []string{f.Task.CeleryApp()}
+	return []identity{identityOf(f.Task)}
+}
+
+// isCurrent is false for the function of a first send, and for a pruned one.
+func isCurrent(f *projection.Function) bool {
+	return f.CreatedBy != eventlog.System && (f.Applied == nil || !f.Applied.Pruned)
 }
 
 // applications reads all functions only after one has changed. Readers call it too.
@@ -82,36 +111,28 @@ func (x *executors) applications() *applications {
 
 	c := &applications{
 		state: state, changes: state.FunctionChanges(),
-		pools: map[string]map[string]bool{}, applied: map[string][]*projection.Function{}, tasks: map[release][]string{},
+		functions: map[identity][]*projection.Function{}, tasks: map[release][]string{},
 	}
 	hasBuiltins := map[string]bool{}
 	for _, r := range state.Records(eventlog.EntityFunction) {
 		f := r.(*projection.Function)
-		name := f.Task.CeleryApp()
+		owner := identityOf(f.Task)
 
-		isCurrent := f.CreatedBy != eventlog.System && (f.Applied == nil || !f.Applied.Pruned)
-		if isCurrent && f.Task.OnAbort != "" && !f.Task.IsBuiltin() {
-			c.applied[name] = append(c.applied[name], f)
-		}
-		if isCurrent && f.IsTask() && f.Applied != nil {
+		if f.IsTask() && isCurrent(f) && f.Applied != nil {
 			key := release{f.Applied.Project, f.Task.App}
 			c.tasks[key] = append(c.tasks[key], f.Task.Name)
 		}
 
-		switch {
-		case name == "":
-		case f.Task.IsBuiltin():
-			hasBuiltins[name] = true
-		case c.pools[name] == nil:
-			c.pools[name] = map[string]bool{f.Pool: true}
-		default:
-			c.pools[name][f.Pool] = true
+		if f.Task.IsBuiltin() {
+			hasBuiltins[owner.celeryName] = true
+		} else if f.IsTask() {
+			c.functions[owner] = append(c.functions[owner], f)
 		}
 	}
 
-	for name := range c.pools {
-		if !hasBuiltins[name] {
-			c.sharing = append(c.sharing, name)
+	for owner := range c.functions {
+		if owner.celeryName != "" && !hasBuiltins[owner.celeryName] {
+			c.sharing = append(c.sharing, owner)
 		}
 	}
 

@@ -15,7 +15,7 @@ func (x *executors) mayRun(e *executor, f *projection.Function, pool string) boo
 	if f == nil || !f.IsTask() {
 		return e.canRun("")
 	}
-	return e.canRun(f.Task.Name) && (x.isOwner(e, f) || !x.ownerUses(f, pool))
+	return e.canRun(f.Task.Name) && (x.isOwner(e, f) || !x.ownerUses(f, pool, e))
 }
 
 // mayTake is mayRun for a run of the queue.
@@ -23,39 +23,63 @@ func (x *executors) mayTake(e *executor, next fair.Choice) bool {
 	if next.Task == "" {
 		return e.canRun("")
 	}
-	return x.mayRun(e, x.decider.state.FunctionByRef(next.Target, true), next.Pool)
+
+	f := x.decider.state.FunctionByRef(next.Target, true)
+	return x.mayRun(e, f, next.Pool) || x.sharedBefore(e, f, next.ID)
 }
 
-// isOwner says that nothing tells an executor's application from that of a function.
+// sharedBefore says that a job of a built-in task is older than the executor's own function for that task. The job may be one
+// of its application, whose chord would otherwise poll another backend for ever.
+func (x *executors) sharedBefore(e *executor, f *projection.Function, job string) bool {
+	if f == nil || !isSharedBuiltin(f) || !e.canRun(f.Task.Name) {
+		return false
+	}
+
+	own := x.decider.state.FunctionByRef(f.Task.NameIn(e.app.abortHandler.CeleryApp()), false)
+	return own != nil && x.decider.state.Job(job).Created < own.CreatedDate
+}
+
+// isOwner says that an executor belongs to the application of a function. After a rename of the application, that includes
+// the new executors, once the old ones have gone.
 func (x *executors) isOwner(e *executor, f *projection.Function) bool {
-	if isSharedBuiltin(f) {
-		owners := x.applications().ownersOf(f)
-		return len(owners) == 0 || slices.Contains(owners, e.app.abortHandler.CeleryApp()) || slices.Contains(owners, x.applications().renamedBy(&e.app))
-	}
-
-	if !f.Task.OfOtherApp(e.app.declares(f.Task.Name)) {
+	apps := x.applications()
+	if apps.declaresSame(&e.app, f) {
 		return true
 	}
-	return f.Task.CeleryApp() != "" && f.Task.CeleryApp() == x.applications().renamedBy(&e.app)
+	if !apps.mayRename(&e.app, f) {
+		return false
+	}
+
+	for _, other := range x.byName {
+		if other.canRun(f.Task.Name) && !other.draining && apps.declaresSame(&other.app, f) {
+			return false
+		}
+	}
+	return true
 }
 
-// ownerUses says whether the application of a function has a task or an executor in a pool.
-func (x *executors) ownerUses(f *projection.Function, pool string) bool {
-	if pool == f.Pool && !f.Task.IsBuiltin() {
-		return true
+// ownerUses says whether the application of a function has an executor or a task in a pool.
+//
+// An application may import the tasks of another one to send them. So while it runs in other pools, only the tasks that
+// the other executor is missing count.
+func (x *executors) ownerUses(f *projection.Function, pool string, other *executor) bool {
+	var runsElsewhere bool
+	for _, e := range x.byName {
+		if !e.canRun(f.Task.Name) || !x.isOwner(e, f) {
+			continue
+		}
+		if e.hasPool(pool) {
+			return true
+		}
+		runsElsewhere = true
+	}
+
+	usesPool := func(task *projection.Function) bool {
+		return task.Pool == pool && !(runsElsewhere && other.canRun(task.Task.Name))
 	}
 
 	apps := x.applications()
-	if slices.ContainsFunc(apps.ownersOf(f), func(name string) bool { return apps.pools[name][pool] }) {
-		return true
-	}
-
-	for _, e := range x.byName {
-		if e.hasPool(pool) && e.canRun(f.Task.Name) && x.isOwner(e, f) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(apps.ownersOf(f), func(owner identity) bool { return slices.ContainsFunc(apps.functions[owner], usesPool) })
 }
 
 func isSharedBuiltin(f *projection.Function) bool {

@@ -1,6 +1,7 @@
 package scheduler_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -12,8 +13,9 @@ import (
 func TestARunStaysInItsApplication(t *testing.T) {
 	withScheduler(t, func(_ *testing.T, h *harness) {
 		create := func(name, pool string, task eventlog.Task) {
+			task.App = "shop"
 			in := api.FunctionInput{Name: &name, Pool: &pool, Task: &task}
-			h.made(command.NewCreate(h.by("admin"), eventlog.EntityFunction, request(in), eventlog.PrefixFunction+name))
+			h.made(command.NewCreate(h.by("admin"), eventlog.EntityFunction, request(in), eventlog.PrefixFunction+strings.ReplaceAll(name, "@", "")))
 		}
 		const builtins = "celery.app.builtins"
 
@@ -22,15 +24,20 @@ func TestARunStaysInItsApplication(t *testing.T) {
 		create("report", "belfry", eventlog.Task{Name: "belfry.aborted"})
 		create("unlock", "default", eventlog.Task{Name: "unlock", Module: builtins})
 		create("call", "default", eventlog.Task{Name: "call", OnAbort: "belfry.aborted.crm"})
-		crm := h.serveApp("crm", "default crm high", "mail unlock belfry.aborted belfry.aborted.crm")
+		crm := h.serveApp("crm", "default crm high", "mail call unlock belfry.aborted belfry.aborted.crm")
 
 		h.do(h.newItem("early", "unlock", 0)) // both were applied by 0.6.0
 		h.wantReceived(crm, "early")
 
-		create("crmunlock", "default", eventlog.Task{Name: "unlock", Module: builtins, OnAbort: "belfry.aborted.crm"})
+		h.do(h.newItem("begun", "unlock", time.Second))
+		time.Sleep(time.Millisecond)
+		create("unlock@crm", "default", eventlog.Task{Name: "unlock", Module: builtins, OnAbort: "belfry.aborted.crm"})
+		time.Sleep(time.Second)
+		h.wantReceived(crm, "begun early")
+
 		h.do(h.newItem("mail", "mail", 0), h.newItem("unlock", "unlock", 0), h.newItem("report", "report", 0))
-		h.do(h.newItem("own", "crmunlock", 0), h.newItem("routed", "unlock", 0, inPool("crm")))
-		h.wantReceived(crm, "early own routed")
+		h.do(h.newItem("own", "unlock@crm", 0), h.newItem("routed", "unlock", 0, inPool("crm")))
+		h.wantReceived(crm, "begun early own routed")
 
 		billing := h.serveApp("billing", "default high", "mail unlock belfry.aborted belfry.aborted.billing")
 		time.Sleep(10 * time.Second)
@@ -39,25 +46,57 @@ func TestARunStaysInItsApplication(t *testing.T) {
 	})
 }
 
-func TestAReleaseWithAnotherCeleryNameGetsItsRuns(t *testing.T) {
-	for tasks, beforeApply := range map[string]string{"mail gone": "mail unlock", "mail": ""} {
-		t.Run(tasks, func(t *testing.T) {
+func TestAReleaseThatRenamesItsApplicationGetsItsRuns(t *testing.T) {
+	for name, c := range map[string]struct{ oldExecutor, tasks, beforeApply string }{
+		"with all its tasks":           {tasks: "mail a b", beforeApply: "mail unlock"},
+		"without one of them":          {tasks: "mail a", beforeApply: "mail unlock"},
+		"unless it has few of them":    {tasks: "mail"},
+		"unless an old executor lives": {tasks: "mail a b", oldExecutor: "mail a b"},
+	} {
+		t.Run(name, func(t *testing.T) {
 			withScheduler(t, func(_ *testing.T, h *harness) {
 				apply := func(task, app string) {
 					h.updateFunction(task, api.FunctionInput{Task: &eventlog.Task{Name: task, App: "shop", OnAbort: "belfry.aborted." + app}})
 				}
-				h.createTasks("mail", "gone", "unlock")
+				h.createTasks("mail", "a", "b", "unlock")
 				h.updateFunction("unlock", api.FunctionInput{Task: &eventlog.Task{Name: "unlock", Module: "celery.app.builtins"}})
 				apply("mail", "old")
-				apply("gone", "old")
+				apply("a", "old")
+				apply("b", "old")
 
-				e := h.serveApp("app", "default", tasks+" unlock belfry.aborted.new")
+				e := h.serveApp("app", "default", c.tasks+" unlock belfry.aborted.new")
+				if c.oldExecutor != "" {
+					h.serveApp("old", "default", c.oldExecutor+" unlock belfry.aborted.old")
+				}
+				time.Sleep(10 * time.Second)
+
 				h.do(h.newItem("mail", "mail", 0), h.newItem("unlock", "unlock", 0))
-				h.wantReceived(e, beforeApply)
+				h.wantReceived(e, c.beforeApply)
 
 				apply("mail", "new")
-				h.wantReceived(e, "mail unlock")
+				h.do(h.newItem("next", "mail", 0))
+				if c.oldExecutor == "" {
+					h.wantReceived(e, "mail next unlock")
+				}
 			})
 		})
 	}
+}
+
+func TestAnImportedTaskRunsInTheApplicationThatServesItsPool(t *testing.T) {
+	withScheduler(t, func(_ *testing.T, h *harness) {
+		create := func(name, pool, app string) {
+			in := api.FunctionInput{Name: &name, Pool: &pool, Task: &eventlog.Task{Name: name, App: "shop", OnAbort: "belfry.aborted." + app}}
+			h.made(command.NewCreate(h.by("admin"), eventlog.EntityFunction, request(in), eventlog.PrefixFunction+name))
+		}
+		create("charge", "billing", "crm") // crm imports it to send it
+		create("mail", "default", "crm")   // that of a library
+		create("call", "default", "crm")
+		create("bill", "billing", "billing")
+
+		billing := h.serveApp("billing", "billing default", "bill charge mail belfry.aborted.billing")
+		h.serveApp("crm", "crm", "call charge mail belfry.aborted.crm")
+		h.do(h.newItem("charge", "charge", 0), h.newItem("mail", "mail", 0))
+		h.wantReceived(billing, "charge")
+	})
 }

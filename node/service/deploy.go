@@ -141,8 +141,9 @@ func (h *deploys) liveTasks(ctx context.Context, in api.Deploy, ids []string) (m
 }
 
 // sentAs returns the task whose senders need a function. After a rename, the function of the old name may run the new task.
+// No sender needs a pruned TASK@APP beside TASK.
 func sentAs(st *projection.State, f *projection.Function) string {
-	if st.FunctionByRef(f.Task.Name, false) == nil || f.Name == f.Task.NameIn(f.Task.CeleryApp()) {
+	if st.FunctionByRef(f.Task.Name, false) == nil {
 		return f.Task.Name
 	}
 	return f.Name
