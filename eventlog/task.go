@@ -28,8 +28,7 @@ type Task struct {
 	// OnAbort names the function that tells the application of a cancel, or of a failure that it has not recorded.
 	OnAbort string `json:"on_abort,omitzero"`
 
-	// CodePool is the queue in the code of a Django or Celery task, if the project file sets another pool. A new item that
-	// names it runs in the function's pool.
+	// CodePool is the queue in the code of a Django or Celery task. A new item that names it runs in the function's pool.
 	CodePool string `json:"code_pool,omitzero"`
 }
 
@@ -41,7 +40,7 @@ func (t Task) Matches(other Task) bool {
 		t.ModelFields = other.ModelFields
 	}
 
-	t.CodePool = other.CodePool // it changes with the project file
+	t.CodePool = other.CodePool // it is a setting, like the pool
 	return t == other
 }
 

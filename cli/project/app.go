@@ -173,8 +173,6 @@ func (p *Project) addTask(task *wire.Task, declared api.Fields) *entry {
 	e := cmp.Or(p.app.tableOf(task.Name), &entry{entity: eventlog.EntityFunction, name: task.Name, fields: api.Fields{}})
 	e.builtin = task.Builtin
 	e.task = taskIn(declared)
-	e.task.CodePool = e.codePool(task.SentPool)
-	e.fields["task"] = api.JSON(e.task)
 
 	for key, value := range declared {
 		if e.fields[key] == nil {

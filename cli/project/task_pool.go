@@ -12,19 +12,22 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// codePool returns eventlog.Task.CodePool. Call it before the entry gets the application's settings.
-func (e *entry) codePool(sent string) string {
-	if pool := textOf(e.fields["pool"]); pool == "" || pool == sent {
-		return ""
+// poolAfter returns the pool that the function has after the apply, which keeps a manual change.
+func (x *pair) poolAfter() string {
+	if x.record != nil && x.record.changedByHand("pool") {
+		return textOf(x.record.fields["pool"])
 	}
-	return sent
+	return x.pool()
 }
 
-// checkPools warns of each [[task]] that moves calls to a pool without an executor.
+// checkPools warns of each [[task]] and each manual change that moves calls to a pool without an executor.
 //
-// Up to 0.6.0, such a table had no effect on the calls of Django and Celery. They stay where they run until the pool has an executor.
+// Up to 0.6.0, neither had an effect on the calls of Django and Celery. They stay where they run until the pool has an executor.
 func (m *pairing) checkPools(ctx context.Context, belfry Belfry) (warnings []string, _ error) {
-	moved := slices.DeleteFunc(slices.Clone(m.pairs), func(x *pair) bool { return taskIn(x.wanted).CodePool == "" })
+	moved := slices.DeleteFunc(slices.Clone(m.pairs), func(x *pair) bool {
+		inCode := taskIn(x.wanted).CodePool
+		return inCode == "" || inCode == x.poolAfter()
+	})
 	if len(moved) == 0 {
 		return nil, nil
 	}
@@ -35,7 +38,7 @@ func (m *pairing) checkPools(ctx context.Context, belfry Belfry) (warnings []str
 	}
 
 	for _, x := range moved {
-		pool := textOf(x.wanted["pool"])
+		pool := x.poolAfter()
 		if served[pool] || served[wire.AllPools] {
 			continue
 		}

@@ -65,7 +65,7 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 		f.setDefaults(request, false)
 	}
 	if i, ok := c.record.(*itemDraft); ok {
-		i.sender = celerySender(i.Data)
+		i.sender = senderOf(i.Data)
 	}
 	if entity != eventlog.EntityUser {
 		if err := cmp.Or(checkName(h.Name), checkGiven(c.record, request), checkDescription(request), checkApplied(entity, request)); err != nil {
@@ -188,7 +188,7 @@ func (c Create) Repeats(life []eventlog.Event, state *projection.State) (same bo
 	for _, events := range [][]eventlog.Event{life[:1], life} {
 		was := draftFromLog(events)
 		if item, ok := was.(*itemDraft); ok {
-			item.choosePool(state) // an apply may have come between the two requests
+			item.followPool(state, asked.(*itemDraft))
 		}
 
 		was.normalize(creator)

@@ -25,7 +25,7 @@ type itemDraft struct {
 	After *eventlog.Duration `json:"after"`
 	Again eventlog.Again     `json:"again"`
 
-	sender string // see celerySender; only in a create
+	sender *celerySender // only in a create
 }
 
 // askedAt returns the item as the same request would have made it at another time.
@@ -102,7 +102,7 @@ func (i *itemDraft) checkKey(old draft) error {
 func (c Create) item(state *projection.State, created eventlog.Event, item *itemDraft) ([]eventlog.Event, error) {
 	next := keyed{id: c.ID, key: item.Key, again: item.Again, scheduledBy: item.ScheduledBy, differs: func(open *projection.Job) []string {
 		was := draftOfItem(open)
-		was.choosePool(state) // an apply may have come between the two requests
+		was.followPool(state, item)
 		was.followRename(state, item)
 		return differences(was, open.Live.CreatedBy, item.askedAt(open.Created), c.User)
 	}}

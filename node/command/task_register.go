@@ -21,6 +21,7 @@ func RecordsOfTask(task *wire.Task, app string) (function, limit api.Fields) {
 	}
 	if !task.Builtin {
 		spec.App = app
+		spec.CodePool = task.SentPool
 	}
 
 	function = api.Fields{}

@@ -2,41 +2,95 @@ package command
 
 import (
 	"bytes"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/node/internal/canvas"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// celerySender returns the Celery application that has sent one of its own tasks, or "": see valstorm/celery/_message.py.
-func celerySender(data jsontext.Value) string {
+// celerySender is the sender of a Celery message: see valstorm/celery/_message.py.
+type celerySender struct {
+	App string `json:"app"` // "" if the sender does not have the task, or has valstorm 0.6
+}
+
+// senderOf returns nil unless the data is a Celery message.
+func senderOf(data jsontext.Value) *celerySender {
 	if !bytes.Contains(data, []byte(signature.Envelope)) {
-		return ""
+		return nil
 	}
 
 	var message struct {
-		Envelope struct {
-			App string `json:"app"`
-		} `json:"_celery"`
+		Envelope *celerySender `json:"_celery"`
 	}
 	_ = json.Unmarshal(data, &message) // other data has no sender
 
-	return message.Envelope.App
+	return message.Envelope
 }
 
-// sendersFunction returns the item's function, or the sender's own one for a task that several applications have.
+// sendersFunction returns the item's function, or the function TASK@APP that its message means.
 func (i *itemDraft) sendersFunction(state *projection.State) eventlog.Ref {
-	if i.sender == "" {
+	if i.sender == nil || i.Function.ID != "" {
 		return i.Function
 	}
 
-	task := eventlog.Task{Name: i.Function.Name}
-	f := sentFunction(state, eventlog.Ref{Name: task.NameIn(i.sender)})
-	if f == nil || f.Task.CeleryApp() == "" {
+	task := i.Function.Name
+	first := sentFunction(state, i.Function)
+
+	var own *projection.Function
+	switch {
+	case i.sender.App != "":
+		own = functionApart(state, task, i.sender.App)
+	case first == nil:
+		own = onlyFunctionApart(state, task)
+	case first.Task.IsBuiltin():
+		own = functionApart(state, task, appOfCanvas(state, task, i.Data))
+	}
+
+	// An application that shares the task from now on has pruned its own function.
+	if own == nil || first != nil && own.Applied != nil && own.Applied.Pruned {
 		return i.Function
 	}
-	return eventlog.Ref{ID: f.ID}
+	return eventlog.Ref{ID: own.ID}
+}
+
+// functionApart returns the function TASK@APP, or nil.
+func functionApart(state *projection.State, task, app string) *projection.Function {
+	f := sentFunction(state, eventlog.Ref{Name: eventlog.Task{Name: task}.NameIn(app)})
+	if f == nil || f.Task.CeleryApp() == "" {
+		return nil
+	}
+	return f
+}
+
+// onlyFunctionApart finds a task that has moved to another application. It is nil if several have the task.
+func onlyFunctionApart(state *projection.State, task string) (only *projection.Function) {
+	for _, r := range state.Records(eventlog.EntityFunction) {
+		f := r.(*projection.Function)
+
+		switch {
+		case !strings.HasPrefix(f.Name, task) || f.Name != (eventlog.Task{Name: task}).NameIn(f.Task.CeleryApp()):
+		case only != nil:
+			return nil
+		default:
+			only = f
+		}
+	}
+	return only
+}
+
+// appOfCanvas returns the application of the tasks that a built-in task starts, such as the body of a chord, or "".
+func appOfCanvas(state *projection.State, builtin string, data jsontext.Value) string {
+	tasks, _ := canvas.Tasks(builtin, data) // it cannot read a pickle
+	for _, task := range tasks {
+		f := sentFunction(state, eventlog.Ref{Name: task})
+		if f != nil && f.Task.CeleryApp() != "" {
+			return f.Task.CeleryApp()
+		}
+	}
+	return ""
 }

@@ -73,8 +73,22 @@ func TestTasksAreFunctions(t *testing.T) {
 			item.create {"name":"c","after":"1h","function":"mail","pool":"default"} => {"pool":null}
 			item.create {"name":"d","after":"1h","function":"mail","pool":"urgent"} => {"pool":"urgent"}
 			item.update {"id":"c","pool":"default"} => {"pool":"default"}
-			function.update {"id":"mail","task":{"name":"shop.mail"}}
-			item.create {"name":"e","after":"1h","function":"mail","pool":"default"} => {"pool":"default"}`,
+			item.create {"name":"e","key":"e","after":"1h","function":"mail","pool":"default"} => {"pool":null}
+			function.update {"id":"mail","pool":"default"}
+			item.create {"name":"e","key":"e","after":"1h","function":"mail","pool":"default"} => ={"pool":null}
+			item.create {"name":"f","after":"1h","function":"mail","pool":"default"} => {"pool":"default"}`,
+		"a message finds the function of its application": `
+			function.create {"name":"mail","task":{"name":"mail","on_abort":"belfry.aborted.shop"}}
+			function.create {"name":"mail@crm","task":{"name":"mail","on_abort":"belfry.aborted.crm"}}
+			function.create {"name":"call","task":{"name":"call","on_abort":"belfry.aborted.crm"}}
+			function.create {"name":"celery.chord_unlock","task":{"name":"celery.chord_unlock","module":"celery.app.builtins"}}
+			function.create {"name":"celery.chord_unlock@crm","task":{"name":"celery.chord_unlock","module":"celery.app.builtins","on_abort":"belfry.aborted.crm"}}
+			item.create {"name":"a","after":"1h","function":"mail","data":{"_celery":{"app":"crm"}}} => {"function":{"name":"mail@crm"}}
+			item.create {"name":"b","after":"1h","function":"celery.chord_unlock","data":{"_celery":{"id":"1","args":["g",{"task":"call"}]}}} => {"function":{"name":"celery.chord_unlock@crm"}}
+			item.create {"name":"c","after":"1h","function":"celery.chord_unlock","data":{"_celery":{"id":"1","args":["g",{"task":"mail"}]}}} => {"function":{"name":"celery.chord_unlock"}}
+			function.delete {"id":"mail"}
+			item.create {"name":"d","after":"1h","function":"mail","data":{"_celery":{}}} => {"function":{"name":"mail@crm"}}
+			item.create {"name":"e","after":"1h","function":"mail","data":{"_celery":{"app":"shop"}}} => not_found function`,
 		"only the item of a task has a pool and a timeout": createMailTask + `
 			item.create {"name":"a","after":"1h","function":"hello","pool":"gpu"} => invalid pool
 			item.create {"name":"a","after":"1h","function":"hello","timeout":"1s"} => invalid timeout

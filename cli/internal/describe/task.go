@@ -39,11 +39,14 @@ func TaskChanges(old, next eventlog.Task) string {
 		{"module", old.Module, next.Module},
 		{"app", old.App, next.App},
 		{"on_abort", old.OnAbort, next.OnAbort},
-		{"code_pool", old.CodePool, next.CodePool},
 	} {
 		if field.from != field.to {
 			changes = append(changes, fmt.Sprintf("%s %s -> %s", field.name, cmp.Or(field.from, "none"), cmp.Or(field.to, "none")))
 		}
+	}
+
+	if len(changes) == 0 && old.CodePool != next.CodePool { // it usually changes with the pool or the first hash
+		return fmt.Sprintf("code_pool %s -> %s", cmp.Or(old.CodePool, "none"), cmp.Or(next.CodePool, "none"))
 	}
 	return strings.Join(changes, "; ")
 }

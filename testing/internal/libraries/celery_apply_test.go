@@ -95,8 +95,15 @@ func (a *celeryApp) checkPoolOfProjectFile() {
 calls = shop.renamed.delay(), shop.app.send_task("shop.old"), shop.renamed.apply_async(queue="own")
 print(*(Client().item.get(call.id).get("pool", "-") for call in calls))`
 
-	// 0.6.0 has stored the table's pool in this way.
 	a.types("belfry function update shop.old --pool unserved")
+	if got := a.python(send); !strings.HasSuffix(got, "- - own") {
+		a.t.Errorf("after a manual change, the items have the pools %q, want that of their function", got)
+	}
+
+	// 0.6.0 has stored the table's pool in this way.
+	a.python(`from valstorm.client import Client
+task = Client().function.get(name="shop.old")["task"]
+Client().function.update(id="shop.old", task={**task, "code_pool": None})`)
 
 	for _, step := range []struct{ pool, printed, pools string }{
 		{"unserved", `the calls of shop.old stay in the pool "default"`, "default default own"},

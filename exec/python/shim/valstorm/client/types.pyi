@@ -2965,7 +2965,7 @@ class Task(_TaskKeywords):
     on_abort: NotRequired[str]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
     code_pool: NotRequired[str]
-    """the queue in the code of a Django or Celery task, if the project file sets another pool. A new item that names it runs in the function's pool"""
+    """the queue in the code of a Django or Celery task. A new item that names it runs in the function's pool"""
 
 _TaskInputKeywords = TypedDict("_TaskInputKeywords", {"async": NotRequired[bool | None]})
 
@@ -2990,7 +2990,7 @@ class TaskInput(_TaskInputKeywords):
     on_abort: NotRequired[_String | None]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
     code_pool: NotRequired[_String | None]
-    """the queue in the code of a Django or Celery task, if the project file sets another pool. A new item that names it runs in the function's pool"""
+    """the queue in the code of a Django or Celery task. A new item that names it runs in the function's pool"""
 
 class TestedItem(TypedDict):
     """TestedItem is an item that is not stored."""
