@@ -81,6 +81,8 @@ type Snoozed struct {
 	HoldsRevision uint64 `json:"holds_revision,omitzero"`
 	// DoubtfulError is the type of the exception behind the snooze, if the work may be done after it, such as ReadTimeout.
 	DoubtfulError string `json:"doubtful_error,omitzero"`
+	// TaskHash is the hash of the task that blocks its function. The snooze ends once no executor has that code.
+	TaskHash string `json:"task_hash,omitzero"`
 }
 
 // FieldResumed makes an Updated end the snooze of a function. It comes alone or with a new version. Its value is an object with a reason.

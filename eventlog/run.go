@@ -198,6 +198,8 @@ type Interrupted struct {
 type Declined struct {
 	Error    string   `json:"error"`    // with which the attempt would have failed: InvalidArguments, NotAsync or ReplayDiffers
 	Versions []string `json:"versions"` // hashes of their code; that of the executor is first
+	// FunctionVersion is the version that was applied at that time. After ReplayDiffers, the next apply gives each version another try.
+	FunctionVersion int `json:"function_version,omitzero"`
 }
 
 // Interruption is why an attempt was interrupted.

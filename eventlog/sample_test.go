@@ -226,6 +226,12 @@ func samples() []eventlog.Event {
 		payloads = append(payloads, payloadOf{entity, &eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack, Declined: declined}})
 	}
 	payloads = append(payloads, codePoolSample())
+	for _, entity := range []eventlog.Entity{eventlog.EntityRun, eventlog.EntityItem} {
+		declined := &eventlog.Declined{Error: "ReplayDiffers", Versions: []string{"5f0c"}, FunctionVersion: 2}
+		payloads = append(payloads,
+			payloadOf{entity, &eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack, Declined: declined}},
+			payloadOf{entity, &eventlog.Snoozed{Until: later, Holds: "fun_01", HoldsRevision: 2, TaskHash: "384707decccf"}})
+	}
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -45,6 +45,8 @@ type gateRow struct {
 	SnoozedUntil eventlog.Time `json:"snoozed_until" cbor:"4,keyasint,omitempty"`
 	// SnoozedRevision is the HoldsRevision of the last snooze.
 	SnoozedRevision uint64 `json:"snoozed_revision" cbor:"50,keyasint,omitempty"`
+	// SnoozedBy is the TaskHash of the last snooze.
+	SnoozedBy string `json:"snoozed_by,omitzero" cbor:"94,keyasint,omitempty"`
 }
 
 func gateKey(owner string, group *string) string {
@@ -82,7 +84,9 @@ type Gate struct {
 	Bound
 	// Paused and Snoozed are when these holds end; 0 without one.
 	Paused, Snoozed eventlog.Time
-	next            int64
+	// SnoozedBy is the hash of the task whose snooze blocks its function, or "".
+	SnoozedBy string
+	next      int64
 }
 
 // Gate reads the gate of a function, of a limit, or with a group that of this group.
@@ -90,6 +94,9 @@ func (s *State) Gate(owner string, group *string, now eventlog.Time) (g Gate) {
 	row := s.gates.peek(gateKey(owner, group))
 	l := s.Limit(owner)
 	g.Snoozed = row.snoozedUntil(l, group, now)
+	if g.Snoozed != 0 {
+		g.SnoozedBy = row.SnoozedBy
+	}
 	if l == nil {
 		return g
 	}

@@ -33,6 +33,7 @@ func (s *State) snooze(d *eventlog.Snoozed, now eventlog.Time) {
 		row.SnoozedUntil = d.Until
 	}
 	row.SnoozedRevision = d.HoldsRevision
+	row.SnoozedBy = d.TaskHash
 
 	s.gates.put(key, row)
 }
@@ -61,5 +62,6 @@ func (s *State) endSnooze(key string) {
 	row.Snoozed = 0
 	row.SnoozedUntil = 0
 	row.SnoozedRevision = 0
+	row.SnoozedBy = ""
 	s.gates.put(key, row)
 }

@@ -117,6 +117,7 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 			},
 		}
 		o.Recorded = answer.Recorded
+		o.ReplayAgain = answer.ReplayAgain
 		for _, id := range answer.UnfitVersions[:min(len(answer.UnfitVersions), unfitVersionsMax)] {
 			o.UnfitVersions = append(o.UnfitVersions, cut(id, errorTypeBytesMax))
 		}

@@ -112,9 +112,11 @@ type Outcome struct {
 	Recorded bool `json:"recorded,omitzero"`
 	// Redeliver says that a task has crashed, and that its application wants it to run again, whatever `retry` says.
 	Redeliver bool `json:"redeliver,omitzero"`
-	// UnfitVersions is set if a Failed task has not begun, because only one of RunSpec.OtherVersions may take the run. It has
-	// RunSpec.AppDigest, and then the ids of the others that cannot.
+	// UnfitVersions is set if a Failed task leaves the run to one of RunSpec.OtherVersions. It has RunSpec.AppDigest, and then
+	// the ids of the others that cannot take it. Only with ReplayDiffers has the task begun.
 	UnfitVersions []string `json:"unfit_versions,omitzero"`
+	// ReplayAgain says that a replay has Failed, and has stored another answer of valstorm.patched for the next one to try.
+	ReplayAgain bool `json:"replay_again,omitzero"`
 	// Tries is how often the Steps have failed, if the worker counts that for concurrent steps. It then decides on the retry and
 	// its backoff, in place of the failures of the run.
 	Tries int `json:"tries,omitzero"`
@@ -136,7 +138,10 @@ type Outcome struct {
 // Unstarted says that the attempt is handed back or declined, and none of its code has run. Code that runs while it is loaded
 // has a Sandbox and no Started.
 func (o *Outcome) Unstarted() bool {
-	return o.Kind == HandedBack && o.Started.IsZero() && o.Sandbox == "" || len(o.UnfitVersions) > 0
+	if len(o.UnfitVersions) > 0 {
+		return o.Error == nil || o.Error.Type != "ReplayDiffers"
+	}
+	return o.Kind == HandedBack && o.Started.IsZero() && o.Sandbox == ""
 }
 
 // Error is why an attempt failed.

@@ -97,6 +97,8 @@ type Reported struct {
 	Redeliver bool
 	// Declined is that of eventlog.Interrupted.
 	Declined *eventlog.Declined
+	// TaskHash is that of eventlog.Snoozed.
+	TaskHash string
 	// Tries is how often the steps in Trying have failed; 0 leaves the count to the run.
 	Tries int
 	// RetryAfterMS is how long the code wants to wait for the next attempt; 0 leaves that to the

@@ -31,6 +31,7 @@ func (c FinishAttempt) snoozed(job *projection.Job, state *projection.State) *ev
 	case c.Snooze == SnoozeRun || job.Try: // a try must not stop the real runs
 	case l == nil:
 		e.Holds = job.Target
+		e.TaskHash = c.TaskHash
 		if f := state.FunctionOf(job); f != nil {
 			e.HoldsRevision = f.Revision
 		}

@@ -61,7 +61,7 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 	case api.HeldNoExecutor, api.HeldOldExecutor:
 		f := p.state.FunctionOf(job)
 		if held.Error != "" && held.Error == p.live.AwaitedVersion(job, f) {
-			explainAwaitedVersion(held.Error, a)
+			explainAwaitedVersion(f, held.Error, a)
 		} else {
 			explainNoExecutor(p, f, poolOf(job, f), a)
 		}

@@ -30,10 +30,11 @@ func explainMissingTask(p *present, f *projection.Function, pool string, a *api.
 	a.Remedy = startExecutor + shellQuote(pool) + " --app " + shellQuote(app)
 }
 
-func explainAwaitedVersion(awaited string, a *api.Attention) {
-	a.Message = awaited + "; install that version for the pool and reload, or finish the deploy with belfry apply"
+// explainAwaitedVersion names a command that only shows the versions. No command installs one, and apply may fail the runs.
+func explainAwaitedVersion(f *projection.Function, awaited string, a *api.Attention) {
+	a.Message = awaited
 	a.Detail = "" // it would repeat the message
-	a.Remedy = "belfry cluster reload"
+	a.Remedy = "belfry function versions " + shellQuote(f.Name)
 }
 
 // missingTask says whether the task or the pool is missing, given that no executor has both. It is "" for stored code.

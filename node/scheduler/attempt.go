@@ -28,6 +28,7 @@ type attempt struct {
 	// envNames are the names that its patterns matched when it was sent. A deleted name matches no longer.
 	envNames        []string
 	appDigest       string // see wire.RunSpec
+	taskHash        string // of the executor's code when it was sent
 	functionChanges uint64 // projection.State.FunctionChanges when it was sent
 	// progress is from the last heartbeat, for an attempt that ends without a report.
 	progress *eventlog.Progress

@@ -38,7 +38,7 @@ func New(config Config) *Scheduler {
 	s := &Scheduler{cfg: cfg, stats: stats, ids: ids, loop: loop, barrier: &barrier{cfg: cfg, loop: loop}}
 	s.decider = newDecider(cfg, stats, ids)
 	s.requests = &requests{cfg: cfg, loop: loop, decider: s.decider, barrier: s.barrier}
-	s.executors = &executors{cfg: cfg, decider: s.decider, byName: s.decider.executors, avoided: map[string]avoidance{}, snoozedBy: map[string]string{}}
+	s.executors = &executors{cfg: cfg, decider: s.decider, byName: s.decider.executors, avoided: map[string]avoidance{}, absent: map[string]*executor{}}
 	s.attempts = &attempts{
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors,
 		open: map[string]*attempt{}, cancels: map[string]*cancelRequest{}, publisher: runPublisher{bus: cfg.Bus},

@@ -89,6 +89,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 	}
 	if a.function.IsTask() {
 		a.appDigest = cmp.Or(a.appDigest, e.app.digest) // a former leader has claimed it
+		a.taskHash = cmp.Or(a.taskHash, e.app.hashOf(a.function))
 		a.functionChanges = t.decider.state.FunctionChanges()
 		spec.AppDigest = a.appDigest
 		spec.OtherVersions = t.executors.otherVersions(job, a.function, a.appDigest)

@@ -1,37 +1,53 @@
 package scheduler
 
 import (
-	"github.com/belfryhq/belfry/exec/wire"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
 // Apply ends the snooze of a changed task, but an executor with the old code may snooze again. So the snooze also ends when
-// the executors have replaced that code. Only the leader remembers it: after a failover, such a snooze lasts its time.
+// the executors have replaced that code.
 
-// noteSnooze remembers the code of a task that has blocked its function.
-func (t *attempts) noteSnooze(a *attempt, o *wire.Outcome) {
+// hashOfCode returns the hash of the task that an attempt has run, or "" if its snooze must not store one.
+func (t *attempts) hashOfCode(a *attempt) string {
+	if !t.cfg.knowsTaskVersions() {
+		return ""
+	}
+
 	e := t.executors.of(a)
-	if o.Snooze == "" || o.Snooze == wire.SnoozeRun || e == nil || a.function == nil {
-		return
+	if a.taskHash != "" || e == nil || a.function == nil {
+		return a.taskHash
 	}
+	return e.app.hashOf(a.function) // a former leader has sent it
+}
 
-	if task := e.app.catalog[a.function.Task.Name]; task != nil {
-		t.executors.snoozedBy[a.target] = task.Hash
+// hashOf returns the hash of a function's task, or "".
+func (a *application) hashOf(f *projection.Function) string {
+	if task := a.catalog[f.Task.Name]; task != nil {
+		return task.Hash
 	}
+	return ""
 }
 
 // checkSnoozes ends the snoozes of code that is replaced.
-func (d *dispatcher) checkSnoozes() {
-	state := d.decider.state
-	for id, hash := range d.executors.snoozedBy {
-		f := state.FunctionByRef(id, true)
+func (d *dispatcher) checkSnoozes(now time.Time) {
+	if len(d.seenVersions) == 0 || !d.decider.decides() || !d.knowsAllExecutors(now) {
+		return
+	}
 
-		switch {
-		case f == nil || !d.decider.decides() || state.Gate(id, nil, d.decider.now()).Snoozed == 0:
-			delete(d.executors.snoozedBy, id)
-		case d.executors.haveReplaced(f, hash):
-			_, _ = d.decider.decide(command.EndSnooze(d.decider.system(), id)) // after an error, the next check tries again
+	state := d.decider.state
+	for _, r := range state.Records(eventlog.EntityFunction) {
+		f := r.(*projection.Function)
+		if !f.IsTask() {
+			continue
+		}
+
+		hash := state.Gate(f.ID, nil, d.decider.now()).SnoozedBy
+		if hash != "" && d.executors.haveReplaced(f, hash) {
+			_, _ = d.decider.decide(command.EndSnooze(d.decider.system(), f.ID)) // after an error, the next check tries again
 		}
 	}
 }

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -28,6 +29,7 @@ type taskVersion struct {
 	wire.TaskVersion
 	hash     string
 	executor string // one that has it; "" if none does
+	isAbsent bool   // that executor has gone
 }
 
 // versionOf names a version after its task alone.
@@ -44,7 +46,7 @@ func (x *executors) versions(f *projection.Function, pool string) (known []taskV
 	applied := wire.Task{Signature: f.Task.Signature, Hash: f.Task.Hash, TypesHash: f.Task.TypesHash, ModelFields: f.Task.ModelFields, Async: f.Task.Async}
 	var elsewhere []taskVersion
 
-	for _, e := range x.byName {
+	for _, e := range append(slices.Collect(maps.Values(x.byName)), x.absentWith(f)...) {
 		task := x.definitionOf(e, f, pool)
 		if e.isLearning(x.cfg) {
 			task = &wire.Task{Signature: "*args, **kwargs", TypesHash: "unknown", ModelFields: "*", Async: true}
@@ -54,6 +56,7 @@ func (x *executors) versions(f *projection.Function, pool string) (known []taskV
 		}
 
 		version := versionOf(task, e.id.name)
+		version.isAbsent = x.byName[e.id.name] != e
 		if version.hash != "" && x.applications().isMissingTask(&e.app, f) { // so a run waits for apply, which may rename one of its callees
 			version.hash += " in another release"
 		}
@@ -92,7 +95,12 @@ func (x *executors) definitionOf(e *executor, f *projection.Function, pool strin
 // unfitVersions returns the ids of the versions that cannot take a job.
 func unfitVersions(job *projection.Job, f *projection.Function) []string {
 	r := job.Live.Run
-	if r == nil || r.Declined == nil || r.Declined.Error == errorNotAsync && f.RunsPerWorker == 0 {
+	switch {
+	case r == nil || r.Declined == nil:
+		return nil
+	case r.Declined.Error == errorNotAsync && f.RunsPerWorker == 0:
+		return nil
+	case r.Declined.Error == command.ErrorReplayDiffers && r.Declined.FunctionVersion != f.Version: // apply may have renamed a callee
 		return nil
 	}
 	return r.Declined.Versions
@@ -160,7 +168,9 @@ func (d *dispatcher) knowsAllExecutors(now time.Time) bool {
 
 // checkVersions lets the waiting runs look again after an executor or a version has gone. learnTasks does so for a new one.
 func (d *dispatcher) checkVersions(now time.Time) {
-	var seen []string
+	d.executors.forgetAbsent(now)
+
+	seen := slices.Collect(maps.Keys(d.executors.absent))
 	for name, e := range d.executors.byName {
 		if e.hasApp() {
 			seen = append(seen, fmt.Sprint(name, e.app.digest, e.isLearning(d.cfg)))
@@ -183,7 +193,7 @@ func (d *dispatcher) checkVersions(now time.Time) {
 // declined returns nil unless an attempt has failed only because its version cannot take the run, and another one may.
 func (t *attempts) declined(a *attempt, o *wire.Outcome) *eventlog.Declined {
 	isReplay := o.Error != nil && o.Error.Type == command.ErrorReplayDiffers
-	if o.Kind != wire.Failed || o.Error == nil || !isReplay && len(o.UnfitVersions) == 0 {
+	if o.Kind != wire.Failed || o.Error == nil || o.ReplayAgain || !isReplay && len(o.UnfitVersions) == 0 {
 		return nil
 	}
 
@@ -194,7 +204,7 @@ func (t *attempts) declined(a *attempt, o *wire.Outcome) *eventlog.Declined {
 	}
 
 	unfit := o.UnfitVersions
-	if isReplay {
+	if len(unfit) == 0 { // else the worker has declined, and may take the run once the other versions are gone
 		own := a.appDigest
 		if e := t.executors.of(a); e != nil {
 			own = cmp.Or(own, e.app.digest) // a former leader has sent it
@@ -208,7 +218,7 @@ func (t *attempts) declined(a *attempt, o *wire.Outcome) *eventlog.Declined {
 	}
 
 	// Versions that have gone are left out, so the list stays short over many deploys.
-	declined := &eventlog.Declined{Error: o.Error.Type, Versions: []string{unfit[0]}}
+	declined := &eventlog.Declined{Error: o.Error.Type, Versions: []string{unfit[0]}, FunctionVersion: f.Version}
 	unfit = slices.Concat(unfit, unfitVersions(job, f))
 	for _, version := range t.executors.versions(f, cmp.Or(job.Live.Pool, f.Pool)) {
 		if version.ID != unfit[0] && slices.Contains(unfit, version.ID) {
@@ -223,7 +233,7 @@ func (l Live) HasVersions(f *projection.Function) bool {
 	return f.IsTask() && len(l.dispatcher.executors.versions(f, f.Pool)) > 1
 }
 
-// AwaitedVersion says for which version of its task a queued job waits, and why. It is "" if the job waits for none.
+// AwaitedVersion says for which version of its task a queued job waits, why, and what to do. It is "" if the job waits for none.
 func (l Live) AwaitedVersion(job *projection.Job, f *projection.Function) string {
 	if f == nil || unfitVersions(job, f) == nil {
 		return ""
@@ -236,17 +246,37 @@ func (l Live) AwaitedVersion(job *projection.Job, f *projection.Function) string
 		return ""
 	}
 
-	cause := "does not take the run's arguments"
-	switch job.Live.Run.Declined.Error {
+	problem := fmt.Sprintf("the task %q in the pool %q %s", f.Task.Name, pool, causeOf(job.Live.Run.Declined))
+	return problem + ", so the run waits for " + describeAwaited(candidates[0], job.Live.Run.Declined)
+}
+
+func causeOf(declined *eventlog.Declined) string {
+	switch declined.Error {
 	case errorNotAsync:
-		cause = "is not async, as runs_per_worker requires"
+		return "is not async, as runs_per_worker requires"
 	case command.ErrorReplayDiffers:
-		cause = "has other steps than the run"
+		return "has other steps, patches or result types than the run"
+	}
+	return "does not take the run's arguments"
+}
+
+// describeAwaited names a version, and says how the run gets it.
+func describeAwaited(version taskVersion, declined *eventlog.Declined) string {
+	const install = "install that version for the pool, and restart or reload its executors"
+
+	signature := fmt.Sprintf(", which takes (%.300s)", version.Signature)
+	harm := "an apply of their present code would fail these runs"
+	if declined.Error == command.ErrorReplayDiffers {
+		signature = ""
+		harm += ", or continue them without their patch"
 	}
 
-	awaited := "the applied version"
-	if name := candidates[0].executor; name != "" {
-		awaited = "the version of executor " + name
+	switch {
+	case version.executor == "":
+		return fmt.Sprintf("the applied version%s; %s: %s", signature, install, harm)
+	case version.isAbsent:
+		return fmt.Sprintf("the version of executor %s%s; that executor has gone, and runs wait %.0f minutes for it: start it, or apply its code",
+			version.executor, signature, absentVersionTime.Minutes())
 	}
-	return fmt.Sprintf("the task %q in the pool %q %s, so the run waits for %s, which takes (%.300s)", f.Task.Name, pool, cause, awaited, candidates[0].Signature)
+	return fmt.Sprintf("the version of executor %s%s; %s", version.executor, signature, install)
 }

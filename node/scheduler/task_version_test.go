@@ -110,7 +110,34 @@ func TestAWaitingRunFailsWhenItsVersionIsGone(t *testing.T) {
 			h.applyVersion("new")
 			return func() { h.applyVersion("old") }
 		},
-		"the executor stops": func(h *harness) func() { return h.serveVersion("new", "other").kill },
+		"the executor stays away": func(h *harness) func() {
+			e := h.serveVersion("new", "other")
+			return func() {
+				e.kill()
+				time.Sleep(10 * time.Minute)
+			}
+		},
+		"the executor stops, and another version is applied": func(h *harness) func() {
+			e := h.serveVersion("new", "other")
+			return func() {
+				e.kill()
+				time.Sleep(time.Minute)
+				h.applyVersion("third")
+				h.serveVersion("third", "default")
+			}
+		},
+		"the executor returns with the applied version": func(h *harness) func() {
+			e := h.serveVersion("new", "other")
+			return func() {
+				e.kill()
+				time.Sleep(time.Minute)
+
+				back := h.startExecutor("new-other", "i2", 2, succeed(0), func(e *executor) {
+					e.define("other", "", wire.Task{Name: "mail", Signature: "old", Hash: "old"})
+				})
+				h.t.Cleanup(back.kill)
+			}
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withOldExecutor(t, func(_ *testing.T, h *harness, _ *executor) {
@@ -125,6 +152,162 @@ func TestAWaitingRunFailsWhenItsVersionIsGone(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestARunWaitsForTheUnappliedVersionOfAnAbsentExecutor(t *testing.T) {
+	withOldExecutor(t, func(t *testing.T, h *harness, _ *executor) {
+		absent := h.serveVersion("new", "default")
+		time.Sleep(5 * time.Second)
+		absent.kill()
+
+		h.do(h.newItem("new", "mail", 10*time.Second), h.newItem("wrong", "mail", 10*time.Second))
+		time.Sleep(2 * time.Minute)
+		h.wantStatuses(map[string]projection.Status{"new": projection.Queued, "wrong": projection.Failed})
+		if got := h.awaitedVersion("new"); !strings.Contains(got, "executor new-default, which takes (new); that executor has gone") {
+			t.Errorf("the run says %q", got)
+		}
+
+		h.wantReceived(h.serveVersion("new", "default"), "new")
+	})
+}
+
+func TestARemovedArgumentFailsAtOnceAfterADeploy(t *testing.T) {
+	withOldExecutor(t, func(_ *testing.T, h *harness, old *executor) {
+		h.applyVersion("new")
+		h.serveVersion("new", "default")
+		old.kill()
+
+		h.do(h.newItem("old", "mail", 10*time.Second))
+		time.Sleep(12 * time.Second)
+		h.wantStatuses(map[string]projection.Status{"old": projection.Failed})
+	})
+}
+
+// differs is the outcome of a replay that does not fit.
+func differs() wire.Outcome {
+	return wire.Outcome{Kind: wire.Failed, Final: true, Error: &wire.Error{Type: command.ErrorReplayDiffers, Message: "other steps"}}
+}
+
+// replays replaces what an executor does with its runs.
+func (e *executor) replays(run func(wire.Run) (wire.Outcome, time.Duration)) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+
+	e.run = run
+}
+
+func TestAReplayThatPrefersAnotherVersionReturnsWhenThatIsGone(t *testing.T) {
+	withOldExecutor(t, func(t *testing.T, h *harness, old *executor) {
+		old.replays(func(r wire.Run) (wire.Outcome, time.Duration) {
+			if len(r.OtherVersions) == 0 {
+				return succeed(0)(r)
+			}
+
+			o := differs()
+			o.UnfitVersions = []string{r.AppDigest}
+			return o, 20 * time.Second
+		})
+
+		other := h.serveVersion("old", "other")
+		other.define("other", "", wire.Task{Name: "mail", Hash: "new"})
+		time.Sleep(5 * time.Second)
+		h.do(h.newItem("one", "mail", 0))
+
+		time.Sleep(time.Second)
+		other.define("other", "", wire.Task{Name: "mail", Signature: "old", Hash: "old"})
+		time.Sleep(time.Minute)
+
+		if run := h.runOf("one"); run.Status != api.Completed || run.Attempt != 2 {
+			t.Errorf("the run is %s in attempt %d, want Completed in the second", run.Status, run.Attempt)
+		}
+	})
+}
+
+func TestAReplayMayAskForAnotherAttempt(t *testing.T) {
+	withOldExecutor(t, func(_ *testing.T, h *harness, old *executor) {
+		old.replays(func(r wire.Run) (wire.Outcome, time.Duration) {
+			if r.Attempt > 1 {
+				return succeed(0)(r)
+			}
+
+			o := differs()
+			o.ReplayAgain = true
+			return o, 0
+		})
+		h.applyVersion("new")
+
+		h.do(h.newItem("one", "mail", 0))
+		time.Sleep(time.Second)
+		h.wantStatuses(map[string]projection.Status{"one": projection.Completed})
+	})
+}
+
+func TestEachVersionTriesAReplayAgainAfterAnApply(t *testing.T) {
+	withOldExecutor(t, func(t *testing.T, h *harness, old *executor) {
+		old.replays(func(wire.Run) (wire.Outcome, time.Duration) { return differs(), 0 })
+		h.applyVersion("new")
+		h.do(h.newItem("one", "mail", 0))
+		time.Sleep(time.Minute)
+
+		h.applyVersion("third")
+		time.Sleep(time.Minute)
+		if claims := len(old.runs()["run_one"]); claims != 2 {
+			t.Errorf("the run had %d claims, want 2", claims)
+		}
+	})
+}
+
+func TestTheAdviceDependsOnTheAwaitedVersion(t *testing.T) {
+	for name, c := range map[string]struct {
+		announce func(h *harness, old *executor)
+		want     string
+	}{
+		"the applied one": {
+			func(h *harness, _ *executor) { h.applyVersion("new") },
+			"which takes (new); install that version for the pool, and restart or reload its executors: an apply of their present code would fail these runs",
+		},
+		"that of an executor": {
+			func(h *harness, _ *executor) { h.serveVersion("new", "other") },
+			"which takes (new); install that version for the pool, and restart or reload its executors",
+		},
+		"one with other steps": {
+			func(h *harness, old *executor) {
+				old.replays(func(wire.Run) (wire.Outcome, time.Duration) { return differs(), 0 })
+				h.applyVersion("new")
+			},
+			"waits for the applied version; install that version for the pool, and restart or reload its executors: " +
+				"an apply of their present code would fail these runs, or continue them without their patch",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withOldExecutor(t, func(t *testing.T, h *harness, old *executor) {
+				c.announce(h, old)
+				h.do(h.newItem("new", "mail", time.Second))
+				time.Sleep(time.Minute)
+
+				if got := h.awaitedVersion("new"); !strings.HasSuffix(got, c.want) {
+					t.Errorf("the run says %q", got)
+				}
+			})
+		})
+	}
+}
+
+func TestReplayDiffersMentionsTheFailureHandler(t *testing.T) {
+	withOldExecutor(t, func(t *testing.T, h *harness, old *executor) {
+		old.replays(func(wire.Run) (wire.Outcome, time.Duration) { return differs(), 0 })
+		h.createTasks("refund")
+		h.do(h.edit(eventlog.EntityFunction, `{"id":"fun_mail","on_failure":"refund"}`))
+		old.mu.Lock()
+		old.changeHeartbeat = func(b *wire.Heartbeat) { b.FailureSettings = true }
+		old.mu.Unlock()
+
+		h.do(h.newItem("one", "mail", 5*time.Second))
+		time.Sleep(time.Minute)
+		if got := h.runOf("one").Error; got == nil || got.Message != "other steps (before a rerun, check what the failure handler refund has undone)" {
+			t.Errorf("the error is %+v", got)
+		}
+	})
 }
 
 func TestARestartWaitsForTheExecutorsBeforeItFailsADeclinedRun(t *testing.T) {
@@ -277,6 +460,10 @@ func TestASnoozeEndsWhenTheExecutorsReplaceItsCode(t *testing.T) {
 		time.Sleep(time.Minute)
 
 		updated := h.serveVersion("new", "default")
+		h.wantReceived(updated, "")
+
+		h.restart(time.Second)
+		time.Sleep(time.Minute)
 		h.wantReceived(updated, "")
 
 		old.kill()

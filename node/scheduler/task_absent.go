@@ -1,0 +1,44 @@
+package scheduler
+
+import (
+	"maps"
+	"time"
+
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Before apply, only executors know a new version of a task. A pause or a restart of the last one must not fail the runs that
+// need that version.
+
+// absentVersionTime is how long runs wait for such a version. It covers the restart of a machine with a slow import.
+const absentVersionTime = 5 * time.Minute
+
+// noteAbsent remembers the tasks of an executor that has gone. e may be nil.
+func (x *executors) noteAbsent(e *executor) {
+	if e != nil && len(e.app.catalog) > 0 {
+		x.absent[e.id.name] = e
+	}
+}
+
+// forgetAbsent forgets the executors that have stayed away, and those that have returned with their tasks.
+func (x *executors) forgetAbsent(now time.Time) {
+	maps.DeleteFunc(x.absent, func(name string, e *executor) bool {
+		back := x.byName[name]
+		return now.Sub(e.seen) > absentVersionTime || back != nil && len(back.app.tasks) > 0
+	})
+}
+
+// absentWith lists the absent executors that have loaded other code for a function since its last apply.
+func (x *executors) absentWith(f *projection.Function) (absent []*executor) {
+	for _, e := range x.absent {
+		task := e.app.catalog[f.Task.Name]
+		if task == nil || !e.app.changed.After(f.VersionDate.Std()) {
+			continue
+		}
+
+		if task.Hash != f.Task.Hash || task.TypesHash != f.Task.TypesHash {
+			absent = append(absent, e)
+		}
+	}
+	return absent
+}
