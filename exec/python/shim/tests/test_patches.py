@@ -2,13 +2,19 @@
 
 import asyncio
 import itertools
+import json
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from valstorm import aio, patched, run, sleep, step
+from valstorm import aio, patched, run, sleep, step, task
 from valstorm.testing import PlayFailed, play
 from valstorm.testing._leader import Leader
+
+
+def beside_another_version():
+    spec = Leader.spec
+    return mock.patch.object(Leader, "spec", lambda leader: {**spec(leader), "app_digest": "a", "other_versions": [{}]})
 
 
 class Releases(unittest.TestCase):
@@ -59,6 +65,12 @@ class Releases(unittest.TestCase):
             ("removed while its step is retried", "p?x:a . b | x . b | p?x:a . b", "x", "x b"),
             ("removed after steps of threads", "p?x&y:a&b | x&y c . | p?x&y:a&b c .", "y", "x y c"),
             ("added a release too late", "a x . b | a p?x . b", "", "a x b"),
+            ("likewise, for a replaced step", "a x . b | a p?x:y . b", "", "a x b"),
+            ("likewise, for a removed step", "a . b | a p?:y . b", "", "a b"),
+            ("likewise, twice", "x a . b | p?x:y a q?:z . b", "", "x a b"),
+            ("likewise, beside a patch that the run has passed", "x . b | q?z p?x:y . q?z b", "", "x b"),
+            ("likewise, in the second of two places", "x a y . b | p?x a p?y:z . b", "", "x a y b"),
+            ("likewise, for steps of threads", "x&y . b | p?x&y:c&d . b", "", "x y b"),
             ("rolled back at a wait", "a p?x,y . b | a . b", "", "a x y b"),
             ("rolled back at the next step", "a p?x b . | a b . | a p?x b .", "b", "a x b"),
             ("rolled back after steps of threads", "p?x a&b c | a&b c", "c", "x a b c"),
@@ -113,9 +125,66 @@ class Releases(unittest.TestCase):
         self.assertEqual(self.deploy(execute, flaky=["new2"]), "new1 new2")
 
     def test_an_attempt_that_differs_stores_no_answer(self):
-        with mock.patch.object(Leader, "store_choices") as store, self.assertRaises(PlayFailed):
-            self.story("a . | p?x:b .")
-        store.assert_not_called()
+        with mock.patch.object(Leader, "store_choices", autospec=True, side_effect=Leader.store_choices) as store:
+            with self.assertRaisesRegex(PlayFailed, "ReplayDiffers"):
+                self.story("a . | p?x:b .")
+
+        stored = [json.loads(call.args[2]) for call in store.call_args_list]
+        self.assertEqual(stored, [{"patch p": {"trial": True}}, {"patch p": {"trial": False}}])
+        self.assertEqual(self.effects, ["a"])
+
+    def test_a_trial_runs_no_step_in_place_of_a_stored_one(self):
+        with self.assertRaisesRegex(PlayFailed, "ReplayDiffers"):
+            self.story("a . | p?x&y:b .")
+        self.assertEqual(self.effects, ["a"])
+
+    def test_code_without_the_patch_leaves_the_run_to_another_version(self):
+        for story, effects in (
+            ("p?x . p?y b | . b", ["x"]),
+            ("p?x . p?y | .", ["x"]),
+            ("p?x . p?y . | . .", ["x"]),
+            ("p?x . p?y a&b | . a&b", ["x"]),
+        ):
+            with self.subTest(story), beside_another_version():
+                with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers.*has the patch "p"'):
+                    self.story(story)
+                self.assertEqual(self.effects, effects)
+
+    def test_other_runs_stay_beside_another_version(self):
+        for story, effects in (
+            ("p?x . p?y b", "x y b"),
+            ("a . | p?x a . . | a . . b", "a b"),
+            ("p?x . b | p? x . b", "x b"),
+        ):
+            with self.subTest(story), beside_another_version():
+                self.assertEqual(self.story(story), effects)
+
+    def test_old_code_does_not_take_a_step_of_the_patch_for_its_own(self):
+        def signup(has_patch, *mails):
+            if has_patch:
+                patched("terms")
+            for mail in mails:
+                step("mail", self.effect, mail)
+            sleep(1)
+
+        with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers.*argument 1.*has the patch "terms"'):
+            self.deploy(lambda: signup(True, "terms"), lambda: signup(False, "welcome"))
+        self.assertEqual(self.deploy(lambda: signup(True, "terms"), lambda: signup(False, "terms")), "terms")
+
+    def test_a_result_of_another_type_is_left_to_another_version(self):
+        def quote() -> int:
+            return 1
+
+        with mock.patch("valstorm._tasks.definition.registered", []):
+            typed = task(quote)
+
+        def execute(_):
+            typed.call()
+
+        results = {typed.name: "high"}
+        self.assertIsInstance(play(execute, results=results).error, TypeError)
+        with beside_another_version(), self.assertRaisesRegex(PlayFailed, "ReplayDiffers.*quote: result"):
+            play(execute, results=results)
 
     def test_a_rerun_has_passed_what_precedes_its_kept_calls(self):
         def execute(_):

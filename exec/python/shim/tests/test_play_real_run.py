@@ -43,6 +43,15 @@ class RealRuns(unittest.TestCase):
             with self.assertRaisesRegex(PlayFailed, "run_1: " + message):
                 play(execute, run=record(WAITING))
 
+    def test_a_patch_that_came_a_release_too_late(self):
+        def execute(_):
+            step("new" if patched("p") else "old", self.fail)
+            sleep(1)
+
+        play(execute, run=record({"name": "new"}, WAITING))
+        with self.assertRaisesRegex(PlayFailed, "ReplayDiffers"):
+            play(execute, run=record({"name": "other"}, WAITING))
+
     def test_an_incomplete_record_is_refused(self):
         for run in ("run_1", record(has_steps=True), record(hidden=["steps"])):
             with self.assertRaises((TypeError, ValueError)):

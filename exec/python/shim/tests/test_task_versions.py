@@ -78,6 +78,30 @@ class Hashes(HashCase):
             ("TypedDict)", "TypedDict, total=False)"), ("label: str", "label: int"),
         )
 
+    def test_a_result_type_changes_the_task_and_its_callers(self):
+        source = """
+@dataclasses.dataclass
+class Quote:
+    price: int
+@valstorm.task
+def quote() -> Quote: pass
+@valstorm.task
+def by_name(): return [quote.call() for _ in "ab"]
+@valstorm.task
+def by_module(): return shop.quote.step()
+@valstorm.task
+def other(): pass
+import shop
+"""
+        found = []
+        for text in (source, source.replace("price", "total")):
+            with imported(text) as shop:
+                tasks = (shop.quote, shop.by_name, shop.by_module, shop.other)
+                found.append([task._definition.describe() for task in tasks])
+
+        changed = [[key for key in old if old[key] != new[key]] for old, new in zip(*found)]
+        self.assertEqual(changed, [["hash"], ["hash"], ["hash"], []])
+
     def test_wrappers_do_not_hide_the_code(self):
         for source in (
             "@functools.lru_cache\ndef f(): return 1",

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Callable
 
 from valstorm._replay.attempt import Attempt
-from valstorm._replay.failures import Message
+from valstorm._replay.failures import Message, final_failure
 from valstorm._replay.patches import Place
 
 DIFFERS = "ReplayDiffers"
@@ -63,11 +63,52 @@ def take(attempt: Attempt, name: str, kind: str, main: bool) -> tuple[Message | 
 
 
 def replaced_by(attempt: Attempt, name: str) -> Message | None:
-    """A stored step of an unknown patch that may have done the work of a new step. Steps of threads have no order, so
-    `take` cannot tell."""
-    if not attempt.patches.unknown(place_of(attempt).position) or _is_announced(attempt, name):
+    """A stored step of the other branch of a patch that may have done the work of a new step. Steps of threads have no
+    order, so `take` cannot tell."""
+    patches = attempt.patches
+    position = place_of(attempt).position
+    if patches.on_trial() or patches.unknown(position) and not _is_announced(attempt, name):
+        return next((step for step in _left(attempt, 0) if step["name"] in attempt.stored), None)
+    return attempt.next_stored() if patches.doubted(position) else None
+
+
+def taken_from_patch(attempt: Attempt, stored: Message, changed: str) -> str:
+    """Describes a stored step with other arguments if an unknown patch may have begun it, and else returns "". Its name
+    proves nothing: without the patch, mail#2 becomes mail."""
+    name = stored["name"]
+    position = attempt.positions.get(name)
+    unknown = attempt.patches.unknown_for_thread(name) if position is None else attempt.patches.unknown(position)
+    if not unknown:
+        return ""
+    return _difference(stored, "gives it another value for " + changed, _missing_patch(attempt, unknown[-1]))
+
+
+def decline(attempt: Attempt, reason: str) -> Message | None:
+    """The ending that leaves a run to another version of its task, or None if no such version is left."""
+    if "other_versions" not in attempt.spec:
         return None
-    return next((step for step in _left(attempt, 0) if step["name"] in attempt.stored), None)
+    return {**final_failure(DIFFERS, reason), "unfit_versions": [attempt.spec["app_digest"]]}
+
+
+def decline_unknown_patch(attempt: Attempt) -> Message | None:
+    """Code without a patch would skip its later places, so it continues a run only as the last version."""
+    unknown = attempt.patches.unknown(place_of(attempt).position)
+    return decline(attempt, _missing_patch(attempt, unknown[-1])) if unknown else None
+
+
+def try_other_answer(attempt: Attempt, ending: Message, store: Callable[[tuple[str, ...]], bool]) -> None:
+    """A run may have the steps of a patch from a release that did not call `patched` yet. So if the code differs just
+    after a false answer, the next replay tries a true one. If that differs too, the run fails without an answer."""
+    if "unfit_versions" in ending:
+        return
+
+    patches = attempt.patches
+    job = attempt.jobs.main
+    if doubted := patches.doubted(place_of(attempt).position):
+        topics = patches.note_trials(job, doubted[-1:], begin=True)
+        ending["replay_again"] = store(topics)
+    elif tried := patches.on_trial():
+        store(patches.note_trials(job, tried, begin=False))
 
 
 def left_at_return(attempt: Attempt) -> Message | None:
@@ -75,27 +116,36 @@ def left_at_return(attempt: Attempt) -> Message | None:
 
 
 def mismatch(attempt: Attempt, stored: Message, now: str) -> str:
-    advice = _advice(attempt, stored)
+    return _difference(stored, now, _advice(attempt, stored))
+
+
+def _difference(stored: Message, now: str, advice: str) -> str:
     return 'the run had %s "%s" here, and now the code %s: %s' % (stored["kind"], stored["name"], now, advice)
+
+
+def _changed(spec: Message) -> str:
+    deploy = spec.get("changes", {}).get("deploy")
+    return "the code has changed since the run began" + (" (%s)" % deploy if deploy else "")
+
+
+def _missing_patch(attempt: Attempt, name: str) -> str:
+    lost = 'the run has the patch "%s", which this code does not ask for' % name
+    remedy = "deploy code with that patch and the run's steps, and " + RERUN % attempt.spec.get("run")
+    return "%s, and %s: %s" % (_changed(attempt.spec), lost, remedy)
 
 
 def _advice(attempt: Attempt, stored: Message) -> str:
     spec = attempt.spec
-    rerun = RERUN % spec.get("run")
-    deploy = spec.get("changes", {}).get("deploy")
-    changed = "the code has changed since the run began" + (" (%s)" % deploy if deploy else "")
-
     if unknown := attempt.patches.unknown(place_of(attempt).position):
-        lost = 'the run has the patch "%s", which this code does not ask for' % unknown[-1]
-        return "%s, and %s: deploy code with that patch and the run's steps, and %s" % (changed, lost, rerun)
+        return _missing_patch(attempt, unknown[-1])
     if not spec.get("task"):
         return UNREPEATABLE + ", and put a change to the steps of a begun run under valstorm.patched"
 
-    remedy = 'put the change under if valstorm.patched("NAME"), deploy that, and ' + rerun
+    remedy = 'put the change under if valstorm.patched("NAME"), deploy that, and ' + RERUN % spec.get("run")
     if stored["kind"] in ("call", "call_each"):
         remedy = "apply a renamed task with was, or else " + remedy
-    if deploy:
-        return "%s: %s" % (changed, remedy)
+    if spec.get("changes", {}).get("deploy"):
+        return "%s: %s" % (_changed(spec), remedy)
     return "%s; or if a deploy has changed the steps since the run began, %s" % (UNREPEATABLE, remedy)
 
 

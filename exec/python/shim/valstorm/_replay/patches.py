@@ -11,6 +11,7 @@ from valstorm._replay.jobs import Job, key_of
 # A field with the key of a step has the position at which code with the patch has begun that step.
 TOPIC = "patch "
 ASKED = "asked"  # the last Place at which the code has got a new true answer
+TRIAL = "trial"  # a false answer has contradicted the journal, so the next replay tries a true one
 
 ANNOUNCED_MAX = 20  # steps after each call of patched; each costs a commit
 
@@ -32,7 +33,7 @@ class Patches:
         self._recorded = {
             topic[len(TOPIC):]: dict(fields) for topic, fields in choices.stored.items() if topic.startswith(TOPIC)
         }
-        self._declined: set[int] = set()  # the positions of false answers
+        self._declined: dict[int, list[str]] = {}  # the names with false answers, by position
         self._announcements = 0  # left
 
     def topics(self) -> list[str]:
@@ -42,7 +43,7 @@ class Patches:
         """`has_passed` says that the run has finished work to which the code has yet to come."""
         fields = self._recorded.setdefault(name, {})
         start = str(min(_positions(fields), default=place.position))
-        answer = self.answers.setdefault(name, fields.get(start, not has_passed))
+        answer = self.answers.setdefault(name, fields.get(start, not has_passed or fields.get(TRIAL, False)))
         self._note(job, name, start, answer)
 
         is_main = job.parent is None  # other jobs have no fixed position
@@ -54,7 +55,7 @@ class Patches:
         if answer:
             self._announcements = ANNOUNCED_MAX
         else:
-            self._declined.add(place.position)
+            self._declined.setdefault(place.position, []).append(name)
         return answer
 
     def unknown(self, position: int) -> list[str]:
@@ -65,6 +66,24 @@ class Patches:
         """Whether the stored steps at a position may belong to a patch that this code does not take. After a false
         answer, they may be those of a release that had the change without the call."""
         return position in self._declined or bool(self.unknown(position))
+
+    def doubted(self, position: int) -> list[str]:
+        """The patches with a false answer at a position on which no step depends yet."""
+        return list(filter(self._is_open, self._declined.get(position, ())))
+
+    def on_trial(self) -> list[str]:
+        return [name for name in self.answers if self._recorded[name].get(TRIAL) and self._is_open(name)]
+
+    def note_trials(self, job: Job, names: list[str], begin: bool) -> tuple[str, ...]:
+        """Begins or ends trials, and drops the answers of this attempt. Returns the topics to store."""
+        for name in names:
+            self._choices.replace(job, TOPIC + name, {TRIAL: begin})
+        return tuple(TOPIC + name for name in names)
+
+    def unknown_for_thread(self, step: str) -> list[str]:
+        """Like `unknown`, for a stored step that has no position."""
+        key = key_of("step", step)
+        return [name for name, fields in self._recorded.items() if name not in self.answers and key in fields]
 
     def is_announced(self, step: str, since: int, position: int) -> bool:
         """Whether the patched code has begun this step too. The patch has then not replaced it."""
@@ -89,6 +108,9 @@ class Patches:
                 self._note(job, name, str(place.position), True)
             if self._announcements >= 0:
                 self._note_if_spare(job, name, key, place.position)
+
+    def _is_open(self, name: str) -> bool:
+        return not _positions(self._choices.journaled.get(TOPIC + name, {}))
 
     def _applies(self, name: str, position: int) -> bool:
         fields = self._recorded[name]

@@ -17,7 +17,7 @@ from valstorm._replay.jobs import Job
 from valstorm._replay.loops import Loops
 from valstorm._replay.matching import DIFFERS, mismatch
 from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
-from valstorm._replay.work import Work
+from valstorm._replay.work import Work, is_cancellation, other_tasks
 from valstorm._stop import Canceled, exits_well
 
 STEPS_MAX = 1000  # the node has the same limits
@@ -127,7 +127,7 @@ class Steps:
             await pause.suspend(self._turn(work, pause))
             return work.stored
         except Leave:
-            await _other_tasks(attempt)
+            await other_tasks(attempt)
             self._leave(attempt)
 
     async def before_wait(self) -> None:
@@ -144,10 +144,10 @@ class Steps:
         if stored:
             await pause.suspend(attempt.order.turn(attempt.turns[stored["name"]], pause))
 
-        await _other_tasks(attempt)
+        await other_tasks(attempt)
         while not stored and any(other.loop is pause.loop for other in attempt.order.waiting.copy().values()):
             await pause.suspend(seconds for seconds in [SLOW_POLL])  # after its turn, a task may begin a step
-            await _other_tasks(attempt)
+            await other_tasks(attempt)
 
     def wait(self, name: str, wait: Message) -> Message:
         """Returns the step as it is stored. If it is not stored yet, it ends the attempt."""
@@ -183,6 +183,14 @@ class Steps:
             attempt.ending = attempt.ending or final_failure(DIFFERS, reason)
         self._leave(attempt)
 
+    def decline(self, reason: str) -> None:
+        """Leaves the run to another version of its task. Returns if none is left, or if no replay comes here."""
+        attempt = self.replayed_attempt()
+        if attempt and (ending := matching.decline(attempt, reason)):
+            with self.lock:
+                attempt.ending = attempt.ending or ending
+            self._leave(attempt)
+
     def end(self, returned: bool, outcome: Message) -> Message | None:
         """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception. It may amend
         `outcome`, which Worker.failure has made of that exception."""
@@ -204,6 +212,8 @@ class Steps:
                 attempt.note_exception(self.worker.errors[-1], outcome)
             if attempt.ending is None and returned and (left := matching.left_at_return(attempt)):
                 attempt.ending = final_failure(DIFFERS, mismatch(attempt, left, "returns"))
+            if attempt.ending is None and returned:
+                attempt.ending = matching.decline_unknown_patch(attempt)
 
             self._conclude(attempt)
             self.attempt = None
@@ -263,6 +273,9 @@ class Steps:
         if not stored:
             work.fields["fingerprint"] = fingerprint
         elif changed := inputs.changed(given, fingerprint, stored.get("fingerprint", 0)):
+            with self.lock:
+                if difference := matching.taken_from_patch(attempt, stored, changed):
+                    self._fail(attempt, DIFFERS, difference)
             attempt.warn(CHANGED % (kind, name, changed))
         return work
 
@@ -316,7 +329,7 @@ class Steps:
                 raise error
             return False  # an outer step waits for this one, and fails in its place
 
-        is_canceled = work.ended and attempt.failures.can_store and _is_cancellation(error)
+        is_canceled = work.ended and attempt.failures.can_store and is_cancellation(error)
         failure = {"error": CANCELED} if is_canceled else self.worker.failure(error, final=done)
         if attempt.order.parallel and not self.worker.stop or is_canceled:  # the attempt may yet time out
             self.worker.question(begin={**work.fields, "error": failure["error"]})
@@ -371,6 +384,8 @@ class Steps:
         with self.lock:
             if other := matching.replaced_by(attempt, work.name):
                 self._fail(attempt, DIFFERS, mismatch(attempt, other, 'comes to "%s"' % work.name))
+            if ending := matching.decline_unknown_patch(attempt):
+                self._end(attempt, ending)
 
             attempt.patches.note_new_step(work.name, work.jobs[0], attempt.end_of_journal())
             for step in attempt.failures.take_canceled(work.jobs[0]):
@@ -413,7 +428,7 @@ class Steps:
         if attempt and not attempt.outer():
             job = attempt.jobs.current()
             job.is_over = True
-            await _other_tasks(attempt)
+            await other_tasks(attempt)
 
     def idle(self, work: Work) -> None:
         with self.lock:
@@ -435,8 +450,12 @@ class Steps:
         if attempt.warnings:
             attempt.unmute()
 
-        differs = (attempt.ending or {}).get("error", {}).get("type") == DIFFERS  # other code may continue the run
-        if differs or self.worker.stop:  # after a stop, the runtime stores nothing more
+        if self.worker.stop:  # the runtime stores nothing more
+            return
+
+        ending = attempt.ending or {}
+        if ending.get("error", {}).get("type") == DIFFERS:  # other code may continue the run, so no answer is stored
+            matching.try_other_answer(attempt, ending, partial(self._store_choices, attempt, attempt.jobs.main))
             return
 
         for step in attempt.failures.take_canceled(None):
@@ -479,15 +498,3 @@ def flush() -> None:
             stream.flush()
         except Exception:  # the code has closed or replaced it
             pass
-
-
-async def _other_tasks(attempt: Attempt) -> None:
-    """Returns when no task of this thread has a step in progress."""
-    thread = threading.get_ident()
-    while ends := [work.ended for work in attempt.working.copy() if work.ended and work.thread == thread]:
-        await ends[0].wait()
-
-
-def _is_cancellation(error: BaseException | None) -> bool:
-    """False if the step has only awaited something that was canceled. Before Python 3.11, a task cannot tell."""
-    return isinstance(error, asyncio.CancelledError) and getattr(asyncio.current_task(), "cancelling", lambda: 1)() > 0

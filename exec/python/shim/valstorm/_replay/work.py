@@ -61,3 +61,15 @@ class Work:
         finally:
             self.attempt.order.in_step.discard(threading.current_thread())
             self.steps.idle(self)
+
+
+async def other_tasks(attempt: Attempt) -> None:
+    """Returns when no task of this thread has a step in progress."""
+    thread = threading.get_ident()
+    while ends := [work.ended for work in attempt.working.copy() if work.ended and work.thread == thread]:
+        await ends[0].wait()
+
+
+def is_cancellation(error: BaseException | None) -> bool:
+    """False if the step has only awaited something that was canceled. Before Python 3.11, a task cannot tell."""
+    return isinstance(error, asyncio.CancelledError) and getattr(asyncio.current_task(), "cancelling", lambda: 1)() > 0

@@ -17,6 +17,8 @@ from valstorm._attempt import mark_final
 from valstorm._schedule import NAME_MAX
 from valstorm._tasks.contract import Contract, InvalidResult
 from valstorm._tasks.describe import describe_task, describe_types
+from valstorm._tasks.shape import result_hash_of
+from valstorm._tasks.source import digest, named_in
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record, Request
 
@@ -76,7 +78,20 @@ class Definition:
         description = describe_task(self.name, self.function, settings)
         if "description" in settings:
             del description["description"]  # that of the docstring
+        if results := self._result_hashes():  # not in types_hash, whose change lets wrong arguments wait
+            description["hash"] = digest(" ".join([description["hash"], *results]))
         return {**description, "rate": self._rate or "", **describe_types(self.function)}
+
+    def _result_hashes(self) -> list[str]:
+        """Covers the results of this task and of those that it names, since its runs decode what these have stored."""
+        named = (inspect.getattr_static(value, "_definition", None) for value in named_in(self.function))
+        definitions = {self, *(other for other in named if type(other) is Definition)}
+        return sorted(filter(None, (definition._result_hash for definition in definitions)))
+
+    @cached_property
+    def _result_hash(self) -> str:
+        self.contract  # it explains a wrong annotation
+        return result_hash_of(self.function)
 
     def triggers(self) -> list[Record]:
         """Of several schedules, each is named after its expression, so that removing one changes no other."""

@@ -1,4 +1,4 @@
-"""The hash of the data that a typed task accepts. It has no default values, and misses the code of validators."""
+"""Hashes of the data that a typed task accepts and returns. They have no default values, and miss validators."""
 
 from __future__ import annotations
 
@@ -47,7 +47,20 @@ def types_hash_of(function: Callable[..., Any]) -> str:
 
         key = {"VAR_POSITIONAL": "*" + name, "VAR_KEYWORD": "**"}.get(parameter.kind.name, name)
         fields[key] = (annotation, str(parameter.default is parameter.empty))
+    return _hash_of(fields)
 
+
+def result_hash_of(function: Callable[..., Any]) -> str:
+    """Returns "" for a function without a result type."""
+    annotation = inspect.signature(function).return_annotation
+    if annotation is inspect.Signature.empty:
+        return ""
+
+    annotations = Annotations(getattr(inspect.unwrap(function), "__globals__", {}), omits_unset=False)
+    return _hash_of({"": (annotations.resolve(annotation), "")})
+
+
+def _hash_of(fields: _Fields) -> str:
     shapes = _Shapes()
     lines = [shapes.of_fields(fields)]
     for record in shapes.records:  # it grows meanwhile

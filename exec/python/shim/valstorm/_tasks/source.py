@@ -10,7 +10,7 @@ import warnings
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
-from types import FunctionType
+from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 _HASH_LENGTH = 12
@@ -23,6 +23,26 @@ _files: dict[str, tuple[list[str], dict[int, str]]] = {}
 def hash_of(task: object, signature: str) -> str:
     """If the source is not installed, only the signature counts."""
     return digest("\n".join([signature, *map(_hash_of_source, _functions_of(task))]))
+
+
+def named_in(task: object) -> list[object]:
+    """Returns the globals that the source of a task names, also through modules as in billing.quote."""
+    found: list[object] = []
+    for function in _functions_of(task):
+        codes = [function.__code__]
+        for code in codes:  # it grows meanwhile
+            codes += [inner for inner in code.co_consts if isinstance(inner, CodeType)]
+        names = {name for code in codes for name in code.co_names}
+
+        modules: list[object] = []
+        namespaces = [function.__globals__]
+        for namespace in namespaces:  # likewise
+            for value in [namespace[name] for name in names if name in namespace]:
+                found.append(value)
+                if type(value) is ModuleType and value not in modules:  # isinstance would evaluate a lazy object
+                    modules.append(value)
+                    namespaces.append(vars(value))
+    return found
 
 
 def digest(text: str) -> str:

@@ -11,7 +11,7 @@ from functools import update_wrapper
 from types import GenericAlias
 from typing import TYPE_CHECKING, Any, Callable, Generic, Literal, Protocol, TypeVar, cast, overload
 
-from valstorm import _steps, aio
+from valstorm import _host, _steps, aio
 from valstorm._schedule import scheduler
 from valstorm._tasks.clients import AnyClient
 from valstorm._tasks.definition import Definition, Schedule, registered, with_durations
@@ -163,7 +163,11 @@ class Task(Generic[P, R, T]):
         return self._options
 
     def _typed(self, result: Any) -> T:
-        return cast(T, self._definition.contract.decode_result(result))
+        try:
+            return cast(T, self._definition.contract.decode_result(result))
+        except TypeError as error:
+            _host.current.steps.decline(str(error))  # another version may have the type of this result
+            raise
 
     @contextmanager
     def _typing_partial_results(self) -> Iterator[None]:

@@ -94,7 +94,7 @@ class _Worker(Worker):
             return leader.played
 
         completion.install()
-        error = self._attempt().get("error")
+        error = self._replay().get("error")
         if self.fatal:
             raise self.fatal
 
