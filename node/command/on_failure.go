@@ -46,6 +46,23 @@ func failureHandler(state *projection.State, job *projection.Job, f *projection.
 	return state.FunctionByRef(f.OnFailure.ID, true)
 }
 
+// withHandlerAdvice adds a caution to ReplayDiffers, whose remedy keeps steps that the failure handler may undo.
+func withHandlerAdvice(state *projection.State, job *projection.Job, failure eventlog.Error) eventlog.Error {
+	if failure.Type != ErrorReplayDiffers {
+		return failure
+	}
+
+	f := state.FunctionOf(job)
+	if f == nil {
+		return failure
+	}
+
+	if handler := failureHandler(state, job, f); handler != nil {
+		failure.Message += " (before a rerun, check what the failure handler " + handler.Name + " has undone)"
+	}
+	return failure
+}
+
 // MayRedeliver says whether a crash of the open attempt may get a retry beyond max_attempts. Usually the abort report sends a
 // crashed task again, as a new item. But a failure handler would have run by then, and a handler itself has no abort report.
 func MayRedeliver(state *projection.State, job *projection.Job) bool {
@@ -84,12 +101,12 @@ func handlerItemID(job *projection.Job, failed eventlog.Time) string {
 	return derivedID(eventlog.PrefixItem, failed, "failure", job.ID)
 }
 
-// HandlerJob returns the item that handles the failure of a job, or nil.
-func HandlerJob(state *projection.State, job *projection.Job) *projection.Job {
+// HandlerJob returns the item that handles the failure of a job, or nil. get finds a job by its id.
+func HandlerJob(get func(id string) *projection.Job, job *projection.Job) *projection.Job {
 	if job.Status != projection.Failed {
 		return nil
 	}
-	return state.Job(handlerItemID(job, job.Live.Modified))
+	return get(handlerItemID(job, job.Live.Modified))
 }
 
 // doubtOfWork says why a job that fails now, or another run of its work, may have done that work; else "".

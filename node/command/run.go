@@ -263,7 +263,7 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 		if c.Snooze != NoSnooze && !noRetry && job.Live.Run.Snoozes < api.SnoozesMax {
 			return c.snoozed(job, state)
 		}
-		return c.failure(job, state, noRetry || c.Final, c.Error)
+		return c.failure(job, state, noRetry || c.Final, withHandlerAdvice(state, job, c.Error))
 	case EndedCanceled:
 		return &eventlog.Canceled{RunAttempt: head, Ended: ended, Reason: c.CancelReason}
 	case EndedHandedBack:

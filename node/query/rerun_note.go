@@ -19,11 +19,14 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 	}
 
 	var row work.Row
-	var doubts, signals []api.Doubt
+	var doubts, notes []api.Doubt
 	err := rd.scheduler.Look(func(st *projection.State) {
 		row = samework.In(st).Work(of)
 		doubts = samework.In(st).Doubts(row, kept)
-		signals = lostSignals(row, samework.In(st).Get)
+		notes = lostSignals(row, samework.In(st).Get)
+		if kept != nil {
+			notes = append(notes, handledFailures(row, st.Run, st.Job)...)
+		}
 	})
 
 	if trigger, _ := work.DueTime(row.ID); trigger != "" { // only its ledger is worth the wait for a snapshot
@@ -35,8 +38,8 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 	}
 
 	warnings = rerunWarnings(row, doubts)
-	for _, lost := range signals {
-		warnings = append(warnings, lost.Run+" "+lost.Reason)
+	for _, note := range notes {
+		warnings = append(warnings, note.Run+" "+note.Reason)
 	}
 	return warnings, err
 }

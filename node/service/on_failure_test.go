@@ -1,6 +1,7 @@
 package service
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -83,6 +84,30 @@ func TestWhoSeesTheLinksOfAFailureHandler(t *testing.T) {
 		} {
 			if got := get(c.user, c.fields, c.run); strings.Contains(got, c.text) != c.want {
 				t.Errorf("%+v: got %s", c, got)
+			}
+		}
+	})
+}
+
+func TestARerunWithKeptStepsWarnsOfTheFailureHandler(t *testing.T) {
+	withPayroll(t, func(p *payroll) {
+		p.must("a", "function.update", "", `{"id":"pay","on_failure":"shop.mail"}`)
+		failed := &byHand{testCluster: p.testCluster, id: p.must("a", "function.run", "", `{"id":"pay"}`)}
+		failed.claim()
+		failed.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "E"}})
+
+		ask := p.token("shop", `"only":["run.get","run.retry","run.retry_many"]`)
+		for _, c := range []struct {
+			verb, fields string
+			want         bool
+		}{
+			{"run.retry_many", `{"ids":["%s"],"dry_run":true}`, false},
+			{"run.retry_many", `{"ids":["%s"],"dry_run":true,"keep_steps":true}`, true},
+			{"run.retry", `{"id":"%s","keep_steps":true}`, true},
+		} {
+			got, err := ask(c.verb, "", fmt.Sprintf(c.fields, failed.id))
+			if err != nil || strings.Contains(got, "has started its failure handler") != c.want {
+				p.t.Errorf("%+v: got %s, %v", c, got, err)
 			}
 		}
 	})
