@@ -12,6 +12,7 @@ func identifying(key string) bool {
 	case "node", "executor", "addr", "step", "verb", "function", "rule", "hook", "fingerprint",
 		"printed", // by a background thread of a function
 		"reload",  // its number: the log is the only answer to a SIGHUP
+		"import",  // its number: the log is the only record of each release that an application has loaded
 		"do":      // advice: an operator must not act on an outdated one
 		return true
 	}

@@ -35,7 +35,9 @@ func (p *Process) startApp(ctx context.Context) (_ exec.Runtime, offer string, _
 	if err := app.Start(ctx); err != nil {
 		return nil, "", err
 	}
+	if err := app.ReloadWith(ctx, p.cfg.Executor.Variables); err != nil {
+		return nil, "", err
+	}
 
-	p.cfg.Executor.Variables.OnCheckedReload(app.Reload)
 	return app, fmt.Sprintf("app=%s pool=%s slots=%d", p.cfg.App.Module, strings.Join(app.Tasks().Pools, ","), app.Slots()), nil
 }

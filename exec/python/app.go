@@ -3,6 +3,7 @@ package python
 import (
 	"cmp"
 	"context"
+	"os"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -19,6 +20,9 @@ const (
 	appRetryMax = 30 * time.Second
 )
 
+// trialPatience is how long the worker that a reload tries may take to start, before it counts as waiting for a lock.
+const trialPatience = 3 * time.Second
+
 // App is the runtime of an installed application. It runs only the application's tasks, without a sandbox.
 type App struct {
 	cfg      Config
@@ -33,6 +37,7 @@ type App struct {
 	life     *lifecycle.Life // has a goroutine for each generation
 	changed  chan struct{}
 	paused   atomic.Bool // a worker has failed to start, and none has been ready since
+	imports  atomic.Int64
 
 	loading sync.Mutex // one import at a time
 }
@@ -52,8 +57,8 @@ func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, sl
 		return nil, &SettingError{err}
 	}
 
-	releases := newReleases(app.Dir, python)
-	rel, err := releases.current()
+	releases := newReleases(app.Dir, os.Getenv("PWD"), python)
+	rel, err := releases.resolve()
 	if err != nil {
 		return nil, err
 	}
@@ -122,9 +127,9 @@ func (a *App) Reload(env, secrets map[string]string) error {
 		return err
 	}
 
-	err = g.tryWorker(a.life.Context(), a.cfg)
-	if err != nil && a.workers.endIdle() { // one may have had a port or a lock that the lifespan needs
-		err = g.tryWorker(a.life.Context(), a.cfg)
+	endedIdle, err := a.tryWorker(g)
+	if err != nil && endedIdle {
+		_, err = a.tryWorker(g)
 	}
 	if err != nil {
 		g.close()
@@ -133,6 +138,43 @@ func (a *App) Reload(env, secrets map[string]string) error {
 
 	a.switchTo(g)
 	return nil
+}
+
+// tryWorker ends the idle workers if the new one is slow or fails. They may have a port or a lock that its lifespan needs.
+func (a *App) tryWorker(g *generation) (endedIdle bool, _ error) {
+	outcome := make(chan error, 1)
+	go func() { outcome <- g.tryWorker(a.life.Context(), a.cfg) }()
+
+	for {
+		select {
+		case err := <-outcome:
+			if err == nil {
+				return endedIdle, nil
+			}
+			hadAny := a.workers.endIdle()
+			return endedIdle || hadAny, err
+		case <-time.After(trialPatience):
+			hadAny := a.workers.endIdle()
+			endedIdle = endedIdle || hadAny
+		}
+	}
+}
+
+// ReloadWith lets each reload of the variables reload the application. Call it after Start, before the executor joins.
+//
+// It reloads at once if a link has moved since the first import, because the reload of that deploy has missed this executor.
+// A failure counts like that of any reload. If ctx ends meanwhile, the application stops.
+func (a *App) ReloadWith(ctx context.Context, variables *exec.Variables) error {
+	stop := context.AfterFunc(ctx, func() { a.life.End(context.Cause(ctx)) })
+	defer stop()
+
+	variables.OnCheckedReload(a.Reload)
+	for a.releases.hasLeft(a.workers.generation().release) {
+		if err := variables.Reload(); err != nil {
+			break
+		}
+	}
+	return context.Cause(ctx)
 }
 
 // load imports and starts a further generation.
@@ -158,7 +200,9 @@ func (a *App) switchTo(g *generation) {
 }
 
 func (a *App) adopt(g *generation) {
-	g.logLoaded(a.cfg.Logger)
+	number := a.imports.Add(1)
+	g.logLoaded(a.cfg.Logger, number)
+
 	a.life.Go(func(ctx context.Context) { a.supervise(ctx, g) })
 	a.announce()
 }

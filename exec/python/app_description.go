@@ -60,10 +60,10 @@ func (d *appDescription) unserved(served []string) (pools []string) {
 }
 
 // logLoaded tells the operator what the executor runs, and what it leaves out.
-func (g *generation) logLoaded(log *slog.Logger) {
+func (g *generation) logLoaded(log *slog.Logger, number int64) {
 	description := g.parent.hello.App
 	log.Info("the application is loaded, and runs without a sandbox",
-		"tasks", len(g.offer.Tasks), "pools", strings.Join(g.offer.Pools, ","), "python", g.parent.hello.Python, "directory", g.release.dir)
+		"tasks", len(g.offer.Tasks), "pools", strings.Join(g.offer.Pools, ","), "python", g.parent.hello.Python, "directory", g.release.dir, "import", number)
 
 	for _, warning := range description.Warnings {
 		log.Warn("Belfry does not support a setting of the application", "do", g.mask.text(warning))

@@ -15,7 +15,7 @@ type releases struct {
 	python string // may lead through links, like dir
 
 	followed []link // the links in dir, the deepest first
-	bypassed []link // if dir has none: links that led to it at the start
+	bypassed []link // if dir has none: links that led to it at the start, or when the shell entered it
 }
 
 // link is a symbolic link, with the real path to which it led when it was read.
@@ -28,7 +28,7 @@ type release struct {
 	moves  []link // from a followed link, and from its first target, to its target for this release
 }
 
-func newReleases(dir, python string) *releases {
+func newReleases(dir, pwd, python string) *releases {
 	r := &releases{dir: dir, python: python}
 	if !filepath.IsAbs(dir) {
 		return r
@@ -36,17 +36,27 @@ func newReleases(dir, python string) *releases {
 
 	r.followed = linksAmong(slices.Collect(upwards(dir)))
 	if len(r.followed) == 0 {
-		r.bypassed = linksTo(dir, python)
+		r.bypassed = append(linksTo(dir, python), linksThatLeft(dir, pwd)...)
 	}
 	return r
 }
 
-// current returns the release to which the links lead now.
-func (r *releases) current() (rel release, err error) {
+// current returns the release that a reload imports.
+func (r *releases) current() (release, error) {
 	if err := r.checkBypassed(); err != nil {
-		return rel, err
+		return release{}, err
 	}
+	return r.resolve()
+}
 
+// hasLeft says that a link has moved away from a release.
+func (r *releases) hasLeft(rel release) bool {
+	now, err := r.current()
+	return err != nil || now.dir != rel.dir
+}
+
+// resolve returns the release to which the followed links lead now.
+func (r *releases) resolve() (rel release, err error) {
 	if r.dir != "" {
 		rel.dir, err = filepath.EvalSymlinks(r.dir)
 		if err != nil {
@@ -75,7 +85,7 @@ func (r *releases) checkBypassed() error {
 		}
 
 		dir := first.path + strings.TrimPrefix(r.dir, first.target)
-		return fmt.Errorf("the link %s has moved, but Belfry knows its directory only as %s: restart it in %s, under systemd with Environment=PWD=%[3]s",
+		return fmt.Errorf("the link %s has moved, but Belfry knows its directory only as %s: restart it after cd %s, under systemd with Environment=PWD=%[3]s",
 			first.path, r.dir, dir)
 	}
 	return nil
@@ -133,6 +143,31 @@ func linksTo(dir, python string) []link {
 	}
 
 	return slices.DeleteFunc(linksAmong(paths), func(l link) bool { return !isAtOrBelow(dir, l.target) })
+}
+
+// linksThatLeft finds the links in pwd that have moved from dir to a release beside it, since the shell's cd. Any other pwd
+// says nothing about dir, because a supervisor may pass on its own.
+func linksThatLeft(dir, pwd string) (links []link) {
+	if !filepath.IsAbs(pwd) {
+		return nil
+	}
+
+	for _, l := range linksAmong(slices.Collect(upwards(pwd))) {
+		former, fits := strings.CutSuffix(dir, strings.TrimPrefix(filepath.Clean(pwd), l.path))
+		if fits && differInOneName(former, l.target) {
+			links = append(links, link{l.path, former})
+		}
+	}
+	return links
+}
+
+// differInOneName is true for releases/1 and releases/2, and for blue/app and green/app.
+func differInOneName(a, b string) bool {
+	for a != b && filepath.Base(a) == filepath.Base(b) {
+		a = filepath.Dir(a)
+		b = filepath.Dir(b)
+	}
+	return a != b && filepath.Dir(a) == filepath.Dir(b)
 }
 
 func linksAmong(paths []string) (links []link) {

@@ -3,13 +3,16 @@ package python_test
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
-	"os/exec"
+	osexec "os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/belfryhq/belfry/exec"
+	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -29,7 +32,7 @@ func (a *testApp) deploy(version string) {
 	a.t.Helper()
 	dir := filepath.Join(a.dir, "releases", version)
 	current := filepath.Join(a.dir, "current")
-	if output, err := exec.Command("python3", "-m", "venv", "--without-pip", dir+"/.venv").CombinedOutput(); err != nil {
+	if output, err := osexec.Command("python3", "-m", "venv", "--without-pip", dir+"/.venv").CombinedOutput(); err != nil {
 		a.t.Fatal(err, string(output))
 	}
 
@@ -59,6 +62,7 @@ func startRelease(t *testing.T, workIn, pythonIn string) *testApp {
 	a := newTestApp(t)
 	a.deploy("1")
 
+	a.cfg.Logger = slog.New(logging.Fold(a.cfg.Logger.Handler()))
 	a.cfg.Python = filepath.Join(a.dir, pythonIn, ".venv/bin/python")
 	a.cfg.Env["PYTHONPATH"] += ":" + filepath.Join(a.dir, pythonIn, "lib")
 	a.start(python.AppConfig{Module: "worker", Dir: filepath.Join(a.dir, workIn, "src")}, 1)
@@ -77,6 +81,40 @@ func TestAReloadFollowsAMovedLink(t *testing.T) {
 			t.Fatal(err)
 		}
 		a.check("versions() == '22222'", "os.environ['PWD'] == os.getcwd()")
+		wantAll(t, a.read("log"), "releases/1/src", "releases/2/src")
+	}
+}
+
+func TestALinkThatMovesDuringTheStartIsFollowed(t *testing.T) {
+	t.Parallel()
+	a := startRelease(t, "current", "current")
+	a.deploy("2")
+
+	reread := func() (env, secrets map[string]string, err error) {
+		return a.cfg.Env, map[string]string{"NEW": "value"}, nil
+	}
+	if err := a.ReloadWith(t.Context(), exec.NewVariables(a.cfg.Env, nil, reread, a.cfg.Logger)); err != nil {
+		t.Fatal(err)
+	}
+
+	a.check("versions() == '22222'", "'NEW' in os.environ")
+}
+
+func TestAReloadFailsIfTheLinkOfTheShellHadMovedBeforeTheStart(t *testing.T) {
+	a := newTestApp(t)
+	a.deploy("1")
+	a.deploy("2")
+
+	for dir, want := range map[string]string{"releases/1/src": "cd " + a.dir + "/current/src", "src": "<nil>"} {
+		if err := os.MkdirAll(filepath.Join(a.dir, dir), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		a.write(dir+"/worker.py", appSource)
+
+		t.Setenv("PWD", a.dir+"/current/src") // a supervisor passes it on, whichever directory it enters
+		a.start(python.AppConfig{Module: "worker", Dir: filepath.Join(a.dir, dir)}, 1)
+
+		wantAll(t, fmt.Sprint(a.Reload(a.cfg.Env, nil)), want)
 	}
 }
 

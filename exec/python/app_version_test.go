@@ -20,17 +20,18 @@ func TestAReloadHandsBackTheRunsThatWereClaimedForOtherCode(t *testing.T) {
 
 func TestAReloadTakesTheLockOfAnIdleWorker(t *testing.T) {
 	t.Parallel()
-	const locking = `
+	for _, mode := range []string{"fcntl.LOCK_EX | fcntl.LOCK_NB", "fcntl.LOCK_EX"} {
+		locking := `
 import fcntl
 def on(event):
     if event == "start_worker":
-        fcntl.flock(os.open("lock", os.O_CREAT), fcntl.LOCK_EX | fcntl.LOCK_NB)
-`
-	a := startApp(t, 1, locking)
-	a.check("True")
+        fcntl.flock(os.open("lock", os.O_CREAT), ` + mode + ")\n"
+		a := startApp(t, 1, locking)
+		a.check("True")
 
-	if err := a.reload(locking + "IS_NEW = True"); err != nil {
-		t.Fatal(err)
+		if err := a.reload(locking + "IS_NEW = True"); err != nil {
+			t.Fatal(err)
+		}
+		a.check("IS_NEW")
 	}
-	a.check("IS_NEW")
 }

@@ -8,6 +8,7 @@ func exportReasons() map[string]string {
 	return map[string]string{
 		"exec/wire.FileResult.SizeMax":              "the leader sends it to executors as JSON",
 		"exec/wire.Heartbeat.ReloadFailed":          "executors send it to the nodes as JSON",
+		"exec/python.App.ReloadWith":                "nodes and standalone executors start an application in the same way",
 		"exec/wire.MaskedFields":                    "executors and expressions give the same warning",
 		"exec/wire.MaskedFields.Add":                "executors and expressions give the same warning",
 		"exec/wire.MaskedFields.Warning":            "executors and expressions give the same warning",
