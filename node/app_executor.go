@@ -75,6 +75,8 @@ func (n *Node) startApp(ctx context.Context) (err error) {
 
 	defer func() {
 		if err != nil && ctx.Err() == nil { // the caller reports it only after the grace
+			n.appFailed.Store(true)
+
 			cause, _, _ := strings.Cut(err.Error(), "\n")
 			n.cfg.Logger.Error("the application has not started, so this node stops after its runs in progress", "error", cause)
 		}
@@ -87,7 +89,9 @@ func (n *Node) startApp(ctx context.Context) (err error) {
 	if err := n.app.Start(ctx); err != nil {
 		return err
 	}
-	n.appVariables.OnCheckedReload(n.app.Reload)
+	if err := n.app.ReloadWith(ctx, n.appVariables); err != nil {
+		return err
+	}
 
 	cfg := n.executorConfig()
 	cfg.Name = appexec.Name(cfg.Name)
@@ -100,6 +104,9 @@ func (n *Node) startApp(ctx context.Context) (err error) {
 	return nil
 }
 
+// loadsApp is true until the executor of the application has joined, or cannot any more.
+func (n *Node) loadsApp() bool { return n.appLoading.Load() && !n.appFailed.Load() }
+
 // checkAppLoaded fails until the node runs the tasks of its application.
 func (n *Node) checkAppLoaded() error {
 	if n.appLoading.Load() {
@@ -110,6 +117,12 @@ func (n *Node) checkAppLoaded() error {
 
 // addAppStatus reports a problem rather than a note, because scripts wait for a start with cluster status --check.
 func (n *Node) addAppStatus(st *api.ClusterStatus) {
+	if n.appFailed.Load() {
+		problem.AddWorst(st, problem.NotReady, fmt.Sprintf("the application %s has not started, so node %s stops after its runs in progress: "+
+			"fix the error in its log, and start it again", n.cfg.App.Module, n.cfg.name()))
+		return
+	}
+
 	if err := n.checkAppLoaded(); err != nil && n.phase.Err() == nil {
 		problem.Add(st, problem.NotReady, err.Error()+": it accepts tasks, and runs them when it is ready")
 	}

@@ -127,3 +127,22 @@ func TestANodeRunsAnApplicationBesideStoredCode(t *testing.T) {
 		t.Errorf("got %q, want %q", journal(), want)
 	}
 }
+
+func TestTheStatusNamesAFailedImport(t *testing.T) {
+	cfg := quietConfig(t)
+	cfg.NoExec = false
+	cfg.App = python.AppConfig{Module: "missing", Dir: t.TempDir()}
+
+	n, err := New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Stop(context.Background()) })
+
+	err = n.Start(wait.Context(t))
+	n.phase.Stop() // as while its runs of stored code finish
+
+	if problems := strings.Join(n.Status(wait.Context(t)).Problems, "; "); !strings.Contains(problems, "application missing has not started") {
+		t.Errorf("after %v, the problems are %q", err, problems)
+	}
+}

@@ -90,6 +90,7 @@ type Node struct {
 	app          *python.App     // nil without Config.App
 	appVariables *exec.Variables // of its own, so that a reload of all executors imports it once
 	appLoading   atomic.Bool     // from New until the executor of Config.App has joined
+	appFailed    atomic.Bool     // its import or its start has failed, so the node stops
 
 	foundersStream string // the id of the event stream that a deprecated Founder brings
 

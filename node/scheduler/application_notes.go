@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -16,6 +17,8 @@ const (
 	applyTime = 15 * time.Second
 	// applicationNotesMax keeps the status of a large fleet readable.
 	applicationNotesMax = 10
+	// noteExecutorsMax does the same for the executors that one note names.
+	noteExecutorsMax = 10
 )
 
 // checkApplications logs what ApplicationNotes says, once for each list of tasks that an executor sends.
@@ -45,7 +48,7 @@ func (d *dispatcher) checkApplications(now time.Time) {
 
 // ApplicationNotes tell the operator what keeps tasks from running as intended.
 func (l Live) ApplicationNotes() []string {
-	notes := slices.Concat(l.workerNotes(), l.taskNotes(), l.outboxNotes())
+	notes := slices.Concat(l.workerNotes(), l.taskNotes(), l.versionNotes(), l.outboxNotes())
 	slices.Sort(notes)
 
 	notes = slices.Compact(notes)
@@ -81,6 +84,51 @@ func (l Live) taskNotes() (notes []string) {
 		}
 	}
 	return notes
+}
+
+// versionNotes name the executors whose code is not the applied one. That is normal during a deploy, but it lasts if an
+// executor has missed the reload.
+func (l Live) versionNotes() []string {
+	var names []string
+	var example string
+	for _, e := range l.applicationExecutors() {
+		if task := l.differingTask(e); task != "" {
+			names = append(names, e.id.name)
+			example = cmp.Or(example, task)
+		}
+	}
+
+	var executors string
+	switch more := len(names) - noteExecutorsMax; {
+	case len(names) == 0:
+		return nil
+	case len(names) == 1:
+		executors = "executor " + names[0]
+	case more > 0:
+		executors = fmt.Sprintf("executors %s and %d more", strings.Join(names[:noteExecutorsMax], ", "), more)
+	default:
+		executors = "executors " + strings.Join(names, ", ")
+	}
+	return []string{fmt.Sprintf(`the tasks of %s differ from the applied ones, such as %.200q: finish the deploy with "belfry cluster reload" or "belfry apply"`,
+		executors, example)}
+}
+
+// differingTask returns the first applied task of which an executor has another version, or "".
+func (l Live) differingTask(e *executor) (first string) {
+	for _, r := range l.dispatcher.decider.state.Records(eventlog.EntityFunction) {
+		f := r.(*projection.Function)
+		own := e.app.catalog[f.Task.Name]
+		isApplied := f.Applied != nil && !f.Applied.Pruned
+		if !isApplied || own == nil || own.Hash == "" || f.Task.Hash == "" {
+			continue
+		}
+
+		differs := own.Hash != f.Task.Hash || own.TypesHash != f.Task.TypesHash
+		if differs && l.dispatcher.executors.isOwner(e, f) {
+			first = min(cmp.Or(first, own.Name), own.Name)
+		}
+	}
+	return first
 }
 
 // applicationExecutors lists the live executors whose tasks are known, by name.

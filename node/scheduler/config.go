@@ -78,6 +78,8 @@ type Config struct {
 	// Isolated reports whether this node is cut off from its cluster. It sends its executors away then, so their silence
 	// proves nothing. It must be fast. Defaults to never.
 	Isolated func() bool
+	// LoadsApp reports whether this node still imports its own application. It must be fast. Defaults to never.
+	LoadsApp func() bool
 	// AuditEvery is after how many messages nodes compare their states. Defaults to 4,096.
 	AuditEvery uint64
 	// Housekeeping is how often the scheduler looks for lost executors, jumps of the clock and
@@ -124,6 +126,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Isolated == nil {
 		c.Isolated = func() bool { return false }
+	}
+	if c.LoadsApp == nil {
+		c.LoadsApp = func() bool { return false }
 	}
 	if c.AuditEvery == 0 {
 		c.AuditEvery = 4096

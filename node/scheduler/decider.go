@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -35,13 +36,14 @@ type decider struct {
 	watchers     runWatchers
 	clock        clockWatch
 	leadership   *leadership
-	clockWrong   bool   // see HoldClaims
-	shuttingDown bool   // see SetShuttingDown
-	diskFull     string // see SetDiskFull
-	holds        int    // how often a rule has kept a due job from starting: see steps
-	shareBegan   int    // see share
-	holdLogged   bool   // see logHold
-	recallDue    bool   // see attempts.recall
+	restarted    time.Time // see dispatcher.restart
+	clockWrong   bool      // see HoldClaims
+	shuttingDown bool      // see SetShuttingDown
+	diskFull     string    // see SetDiskFull
+	holds        int       // how often a rule has kept a due job from starting: see steps
+	shareBegan   int       // see share
+	holdLogged   bool      // see logHold
+	recallDue    bool      // see attempts.recall
 
 	// stale: another node was elected, a defect damaged the state, or the store has failed.
 	// The open commits can never be stored. Nothing is decided until the log is read again.
@@ -111,7 +113,7 @@ func (d *decider) result(c command.Command) Result {
 	events, err := d.runCommand(c)
 	if err != nil {
 		d.stats.Refusals.Add(1)
-		return Result{Err: err}
+		return Result{Err: d.retryableRefusal(c, err)}
 	}
 	if err := d.apply(events); err != nil || len(events) == 0 {
 		return Result{Err: err}

@@ -1,10 +1,17 @@
 package scheduler
 
 import (
+	"slices"
+	"time"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/projection"
 )
+
+// importPatience is how long a send of an unknown name is retried while this node imports its application. A typo waits that long.
+const importPatience = 20 * time.Second
 
 // registerTask creates the function of a task that a command is the first to send. It returns nil if the command should
 // be decided as usual, with or without that function.
@@ -16,9 +23,6 @@ func (d *decider) registerTask(c command.Command) error {
 
 	e := d.newestWith(name)
 	if e == nil {
-		if mayRefuse && d.anyLearning() {
-			return api.Errorf(api.Unavailable, "", "an executor has just loaded new code, which may have the task %.200q: try again; nothing was stored", name)
-		}
 		return nil
 	}
 
@@ -51,6 +55,20 @@ func (d *decider) newestWith(task string) (newest *executor) {
 	return newest
 }
 
+// retryableRefusal turns the not_found of a send into unavailable while an executor with that task may be about to join.
+func (d *decider) retryableRefusal(c command.Command, refusal error) error {
+	if !api.Is(refusal, api.NotFound) || !d.cfg.knowsTaskVersions() {
+		return refusal
+	}
+
+	name, mayRefuse := command.UnknownTask(d.state, c)
+	isNew := mayRefuse && !d.state.HasDeleted(eventlog.EntityFunction, name)
+	if isNew && (d.anyLearning() || d.awaitsApplication()) {
+		return api.Errorf(api.Unavailable, "", "an application is just loading or connecting, and may have the task %.200q: try again; nothing was stored", name)
+	}
+	return refusal
+}
+
 func (d *decider) anyLearning() bool {
 	for _, e := range d.executors {
 		if e.isLearning(d.cfg) {
@@ -58,4 +76,15 @@ func (d *decider) anyLearning() bool {
 		}
 	}
 	return false
+}
+
+// awaitsApplication says that this node has just begun to lead, and that the executor of an application may be about to join.
+func (d *decider) awaitsApplication() bool {
+	leading := time.Since(d.restarted)
+	if d.cfg.LoadsApp() {
+		return leading <= importPatience
+	}
+
+	isTask := func(r projection.Record) bool { return r.(*projection.Function).IsTask() }
+	return leading <= d.cfg.lostAfter() && slices.ContainsFunc(d.state.Records(eventlog.EntityFunction), isTask)
 }

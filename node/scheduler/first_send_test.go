@@ -79,6 +79,7 @@ func TestARefusedSendCreatesNoFunction(t *testing.T) {
 			wire.Task{Name: "with code", OnAbort: "good", Settings: api.Fields{"code": api.JSON("pass")}},
 			wire.Task{Name: "cycle", Settings: api.Fields{"on_failure": api.JSON("cycle")}},
 		)
+		time.Sleep(5 * time.Second) // other executors may connect until then
 
 		for _, name := range []string{"pruned", "renamed", "with code", "cycle", "typo"} {
 			if err := h.refusalOf(h.newItem("a", name, 0)); !api.Is(err, api.NotFound) {
@@ -110,6 +111,37 @@ func TestASendJustAfterAReloadIsToldToTryAgain(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestASendJustAfterAStartIsToldToTryAgainOnlyIfAnApplicationMayCome(t *testing.T) {
+	for name, c := range map[string]struct {
+		hasTasks, loadsApp bool
+		sent               string
+		after              time.Duration
+		want               api.Code
+	}{
+		"only stored code":          {sent: "new", want: api.NotFound},
+		"executors reconnect":       {hasTasks: true, sent: "new", want: api.Unavailable},
+		"executors had their time":  {hasTasks: true, sent: "new", after: 6 * time.Second, want: api.NotFound},
+		"a deleted function":        {hasTasks: true, sent: "deleted", want: api.NotFound},
+		"the node imports":          {loadsApp: true, sent: "new", after: 15 * time.Second, want: api.Unavailable},
+		"the node imports for long": {loadsApp: true, sent: "new", after: 25 * time.Second, want: api.NotFound},
+	} {
+		withScheduler(t, func(t *testing.T, h *harness) {
+			h.loadsApp.Store(c.loadsApp)
+			h.createFunction("stored", "pass")
+			h.createTasks("deleted")
+			h.do(command.Delete{By: h.by("admin"), Entity: eventlog.EntityFunction, ID: eventlog.PrefixFunction + "deleted"})
+			if c.hasTasks {
+				h.createTasks("old")
+			}
+			time.Sleep(c.after)
+
+			if err := h.refusalOf(h.newItem("a", c.sent, 0)); !api.Is(err, c.want) {
+				t.Errorf("%s: got %v, want %s", name, err, c.want)
+			}
+		})
+	}
 }
 
 func TestAnOutboxSendsANewTaskAsTheUserWhoApplies(t *testing.T) {

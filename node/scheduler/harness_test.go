@@ -41,6 +41,7 @@ type harness struct {
 	clockOffset atomic.Int64
 	// isolated is what Config.Isolated says.
 	isolated atomic.Bool
+	loadsApp atomic.Bool
 	// saveRows is small, so that rows leave memory all the time.
 	saveRows   int
 	auditEvery uint64
@@ -93,7 +94,7 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 		Node: "local", Process: string(rune('A' + h.processes)), Version: "test",
 		Log: log, Alone: true, Stream: streamID, Bus: h.bus, Store: h.store, SaveRows: h.saveRows,
 		Clock:  h.clock,
-		Logger: h.logger, EventLevel: h.eventLevel, Purge: h.log.Purge, Isolated: h.isolated.Load,
+		Logger: h.logger, EventLevel: h.eventLevel, Purge: h.log.Purge, Isolated: h.isolated.Load, LoadsApp: h.loadsApp.Load,
 	})
 	if err := s.Start(h.t.Context()); err != nil {
 		h.t.Fatal(err)

@@ -9,6 +9,7 @@ func exportReasons() map[string]string {
 		"exec/wire.FileResult.SizeMax":              "the leader sends it to executors as JSON",
 		"exec/wire.Heartbeat.ReloadFailed":          "executors send it to the nodes as JSON",
 		"exec/python.App.ReloadWith":                "nodes and standalone executors start an application in the same way",
+		"node/scheduler.Config.LoadsApp":            "the node knows of its application before the scheduler hears its executor",
 		"exec/wire.MaskedFields":                    "executors and expressions give the same warning",
 		"exec/wire.MaskedFields.Add":                "executors and expressions give the same warning",
 		"exec/wire.MaskedFields.Warning":            "executors and expressions give the same warning",
