@@ -1,11 +1,16 @@
 package project
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
+	"github.com/go-json-experiment/json"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
 )
 
 // isFirstSent says that the leader has created the record at the first send of a task, and that no project has it.
@@ -44,6 +49,67 @@ func (m *pairing) claimFirstSent() {
 			m.claimed[r.ID] = slices.ContainsFunc(targets(r.fields), func(id string) bool { return m.isOwn(m.records.byID[id]) })
 		}
 	}
+}
+
+// readManualChanges finds out what users have changed in the first sends that the project adopts. Belfry marks such
+// changes only after an apply.
+func (m *pairing) readManualChanges(ctx context.Context, belfry Belfry) error {
+	for _, x := range m.pairs {
+		r := x.record
+		if r == nil || !x.ofApp || !m.claimed[r.ID] || r.ModifiedBy == eventlog.System {
+			continue
+		}
+
+		first, err := r.readFirstSent(ctx, belfry)
+		if err != nil {
+			return err
+		}
+		if first == nil {
+			continue
+		}
+
+		now := r.fields.Hashes()
+		r.asFirstSent = first.fields.Hashes()
+		r.ChangedByHand = slices.DeleteFunc(api.Settable(r.entity), func(field string) bool { return now[field] == r.asFirstSent[field] })
+	}
+	return nil
+}
+
+// eventPage is an api.AuditPage with decoded events.
+type eventPage struct {
+	Events []api.Event `json:"events"`
+}
+
+// readFirstSent returns a record as its first send has created it. It is nil if a project has had the record, which a user
+// has then disowned, or if the history no longer tells.
+func (r *record) readFirstSent(ctx context.Context, belfry Belfry) (*record, error) {
+	var createdAt uint64
+	in := api.AuditEvents{Entity: string(r.entity), ID: r.ID, Verbs: []string{"created", "updated"}, Since: r.CreatedDate.String(), Strong: true}
+	for page, err := range client.Pages[eventPage](ctx, belfry, "audit.events", in) {
+		if err != nil {
+			return nil, err
+		}
+
+		for _, event := range page.Events {
+			var changed api.Fields
+			_ = json.Unmarshal(event.Data, &changed) // Belfry has written it
+
+			if event.Revision == 1 {
+				createdAt = event.Seq
+			} else if changed["applied"] != nil {
+				return nil, nil
+			}
+		}
+	}
+	if createdAt == 0 {
+		return nil, nil
+	}
+
+	raw, err := belfry.Ask(ctx, "audit", "at", api.AuditAt{Entity: string(r.entity), ID: r.ID, Seq: createdAt})
+	if err != nil {
+		return nil, err
+	}
+	return decodeRecord(r.entity, raw)
 }
 
 // isAbandoned says that the application no longer has a record of one of its first sends. A function that a user has

@@ -159,6 +159,10 @@ func (a *applier) attempt(ctx context.Context, rs *records) error {
 		return err
 	}
 
+	if err := m.readManualChanges(ctx, a.belfry); err != nil {
+		return err
+	}
+
 	unserved, err := m.checkPools(ctx, a.belfry)
 	if err != nil {
 		return err

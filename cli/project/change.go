@@ -65,6 +65,14 @@ func (r *record) pausedByHand() bool {
 	return isPaused(r.fields) && (r.Applied == nil || r.Applied.Stored["active"] != hashOf(false) || r.PauseReason != "" || r.PausedUntil != 0)
 }
 
+// hashBeforeEdits returns the hash of a field as the last apply, or else the first send, has stored it.
+func (r *record) hashBeforeEdits(field string) string {
+	if r.Applied == nil {
+		return r.asFirstSent[field]
+	}
+	return r.Applied.Stored[field]
+}
+
 // compare says what to do for a pair, by the table in the manual. It returns nil if file and record agree.
 func (x *pair) compare(project string, overwrite bool) *Change {
 	c := &Change{Action: Create, Kind: x.entity, Name: x.name, ID: x.id, File: x.file(), pair: x, before: x.record, request: maps.Clone(x.wanted)}
@@ -99,7 +107,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 		case field == "active" && r.pausedByHand() && !isPaused(x.wanted):
 			c.Paused = true
 			delete(c.request, field)
-		case byHand && !inFile && !overwrite:
+		case byHand && (!inFile || adopts) && !overwrite: // only a first send is adopted with manual changes
 			c.Kept = append(c.Kept, field)
 			delete(c.request, field)
 		default:
@@ -129,7 +137,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 // isFromCode says that a first send has stored a field, from this or another release of the application.
 func (x *pair) isFromCode(field string) bool {
 	r := x.record
-	return x.ofApp && r.isFirstSent() && (r.ModifiedBy == eventlog.System || field == "task")
+	return x.ofApp && r.isFirstSent() && (r.ModifiedBy == eventlog.System || r.asFirstSent != nil || field == "task")
 }
 
 // settable is api.Settable without the new fields that the pair does not use. An earlier leader refuses their names, even with null.
@@ -174,7 +182,8 @@ func (c *Change) settle(m *pairing) {
 	after := c.after.fields.Hashes()
 	stored := maps.Clone(after)
 	for _, field := range c.Kept { // it stays marked as changed by hand
-		if stored[field] = c.before.Applied.Stored[field]; stored[field] == "" {
+		stored[field] = c.before.hashBeforeEdits(field)
+		if stored[field] == "" {
 			delete(stored, field)
 		}
 	}

@@ -147,6 +147,7 @@ func (x *exporter) lacking(p *Project, fresh bool, options ExportOptions) (added
 		switch {
 		case x.pairing.byID[r.ID] != nil, r.app() != "":
 		case r.isTask(): // it is built in or was made by hand, and no file can define it
+		case r.entity == eventlog.EntityLimit && r.isFirstSent(): // in a file, it would replace the rate in the task's code
 		case r.pruned() && fresh:
 			x.notef("%v is left out: it was pruned, and stays only while it is in use", r)
 		case fresh && (options.Project == "" || r.Applied == nil || p.owns(r)), options.All && r.Applied == nil:

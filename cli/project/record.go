@@ -34,6 +34,8 @@ type record struct {
 
 	entity eventlog.Entity
 	fields api.Fields // of api.SettableOf
+
+	asFirstSent map[string]string // the hashes of the fields before a user changed any: see readManualChanges
 }
 
 func (r *record) String() string { return describe(r.entity, r.Name) }

@@ -2,7 +2,9 @@ package cluster_test
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -61,6 +63,12 @@ func TestApplyTakesTheFirstSendsOfItsApplication(t *testing.T) {
 	stop := r.serveApp("worker", 3)
 	r.enqueue("new", "mail", "dropped")
 
+	exported := t.TempDir()
+	r.run(0, "export "+exported)
+	if text, err := os.ReadFile(filepath.Join(exported, "belfry.toml")); err != nil || strings.Contains(string(text), "[[limit]]") {
+		t.Errorf("the export has the limits of first sends: %s, %v", text, err)
+	}
+
 	// Another application neither takes nor prunes them.
 	blog := newRepo(t, r.p, map[string]string{"blog.py": withTasks("mail", "post")})
 	blog.refuses("apply . --app blog", "has sent it before its apply", "shared = true")
@@ -70,7 +78,9 @@ func TestApplyTakesTheFirstSendsOfItsApplication(t *testing.T) {
 	// Both names of a renamed task have an item.
 	r.write("shop.py", strings.ReplaceAll(withTasks("new", "mail"), "100/1s", "200/1s"))
 	r.manifest("task = [{name = 'new', was = 'old'}]")
-	r.run(0, apply, "shop: 4 adopted, 1 updated, 1 deleted\n")
+	r.run(0, "function update mail --timeout 10m")
+	r.run(0, apply, "shop: 4 adopted, 1 updated, 1 deleted\n", "changed by hand, and kept: timeout")
+	r.has("function", "mail", "changed_by_hand", `["timeout"]`)
 	r.run(0, apply+" --prune", `retained function "old"`, `retained function "dropped"`)
 	r.run(0, "function run old --wait", "ran new")
 	r.run(0, "limit get new", "old")
@@ -94,4 +104,8 @@ func TestApplyTakesTheFirstSendsOfItsApplication(t *testing.T) {
 	r.run(0, "item cancel dropped")
 	r.run(0, apply+" --prune", `deleted function "new"`, `deleted function "dropped"`, `deleted limit "dropped"`)
 	r.run(0, apply, "shop: 4 unchanged")
+
+	// A disowned function is no first send any more.
+	r.run(0, "function update mail --disown")
+	r.refuses(apply, "exists without a project, and differs in timeout")
 }
