@@ -66,7 +66,7 @@ func (g *generation) logLoaded(log *slog.Logger, number int64) {
 		"tasks", len(g.offer.Tasks), "pools", strings.Join(g.offer.Pools, ","), "python", g.parent.hello.Python, "directory", g.release.dir, "import", number)
 
 	for _, warning := range description.Warnings {
-		log.Warn("Belfry does not support a setting of the application", "do", g.mask.text(warning))
+		log.Warn("Belfry does not support a setting of the application", "do", g.mask.Text(warning))
 	}
 	if pools := description.unserved(g.offer.Pools); len(pools) > 0 {
 		log.Warn("some tasks are routed to pools that this executor does not serve: add them to --pool, unless another executor has them",

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // appLoadMax bounds the import of an application, its start, and that of the worker which a reload tries. Some load large models.
@@ -46,7 +47,7 @@ type appStarted struct {
 
 // loadGeneration imports the application in a new parent process.
 func loadGeneration(ctx context.Context, rel release, cfg AppConfig, vars *variables, log *slog.Logger) (_ *generation, err error) {
-	g := &generation{release: rel, variables: vars, mask: newMask(vars.secrets), replaced: make(chan struct{})}
+	g := &generation{release: rel, variables: vars, mask: secretmask.New(vars.secrets), replaced: make(chan struct{})}
 	g.dir, err = makeDir("")
 	if err != nil {
 		return nil, err
@@ -98,7 +99,7 @@ func (g *generation) start(ctx context.Context, hostname string, log *slog.Logge
 	select {
 	case answer, answered := <-g.parent.started:
 		for _, warning := range answer.Warnings {
-			log.Warn("the import of the application has left connections open", "do", g.mask.text(warning))
+			log.Warn("the import of the application has left connections open", "do", g.mask.Text(warning))
 		}
 
 		failure = answer.appFailure
@@ -141,8 +142,8 @@ func (e *appError) Error() string { return strings.TrimSpace(e.line + "\n" + e.t
 func (e *appError) Traceback() string { return e.traceback }
 
 func (g *generation) errorOf(f appFailure, what, remedy string) error {
-	cause := strings.Join(strings.Fields(g.mask.errorText(f.Error)), " ")
-	return &appError{fmt.Sprintf("%s (%s): %s", what, cause, remedy), strings.TrimSpace(g.mask.errorText(f.Traceback))}
+	cause := strings.Join(strings.Fields(g.mask.ErrorText(f.Error)), " ")
+	return &appError{fmt.Sprintf("%s (%s): %s", what, cause, remedy), strings.TrimSpace(g.mask.ErrorText(f.Traceback))}
 }
 
 // has says whether this import has the task of an attempt, in the version that the leader expects.

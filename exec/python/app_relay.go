@@ -83,7 +83,7 @@ func (g *generation) outboxProblems() (problems []wire.OutboxProblem) {
 
 // statusText makes one short line without secrets.
 func (g *generation) statusText(text string) string {
-	words := strings.FieldsFunc(g.mask.errorText(text), func(c rune) bool { return c == ' ' || unicode.IsControl(c) })
+	words := strings.FieldsFunc(g.mask.ErrorText(text), func(c rune) bool { return c == ' ' || unicode.IsControl(c) })
 	line := strings.Join(words, " ")
 	return strings.ToValidUTF8(line[:min(len(line), wire.OutboxTextMax)], "")
 }

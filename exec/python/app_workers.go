@@ -106,7 +106,7 @@ func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey,
 
 	if hello.Hello != nil && *hello.Hello != "" {
 		w.exit() // it prints the traceback
-		return nil, errors.New(g.mask.errorText(*hello.Hello))
+		return nil, errors.New(g.mask.ErrorText(*hello.Hello))
 	}
 
 	proc.pipes.drain() // this output belongs to no run

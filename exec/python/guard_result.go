@@ -9,6 +9,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // inherit lets the worker mask the secrets in the results that a run gets from its steps. Its function may not name them, or
@@ -26,10 +27,10 @@ func (w *worker) inherit(spec *wire.RunSpec) {
 
 func (w *worker) inheritFrom(step *wire.Step) {
 	for _, s := range step.Secrets {
-		w.guard.mask.addGuarded(s.Name, s.Value)
-		w.mask.addValue(s.Name, s.Value)
+		addGuarded(&w.guard.mask, s.Name, s.Value)
+		w.mask.AddValue(s.Name, s.Value)
 		if step.Kind != "step" {
-			w.guard.ofCalls.addGuarded(s.Name, s.Value)
+			addGuarded(&w.guard.ofCalls, s.Name, s.Value)
 		}
 	}
 	if len(step.Secrets) > 0 {
@@ -46,26 +47,26 @@ func (w *worker) maskStep(step *wire.Step) *leakError {
 	if len(step.Result) > wire.ResultBytesMax { // storeStep refuses it
 		return nil
 	}
-	if !w.guard.mask.none() && !step.Result.IsValid() {
+	if !w.guard.mask.None() && !step.Result.IsValid() {
 		return w.guard.check(what, step.Result)
 	}
 
 	step.Result, step.Unmasked = w.guard.maskResult(step.Result)
 	if step.Unmasked != nil && !w.spec.EncryptsResults {
-		return &leakError{what: w.mask.text(what), names: namesOf(step.Unmasked.Secrets), needsUpgrade: true}
+		return &leakError{what: w.mask.Text(what), names: namesOf(step.Unmasked.Secrets), needsUpgrade: true}
 	}
 	return nil
 }
 
 // maskResult returns a result as people see it. If that differs from the true one, it also returns what the leader encrypts.
 func (g guard) maskResult(result jsontext.Value) (jsontext.Value, *wire.Unmasked) {
-	if g.mask.none() {
+	if g.mask.None() {
 		return result, nil
 	}
 
 	var secrets []wire.Secret
-	for _, f := range g.mask.find(string(result)) {
-		s := wire.Secret{Name: f.variable, Value: f.plain}
+	for _, f := range g.mask.Find(string(result)) {
+		s := wire.Secret{Name: f.Variable, Value: f.Plain}
 		if !slices.Contains(secrets, s) {
 			secrets = append(secrets, s)
 		}
@@ -88,8 +89,8 @@ func (g guard) maskJSON(value jsontext.Value) jsontext.Value {
 		if err != nil {
 			break
 		}
-		if text := token.String(); len(text) >= guardedBytesMin && g.mask.variables(text) != "" {
-			token = jsontext.String(g.mask.text(text))
+		if text := token.String(); len(text) >= guardedBytesMin && g.mask.Variables(text) != "" {
+			token = jsontext.String(g.mask.Text(text))
 		}
 		if encoder.WriteToken(token) != nil {
 			break
@@ -97,8 +98,8 @@ func (g guard) maskJSON(value jsontext.Value) jsontext.Value {
 	}
 
 	result := jsontext.Value(bytes.TrimSpace(out.Bytes()))
-	if !result.IsValid() || g.mask.variables(string(result)) != "" {
-		return jsontext.Value(`"` + masked + `"`)
+	if !result.IsValid() || g.mask.Variables(string(result)) != "" {
+		return jsontext.Value(`"` + secretmask.Masked + `"`)
 	}
 	return result
 }

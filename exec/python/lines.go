@@ -50,17 +50,17 @@ func (s *splitter) flush(line func(wire.LogLine)) {
 // keeps only what a terminal shows.
 func (s *splitter) cut(line func(wire.LogLine)) {
 	if len(s.rest) >= lineBytesMax {
-		if folded := ansi.Fold(s.secrets.text(string(s.rest))); len(folded) <= lineBytesMax/2 {
+		if folded := ansi.Fold(s.secrets.Text(string(s.rest))); len(folded) <= lineBytesMax/2 {
 			s.rest = []byte(folded)
 		}
 	}
 	for len(s.rest) >= lineBytesMax {
-		if !s.secrets.none() {
-			if s.rest = []byte(s.secrets.text(string(s.rest))); len(s.rest) < lineBytesMax {
+		if !s.secrets.None() {
+			if s.rest = []byte(s.secrets.Text(string(s.rest))); len(s.rest) < lineBytesMax {
 				return
 			}
 		}
-		end := min(lineBytesMax, len(s.rest)) - 1 - min(s.secrets.longest, lineBytesMax/2)
+		end := min(lineBytesMax, len(s.rest)) - 1 - min(s.secrets.Longest(), lineBytesMax/2)
 		for least := end - utf8.UTFMax; end > least+1 && !utf8.RuneStart(s.rest[end]); {
 			end--
 		}
@@ -71,7 +71,7 @@ func (s *splitter) cut(line func(wire.LogLine)) {
 func (s *splitter) emit(n int, line func(wire.LogLine)) {
 	l := wire.LogLine{Time: s.since.UTC(), Stream: s.stream, Text: s.shown(s.rest[:n])}
 	l.Level = s.record.level
-	l.Extra = s.secrets.extra(s.record.extra)
+	l.Extra = maskExtra(s.secrets, s.record.extra)
 
 	s.record.extra = nil
 	s.rest = append(s.rest[:0], s.rest[n:]...)
@@ -86,17 +86,17 @@ func (s *splitter) emit(n int, line func(wire.LogLine)) {
 // shown returns what a terminal shows of a text, without secrets. They are masked first, so that nothing
 // can cover a part of one, and again, because what covers something may complete one.
 func (s *splitter) shown(text []byte) string {
-	written := s.secrets.text(strings.ToValidUTF8(string(text), "\uFFFD"))
+	written := s.secrets.Text(strings.ToValidUTF8(string(text), "\uFFFD"))
 	shown := ansi.Line(written)
 	if len(shown) == len(written) {
 		return shown
 	}
-	return s.secrets.text(shown)
+	return s.secrets.Text(shown)
 }
 
 // unfinished returns what the code has printed since the last newline. Its text is empty if that is nothing.
 func (s *splitter) unfinished() wire.LogLine {
-	text := s.secrets.begun(s.shown(s.rest))
+	text := s.secrets.Begun(s.shown(s.rest))
 	if len(text) > liveBytesMax {
 		text = "…" + strings.ToValidUTF8(text[len(text)-liveBytesMax:], "")
 	}

@@ -19,8 +19,8 @@ type logRecord struct {
 	extra jsontext.Value // goes to its first line
 }
 
-// extra masks the secrets in the names, strings and numbers of extra fields. It returns nil for fields that cannot be stored.
-func (m mask) extra(fields jsontext.Value) *jsontext.Value {
+// maskExtra masks the secrets in the names, strings and numbers of extra fields. It returns nil for fields that cannot be stored.
+func maskExtra(m mask, fields jsontext.Value) *jsontext.Value {
 	if fields.Kind() != '{' {
 		return nil
 	}
@@ -35,7 +35,7 @@ func (m mask) extra(fields jsontext.Value) *jsontext.Value {
 		}
 
 		if err == nil {
-			err = encoder.WriteToken(m.token(token))
+			err = encoder.WriteToken(maskToken(m, token))
 		}
 		if err != nil || encoder.OutputOffset() > wire.ExtraBytesMax {
 			return nil
@@ -43,10 +43,10 @@ func (m mask) extra(fields jsontext.Value) *jsontext.Value {
 	}
 }
 
-func (m mask) token(token jsontext.Token) jsontext.Token {
+func maskToken(m mask, token jsontext.Token) jsontext.Token {
 	text := token.String()
-	if token.Kind() == '"' || token.Kind() == '0' && len(m.find(text)) > 0 {
-		return jsontext.String(m.text(text))
+	if token.Kind() == '"' || token.Kind() == '0' && len(m.Find(text)) > 0 {
+		return jsontext.String(m.Text(text))
 	}
 	return token
 }

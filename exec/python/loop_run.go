@@ -150,8 +150,8 @@ func (w *loopWorker) complete(o *wire.Outcome, r *loopRun, end loopEnd, arrived 
 		o.Error.Message += block.since(r.sent)
 	}
 	if o.Error != nil {
-		o.Error.Message = r.screen.mask.errorText(o.Error.Message)
-		o.Error.Traceback = r.screen.mask.errorText(o.Error.Traceback)
+		o.Error.Message = r.screen.mask.ErrorText(o.Error.Message)
+		o.Error.Traceback = r.screen.mask.ErrorText(o.Error.Traceback)
 	}
 }
 

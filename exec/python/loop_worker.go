@@ -196,7 +196,7 @@ func (w *loopWorker) endAll(err error) {
 	w.mu.Unlock()
 
 	proc := w.base.proc
-	stacks := cut(w.base.mask.errorText(proc.pipes.traceback()), wire.TracebackBytesMax)
+	stacks := cut(w.base.mask.ErrorText(proc.pipes.traceback()), wire.TracebackBytesMax)
 	crash := w.base.crashed(err)
 	if w.key.generation != nil {
 		proc.killOrphans()

@@ -12,7 +12,7 @@ import (
 // passOn masks the secrets that a run has from the results of its calls, where it gives them to another call or to an item.
 // Code often passes on a whole result of which the receiver reads only other fields, so the guard must not refuse that.
 func (w *worker) passOn(r *response) {
-	if w.guard.ofCalls.none() {
+	if w.guard.ofCalls.None() {
 		return
 	}
 
@@ -51,15 +51,15 @@ func (p *passing) calls(wait *wire.Wait) {
 }
 
 func (p *passing) text(field, text string) string {
-	if secrets := p.mask.variables(text); secrets != "" {
+	if secrets := p.mask.Variables(text); secrets != "" {
 		p.fields.Add([]string{field}, secrets)
 	}
-	return p.mask.text(text)
+	return p.mask.Text(text)
 }
 
 // data leaves an object to the guard if it can only be masked as a whole.
 func (p *passing) data(data jsontext.Value) jsontext.Value {
-	if p.mask.variables(string(data)) == "" {
+	if p.mask.Variables(string(data)) == "" {
 		return data
 	}
 
@@ -74,7 +74,7 @@ func (p *passing) data(data jsontext.Value) jsontext.Value {
 		if err != nil {
 			return result
 		}
-		if secrets := p.mask.variables(token.String()); secrets != "" {
+		if secrets := p.mask.Variables(token.String()); secrets != "" {
 			p.fields.Add(p.path(decoder), secrets)
 		}
 	}
@@ -84,7 +84,7 @@ func (p *passing) data(data jsontext.Value) jsontext.Value {
 func (p *passing) path(decoder *jsontext.Decoder) []string {
 	names := slices.Collect(decoder.StackPointer().Tokens())
 	for n, name := range names {
-		names[n] = p.mask.text(name)
+		names[n] = p.mask.Text(name)
 		if kind, _ := decoder.StackIndex(n + 1); kind == jsontext.KindBeginArray {
 			names[n] = "[]"
 		}

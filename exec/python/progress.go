@@ -14,8 +14,8 @@ func (s *steps) progress(reported wire.Progress, secrets mask) {
 	}
 
 	// A secret may contain the removed characters, or appear only without them.
-	line := strings.Join(strings.Fields(secrets.text(reported.Note)), " ")
-	reported.Note = secrets.text(ansi.Plain(line))
+	line := strings.Join(strings.Fields(secrets.Text(reported.Note)), " ")
+	reported.Note = secrets.Text(ansi.Plain(line))
 
 	s.do.Progress(reported)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // screen checks what a run stores for secrets, and warns in the output of that run.
@@ -21,7 +22,7 @@ func (w *worker) screen() screen { return screen{w.mask, w.guard, w.proc.pipes.o
 // warn adds a warning to the run's output if a value contains secrets. It does not mask them there,
 // because the caller or the next function needs the value.
 func (s screen) warn(what, value string) {
-	if names := s.mask.variables(value); names != "" {
+	if names := s.mask.Variables(value); names != "" {
 		s.out.warn(what + " contains the value of " + names + " and is stored with it: leave out what is secret")
 	}
 }
@@ -64,7 +65,7 @@ func (s screen) explain(answer response) {
 	line := ""
 	message := e.Message
 	if e.Type == errorProgram {
-		line = cmp.Or(s.mask.text(answer.Stderr), s.out.lastOfPrograms())
+		line = cmp.Or(s.mask.Text(answer.Stderr), s.out.lastOfPrograms())
 	} else if _, err := strconv.Atoi(message); err == nil && e.Type == errorExit {
 		line = s.out.lastError()
 		message = "exit status " + message
@@ -78,7 +79,7 @@ func (s screen) explain(answer response) {
 // maskOutcome masks the result of a run. It refuses a secret if the leader would give a caller the masked result.
 func (s screen) maskOutcome(spec *wire.RunSpec, done *wire.Outcome) *leakError {
 	done.Unmasked = nil                                                                          // forged
-	if s.guard.mask.none() || len(done.Result) > wire.ResultBytesMax || !done.Result.IsValid() { // bounded refuses the last two
+	if s.guard.mask.None() || len(done.Result) > wire.ResultBytesMax || !done.Result.IsValid() { // bounded refuses the last two
 		return nil
 	}
 
@@ -92,7 +93,7 @@ func (s screen) maskOutcome(spec *wire.RunSpec, done *wire.Outcome) *leakError {
 		return &leakError{what: "the result for the caller", names: names, needsUpgrade: true}
 	}
 
-	s.out.warn("the result contains the secret " + names + ", so Belfry shows " + masked +
+	s.out.warn("the result contains the secret " + names + ", so Belfry shows " + secretmask.Masked +
 		" in its place: if the value is not confidential, store it with belfry variable set")
 	return nil
 }

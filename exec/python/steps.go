@@ -138,7 +138,7 @@ func (s *steps) fail(name string, e *wire.Error) {
 }
 
 func shortError(e *wire.Error, secrets mask) *wire.Error {
-	return &wire.Error{Type: cut(e.Type, errorTypeBytesMax), Message: cut(secrets.errorText(e.Message), errorLineBytesMax)}
+	return &wire.Error{Type: cut(e.Type, errorTypeBytesMax), Message: cut(secrets.ErrorText(e.Message), errorLineBytesMax)}
 }
 
 // take returns the steps in progress that are chosen, and forgets them.
@@ -192,7 +192,7 @@ type stepAnswer struct {
 // beginStep notes a step in progress, or its error. It tells the worker whether the executor stops.
 func (w *worker) beginStep(s *steps, step *wire.Step) error {
 	for name, text := range step.Inputs {
-		step.Inputs[name] = w.mask.errorText(text)
+		step.Inputs[name] = w.mask.ErrorText(text)
 	}
 
 	if step.Error == nil {
@@ -226,7 +226,7 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	step.Unmasked = done.Unmasked
 	if e := done.Error; e != nil {
 		step.Error = shortError(e, w.mask)
-		step.Error.Traceback = cut(w.mask.errorText(e.Traceback), wire.TracebackBytesMax)
+		step.Error.Traceback = cut(w.mask.ErrorText(e.Traceback), wire.TracebackBytesMax)
 	}
 
 	var answer wire.CallbackResult

@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/internal/envlist"
+	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // storedBytesMax bounds the stored secrets of a function in JSON, since all its output is searched for them. The leader bounds
@@ -47,7 +48,7 @@ func (v *variables) storedFor(entries []string, sent []wire.Secret) (secrets, pl
 		}
 	}
 
-	if len(secretText) > storedBytesMax/encodedTimesMax {
+	if len(secretText) > storedBytesMax/secretmask.EncodedTimesMax {
 		quoted, _ := jsontext.AppendQuote(nil, secretText) // the values came in JSON
 		if len(quoted) > storedBytesMax {
 			return "", "", &wire.Error{Type: errorSecretsTooLarge, Message: fmt.Sprintf("the secrets of the function have %d bytes, more than %d: take some out of its env", len(quoted), storedBytesMax)}

@@ -6,11 +6,15 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // guardedBytesMin is the length of the shortest stored secret that is kept out of data. Shorter values, such as a port or
 // "prod", occur there by chance.
 const guardedBytesMin = 8
+
+// mask masks the output and the errors of code.
+type mask = secretmask.Mask
 
 // guard keeps stored secrets out of the data that events contain. It masks them in results, whose true form the leader
 // encrypts. It refuses other data that code reads later, since that code would continue with a wrong value. For the
@@ -25,28 +29,23 @@ type guard struct {
 func newGuard(stored storedSecrets) (g guard) {
 	for name, value := range stored.all {
 		if !isSetting(name, value) {
-			g.mask.addGuarded(name, value)
+			addGuarded(&g.mask, name, value)
 		}
 	}
 	return g
 }
 
-func (m *mask) addGuarded(name, value string) {
+func addGuarded(m *mask, name, value string) {
 	for _, text := range append(credentialsIn(value), value) {
 		text = strings.TrimSpace(text)
 		if len(text) >= guardedBytesMin {
-			m.addForms(name, text)
+			m.AddForms(name, text)
 		}
 	}
 }
 
 // extend returns a mask for output that also finds all that the guard finds.
-func (g guard) extend(m mask) mask {
-	for _, s := range g.mask.secrets {
-		m.add(s.origin, s.text)
-	}
-	return m
-}
+func (g guard) extend(m mask) mask { return m.With(g.mask) }
 
 // leakError says that a run wants to store a secret.
 type leakError struct {
@@ -70,13 +69,13 @@ func (e *leakError) outcome() wire.Outcome {
 
 // check returns nil unless the JSON of data contains a secret.
 func (g guard) check(what string, data any) *leakError {
-	if g.mask.none() {
+	if g.mask.None() {
 		return nil
 	}
 
 	encoded, _ := json.Marshal(data, lenient) // it was read with these options
-	if names := g.mask.variables(string(encoded)); names != "" {
-		return &leakError{what: g.mask.text(what), names: names}
+	if names := g.mask.Variables(string(encoded)); names != "" {
+		return &leakError{what: g.mask.Text(what), names: names}
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/textfile", imports: "internal/usertext cli/internal/cmderr node/api", sentence: "reads the files and the JSON that people write, in their usual encodings"},
 		{path: "cli/internal/connection", imports: "cli/internal/lenient exec/address exec/credential node/api node/client", sentence: "connects to Belfry with the global flags and the kept login"},
 		{path: "cli/internal/bind", imports: "cli/internal/cmderr cli/internal/textfile eventlog node/api", sentence: "declares flags and binds each one to a typed field"},
+		{path: "cli/internal/envfile", imports: "internal/envlist internal/usertext cli/internal/bind cli/internal/cmderr", sentence: "reads the files of variables and secrets that flags name"},
 		{path: "cli/internal/cmdkit", imports: "cli/internal/bind cli/internal/cmderr cli/internal/connection cli/internal/lenient cli/internal/terminal cli/internal/textfile node/api node/client", sentence: "parses a command line and runs its command"},
 		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
 		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile internal/usertext node/zone", sentence: "reads the closed days of an iCalendar file"},
@@ -41,8 +42,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/cmd/projectcmd", imports: commandKit + " cli/crontab cli/internal/venv cli/project exec/ansi exec/lock exec/python/shim exec/script node/command node/zone", sentence: "implements belfry apply, lock, export, import and sdk"},
 		{path: "cli/internal/cmd/rulecmd", imports: commandKit + " cli/internal/cmd/itemcmd cli/internal/crud", sentence: "implements belfry rule"},
 		{path: "cli/internal/cmd/runcmd", imports: commandKit + " cli/internal/bulk cli/internal/crud cli/internal/runwait exec/wire", sentence: "implements belfry run"},
-		// internal/envlist: it knows which names of an env file no function gets.
-		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/internal/venv cli/internal/watch cli/project exec exec/address exec/ansi exec/atomicfile exec/credential exec/lock exec/logging exec/machine exec/packages exec/process exec/python exec/script exec/wire internal/envlist node node/backup node/clusterkey node/command node/datadir node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
+		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/internal/envfile cli/internal/venv cli/internal/watch cli/project exec exec/address exec/ansi exec/atomicfile exec/credential exec/lock exec/logging exec/machine exec/packages exec/process exec/python exec/script exec/wire node node/backup node/clusterkey node/command node/datadir node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},
 		{path: "cli/internal/cmd/triggercmd", imports: commandKit + " cli/internal/cmd/runcmd cli/internal/crud cli/internal/runwait", sentence: "implements belfry trigger"},
 		{path: "cli/internal/cmd/usercmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry user"},
 

@@ -15,6 +15,7 @@ func packages() []entry {
 	return append(cliPackages(), []entry{
 		// Above the top-level folders, since the events, the leader and executors all read that setting.
 		{path: "internal/envlist", pure: true, sentence: "the names, optional names and patterns in the env of a function"},
+		{path: "internal/secretmask", pure: true, sentence: "finds and masks secrets in a text"},
 		{path: "eventlog", imports: "internal/envlist", pure: true, sentence: "the types of events, and their encoding"},
 		{path: "eventlog/jetstream", imports: "eventlog", sentence: "the event log on JetStream"},
 		// A package of its own, since it reads files while no server runs, and knows no events.
@@ -177,7 +178,7 @@ func packages() []entry {
 		{path: "exec/wire", sentence: "the messages of executors"},
 		{path: "exec", imports: "exec/internal/resources exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
 		// exec/wire: it has the types of results, errors and output.
-		{path: "exec/python", imports: "internal/envlist exec exec/lifecycle exec/wire exec/python/shim exec/ansi exec/internal/resources exec/machine exec/packages", sentence: "runs functions in Python"},
+		{path: "exec/python", imports: "internal/envlist internal/secretmask exec exec/lifecycle exec/wire exec/python/shim exec/ansi exec/internal/resources exec/machine exec/packages", sentence: "runs functions in Python"},
 		// A package of its own, since the command line writes the wheel on Windows, too.
 		{path: "exec/python/shim", sentence: "the Python files of workers, and the wheel valstorm"},
 		{path: "exec/packages", imports: "exec/lock exec/wire", sentence: "resolves and installs the packages of functions, with uv"},

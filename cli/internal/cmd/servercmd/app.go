@@ -37,8 +37,8 @@ func (o *runtimeOptions) anchorApp(app *python.AppConfig) {
 	}
 
 	app.Dir = dir
-	o.variables.env.path = anchored(dir, o.variables.env.path)
-	o.variables.secrets.path = anchored(dir, o.variables.secrets.path)
+	o.variables.Env.Path = anchored(dir, o.variables.Env.Path)
+	o.variables.Secrets.Path = anchored(dir, o.variables.Secrets.Path)
 	if strings.Contains(o.program, "/") && filepath.IsLocal(o.program) {
 		o.program = anchored(dir, o.program)
 	}

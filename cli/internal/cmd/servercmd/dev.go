@@ -37,7 +37,7 @@ A save with an error keeps the last good code. No other Belfry is changed, whate
 		Example: "belfry dev\nbelfry dev --app shop.celery --python .venv/bin/python",
 		Flags: slices.Concat(
 			server.flags().Only("nats-addr", "http-addr", "raft-addr", "url", "allowed-host", "insecure", "app", "python", "sandbox", "slots"),
-			server.runtime.variables.flags(),
+			server.runtime.variables.Flags(),
 			bind.Flags{
 				bind.Duration(&server.cfg.Grace, "grace", "when stopped, wait `DURATION` for runs to end").Default("5s"),
 				server.log.levelFlag().Default("warn"),
@@ -69,7 +69,7 @@ func (o *devOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 	variables := o.server.runtime.variables
 	loop := &devLoop{dir: dir, cfg: cfg, console: console}
-	return loop.run(ctx, []string{variables.env.path, variables.secrets.path, filepath.Join(dir, ".env")})
+	return loop.run(ctx, []string{variables.Env.Path, variables.Secrets.Path, filepath.Join(dir, ".env")})
 }
 
 func (o *devOptions) config(s *cmdkit.Session, dir string, console *devConsole, log *slog.Logger) (node.Config, error) {

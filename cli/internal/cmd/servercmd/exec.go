@@ -49,7 +49,7 @@ func execCommand() cmdkit.Command {
 				bind.Int(&opts.workers.baseSlots, "base-slots", "begin with `N` slots, and add more while long runs occupy them").
 					DefaultText("one for each processor, at least 4"),
 			},
-			opts.workers.flags(), opts.runtime.pythonFlags(), opts.runtime.variables.flags(),
+			opts.workers.flags(), opts.runtime.pythonFlags(), opts.runtime.variables.Flags(),
 			bind.Flags{
 				graceFlag(&opts.cfg.Executor.Grace).Given(&opts.graceGiven),
 				bind.String(&opts.cfg.Credentials, "credentials", "`FILE` with the secret of the node's executors").

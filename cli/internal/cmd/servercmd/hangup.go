@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/exec"
 )
 
@@ -34,21 +35,21 @@ func reloadOn(ctx context.Context, hangups <-chan os.Signal, n server) {
 }
 
 // rereadVariables returns how a reload reads the files.
-func rereadVariables(files variableFiles, log *slog.Logger) exec.ReadVariables {
+func rereadVariables(files envfile.Variables, log *slog.Logger) exec.ReadVariables {
 	return func() (env, secrets map[string]string, err error) {
 		newest := files
-		newest.secrets.path, err = newestSecrets(files.secrets.path)
+		newest.Secrets.Path, err = newestSecrets(files.Secrets.Path)
 		if err != nil {
 			return nil, nil, err
 		}
-		return newest.read(log)
+		return newest.Read(log)
 	}
 }
 
 // newestSecrets returns the file that a reload reads for --secrets-file. systemd copies a credential only when the service
 // starts, and only root can read the original. So ExecReload of the units in node/deploy makes another copy.
 func newestSecrets(path string) (string, error) {
-	if !isCredential(path) {
+	if !envfile.IsCredential(path) {
 		return path, nil
 	}
 

@@ -4,6 +4,7 @@ package servercmd
 
 import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
+	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/node"
 )
 
@@ -11,14 +12,14 @@ import (
 type oidcOptions struct {
 	provider   node.OIDCConfig // without Secret and Allowed
 	allowed    node.OIDCAllowed
-	secretFile flagFile
+	secretFile envfile.File
 }
 
 func (o *oidcOptions) flags() bind.Flags {
 	return bind.Flags{
 		bind.String(&o.provider.Issuer, "oidc-issuer", "enable SSO with the OpenID Connect provider at this `URL`, such as https://accounts.google.com; needs --url"),
 		bind.String(&o.provider.Client, "oidc-client", "the client `ID` under which the provider knows Belfry"),
-		bindFile(&o.secretFile, "oidc-secret-file", "`FILE` with the client's secret"),
+		envfile.Bind(&o.secretFile, "oidc-secret-file", "`FILE` with the client's secret"),
 		bind.String(&o.provider.Role, "oidc-role", "the `ROLE` of people at their first login: none, viewer, sender, auditor, operator, editor or maintainer (default: none)"),
 		bind.Bool(&o.provider.TrustEmail, "oidc-trust-email", "accept e-mail addresses that the provider does not mark as verified; only if people cannot choose their own"),
 		bind.Strings(&o.allowed.Domains, "oidc-domain", "let only people log in whose verified e-mail address is at this `DOMAIN`; repeat it for more"),
@@ -29,7 +30,7 @@ func (o *oidcOptions) flags() bind.Flags {
 
 // config reads the secret. It returns nil if all flags are absent.
 func (o *oidcOptions) config() (*node.OIDCConfig, error) {
-	secret, err := o.secretFile.readSecret("the client's secret")
+	secret, err := o.secretFile.ReadSecret("the client's secret")
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/packages"
@@ -21,21 +22,21 @@ import (
 // packageOptions say where an executor gets the packages of functions.
 type packageOptions struct {
 	index        string
-	passwordFile flagFile
+	passwordFile envfile.File
 	cache        string
 }
 
 func (o *packageOptions) flags() bind.Flags {
 	return bind.Flags{
 		bind.String(&o.index, "package-index", "where the packages of functions come from: the `URL` of an index, or a directory with wheels").DefaultText("PyPI"),
-		bindFile(&o.passwordFile, "package-password-file", "`FILE` with the password of the user in --package-index"),
+		envfile.Bind(&o.passwordFile, "package-password-file", "`FILE` with the password of the user in --package-index"),
 		bind.String(&o.cache, "package-cache", "`DIR` for the installed packages of functions").DefaultText("~/.cache/belfry; for root /var/cache/belfry"),
 	}
 }
 
 // config reads the password, and checks the options.
 func (o *packageOptions) config() (packages.Config, error) {
-	password, err := o.passwordFile.readSecret("the password")
+	password, err := o.passwordFile.ReadSecret("the password")
 	if err != nil {
 		return packages.Config{}, err
 	}

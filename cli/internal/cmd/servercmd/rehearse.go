@@ -48,7 +48,7 @@ code after each step, and continues it in a new process. That play runs only the
 A function of a project has the settings of its files, except pool and sandbox. Flags override them.
 The exit status is 1 if the plays differ, if the run fails, or if it would wait forever.`,
 		Flags: slices.Concat(opts.scriptFlags(),
-			opts.runtime.variables.flags(), opts.runtime.pythonFlags(), opts.runtime.paths.flags(), opts.runtime.packages.flags()),
+			opts.runtime.variables.Flags(), opts.runtime.pythonFlags(), opts.runtime.paths.flags(), opts.runtime.packages.flags()),
 		Run: opts.run,
 	}
 }

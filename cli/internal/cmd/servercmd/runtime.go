@@ -9,6 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/exec/python"
 )
@@ -17,7 +18,7 @@ import (
 type runtimeOptions struct {
 	program   string
 	sandbox   python.Level
-	variables variableFiles
+	variables envfile.Variables
 	paths     sandboxPaths
 	packages  packageOptions
 }
@@ -39,17 +40,17 @@ func (o *runtimeOptions) config(log *slog.Logger, secretPaths ...string) (cfg py
 	cfg = python.Config{Python: o.program, Sandbox: o.sandbox}
 	o.paths.warnOfEmpty(log)
 
-	cfg.Env, cfg.Secrets, err = o.variables.read(log)
+	cfg.Env, cfg.Secrets, err = o.variables.Read(log)
 	if err != nil {
 		return cfg, err
 	}
 
-	secretPaths = append(secretPaths, o.variables.secrets.path, o.packages.passwordFile.path)
+	secretPaths = append(secretPaths, o.variables.Secrets.Path, o.packages.passwordFile.Path)
 
 	// The env file is left out, because applications often load the same file themselves.
 	cfg.Protected = append(existing(secretPaths), os.Getenv("BELFRY_SECRETS_COPY"))
 
-	cfg.Read, cfg.Write, err = o.paths.resolve(append(secretPaths, o.variables.env.path)...)
+	cfg.Read, cfg.Write, err = o.paths.resolve(append(secretPaths, o.variables.Env.Path)...)
 	if err != nil {
 		return cfg, err
 	}

@@ -96,7 +96,7 @@ func (o *serverOptions) flags() bind.Flags {
 	return slices.Concat(
 		listeners, appFlags(&o.cfg.App), o.runtime.pythonFlags(), o.workers.flags(),
 		bind.Flags{bind.Bool(&o.cfg.NoExec, "no-exec", "start no executor in this process; see belfry exec")},
-		o.runtime.variables.flags(),
+		o.runtime.variables.Flags(),
 		bind.Flags{graceFlag(&o.cfg.Grace).Given(&o.graceGiven), verifyMemoryFlag(&o.cfg.VerifyMemory)},
 		o.backups.flags(&o.cfg), fileFlags(&o.cfg),
 		o.log.flags(), bind.Flags{o.log.outputFlag()}, o.runtime.paths.flags(), o.runtime.packages.flags(), o.oidc.flags(),
@@ -112,7 +112,7 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 	}
 
 	o.runtime.anchorApp(&cfg.App)
-	runtime, err := o.runtime.config(log, cfg.DataDir, cfg.BackupDir, natsCreds, o.oidc.secretFile.path, cfg.TLSKey, cfg.ClusterKey, cfg.ExecutorsKey, cfg.SecretsKey)
+	runtime, err := o.runtime.config(log, cfg.DataDir, cfg.BackupDir, natsCreds, o.oidc.secretFile.Path, cfg.TLSKey, cfg.ClusterKey, cfg.ExecutorsKey, cfg.SecretsKey)
 	if err != nil {
 		return cfg, err
 	}

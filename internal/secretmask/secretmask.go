@@ -1,4 +1,5 @@
-package python
+// Package secretmask finds secrets in a text, also in encoded forms, and masks them.
+package secretmask
 
 import (
 	"cmp"
@@ -13,17 +14,17 @@ import (
 // ordinary text.
 const secretBytesMin = 4
 
-// encodedTimesMax is how many times longer a secret can become when it is encoded: one byte becomes
+// EncodedTimesMax is how many times longer a secret can become when it is encoded: one byte becomes
 // \u0041.
-const encodedTimesMax = 6
+const EncodedTimesMax = 6
 
-// masked is printed instead of a secret.
-const masked = "***"
+// Masked is printed instead of a secret.
+const Masked = "***"
 
-// mask finds the secrets of a function in a text, even if they are encoded there. The zero mask has no
+// Mask finds the secrets of a function in a text, even if they are encoded there. The zero mask has no
 // secrets. Output and errors are masked. Results and the data of items are not, because programs read
-// them. For stored secrets, see guard.
-type mask struct {
+// them. For stored secrets, see guard in exec/python.
+type Mask struct {
 	secrets []secret
 	longest int // the most bytes that a secret can take when it is encoded
 }
@@ -35,32 +36,32 @@ type secret struct {
 }
 
 // origin is the variable that a secret comes from, and its text before any encoding.
-type origin struct{ variable, plain string }
+type origin struct{ Variable, Plain string }
 
-// newMask makes a mask for the values of these variables.
-func newMask(variables map[string]string) (m mask) {
+// New makes a mask for the values of these variables.
+func New(variables map[string]string) (m Mask) {
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
-		m.addValue(name, variables[name])
+		m.AddValue(name, variables[name])
 	}
 	return m
 }
 
-// addValue adds the value of a variable. In a value of several lines, each line is a secret, too.
-func (m *mask) addValue(name, value string) {
+// AddValue adds the value of a variable. In a value of several lines, each line is a secret, too.
+func (m *Mask) AddValue(name, value string) {
 	// People write a value of several lines, such as a key, in one line with \n.
 	for _, text := range append(strings.Split(strings.ReplaceAll(value, `\n`, "\n"), "\n"), value) {
 		text = strings.TrimSpace(text)
 		if len(text) < secretBytesMin || strings.EqualFold(text, "true") || strings.EqualFold(text, "false") {
 			continue
 		}
-		m.addForms(name, text)
+		m.AddForms(name, text)
 	}
 }
 
-// addForms adds a text, and the forms of it that search cannot decode.
-func (m *mask) addForms(name, text string) {
+// AddForms adds a text, and the forms of it that search cannot decode.
+func (m *Mask) AddForms(name, text string) {
 	from := origin{name, text}
-	m.longest = max(m.longest, encodedTimesMax*len(text))
+	m.longest = max(m.longest, EncodedTimesMax*len(text))
 	for _, text := range []string{text, inLatin1(text)} {
 		if len(text) < secretBytesMin {
 			continue
@@ -73,7 +74,7 @@ func (m *mask) addForms(name, text string) {
 	}
 }
 
-func (m *mask) add(from origin, text string) {
+func (m *Mask) add(from origin, text string) {
 	if !slices.ContainsFunc(m.secrets, func(s secret) bool { return s.text == text }) {
 		m.secrets = append(m.secrets, secret{text, from})
 	}
@@ -93,12 +94,23 @@ func inBase64(text string) (parts []string) {
 	return parts
 }
 
-// none says whether the mask has no secrets.
-func (m mask) none() bool { return len(m.secrets) == 0 }
+// With returns a mask that also finds the secrets of another one.
+func (m Mask) With(other Mask) Mask {
+	for _, s := range other.secrets {
+		m.add(s.origin, s.text)
+	}
+	return m
+}
 
-// text masks the secrets in a text.
-func (m mask) text(s string) string {
-	found := m.find(s)
+// Longest returns the most bytes that a secret can take when it is encoded.
+func (m Mask) Longest() int { return m.longest }
+
+// None says whether the mask has no secrets.
+func (m Mask) None() bool { return len(m.secrets) == 0 }
+
+// Text masks the secrets in a text.
+func (m Mask) Text(s string) string {
+	found := m.Find(s)
 	if len(found) == 0 {
 		return s
 	}
@@ -107,7 +119,7 @@ func (m mask) text(s string) string {
 	for _, f := range found {
 		if f.from >= shown {
 			b.WriteString(s[shown:f.from])
-			b.WriteString(masked)
+			b.WriteString(Masked)
 		}
 		shown = max(shown, f.to)
 	}
@@ -118,67 +130,67 @@ func (m mask) text(s string) string {
 // cutMark is what the shim writes in place of the middle of a long error.
 var cutMark = regexp.MustCompile(`\n\.\.\. \d+ bytes cut \.\.\.\n`)
 
-// errorText masks the secrets in the text of an error. If the shim has cut the text within a secret,
-// errorText masks the remaining part.
-func (m mask) errorText(s string) string {
+// ErrorText masks the secrets in the text of an error. If the shim has cut the text within a secret,
+// ErrorText masks the remaining part.
+func (m Mask) ErrorText(s string) string {
 	at := cutMark.FindStringIndex(s)
-	if m.none() || at == nil {
-		return m.text(s)
+	if m.None() || at == nil {
+		return m.Text(s)
 	}
-	before, after := m.begun(s[:at[0]]), s[at[1]:]
+	before, after := m.Begun(s[:at[0]]), s[at[1]:]
 	for _, secret := range m.secrets {
 		for n := len(secret.text) - 1; n >= secretBytesMin; n-- {
 			if rest, found := strings.CutPrefix(after, secret.text[len(secret.text)-n:]); found {
-				after = masked + rest
+				after = Masked + rest
 			}
 		}
 	}
-	return m.text(before) + s[at[0]:at[1]] + m.text(after)
+	return m.Text(before) + s[at[0]:at[1]] + m.Text(after)
 }
 
-// begun masks the beginning of a secret at the end of a text.
-func (m mask) begun(s string) string {
+// Begun masks the beginning of a secret at the end of a text.
+func (m Mask) Begun(s string) string {
 	for _, secret := range m.secrets {
 		for n := len(secret.text) - 1; n >= secretBytesMin; n-- {
 			if rest, found := strings.CutSuffix(s, secret.text[:n]); found {
-				s = rest + masked
+				s = rest + Masked
 			}
 		}
 	}
 	return s
 }
 
-// variables returns the names of the variables whose values are in a text, separated by commas.
-func (m mask) variables(s string) string {
+// Variables returns the names of the variables whose values are in a text, separated by commas.
+func (m Mask) Variables(s string) string {
 	var names []string
-	for _, f := range m.find(s) {
-		if !slices.Contains(names, f.variable) {
-			names = append(names, f.variable)
+	for _, f := range m.Find(s) {
+		if !slices.Contains(names, f.Variable) {
+			names = append(names, f.Variable)
 		}
 	}
 	slices.Sort(names)
 	return strings.Join(names, ", ")
 }
 
-// place is where a secret was found.
-type place struct {
+// Place is where a secret was found.
+type Place struct {
 	from, to int
 	origin
 }
 
-// find returns the places of all secrets, from the beginning of the text to its end.
-func (m mask) find(s string) (found []place) {
-	if m.none() {
+// Find returns the places of all secrets, from the beginning of the text to its end.
+func (m Mask) Find(s string) (found []Place) {
+	if m.None() {
 		return nil
 	}
 	m.search(view{text: s}, encodingsMax, &found)
-	slices.SortFunc(found, func(a, b place) int { return cmp.Compare(a.from, b.from) })
+	slices.SortFunc(found, func(a, b Place) int { return cmp.Compare(a.from, b.from) })
 	return found
 }
 
 // search adds the places of secrets in a view. It then undoes each encoding and searches again, at
 // most deeper times.
-func (m mask) search(v view, deeper int, found *[]place) {
+func (m Mask) search(v view, deeper int, found *[]Place) {
 	for _, s := range m.secrets {
 		for at := 0; ; at += len(s.text) {
 			next := strings.Index(v.text[at:], s.text)
@@ -186,7 +198,7 @@ func (m mask) search(v view, deeper int, found *[]place) {
 				break
 			}
 			at += next
-			*found = append(*found, place{v.origin(at), v.origin(at + len(s.text)), s.origin})
+			*found = append(*found, Place{v.origin(at), v.origin(at + len(s.text)), s.origin})
 		}
 	}
 	if deeper == 0 {

@@ -1,4 +1,4 @@
-package servercmd
+package envfile
 
 import (
 	"errors"
@@ -20,62 +20,64 @@ import (
 // envFileBytesMax bounds a file of variables. Linux gives a process no more.
 const envFileBytesMax = 1 << 20
 
-// flagFile is a file that a flag names. Its path is "" if the flag is absent.
-type flagFile struct {
+// File is a file that a flag names. Its Path is "" if the flag is absent.
+type File struct {
 	flag string // for errors
-	path string
+	Path string
 }
 
-func bindFile(field *flagFile, name, usage string) bind.Flag {
-	return bind.Parsed(field, name, usage, func(v bind.Value) (flagFile, error) {
-		return flagFile{flag: v.Name, path: v.Text}, nil
+// Bind declares a flag that names a file.
+func Bind(field *File, name, usage string) bind.Flag {
+	return bind.Parsed(field, name, usage, func(v bind.Value) (File, error) {
+		return File{flag: v.Name, Path: v.Text}, nil
 	})
 }
 
-// readSecret reads a file with one line. It returns "" if the flag is absent. what names the secret in an error.
-func (f flagFile) readSecret(what string) (string, error) {
-	if f.path == "" {
+// ReadSecret reads a file with one line. It returns "" if the flag is absent. what names the secret in an error.
+func (f File) ReadSecret(what string) (string, error) {
+	if f.Path == "" {
 		return "", nil
 	}
 
-	text, _, err := readEnvFile(f.flag, f.path)
+	text, _, err := readEnvFile(f.flag, f.Path)
 	if err != nil {
 		return "", err
 	}
 
 	secret := strings.TrimSpace(text)
 	if secret == "" || strings.ContainsAny(secret, "\r\n\x00") {
-		return "", cmderr.Usagef("--%s %s must contain exactly one line: put %s into it, and nothing else", f.flag, f.path, what)
+		return "", cmderr.Usagef("--%s %s must contain exactly one line: put %s into it, and nothing else", f.flag, f.Path, what)
 	}
 	return secret, nil
 }
 
-// variableFiles have the variables for functions.
-type variableFiles struct {
-	env     flagFile
-	secrets flagFile
+// Variables have the variables for functions.
+type Variables struct {
+	Env     File
+	Secrets File
 }
 
-func (f *variableFiles) flags() bind.Flags {
+// Flags are --env-file and --secrets-file, for commands that run functions.
+func (f *Variables) Flags() bind.Flags {
 	return bind.Flags{
-		bindFile(&f.env, "env-file", "`FILE` with variables for functions, KEY=value"),
-		bindFile(&f.secrets, "secrets-file", "`FILE` with more variables, whose values are masked in output; without it, those of --env-file are masked"),
+		Bind(&f.Env, "env-file", "`FILE` with variables for functions, KEY=value"),
+		Bind(&f.Secrets, "secrets-file", "`FILE` with more variables, whose values are masked in output; without it, those of --env-file are masked"),
 	}
 }
 
-// read returns the plain variables and the secrets. Without a secrets file, all variables are secrets, because
+// Read returns the plain variables and the secrets. Without a secrets file, all variables are secrets, because
 // --env-file may contain some.
-func (f *variableFiles) read(log *slog.Logger) (plain, secrets map[string]string, err error) {
-	if f.secrets.path == "" {
-		secrets, err = variables(f.env.flag, f.env.path, true, log)
+func (f *Variables) Read(log *slog.Logger) (plain, secrets map[string]string, err error) {
+	if f.Secrets.Path == "" {
+		secrets, err = variables(f.Env.flag, f.Env.Path, true, log)
 		return nil, secrets, err
 	}
 
-	secrets, err = variables(f.secrets.flag, f.secrets.path, true, log)
+	secrets, err = variables(f.Secrets.flag, f.Secrets.Path, true, log)
 	if err != nil {
 		return nil, nil, err
 	}
-	plain, err = variables(f.env.flag, f.env.path, false, log)
+	plain, err = variables(f.Env.flag, f.Env.Path, false, log)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -100,7 +102,7 @@ func variables(flag, path string, secret bool, log *slog.Logger) (map[string]str
 	switch {
 	case mode&0o020 != 0:
 		log.Warn("the group of this file can change the variables for functions: run chmod 600 on it", "file", path)
-	case secret && mode&0o044 != 0 && !isCredential(path) && !isMountedSecret(path, mode):
+	case secret && mode&0o044 != 0 && !IsCredential(path) && !isMountedSecret(path, mode):
 		log.Warn("the secrets for functions can be read by other users of this machine: run chmod 600 on the file", "file", path)
 	}
 	return parseEnv(flag, path, text, log)
@@ -112,9 +114,9 @@ func isMountedSecret(path string, mode fs.FileMode) bool {
 	return mode&0o007 == 0 && errors.Is(os.Chmod(path, mode), syscall.EROFS)
 }
 
-// isCredential tells whether a file is a copy that systemd has made for this service alone. It gives the service the right
+// IsCredential tells whether a file is a copy that systemd has made for this service alone. It gives the service the right
 // to read it in an access control list, which looks like a right of the file's group.
-func isCredential(path string) bool {
+func IsCredential(path string) bool {
 	dir := os.Getenv("CREDENTIALS_DIRECTORY")
 	return dir != "" && filepath.Dir(path) == filepath.Clean(dir)
 }

@@ -1,6 +1,6 @@
 //go:build !windows
 
-package servercmd
+package envfile
 
 import (
 	"errors"
@@ -130,9 +130,9 @@ func TestWhichVariablesAreSecret(t *testing.T) {
 		"a missing secrets file":              {env: vars, secrets: vars + "x", refused: "--secrets-file: open "},
 		"a secrets file that others can read": {secrets: vars, secret: map[string]string{"A": "1", "B": "2"}, warns: "can be read by other users"},
 	} {
-		files := variableFiles{env: flagFile{"env-file", c.env}, secrets: flagFile{"secrets-file", c.secrets}}
+		files := Variables{Env: File{"env-file", c.env}, Secrets: File{"secrets-file", c.secrets}}
 		var log strings.Builder
-		plain, secret, err := files.read(slog.New(slog.NewTextHandler(&log, nil)))
+		plain, secret, err := files.Read(slog.New(slog.NewTextHandler(&log, nil)))
 		if c.refused != "" {
 			if err == nil || !strings.HasPrefix(err.Error(), c.refused) {
 				t.Errorf("%s: got error %v, want %q", name, err, c.refused)
