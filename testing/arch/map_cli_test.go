@@ -39,7 +39,7 @@ func cliPackages() []entry {
 		{path: "cli/internal/cmd/limitcmd", imports: commandKit + " cli/internal/crud", sentence: "implements belfry limit"},
 		{path: "cli/internal/cmd/logincmd", imports: commandKit + " exec/address", sentence: "implements belfry login and logout"},
 		{path: "cli/internal/cmd/messagecmd", imports: commandKit + " internal/batchfile", sentence: "implements belfry message"},
-		{path: "cli/internal/cmd/projectcmd", imports: commandKit + " cli/crontab cli/internal/venv cli/project exec/ansi exec/lock exec/python/shim exec/script node/command node/zone", sentence: "implements belfry apply, lock, export, import and sdk"},
+		{path: "cli/internal/cmd/projectcmd", imports: commandKit + " internal/secretmask cli/crontab cli/internal/envfile cli/internal/venv cli/project exec/ansi exec/lock exec/python/shim exec/script node/command node/zone", sentence: "implements belfry apply, lock, export, import and sdk"},
 		{path: "cli/internal/cmd/rulecmd", imports: commandKit + " cli/internal/cmd/itemcmd cli/internal/crud", sentence: "implements belfry rule"},
 		{path: "cli/internal/cmd/runcmd", imports: commandKit + " cli/internal/bulk cli/internal/crud cli/internal/runwait exec/wire", sentence: "implements belfry run"},
 		{path: "cli/internal/cmd/servercmd", imports: commandKit + " cli/internal/envfile cli/internal/venv cli/internal/watch cli/project exec exec/address exec/ansi exec/atomicfile exec/credential exec/lock exec/logging exec/machine exec/packages exec/process exec/python exec/script exec/wire node node/backup node/clusterkey node/command node/datadir node/judge node/rehearsal", sentence: "implements the commands that run a node, an executor or Python on this machine"},

@@ -13,6 +13,8 @@ import (
 
 const releasedTasks = `import os, valstorm
 
+DATABASE_URL = os.environ["DATABASE_URL"]
+
 @valstorm.lifespan
 def connect():
     yield os.environ[%q]
@@ -29,6 +31,7 @@ func TestTheDeployGuide(t *testing.T) {
 	u := newUser(t)
 
 	text := strings.NewReplacer(
+		"systemctl is-active --quiet shop-tasks", "test -e "+u.path("active"),
 		"sudo apt", ": apt", "sudo systemctl", ": systemctl", "sudo useradd", ": useradd", "sudo -u belfry ", "", "sudo ", "",
 		" -o shop", "", ` -o "$USER"`, "", "/var/lib/belfry", u.node.Dir, "/srv/", u.dir+"/srv/", "/etc/", u.dir+"/etc/",
 		"-m venv", "-m venv --without-pip", ".venv/bin/pip", "pip", // saves seconds for each release
@@ -52,12 +55,12 @@ func TestTheDeployGuide(t *testing.T) {
 	u.types(g.next("belfry login"))
 
 	u.types(g.next("useradd"))
-	u.save("etc/shop/env", "DATABASE_URL='postgresql:///shop'")
+	u.save("etc/shop/env", "DATABASE_URL='postgresql:///shop'\nSECRET_KEY=k7(x$9z&q\nBELFRY_TOKEN=of-the-web-servers")
 	u.types(g.next("--functions") + " >token")
 
 	runs := func(release string) {
 		t.Helper()
-		got := u.types(`BELFRY_TOKEN=$(cat token) python -c 'from shop.tasks import version; print(version.enqueue().result(timeout=120))'`)
+		got := u.types(`DATABASE_URL= BELFRY_TOKEN=$(cat token) python -c 'from shop.tasks import version; print(version.enqueue().result(timeout=120))'`)
 		if strings.TrimSpace(got) != release+" "+release {
 			t.Fatalf("the code and the variables are of %q, want %s", got, release)
 		}
@@ -67,25 +70,35 @@ func TestTheDeployGuide(t *testing.T) {
 	u.types(g.next("deploy.sh v1"))
 	u.types(g.next("systemctl enable"))
 	startExecutor(u, commandOf(u.types("cat etc/systemd/system/*"))+" --env-file release.env")
+	u.save("active", "")
 	runs("v1")
 
 	u.types(g.next("deploy.sh v2"))
 	runs("v2")
 
-	// 3. A broken release changes nothing, and is a problem until the rollback. The executor's own directory is gone by then.
+	// 3. A broken release changes nothing, not even the link. The executor's own directory is gone by then.
 	must(t, os.RemoveAll(u.path("srv/shop/releases/v1")))
-	printed, err := u.shell("bash deploy.sh broken").CombinedOutput()
-	if err == nil || !strings.Contains(string(printed), "KeyError: 'NEW_URL'") {
-		t.Fatalf("the deploy of a broken lifespan ends with %v:\n%s", err, printed)
+	fails := func(line, want string) {
+		t.Helper()
+		printed, err := u.shell(line).CombinedOutput()
+		if err == nil || !strings.Contains(string(printed), want) || strings.Contains(string(printed), "k7(x") {
+			t.Fatalf("%s ends with %v:\n%s", line, err, printed)
+		}
 	}
 
-	hasFailed := func() bool { return strings.Contains(u.types("belfry cluster status"), "reload of executor shop-1") }
-	wait.Until(t, "the status shows the failure", hasFailed)
+	fails("bash deploy.sh broken", "KeyError: 'NEW_URL'")
+	if link := u.types("readlink srv/shop/current"); !strings.Contains(link, "releases/v2") {
+		t.Errorf("a restart would load %s", link)
+	}
+	wait.Until(t, "the failure is gone", func() bool { return !strings.Contains(u.types("belfry cluster status"), "reload of executor") })
 	runs("v2")
 
 	u.types(g.next("deploy.sh v1"))
-	wait.Until(t, "the failure is gone", func() bool { return !hasFailed() })
 	runs("v1")
+
+	// 4. Apply masks the secrets, like the executor.
+	u.save("leaky.py", "import os\nraise ValueError(os.environ['SECRET_KEY'])")
+	fails("belfry apply --app leaky --secrets-file etc/shop/env", "ValueError: ***")
 
 	if len(g.blocks) > 0 {
 		t.Errorf("the test leaves out %d blocks of the guide", len(g.blocks))

@@ -17,11 +17,13 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/describe"
+	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/internal/secretmask"
 	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -32,7 +34,8 @@ const faultsShownMax = 50
 // Apply is belfry apply.
 func Apply() cmdkit.Command {
 	var options project.Options
-	var module, name, python string
+	var module, name string
+	var importer appImporter
 	return cmdkit.Command{
 		Name: "apply", Usage: "deploy a project: create and update records to match its files", Argument: "[DIR]",
 		Notes: `DIR contains belfry.toml, with project = "NAME" and tables such as [[trigger]]. A .py file with [tool.belfry] is a function.
@@ -53,15 +56,17 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and schedules that affect each other"),
 			bind.String(&module, "app", "the `MODULE` of an application, such as shop.tasks or shop.celery").NotEmpty().DefaultText("app in belfry.toml"),
 			bind.String(&name, "project", "the `NAME` of the project; each application needs its own").NotEmpty().DefaultText("project in belfry.toml, or the package of --app"),
-			bind.String(&python, "python", "`PROGRAM` that imports the application").Default(venv.DefaultPython()),
+			bind.String(&importer.python, "python", "`PROGRAM` that imports the application").Default(venv.DefaultPython()),
+			envfile.Bind(&importer.variables.Env, "env-file", "`FILE` with variables for the import of the application, KEY=value"),
+			envfile.Bind(&importer.variables.Secrets, "secrets-file", "`FILE` with more variables, whose values are masked in its errors; without it, those of --env-file are masked"),
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
-			return apply(ctx, s, module, name, python, options)
+			return apply(ctx, s, module, name, importer, options)
 		},
 	}
 }
 
-func apply(ctx context.Context, s *cmdkit.Session, module, name, python string, options project.Options) error {
+func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer appImporter, options project.Options) error {
 	if s.Arg() == "" && module == "" {
 		return cmderr.Usagef("DIR is missing: name the project's directory, as in belfry apply ., or give --app")
 	}
@@ -70,15 +75,16 @@ func apply(ctx context.Context, s *cmdkit.Session, module, name, python string, 
 	if err == nil && name != "" {
 		err = p.SetName(name)
 	}
+	var mask secretmask.Mask
 	if err == nil {
-		err = printTraceback(s.Term, p.ImportApp(ctx, python, nil))
+		mask, err = importer.run(ctx, s.Term, p)
 	}
 	if err != nil {
 		return reportFaults(s, err, "nothing was stored")
 	}
 	warnOfIgnored(s.Term, p.IgnoredByGit(ctx))
 	for _, warning := range p.Warnings() {
-		s.Term.Note("warning: %s", render.Printable(warning))
+		s.Term.Note("warning: %s", render.Printable(mask.Text(warning)))
 	}
 
 	belfry, err := s.Conn.Client(ctx)
@@ -109,19 +115,6 @@ func apply(ctx context.Context, s *cmdkit.Session, module, name, python string, 
 		s.Term.Note(unfinished)
 	}
 	return reportFaults(s, err, unfinished)
-}
-
-// printTraceback prints the further lines of an import's error, and returns the first one.
-func printTraceback(term *terminal.Terminal, err error) error {
-	if err == nil || !strings.Contains(err.Error(), "\n") {
-		return err
-	}
-
-	first, traceback, _ := strings.Cut(err.Error(), "\n")
-	for line := range strings.Lines(traceback) {
-		_, _ = fmt.Fprintln(term.Errs, ansi.Plain(strings.TrimRight(line, "\r\n"))) // a failure cannot be reported elsewhere
-	}
-	return errors.New(first)
 }
 
 // warnOfIgnored names the files that git ignores, since the log keeps each version of a function.

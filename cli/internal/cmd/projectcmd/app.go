@@ -1,0 +1,61 @@
+package projectcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/envfile"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/internal/secretmask"
+)
+
+// appImporter imports the application of a project.
+type appImporter struct {
+	python    string
+	variables envfile.Variables // only Python gets them, so a BELFRY_TOKEN among them leaves the login alone
+}
+
+// run returns the mask of the secrets, which the application's warnings may contain too.
+func (i appImporter) run(ctx context.Context, term *terminal.Terminal, p *project.Project) (mask secretmask.Mask, _ error) {
+	if p.App() == "" && i.variables.Env.Path+i.variables.Secrets.Path != "" {
+		return mask, cmderr.Usagef("--env-file and --secrets-file apply only to the import of an application: give --app, or leave them out")
+	}
+
+	plain, secrets, err := i.variables.Read(slog.New(slog.NewTextHandler(term.Errs, nil)))
+	if err != nil {
+		return mask, err
+	}
+	mask = secretmask.New(secrets)
+
+	var env []string
+	for _, variables := range []map[string]string{plain, secrets} {
+		for name, value := range variables {
+			env = append(env, name+"="+value)
+		}
+	}
+
+	err = p.ImportApp(ctx, i.python, env)
+	if err != nil && mask.Text(err.Error()) != err.Error() {
+		err = errors.New(mask.Text(err.Error()))
+	}
+	return mask, printTraceback(term, err)
+}
+
+// printTraceback prints the further lines of an import's error, and returns the first one.
+func printTraceback(term *terminal.Terminal, err error) error {
+	if err == nil || !strings.Contains(err.Error(), "\n") {
+		return err
+	}
+
+	first, traceback, _ := strings.Cut(err.Error(), "\n")
+	for line := range strings.Lines(traceback) {
+		_, _ = fmt.Fprintln(term.Errs, ansi.Plain(strings.TrimRight(line, "\r\n"))) // a failure cannot be reported elsewhere
+	}
+	return errors.New(first)
+}
