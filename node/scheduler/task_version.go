@@ -163,7 +163,7 @@ func (d *dispatcher) unfitExecutors(next fair.Choice, now time.Time) (unfit []*e
 
 // knowsAllExecutors is false just after a restart or an election, while executors may still reconnect.
 func (d *dispatcher) knowsAllExecutors(now time.Time) bool {
-	return now.Sub(d.restarted) > d.cfg.lostAfter()
+	return now.Sub(d.decider.restarted) > d.cfg.lostAfter()
 }
 
 // checkVersions lets the waiting runs look again after an executor or a version has gone. learnTasks does so for a new one.
