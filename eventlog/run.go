@@ -196,7 +196,7 @@ type Interrupted struct {
 
 // Declined says which versions of a task cannot take a run.
 type Declined struct {
-	Error    string   `json:"error"`    // with which the attempt would have failed: InvalidArguments, NotAsync or ReplayDiffers
+	Error    string   `json:"error"`    // the cause: InvalidArguments, NotAsync, ReplayDiffers or PatchedElsewhere
 	Versions []string `json:"versions"` // hashes of their code; that of the executor is first
 	// FunctionVersion is the version that was applied at that time. After ReplayDiffers, the next apply gives each version another try.
 	FunctionVersion int `json:"function_version,omitzero"`

@@ -92,7 +92,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 		a.taskHash = cmp.Or(a.taskHash, e.app.hashOf(a.function))
 		a.functionChanges = t.decider.state.FunctionChanges()
 		spec.AppDigest = a.appDigest
-		spec.OtherVersions = t.executors.otherVersions(job, a.function, a.appDigest)
+		spec.OtherVersions = t.executors.otherVersions(job, a.appDigest)
 	}
 	spec.Link = t.cfg.Site + "/runs/" + a.run
 	if l := t.decider.state.LimitOf(job.Target); l != nil {

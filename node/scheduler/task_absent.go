@@ -28,17 +28,26 @@ func (x *executors) forgetAbsent(now time.Time) {
 	})
 }
 
-// absentWith lists the absent executors that have loaded other code for a function since its last apply.
-func (x *executors) absentWith(f *projection.Function) (absent []*executor) {
-	for _, e := range x.absent {
-		task := e.app.catalog[f.Task.Name]
-		if task == nil || !e.app.changed.After(f.VersionDate.Std()) {
-			continue
-		}
+// isLeaving says that an executor takes no further runs.
+func (x *executors) isLeaving(e *executor) bool { return e.draining || x.drained(e) }
 
-		if task.Hash != f.Task.Hash || task.TypesHash != f.Task.TypesHash {
-			absent = append(absent, e)
+// holdersOf lists the executors whose version of a task counts. One that leaves or has gone counts only if it has loaded
+// other code since the last apply.
+func (x *executors) holdersOf(f *projection.Function) (holders []*executor) {
+	isAhead := func(e *executor) bool {
+		task := e.app.catalog[f.Task.Name]
+		return task != nil && e.app.changed.After(f.VersionDate.Std()) && (task.Hash != f.Task.Hash || task.TypesHash != f.Task.TypesHash)
+	}
+
+	for _, e := range x.byName {
+		if !x.isLeaving(e) || isAhead(e) {
+			holders = append(holders, e)
 		}
 	}
-	return absent
+	for _, e := range x.absent {
+		if isAhead(e) {
+			holders = append(holders, e)
+		}
+	}
+	return holders
 }

@@ -22,6 +22,8 @@ const (
 	otherVersionsMax = 8
 	// errorNotAsync is why a plain function declines a run with runs_per_worker.
 	errorNotAsync = "NotAsync"
+	// errorPatchedElsewhere is why a worker leaves a run to the release that has taken its last valstorm.patched.
+	errorPatchedElsewhere = "PatchedElsewhere"
 )
 
 // taskVersion is a version that an executor has, or the applied one.
@@ -46,7 +48,7 @@ func (x *executors) versions(f *projection.Function, pool string) (known []taskV
 	applied := wire.Task{Signature: f.Task.Signature, Hash: f.Task.Hash, TypesHash: f.Task.TypesHash, ModelFields: f.Task.ModelFields, Async: f.Task.Async}
 	var elsewhere []taskVersion
 
-	for _, e := range append(slices.Collect(maps.Values(x.byName)), x.absentWith(f)...) {
+	for _, e := range x.holdersOf(f) {
 		task := x.definitionOf(e, f, pool)
 		if e.isLearning(x.cfg) {
 			task = &wire.Task{Signature: "*args, **kwargs", TypesHash: "unknown", ModelFields: "*", Async: true}
@@ -112,13 +114,13 @@ func (x *executors) candidates(job *projection.Job, f *projection.Function) []ta
 	return slices.DeleteFunc(x.versions(f, cmp.Or(job.Live.Pool, f.Pool)), func(v taskVersion) bool { return slices.Contains(unfit, v.ID) })
 }
 
-// otherVersions returns the candidates beside the version with this id.
-func (x *executors) otherVersions(job *projection.Job, f *projection.Function, own string) (others []wire.TaskVersion) {
+// otherVersions returns the candidates beside the version with this id. The version in which the job has begun plays no part.
+func (x *executors) otherVersions(job *projection.Job, own string) (others []wire.TaskVersion) {
 	if !x.cfg.knowsTaskVersions() {
 		return nil
 	}
 
-	for _, version := range x.candidates(job, f) {
+	for _, version := range x.candidates(job, x.decider.state.FunctionOf(job)) {
 		if version.ID != own && len(others) < otherVersionsMax {
 			others = append(others, version.TaskVersion)
 		}
@@ -135,7 +137,7 @@ func (x *executors) withoutVersion(versions []taskVersion, pool string) (without
 	for _, e := range x.byName {
 		if !hasVersion(versions, e.app.digest) {
 			without = append(without, e)
-		} else if e.hasPool(pool) && !x.drained(e) && !e.draining {
+		} else if e.hasPool(pool) && !x.isLeaving(e) {
 			waits = false
 		}
 	}
@@ -173,7 +175,7 @@ func (d *dispatcher) checkVersions(now time.Time) {
 	seen := slices.Collect(maps.Keys(d.executors.absent))
 	for name, e := range d.executors.byName {
 		if e.hasApp() {
-			seen = append(seen, fmt.Sprint(name, e.app.digest, e.isLearning(d.cfg)))
+			seen = append(seen, fmt.Sprint(name, e.app.digest, e.isLearning(d.cfg), d.executors.isLeaving(e)))
 		}
 	}
 	slices.Sort(seen)
@@ -211,7 +213,7 @@ func (t *attempts) declined(a *attempt, o *wire.Outcome) *eventlog.Declined {
 		}
 
 		missedApply := a.functionChanges != t.decider.state.FunctionChanges() && t.executors.cfg.knowsTaskVersions() // it may have renamed a callee
-		if !missedApply && len(t.executors.otherVersions(job, f, own)) == 0 {
+		if !missedApply && len(t.executors.otherVersions(job, own)) == 0 {
 			return nil
 		}
 		unfit = []string{own}
@@ -254,8 +256,10 @@ func causeOf(declined *eventlog.Declined) string {
 	switch declined.Error {
 	case errorNotAsync:
 		return "is not async, as runs_per_worker requires"
+	case errorPatchedElsewhere:
+		return "may be missing a patch of the run"
 	case command.ErrorReplayDiffers:
-		return "has other steps, patches or result types than the run"
+		return "has other steps or result types than the run"
 	}
 	return "does not take the run's arguments"
 }
@@ -265,15 +269,13 @@ func describeAwaited(version taskVersion, declined *eventlog.Declined) string {
 	const install = "install that version for the pool, and restart or reload its executors"
 
 	signature := fmt.Sprintf(", which takes (%.300s)", version.Signature)
-	harm := "an apply of their present code would fail these runs"
-	if declined.Error == command.ErrorReplayDiffers {
+	if declined.Error == command.ErrorReplayDiffers || declined.Error == errorPatchedElsewhere {
 		signature = ""
-		harm += ", or continue them without their patch"
 	}
 
 	switch {
 	case version.executor == "":
-		return fmt.Sprintf("the applied version%s; %s: %s", signature, install, harm)
+		return fmt.Sprintf("the applied version%s; %s: an apply of their present code would fail these runs", signature, install)
 	case version.isAbsent:
 		return fmt.Sprintf("the version of executor %s%s; that executor has gone, and runs wait %.0f minutes for it: start it, or apply its code",
 			version.executor, signature, absentVersionTime.Minutes())

@@ -223,6 +223,54 @@ func TestAReplayThatPrefersAnotherVersionReturnsWhenThatIsGone(t *testing.T) {
 	})
 }
 
+func TestARunThatHasBegunBeforeAnApplyTriesEachVersionOnce(t *testing.T) {
+	withOldExecutor(t, func(t *testing.T, h *harness, old *executor) {
+		run := func(r wire.Run) (wire.Outcome, time.Duration) {
+			switch {
+			case r.Attempt == 1:
+				return wire.Outcome{Kind: wire.Waiting, Wait: &wire.Wait{Name: "nap", Kind: "sleep", After: "1m"}}, 0
+			case len(r.OtherVersions) == 0:
+				return succeed(0)(r)
+			}
+
+			o := differs()
+			o.UnfitVersions = []string{r.AppDigest}
+			return o, time.Second
+		}
+		takeSteps := func(e *executor) {
+			e.replays(run)
+
+			e.mu.Lock()
+			defer e.mu.Unlock()
+			e.changeHeartbeat = func(b *wire.Heartbeat) { b.Steps = true }
+		}
+
+		takeSteps(old)
+		h.do(h.newItem("one", "mail", 5*time.Second))
+		time.Sleep(10 * time.Second)
+
+		h.applyVersion("new")
+		takeSteps(h.serveVersion("new", "default"))
+		time.Sleep(2 * time.Minute)
+
+		if run := h.runOf("one"); run.Status != api.Completed || run.Attempt != 3 {
+			t.Errorf("the run is %s in attempt %d, want Completed in the third", run.Status, run.Attempt)
+		}
+	})
+}
+
+func TestNoRunWaitsForTheOldVersionOfADrainedExecutor(t *testing.T) {
+	withOldExecutor(t, func(_ *testing.T, h *harness, old *executor) {
+		h.applyVersion("new")
+		h.serveVersion("new", "default")
+		h.drain(api.ClusterDrain{Name: old.name})
+
+		h.do(h.newItem("old", "mail", 10*time.Second))
+		time.Sleep(12 * time.Second)
+		h.wantStatuses(map[string]projection.Status{"old": projection.Failed})
+	})
+}
+
 func TestAReplayMayAskForAnotherAttempt(t *testing.T) {
 	withOldExecutor(t, func(_ *testing.T, h *harness, old *executor) {
 		old.replays(func(r wire.Run) (wire.Outcome, time.Duration) {
@@ -276,7 +324,7 @@ func TestTheAdviceDependsOnTheAwaitedVersion(t *testing.T) {
 				h.applyVersion("new")
 			},
 			"waits for the applied version; install that version for the pool, and restart or reload its executors: " +
-				"an apply of their present code would fail these runs, or continue them without their patch",
+				"an apply of their present code would fail these runs",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

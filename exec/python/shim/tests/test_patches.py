@@ -7,6 +7,8 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
+from belfry_shim.code.kinds import Declined
+from belfry_shim.code.versions import check_patches
 from valstorm import aio, patched, run, sleep, step, task
 from valstorm.testing import PlayFailed, play
 from valstorm.testing._leader import Leader
@@ -65,6 +67,8 @@ class Releases(unittest.TestCase):
             ("removed while its step is retried", "p?x:a . b | x . b | p?x:a . b", "x", "x b"),
             ("removed after steps of threads", "p?x&y:a&b | x&y c . | p?x&y:a&b c .", "y", "x y c"),
             ("added a release too late", "a x . b | a p?x . b", "", "a x b"),
+            ("likewise, in two places", "x . y | p?x . p?y", "", "x y"),
+            ("likewise, at the end", "a x . y | a p?x,.,y", "", "a x y"),
             ("likewise, for a replaced step", "a x . b | a p?x:y . b", "", "a x b"),
             ("likewise, for a removed step", "a . b | a p?:y . b", "", "a b"),
             ("likewise, twice", "x a . b | p?x:y a q?:z . b", "", "x a b"),
@@ -138,26 +142,34 @@ class Releases(unittest.TestCase):
             self.story("a . | p?x&y:b .")
         self.assertEqual(self.effects, ["a"])
 
-    def test_code_without_the_patch_leaves_the_run_to_another_version(self):
-        for story, effects in (
-            ("p?x . p?y b | . b", ["x"]),
-            ("p?x . p?y | .", ["x"]),
-            ("p?x . p?y . | . .", ["x"]),
-            ("p?x . p?y a&b | . a&b", ["x"]),
-        ):
-            with self.subTest(story), beside_another_version():
-                with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers.*has the patch "p"'):
-                    self.story(story)
-                self.assertEqual(self.effects, effects)
+    def declined_by(self, story, own, others):
+        """Each release has its position as its digest. Returns the versions that the last attempt would rule out."""
+        specs = []
+        real = Leader.spec
 
-    def test_other_runs_stay_beside_another_version(self):
-        for story, effects in (
-            ("p?x . p?y b", "x y b"),
-            ("a . | p?x a . . | a . . b", "a b"),
-            ("p?x . b | p? x . b", "x b"),
+        def spec(leader):
+            specs.append(real(leader))
+            return {**specs[-1], "app_digest": str(specs[-1]["attempt"] - 1)}
+
+        with mock.patch.object(Leader, "spec", spec):
+            self.story(story)
+
+        try:
+            check_patches({**specs[-1], "app_digest": own, "other_versions": [{"id": other} for other in others]})
+        except Declined as declined:
+            return "".join(declined.outcome["unfit_versions"])
+        return ""
+
+    def test_a_run_stays_with_the_release_that_has_taken_its_last_patch(self):
+        for name, story, own, others, unfit in (
+            ("another release declines", "p?x . p?y", "a", "0b", "ab"),
+            ("that release takes it", "p?x . p?y", "0", "ab", ""),
+            ("that release is gone", "p?x . p?y", "a", "b", ""),
+            ("a later patch", "p?x . . | p?x . q?y .", "0", "1", "0"),
+            ("a false answer", "a . . | p?x a . .", "a", "01", ""),
         ):
-            with self.subTest(story), beside_another_version():
-                self.assertEqual(self.story(story), effects)
+            with self.subTest(name):
+                self.assertEqual(self.declined_by(story, own, others), unfit)
 
     def test_old_code_does_not_take_a_step_of_the_patch_for_its_own(self):
         def signup(has_patch, *mails):
@@ -168,8 +180,18 @@ class Releases(unittest.TestCase):
             sleep(1)
 
         with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers.*argument 1.*has the patch "terms"'):
-            self.deploy(lambda: signup(True, "terms"), lambda: signup(False, "welcome"))
+            self.deploy(lambda: signup(True, "terms", "welcome"), lambda: signup(False, "welcome"))
         self.assertEqual(self.deploy(lambda: signup(True, "terms"), lambda: signup(False, "terms")), "terms")
+
+        def invite():
+            sleep(1)
+            step("mail", self.effect, "welcome")
+
+        with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers.*argument 1.*has the patch "terms"'):
+            self.deploy(lambda: signup(True, "terms"), invite)
+
+        with self.subTest("a name that the run has used once is unambiguous"):
+            self.assertEqual(self.deploy(lambda: signup(True, "en"), lambda: signup(False, "de")), "en")
 
     def test_a_result_of_another_type_is_left_to_another_version(self):
         def quote() -> int:

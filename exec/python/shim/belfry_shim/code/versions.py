@@ -13,6 +13,7 @@ from typing import Any
 
 from valstorm._application import Application
 from valstorm._own_code import is_own_file
+from valstorm._replay.patches import last_release
 from valstorm._tasks import model_fields
 
 from belfry_shim.code.kinds import Declined, Message
@@ -37,11 +38,23 @@ def check(part: Application, own: Message, spec: Message) -> None:
             return False
 
     if all(_terms(version) == _terms(own) for version in others) or may_take(own):
+        check_patches(spec)
         return
 
     unfit = [version["id"] for version in others if not may_take(version)]
     if len(unfit) < len(others):
         raise Declined("NotAsync" if has_wrong_kind(own) else "InvalidArguments", [spec["app_digest"], *unfit])
+
+
+def check_patches(spec: Message) -> None:
+    """Leaves a run to the release that has taken its last patch, while that release runs. This one may be older, and
+    would skip the later places of the patch. A replay would show that only after code has run."""
+    release = last_release(spec.get("steps", []))
+    others = [version["id"] for version in spec["other_versions"]]
+
+    if release in others:
+        others.remove(release)
+        raise Declined("PatchedElsewhere", [spec["app_digest"], *others])
 
 
 def code_hash() -> str:

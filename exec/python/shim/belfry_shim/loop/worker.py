@@ -61,6 +61,9 @@ class NoSteps:
     def step_name(self) -> str:
         return ""
 
+    def patched(self, name: str) -> bool:
+        return True  # no run has finished a step
+
     def __getattr__(self, name: str) -> NoReturn:
         raise _attempt.mark_final(StepsUnavailable(_steps._UNAVAILABLE))
 

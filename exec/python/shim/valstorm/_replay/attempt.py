@@ -95,7 +95,7 @@ class Attempt:
         self._expired = 0  # timeouts in the whole run
 
         # For code that has changed:
-        self.patches = Patches(self.choices)
+        self.patches = Patches(self.choices, self.spec.get("app_digest", ""))
         self.renames: dict[str, str] = {}  # the name that the journal has for a function
         self.positions: dict[str, int] = {}  # numbers the finished steps of the main thread, from 0
         self.finished = 0  # steps in the journal

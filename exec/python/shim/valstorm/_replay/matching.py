@@ -73,9 +73,14 @@ def replaced_by(attempt: Attempt, name: str) -> Message | None:
 
 
 def taken_from_patch(attempt: Attempt, stored: Message, changed: str) -> str:
-    """Describes a stored step with other arguments if an unknown patch may have begun it, and else returns "". Its name
-    proves nothing: without the patch, mail#2 becomes mail."""
+    """Describes a stored step with other arguments if an unknown patch may have begun it, and else returns "". A name that
+    several steps use proves nothing: without the patch, mail#2 becomes mail. Each call of a task has the same name."""
     name = stored["name"]
+    is_numbered = "#" in name or attempt.has_step(name + "#2")
+    was_passed = attempt.turns[name] < attempt.main_turn
+    if stored["kind"] == "step" and not is_numbered and not was_passed:
+        return ""
+
     position = attempt.positions.get(name)
     unknown = attempt.patches.unknown_for_thread(name) if position is None else attempt.patches.unknown(position)
     if not unknown:
@@ -88,12 +93,6 @@ def decline(attempt: Attempt, reason: str) -> Message | None:
     if "other_versions" not in attempt.spec:
         return None
     return {**final_failure(DIFFERS, reason), "unfit_versions": [attempt.spec["app_digest"]]}
-
-
-def decline_unknown_patch(attempt: Attempt) -> Message | None:
-    """Code without a patch would skip its later places, so it continues a run only as the last version."""
-    unknown = attempt.patches.unknown(place_of(attempt).position)
-    return decline(attempt, _missing_patch(attempt, unknown[-1])) if unknown else None
 
 
 def try_other_answer(attempt: Attempt, ending: Message, store: Callable[[tuple[str, ...]], bool]) -> None:

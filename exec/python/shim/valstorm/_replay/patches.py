@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from valstorm._replay.choices import Choices
+from valstorm._replay.choices import PREFIX, Choices
 from valstorm._replay.jobs import Job, key_of
 
 # Each patch has a topic of choices. A field with a number says whether the patch applies from that position onward.
 # A field with the key of a step has the position at which code with the patch has begun that step.
 TOPIC = "patch "
 ASKED = "asked"  # the last Place at which the code has got a new true answer
+RELEASE = "release"  # the digest of the application that has got the first true answer
 TRIAL = "trial"  # a false answer has contradicted the journal, so the next replay tries a true one
 
 ANNOUNCED_MAX = 20  # steps after each call of patched; each costs a commit
@@ -23,13 +24,23 @@ class Place(NamedTuple):
     steps: int  # how many steps the journal has, with those of threads
 
 
+def last_release(steps: list[dict[str, Any]]) -> str:
+    """Returns the RELEASE of the newest patch in a journal, or ""."""
+    choices = (step.get("result") or {} for step in steps if step["name"].startswith(PREFIX))
+    patches = (fields for topics in choices for topic, fields in topics.items() if topic.startswith(TOPIC))
+    releases = [fields[RELEASE] for fields in patches if RELEASE in fields]
+    return releases[-1] if releases else ""
+
+
 class Patches:
     """The patches of one attempt. Steps.lock guards it."""
 
-    def __init__(self, choices: Choices) -> None:
+    def __init__(self, choices: Choices, release: str) -> None:
+        """`release` is the digest of the application, or "" for stored code."""
         self.answers: dict[str, bool] = {}  # the first for each name that this code knows
 
         self._choices = choices
+        self._release = release
         self._recorded = {
             topic[len(TOPIC):]: dict(fields) for topic, fields in choices.stored.items() if topic.startswith(TOPIC)
         }
@@ -45,6 +56,8 @@ class Patches:
         start = str(min(_positions(fields), default=place.position))
         answer = self.answers.setdefault(name, fields.get(start, not has_passed or fields.get(TRIAL, False)))
         self._note(job, name, start, answer)
+        if answer and self._release and self._is_open(name):
+            self._note(job, name, RELEASE, self._release)
 
         is_main = job.parent is None  # other jobs have no fixed position
         if answer and has_passed and is_main:
@@ -63,9 +76,10 @@ class Patches:
         return [name for name in self._recorded if name not in self.answers and self._applies(name, position)]
 
     def may_pass(self, position: int) -> bool:
-        """Whether the stored steps at a position may belong to a patch that this code does not take. After a false
-        answer, they may be those of a release that had the change without the call."""
-        return position in self._declined or bool(self.unknown(position))
+        """Whether the stored steps at a position may belong to a patch that this code does not take. After a stored
+        false answer, they may be those of a release that had the change without the call. A new one gets a trial."""
+        is_settled = position in self._declined and not self.doubted(position)
+        return is_settled or bool(self.unknown(position))
 
     def doubted(self, position: int) -> list[str]:
         """The patches with a false answer at a position on which no step depends yet."""

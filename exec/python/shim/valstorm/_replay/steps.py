@@ -212,8 +212,6 @@ class Steps:
                 attempt.note_exception(self.worker.errors[-1], outcome)
             if attempt.ending is None and returned and (left := matching.left_at_return(attempt)):
                 attempt.ending = final_failure(DIFFERS, mismatch(attempt, left, "returns"))
-            if attempt.ending is None and returned:
-                attempt.ending = matching.decline_unknown_patch(attempt)
 
             self._conclude(attempt)
             self.attempt = None
@@ -384,8 +382,6 @@ class Steps:
         with self.lock:
             if other := matching.replaced_by(attempt, work.name):
                 self._fail(attempt, DIFFERS, mismatch(attempt, other, 'comes to "%s"' % work.name))
-            if ending := matching.decline_unknown_patch(attempt):
-                self._end(attempt, ending)
 
             attempt.patches.note_new_step(work.name, work.jobs[0], attempt.end_of_journal())
             for step in attempt.failures.take_canceled(work.jobs[0]):
