@@ -145,17 +145,20 @@ func (a *App) tryWorker(g *generation) (endedIdle bool, _ error) {
 	outcome := make(chan error, 1)
 	go func() { outcome <- g.tryWorker(a.life.Context(), a.cfg) }()
 
+	patience := time.NewTicker(trialPatience)
+	defer patience.Stop()
+
 	for {
 		select {
 		case err := <-outcome:
-			if err == nil {
-				return endedIdle, nil
+			if err != nil && !endedIdle {
+				endedIdle = a.workers.endIdle()
 			}
-			hadAny := a.workers.endIdle()
-			return endedIdle || hadAny, err
-		case <-time.After(trialPatience):
-			hadAny := a.workers.endIdle()
-			endedIdle = endedIdle || hadAny
+			return endedIdle, err
+		case <-patience.C:
+			if !endedIdle { // only once, since each new worker of the old code opens its lifespans again
+				endedIdle = a.workers.endIdle()
+			}
 		}
 	}
 }

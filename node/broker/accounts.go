@@ -2,9 +2,10 @@ package broker
 
 import (
 	"strings"
-	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // The accounts.
@@ -81,8 +82,8 @@ const (
 	inboxCaller   = "_INBOX"
 )
 
-// replyWithin bounds how long an executor may take to answer a request.
-const replyWithin = 30 * time.Second
+// replyWithin bounds how long an executor may take to answer a request. A reload may take as long as its caller waits.
+const replyWithin = api.WaitMax
 
 // internal returns the subjects on which no reply may be published. Replies to callers may use all others,
 // because NATS clients can choose their inbox prefix.

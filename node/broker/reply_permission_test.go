@@ -7,8 +7,15 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/wait"
 )
+
+func TestAnExecutorMayReplyAsLongAsAReloadWaits(t *testing.T) {
+	if got := executorPermissions(defaultPrefix, "e").Response.Expires; got < api.WaitMax {
+		t.Errorf("NATS refuses a reply after %v, but cluster.reload may wait %v", got, api.WaitMax)
+	}
+}
 
 // The sender of a request chooses the subject of the reply. Here a caller chooses a subject of the event stream, and the
 // receiver, which may write there, replies to it. The reply must not be stored.
