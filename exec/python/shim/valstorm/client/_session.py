@@ -163,6 +163,9 @@ class Session:
             "Belfry-Request-Id": request.id, "Belfry-User": settings.user,
             "Authorization": settings.token and "Bearer " + settings.token, **request.trace,
         }
+        if limit < inf and settings.retry_for:  # the limit would cut off the node's own retries, and hide their refusal
+            headers["Belfry-No-Retry"] = "true"
+
         path, deadline = node.path + "/api/" + request.verb.replace(".", "/"), monotonic() + settings.timeout
         try:
             status, body = await connection.post(path, headers, request.body, min(deadline + request.wait, limit))
