@@ -33,6 +33,11 @@ func (t Task) OfOtherApp(other Task) bool {
 		differ(PackageOf(t.App), PackageOf(other.App)) && differ(PackageOf(t.Module), PackageOf(other.Module))
 }
 
+// ImportedFrom says that the task lies in the package of another application, so that its own has only imported it.
+func (t Task) ImportedFrom(app string) bool {
+	return app != "" && PackageOf(t.Module) == PackageOf(app) && PackageOf(t.App) != PackageOf(app)
+}
+
 // PackageOf returns the top package of Task.App or Task.Module, such as shop for shop.celery:app.
 func PackageOf(module string) string {
 	if end := strings.IndexAny(module, ".:"); end >= 0 {

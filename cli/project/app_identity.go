@@ -75,6 +75,10 @@ func (d declaration) filter(keep func(declaredTask) bool) declaration {
 	return slices.DeleteFunc(slices.Clone(d), func(t declaredTask) bool { return !keep(t) })
 }
 
+func (d declaration) hasSchedule() bool {
+	return slices.ContainsFunc(d, func(t declaredTask) bool { return t.hasSchedule })
+}
+
 func (d declaration) hasPoolOf(t declaredTask) bool {
 	return t.pool == "" || slices.ContainsFunc(d, func(own declaredTask) bool { return own.pool == t.pool })
 }
@@ -111,19 +115,18 @@ func (d declaration) differenceFrom(stored declaration) (difference string, isOt
 
 	name := d.celeryApp()
 	hasName := slices.ContainsFunc(stored, func(t declaredTask) bool { return t.CeleryApp() == name }) // an interrupted rename has two
+	hasOtherPools := len(inPackage) > 0 && !slices.ContainsFunc(inPackage, d.hasPoolOf)
 	if name != "" && stored.celeryApp() != "" && !hasName {
-		return fmt.Sprintf("the Celery name %q, not %q", stored.celeryApp(), name), !hasMoved
+		return fmt.Sprintf("the Celery name %q, not %q", stored.celeryApp(), name), !hasMoved || hasOtherPools || gone.hasSchedule()
 	}
-	if len(inPackage) > 0 && !slices.ContainsFunc(inPackage, d.hasPoolOf) {
+	if hasOtherPools {
 		return fmt.Sprintf("other pools, such as %q", inPackage[0].pool), !hasMoved
 	}
 
 	onlyOneHasCelery := (name == "") != (stored.celeryApp() == "")
 	for _, tasks := range []declaration{inPackage, ofApp} {
 		missing := tasks.filter(isGone)
-		losesSchedule := slices.ContainsFunc(missing, func(t declaredTask) bool { return t.hasSchedule })
-
-		if hasNew && len(missing) > 0 && (losesSchedule || 2*len(missing) >= len(tasks)) {
+		if hasNew && len(missing) > 0 && (missing.hasSchedule() || 2*len(missing) >= len(tasks)) {
 			return fmt.Sprintf("other tasks, such as %q", missing[0].Name), onlyOneHasCelery && len(gone) == len(inPackage) && !sharesCode
 		}
 	}

@@ -31,6 +31,8 @@ func TestAReleaseIsToldFromAnotherApplication(t *testing.T) {
 		{"likewise, after 0.6.0", "app.a/p/", "app.a/q/1", "unsure"},
 		{"likewise, with a removed task", "app.a/p/1 app.b/p/2", "app.a/q/1", "unsure"},
 		{"a new Celery name", "app.a/p/1/x", "app.a/p/1/y", "unsure"},
+		{"another Celery name and other pools", "app.a/p/1/x", "app.a/q/1/y", "other"},
+		{"another Celery name without a scheduled task", "app.a/p/1/x app.nightly/p/2/x", "app.a/p/1/y", "other"},
 		{"another Celery name and other code", "app.a/p/1/x", "app.a/p/2/y", "other"},
 		{"one template with another Celery name", "app.a/p/1/x app.b/p/2/x", "app.a/p/1/y app.c/p/3/y", "other"},
 		{"one template with other pools", "app.a/p/1 app.b/p/2", "app.a/q/1 app.c/q/3", "other"},

@@ -47,10 +47,26 @@ func (m *pairing) isLeftToOther(e *entry) bool {
 	}
 
 	holder := m.records.named(eventlog.EntityFunction, task)
-	if !e.ofApp || !m.project.app.shares(task) || !m.isForeign(holder) {
+	if !e.ofApp || !m.isForeign(holder) || !m.shares(task, holder) {
 		return false
 	}
 	return e.entity != eventlog.EntityTrigger || holder.Task.OnAbort == ""
+}
+
+// shares says that the application and the holder of a task's name have one task: the project file says so, or one of two
+// Celery applications has imported it from the package of the other. holder may be nil.
+func (m *pairing) shares(task string, holder *record) bool {
+	if m.project.app.shares(task) {
+		return true
+	}
+	if !m.isForeign(holder) || holder.Applied == nil || holder.Task.OnAbort == "" {
+		return false
+	}
+
+	return slices.ContainsFunc(m.project.entries, func(e *entry) bool {
+		isSame := e.task.Name == task && e.task.Module == holder.Task.Module
+		return isSame && (e.task.ImportedFrom(holder.Task.App) || holder.Task.ImportedFrom(e.task.App))
+	})
 }
 
 // tasksApart finds the tasks that need a function TASK@APP. Its values are the former names of these functions, or "".
@@ -68,7 +84,7 @@ func (m *pairing) tasksApart(app string) map[string]string {
 		holder := m.records.named(eventlog.EntityFunction, e.name)
 
 		switch {
-		case e.task.OnAbort == "", m.project.app.shares(e.name):
+		case e.task.OnAbort == "", m.shares(e.name, holder):
 		case stored[e.was] != "":
 			apart[e.name] = stored[e.was]
 		case stored[e.name] != "", e.builtin && isLater:

@@ -51,7 +51,7 @@ func (c *applications) isMissingTask(a *application, f *projection.Function) boo
 // declaresSame says that nothing tells an executor's application from that of a function.
 func (c *applications) declaresSame(a *application, f *projection.Function) bool {
 	if !isSharedBuiltin(f) {
-		return !f.Task.OfOtherApp(a.declares(f.Task.Name))
+		return !f.Task.OfOtherApp(a.declares(f.Task.Name)) || f.Task.ImportedFrom(a.module)
 	}
 
 	name := a.abortHandler.CeleryApp()
@@ -61,10 +61,14 @@ func (c *applications) declaresSame(a *application, f *projection.Function) bool
 // mayRename says that an executor may have the application of a function under another name: no apply has stored its own
 // identity, and it has at least half of that application's tasks.
 func (c *applications) mayRename(a *application, f *projection.Function) bool {
-	if a.outdated || slices.ContainsFunc(c.functions[identityOf(a.declares(""))], isCurrent) {
+	if a.outdated || c.isApplied(a) {
 		return false
 	}
 	return slices.ContainsFunc(c.ownersOf(f), func(owner identity) bool { return c.hasHalfOf(a, owner) })
+}
+
+func (c *applications) isApplied(a *application) bool {
+	return slices.ContainsFunc(c.functions[identityOf(a.declares(""))], isCurrent)
 }
 
 func (c *applications) hasHalfOf(a *application, owner identity) bool {

@@ -60,8 +60,8 @@ func (x *executors) isOwner(e *executor, f *projection.Function) bool {
 
 // ownerUses says whether the application of a function has an executor or a task in a pool.
 //
-// An application may import the tasks of another one to send them. So while it runs in other pools, only the tasks that
-// the other executor is missing count.
+// An application may import the tasks of an unapplied one to send them. So while it runs in other pools, only the tasks
+// that such an executor is missing count.
 func (x *executors) ownerUses(f *projection.Function, pool string, other *executor) bool {
 	var runsElsewhere bool
 	for _, e := range x.byName {
@@ -74,11 +74,11 @@ func (x *executors) ownerUses(f *projection.Function, pool string, other *execut
 		runsElsewhere = true
 	}
 
-	usesPool := func(task *projection.Function) bool {
-		return task.Pool == pool && !(runsElsewhere && other.canRun(task.Task.Name))
-	}
-
 	apps := x.applications()
+	mayImport := runsElsewhere && !apps.isApplied(&other.app)
+	usesPool := func(task *projection.Function) bool {
+		return task.Pool == pool && (!mayImport || !other.canRun(task.Task.Name))
+	}
 	return slices.ContainsFunc(apps.ownersOf(f), func(owner identity) bool { return slices.ContainsFunc(apps.functions[owner], usesPool) })
 }
 

@@ -84,19 +84,39 @@ func TestAReleaseThatRenamesItsApplicationGetsItsRuns(t *testing.T) {
 }
 
 func TestAnImportedTaskRunsInTheApplicationThatServesItsPool(t *testing.T) {
-	withScheduler(t, func(_ *testing.T, h *harness) {
-		create := func(name, pool, app string) {
-			in := api.FunctionInput{Name: &name, Pool: &pool, Task: &eventlog.Task{Name: name, App: "shop", OnAbort: "belfry.aborted." + app}}
-			h.made(command.NewCreate(h.by("admin"), eventlog.EntityFunction, request(in), eventlog.PrefixFunction+name))
-		}
-		create("charge", "billing", "crm") // crm imports it to send it
-		create("mail", "default", "crm")   // that of a library
-		create("call", "default", "crm")
-		create("bill", "billing", "billing")
+	for name, c := range map[string]struct {
+		module    string // of charge
+		isApplied bool   // billing
+		want      string
+	}{
+		"before the apply of that application": {module: "lib.tasks", want: "charge"},
+		"from its own package":                 {module: "shop.tasks", isApplied: true, want: "charge"},
+		"but not that of a library":            {module: "lib.tasks", isApplied: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withScheduler(t, func(_ *testing.T, h *harness) {
+				create := func(name, pool string, task eventlog.Task) {
+					task.Name = name
+					in := api.FunctionInput{Name: &name, Pool: &pool, Task: &task}
+					h.made(command.NewCreate(h.by("admin"), eventlog.EntityFunction, request(in), eventlog.PrefixFunction+name))
+				}
 
-		billing := h.serveApp("billing", "billing default", "bill charge mail belfry.aborted.billing")
-		h.serveApp("crm", "crm", "call charge mail belfry.aborted.crm")
-		h.do(h.newItem("charge", "charge", 0), h.newItem("mail", "mail", 0))
-		h.wantReceived(billing, "charge")
-	})
+				ofCRM := eventlog.Task{App: "crm", Module: "lib.tasks", OnAbort: "belfry.aborted.crm"}
+				create("mail", "default", ofCRM)
+				create("call", "default", ofCRM)
+				ofCRM.Module = c.module
+				create("charge", "billing", ofCRM)
+				if c.isApplied {
+					create("bill", "billing", eventlog.Task{App: "shop", OnAbort: "belfry.aborted.billing"})
+				}
+
+				billing := h.serveApp("billing", "billing default", "bill charge mail belfry.aborted.billing")
+				h.serveApp("crm", "crm", "call charge mail belfry.aborted.crm")
+				time.Sleep(10 * time.Second)
+
+				h.do(h.newItem("charge", "charge", 0), h.newItem("mail", "mail", 0))
+				h.wantReceived(billing, c.want)
+			})
+		})
+	}
 }
