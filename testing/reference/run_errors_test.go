@@ -70,6 +70,7 @@ func typesOutsideTheCatalogue() map[string]string {
 
 	return map[string]string{
 		"CalledProcessError": python,
+		"PatchedElsewhere":   "it only declines a run, which another version then takes",
 		"SystemExit":         python,
 		"Fail":               deliberate,
 		"Retry":              deliberate,
