@@ -73,8 +73,10 @@ def replaced_by(attempt: Attempt, name: str) -> Message | None:
 
 
 def taken_from_patch(attempt: Attempt, stored: Message, changed: str) -> str:
-    """Describes a stored step with other arguments if an unknown patch may have begun it, and else returns "". A name that
-    several steps use proves nothing: without the patch, mail#2 becomes mail. Each call of a task has the same name."""
+    """Describes a stored step with other arguments if an unknown patch may have begun it, and else returns "".
+
+    A name that several steps may use proves nothing: without the patch, mail#2 becomes mail. That applies to each
+    call, which is named after its task."""
     name = stored["name"]
     is_numbered = "#" in name or attempt.has_step(name + "#2")
     was_passed = attempt.turns[name] < attempt.main_turn
