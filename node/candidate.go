@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/health"
 	"github.com/belfryhq/belfry/node/internal/problem"
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -23,8 +24,6 @@ const (
 	// other nodes elect leaders for whatever is left.
 	leaveTimeout          = 5 * time.Second
 	streamStepDownTimeout = 3 * time.Second
-	// heartbeats is how many heartbeats a node sends in each Config.Idle.
-	heartbeats = 4
 	// clockOffsetMax is how far a node's clock may be from that of the others.
 	clockOffsetMax = 250 * time.Millisecond
 )
@@ -47,7 +46,7 @@ func (n *Node) newCandidate(local *health.Local) *candidate {
 	stream := n.cfg.streams()[0]
 	c.keeper = leader.New(leader.Config{
 		Node: n.cfg.name(), Process: n.process, Bus: broker.Messenger{Conn: n.conn}, Prefix: n.cfg.Prefix, Agreement: n.members, Scheduler: n.scheduler,
-		Beat: n.cfg.Idle / heartbeats, ClockOffsetMax: clockOffsetMax, Clock: time.Now,
+		Beat: n.cfg.scaled(timers.NodeHeartbeat), ClockOffsetMax: clockOffsetMax, Clock: time.Now,
 		Ready: local.Sound, Condition: func() leader.Condition {
 			condition := local.Condition(stream)
 			if condition.Problem == "" {

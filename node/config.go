@@ -16,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/membership"
 )
 
@@ -86,9 +87,12 @@ type Config struct {
 	// separate processes, or in the program that embeds the node: see ExecutorConn. Defaults to false.
 	NoExec bool
 	// Idle is the interval of periodic work, such as heartbeats. Other intervals are multiples of it.
-	// With a longer one, the machine can sleep longer, but the node notices a lost executor later: after
+	// With a longer one, the machine can sleep longer, but the node notices a crashed executor later: after
 	// five intervals. Runs always start on time. Defaults to 1 s.
 	Idle time.Duration
+	// ExecutorTimeout is how long an executor that is only silent keeps its runs. It is at least five intervals of Idle.
+	// Defaults to 60 of them.
+	ExecutorTimeout time.Duration
 	// CutGrace is how much history each cut leaves. With less than the default of ten minutes, a request that is repeated
 	// after a cut may be carried out twice.
 	CutGrace time.Duration
@@ -220,13 +224,14 @@ const (
 	lowWaterIdles = 5
 	// leaderIdles is how long the leader may be silent before an executor considers it dead.
 	leaderIdles = 5
-	// pingIdles is how often idle connections within the process are checked.
-	pingIdles = 120
 	// verifyMemoryMin is what a judge of a short log needs.
 	verifyMemoryMin = 64 << 20
 	// idleMin is the shortest Config.Idle. It keeps an idle node from using much processor time.
 	idleMin = 100 * time.Millisecond
 )
+
+// scaled returns one of the cluster's timers for this node's Idle.
+func (c Config) scaled(timer time.Duration) time.Duration { return timers.Scale(timer, c.Idle) }
 
 // WithDefaults returns c with its empty fields set.
 func (c Config) WithDefaults() Config {
@@ -237,6 +242,7 @@ func (c Config) WithDefaults() Config {
 	c.Python = cmp.Or(c.Python, "python3")
 	c.Version = cmp.Or(c.Version, "0.0.0")
 	c.Idle = cmp.Or(c.Idle, time.Second)
+	c.ExecutorTimeout = cmp.Or(c.ExecutorTimeout, c.scaled(timers.ExecutorTimeout))
 	c.BackupEvery = cmp.Or(c.BackupEvery, 24*time.Hour)
 	c.BackupKeep = cmp.Or(c.BackupKeep, 7)
 	c.MaxFileSize = cmp.Or(c.MaxFileSize, runfiles.DefaultFileBytes)
@@ -270,6 +276,9 @@ func (c Config) Validate() error {
 	}
 	if c.Idle < idleMin {
 		return fmt.Errorf("an idle interval of %s is too short: use %s or more", c.Idle, idleMin)
+	}
+	if least := c.scaled(timers.ExecutorGone); c.ExecutorTimeout != 0 && c.ExecutorTimeout < least {
+		return fmt.Errorf("--executor-timeout %s is too short: use %s or more", c.ExecutorTimeout, least)
 	}
 	if !api.SubjectPrefix(c.Prefix).Valid() {
 		return fmt.Errorf("--prefix %q cannot be used: give 1 to 32 of a-z, 0-9 and -, beginning with a letter or digit", c.Prefix)

@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/node/replica"
 )
@@ -59,7 +60,7 @@ func (n *Node) membership() membership.Config {
 	c := n.cfg
 	cfg := membership.Config{
 		Name: c.name(), Addr: c.RaftAddr, DontListen: c.DontListen, Dir: n.dir.Path, Bootstrap: c.Cluster == nil, TLS: n.nodeTLS,
-		HeartbeatTimeout: c.Idle * 3 / 4, // an election takes up to three such timeouts
+		HeartbeatTimeout: c.scaled(timers.Raft),
 		Logger:           c.Logger,
 	}
 	if c.Cluster == nil {

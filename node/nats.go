@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/health"
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/service"
 )
 
@@ -53,7 +54,8 @@ func (n *Node) startNATS(ctx context.Context) (err error) {
 func (n *Node) startBroker(ctx context.Context) (err error) {
 	cfg := broker.Config{
 		Name: n.cfg.name(), Prefix: n.cfg.Prefix, Addr: n.cfg.NATSAddr, DontListen: n.cfg.DontListen, StoreDir: n.dir.Store(),
-		Executors: n.cfg.executorNames(), PingEvery: pingIdles * n.cfg.Idle, Logger: n.cfg.Logger,
+		Executors: n.cfg.executorNames(), Logger: n.cfg.Logger,
+		PingEvery: max(n.cfg.scaled(timers.ClientPing), n.cfg.ExecutorTimeout), WriteTimeout: n.cfg.ExecutorTimeout,
 		Unsynced:    n.cfg.Cluster == nil && n.cfg.Restore != nil,
 		Logins:      n.logins,
 		ServiceDeny: service.KnownSubjects(wire.Prefix(n.cfg.Prefix), n.cfg.serviceName()),

@@ -24,9 +24,14 @@ const renewalWindow = time.Hour
 // settings tells the other members how this node was started.
 func (n *Node) settings() settings.Member {
 	dir, _ := filepath.Abs(n.cfg.DataDir) // the start has opened it
+	general := []settings.Setting{
+		settings.Public("--url", normalURL(n.cfg.URL)),
+		settings.Public("--executor-timeout", eventlog.Duration(n.cfg.ExecutorTimeout).String()),
+	}
+
 	return settings.Member{
 		Started: api.ClusterSettings{Node: n.cfg.name(), DataDir: dir, Flags: n.cfg.Flags},
-		Shared:  slices.Concat([]settings.Setting{settings.Public("--url", normalURL(n.cfg.URL))}, n.cert.settings(n.cfg.URL), n.loginSettings(), n.cfg.fileSettings()),
+		Shared:  slices.Concat(general, n.cert.settings(n.cfg.URL), n.loginSettings(), n.cfg.fileSettings()),
 	}
 }
 

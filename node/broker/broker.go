@@ -128,7 +128,8 @@ func options(cfg Config) (*server.Options, error) {
 		// stores nothing more until its next start. 0 means the server's default.
 		MaxConn: min(OpenFilesMax()/2, server.DEFAULT_MAX_CONNECTIONS),
 
-		PingInterval: cfg.PingEvery,
+		PingInterval:  cfg.PingEvery,
+		WriteDeadline: max(cfg.WriteTimeout, server.DEFAULT_FLUSH_DEADLINE),
 
 		JetStream:              true,
 		StoreDir:               cfg.StoreDir,

@@ -5,9 +5,10 @@ import (
 	"net"
 	"net/url"
 	"strconv"
-	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/belfryhq/belfry/node/internal/timers"
 )
 
 // Cluster makes a server one of several. It makes no difference to which one a client connects:
@@ -34,10 +35,6 @@ const (
 	// clusterName is the same for all clusters. The password tells them apart.
 	clusterName = "belfry"
 	clusterUser = "belfry"
-	// routePing is how often servers check each other. After routePingMax pings without an answer
-	// they disconnect.
-	routePing    = time.Second
-	routePingMax = 2
 )
 
 func applyCluster(c *Cluster, opts *server.Options) error {
@@ -49,7 +46,7 @@ func applyCluster(c *Cluster, opts *server.Options) error {
 		Name: clusterName, Host: host, Port: port,
 		Username: clusterUser, Password: c.Password,
 		TLSConfig: c.TLS, TLSTimeout: handshakeTimeout.Seconds(),
-		PingInterval: routePing, MaxPingsOut: routePingMax,
+		PingInterval: timers.RoutePing, MaxPingsOut: timers.RoutePingsMax, WriteDeadline: server.DEFAULT_FLUSH_DEADLINE,
 	}
 	if c.Advertise != "" {
 		opts.Cluster.Advertise = net.JoinHostPort(c.Advertise, strconv.Itoa(port))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/credential"
+	"github.com/belfryhq/belfry/node/internal/timers"
 )
 
 // Config describes an embedded server. The node that fills it in checks names and addresses.
@@ -31,6 +32,9 @@ type Config struct {
 	// PingEvery is the interval at which both sides of an idle connection check each other, and at
 	// which the stores check themselves. Defaults to 2 minutes.
 	PingEvery time.Duration
+	// WriteTimeout is how long a client may read nothing while messages wait for it. Then the server closes its connection,
+	// so a paused executor would look like a crashed one. Defaults to 10 s, which is also the least.
+	WriteTimeout time.Duration
 	// Executors are the names with which ExecutorConn can be called. Defaults to none.
 	Executors []string
 	// Cluster makes the server one of several. Defaults to a single server.
@@ -57,7 +61,7 @@ const defaultPrefix = "belfry"
 func (c Config) WithDefaults() Config {
 	c.Name, c.Prefix = cmp.Or(c.Name, "belfry"), cmp.Or(c.Prefix, defaultPrefix)
 	c.Addr = cmp.Or(c.Addr, "127.0.0.1:4222")
-	c.PingEvery = cmp.Or(c.PingEvery, 2*time.Minute)
+	c.PingEvery = cmp.Or(c.PingEvery, timers.ClientPing)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Logins == nil {
 		c.Logins = noLogins{}

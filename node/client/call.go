@@ -13,12 +13,13 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/newfield"
+	"github.com/belfryhq/belfry/node/internal/timers"
 )
 
 // Limits of retries.
 const (
 	// UnavailableRetriesMax bounds retries after api.Unavailable if the context has no deadline. With
-	// their pauses they take about three seconds.
+	// their pauses they take about three seconds. A client with several addresses retries for 15 s.
 	UnavailableRetriesMax = 5
 	// leaderlessMax is after how long no retry follows then. A node without a leader answers each one only after four
 	// seconds, and a failover takes up to nine.
@@ -115,7 +116,7 @@ func (c *Client) Forward(ctx context.Context, from, entity, verb string, body []
 }
 
 func (c *Client) newRequest(entity, verb string) outgoing {
-	return outgoing{prefix: c.prefix, user: c.user, entity: entity, verb: verb, timeout: c.timeout}
+	return outgoing{prefix: c.prefix, user: c.user, entity: entity, verb: verb, timeout: c.timeout, hasStandby: c.hasStandby}
 }
 
 // waitTime returns how long Belfry may wait before it answers a request.
@@ -135,7 +136,7 @@ func lenient() json.Options {
 }
 
 // sendWithRetries sends a request until it succeeds, fails for good, or has no retries left. With a
-// deadline in ctx, it retries until then.
+// deadline in ctx, it retries until then. With several addresses, it retries at least as long as a failover takes.
 func sendWithRetries[R any](ctx context.Context, t transport, q outgoing, send func(context.Context, outgoing) (R, error)) (R, error) {
 	var none R
 	var unavailable, unknown int
@@ -164,7 +165,8 @@ func sendWithRetries[R any](ctx context.Context, t transport, q outgoing, send f
 		}
 
 		overdue := time.Since(started) > leaderlessMax+q.wait
-		enough := t.givesUp(failures{unavailable: unavailable, unknown: unknown, overdue: overdue, patient: patient})
+		inFailover := q.hasStandby && time.Since(started) < timers.ClientRetry
+		enough := t.givesUp(failures{unavailable: unavailable, unknown: unknown, overdue: overdue, patient: patient || inFailover})
 		tooLate := q.mayBeStored && time.Since(started) > repeatMax
 		if enough || tooLate || httpwire.NoRetry(ctx) || !sleep(ctx, pause) {
 			if errors.Is(ctx.Err(), context.Canceled) {

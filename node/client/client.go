@@ -76,6 +76,8 @@ type Client struct {
 	prefix    api.SubjectPrefix
 	timeout   time.Duration
 	owned     bool // Close closes the transport
+	// hasStandby says that Config.URL has several addresses.
+	hasStandby bool
 }
 
 // New returns a Client on a connection that the caller owns and closes. If the connection is lost, a

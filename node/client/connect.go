@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -33,5 +34,8 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 
 // newOwner returns a Client whose Close closes the transport.
 func newOwner(cfg Config, t transport) *Client {
-	return &Client{transport: t, user: cfg.User, prefix: api.SubjectPrefix(cfg.Prefix), timeout: cfg.Timeout, owned: true}
+	return &Client{
+		transport: t, user: cfg.User, prefix: api.SubjectPrefix(cfg.Prefix), timeout: cfg.Timeout, owned: true,
+		hasStandby: strings.Contains(cfg.URL, ","),
+	}
 }

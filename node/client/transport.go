@@ -28,7 +28,7 @@ type transport interface {
 type failures struct {
 	unavailable, unknown int  // attempts with api.Unavailable and with api.Timeout
 	overdue              bool // they have taken longer than a failover
-	patient              bool // the context has a deadline
+	patient              bool // the context has a deadline, or a failover may still end
 }
 
 // outgoing is a request to send.
@@ -43,6 +43,8 @@ type outgoing struct {
 	// wait is how long Belfry may wait before it responds. An attempt may take that long, plus timeout.
 	wait    time.Duration
 	timeout time.Duration
+	// hasStandby says that the client has several addresses, so it waits for a failover.
+	hasStandby bool
 	// mayBeStored says that the outcome of an earlier attempt of this write is unknown.
 	mayBeStored bool
 }

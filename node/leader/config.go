@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/membership"
 )
 
@@ -74,4 +75,4 @@ const (
 )
 
 // timeout is how long a node may be silent before it counts as dead.
-func (c Config) timeout() time.Duration { return 6 * c.Beat }
+func (c Config) timeout() time.Duration { return c.Beat * (timers.NodeSilence / timers.NodeHeartbeat) }

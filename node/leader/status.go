@@ -3,7 +3,7 @@ package leader
 import "time"
 
 // leaderlessTimeouts is how long, in timeouts, the process that decides may be dead before
-// nodes report it: 6 s. An election takes a third of that.
+// nodes report it: 6 s. Most failovers have ended by then.
 const leaderlessTimeouts = 4
 
 // Status is what a node knows of the others.

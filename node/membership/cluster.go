@@ -99,11 +99,14 @@ func (c *Cluster) begin(ctx context.Context) error {
 		if err := c.checkAdvertised(ctx); err != nil {
 			return err
 		}
-		if err := c.registration.awaitAdmission(ctx); err != nil {
+		leaderless, err := c.registration.awaitAdmission(ctx)
+		if err != nil {
 			return err
 		}
 		c.network.takesPart.Store(true)
-		var err error
+		if leaderless {
+			c.life.Go(c.raft.electEarly)
+		}
 		if found, err = c.formation.form(ctx); err != nil {
 			return err
 		}

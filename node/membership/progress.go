@@ -3,6 +3,8 @@ package membership
 import (
 	"context"
 	"errors"
+	"io"
+	"syscall"
 
 	"github.com/hashicorp/raft"
 )
@@ -95,6 +97,9 @@ type Peer struct {
 	Vote       bool
 	// Answers says that the member runs and can be reached.
 	Answers bool
+	// Ended says that the process which last served there has certainly ended. Its machine refuses connections, or the
+	// member is starting. A member that is only silent may still run.
+	Ended bool
 }
 
 // Peers asks all members whether they run. It needs no leader, and takes a second at most.
@@ -104,9 +109,15 @@ func (c *Cluster) Peers(ctx context.Context) (all []Peer) {
 		r := replies[string(server.ID)]
 		all = append(all, Peer{
 			Name: string(server.ID), Addr: r.addr, Vote: server.Suffrage == raft.Voter, Answers: r.err == nil || errors.Is(r.err, ErrMixed),
+			Ended: r.Starting || isRefusal(r.err),
 		})
 	}
 	return all
+}
+
+// isRefusal says that no process listens at an address. A proxy in front of it accepts the connection, and then closes it.
+func isRefusal(err error) bool {
+	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.EOF)
 }
 
 var errNoMember = errors.New("another node answers at the member's address")

@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 // raftNode is this node's Raft. Some steps need a new start of it, which callers do not notice.
@@ -178,6 +181,21 @@ func (n *raftNode) electSelf() {
 	}}
 	if err := transport.TimeoutNow(id, self, request, new(raft.TimeoutNowResponse)); err != nil {
 		n.cfg.Logger.Debug("raft waits for its own timeout", "error", err)
+	}
+}
+
+// electEarly is for a member that has found no leader at its start. Without it, each restart of a cluster would wait for
+// Raft's whole timeout. The pause is random, since members that stand at the same moment split the vote.
+func (n *raftNode) electEarly(ctx context.Context) {
+	pause := n.cfg.HeartbeatTimeout/12 + rand.N(n.cfg.HeartbeatTimeout/4)
+	if !retry.Sleep(ctx, pause) {
+		return
+	}
+
+	leader, _ := n.leader()
+	hasVoted := time.Since(n.running.Load().LastContact()) < pause
+	if leader == "" && !hasVoted && n.hasVote(n.cfg.Name) {
+		n.electSelf()
 	}
 }
 

@@ -18,9 +18,9 @@ const (
 	greetTimeout = time.Second
 	// registerPause is how often a node checks whether it must register.
 	registerPause = 200 * time.Millisecond
-	// leaderlessMax is how long a node searches before it logs that there is no leader. An
-	// election takes less time.
-	leaderlessMax = 2 * time.Second
+	// leaderlessTimeouts is for how many heartbeat timeouts a node searches before it logs that there is no leader. By then
+	// the other members have noticed it too, and have voted.
+	leaderlessTimeouts = 2
 	// topicLeader and topicCluster are topics of logging.Alarm and logging.State.
 	topicLeader  = "leader"
 	topicCluster = "cluster"
@@ -48,12 +48,12 @@ func newRegistration(cfg Config, roster *roster, client *client, raft *raftNode)
 
 // awaitAdmission returns when this member may take part in Raft: the leader has accepted this
 // process, or there is no leader and one must be elected.
-func (r *registration) awaitAdmission(ctx context.Context) error {
+func (r *registration) awaitAdmission(ctx context.Context) (leaderless bool, err error) {
 	if r.roster.id() == "" || r.raft.isOnlyMember() {
-		return nil // no other member can refuse this process
+		return false, nil // no other member can refuse this process
 	}
 	hasLeader := false
-	err := retry.Until(ctx, retryPause, func() (done bool, err error) {
+	err = retry.Until(ctx, retryPause, func() (done bool, err error) {
 		hasLeader, _, err = r.register(ctx, true)
 		if err != nil && !errors.Is(err, ErrCopy) && !errors.Is(err, ErrAhead) {
 			return true, nil //nolint:nilerr // keep handles it
@@ -61,9 +61,9 @@ func (r *registration) awaitAdmission(ctx context.Context) error {
 		return !hasLeader || r.accepted.Load(), err
 	})
 	if err != nil || hasLeader {
-		return err
+		return false, err
 	}
-	return r.raft.skipTerms()
+	return true, r.raft.skipTerms()
 }
 
 // keep registers this process until it is accepted, and again whenever there is no leader: Raft does
@@ -95,7 +95,7 @@ func (r *registration) keep(ctx context.Context) {
 		case leader != "":
 		case since.IsZero(), hasLeader != others:
 			since, others = time.Now(), hasLeader
-		case time.Since(since) >= leaderlessMax:
+		case time.Since(since) >= leaderlessTimeouts*r.cfg.HeartbeatTimeout:
 			reported = true
 			r.warnLeaderless(hasLeader, silent)
 		}

@@ -132,14 +132,18 @@ func (s *store) founding() foundCluster {
 	return founding
 }
 
-// skipTerms raises Raft's term to the number of heartbeat timeouts since 1970, which is more than
+// termUnit is less than the time between two elections. A longer one would make the numbers of skipTerms smaller than
+// those that clusters have stored, and so end its protection.
+const termUnit = 750 * time.Millisecond
+
+// skipTerms raises Raft's term to the number of termUnits since 1970, which is more than
 // there were elections. It protects members that are started from old copies of their directories.
 // They could otherwise elect a leader in a term that is also in the log of a newer copy. Raft takes
 // two entries with the same index and term for the same entry, so the logs would differ forever.
-// A longer heartbeat timeout makes the number smaller, and so ends this protection.
 func (s *store) skipTerms(heartbeatTimeout time.Duration) error {
 	term, err := s.log.GetUint64([]byte(termKey))
-	if now := uint64(time.Now().UnixNano() / int64(heartbeatTimeout)); err == nil && now > term {
+	unit := min(termUnit, heartbeatTimeout/4) // a shorter Config.Idle has always shortened it
+	if now := uint64(time.Now().UnixNano() / int64(unit)); err == nil && now > term {
 		err = s.log.SetUint64([]byte(termKey), now)
 	}
 	return err

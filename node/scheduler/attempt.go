@@ -67,6 +67,8 @@ func newAttempt(job *projection.Job) *attempt {
 
 func (a *attempt) key() wire.Attempt { return wire.Attempt{Run: a.run, Attempt: a.n} }
 
+func (a *attempt) wasNeverSent() bool { return a.sends == 0 && !a.inherited }
+
 // resolve finds the function and the user of an attempt. It returns false if one of them is
 // gone, or may have changed since the claim.
 func (a *attempt) resolve(state *projection.State) bool {
@@ -202,9 +204,14 @@ func (t *attempts) takeOver() {
 	}
 }
 
+// isOrphan says that no executor with the name in an attempt's claim sends heartbeats.
+func (t *attempts) isOrphan(a *attempt) bool {
+	return a.automation == nil && t.executors.byName[a.executor.name] == nil
+}
+
 // lose ends an attempt whose executor is gone. If it was never sent, its claim is undone.
 func (t *attempts) lose(a *attempt) {
-	if a.sends == 0 && !a.inherited {
+	if a.wasNeverSent() {
 		t.end(a, command.EndedHandedBack, command.Reported{Unstarted: true})
 		return
 	}

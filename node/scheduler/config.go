@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/node/zone"
 	"github.com/belfryhq/belfry/projection"
@@ -86,9 +87,14 @@ type Config struct {
 	// damage of the stream. Defaults to 1 s. It also bounds the delay after the machine has slept, since timers count
 	// only the time in which it is awake.
 	Housekeeping time.Duration
-	// HeartbeatEvery is the interval of executors' heartbeats. An executor is lost after five
-	// missed ones. Defaults to wire.HeartbeatEvery.
+	// HeartbeatEvery is the interval of executors' heartbeats. An executor is lost after five missed ones, if a request to
+	// it on the Bus fails with nats.ErrNoResponders. Defaults to wire.HeartbeatEvery.
 	HeartbeatEvery time.Duration
+	// ExecutorTimeout is the silence after which any other executor is lost. Defaults to 60 heartbeats.
+	ExecutorTimeout time.Duration
+	// MayHideExecutors reports whether a NATS server is out of reach and may still run. Then nats.ErrNoResponders proves
+	// nothing. It is called outside the loop, and may take a second. Defaults to never.
+	MayHideExecutors func(context.Context) bool
 	// Clock tells the time of day by which things are due. Defaults to time.Now.
 	Clock func() time.Time
 	// Zones finds the time zones of triggers. Defaults to the database of the machine.
@@ -139,6 +145,12 @@ func (c Config) WithDefaults() Config {
 	if c.HeartbeatEvery == 0 {
 		c.HeartbeatEvery = wire.HeartbeatEvery
 	}
+	if c.ExecutorTimeout == 0 {
+		c.ExecutorTimeout = c.scaled(timers.ExecutorTimeout)
+	}
+	if c.MayHideExecutors == nil {
+		c.MayHideExecutors = func(context.Context) bool { return false }
+	}
 	if c.EventLevel == nil {
 		c.EventLevel = func() (int, []string) { return eventlog.Schema(), nil }
 	}
@@ -160,10 +172,16 @@ func (c Config) WithDefaults() Config {
 // audits says whether the nodes compare their states at a sequence.
 func (c Config) audits(seq uint64) bool { return !c.Alone && seq != 0 && seq%c.AuditEvery == 0 }
 
-// lostAfter is the silence after which an executor is lost.
-func (c Config) lostAfter() time.Duration {
-	return wire.LostAfter / wire.HeartbeatEvery * c.HeartbeatEvery
+// scaled returns one of the executors' timers for this HeartbeatEvery.
+func (c Config) scaled(timer time.Duration) time.Duration {
+	return timer / timers.ExecutorHeartbeat * c.HeartbeatEvery
 }
+
+// lateAfter is the silence after which an executor gets no new runs.
+func (c Config) lateAfter() time.Duration { return c.scaled(timers.ExecutorLate) }
+
+// lostAfter is the silence after which an executor no longer counts as alive. It may keep its runs: see silence.go.
+func (c Config) lostAfter() time.Duration { return c.scaled(timers.ExecutorGone) }
 
 // Limits, each with its reason.
 const (

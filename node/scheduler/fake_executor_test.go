@@ -37,6 +37,7 @@ type executor struct {
 	unanswered       int                   // how many of the next questions it leaves unanswered
 	app              *wire.App             // nil if it runs stored code
 	stops            []func()
+	stopProbes       func() // one of stops
 	quit             chan struct{}
 	killed           sync.Once
 }
@@ -56,6 +57,8 @@ func (h *harness) startExecutor(name, incarnation string, slots int, run func(wi
 	e.subscribe(wire.DefaultPrefix.ExecSubject(name, wire.VerbStored), e.stored)
 	e.subscribe(wire.DefaultPrefix.ExecSubject(name, wire.VerbCancel), e.cancel)
 	e.subscribe("ask:"+wire.DefaultPrefix.ExecSubject(name, wire.VerbAsk), e.ask)
+	e.subscribe("ask:"+wire.DefaultPrefix.ExecSubject(name, "probe"), func([]byte) {})
+	e.stopProbes = e.stops[len(e.stops)-1]
 	go e.sendHeartbeats()
 	return e
 }
@@ -65,7 +68,13 @@ func (e *executor) subscribe(subject string, handle func([]byte)) {
 	if err != nil {
 		panic(err)
 	}
-	e.stops = append(e.stops, stop)
+	e.stops = append(e.stops, sync.OnceFunc(stop))
+}
+
+// disconnect ends its heartbeats, and NATS then shows that it has no connection. Its runs continue, and it reports them.
+func (e *executor) disconnect() {
+	e.freeze()
+	e.stopProbes()
 }
 
 // kill ends the executor at once, as kill -9 does. It may be called twice.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
+	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/check"
@@ -42,6 +43,8 @@ type harness struct {
 	// isolated is what Config.Isolated says.
 	isolated atomic.Bool
 	loadsApp atomic.Bool
+	// hidesExecutors is what Config.MayHideExecutors says.
+	hidesExecutors atomic.Bool
 	// saveRows is small, so that rows leave memory all the time.
 	saveRows   int
 	auditEvery uint64
@@ -95,6 +98,7 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 		Log: log, Alone: true, Stream: streamID, Bus: h.bus, Store: h.store, SaveRows: h.saveRows,
 		Clock:  h.clock,
 		Logger: h.logger, EventLevel: h.eventLevel, Purge: h.log.Purge, Isolated: h.isolated.Load, LoadsApp: h.loadsApp.Load,
+		MayHideExecutors: func(context.Context) bool { return h.hidesExecutors.Load() },
 	})
 	if err := s.Start(h.t.Context()); err != nil {
 		h.t.Fatal(err)
@@ -285,7 +289,7 @@ func (b *localBus) Request(ctx context.Context, subject string, body []byte) ([]
 	subs := b.handlers["ask:"+subject]
 	b.mu.Unlock()
 	if len(subs) == 0 {
-		return nil, errors.New("no responder")
+		return nil, nats.ErrNoResponders
 	}
 	stop, err := b.Subscribe(answerSubject(subject, body), func(_ string, body []byte) { answer <- body })
 	if err != nil {

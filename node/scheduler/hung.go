@@ -32,6 +32,12 @@ func (t *attempts) closeOverdue(now time.Time) {
 			continue
 		}
 
+		// An executor that is silent, or has just returned, could not stop the code or report its end.
+		e := t.executors.of(a)
+		if t.isOrphan(a) || e != nil && now.Sub(e.firstSeen) <= grace {
+			continue
+		}
+
 		claimed := t.claimedTerms(a)
 		toStop := grace + time.Duration(claimed.killAfter)
 		job := t.decider.state.Job(a.job)
@@ -53,15 +59,6 @@ func (t *attempts) closeOverdue(now time.Time) {
 			Error: eventlog.Error{Type: command.ErrorTimeout, Message: fmt.Sprintf(
 				"no result within %s, and executor %s did not stop the run: restart that executor", timeout, a.executor.name)},
 		})
-	}
-}
-
-// endLost ends the attempts of executors that are gone.
-func (t *attempts) endLost() {
-	for _, a := range t.open {
-		if t.executors.byName[a.executor.name] == nil && a.automation == nil {
-			t.lose(a)
-		}
 	}
 }
 

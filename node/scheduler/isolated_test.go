@@ -22,6 +22,7 @@ func TestAnIsolatedLeaderGivesUpNoExecutor(t *testing.T) {
 		time.Sleep(2 * time.Second)
 
 		isolate(true)
+		executor.disconnect()
 		time.Sleep(30 * time.Second)
 		isolate(false)
 		time.Sleep(3 * time.Minute)

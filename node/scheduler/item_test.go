@@ -229,9 +229,7 @@ func TestARunOfALostExecutorIsRepeated(t *testing.T) {
 		h.createFunction("slow", "code")
 		h.do(h.newItem("0000000000000001", "slow", 0))
 		time.Sleep(2 * time.Second)
-		first.mu.Lock()
-		first.silent = true
-		first.mu.Unlock()
+		first.disconnect()
 		second := h.startExecutor("two", "i2", 1, succeed(30*time.Second))
 		defer second.kill()
 		time.Sleep(time.Minute)

@@ -7,11 +7,8 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 )
 
-// An executor counts as lost only after Config.lostAfter, because its runs may continue while it reconnects. New runs avoid
-// it from the first sign of its death until its next heartbeat.
-
-// lateAfter is for how many heartbeats an executor may be silent and still get runs beside others.
-const lateAfter = 2
+// New runs avoid an executor from the first sign of its death until its next heartbeat. For the runs that it has, see
+// silence.go.
 
 // trackingBus is a Bus that reports messages without a subscriber, as broker.Messenger does.
 type trackingBus interface {
@@ -86,22 +83,12 @@ func (e *executor) noteRival(incarnation string) {
 	}
 }
 
-// suspectLate keeps new runs from the executors that have missed a heartbeat. NATS reports nothing if a machine loses its
-// power, or if a wildcard subscription also matches the runs. If a whole pool is silent, this node may be the cause.
+// suspectLate keeps new runs from the executors that have missed a heartbeat. NATS reports nothing if a machine pauses or
+// loses its power, or if a wildcard subscription also matches the runs.
 func (x *executors) suspectLate(now time.Time) {
-	since := now.Add(-lateAfter * x.cfg.HeartbeatEvery)
 	for _, e := range x.byName {
-		if !e.suspect && e.seen.Before(since) {
-			e.suspect = x.heardSince(e.pool, since)
+		if now.Sub(e.seen) > x.cfg.lateAfter() {
+			e.suspect = true
 		}
 	}
-}
-
-func (x *executors) heardSince(pool string, since time.Time) bool {
-	for _, e := range x.byName {
-		if e.pool == pool && !x.drained(e) && e.seen.After(since) {
-			return true
-		}
-	}
-	return false
 }

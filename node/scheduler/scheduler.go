@@ -43,7 +43,10 @@ func New(config Config) *Scheduler {
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors,
 		open: map[string]*attempt{}, cancels: map[string]*cancelRequest{}, publisher: runPublisher{bus: cfg.Bus},
 	}
-	s.dispatcher = &dispatcher{cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts}
+	s.dispatcher = &dispatcher{
+		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts,
+		silences: &silences{cfg: cfg, loop: loop, byName: map[string]*silence{}},
+	}
 	hashes := &hashes{cfg: cfg, loop: loop, decider: s.decider, comparisons: map[uint64]*comparison{}}
 	s.saver = &saver{cfg: cfg, loop: loop, decider: s.decider, hashes: hashes}
 	s.follower = &follower{

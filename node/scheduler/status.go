@@ -34,6 +34,8 @@ type Status struct {
 	CanReload map[string]bool
 	// Draining says, by name, whether an executor is stopping, or has just stopped.
 	Draining map[string]bool
+	// Silent has a sentence for each executor that is missing from Executors and still has runs.
+	Silent []string
 	// Pools are those that have live executors, or had something to run. Those of tasks begin with fair.TaskPrefix.
 	Pools     map[string]PoolStatus
 	Items     map[api.Status]int
@@ -60,7 +62,7 @@ func (d *dispatcher) status() Status {
 	st := Status{
 		Items: map[api.Status]int{}, Pools: d.poolStatus(), KnowsFiles: map[string]bool{}, HasUV: map[string]bool{},
 		CanReload: map[string]bool{}, Draining: map[string]bool{}, Platforms: map[string]string{}, Variables: map[string][]string{},
-		SandboxGaps: map[string]string{},
+		SandboxGaps: map[string]string{}, Silent: d.silences.notes(d.decider.state),
 	}
 	for _, e := range d.executors.byName {
 		alive := time.Since(e.seen) < d.cfg.lostAfter()

@@ -90,9 +90,7 @@ func TestOnlyTheAttemptOfTheClaimStoresSteps(t *testing.T) {
 	withPlayer(t, func(h *harness, p *player, e *executor) {
 		h.begin("valstorm.step a\nvalstorm.step b 30s\nvalstorm.step c")
 		h.after(5*time.Second, "Processing: a Completed")
-		e.mu.Lock()
-		e.silent = true
-		e.mu.Unlock()
+		e.disconnect()
 		p.start("other", "i1")
 		h.after(30*time.Second, "Processing: a Completed")
 		h.after(15*time.Second, "Completed: a Completed, b Completed, c Completed")

@@ -66,9 +66,7 @@ func TestALateResultAfterATakeoverChangesNothing(t *testing.T) {
 		if status := h.status(id); status != projection.Processing {
 			t.Fatalf("the item has status %v, want Processing", status)
 		}
-		x1.mu.Lock()
-		x1.silent = true
-		x1.mu.Unlock()
+		x1.disconnect()
 		n1.Stop()
 		h.lead(n2)
 		x2 := h.startExecutor("x2", "j1", 1, succeed(60*time.Second))

@@ -157,6 +157,7 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 	h.addStatus(ctx, &answer)
 	problem.Add(&answer, problem.Drained, drained...)
 	problem.Add(&answer, problem.ReloadFailed, failedReloads(st))
+	answer.Notes = append(answer.Notes, st.Silent...)
 	answer.Notes = append(answer.Notes, notes...)
 	answer.Notes = append(answer.Notes, sandboxNotes(st)...)
 	if known := answer.History.FirstSeq; known != 0 && info.FirstSeq > known && h.lacksCut(ctx, info.FirstSeq) {

@@ -21,6 +21,7 @@ import (
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
 	"github.com/belfryhq/belfry/node/internal/settings"
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/internal/tracecontext"
 	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/judge"
@@ -32,8 +33,8 @@ import (
 const (
 	// requestsMax bounds concurrent requests: enough to fill commits, few enough for memory.
 	requestsMax = 1024
-	// deadline of a request. Most clients give up after 5 s, so they still get an answer.
-	deadline = 4 * time.Second
+	// deadline of a request.
+	deadline = timers.Request
 	// drainEvery is the pause between two looks at the queues of a stopping node.
 	drainEvery = 10 * time.Millisecond
 )

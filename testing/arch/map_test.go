@@ -83,6 +83,7 @@ func packages() []entry {
 		{path: "node/hook", imports: "node/internal/hookvendor eventlog node/api", sentence: "checks the webhooks of vendors, and turns them into messages"},
 		// A package of its own, since nodes, executors and cli all read the block.
 		{path: "exec/script", pure: true, imports: "exec/lock", sentence: "reads the block of TOML in the comments of a Python file"},
+		{path: "node/internal/timers", imports: "exec/wire", pure: true, sentence: "the timers with which a cluster notices failures"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
 		{path: "node/membership", imports: "node/internal/generation node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
 		// A package of its own, since it knows files and not Raft.
@@ -90,7 +91,7 @@ func packages() []entry {
 		// exec/credential: the broker checks the keys of executors. eventlog/blocks: it knows the files of a stopped server.
 		{
 			// node/api: the form of tokens and inboxes.
-			path: "node/broker", imports: "node/internal/grant node/api eventlog/blocks exec/address exec/credential exec/logging node/retry",
+			path: "node/broker", imports: "node/internal/timers node/internal/grant node/api eventlog/blocks exec/address exec/credential exec/logging node/retry",
 			sentence: "connects to NATS: to the embedded server, or to an external one",
 		},
 		{
@@ -100,7 +101,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/internal/timers node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
@@ -108,7 +109,7 @@ func packages() []entry {
 		{
 			// node/membership and node/scheduler: only their types and errors. It calls them through small interfaces, so that the
 			// simulation needs neither Raft nor NATS.
-			path: "node/leader", imports: "exec/lifecycle exec/logging node/membership node/retry",
+			path: "node/leader", imports: "node/internal/timers exec/lifecycle exec/logging node/membership node/retry",
 			sentence: "makes sure that a node without a fault leads the cluster",
 		},
 		{
@@ -122,7 +123,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/tracecontext internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/timers node/internal/tracecontext internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -135,7 +136,7 @@ func packages() []entry {
 		{path: "node/rehearsal", imports: "exec exec/lock exec/wire node/api node/command node/scheduler node/zone projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
 		{path: "node/reclaim", imports: "node/internal/filestream eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
-		{path: "node/internal/isolation", imports: "exec/lifecycle exec/logging node/broker node/leader node/retry", sentence: "sends executors and callers away from a node that is cut off"},
+		{path: "node/internal/isolation", imports: "node/internal/timers exec/lifecycle exec/logging node/broker node/leader node/retry", sentence: "sends executors and callers away from a node that is cut off"},
 		{path: "node/health", imports: "exec/atomicfile node/internal/problem node/internal/isolation eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "node/internal/filestream node/internal/generation eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},
 		{
@@ -159,7 +160,7 @@ func packages() []entry {
 		{path: "node/internal/csvcell", sentence: "makes the cells of an export safe for spreadsheets"},
 		{path: "node/internal/resultcsv", imports: "node/internal/csvcell node/api", sentence: "writes a list of records as CSV"},
 		{path: "node/internal/ledgercsv", imports: "node/internal/csvcell eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
-		{path: "node/client", imports: "node/internal/tracecontext node/internal/newfield node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
+		{path: "node/client", imports: "node/internal/timers node/internal/tracecontext node/internal/newfield node/internal/ledgercsv node/internal/chunkseal node/internal/httpwire node/api exec/address exec/credential", sentence: "the Go client, for other services and for cli"},
 		// projection, eventlog: it counts the stored events. node/command: it has the names of errors.
 		{path: "node/metrics", imports: "node/internal/problem node/internal/losses node/internal/coldstart node/api node/command node/scheduler projection eventlog", sentence: "metrics for Prometheus"},
 		{path: "node/feed", imports: "eventlog exec/lifecycle node/retry", sentence: "sends stored events to live subscribers"},

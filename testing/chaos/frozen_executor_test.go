@@ -26,7 +26,7 @@ import (
 func TestFrozenExecutorControl(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	p := cluster.New(t, "--no-exec")
+	p := cluster.New(t, "--no-exec", "--executor-timeout", "5s")
 	p.Start()
 	frozen, other := p.Executor("one"), p.Executor("two")
 	frozen.Start()

@@ -12,19 +12,20 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/retry"
 )
 
 const (
 	// pingBeats is how long the other NATS servers have to answer. With the 6 beats after which a heartbeat is overdue, a
-	// node notices its isolation within 3 s. The leader gives up a silent executor after 4 s at the earliest.
+	// node notices its isolation within 3 s.
 	pingBeats = 4
 	// externalBeats is how long a node may miss its own heartbeats on an external NATS. Its connection has that long to
 	// find another server.
 	externalBeats = 12
-	// raftBeats is how long a node may know no leader of Raft before that is a problem. An election takes up to 9 beats.
-	raftBeats = 40
+	// raftBeats is how long a node may know no leader of Raft before that is a problem.
+	raftBeats = int(timers.FailoverMax / timers.NodeHeartbeat)
 
 	logTopic = "isolation"
 )

@@ -97,7 +97,7 @@ func (o *serverOptions) flags() bind.Flags {
 		listeners, appFlags(&o.cfg.App), o.runtime.pythonFlags(), o.workers.flags(),
 		bind.Flags{bind.Bool(&o.cfg.NoExec, "no-exec", "start no executor in this process; see belfry exec")},
 		o.runtime.variables.Flags(),
-		bind.Flags{graceFlag(&o.cfg.Grace).Given(&o.graceGiven), verifyMemoryFlag(&o.cfg.VerifyMemory)},
+		bind.Flags{graceFlag(&o.cfg.Grace).Given(&o.graceGiven), executorTimeoutFlag(&o.cfg), verifyMemoryFlag(&o.cfg.VerifyMemory)},
 		o.backups.flags(&o.cfg), fileFlags(&o.cfg),
 		o.log.flags(), bind.Flags{o.log.outputFlag()}, o.runtime.paths.flags(), o.runtime.packages.flags(), o.oidc.flags(),
 	)

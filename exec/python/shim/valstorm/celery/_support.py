@@ -33,7 +33,7 @@ UNNECESSARY = """
 
 # What happens instead and what to do, with the settings that it concerns.
 UNSUPPORTED = {
-    "a send is retried for 5 seconds: set enqueue_timeout in broker_transport_options": """
+    "a send is retried for 5 seconds, or 15 with several URLs: set enqueue_timeout in broker_transport_options": """
         broker_connection_max_retries broker_connection_retry broker_connection_timeout broker_failover_strategy
         task_publish_retry task_publish_retry_policy""",
     "Belfry takes its address and token from the URL: use broker_url": """

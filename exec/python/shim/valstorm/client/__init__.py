@@ -69,7 +69,7 @@ class _Client:
         - `timeout`: the seconds that one try may take, in addition to the request's `wait`.
         - `retry_for`: for how many seconds a request is retried, in addition to its `wait`. At most 540.
         - `enqueue_timeout`: the seconds after which `enqueue` and `schedule` give up, including all retries. Defaults
-          to 5, and to nine minutes through an executor.
+          to 5 with one address, to 15 with several, and to nine minutes through an executor.
         """
         timeout, retry_for = seconds("timeout", timeout), seconds("retry_for", retry_for)
         settings = Settings(

@@ -155,7 +155,7 @@ class Session:
         settings = self.settings
         limit = request.deadline
         if limit < inf and len(settings.nodes) > 1:  # a silent node must leave time for the next one
-            limit = min(limit, monotonic() + settings.enqueue_timeout / 2)
+            limit = min(limit, monotonic() + settings.enqueue_try)
 
         connection = await self._connection(node, limit)
         headers = {

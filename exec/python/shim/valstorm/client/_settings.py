@@ -15,7 +15,8 @@ from valstorm._times import parse_duration
 from valstorm.client._error import BelfryError
 
 DEFAULT_ADDRESS = "http://127.0.0.1:8420"
-ENQUEUE_TIMEOUT = 5  # seconds
+ENQUEUE_TIMEOUT = 5  # seconds, with one address
+FAILOVER_TIMEOUT = 15  # seconds, with several addresses; it outlasts the election of a leader
 REPEAT_MAX = 540  # seconds; Belfry remembers the id of a request for ten minutes
 
 
@@ -62,7 +63,9 @@ class Settings:
 
         self.are_default = not (has_address or self.token or self.user)
         self.timeout, self.retry_for = timeout, retry_for
-        self.enqueue_timeout = ENQUEUE_TIMEOUT if enqueue_timeout is None else enqueue_timeout
+        default_timeout = FAILOVER_TIMEOUT if len(self.nodes) > 1 else ENQUEUE_TIMEOUT
+        self.enqueue_timeout = default_timeout if enqueue_timeout is None else enqueue_timeout
+        self.enqueue_try = ENQUEUE_TIMEOUT if enqueue_timeout is None else enqueue_timeout / 2  # at one of several nodes
         self.executor_timeout = enqueue_timeout or 0  # by default, a job outlasts a failover
         if not 0 < self.enqueue_timeout <= REPEAT_MAX:
             message = "enqueue_timeout must be seconds above 0, at most %d" % REPEAT_MAX
