@@ -49,40 +49,54 @@ type clocks struct {
 	patience  int // for how many checks this node still waits for the heartbeats of others
 }
 
-// samples has how far another clock was ahead of this one at the last heartbeats.
+// samples has the readings of another clock at the last heartbeats.
 type samples struct {
-	last []time.Duration
+	last []reading
 	at   time.Time
 }
+
+// reading is how far another clock seemed to be ahead of this one. The heartbeat was on its way for at most a round trip,
+// so the true offset lies between ahead and ahead + roundTrip.
+type reading struct{ ahead, roundTrip time.Duration }
 
 func (c *clocks) right() bool { return c.wrongBy == 0 }
 
 // sample notes how far a node's clock was ahead at a heartbeat. If several heartbeats arrive
 // together, all but the last were delayed, so only the last one counts.
-func (c *clocks) sample(node string, ahead time.Duration, now time.Time) {
+func (c *clocks) sample(node string, r reading, now time.Time) {
 	s := c.samples[node]
 	if s == nil || now.Sub(s.at) > c.stale {
 		s = &samples{}
 		c.samples[node] = s
 	}
 	if n := len(s.last); n > 0 && now.Sub(s.at) < c.gapMin {
-		s.last[n-1] = ahead
+		s.last[n-1] = r
 		return
 	}
 	s.at = now
-	if s.last = append(s.last, ahead); len(s.last) > samplesMax {
+	if s.last = append(s.last, r); len(s.last) > samplesMax {
 		s.last = s.last[1:]
 	}
 }
 
-// offset returns how far a node's clock is ahead of this node's. A delay makes the clock seem to be
-// behind, so the largest of the last samples is the best one.
+// offset returns how far a node's clock is ahead of this node's, without the part that network delay can explain. A delay
+// makes the clock seem to be behind, so the largest of the last readings is the best one.
 func (c *clocks) offset(node string) (ahead time.Duration, known bool) {
 	s := c.samples[node]
 	if s == nil || len(s.last) < samplesMin {
 		return 0, false
 	}
-	return slices.Max(s.last), true
+
+	best := s.last[0]
+	for _, r := range s.last {
+		best.ahead = max(best.ahead, r.ahead)
+		best.roundTrip = min(best.roundTrip, r.roundTrip)
+	}
+
+	if best.ahead >= 0 {
+		return best.ahead, true
+	}
+	return min(best.ahead+best.roundTrip, 0), true
 }
 
 // jumped returns by how much the clock has jumped since the last check. That is the change of wall

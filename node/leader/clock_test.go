@@ -1,7 +1,9 @@
 package leader
 
 import (
+	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -14,7 +16,7 @@ func (c *clocks) receive(now *time.Time, n int, ahead map[string]time.Duration) 
 	for range n {
 		*now = now.Add(250 * ms)
 		for node, d := range ahead {
-			c.sample(node, d, *now)
+			c.sample(node, reading{ahead: d}, *now)
 		}
 	}
 }
@@ -74,25 +76,25 @@ func TestDelayedHeartbeatsDoNotChangeTheOffset(t *testing.T) {
 	clocks, now := newClocks(), time.Now()
 	for n, delay := range []time.Duration{0, 0, 2 * time.Second, 0, 3 * time.Second} {
 		now = now.Add(250 * ms)
-		clocks.sample("b", -delay, now)
+		clocks.sample("b", reading{ahead: -delay}, now)
 		if ahead, known := clocks.offset("b"); known != (n >= 2) || ahead != 0 {
 			t.Errorf("after heartbeat %d: got offset %s, known %t, want 0 and %t", n, ahead, known, n >= 2)
 		}
 	}
 	for delay := 20 * time.Second; delay >= 0; delay -= 250 * ms { // all arrive at the same time
-		clocks.sample("b", -delay, now)
+		clocks.sample("b", reading{ahead: -delay}, now)
 	}
 	if ahead, _ := clocks.offset("b"); ahead != 0 {
 		t.Errorf("got offset %s after delayed heartbeats, want 0", ahead)
 	}
 	for delay := 3 * time.Second; delay > 2*time.Second; delay -= 250 * ms {
-		clocks.sample("c", -delay, now)
+		clocks.sample("c", reading{ahead: -delay}, now)
 	}
 	if ahead, known := clocks.offset("c"); known {
 		t.Errorf("got offset %s from heartbeats that were all delayed, want none", ahead)
 	}
 	now = now.Add(time.Minute)
-	clocks.sample("b", time.Hour, now)
+	clocks.sample("b", reading{ahead: time.Hour}, now)
 	if _, known := clocks.offset("b"); known {
 		t.Error("samples of a minute ago still count")
 	}
@@ -160,4 +162,19 @@ func TestTwoWrongClocksAreBetterThanNone(t *testing.T) {
 	if v := clocks.compare([]string{"c"}); !clocks.right() || !v.tooFew || v.differs != "c" {
 		t.Errorf("without b: got the verdict %+v, want that the clocks differ, and that this node may lead", v)
 	}
+}
+
+// A member of release 0.6.0 echoes no heartbeats. Its clock is compared as if the network had no delay.
+func TestTheClockOfAnEarlierReleaseIsCompared(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNodes(Config{Node: "a", Process: "a-1", Beat: 250 * ms, Clock: time.Now})
+		for range samplesMin {
+			time.Sleep(250 * ms)
+			n.receive("", fmt.Appendf(nil, `{"node":"b","process":"b-1","wall":%d}`, time.Now().Add(-time.Second).UnixNano()))
+		}
+
+		if ahead, known := n.clocks.offset("b"); !known || ahead != -time.Second {
+			t.Errorf("got offset %s, known %t, want -1s", ahead, known)
+		}
+	})
 }

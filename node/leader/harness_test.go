@@ -267,6 +267,14 @@ type bus struct {
 	mu       sync.Mutex
 	handlers map[*member]func(string, []byte)
 	cut      [2]string // these two nodes do not hear each other
+	// delays has how long the heartbeats of a node take to reach the others.
+	delays map[string]time.Duration
+}
+
+func (b *bus) delay(delays map[string]time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.delays = delays
 }
 
 func (b *bus) cutLink(from, to string) {
@@ -282,7 +290,11 @@ func (m *member) Publish(subject string, body []byte) error {
 	defer b.mu.Unlock()
 	for other, handle := range b.handlers {
 		isCut := b.cut == [2]string{m.name, other.name} || b.cut == [2]string{other.name, m.name}
-		if !isCut && !m.cutOff.Load() && !other.cutOff.Load() {
+		switch delay := b.delays[m.name]; {
+		case isCut || m.cutOff.Load() || other.cutOff.Load():
+		case delay > 0 && other != m:
+			time.AfterFunc(delay, func() { handle(subject, body) })
+		default:
 			handle(subject, body)
 		}
 	}

@@ -35,6 +35,10 @@ type heartbeat struct {
 	Ready bool `json:"ready"`
 	// Wall is the sender's time of day, in nanoseconds since 1970.
 	Wall int64 `json:"wall"`
+	// Uptime is the sender's monotonic time, in nanoseconds. Releases up to 0.6.0 do not send it.
+	Uptime *int64 `json:"uptime,omitzero"`
+	// Echoes has the last Uptime of each process that the sender hears, plus the time since it arrived: see roundTrip.
+	Echoes map[string]int64 `json:"echoes,omitzero"`
 	// WrongClocks has the nodes whose clocks a majority has found wrong, for nodes that have started since.
 	WrongClocks []string `json:"wrong_clocks,omitzero"`
 	// Hears has the nodes whose heartbeats reach the sender. Earlier releases do not send it.
@@ -59,11 +63,12 @@ func (s *sender) send() {
 	defer func() { <-s.sending }()
 	right, wrong := s.nodes.ownClock()
 	h := heartbeat{
-		Node: s.cfg.Node, Process: s.cfg.Process, Leaving: s.leaving.Load(), Wall: s.cfg.Clock().UnixNano(), WrongClocks: wrong,
+		Node: s.cfg.Node, Process: s.cfg.Process, Leaving: s.leaving.Load(), WrongClocks: wrong,
 		Hears: s.nodes.hears(),
 	}
 	h.SecretKeys, _ = s.cfg.secretKeys()
 	h.Ready, h.Condition = !h.Leaving && right && s.cfg.Ready() == nil, s.cfg.Condition()
+	s.nodes.stamp(&h)
 	body, err := json.Marshal(h)
 	if err == nil {
 		err = s.cfg.Bus.Publish(s.cfg.heartbeatSubject(), body)

@@ -50,7 +50,9 @@ func (n *nodes) receive(_ string, body []byte) {
 		return
 	}
 	n.detector.receive(h, now)
-	n.clocks.sample(h.Node, time.Duration(h.Wall-n.cfg.Clock().UnixNano()), now)
+	if roundTrip, known := n.roundTrip(h, now); known {
+		n.clocks.sample(h.Node, reading{ahead: time.Duration(h.Wall - n.cfg.Clock().UnixNano()), roundTrip: roundTrip}, now)
+	}
 	n.clocks.learn(h.WrongClocks)
 }
 

@@ -168,3 +168,67 @@ func TestAWrongClockStaysWrongWhileFewNodesAreLeft(t *testing.T) {
 		}
 	})
 }
+
+// Network delay makes the clocks of the others seem to be behind, also for a node that has just started.
+func TestNetworkDelayIsNoWrongClock(t *testing.T) {
+	const far = 600 * time.Millisecond
+	for name, delays := range map[string]map[string]time.Duration{
+		"in all directions": {"n1": far, "n2": far, "n3": far},
+		"to one node":       {"n2": far, "n3": far},
+		"from one node":     {"n1": far},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runCluster(t, []string{"n1", "n2", "n3"}, func(t *testing.T, cluster *testCluster) {
+				cluster.bus.delay(delays)
+				for step := range 80 {
+					if step == 40 {
+						cluster.nodes["n3"].kill()
+						cluster.start("n3", 0)
+					}
+					time.Sleep(beat)
+
+					for name, m := range cluster.nodes {
+						if off := m.clocksOff(); len(off) > 0 {
+							t.Fatalf("after %d beats, %s finds these clocks wrong: %v", step, name, off)
+						}
+					}
+				}
+
+				cluster.wantLeader("n1")
+				for name, m := range cluster.nodes {
+					if m.claimsHeld.Load() {
+						t.Errorf("%s holds its claims", name)
+					}
+				}
+			})
+		})
+	}
+}
+
+// Over a slow network, a leader whose clock has jumped starts no runs until another node leads.
+func TestAWrongClockIsFoundDespiteNetworkDelay(t *testing.T) {
+	const far = 300 * time.Millisecond
+	for _, offset := range []time.Duration{time.Second, -time.Second, time.Hour, -time.Hour} {
+		runCluster(t, []string{"n1", "n2", "n3"}, func(t *testing.T, cluster *testCluster) {
+			cluster.bus.delay(map[string]time.Duration{"n1": far, "n2": far, "n3": far})
+			time.Sleep(5 * time.Second)
+
+			n1 := cluster.nodes["n1"]
+			n1.clockAhead.Store(int64(offset))
+			time.Sleep(beat)
+			for range 20 {
+				time.Sleep(beat)
+				if !n1.claimsHeld.Load() {
+					t.Fatalf("n1 starts runs, although its clock is off by %s", offset)
+				}
+			}
+
+			cluster.wantLeader("n2")
+			for name, m := range cluster.nodes {
+				if off := m.clocksOff(); len(off) != 1 || (off["n1"]-offset).Abs() > far {
+					t.Errorf("the clock of n1 is off by %s: %s says %v", offset, name, off)
+				}
+			}
+		})
+	}
+}
