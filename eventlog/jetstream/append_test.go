@@ -168,7 +168,7 @@ func TestAppendDoesNotWaitForALostLeader(t *testing.T) {
 	nc := connect(t, startServer(t, t.TempDir()))
 	l := &Log{nc: nc, stream: "LED", subjects: "led.", cfg: Config{AppendTimeout: wait.Timeout}.WithDefaults()}
 	var err error
-	if l.elections, err = watchElections(nc, l.stream); err != nil {
+	if l.elections, err = watchElections(nc, l.stream, l.patience.forget); err != nil {
 		t.Fatal(err)
 	}
 	appendCommit := func() error { return l.Append(t.Context(), "n1", 6, "waits", []byte("[]")) }

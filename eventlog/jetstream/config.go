@@ -29,8 +29,8 @@ type Config struct {
 	// ReadTimeout bounds Get, Info and Open. Defaults to 5s.
 	ReadTimeout time.Duration
 	// Heartbeat is how often the server sends a heartbeat while Follow has nothing to deliver. After three
-	// missed ones Follow reads on with a new consumer. It is at least 100ms. Defaults to 500ms and, with several
-	// replicas, to 250ms, so that the loss of a server costs a second.
+	// missed ones Follow reads on with a new consumer, for which it waits twice as long. It is at least 100ms.
+	// Defaults to 500ms and, with several replicas, to 250ms, so that the loss of a server costs a second.
 	Heartbeat time.Duration
 	// TailCheck is how often an idle Follow asks for the stream's last sequence: a server that cannot read a
 	// message stays silent.

@@ -53,7 +53,7 @@ type consumerConfig struct {
 // name makes a repeated request harmless.
 func (f *follower) createConsumer(ctx context.Context, inbox string) error {
 	l := f.log
-	ctx, cancel := context.WithTimeout(ctx, f.timeout)
+	ctx, cancel := f.limit(ctx)
 	defer cancel()
 	name := nuid.Next()
 	err := l.ask(ctx, "$JS.API.CONSUMER.CREATE."+l.stream+"."+name, consumerRequest{l.stream, consumerConfig{

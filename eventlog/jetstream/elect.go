@@ -26,10 +26,13 @@ type elections struct {
 	waiting map[*context.CancelCauseFunc]struct{}
 }
 
-// watchElections listens until nc is closed.
-func watchElections(nc *nats.Conn, stream string) (*elections, error) {
+// watchElections listens until nc is closed. It calls announced for each new leader.
+func watchElections(nc *nats.Conn, stream string, announced func()) (*elections, error) {
 	e := &elections{waiting: map[*context.CancelCauseFunc]struct{}{}}
-	_, err := nc.Subscribe(electedPrefix+stream, func(*nats.Msg) { time.AfterFunc(listensAfter, e.elected) })
+	_, err := nc.Subscribe(electedPrefix+stream, func(*nats.Msg) {
+		announced()
+		time.AfterFunc(listensAfter, e.elected)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("listen for the stream's leaders: %w", err)
 	}

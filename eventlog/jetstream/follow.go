@@ -52,6 +52,7 @@ func (l *Log) Follow(ctx context.Context, seq uint64, deliver func(eventlog.Mess
 			pause, f.timeout = retryMin, missedMax*l.cfg.Heartbeat
 		}
 		f.alive = false
+		f.overdue = 0 // the next consumer needs its own time to deliver
 		err := f.consume(ctx)
 		var end final
 		switch {
@@ -68,12 +69,26 @@ func (l *Log) Follow(ctx context.Context, seq uint64, deliver func(eventlog.Mess
 		if errors.Is(err, errElected) {
 			continue
 		}
+		if errors.Is(err, errSilent) {
+			// On a slow link, heartbeats wait behind a large message, which each new consumer would send again.
+			l.patience.raise(min(2*f.silenceMax(), l.cfg.ReadTimeout))
+		}
 		select {
 		case <-ctx.Done():
 		case <-time.After(pause):
 		}
 		pause = min(2*pause, retryMax)
 	}
+}
+
+// silenceMax is how long a consumer may bring nothing.
+func (f *follower) silenceMax() time.Duration {
+	return f.log.patience.atLeast(missedMax * f.log.cfg.Heartbeat)
+}
+
+// limit bounds a request. Its response may wait behind messages, as heartbeats do.
+func (f *follower) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(ctx, f.log.patience.atLeast(f.timeout))
 }
 
 // consume reads with one consumer until something is wrong. The error is never nil.
@@ -108,7 +123,7 @@ func (f *follower) consume(ctx context.Context) error {
 				err = f.take(ctx, m)
 			}
 		case <-beat.C:
-			if missed++; missed > missedMax {
+			if missed++; time.Duration(missed)*f.log.cfg.Heartbeat > f.silenceMax() {
 				return errSilent
 			}
 			if idle++; time.Duration(idle)*f.log.cfg.Heartbeat >= f.log.cfg.TailCheck {
@@ -146,7 +161,7 @@ func (f *follower) take(ctx context.Context, m *nats.Msg) error {
 // check asks for the stream's state, and returns an error if the stream is damaged, or the next message was purged.
 // It trusts no leader without a majority: that one may lack messages which the others have.
 func (f *follower) check(ctx context.Context) (eventlog.Info, error) {
-	ctx, cancel := context.WithTimeout(ctx, f.timeout)
+	ctx, cancel := f.limit(ctx)
 	defer cancel()
 	info, err := f.log.info(ctx)
 	if err != nil || !info.Majority() {
@@ -180,7 +195,7 @@ func (f *follower) checkTail(ctx context.Context) error {
 
 // explainGap says why the next message did not come: it was skipped, or it is damaged.
 func (f *follower) explainGap(ctx context.Context) error {
-	limited, cancel := context.WithTimeout(ctx, f.timeout)
+	limited, cancel := f.limit(ctx)
 	defer cancel()
 	_, err := f.log.Get(limited, f.next)
 	switch {

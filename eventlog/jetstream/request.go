@@ -8,9 +8,13 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// askAgain is how long a request to several replicas waits before it is first sent again. The server that got it may
+// askAgain is the least time that a request to several replicas waits before it is sent again. The server that got it may
 // have died, and no server responds during an election.
 const askAgain = 250 * time.Millisecond
+
+// resendFactor is how many times the slowest recent response a request waits before it is sent again. Further copies of that
+// response may still be on their way.
+const resendFactor = 4
 
 // request sends a request and waits for its response. With several replicas, it begins again after each election.
 func (l *Log) request(ctx context.Context, subject string, body []byte) (*nats.Msg, error) {
@@ -38,14 +42,19 @@ func (l *Log) requestInTerm(ctx context.Context, subject string, body []byte) (*
 	}
 	first := make(chan outcome, 1)
 	send := func() {
+		sent := time.Now()
 		reply, err := l.nc.RequestWithContext(ctx, subject, body)
+		if err == nil {
+			l.patience.raise(min(resendFactor*time.Since(sent), l.cfg.ReadTimeout))
+		}
+
 		select {
 		case first <- outcome{reply, err}:
 		default:
 		}
 	}
 
-	for wait := askAgain; ; wait *= 2 {
+	for wait := l.patience.atLeast(askAgain); ; wait *= 2 {
 		go send()
 
 		select {

@@ -49,6 +49,7 @@ type Log struct {
 	buffer int
 	// elections is nil with one replica.
 	elections *elections
+	patience  patience
 
 	mu sync.Mutex // guards the fields below
 	// identity confirms that the stream is missing, or not the one that Open found.
@@ -145,7 +146,7 @@ func Open(ctx context.Context, nc *nats.Conn, cfg Config) (*Log, error) {
 		steppedDown: map[string]time.Time{},
 	}
 	if l.replicas > 1 {
-		if l.elections, err = watchElections(nc, l.stream); err != nil {
+		if l.elections, err = watchElections(nc, l.stream, l.patience.forget); err != nil {
 			return nil, err
 		}
 	}
