@@ -223,6 +223,7 @@ func packages() []entry {
 		{path: "testing/internal/timecases", imports: everything, sentence: "the times and durations that Go and Python must read alike"},
 		{path: "testing/internal/longtests", sentence: "selects the tests that make test leaves out"},
 		{path: "testing/internal/oidcmock", sentence: "plays Entra, Okta and Authentik"},
+		{path: "testing/internal/slowdisk", sentence: "runs a real program with slow fsyncs"},
 		{path: "testing/internal/pystubs", imports: "node/api", sentence: "writes the type stubs of the Python client"},
 		{path: "testing/compare", imports: everything, sentence: "compares the answers of two programs for the same log"},
 		{path: "testing/conformance", imports: everything, sentence: "the tests that every implementation of an interface must pass"},

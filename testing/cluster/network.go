@@ -8,10 +8,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // Network is a proxy between the nodes of a cluster and their executors, which can split
-// them. Node k listens at 127.0.0.1; the others connect to the same port of 127.0.1.k, where
+// or delay them. Node k listens at 127.0.0.1; the others connect to the same port of 127.0.1.k, where
 // the network forwards each connection and knows who opened it. A split does not concern
 // programs that connect to 127.0.0.1, nor the test itself.
 type Network struct {
@@ -22,6 +23,8 @@ type Network struct {
 	sides       map[string]int // by name; a process without a side reaches all others
 	links       []Link         // those that are cut
 	style       Style
+	latency     time.Duration // in each direction
+	distant     []string      // the names that have the latency; empty: all
 	healed      chan struct{} // closed when the network is whole
 	connections map[*connection]struct{}
 	closed      bool
@@ -193,18 +196,15 @@ func (n *Network) waitHealed(c *connection) bool {
 // copy forwards one direction. It closes both, so that the other end learns of it.
 func (n *Network) copy(c *connection, from, to net.Conn) {
 	defer c.close()
-	buffer := make([]byte, 32<<10)
-	for {
-		k, err := from.Read(buffer)
-		if !n.waitHealed(c) {
+
+	packets := make(chan packet, packetsMax)
+	n.tasks.Go(func() { n.receive(c, from, packets) })
+
+	for p := range packets {
+		if !c.waitUntil(p.due) || !n.waitHealed(c) {
 			return
 		}
-		if k > 0 {
-			if _, err := to.Write(buffer[:k]); err != nil {
-				return
-			}
-		}
-		if err != nil {
+		if _, err := to.Write(p.data); err != nil {
 			return
 		}
 	}

@@ -131,3 +131,27 @@ func TestNetworkSplits(t *testing.T) {
 	n1 = newSpeaker(t, "n1", port)
 	all("after the closed split")
 }
+
+// Latency delays both directions of the connections that it names, keeps their order, and leaves the others alone.
+func TestNetworkLatency(t *testing.T) {
+	t.Parallel()
+	const oneWay = 100 * time.Millisecond
+	n := cluster.NewNetwork(t)
+	port := echo(t)
+	n.Join("n2", "127.0.1.2", "127.0.0.1:"+port)
+	n1 := newSpeaker(t, "n1", port)
+
+	n.SetLatency(time.Hour, "n3")
+	if got := n1.exchange("near", wait.Timeout); got != "near" {
+		t.Fatalf("with latency to another node, n1 receives %q, want near", got)
+	}
+
+	n.SetLatency(oneWay)
+	sent := time.Now()
+	first := n1.exchange("one\ntwo", wait.Timeout)
+	took := time.Since(sent)
+	second := n1.exchange("", wait.Timeout)
+	if first != "one" || second != "two" || took < 2*oneWay {
+		t.Errorf("n1 receives %q and %q after %v, want one and two after at least %v", first, second, took, 2*oneWay)
+	}
+}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/testing/internal/slowdisk"
 	"github.com/belfryhq/belfry/testing/logged"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -38,6 +39,8 @@ type Process struct {
 	// Name is the name of a cluster member, else "".
 	Name   string
 	routes string // the address for the NATS routes between members
+
+	slowDisk *slowdisk.Disk // nil until SlowDisk is called
 
 	line   []string // of belfry exec and belfry node; nil for belfry up
 	cmd    *exec.Cmd
@@ -136,7 +139,7 @@ func (p *Process) Begin() error {
 		return err
 	}
 	p.begun = time.Now()
-	if err := p.cmd.Start(); err != nil {
+	if err := p.startCommand(); err != nil {
 		return err
 	}
 	ready := make(chan string, 1)
