@@ -60,7 +60,7 @@ func (n *Node) membership() membership.Config {
 	c := n.cfg
 	cfg := membership.Config{
 		Name: c.name(), Addr: c.RaftAddr, DontListen: c.DontListen, Dir: n.dir.Path, Bootstrap: c.Cluster == nil, TLS: n.nodeTLS,
-		HeartbeatTimeout: c.scaled(timers.Raft),
+		HeartbeatTimeout: c.scaled(timers.RaftSilence),
 		Logger:           c.Logger,
 	}
 	if c.Cluster == nil {

@@ -16,7 +16,7 @@ import (
 
 const (
 	// blockedTimeouts is for how many heartbeat timeouts a leader may refuse commands because of a
-	// transfer. A transfer that works takes two at most.
+	// transfer. A transfer that works takes three at most.
 	blockedTimeouts = 10
 	// replacePause is the pause between two attempts to start Raft again.
 	replacePause = time.Second

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/retry"
 )
 
@@ -42,8 +43,8 @@ func startRaft(cfg Config, life *lifecycle.Life, store *store, fsm *fsm, network
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(cfg.Name)
 	config.HeartbeatTimeout = cfg.HeartbeatTimeout
-	config.ElectionTimeout = cfg.HeartbeatTimeout
-	config.LeaderLeaseTimeout = cfg.HeartbeatTimeout * 2 / 3
+	config.ElectionTimeout = time.Duration(float64(cfg.HeartbeatTimeout) * timers.RaftVote.Seconds() / timers.RaftSilence.Seconds())
+	config.LeaderLeaseTimeout = cfg.HeartbeatTimeout // the longest that Raft allows; safety does not depend on it
 	config.Logger = raftLogger(cfg.Logger, filepath.Join(cfg.Dir, raftDir))
 	config.ShutdownOnRemove = false // a removed node must still learn that it was removed
 	if cfg.Bootstrap {
@@ -187,7 +188,7 @@ func (n *raftNode) electSelf() {
 // electEarly is for a member that has found no leader at its start. Without it, each restart of a cluster would wait for
 // Raft's whole timeout. The pause is random, since members that stand at the same moment split the vote.
 func (n *raftNode) electEarly(ctx context.Context) {
-	pause := n.cfg.HeartbeatTimeout/12 + rand.N(n.cfg.HeartbeatTimeout/4)
+	pause := n.cfg.HeartbeatTimeout/8 + rand.N(n.cfg.HeartbeatTimeout/2)
 	if !retry.Sleep(ctx, pause) {
 		return
 	}

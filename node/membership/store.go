@@ -142,7 +142,7 @@ const termUnit = 750 * time.Millisecond
 // two entries with the same index and term for the same entry, so the logs would differ forever.
 func (s *store) skipTerms(heartbeatTimeout time.Duration) error {
 	term, err := s.log.GetUint64([]byte(termKey))
-	unit := min(termUnit, heartbeatTimeout/4) // a shorter Config.Idle has always shortened it
+	unit := min(termUnit, heartbeatTimeout)
 	if now := uint64(time.Now().UnixNano() / int64(unit)); err == nil && now > term {
 		err = s.log.SetUint64([]byte(termKey), now)
 	}

@@ -16,7 +16,7 @@ const (
 	// and its sender may then block forever. The member would get no more entries, and this node could not stop.
 	appendsInFlight = 1
 	// heartbeatsMissed bounds one message between members, in heartbeat timeouts.
-	heartbeatsMissed = 2
+	heartbeatsMissed = 3
 	// returnPoll is how often a failed attempt checks whether the member is back.
 	returnPoll = 10 * time.Millisecond
 )

@@ -85,7 +85,7 @@ func packages() []entry {
 		{path: "exec/script", pure: true, imports: "exec/lock", sentence: "reads the block of TOML in the comments of a Python file"},
 		{path: "node/internal/timers", imports: "exec/wire", pure: true, sentence: "the timers with which a cluster notices failures"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
-		{path: "node/membership", imports: "node/internal/generation node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
+		{path: "node/membership", imports: "node/internal/timers node/internal/generation node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
 		// A package of its own, since it knows files and not Raft.
 		{path: "node/membership/boltfile", sentence: "checks a bbolt file for damage"},
 		// exec/credential: the broker checks the keys of executors. eventlog/blocks: it knows the files of a stopped server.

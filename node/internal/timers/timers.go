@@ -10,18 +10,20 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-// Between nodes. A node scales the first three with its Config.Idle: see Scale.
+// Between nodes. A node scales the heartbeats and Raft's timers with its Config.Idle: see Scale.
 const (
 	// NodeHeartbeat is the interval of a node's heartbeats. They also compare the clocks, so a start waits for several.
 	NodeHeartbeat = 250 * time.Millisecond
 	// NodeSilence is how long a node may be silent before the others show it as down. That starts no election and ends no run.
 	NodeSilence = 6 * NodeHeartbeat
-	// Raft is how long the leader may be silent before an election, and how long that election may take. A vote takes about
-	// six fsyncs, so a shorter timeout elects no leader on a slow disk. A longer one would outlast StreamElectionMax.
-	Raft = 3 * time.Second
-	// RaftElectionMax is the longest time from a leader's death to an election. Raft looks at random intervals of up to two
-	// timeouts, and needs a whole timeout of silence.
-	RaftElectionMax = 3 * Raft
+	// RaftSilence is how long the leader may be silent before an election. It outlasts the pauses of a busy machine.
+	RaftSilence = 2 * time.Second
+	// RaftVote is how long that election may take. A vote takes about six fsyncs, so a shorter time elects no leader on a
+	// slow disk.
+	RaftVote = RaftSilence * 3 / 2
+	// RaftElectionMax is the longest time from a leader's death to an election. Raft looks at random intervals of up to twice
+	// RaftSilence.
+	RaftElectionMax = 3 * RaftSilence
 
 	// StreamElectionMax is the same for the event stream, whose election runs at the same time. nats-server fixes it.
 	StreamElectionMax = 9 * time.Second
