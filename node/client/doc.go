@@ -39,7 +39,8 @@
 //	unavailable: nothing was stored   up to UnavailableRetriesMax times, for 3 to 14 s
 //	timeout, or connection lost       once; each attempt takes up to Config.Timeout
 //
-// Over HTTP, all of these get up to UnavailableRetriesMax retries within about 9 s, and at least one.
+// Over HTTP, all of these get up to UnavailableRetriesMax retries within about 9 s, and at least one. With several URLs,
+// the client retries for at least 15 s, which outlasts a failover.
 //
 // It never retries after other errors.
 //
