@@ -71,7 +71,7 @@ func (l *Log) Follow(ctx context.Context, seq uint64, deliver func(eventlog.Mess
 		}
 		if errors.Is(err, errSilent) {
 			// On a slow link, heartbeats wait behind a large message, which each new consumer would send again.
-			l.patience.raise(min(2*f.silenceMax(), l.cfg.ReadTimeout))
+			l.patience.raise(2 * f.silenceMax())
 		}
 		select {
 		case <-ctx.Done():
@@ -83,7 +83,8 @@ func (l *Log) Follow(ctx context.Context, seq uint64, deliver func(eventlog.Mess
 
 // silenceMax is how long a consumer may bring nothing.
 func (f *follower) silenceMax() time.Duration {
-	return f.log.patience.atLeast(missedMax * f.log.cfg.Heartbeat)
+	least := missedMax * f.log.cfg.Heartbeat
+	return min(f.log.patience.atLeast(least), max(least, f.log.cfg.ReadTimeout))
 }
 
 // limit bounds a request. Its response may wait behind messages, as heartbeats do.

@@ -45,7 +45,7 @@ func (l *Log) requestInTerm(ctx context.Context, subject string, body []byte) (*
 		sent := time.Now()
 		reply, err := l.nc.RequestWithContext(ctx, subject, body)
 		if err == nil {
-			l.patience.raise(min(resendFactor*time.Since(sent), l.cfg.ReadTimeout))
+			l.patience.raise(resendFactor * time.Since(sent))
 		}
 
 		select {
