@@ -52,7 +52,7 @@ func (n *Node) newCandidate(local *health.Local) *candidate {
 			if condition.Problem == "" {
 				condition.Problem, condition.ProblemKinds = n.clusterProblem(c.admin).Encode()
 			}
-			return n.withBackupProblem(condition)
+			return n.withDiskSpeed(n.withBackupProblem(condition))
 		},
 		HoldClaims: n.scheduler.HoldClaims, Isolated: n.isolation.Isolated, SecretKeys: n.scheduler.SecretKeys, Logger: n.cfg.Logger,
 	})

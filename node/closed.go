@@ -21,6 +21,7 @@ func (n *Node) insecure() bool { return !n.closed() && n.cfg.reachable() != "" }
 // fillStatus fills in the members, their health, and who may connect.
 func (n *Node) fillStatus(ctx context.Context, st *api.ClusterStatus) {
 	n.health.Status(ctx, st)
+	n.addDiskSpeeds(st)
 	n.addAppStatus(st)
 	n.addBackupStatus(st)
 	n.fileUsage.addTo(st)

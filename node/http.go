@@ -99,6 +99,7 @@ func (n *Node) memberStatus() []api.NodeStatus {
 
 	var st api.ClusterStatus
 	n.health.Status(context.Background(), &st)
+	n.addDiskSpeeds(&st)
 	return st.Nodes
 }
 

@@ -28,6 +28,7 @@ import (
 	"github.com/belfryhq/belfry/node/health"
 	"github.com/belfryhq/belfry/node/internal/autobackup"
 	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/internal/diskprobe"
 	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/internal/isolation"
 	"github.com/belfryhq/belfry/node/internal/losses"
@@ -64,7 +65,8 @@ type Node struct {
 	nodeTLS     *tls.Config  // for connections between nodes; nil in an open Belfry
 	cert        *certificate // nil if no port for callers speaks TLS
 	disk        *disk.Space
-	web         *web.Server // nil if the node does not listen
+	diskProbe   diskprobe.Probe // it does not run with an external NATS
+	web         *web.Server     // nil if the node does not listen
 	members     *membership.Cluster
 	replica     *replica.Replica // nil in a single node, and with an external NATS
 	nats        connector        // broker or external
@@ -322,6 +324,7 @@ func (n *Node) startChecks() {
 	if n.external == nil {
 		n.disk.Start(n.cfg.Idle, c.measured)
 		n.onStop(n.disk.Stop)
+		n.life.Go(n.probeDisk)
 		return
 	}
 	n.life.Go(func(ctx context.Context) {

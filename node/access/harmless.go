@@ -134,7 +134,7 @@ func harmlessInStatus() map[reflect.Type]string {
 		reflect.TypeFor[api.ClusterStatus](): `node partial problems problem_kinds notes leader nodes removed external_nats executors
 			more_executors stream history items limits hold drained last_backup closed insecure without_token`,
 		reflect.TypeFor[api.Tokenless]():     "node door host name last connected",
-		reflect.TypeFor[api.NodeStatus]():    "name role alive partitions nats raft http version tzdata clock_offset_ms",
+		reflect.TypeFor[api.NodeStatus]():    "name role alive partitions nats raft http version tzdata clock_offset_ms fsync_ms disk_slow",
 		reflect.TypeFor[api.ExecStatus]():    "name pool slots busy alive python drained app tasks async_runs reload_failed",
 		reflect.TypeFor[api.StreamStatus]():  "messages bytes last_seq replicas leader current_replicas meta_leader",
 		reflect.TypeFor[api.HistoryStatus](): "first_seq since bytes disk_bytes file_bytes file_bytes_max keep keep_bytes limited_by disk_full erasure",

@@ -13,7 +13,8 @@ type ClusterStatus struct {
 	Problems []string `json:"problems,omitzero"`
 	// ProblemKinds names each kind among the problems once, such as disk_low. The metric belfry_problem has the same names.
 	ProblemKinds []string `json:"problem_kinds,omitzero"`
-	// Notes are sentences that say what the cluster is doing, such as which nodes are joining. They need no action.
+	// Notes are sentences that say what the cluster is doing, such as which nodes are joining, or give advice,
+	// such as on a slow disk. The cluster works meanwhile.
 	Notes  []string     `json:"notes,omitzero"`
 	Leader string       `json:"leader"` // the name of the node that leads
 	Nodes  []NodeStatus `json:"nodes"`  // the members of the cluster
@@ -101,6 +102,10 @@ type NodeStatus struct {
 	// ClockOffsetMS is by how many milliseconds its clock is ahead of the other nodes', if it is wrong.
 	// It is negative if the clock is behind.
 	ClockOffsetMS float64 `json:"clock_offset_ms,omitzero"`
+	// FsyncMS is how many milliseconds an fsync takes on its disk. It is absent if the node has not measured that.
+	FsyncMS float64 `json:"fsync_ms,omitzero"`
+	// DiskSlow says that its disk is slow: an fsync has reached 100 ms, and is not yet below 50 ms again.
+	DiskSlow bool `json:"disk_slow,omitzero"`
 }
 
 // Roles of a member.

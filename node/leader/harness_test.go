@@ -122,7 +122,8 @@ type member struct {
 	term       chan struct{} // holds a token while the node leads
 	terms      sync.WaitGroup
 
-	hasOtherKey atomic.Bool // than the secrets need
+	hasOtherKey atomic.Bool                      // than the secrets need
+	disk        atomic.Pointer[leader.Condition] // nil in a node that reports no speed
 }
 
 func (m *member) ready() error {
@@ -136,6 +137,9 @@ func (m *member) ready() error {
 func (m *member) condition() leader.Condition {
 	if m.diskFull.Load() {
 		return leader.Condition{Problem: "disk full", Full: true}
+	}
+	if disk := m.disk.Load(); disk != nil {
+		return *disk
 	}
 	return leader.Condition{}
 }

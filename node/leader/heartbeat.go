@@ -24,6 +24,12 @@ type Condition struct {
 	Erased uint64 `json:"erased,omitzero"`
 	// Doubt is the node's projection.State.Doubt.
 	Doubt uint64 `json:"doubt,omitzero"`
+	// FsyncMicros is how long an fsync takes on the node's disk, and FsyncPeakMicros its highest value in the last minutes.
+	// They are 0 if the node has not measured them.
+	FsyncMicros     int64 `json:"fsync_us,omitzero"`
+	FsyncPeakMicros int64 `json:"fsync_peak_us,omitzero"`
+	// DiskSlow says that fsyncs take too long. That is no Problem: the node works, and may lead if no other one is faster.
+	DiskSlow bool `json:"disk_slow,omitzero"`
 }
 
 type heartbeat struct {

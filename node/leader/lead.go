@@ -13,19 +13,22 @@ import (
 )
 
 // Lead is the leader's work, for membership.Cluster.Lead: the node decides until ctx ends. If it has a fault and another
-// node has none, it hands over. It also hands over to a node that reaches more of the others, or has a missing key.
+// node has none, it hands over. It also hands over to a node that reaches more of the others, has a missing key, or has a much
+// faster disk.
 func (k *Keeper) Lead(ctx context.Context) {
 	var deciding sync.WaitGroup
 	deciding.Go(func() { k.cfg.Scheduler.Lead(ctx) })
 	defer deciding.Wait()
 
 	var keys keyCheck
+	var disk diskCheck
 	for retry.Sleep(ctx, k.cfg.Beat) {
 		k.links.runOnce(ctx, k)
 
 		fault := k.fault()
 		if fault == nil {
 			keys.runOnce(ctx, k)
+			disk.runOnce(ctx, k)
 			continue
 		}
 		switch err := k.HandOver(ctx, k.Fit()); {
@@ -45,10 +48,12 @@ func (k *Keeper) fault() error {
 	return k.cfg.Ready()
 }
 
-// Fit returns the other nodes that may lead, sorted: they live, have no fault, and stay.
+// Fit returns the other nodes that may lead: they live, have no fault, and stay. They are sorted by name, but those with
+// a slow disk come last.
 func (k *Keeper) Fit() []string {
 	state := k.cfg.Agreement.State()
-	return slices.DeleteFunc(k.nodes.ready(), func(name string) bool { return state.Leaving[name] })
+	staying := slices.DeleteFunc(k.nodes.ready(), func(name string) bool { return state.Leaving[name] })
+	return k.nodes.slowDisksLast(staying)
 }
 
 // HandOver makes one of these nodes the leader: the first one that can. A member that has just joined cannot, since it

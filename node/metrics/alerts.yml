@@ -90,6 +90,15 @@ groups:
         annotations:
           summary: At last week's growth the disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}.
           action: Set a retention with "belfry history set", or free some space.
+      - alert: BelfryDiskSlow
+        # The share of the time also finds a disk that is slow now and then. Nodes that are not ready count, too, since a slow
+        # disk may be the cause.
+        expr: max by (job, namespace, member) (avg_over_time(belfry_member_disk_slow[15m])) > 0.3
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: The disk of the member {{ $labels.member }} is slow.
+          action: Run "belfry cluster status". Stop other heavy writers, or move the data directory to a faster disk.
       - alert: BelfryStreamPurged
         expr: max by (job, namespace) (belfry_problem{kind="stream_purged"}) == 1
         for: 1m

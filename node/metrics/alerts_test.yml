@@ -337,6 +337,28 @@ tests:
           - {labels: '{alertname="BelfryDiskLow",job="belfry-shop",instance="a",severity="page"}', value: 1}
           - {labels: '{alertname="BelfryDiskFills",job="belfry-shop",instance="a",severity="ticket"}', value: 1}
 
+  - name: one disk is slow, one is slow every other minute, and one was slow for two minutes
+    interval: 1m
+    input_series:
+      - {series: 'belfry_ready{job="belfry-shop",instance="a"}', values: 1x60}
+      - {series: 'belfry_ready{job="belfry-mail",instance="a"}', values: 1x60}
+      - {series: 'belfry_member_disk_slow{job="belfry-shop",instance="a",member="n1"}', values: 0x19 1x14 0x25}
+      - {series: 'belfry_member_disk_slow{job="belfry-shop",instance="b",member="n1"}', values: 0x19 1x14 0x25}
+      - {series: 'belfry_member_disk_slow{job="belfry-shop",instance="a",member="n2"}', values: 0x19 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0x25}
+      - {series: 'belfry_member_disk_slow{job="belfry-mail",instance="a",member="n1"}', values: 0x19 1 1 0x38}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 27m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="BelfryDiskSlow",job="belfry-shop",member="n1",severity="ticket"}', value: 1}
+          - {labels: '{alertname="BelfryDiskSlow",job="belfry-shop",member="n2",severity="ticket"}', value: 1}
+      - expr: *firing
+        eval_time: 50m
+        exp_samples: []
+
   - name: runs, rules and deliveries fail once
     interval: 1m
     input_series:

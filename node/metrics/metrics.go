@@ -152,7 +152,11 @@ func (m *Metrics) members(to chan<- prometheus.Metric) {
 	alive := describe("member_alive", "1 if the member responds, else 0, as this node sees it.", "member")
 	leader := describe("member_leader", "1 if the member leads the cluster, else 0, as this node sees it.", "member")
 	offset := describe("member_clock_offset_seconds", "How far the member's clock is ahead of the others, if it is wrong; else 0, as this node sees it.", "member")
+	fsync := describe("member_fsync_seconds", "Median time of the last fsyncs on the member's disk; 0 if it is unknown, as with an external NATS.", "member")
+	slow := describe("member_disk_slow", "1 from when the member's fsyncs take 100 ms, until they take under 50 ms; else 0.", "member")
 	for _, n := range m.cfg.Members() {
+		to <- prometheus.MustNewConstMetric(fsync, prometheus.GaugeValue, n.FsyncMS/1000, n.Name)
+		to <- prometheus.MustNewConstMetric(slow, prometheus.GaugeValue, number(n.DiskSlow), n.Name)
 		to <- prometheus.MustNewConstMetric(offset, prometheus.GaugeValue, n.ClockOffsetMS/1000, n.Name)
 		to <- prometheus.MustNewConstMetric(alive, prometheus.GaugeValue, number(n.Alive), n.Name)
 		to <- prometheus.MustNewConstMetric(leader, prometheus.GaugeValue, number(n.Role == api.RoleLeader), n.Name)

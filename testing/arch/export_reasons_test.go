@@ -40,6 +40,10 @@ func exportReasons() map[string]string {
 		"projection.Signal.FromRule":                "the state stores it",
 		"eventlog/check.Facts.FromRule":             "the verifier decodes signals into it",
 
+		"node/leader.Condition.DiskSlow":        "nodes send it to each other as JSON",
+		"node/leader.Condition.FsyncMicros":     "nodes send it to each other as JSON",
+		"node/leader.Condition.FsyncPeakMicros": "nodes send it to each other as JSON",
+
 		"cli/project.Project.SetName":      "belfry apply --project calls it",
 		"cli/project.Result.Warnings":      "belfry apply prints them",
 		"node/scheduler.Live.OwnerHas":     "prunes and attention ignore the executors of other applications",

@@ -84,6 +84,7 @@ func packages() []entry {
 		// A package of its own, since nodes, executors and cli all read the block.
 		{path: "exec/script", pure: true, imports: "exec/lock", sentence: "reads the block of TOML in the comments of a Python file"},
 		{path: "node/internal/timers", imports: "exec/wire", pure: true, sentence: "the timers with which a cluster notices failures"},
+		{path: "node/internal/diskprobe", imports: "exec/logging node/internal/timers node/retry", sentence: "measures how long an fsync takes"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
 		{path: "node/membership", imports: "node/internal/timers node/internal/generation node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
 		// A package of its own, since it knows files and not Raft.

@@ -36,6 +36,22 @@ const (
 	RoutePingsMax = 2
 )
 
+// About slow disks. A node scales all but DiskSlow.
+const (
+	// DiskProbe is the pause between two fsyncs that measure the disk.
+	DiskProbe = 2 * time.Second
+	// DiskSlow is the time for an fsync from which a disk is slow. Hard disks and cloud volumes take a tenth of it.
+	DiskSlow = 100 * time.Millisecond
+	// DiskStalled is how long a single fsync may take before its disk is slow.
+	DiskStalled = 30 * time.Second
+	// DiskHandover is how long a leader must be much slower than another node before it hands over. If all disks become
+	// slow at once, the others have noticed by then.
+	DiskHandover = 3 * DiskProbe
+	// DiskMemory is how long a node's slowest figure counts against it. So leadership does not follow a disk that is slow
+	// now and then.
+	DiskMemory = 10 * time.Minute
+)
+
 // Between the leader and executors. A node scales all of them.
 const (
 	// ExecutorHeartbeat is the interval of an executor's heartbeats.

@@ -30,6 +30,7 @@ func TestTheTimersKeepTheirOrder(t *testing.T) {
 		{"a stopping executor's reports outlast a failover", timers.FailoverMax, wire.LastReportsWait},
 		{"a frozen node counts as silent before NATS drops its executors", timers.NodeSilence, routeLoss},
 		{"a killed node counts as silent before the first look at its executor", timers.NodeSilence, timers.ExecutorLate},
+		{"other nodes have measured their disks before a slow leader hands over", 2*timers.DiskProbe + timers.NodeHeartbeat, timers.DiskHandover},
 		{"one missed heartbeat stops no runs", 2 * timers.ExecutorHeartbeat, timers.ExecutorLate},
 		{"NATS is asked at least twice before an executor is gone", timers.ExecutorLate + 2*timers.ExecutorHeartbeat, timers.ExecutorGone},
 		{"an executor keeps its runs through a pause and the failover that it causes", longPause + timers.FailoverMax, timers.ExecutorTimeout},

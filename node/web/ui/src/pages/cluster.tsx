@@ -52,7 +52,7 @@ export function Cluster() {
       <thead><tr><th>Name</th><th>State</th><th>Role</th><th class="num">Partitions</th><th>Version</th><th>Addresses</th>{several && <th><span class="unseen">Actions</span></th>}</tr></thead>
       <tbody>{status.nodes.map(node => <tr key={node.name}>
         <td class="mono">{node.name}</td>
-        <td><Alive alive={node.alive} /></td>
+        <td><Alive alive={node.alive} />{node.disk_slow && <div class="bad">slow disk: {Math.round(node.fsync_ms ?? 0)} ms per fsync</div>}</td>
         <td>{node.role}</td>
         <td class="num" data-label="partitions">{node.partitions}</td>
         <td>{node.version}{node.tzdata && <><br /><small>tzdata {node.tzdata}</small></>}</td>
