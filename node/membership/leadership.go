@@ -37,6 +37,12 @@ func (l *leadership) watch(ctx context.Context) {
 		select {
 		case leads := <-l.raft.running.Load().LeaderCh():
 			l.set(leads)
+		case <-l.raft.stateChanged:
+			// Raft announces the loss only after it has stored the new term and its vote. On a slow disk that takes
+			// seconds, in which this node would take the event log back from the next leader.
+			if !l.raft.isLeader() {
+				l.set(false)
+			}
 		case <-l.raft.blocked.found:
 			l.set(false)
 			l.raft.replace()

@@ -3,6 +3,8 @@ package membership
 import (
 	"context"
 	"errors"
+	"io"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -166,5 +168,48 @@ func TestACommandWithoutAMajorityHasAnUnknownOutcome(t *testing.T) {
 			t.Fatalf("PutMember with an ended context: got %v, want context.Canceled", err)
 		}
 		stopAll(nodes)
+	})
+}
+
+// slowStore needs a minute to store a term, once it is told to.
+type slowStore struct {
+	*raft.InmemStore
+	slow atomic.Bool
+}
+
+func (s *slowStore) SetUint64(key []byte, value uint64) error {
+	if s.slow.Swap(false) {
+		time.Sleep(time.Minute)
+	}
+	return s.InmemStore.SetUint64(key, value)
+}
+
+func TestATermEndsBeforeASlowDiskHasStoredTheNextOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		config := raft.DefaultConfig()
+		config.LocalID = "n1"
+		config.LogOutput = io.Discard
+		store := &slowStore{InmemStore: raft.NewInmemStore()}
+		_, transport := raft.NewInmemTransport("n1")
+		started, err := raft.NewRaft(config, &raft.MockFSM{}, store, store, raft.NewInmemSnapshotStore(), transport)
+		noError(t, err)
+		defer func() { noError(t, started.Shutdown().Error()) }()
+
+		node := &raftNode{stateChanged: make(chan raft.Observation, 1)}
+		node.use(started, transport)
+		l := newLeadership(lifecycle.New(), node)
+		go l.watch(t.Context())
+		noError(t, started.BootstrapCluster(raft.Configuration{Servers: []raft.Server{{ID: "n1", Address: "n1"}}}).Error())
+		term := l.await(t.Context())
+
+		store.slow.Store(true)
+		_, next := raft.NewInmemTransport("n2")
+		next.Connect("n1", transport)
+		heartbeat := &raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, Addr: []byte("n2")}, Term: 100}
+		_ = next.AppendEntries("n1", "n1", heartbeat, new(raft.AppendEntriesResponse)) // it times out
+
+		if term.Err() == nil {
+			t.Error("the term continues, although this node has heard of the next leader")
+		}
 	})
 }

@@ -29,6 +29,8 @@ type raftNode struct {
 	running   atomic.Pointer[runningRaft]
 	transfers atomic.Int32 // the transfers of leadership that are under way
 	blocked   blockedLeader
+	// stateChanged has a value after Raft has become a leader, a follower or a candidate.
+	stateChanged chan raft.Observation
 }
 
 // runningRaft is one start of Raft. Each start needs a new transport, as Raft closes it at the end.
@@ -54,7 +56,7 @@ func startRaft(cfg Config, life *lifecycle.Life, store *store, fsm *fsm, network
 	}
 	n := &raftNode{
 		cfg: cfg, life: life, config: config, store: store, fsm: fsm, network: network,
-		blocked: blockedLeader{found: make(chan struct{}, 1)},
+		blocked: blockedLeader{found: make(chan struct{}, 1)}, stateChanged: make(chan raft.Observation, 1),
 	}
 	return n, n.start()
 }
@@ -72,9 +74,18 @@ func (n *raftNode) start() (err error) {
 	}()
 	started, err := raft.NewRaft(n.config, n.fsm, n.store.log, n.store.log, n.store.snapshots, transport)
 	if err == nil {
-		n.running.Store(&runningRaft{started, transport, started.AppliedIndex()})
+		n.use(started, transport)
 	}
 	return err
+}
+
+// use makes a Raft that has started the running one.
+func (n *raftNode) use(started *raft.Raft, transport raft.Transport) {
+	started.RegisterObserver(raft.NewObserver(n.stateChanged, false, func(o *raft.Observation) bool {
+		_, isState := o.Data.(raft.RaftState)
+		return isState
+	}))
+	n.running.Store(&runningRaft{started, transport, started.AppliedIndex()})
 }
 
 // restart stops Raft, changes its stores, and starts it again: Raft reads them only when it starts.
