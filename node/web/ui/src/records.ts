@@ -843,6 +843,8 @@ export interface NodeStatus {
   version: string
   tzdata?: string
   clock_offset_ms?: number
+  fsync_ms?: number
+  disk_slow?: boolean
 }
 
 export interface OverdueBackfills {

@@ -454,7 +454,7 @@ class ClusterStatus(TypedDict):
     problem_kinds: NotRequired[list[str]]
     """names each kind among the problems once, such as disk_low. The metric belfry_problem has the same names"""
     notes: NotRequired[list[str]]
-    """sentences that say what the cluster is doing, such as which nodes are joining. They need no action"""
+    """sentences that say what the cluster is doing, such as which nodes are joining, or give advice, such as on a slow disk. The cluster works meanwhile"""
     leader: str
     """the name of the node that leads"""
     nodes: list[NodeStatus]
@@ -1989,6 +1989,10 @@ class NodeStatus(TypedDict):
     """the release of its database of time zones, such as 2025b, "built-in" or "unknown". It is absent if the node has not reported it"""
     clock_offset_ms: NotRequired[float]
     """by how many milliseconds its clock is ahead of the other nodes', if it is wrong. It is negative if the clock is behind"""
+    fsync_ms: NotRequired[float]
+    """how many milliseconds an fsync takes on its disk. It is absent if the node has not measured that"""
+    disk_slow: NotRequired[bool]
+    """true if its disk is slow: an fsync has reached 100 ms, and is not yet below 50 ms again"""
 
 class OverdueBackfills(TypedDict):
     """OverdueBackfills are the backfills that may have continued after the backup. A resume with skip ends them."""

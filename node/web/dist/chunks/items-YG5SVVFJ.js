@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-4VJRBIS2.js";import"./chunk-VJRN75J3.js";import"./chunk-2XEAC4AV.js";import"./chunk-EWGIANGA.js";import"./chunk-4VDC2JLZ.js";import"./chunk-224RFIRA.js";import"./chunk-5EM65MY2.js";import"./chunk-GWXBOKFS.js";import"./chunk-AFRXMNXJ.js";import"./chunk-CZBBJDLI.js";import"./chunk-DL3CDUEM.js";export{r as Items,m as Says};

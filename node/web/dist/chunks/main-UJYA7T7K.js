@@ -1,1 +1,0 @@
-import"./chunk-DL3CDUEM.js";

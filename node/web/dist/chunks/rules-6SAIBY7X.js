@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-3E3UJVYJ.js";import"./chunk-CE2XBAJF.js";import"./chunk-VRESDQYF.js";import"./chunk-GT3HRWHQ.js";import"./chunk-J3PQI7IS.js";import"./chunk-5EM65MY2.js";import"./chunk-GWXBOKFS.js";import"./chunk-AFRXMNXJ.js";import"./chunk-CZBBJDLI.js";import"./chunk-DL3CDUEM.js";export{r as Rules,m as counted};

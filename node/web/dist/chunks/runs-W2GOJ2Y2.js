@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-LHLUOMHW.js";import"./chunk-EWGIANGA.js";import"./chunk-4VDC2JLZ.js";import"./chunk-J3PQI7IS.js";import"./chunk-AFRXMNXJ.js";import"./chunk-CZBBJDLI.js";import"./chunk-DL3CDUEM.js";export{m as RunTable,r as Runs,p as Took};
