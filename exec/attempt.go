@@ -125,6 +125,7 @@ func (s *attempts) forget(a *attempt) {
 	a.state = wire.AttemptEnded
 	delete(s.byID, a.id)
 	s.endSnooze(a)
+	a.report.releaseOutput(false)
 }
 
 // forgetAll stops and forgets all attempts.

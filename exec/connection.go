@@ -22,20 +22,30 @@ type connection struct {
 	inbox    chan *nats.Msg   // all messages, in the order of arrival
 	restored chan nats.Status // gets a value each time the connection is back
 	unlisten []func()
+
+	outputRequests chan *nats.Msg // apart from inbox, so that readers cannot crowd out runs
 }
 
 // connect subscribes to the executor's messages. It returns once the server has the subscriptions.
-func connect(ctx context.Context, cfg Config, bus Bus, log *slog.Logger) (*connection, error) {
+func connect(ctx context.Context, cfg Config, bus Bus, incarnation string, log *slog.Logger) (*connection, error) {
 	c := &connection{
 		bus: bus, log: log, prefix: cfg.Prefix, name: cfg.Name,
 		inbox: make(chan *nats.Msg, inboxMax), restored: bus.StatusChanged(nats.CONNECTED),
+		outputRequests: make(chan *nats.Msg, inboxMax),
 	}
-	for _, subject := range []string{c.prefix.RunSubject(cfg.Pool, c.name), c.prefix.ExecSubject(c.name, ">")} {
-		// One channel for all keeps the order in which messages arrive.
-		stop, err := bus.Listen(subject, c.inbox)
+	for _, listener := range []struct {
+		subject string
+		into    chan *nats.Msg
+	}{
+		// One channel for the leader's messages keeps the order in which they arrive.
+		{c.prefix.RunSubject(cfg.Pool, c.name), c.inbox},
+		{c.prefix.ExecSubject(c.name, ">"), c.inbox},
+		{c.prefix.OutputSubject(c.name, incarnation), c.outputRequests},
+	} {
+		stop, err := bus.Listen(listener.subject, listener.into)
 		if err != nil {
 			c.close()
-			return nil, fmt.Errorf("exec: cannot subscribe %s: %w", subject, err)
+			return nil, fmt.Errorf("exec: cannot subscribe %s: %w", listener.subject, err)
 		}
 		c.unlisten = append(c.unlisten, stop)
 	}
@@ -108,13 +118,15 @@ func (c *connection) answer(msg *nats.Msg, v any) {
 	}
 }
 
-// outputOf returns an output that sends what an attempt prints.
-func (c *connection) outputOf(r *wire.Run) *output {
-	return newOutput(func(chunk []byte) {
+// unheldOutputOf returns an output that publishes each line of an attempt to the log stream.
+func (c *connection) unheldOutputOf(r *wire.Run) *output {
+	publish := func(chunk []byte) {
 		c.publish(c.prefix.LogsSubject(c.name, r.Run, r.Attempt), chunk)
-	}, func(lines []byte) {
+	}
+	replace := func(lines []byte) {
 		if err := c.bus.Replace(c.prefix.LiveSubject(c.name, r.Run, r.Attempt), lines); err != nil {
 			c.log.Debug("live output was not published", "run", r.Run, "error", err)
 		}
-	}, r.OutputLimit)
+	}
+	return newOutput(r.OutputLimit, func(o *output) sender { return &unheldOutput{out: o, publish: publish, replace: replace} })
 }

@@ -23,6 +23,7 @@ type receiver struct {
 	resolutions    *resolutions
 	trials         *resolutions // with places of their own, as downloads take long
 	reloads        *reloads
+	logStream      *logStream // may be nil
 	reporter       reporter
 	heartbeatEvery time.Duration // see Config.HeartbeatEvery
 
@@ -51,6 +52,10 @@ func (r *receiver) handle(msg *nats.Msg) error {
 	verb, toExecutor := strings.CutPrefix(msg.Subject, r.conn.prefix.ExecSubject(r.conn.name, ""))
 	if !toExecutor {
 		return decode(msg, func(m *wire.Run) error { return r.onRun(m, now) })
+	}
+	if strings.HasPrefix(verb, wire.VerbLogged+".") && r.logStream != nil {
+		r.logStream.onAnswer(msg)
+		return nil
 	}
 	switch verb {
 	case wire.VerbStored:

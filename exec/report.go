@@ -15,6 +15,14 @@ import (
 type report struct {
 	partition int
 	data      []byte
+	output    sender // nil if the attempt has not begun
+}
+
+// releaseOutput is sender.release.
+func (r report) releaseOutput(store bool) {
+	if r.output != nil {
+		r.output.release(store)
+	}
 }
 
 // batchOf joins reports into one message.
@@ -24,7 +32,7 @@ func batchOf(reports []report) report {
 		data = append(append(data, ','), r.data...)
 	}
 	data[0] = '['
-	return report{reports[0].partition, append(data, ']')}
+	return report{partition: reports[0].partition, data: append(data, ']')}
 }
 
 // reporter writes the reports of an incarnation.
@@ -52,5 +60,5 @@ func (w reporter) report(r *wire.Run, o wire.Outcome) report {
 		message.Data.Error = &wire.Error{Type: "ResultNotJSON", Message: "the result is not valid JSON"}
 		data, _ = json.Marshal(message, jsontext.AllowInvalidUTF8(true))
 	}
-	return report{r.Partition, data}
+	return report{partition: r.Partition, data: data}
 }

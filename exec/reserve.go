@@ -54,6 +54,8 @@ func (w *workload) finishAndBegin(ctx context.Context, a *attempt, r report, nex
 	now := time.Now()
 	if counts = w.attempts.byID[a.id] == a; counts {
 		w.end(a, r, now)
+	} else {
+		r.releaseOutput(false)
 	}
 	ctx, next.cancel = context.WithCancelCause(ctx)
 	if next.stopped != nil {

@@ -33,7 +33,7 @@ type series struct {
 
 // begin makes an attempt the present one, and returns its callbacks.
 func (s *series) begin(ctx context.Context, a *attempt) Callbacks {
-	s.present, s.run, s.ctx, s.cancel, s.out = a, a.run, ctx, a.cancel, s.slots.conn.outputOf(a.run)
+	s.present, s.run, s.ctx, s.cancel, s.out = a, a.run, ctx, a.cancel, s.slots.outputs.outputOf(a.run)
 	questions := s.slots.questions
 	return Callbacks{
 		Log: observed(s.out.add, s.slots.observer, a.run), Unfinished: s.out.begin, Schedule: questions.ofRun(s.run), Step: questions.stepsOf(s.run),
@@ -60,7 +60,10 @@ func (s *series) report(o wire.Outcome) report {
 	if s.slots.observer != nil && !o.Unstarted() {
 		s.slots.observer.Ended(&s.run.RunSpec, o)
 	}
-	return s.slots.reporter.report(s.run, o)
+
+	r := s.slots.reporter.report(s.run, o)
+	r.output = s.out.sender
+	return r
 }
 
 // Reserve implements Series.

@@ -28,15 +28,16 @@ const quietReportsWait = time.Second
 
 // session is one incarnation: everything between a Start and a Stop.
 type session struct {
-	log       *slog.Logger
-	life      *lifecycle.Life
-	conn      *connection
-	work      *workload
-	receiver  *receiver
-	slots     *slots
-	gauge     gauge
-	grace     time.Duration // see Config.Grace
-	reportMax time.Duration // see Config.FlushMax
+	log         *slog.Logger
+	life        *lifecycle.Life
+	conn        *connection
+	work        *workload
+	receiver    *receiver
+	slots       *slots
+	checkpoints *checkpoints
+	gauge       gauge
+	grace       time.Duration // see Config.Grace
+	reportMax   time.Duration // see Config.FlushMax
 
 	graceForReports bool // see Config.GraceForReports
 }
@@ -45,7 +46,7 @@ type session struct {
 func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session, error) {
 	incarnation := ulid.MustNew(ulid.Now(), rand.Reader).String()
 	log := cfg.Logger.With("executor", cfg.Name, "incarnation", incarnation)
-	conn, err := connect(ctx, cfg, bus, log)
+	conn, err := connect(ctx, cfg, bus, incarnation, log)
 	if err != nil {
 		return nil, err
 	}
@@ -64,24 +65,29 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 		conn: conn, incarnation: incarnation, repeatEvery: cfg.ReportEvery,
 		chunks: make(chan struct{}, chunksInFlightMax), open: map[uint64]chan wire.CallbackResult{},
 	}
+	outputs := newHeldOutputs(conn, newLogStream(conn, incarnation), life)
 	s := &session{
 		log: log, life: life, conn: conn, work: work, grace: cfg.Grace, reportMax: cfg.FlushMax, graceForReports: cfg.GraceForReports,
-		gauge: cmp.Or[gauge](cfg.gauge, &hostGauge{}),
+		gauge:       cmp.Or[gauge](cfg.gauge, &hostGauge{}),
+		checkpoints: &checkpoints{outputs: outputs, incarnation: incarnation},
 		receiver: &receiver{
 			log: log, conn: conn, work: work, questions: questions, reporter: reporter, heartbeatEvery: cfg.HeartbeatEvery,
 			checks:      &checks{runtime: runtime, conn: conn, life: life, max: cfg.CheckMax, places: make(chan struct{}, checksMax)},
 			resolutions: newResolutions(packages, conn, life),
 			trials:      newResolutions(packages, conn, life),
 			reloads:     &reloads{variables: cfg.Variables, announce: work.announce, conn: conn, life: life, places: make(chan struct{}, reloadsMax)},
+			logStream:   outputs.stream,
 			joined:      make(chan struct{}), nameTaken: make(chan struct{}),
 		},
 		slots: &slots{
-			runtime: runtime, conn: conn, work: work, questions: questions, reporter: reporter, life: life,
+			runtime: runtime, conn: conn, outputs: outputs, work: work, questions: questions, reporter: reporter, life: life,
 			stopping: make(chan struct{}), graceOver: make(chan struct{}), stoppingAround: cfg.Stopping, observer: cfg.Observer,
 		},
 	}
 	life.Go(s.receiver.receive)
 	life.Go(s.keepTime)
+	life.Go(outputs.serve)
+	life.Go(s.checkpoints.run)
 	if work.self.Packages {
 		life.Go(preparing.sweep)
 	}
@@ -175,7 +181,13 @@ func (s *session) stop(ctx context.Context) error {
 	if s.graceForReports {
 		s.awaitNodes(ctx, graceEnd)
 	}
+	reportsEnd := time.Now().Add(s.reportMax)
 	s.work.awaitReports(ctx, s.reportMax)
+
+	allStored := s.slots.outputs.flush(ctx, time.Until(reportsEnd))
+	if allStored {
+		s.checkpoints.clear()
+	}
 
 	last := s.work.describe()
 	s.conn.sendHeartbeat(last)

@@ -14,6 +14,7 @@ import (
 type slots struct {
 	runtime   Runtime
 	conn      *connection
+	outputs   *heldOutputs
 	work      *workload
 	questions *questions
 	reporter  reporter

@@ -15,6 +15,9 @@
 //	   │ ◀── belfry.exec.<executor>.check    Check: does this code compile?          │
 //	   │ ◀── belfry.exec.<executor>.reload   answered with Reloaded                  │
 //	   │ ◀── belfry.exec.<executor>.taken    NameTaken: another executor has it      │
+//	   │ belfry.logs.<executor>.…      chunks and checkpoints, for the log stream ─▶ │
+//	   │ ◀── belfry.exec.<executor>.logged.…   the log stream has stored them        │
+//	   │ ◀── belfry.run._output-<incarnation>.<executor>   OutputRequest of any node │
 //
 // The epoch grows with each election: it is the sequence of that event. Messages to an executor carry the epoch. The
 // executor remembers the highest one, and ignores messages with a lower epoch, another

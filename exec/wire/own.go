@@ -61,7 +61,7 @@ func (s *RunSpec) Like(other *RunSpec) bool {
 		s.DataFrom == other.DataFrom && s.Task == other.Task && s.StartedBy == other.StartedBy && s.Warning == other.Warning &&
 		s.TimeoutMS == other.TimeoutMS && s.MemoryLimit == other.MemoryLimit && s.CPULimitMS == other.CPULimitMS &&
 		s.ProcessLimit == other.ProcessLimit && s.FileLimit == other.FileLimit && s.FileSizeLimit == other.FileSizeLimit &&
-		s.OutputLimit == other.OutputLimit && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&
+		s.OutputLimit == other.OutputLimit && s.HoldsOutput == other.HoldsOutput && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&
 		slices.Equal(s.Env, other.Env) && s.Rehearsal == other.Rehearsal && s.Shared == other.Shared && s.Slots == other.Slots &&
 		s.RunsPerWorker == other.RunsPerWorker &&
 		slices.Equal(s.RetryOn, other.RetryOn) && slices.Equal(s.NoRetryOn, other.NoRetryOn) && bytes.Equal(s.Failure, other.Failure) &&

@@ -18,6 +18,8 @@ const (
 	VerbReload    = "reload"
 	VerbNameTaken = "taken"
 	VerbScheduled = "scheduled"
+	// VerbLogged begins the subjects on which the log stream acknowledges output.
+	VerbLogged = "logged"
 )
 
 // Prefix is the first token of all subjects of a Belfry cluster. The zero value means DefaultPrefix.
@@ -72,14 +74,14 @@ func (p Prefix) ExecSubject(executor, verb string) string {
 	return p.String() + ".exec." + executor + "." + verb
 }
 
-// LogsSubject is where an executor publishes the output of an attempt: lines while the run goes on, and
-// all lines if they are too long for the report.
+// LogsSubject is where an executor publishes the output of an attempt if no event has all of it. Without
+// RunSpec.HoldsOutput, it also publishes the lines there while the run goes on.
 func (p Prefix) LogsSubject(executor, run string, attempt int) string {
 	return p.String() + ".logs." + executor + "." + run + "." + strconv.Itoa(attempt)
 }
 
 // LiveSubject is where an executor publishes lines of an attempt that may still change, such as a progress
-// bar. They follow those of LogsSubject. Each message replaces the one before.
+// bar. They follow those of LogsSubject. Each message replaces the one before. RunSpec.HoldsOutput turns it off.
 func (p Prefix) LiveSubject(executor, run string, attempt int) string {
 	return p.LogsSubject(executor, run, attempt) + ".live"
 }

@@ -1,11 +1,13 @@
-// Package output keeps what functions print beyond the 4 KiB that travel with a result.
+// Package output reads what functions print, while they run and beyond the 4 KiB that travel with a result.
 //
-// The executors publish it in chunks, and a JetStream stream with limits stores them. Callers who
-// follow a run are woken when the stream has a new chunk, and then read it:
+// An executor holds the newest lines in memory, and a node requests them when a caller reads. Long output
+// goes in chunks to a JetStream stream with limits. Checkpoints in the same stream replace an executor that has crashed:
 //
-//	executor ── chunk ──▶ BELFRY_LOGS ── its subject ──▶ Stream ── wakes ──▶ caller
-//	                           ▲                                               │
-//	                           └──────────────────── Read ─────────────────────┘
+//	executor ── chunks, checkpoints ──▶ BELFRY_LOGS ──▶ Stream ── wakes ──▶ caller
+//	    ▲                                                │  ▲                 │
+//	    └─────────── the newest lines, a change? ────────┘  └───── Read ──────┘
+//
+// Executors of 0.6.0 publish each line as a chunk. exec/DESIGN.md has the reasons.
 //
 // A Stream is safe for concurrent use.
 package output

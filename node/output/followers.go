@@ -9,16 +9,21 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/retry"
 )
 
 // consumerIdle is how long the NATS server keeps the consumer of a node that has stopped.
 const consumerIdle = 30 * time.Second
 
+// unansweredPause is how often followers read again while the executor does not answer, as during a failover.
+const unansweredPause = time.Second
+
 // followers are the callers who wait for more output, by run.
 type followers struct {
 	mu      sync.Mutex
 	waiting map[string][]chan struct{}
+	asked   map[query.Printed]struct{} // the attempts for whose next change a request waits
 }
 
 // Watch implements query.Output: the channel has a value when there may be more of a run's output.
@@ -37,6 +42,31 @@ func (s *Stream) Watch(run string) (more <-chan struct{}, stop func()) {
 			delete(f.waiting, run)
 		}
 	}
+}
+
+// wakeAtChange wakes the followers of a run when the executor has another version of an attempt's output. It also wakes them
+// after some seconds, since the request may be lost. One request serves them all, and their next read sends the next one.
+func (s *Stream) wakeAtChange(of query.Printed, version uint64) {
+	f := &s.followers
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	_, asked := f.asked[of]
+	if asked || len(f.waiting[of.Run]) == 0 || !mayHold(of) {
+		return
+	}
+
+	f.asked[of] = struct{}{}
+	s.life.Go(func(ctx context.Context) {
+		err := s.executors.awaitChange(ctx, of, version)
+		if err != nil {
+			retry.Sleep(ctx, unansweredPause)
+		}
+
+		f.mu.Lock()
+		delete(f.asked, of)
+		f.mu.Unlock()
+		f.wake(of.Run)
+	})
 }
 
 // consume wakes the followers until ctx ends. One consumer serves them all. It receives only the

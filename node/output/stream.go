@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
@@ -18,8 +17,7 @@ import (
 
 // Limits of the stream. When it is full, the oldest output is deleted.
 const (
-	ageMax   = 7 * 24 * time.Hour
-	countMax = 100_000
+	ageMax = 7 * 24 * time.Hour
 	// BytesMax is the size of the stream. On a single node it is at most one diskShare-th of the disk.
 	BytesMax  = 1 << 30
 	diskShare = 8
@@ -52,6 +50,7 @@ type Stream struct {
 	ready     chan struct{} // closed when stream is set
 	stream    jetstream.Stream
 	followers followers
+	executors executors
 
 	life          *lifecycle.Life
 	startConsumer func() // once
@@ -65,6 +64,8 @@ var errNotReady = errors.New("the output of runs is not kept yet: see the node's
 func Start(ctx context.Context, js jetstream.JetStream, cfg Config) *Stream {
 	s := &Stream{cfg: cfg, js: js, ready: make(chan struct{}), life: lifecycle.New()}
 	s.followers.waiting = make(map[string][]chan struct{})
+	s.followers.asked = make(map[query.Printed]struct{})
+	s.executors = executors{conn: js.Conn(), prefix: cfg.Prefix, silent: make(map[string]time.Time)}
 	s.startConsumer = sync.OnceFunc(func() { s.life.Go(s.consume) })
 	s.life.Go(func(ctx context.Context) { s.open(ctx, js) })
 	select {
@@ -87,8 +88,8 @@ func (s *Stream) open(ctx context.Context, js jetstream.JetStream) {
 	}
 	cfg := jetstream.StreamConfig{
 		Name: s.cfg.Prefix.LogsStream(), Subjects: []string{s.cfg.Prefix.LogsAll()}, Storage: jetstream.FileStorage,
-		Replicas: s.cfg.Replicas, MaxAge: ageMax, MaxBytes: limit, MaxMsgs: countMax, Discard: jetstream.DiscardOld,
-		AllowRollup: true, // for wire.LiveSubject
+		Replicas: s.cfg.Replicas, MaxAge: ageMax, MaxBytes: limit, Discard: jetstream.DiscardOld,
+		AllowRollup: true, // for checkpoints and wire.LiveSubject
 	}
 	begun := time.Now()
 	_ = retry.Until(ctx, openPause, func() (bool, error) {
@@ -129,73 +130,4 @@ func (s *Stream) opened() (jetstream.Stream, error) {
 	default:
 		return nil, errNotReady
 	}
-}
-
-// Read implements query.Output.
-func (s *Stream) Read(ctx context.Context, of query.Printed, from query.OutputPlace, take func(wire.LogLine) bool) (query.OutputPlace, bool, error) {
-	stream, err := s.opened()
-	if err != nil {
-		return from, false, err
-	}
-	subject, unnumbered := s.cfg.Prefix.LogsSubject(of.Executor, of.Run, of.Attempt), false
-	for range wire.OutputChunksMax {
-		m, err := stream.GetMsg(ctx, max(from.Seq, 1), jetstream.WithGetMsgSubject(subject))
-		if errors.Is(err, jetstream.ErrMsgNotFound) {
-			return from, unnumbered, nil
-		}
-		if err != nil {
-			return from, false, err
-		}
-		chunk, ok := linesOf(m)
-		if !ok {
-			from.Seq = m.Sequence + 1 // its lines are lost, the next chunks are not
-			continue
-		}
-		if len(chunk) == 0 {
-			return from, true, nil
-		}
-		if chunk[0].N == 0 { // earlier executors neither number their lines nor send the end
-			chunk[0].N, unnumbered = from.Line+1, true
-		}
-		for n, l := range chunk {
-			if l.N = chunk[0].N + n; l.N <= from.Line {
-				continue
-			}
-			if !take(l) {
-				from.Seq = m.Sequence
-				return from, false, nil
-			}
-			from.Line = l.N
-		}
-		from.Seq = m.Sequence + 1
-	}
-	return from, true, nil
-}
-
-// ReadLive implements query.Output.
-func (s *Stream) ReadLive(ctx context.Context, of query.Printed) (lines []wire.LogLine, seq uint64, err error) {
-	stream, err := s.opened()
-	if err != nil {
-		return nil, 0, err
-	}
-	m, err := stream.GetLastMsgForSubject(ctx, s.cfg.Prefix.LiveSubject(of.Executor, of.Run, of.Attempt))
-	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return nil, 0, nil
-	}
-	if err != nil {
-		return nil, 0, err
-	}
-	lines, _ = linesOf(m)
-	for n := range lines {
-		lines[n].N = lines[0].N + n
-	}
-	return lines, m.Sequence, nil
-}
-
-// linesOf returns the lines of a message. ok is false if an executor cannot have sent them.
-func linesOf(m *jetstream.RawStreamMsg) (lines []wire.LogLine, ok bool) {
-	if err := json.Unmarshal(m.Data, &lines); err != nil || len(lines) > 0 && (lines[0].N < 0 || lines[0].N > wire.OutputBytesMax) {
-		return nil, false
-	}
-	return lines, true
 }

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"hash/crc32"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -123,7 +124,7 @@ func (p *logPage) read(ctx context.Context, output Output, of Printed, ended *at
 	}
 	at, end, err := output.Read(ctx, of, p.at, p.take)
 	p.at.Seq = at.Seq
-	if err != nil || p.full || seq == 0 {
+	if err != nil || p.full {
 		return end, err
 	}
 	if ended != nil { // the executor was lost, so these lines do not change any more
@@ -135,7 +136,22 @@ func (p *logPage) read(ctx context.Context, output Output, of Printed, ended *at
 	for _, l := range live {
 		p.answer.Live = append(p.answer.Live, logLine(l))
 	}
+
+	if seq == 0 {
+		checksum := checksumOf(live)
+		p.changed = checksum != p.at.live
+		p.at.live = checksum
+		return end, nil
+	}
 	p.changed = seq >= p.at.Seq
 	p.at.Seq = max(p.at.Seq, seq+1)
 	return end, nil
+}
+
+// checksumOf tells whether live lines that are in no stream have changed. It is 0 without any.
+func checksumOf(live []wire.LogLine) (checksum uint32) {
+	for _, l := range live {
+		checksum = crc32.Update(checksum, crc32.IEEETable, []byte(l.Text+"\n"))
+	}
+	return checksum
 }

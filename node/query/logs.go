@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -21,7 +22,7 @@ type Output interface {
 	// lines have their numbers. A gap in them means that lines were lost.
 	Read(ctx context.Context, of Printed, from OutputPlace, take func(wire.LogLine) bool) (OutputPlace, bool, error)
 	// ReadLive returns the lines of an attempt that may still change, and their place. They have numbers,
-	// too. All lines that were stored before are there for the next Read.
+	// too. All lines that were stored before are there for the next Read. The place is 0 if they are in no stream.
 	ReadLive(ctx context.Context, of Printed) (lines []wire.LogLine, seq uint64, err error)
 	// Watch returns a channel that gets a value when there may be more output of a run, until stop.
 	// Call Watch before Read.
@@ -34,12 +35,15 @@ type Printed struct {
 	Run      string
 	Attempt  int // the number of the claim
 	Executor string
+	// Incarnation is that of the executor. Without it, Output reads only the stored chunks.
+	Incarnation string
 }
 
 // OutputPlace is a position in the output of an attempt.
 type OutputPlace struct {
 	Line int    // the number of the last line seen
 	Seq  uint64 // where Output goes on
+	live uint32 // see checksumOf
 }
 
 // outputLate is how long the last output may arrive after the event that ends its attempt. They are
@@ -181,18 +185,26 @@ func (rd *Reader) NewLogReader(by Caller, in api.RunLogsInput) (*LogReader, erro
 }
 
 func formatPlace(attempt int, p OutputPlace) string {
-	return fmt.Sprintf("%d.%d.%d", attempt, p.Line, p.Seq)
+	place := fmt.Sprintf("%d.%d.%d", attempt, p.Line, p.Seq)
+	if p.live == 0 { // nodes of 0.6.0 read only three parts; in their clusters, it is always 0
+		return place
+	}
+	return fmt.Sprintf("%s.%d", place, p.live)
 }
 
 func parsePlace(s string) (attempt int, p OutputPlace, ok bool) {
 	part := strings.Split(s, ".")
-	if len(part) != 3 {
+	if len(part) == 3 {
+		part = append(part, "0")
+	}
+	if len(part) != 4 {
 		return 0, p, false
 	}
 	n, err1 := strconv.ParseUint(part[0], 10, 31)
 	line, err2 := strconv.ParseUint(part[1], 10, 31)
 	seq, err3 := strconv.ParseUint(part[2], 10, 63)
-	return int(n), OutputPlace{int(line), seq}, err1 == nil && err2 == nil && err3 == nil
+	live, err4 := strconv.ParseUint(part[3], 10, 32)
+	return int(n), OutputPlace{Line: int(line), Seq: seq, live: uint32(live)}, errors.Join(err1, err2, err3, err4) == nil
 }
 
 // HasNews reports whether an answer ends the caller's wait: it has lines, or the attempt has ended.

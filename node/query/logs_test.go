@@ -60,6 +60,43 @@ func reportedEnd(lines int, truncated bool, ago time.Duration) *attemptEnd {
 	return end
 }
 
+// Live lines from an executor's memory have no place in the stream. Their text tells whether they have changed.
+func TestAPlaceRemembersLiveLinesThatAreInNoStream(t *testing.T) {
+	var next string
+	for _, step := range []struct {
+		bar     string
+		changed bool
+	}{{"", false}, {"20 %", true}, {"20 %", false}, {"40 %", true}, {"", true}, {"", false}} {
+		_, from, _ := parsePlace(next)
+		p := &logPage{answer: &api.RunLogs{}, at: from}
+		p.fill(t.Context(), &Reader{output: heldBar{text: step.bar}}, Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, nil)
+		if p.changed != step.changed {
+			t.Errorf("with %q after %s, got changed %t", step.bar, next, p.changed)
+		}
+		next = formatPlace(1, p.at)
+	}
+	if next != "1.0.0" {
+		t.Errorf("got the place %s without live lines, want the form of 0.6.0", next)
+	}
+}
+
+// heldBar is an Output whose executor holds a progress bar.
+type heldBar struct {
+	Output
+	text string
+}
+
+func (heldBar) Read(_ context.Context, _ Printed, from OutputPlace, _ func(wire.LogLine) bool) (OutputPlace, bool, error) {
+	return from, false, nil
+}
+
+func (b heldBar) ReadLive(context.Context, Printed) ([]wire.LogLine, uint64, error) {
+	if b.text == "" {
+		return nil, 0, nil
+	}
+	return []wire.LogLine{{Text: b.text, N: 1}}, 0, nil
+}
+
 // The output of an attempt comes from two places: its first lines from the event that ended the attempt, and all lines
 // from the stored output, which may lag or have gaps.
 func TestTheOutputOfAnAttemptIsPutTogether(t *testing.T) {
@@ -92,7 +129,7 @@ func TestTheOutputOfAnAttemptIsPutTogether(t *testing.T) {
 			reader := &Reader{output: c.stored, logger: slog.New(slog.DiscardHandler)}
 			answer := api.RunLogs{}
 			p := &logPage{answer: &answer, at: OutputPlace{Line: c.after}, waits: true}
-			whole := p.fill(t.Context(), reader, Printed{"run_1", 1, "e1"}, c.ended)
+			whole := p.fill(t.Context(), reader, Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, c.ended)
 			var texts []string
 			for _, l := range answer.Lines {
 				texts = append(texts, l.Text)
@@ -110,7 +147,7 @@ func TestLinesThatMayChangeFollowTheOthers(t *testing.T) {
 	read := func(o fakeOutput, from OutputPlace) (*logPage, string) {
 		reader := &Reader{output: o, logger: slog.New(slog.DiscardHandler)}
 		p := &logPage{answer: &api.RunLogs{}, at: from, waits: true}
-		p.fill(t.Context(), reader, Printed{"run_1", 1, "e1"}, nil)
+		p.fill(t.Context(), reader, Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, nil)
 		texts := ""
 		for _, l := range p.answer.Live {
 			texts += l.Text + " "
@@ -144,7 +181,7 @@ func TestOutputComesInPages(t *testing.T) {
 	for whole := false; !whole && pages < lines; pages++ {
 		answer := api.RunLogs{}
 		p := &logPage{answer: &answer, at: at}
-		whole = p.fill(t.Context(), reader, Printed{"run_1", 1, "e1"}, ended)
+		whole = p.fill(t.Context(), reader, Printed{Run: "run_1", Attempt: 1, Executor: "e1"}, ended)
 		if len(answer.Lines) == 0 || 6*4096*len(answer.Lines) > api.PageBytesMax || answer.Missing != "" {
 			t.Fatalf("a page has %d lines, missing %q, want some lines of at most %d bytes", len(answer.Lines), answer.Missing, api.PageBytesMax)
 		}

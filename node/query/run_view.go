@@ -63,7 +63,7 @@ func (rd *Reader) viewOf(job *projection.Job, st *projection.State) *runView {
 func (v *runView) printed(ctx context.Context, attempt int) (Printed, error) {
 	id := v.job.RunID()
 	if run := v.job.Live.Run; attempt == v.attempts && (v.open || run.UnstartedClaims == 0) {
-		return Printed{id, run.Attempt, run.Executor}, nil
+		return Printed{id, run.Attempt, run.Executor, run.Incarnation}, nil
 	}
 	if err := v.readLife(ctx); err != nil {
 		return Printed{}, err
@@ -71,11 +71,11 @@ func (v *runView) printed(ctx context.Context, attempt int) (Printed, error) {
 
 	of := Printed{Run: id, Attempt: attempt}
 	if base := v.base(); base != nil && base.Attempts() == attempt {
-		of = Printed{id, base.Attempt, base.Executor}
+		of = Printed{id, base.Attempt, base.Executor, base.Incarnation}
 	}
 	for n := range v.life { // the last one counts: those before it were handed back unstarted
 		if d, ok := v.life[n].Data.(*eventlog.Claimed); ok && d.Attempts() == attempt {
-			of = Printed{id, d.Attempt, d.Executor}
+			of = Printed{id, d.Attempt, d.Executor, d.Incarnation}
 		}
 	}
 	return of, nil

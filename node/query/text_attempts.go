@@ -92,7 +92,7 @@ func (rd *Reader) attemptsOf(ctx context.Context, job *projection.Job) ([]search
 	id := job.RunID()
 	if run := job.Live.Run; run.Attempt == 1 && (run.Open || isReported(run.Ended)) {
 		end := attemptEnd{Ended: run.Ended, at: job.Live.Modified, reported: !run.Open}
-		return []searchedAttempt{{number: 1, of: Printed{id, 1, run.Executor}, end: end}}, nil
+		return []searchedAttempt{{number: 1, of: Printed{id, 1, run.Executor, run.Incarnation}, end: end}}, nil
 	}
 
 	life, err := rd.sinceFirstClaim(ctx, job)
@@ -103,12 +103,12 @@ func (rd *Reader) attemptsOf(ctx context.Context, job *projection.Job) ([]search
 	var attempts []searchedAttempt
 	if _, base := projection.Base(life); base != nil && base.Live.Run != nil && base.Live.Run.Open {
 		run := base.Live.Run
-		attempts = append(attempts, searchedAttempt{number: run.Attempts(), of: Printed{id, run.Attempt, run.Executor}})
+		attempts = append(attempts, searchedAttempt{number: run.Attempts(), of: Printed{id, run.Attempt, run.Executor, run.Incarnation}})
 	}
 
 	for n := range life {
 		if claim, ok := life[n].Data.(*eventlog.Claimed); ok {
-			attempts = append(attempts, searchedAttempt{number: claim.Attempts(), of: Printed{id, claim.Attempt, claim.Executor}})
+			attempts = append(attempts, searchedAttempt{number: claim.Attempts(), of: Printed{id, claim.Attempt, claim.Executor, claim.Incarnation}})
 		}
 
 		_, end := endIn(&life[n])

@@ -49,6 +49,7 @@ type attempt struct {
 	since      time.Time     // when this process became responsible for it, or it stored its last step
 	openBefore time.Duration // how long it had been open by then
 	ended      bool          // its end is decided
+	tooLarge   bool          // its report did not fit a commit
 	endStored  bool
 	recalled   bool          // see attempts.recall
 	stopping   bool          // its executor has said that it stops
@@ -234,6 +235,7 @@ func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 		Ending: how, Reported: what, CancelReason: reason, Recalled: a.recalled,
 	})
 	if api.Is(err, api.TooLarge) && what.Error.Type != errorRunTooLarge { // else the attempt would stay open
+		a.tooLarge = true
 		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: what.FunctionVersion, Final: true, Error: eventlog.Error{Type: errorRunTooLarge,
 			Message: "the steps, calls and errors with which the attempt has ended are too large to be stored together: make them smaller"}})
 		return

@@ -81,6 +81,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 		return
 	}
 	spec.EncryptsResults = t.cfg.encryptsResults()
+	spec.HoldsOutput = t.cfg.readsHeldOutput()
 	if !t.cfg.storesChoices() {
 		spec.StepTries = 0
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -241,6 +242,16 @@ func TestOutputSoFar(t *testing.T) {
 	}
 }
 
+// countInOutputStream counts a text in a node's files of the output stream.
+func countInOutputStream(p *cluster.Process, text string) (count int) {
+	blocks, _ := filepath.Glob(filepath.Join(eventsDir(p), "..", "BELFRY_LOGS", "msgs", "*.blk"))
+	for _, block := range blocks {
+		data, _ := os.ReadFile(block) // the server may have removed it
+		count += strings.Count(string(data), text)
+	}
+	return count
+}
+
 // run.logs and run.get return what a run printed before its executor was killed. This works for a run that waits for
 // its next attempt, for one that failed, and for one that was canceled while it waited.
 func TestOutputOfAKilledExecutor(t *testing.T) {
@@ -287,6 +298,7 @@ def execute(current_user, **kwargs):
 	for _, run := range runs {
 		wait.Until(t, "the second attempt prints", func() bool { return shown(run) })
 	}
+	wait.Until(t, "checkpoints have both lines", func() bool { return countInOutputStream(p, `"attempt 2"`) >= len(runs) })
 	e.Kill()
 	for n, status := range []api.Status{api.Queued, api.Failed} {
 		wait.Until(t, "the run is "+string(status), func() bool {

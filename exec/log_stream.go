@@ -1,0 +1,137 @@
+package exec
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/go-json-experiment/json"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/belfryhq/belfry/exec/wire"
+)
+
+const (
+	// ackTimeoutMin is how long the first try waits for the log stream. The time doubles up to ackTimeoutMax, so that a slow
+	// disk gets few duplicates.
+	ackTimeoutMin = 4 * time.Second
+	ackTimeoutMax = 32 * time.Second
+	// The pause after the log stream has refused a message, as during an election, doubles between these.
+	refusedPauseMin = time.Second
+	refusedPauseMax = 4 * time.Second
+)
+
+// replyingBus is a Bus that can name a subject for the answer to a message.
+type replyingBus interface{ PublishMsg(*nats.Msg) error }
+
+// logStream stores messages in the log stream. The acknowledgements arrive on a subject of the executor's own, since its
+// permissions may not include an inbox. It is safe for concurrent use.
+type logStream struct {
+	conn        *connection
+	bus         replyingBus
+	incarnation string
+
+	mu      sync.Mutex
+	number  uint64               // of the last message
+	waiting map[string]chan bool // by the subject of the answer; true means stored
+}
+
+// newLogStream returns nil if the Bus cannot get acknowledgements.
+func newLogStream(conn *connection, incarnation string) *logStream {
+	bus, ok := conn.bus.(replyingBus)
+	if !ok {
+		return nil
+	}
+	return &logStream{conn: conn, bus: bus, incarnation: incarnation, waiting: map[string]chan bool{}}
+}
+
+// store repeats a message until the log stream has it, maybe twice. With replace, it removes the earlier messages of its
+// subject. The only error is that of ctx.
+func (s *logStream) store(ctx context.Context, subject string, data []byte, replace bool) error {
+	msg := &nats.Msg{Subject: subject, Data: data}
+	if replace {
+		msg.Header = nats.Header{jetstream.MsgRollup: {jetstream.MsgRollupSubject}}
+	}
+
+	answers := s.expectAnswer(msg)
+	defer s.forget(msg)
+
+	timeout := ackTimeoutMin
+	pause := refusedPauseMin
+	for ctx.Err() == nil {
+		err := s.try(ctx, msg, answers, timeout)
+		switch {
+		case err == nil:
+			return nil
+		case errors.Is(err, nats.ErrMaxPayload):
+			s.conn.log.Warn("output is lost, as NATS refuses its size: set max_payload to at least 1 MB", "subject", subject)
+			return nil
+		case errors.Is(err, nats.ErrTimeout):
+			timeout = min(2*timeout, ackTimeoutMax)
+		default:
+			s.conn.log.Debug("output was not stored: trying again", "subject", subject, "error", err)
+			sleep(ctx, pause)
+			pause = min(2*pause, refusedPauseMax)
+		}
+	}
+	return ctx.Err()
+}
+
+var errRefused = errors.New("the log stream has refused it, or has no leader")
+
+func (s *logStream) try(ctx context.Context, msg *nats.Msg, answers <-chan bool, timeout time.Duration) error {
+	if !s.conn.bus.IsConnected() { // each try would take room in the connection's buffer
+		return nats.ErrDisconnected
+	}
+	if err := s.bus.PublishMsg(msg); err != nil {
+		return err
+	}
+
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
+	select {
+	case stored := <-answers:
+		if !stored {
+			return errRefused
+		}
+		return nil
+	case <-timer.C:
+		return nats.ErrTimeout
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// expectAnswer gives a message its subject for answers.
+func (s *logStream) expectAnswer(msg *nats.Msg) <-chan bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.number++
+	msg.Reply = s.conn.prefix.ExecSubject(s.conn.name, wire.VerbLogged+"."+s.incarnation+"."+strconv.FormatUint(s.number, 10))
+
+	answers := make(chan bool, 1)
+	s.waiting[msg.Reply] = answers
+	return answers
+}
+
+func (s *logStream) forget(msg *nats.Msg) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.waiting, msg.Reply)
+}
+
+// onAnswer takes an acknowledgement, a refusal, or the server's empty message that no stream listens.
+func (s *logStream) onAnswer(msg *nats.Msg) {
+	var ack jetstream.PubAck
+	stored := json.Unmarshal(msg.Data, &ack) == nil && ack.Sequence > 0
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	select {
+	case s.waiting[msg.Subject] <- stored:
+	default: // the sender has given up, or has an answer already
+	}
+}
