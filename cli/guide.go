@@ -15,6 +15,7 @@ func guides() map[string]string {
 		"node":       "high-availability",
 		"exec":       "executors",
 		"restore":    "backup",
+		"upgrade":    "upgrade",
 		"function":   "functions",
 		"trigger":    "schedules",
 		"item":       "scheduled-items",

@@ -109,6 +109,8 @@ type Config struct {
 	// WaitsForCluster is called by Start in a member of a cluster: with true when it begins to wait for other machines, and
 	// with false when it has found the leader, before it copies and replays events. Defaults to doing nothing.
 	WaitsForCluster func(waits bool)
+	// StartProgress is called every few seconds while Start builds the store, with a line for people. Defaults to doing nothing.
+	StartProgress func(text string)
 	// Read and Write are absolute paths of files and directories that functions may use besides their own.
 	// Functions can read those in Read, and also change those in Write. Default to none.
 	Read, Write []string

@@ -203,6 +203,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.events.prepare(ctx, stream); err != nil {
 		return err
 	}
+	if err := n.adoptPrepared(ctx); err != nil {
+		return err
+	}
 	if err := n.startScheduler(ctx, stream); err != nil {
 		return err
 	}

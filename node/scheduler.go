@@ -39,7 +39,7 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		Prefix: wire.Prefix(n.cfg.Prefix), Log: n.events.cached, Alone: n.cfg.Cluster == nil, Stream: stream.ID, LowWater: stream.LowWater, Bus: broker.Messenger{Conn: n.conn},
 		Feed: publisher.Offer, Stored: n.reportStored, UsersChanged: n.logins.UsersChanged, Store: store.OnDisk(n.dir.Join(datadir.StoreDir)), Housekeeping: n.cfg.Idle, HeartbeatEvery: n.cfg.Idle, Site: n.site(), Logger: n.cfg.Logger,
 		Purge: n.events.purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes, Room: n.disk.Spare, SecretsKey: n.secretsKey, Files: n.answerFile,
-		Enqueue: n.enqueue, LoadsApp: n.loadsApp, ExecutorTimeout: n.cfg.ExecutorTimeout,
+		Enqueue: n.enqueue, LoadsApp: n.loadsApp, ExecutorTimeout: n.cfg.ExecutorTimeout, Progress: n.reportProgress,
 	}
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)

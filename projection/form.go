@@ -59,3 +59,9 @@ func describe(to io.Writer, t reflect.Type, seen map[reflect.Type]bool) {
 	default: // a type without fields is described by its kind
 	}
 }
+
+// StoredForm returns the Form of the release that wrote a store, or "" for an empty one.
+func StoredForm(rows Reader) (string, error) {
+	form, err := rows.Get([]byte(keyForm))
+	return string(form), err
+}

@@ -113,6 +113,9 @@ upgrade: ## upgrade three nodes under load: one by one to a next release, and fr
 	ROLLING_RATE=$(ROLLING_RATE) $(GO) test -count=1 -run TestARollingUpgrade -v -timeout 30m ./testing/cluster
 	UPGRADE_FROM="$(UPGRADE_FROM)" UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run 'TestUpgrades|WithOtherSettings|MaintenanceBehindNginx' -v -timeout 30m ./testing/cluster
 
+upgrade-pause: ## upgrade a single node with a million runs, with and without preparation; BENCH_DATA=DIR keeps its data
+	$(GO) test -run '^$$' -bench 'Upgrade$$' -benchtime 1x -timeout 2h ./testing/bench
+
 GUEST_PARTS ?= single cluster containers
 guest: ## run the Debian package of make release, its units, the image and the compose file in a virtual machine; needs root
 	testing/guest/run $(GUEST_PARTS)

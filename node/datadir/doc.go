@@ -7,6 +7,7 @@
 //	nats/         the streams: events, the output of functions, and the files of runs
 //	reached       the last acknowledged sequence of the event stream; only in a single node
 //	state/        the store with the state, so that a start reads only newer events
+//	state/prepared-FORM/  the store of the next release: see node/internal/prepared
 //	reclaimed     the last cut and the last erasure that the node has removed from its files
 //	cluster.key   closes the Belfry: see node/clusterkey
 //	certificate.pem  Belfry's own certificate, for programs that verify the node

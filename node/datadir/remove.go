@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"syscall"
 
+	"github.com/belfryhq/belfry/exec/atomicfile"
 	"github.com/belfryhq/belfry/node/store"
 )
 
@@ -19,6 +20,14 @@ func (d *Dir) RemoveSnapshot() error {
 		return nil
 	}
 	return removeFiles(d.Join(SnapshotFile))
+}
+
+// ForgetReclaimed makes the node remove pruned and erased history from its files once more, after its start.
+func (d *Dir) ForgetReclaimed() error {
+	if err := removeFiles(d.Join(ReclaimedFile)); err != nil {
+		return err
+	}
+	return atomicfile.Sync(d.Path)
 }
 
 // removeStore deletes the store with the state.

@@ -22,8 +22,9 @@ type Phase struct {
 
 	electing, started, stopping atomic.Bool
 
-	waiting atomic.Pointer[string]            // what the start waits for
-	peers   atomic.Pointer[[]membership.Peer] // which members answered while the node started
+	waiting  atomic.Pointer[string]            // what the start waits for
+	building atomic.Pointer[string]            // how far the start has built the store
+	peers    atomic.Pointer[[]membership.Peer] // which members answered while the node started
 }
 
 // NewPhase returns the phase of a node that starts. externalNATS says that the streams are not on its disk.
@@ -33,6 +34,9 @@ func NewPhase(name string, externalNATS bool) *Phase {
 
 // Waiting notes what the start waits for; "" if it no longer waits.
 func (p *Phase) Waiting(what string) { p.waiting.Store(&what) }
+
+// Building notes how far the start has built the store; "" if it no longer builds it.
+func (p *Phase) Building(progress string) { p.building.Store(&progress) }
 
 // Electing notes whether the start waits for a leader of the cluster.
 func (p *Phase) Electing(is bool) { p.electing.Store(is) }
@@ -48,11 +52,15 @@ func (p *Phase) Started() bool { return p.started.Load() }
 
 // Err returns why the node does not serve, or nil if it does.
 func (p *Phase) Err() error {
+	building := p.building.Load()
+
 	switch what := p.waiting.Load(); {
 	case p.stopping.Load():
 		return fmt.Errorf("the node is stopping: %s", p.name)
 	case p.started.Load():
 		return nil
+	case building != nil && *building != "":
+		return fmt.Errorf("the node is starting and builds its store from the event log: %s", *building)
 	case what != nil && *what != "":
 		return fmt.Errorf("the node is starting and waits: %s", *what)
 	case p.electing.Load():

@@ -6,6 +6,7 @@
 //	for an erasure     the leader purges all output, at the erasure's mark
 //	                   the leader removes the files of pruned runs and rewrites the others, after the erasure's cut
 //	                   each node empties the Raft logs of its streams, and checks the first blocks of logs and streams
+//	                   each node deletes a store that is prepared for an upgrade
 //
 // Each step may be repeated. A node notes a completed erasure in a file, so one that was down does its part when it starts.
 package reclaim

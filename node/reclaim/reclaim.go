@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/internal/filestream"
+	"github.com/belfryhq/belfry/node/internal/prepared"
 	"github.com/belfryhq/belfry/node/output"
 	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -174,6 +175,9 @@ func (r *Reclaimer) finishErasure(ctx context.Context, h projection.History) err
 		}
 	}
 	if err := r.cfg.Dir.RemoveSnapshot(); err != nil {
+		return err
+	}
+	if err := prepared.Discard(r.cfg.Dir.Join(datadir.StoreDir)); err != nil {
 		return err
 	}
 	return r.note(h.Asked)

@@ -65,6 +65,9 @@ type Config struct {
 	Store store.Dir
 	// SaveRows is after how many used rows they go to the store. Defaults to 4,000: the loop copies them in a few milliseconds.
 	SaveRows int
+	// Progress is called every few seconds while the scheduler builds its store, with a text such as "40%, about 2m0s left",
+	// and at the end with "". Defaults to doing nothing.
+	Progress func(text string)
 	// Purge removes the messages before a sequence from the stream. After an error it is called again. If it is nil, a cut
 	// leaves them there.
 	Purge func(ctx context.Context, before uint64) error
@@ -120,6 +123,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.SaveRows == 0 {
 		c.SaveRows = 4000
+	}
+	if c.Progress == nil {
+		c.Progress = func(string) {}
 	}
 	if c.CutGrace == 0 {
 		c.CutGrace = projection.RequestMemory

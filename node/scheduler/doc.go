@@ -43,6 +43,7 @@
 //	historian    seals, marks and cuts the log
 //	saver        writes checkpoints to the store
 //	loader       makes a state of the store and the rest of the log
+//	meter        reports how far the loader has come
 //	follower     reads the log, and does what waits for a message to be stored
 //	streamWatch  whether the stream is damaged
 //	committer    appends commits and elections

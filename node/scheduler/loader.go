@@ -1,20 +1,18 @@
 package scheduler
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/node/internal/replay"
 	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 )
-
-// progressEvery is how often a long fold says how far it has come.
-const progressEvery = 2 * time.Second
 
 // storeTopic joins the lines that begin and end a build of the store. Without it, the log folds the end of a second build.
 const storeTopic = "building the store"
@@ -178,31 +176,24 @@ func (l *loader) foldTo(ctx context.Context, last uint64) error {
 	if seq := l.state.Seq(); seq != 0 && seq+1 < l.first {
 		return asUnusable(errBehindCut)
 	}
-	reported := time.Now()
+
+	folding := replay.New(l.state, l.store, replay.Config{Fold: l.fold, SaveRows: l.cfg.SaveRows})
+	meter := l.newMeter(last)
+	defer l.cfg.Progress("")
+
 	var unread error
 	err := l.cfg.Log.Follow(ctx, max(l.state.Seq()+1, l.first), func(m eventlog.Message) error {
-		if unread = l.take(m); unread != nil || m.Seq >= last {
+		if unread = folding.Take(m); unread != nil || m.Seq >= last {
 			return errFolded
 		}
-		if time.Since(reported) >= progressEvery {
-			reported = time.Now()
-			l.cfg.Logger.Info("reading the event log into the store", "step", fmt.Sprintf("%d%%", 100*(m.Seq-l.from)/(last-l.from)), "seq", m.Seq, "of", last)
-		}
+		meter.count(ctx, m)
 		return nil
 	})
 	if errors.Is(err, errFolded) {
-		return unread
+		err = unread
 	}
-	return err
-}
 
-// take folds a message, and saves the state when that is due.
-func (l *loader) take(m eventlog.Message) (err error) {
-	defer projection.Recover(&err)
-	if _, err := l.fold(l.state, m); err != nil || unsaved(l.cfg, l.state) == 0 {
-		return err
-	}
-	l.saved = m.Seq
-	_, err = l.store.SaveAll(l.state)
-	return asUnusable(err)
+	saved, failed := folding.Finish()
+	l.saved = max(l.saved, saved)
+	return cmp.Or(failed, err)
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
+// keptBytesMax bounds the memory that a batch keeps for the next one. Those of a bulk load are larger.
+const keptBytesMax = 16 << 20
+
 // batch is the projection.Writer. It sorts the changes, since pebble inserts neighbouring keys several times faster.
 type batch struct {
 	data    []byte // keys and values
@@ -52,6 +55,9 @@ func (b *batch) apply(db *pebble.DB) (err error) {
 		err = errors.Join(err, to.DeleteRange(r[0], r[1], nil))
 	}
 	*b = batch{data: b.data[:0], changes: b.changes[:0]}
+	if cap(b.data) > keptBytesMax {
+		*b = batch{}
+	}
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package store
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -14,6 +15,10 @@ const (
 	restFactor = 10
 )
 
+// bulkSaves is after how many checkpoints of a bulk load pebble compacts. If keys arrive in no order, as random ids do,
+// each round writes most of the store again. Until a round, each checkpoint adds a filter to the search for a row.
+const bulkSaves = 16
+
 // compactions decides when pebble compacts: one compaction at a time, and none after the store has failed. Pebble would
 // repeat one that meets a damaged file without a pause. It is a pebble.CompactionScheduler, and the grant of each compaction.
 type compactions struct {
@@ -22,6 +27,9 @@ type compactions struct {
 	stop          chan struct{}
 	stopped       sync.Once
 	running       sync.WaitGroup
+
+	bulk  atomic.Bool
+	saves atomic.Int64 // of a bulk load, since its last round
 }
 
 func newCompactions(s *pebbleStore) *compactions {
@@ -38,6 +46,11 @@ func (c *compactions) run(db pebble.DBForCompaction) {
 		case <-c.stop:
 			return
 		}
+		if c.bulk.Load() && c.saves.Load() < bulkSaves {
+			continue
+		}
+		c.saves.Store(0)
+
 		for c.store.Err() == nil {
 			waits, next := db.GetWaitingCompaction()
 			begun := time.Now()
@@ -53,6 +66,18 @@ func (c *compactions) run(db pebble.DBForCompaction) {
 				rest = time.After(restMin + restFactor*time.Since(begun))
 			}
 		}
+	}
+}
+
+func (c *compactions) setBulk(on bool) {
+	c.bulk.Store(on)
+	c.UpdateGetAllowedWithoutPermission()
+}
+
+// saved counts a checkpoint.
+func (c *compactions) saved() {
+	if c.bulk.Load() && c.saves.Add(1) >= bulkSaves {
+		c.UpdateGetAllowedWithoutPermission()
 	}
 }
 

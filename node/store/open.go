@@ -87,6 +87,7 @@ func openPebble(d Dir, logger *slog.Logger, failed func()) (s *pebbleStore, err 
 		}
 	}
 	compactions := newCompactions(s)
+	s.compactions = compactions
 	options.Experimental.CompactionScheduler = compactions
 	defer func() {
 		if cause := recover(); cause != nil { // of Fatalf, or on a damaged manifest

@@ -16,15 +16,16 @@ const flushEvents = 20_000
 
 // pebbleStore implements Store, which documents the exported methods.
 type pebbleStore struct {
-	dir       Dir
-	logger    *slog.Logger
-	db        *pebble.DB
-	opened    atomic.Bool
-	stalled   atomic.Bool // pebble takes no more rows until the disk has taken some
-	finder    finder
-	batch     batch
-	unflushed int           // events
-	full      chan struct{} // takes a value while the disk is full
+	dir         Dir
+	logger      *slog.Logger
+	db          *pebble.DB
+	compactions *compactions
+	opened      atomic.Bool
+	stalled     atomic.Bool // pebble takes no more rows until the disk has taken some
+	finder      finder
+	batch       batch
+	unflushed   int           // events
+	full        chan struct{} // takes a value while the disk is full
 
 	onFailure func()
 	failure   atomic.Pointer[error]
@@ -85,6 +86,7 @@ func (s *pebbleStore) save(c *projection.Checkpoint) uint64 {
 	if err == nil {
 		err = s.batch.apply(s.db)
 		s.finder.reset()
+		s.compactions.saved()
 	}
 	if s.unflushed += c.Load.Events; err == nil && s.unflushed >= flushEvents {
 		s.unflushed = 0
@@ -95,6 +97,8 @@ func (s *pebbleStore) save(c *projection.Checkpoint) uint64 {
 	}
 	return hash
 }
+
+func (s *pebbleStore) SetBulk(on bool) { s.compactions.setBulk(on) }
 
 func (s *pebbleStore) Close() {
 	s.mu.Lock()

@@ -20,6 +20,7 @@ type engine interface {
 	Rows() projection.Reader
 	View(f func(*projection.Snapshot) error) error
 	Save(c *projection.Checkpoint) (uint64, error)
+	SetBulk(on bool)
 	Rewrite(ctx context.Context) error
 	Fail(err error)
 	Err() error
@@ -44,6 +45,10 @@ func (s *Store) SaveAll(state *projection.State) (hash uint64, err error) {
 	}
 	return hash, err
 }
+
+// SetBulk begins or ends a bulk load. Meanwhile the store compacts seldom, so it writes less and scans more slowly.
+// End it before you call Rewrite.
+func (s *Store) SetBulk(on bool) { s.engine.SetBulk(on) }
 
 // Rewrite returns when no file has a row, or the key of a row, that was deleted or replaced before the call. It writes the
 // whole store again, while Save and readers continue. After an error it may be called again.

@@ -141,5 +141,20 @@ func exportReasons() map[string]string {
 		"exec/wire.TaskVersion.ModelFields":      "the leader sends it to executors as JSON",
 		"node/command.EndSnooze":                 "the scheduler decides it when executors have new code",
 		"projection.State.HasDeleted":            "a first send must not revive a pruned task",
+
+		"eventlog/blocks.Batch":            "a preparation reads the log from the files of a running node",
+		"eventlog/blocks.Batch.Later":      "a preparation estimates its progress from it",
+		"eventlog/blocks.Batch.Messages":   "a preparation folds them",
+		"eventlog/blocks.ReadBatch":        "only this package knows the files of a stream",
+		"node.Config.StartProgress":        "the command line passes it on to systemd",
+		"node.DiscardUpgrade":              "belfry upgrade discard calls it",
+		"node.PrepareUpgrade":              "belfry upgrade prepare calls it",
+		"node/datadir.Dir.ForgetReclaimed": "the node calls it before it adopts a prepared store",
+		"node/health.Phase.Building":       "the node sets it",
+		"node/scheduler.Config.Progress":   "the node sets it",
+		"node/store.Dir.IsCurrent":         "a preparation needs it, and only this package knows pebble",
+		"node/store.Dir.ReplaceWith":       "an adoption needs it, and only this package knows pebble",
+		"node/store.Store.SetBulk":         "node/internal/replay calls it",
+		"projection.StoredForm":            "node/store asks it without opening a state",
 	}
 }

@@ -85,6 +85,9 @@ func packages() []entry {
 		{path: "exec/script", pure: true, imports: "exec/lock", sentence: "reads the block of TOML in the comments of a Python file"},
 		{path: "node/internal/timers", imports: "exec/wire", pure: true, sentence: "the timers with which a cluster notices failures"},
 		{path: "node/internal/diskprobe", imports: "exec/logging node/internal/timers node/retry", sentence: "measures how long an fsync takes"},
+		{path: "node/internal/progress", sentence: "estimates the time that long work has left"},
+		{path: "node/internal/replay", imports: "eventlog node/store projection", sentence: "folds many messages of the log into a store"},
+		{path: "node/internal/prepared", imports: "node/internal/progress node/internal/replay eventlog eventlog/blocks node/disk node/retry node/store projection", sentence: "builds the store of a new release while the old one serves"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
 		{path: "node/membership", imports: "node/internal/timers node/internal/generation node/membership/boltfile node/retry exec/lifecycle exec/logging", sentence: "the members of the cluster: Raft, joining and leaving"},
 		// A package of its own, since it knows files and not Raft.
@@ -102,7 +105,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/internal/timers node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/internal/progress node/internal/replay node/internal/timers node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
@@ -136,7 +139,7 @@ func packages() []entry {
 		// exec/lock: it gives the same notes about missing modules as a node.
 		{path: "node/rehearsal", imports: "exec exec/lock exec/wire node/api node/command node/scheduler node/zone projection eventlog", sentence: "plays a function in fake time, without a node"},
 		{path: "node/replica", imports: "eventlog eventlog/blocks node/broker node/datadir node/membership node/retry", sentence: "whether a member may use its copy of the event stream"},
-		{path: "node/reclaim", imports: "node/internal/filestream eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
+		{path: "node/reclaim", imports: "node/internal/prepared node/internal/filestream eventlog projection node/broker node/datadir node/output node/retry node/scheduler", sentence: "removes history that was cut from a node's files"},
 		{path: "node/internal/isolation", imports: "node/internal/timers exec/lifecycle exec/logging node/broker node/leader node/retry", sentence: "sends executors and callers away from a node that is cut off"},
 		{path: "node/health", imports: "exec/atomicfile node/internal/problem node/internal/isolation eventlog projection node/api node/broker node/disk node/leader node/membership node/replica node/retry node/scheduler node/zone", sentence: "the health of a node and its cluster, and what to do about problems"},
 		{path: "node/admin", imports: "node/internal/filestream node/internal/generation eventlog eventlog/jetstream exec/logging node/api node/broker node/leader node/membership node/replica node/retry node/scheduler", sentence: "removes nodes from the cluster, and transfers leadership"},

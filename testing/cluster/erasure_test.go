@@ -162,6 +162,7 @@ func TestHistoryLeavesTheFiles(t *testing.T) {
 	program := cluster.QuickCuts(t)
 	for name, test := range map[string]func(*testing.T, string){
 		"erasure alone": eraseAlone, "erasure with a member down": eraseInCluster, "cut on a full disk": cutOnFullDisk,
+		"erasure around a prepared upgrade": eraseAroundAPreparation,
 	} {
 		t.Run(name, func(t *testing.T) { t.Parallel(); test(t, program) })
 	}

@@ -16,6 +16,7 @@ const mockSystemctl = `#!/bin/sh
 for unit; do :; done
 case $1 in
   daemon-reload) ;;
+  is-active) [ "$unit" = "$ACTIVE" ] ;;
   is-enabled) if [ "$unit" = "$MASKED" ]; then echo masked; else echo disabled; fi; exit 1 ;;
   *) [ "$unit" != "$MASKED" ] || [ "$1" = stop ] || exit 1; printf '%s %s, ' "$1" "$unit" ;;
 esac
@@ -35,6 +36,28 @@ func TestTheScriptsOfThePackage(t *testing.T) {
 	} {
 		if out := runPackageScript(t, t.TempDir(), c.call, c.masked); out != c.want {
 			t.Errorf("%s does %q, want %q", c.name, out, c.want)
+		}
+	}
+}
+
+func TestThePackagePreparesAnUpgradeBeforeItRestarts(t *testing.T) {
+	t.Parallel()
+	const (
+		prepares = "upgrade prepare --data /var/lib/belfry, "
+		restarts = "try-restart belfry, try-restart belfry-node, try-restart belfry-exec, "
+	)
+	for _, c := range []struct{ name, active, status, want string }{
+		{"a single node", "belfry", "0", prepares + restarts},
+		{"a member", "belfry-node", "0", prepares + restarts},
+		{"an executor", "belfry-exec", "0", restarts},
+		{"a failed preparation", "belfry", "1", prepares + "belfry: the upgrade continues, and the start builds the store instead\n" + restarts},
+	} {
+		root := t.TempDir()
+
+		out := runPackageScript(t, root, "postinst configure 0.1", "", "ACTIVE="+c.active, "STATUS="+c.status)
+
+		if out = strings.ReplaceAll(out, root, ""); out != c.want {
+			t.Errorf("with %s the upgrade does %q, want %q", c.name, out, c.want)
 		}
 	}
 }
@@ -68,11 +91,12 @@ func TestOnlyANewInstallationOfThePackageGetsBackups(t *testing.T) {
 
 // runPackageScript returns the output of a script. It cannot change this machine: its paths are below root, and it finds
 // no real program but mkdir.
-func runPackageScript(t *testing.T, root, line, masked string) string {
+func runPackageScript(t *testing.T, root, line, masked string, env ...string) string {
 	t.Helper()
 	mocks := t.TempDir()
 	for name, script := range map[string]string{
 		"systemctl": mockSystemctl, "deb-systemd-invoke": mockSystemctl, "getent": "#!/bin/sh\n", "install": "#!/bin/sh\n", "mkdir": "#!/bin/sh\nexec /bin/mkdir \"$@\"\n",
+		"nice": "#!/bin/sh\nexec \"$@\"\n", "belfry": "#!/bin/sh\nprintf '%s, ' \"$*\"\nexit $STATUS\n",
 	} {
 		cluster.WriteProgram(t, filepath.Join(mocks, name), script)
 	}
@@ -82,7 +106,7 @@ func runPackageScript(t *testing.T, root, line, masked string) string {
 	script = strings.NewReplacer("/run/systemd/system", mocks, "/etc/", root+"/etc/", "/var/", root+"/var/").Replace(script)
 
 	cmd := exec.Command("/bin/sh", append([]string{"-c", script}, call...)...)
-	cmd.Env = []string{"PATH=" + mocks, "MASKED=" + masked}
+	cmd.Env = append([]string{"PATH=" + mocks, "MASKED=" + masked}, env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Errorf("%s: %v: %s", line, err, out)

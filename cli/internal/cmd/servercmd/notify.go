@@ -62,6 +62,9 @@ func (n *notifier) reportWaiting() {
 	}
 }
 
+// status sets the line that systemctl status shows.
+func (n *notifier) status(text string) { n.send("STATUS=" + text) }
+
 // ready reports that the server serves.
 func (n *notifier) ready() {
 	n.waitsForCluster(false)

@@ -39,6 +39,7 @@ const readyMax = time.Second
 // runNode runs a node until ctx ends.
 func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan os.Signal, systemd *notifier) error {
 	cfg.WaitsForCluster = systemd.waitsForCluster
+	cfg.StartProgress = systemd.status
 	limitHeap()
 
 	n, err := node.New(cfg)

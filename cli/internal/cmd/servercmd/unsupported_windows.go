@@ -10,7 +10,7 @@ import (
 
 // Commands are the commands that run a node or an executor on other systems.
 func Commands() []cmdkit.Command {
-	return []cmdkit.Command{unsupported("up"), unsupported("dev"), unsupported("node"), unsupported("exec"), unsupported("restore")}
+	return []cmdkit.Command{unsupported("up"), unsupported("dev"), unsupported("node"), unsupported("exec"), unsupported("restore"), unsupported("upgrade")}
 }
 
 // ClusterInit is belfry cluster init.

@@ -16,7 +16,7 @@ import (
 
 // Commands are the commands that run a node or an executor.
 func Commands() []cmdkit.Command {
-	return []cmdkit.Command{upCommand(), devCommand(), nodeCommand(), execCommand(), restoreCommand()}
+	return []cmdkit.Command{upCommand(), devCommand(), nodeCommand(), execCommand(), restoreCommand(), upgradeCommand()}
 }
 
 type upOptions struct {
