@@ -23,6 +23,9 @@ import (
 const (
 	overloadRequests = 300
 	overloadMiBMax   = 512
+	// connectionMiBMax is what the manual allows for each NATS connection that sends a largest request. The NATS server
+	// reads a whole message before the node's budget applies.
+	connectionMiBMax = 1
 )
 
 // overload is a kind of large request.
@@ -57,7 +60,7 @@ func overloads() []overload {
 }
 
 // BenchmarkOverload sends a node 300 of the largest requests at once, of each kind and of all kinds together. It fails if
-// the node takes more than 512 MiB, or if a schedule misses a second.
+// the node takes more than 512 MiB plus 1 MiB for each NATS connection that sends, or if a schedule misses a second.
 func BenchmarkOverload(b *testing.B) {
 	useDefaultCollector(b)
 	b.Setenv("GOMEMLIMIT", fmt.Sprint(overloadMiBMax*2/3, "MiB")) // as a node sets it in a container of that size
@@ -86,7 +89,7 @@ func runOverload(b *testing.B, kinds ...overload) {
 	hook := create("hook", map[string]string{"name": "h", "subject": "h", "each": "body"})
 	awaitTicks(b, c)
 
-	var conns []*nats.Conn
+	conns := map[int]*nats.Conn{}
 	start := make(chan struct{})
 	statuses := make([]string, overloadRequests)
 	var senders sync.WaitGroup
@@ -94,10 +97,12 @@ func runOverload(b *testing.B, kinds ...overload) {
 		kind := kinds[n%len(kinds)]
 		send := func() string { return kind.post(p, hook) }
 		if kind.natsConns > 0 {
-			for len(conns) < kind.natsConns {
-				conns = append(conns, p.Conn())
+			nc := conns[n%kind.natsConns]
+			if nc == nil {
+				nc = p.Conn()
+				conns[n%kind.natsConns] = nc
 			}
-			send = func() string { return kind.request(conns[n%kind.natsConns]) }
+			send = func() string { return kind.request(nc) }
 		}
 
 		senders.Go(func() {
@@ -117,8 +122,8 @@ func runOverload(b *testing.B, kinds ...overload) {
 
 	mib := memoryOf(b, p, peak)
 	b.Logf("%.0f MiB, responses: %v", mib, counts)
-	if mib > overloadMiBMax {
-		b.Errorf("the node took more than %d MiB", overloadMiBMax)
+	if most := overloadMiBMax + len(conns)*connectionMiBMax; mib > float64(most) {
+		b.Errorf("the node took more than %d MiB, with %d NATS connections", most, len(conns))
 	}
 }
 

@@ -45,8 +45,8 @@ func BenchmarkSteady(b *testing.B) {
 	}
 }
 
-// processorTimeOfTree returns that of a process and all its descendants, also of those that have ended.
-func processorTimeOfTree(pid int) (used time.Duration) {
+// processorTimeOf returns that of a process and its children that have ended.
+func processorTimeOf(pid int) (used time.Duration) {
 	const tick = 10 * time.Millisecond
 	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, rest, found := strings.Cut(string(stat), ") ")
@@ -57,6 +57,12 @@ func processorTimeOfTree(pid int) (used time.Duration) {
 		ticks, _ := strconv.Atoi(field)
 		used += time.Duration(ticks) * tick
 	}
+	return used
+}
+
+// processorTimeOfTree returns that of a process and all its descendants, also of those that have ended.
+func processorTimeOfTree(pid int) time.Duration {
+	used := processorTimeOf(pid)
 	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
 	for _, list := range lists {
 		children, _ := os.ReadFile(list)
