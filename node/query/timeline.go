@@ -209,8 +209,11 @@ func (t *timeline) addItems(v *snapshot, queued selection) {
 // A failed run stands at its end, and other runs at their creation.
 func (t *timeline) addRuns(v *snapshot, runs selection) {
 	shown := period{t.Since, t.Until}
-	for _, part := range []selection{runs.only(open()...), runs.only(ended()...).startedIn(shown)} {
-		for at, e := range v.newestFirst(part, projection.Cursor{}) {
+	openRuns := v.newestFirst(runs.only(open()...), projection.Cursor{})
+	endedRuns := v.oldestFirst(runs.only(ended()...).startedIn(shown)) // the store reads faster forward
+
+	for _, part := range []ordered{openRuns, endedRuns} {
+		for at, e := range part {
 			if shown.has(at.Time) {
 				t.Runs++
 			}

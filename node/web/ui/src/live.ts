@@ -83,6 +83,25 @@ export interface Answer<T> {
 const pauseMin = 250
 const pauseMax = 2000
 
+// A page that sums up more runs than this pauses longer in proportion, up to slowdownMax times as long.
+const runsAtFullPace = 50_000
+const slowdownMax = 30
+let slowdown = 1
+
+/** Paces the page by the runs that the node reads for its summary. A page has at most one such summary. */
+export function usePace(runs = 0): void {
+  useEffect(() => {
+    slowdown = Math.min(slowdownMax, Math.max(1, runs / runsAtFullPace))
+    return () => { slowdown = 1 }
+  }, [runs])
+}
+
+/** The pause after an answer that took so many ms. A single record keeps the full pace, as its user may wait for it. */
+function pauseAfter(name: string, took: number): number {
+  const pause = Math.min(pauseMax, Math.max(pauseMin, 30 * took))
+  return name.endsWith(".get") ? pause : pause * slowdown
+}
+
 /** Answers that are shown again at once when somebody comes back to a page. A single record is not: forms begin with it. */
 const lists = /\.(list|search|recent|timeline|stats|events)$/
 
@@ -117,7 +136,7 @@ export function useAnswer<T>(name: string, input: object | undefined, watched: s
         setState(last => ({ key, value: last.key === key ? last.value : undefined, error, reload }))
       }
       busy = false
-      const pause = soon ? 0 : failed ? 1000 : Math.min(pauseMax, Math.max(pauseMin, 30 * (performance.now() - begun)))
+      const pause = soon ? 0 : failed ? 1000 : pauseAfter(name, performance.now() - begun)
       timer = window.setTimeout(() => { timer = 0; if (due) load() }, pause)
     }
     const reload = (hurry = false) => {

@@ -1,5 +1,5 @@
 // How often a schedule or a function succeeds, and how long its runs take: a sentence and a small chart.
-import { now, useAnswer } from "../live"
+import { now, useAnswer, usePace } from "../live"
 import { count, Empty } from "../parts"
 import { dayAndTime, midnight, moment, span } from "../time"
 import type { StatsStep, StatsView } from "../records"
@@ -14,6 +14,7 @@ const firstDay = () => midnight(now.value, 1 - days)
 export function Stats({ filter }: { filter: { trigger?: string; function?: string } }) {
   const runs = (since: string, until: string) => `/runs?${new URLSearchParams(filter)}&in_stats=true&range=between&since=${since}&until=${until}`
   const answer = useAnswer<StatsView>("run.stats", { ...filter, since: firstDay() }, ["run", "item"]), stats = answer.value
+  usePace(stats && stats.completed + stats.failed)
   return <div class="sheet pad later stats">
     <div>
       <h2>Last {days} days</h2>

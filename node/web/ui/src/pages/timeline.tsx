@@ -1,7 +1,7 @@
 // The first page: what needs attention and what runs now, then what ran and what is due.
 import { useState } from "preact/hooks"
 import { overlay } from "../keys"
-import { now, useAnswer } from "../live"
+import { now, useAnswer, usePace } from "../live"
 import { Action, count, Empty } from "../parts"
 import { go, place, setQuery } from "../route"
 import { moment, timeOfDay } from "../time"
@@ -25,6 +25,7 @@ export function Timeline() {
   const [last, setLast] = useState<TimelineView>()
   if (answer.value && answer.value !== last) setLast(answer.value)
   const shown = answer.value ?? last
+  usePace(shown && shown.runs + shown.due_items)
   return <>
     <div class="head">
       <h1>Timeline</h1><span class="grow" />
