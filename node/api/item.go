@@ -41,6 +41,11 @@ type Item struct {
 	// Note names the required parameters that the data is missing. Only the response to a change has it.
 	Note string `json:"note,omitzero"`
 
+	// Omitted names the fields that a list with Brief has left out or shortened.
+	Omitted []string `json:"omitted,omitzero"`
+	// ResultExcerpt is the beginning of the JSON of an omitted Result.
+	ResultExcerpt string `json:"result_excerpt,omitzero"`
+
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 
@@ -124,6 +129,8 @@ type ItemList struct {
 	Where *Where `json:"where,omitzero"` // selects by values in the data, such as {"customer.id": 5}
 	// ExpiredSince selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun.
 	ExpiredSince string `json:"expired_since,omitzero"`
+	// Brief leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted.
+	Brief bool `json:"brief,omitzero"`
 }
 
 // OrderDue lists unfinished items first, the soonest at the top, and then those that have ended, the latest
@@ -234,6 +241,8 @@ func endFields() []Field {
 		{Name: "error", Means: "why it failed"}, {Name: "canceled_by", Means: "the id of the user who canceled it"}, {Name: "cancel_reason", Means: "why it was canceled"},
 		{Name: "cold_start", Means: "set if the last attempt needed a new worker: see [cold starts](../workers.md)"},
 		{Name: "progress", Means: "how far the code has come: see [progress](../progress.md)"},
+		{Name: "omitted", Means: "the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"},
+		{Name: "result_excerpt", Means: "the beginning of the result's JSON, if `omitted` names `result`"},
 	}
 }
 

@@ -118,7 +118,8 @@ var operations = []Operation{
 		"Finds items by a text in their name, key, data, result, error or output.").
 		requires("text"),
 	row[ItemList, Counted]("item.count", viewer, scan|scoped,
-		"Counts the items that item.list would return."),
+		"Counts the items that item.list would return.").
+		without("brief"),
 	row[ItemInput, Item]("item.update", editor, byName|byKey|trait.WholeRecord,
 		"Changes the given fields of a queued item.").
 		notNull("name", "run_date_time").without("again", "rule"), // it refuses the rule as a response has it
@@ -296,7 +297,8 @@ var operations = []Operation{
 		"Finds runs by a text in their name, key, data, result, error or output, newest first.").
 		requires("text"),
 	row[RunList, Counted]("run.count", viewer, scan|scoped,
-		"Counts the runs that run.list would return."),
+		"Counts the runs that run.list would return.").
+		without("brief"),
 	row[Timeline, TimelineView]("run.timeline", viewer, scan,
 		"Returns past runs and future starts, grouped for a chart."),
 	row[Recent, RecentRuns]("run.recent", viewer, scan,
@@ -319,7 +321,8 @@ var operations = []Operation{
 	row[Cancel, Run]("run.cancel", editor, byName|byKey|operates|scoped,
 		"Cancels a run, and stops its code."),
 	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates|scoped,
-		"Cancels all unfinished runs that match the filters."),
+		"Cancels all unfinished runs that match the filters.").
+		without("brief"),
 	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID|trait.Signals,
 		"Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id."),
 	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID|operates,
@@ -328,7 +331,8 @@ var operations = []Operation{
 		"Reruns a run that has ended, as a new run.").
 		without("again"),
 	row[RetryMany, RetriedMany]("run.retry_many", editor, bulk|operates,
-		"Reruns the matching runs: unresolved failures, or all with a given status."),
+		"Reruns the matching runs: unresolved failures, or all with a given status.").
+		without("brief"),
 
 	row[Message, Sent]("message.send", sender, 0,
 		"Sends a message to the rules, and returns what they did."),

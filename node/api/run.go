@@ -73,6 +73,11 @@ type Run struct {
 	// Handles is the failure for which a failure handler runs. Only run.get has it.
 	Handles *eventlog.JobFailure `json:"handles,omitzero"`
 
+	// Omitted names the fields that a list with Brief has left out or shortened.
+	Omitted []string `json:"omitted,omitzero"`
+	// ResultExcerpt is the beginning of the JSON of an omitted Result.
+	ResultExcerpt string `json:"result_excerpt,omitzero"`
+
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 	// HistorySince is when history begins. It is set if pruning has removed the first Steps, or may have removed Logs.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
@@ -147,10 +152,12 @@ type RunList struct {
 	Batch string `json:"batch,omitzero"`
 	Where *Where `json:"where,omitzero"` // selects by values in the data; only for list and count
 	Data  bool   `json:"data,omitzero"`  // adds the data of each run to the response
+	// Brief leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted.
+	Brief bool `json:"brief,omitzero"`
 }
 
 // CancelRuns cancels the unfinished runs that a filter selects, and the items that have not begun. For these, Since and Until
-// bound the time of their creation. It takes no Limit, Cursor or Data. With DryRun they are only counted.
+// bound the time of their creation. It takes no Limit, Cursor, Data or Brief. With DryRun they are only counted.
 type CancelRuns struct {
 	RunList
 	IDs *[]string `json:"ids,omitzero"` // selects these runs; an empty list selects none
@@ -166,7 +173,7 @@ func (c CancelRuns) HasFilter() bool {
 }
 
 // RetryMany reruns the failed runs that a filter selects, each once and with its own data. With another Status
-// it reruns the completed or the canceled ones. It takes no Limit, Cursor or Data. With DryRun the runs are only
+// it reruns the completed or the canceled ones. It takes no Limit, Cursor, Data or Brief. With DryRun the runs are only
 // counted.
 type RetryMany struct {
 	RunList
@@ -184,6 +191,7 @@ type RetryMany struct {
 func (r RetryMany) HasFilter() bool {
 	r.List, r.Data, r.DryRun, r.KeepSteps, r.Seq = List{}, false, false, false, 0
 	r.SkipDoubtful = false
+	r.Brief = false
 	return !reflect.ValueOf(r).IsZero()
 }
 

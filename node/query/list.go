@@ -34,6 +34,9 @@ func (rd *Reader) listItems(ctx context.Context, by Caller, in api.ItemList, tex
 		item := record.Item(found.job, st)
 		item.About = record.Summary(item.Data)
 		item.Match = found.match
+		if in.Brief {
+			abridgeItem(item)
+		}
 		return item
 	}
 	if in.Order == "" {
@@ -76,6 +79,9 @@ func (rd *Reader) listRuns(ctx context.Context, by Caller, in api.RunList, text 
 		run.Match = found.match
 		if !in.Data {
 			run.Data = nil
+		}
+		if in.Brief {
+			abridgeRun(run)
 		}
 		return run
 	}

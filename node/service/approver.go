@@ -80,7 +80,7 @@ func (h *approvals) get(ctx context.Context, r *request, in api.Get) (any, error
 
 // list takes no other filter, since its errors would tell which functions and users exist.
 func (h *approvals) list(ctx context.Context, r *request, in api.RunList) (any, error) {
-	if in != (api.RunList{List: in.List, Approver: r.user, Waiting: in.Waiting}) {
+	if in != (api.RunList{List: in.List, Approver: r.user, Waiting: in.Waiting, Brief: in.Brief}) {
 		return nil, errNoApproval
 	}
 	answer, err := h.reader.ListRuns(ctx, r.caller(), in)

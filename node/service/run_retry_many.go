@@ -72,6 +72,8 @@ func checkWholeList(does string, in api.RunList) error {
 		return api.Errorf(api.Invalid, "cursor", all, does)
 	case in.Data:
 		return api.Errorf(api.Invalid, "data", all, does)
+	case in.Brief:
+		return api.Errorf(api.Invalid, "brief", "%s all runs that match, and returns no records: leave brief out", does)
 	case in.Where != nil:
 		return api.Errorf(api.Invalid, "where", "only list and count take where: find the runs with run.list, and select them by another filter, such as key")
 	}

@@ -2,6 +2,7 @@ package crud
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
@@ -16,6 +17,7 @@ type Filter struct {
 	Page    *api.List   // within Request
 	Where   **api.Where // within Request; nil if the records have no data to search
 	Text    *string     // within Request; nil unless it is that of a search
+	Brief   *bool       // within Request; nil if the records have no large contents
 	Flags   bind.Flags
 	// ShowsData adds a summary of the data to the table. Optional.
 	ShowsData *bool
@@ -38,6 +40,15 @@ func (f Filter) flags() bind.Flags {
 
 	where := bind.StringsFlag("where", "only those whose data has `FIELD=VALUE`, such as email=ann@example.com or customer.id=5; repeat it for more").KeepSpace()
 	return append(f.Flags, bind.Into(f.Where, where, parseWhere))
+}
+
+func (f Filter) listFlags() bind.Flags {
+	if f.Brief == nil {
+		return f.ListFlags
+	}
+
+	brief := bind.Bool(f.Brief, briefField, "with -o json, leave out contents above 1 KiB, as the table does")
+	return append(slices.Clip(f.ListFlags), brief)
 }
 
 // searches reports whether a text or --where is given. Then one request looks only at some of the records.

@@ -22,7 +22,7 @@ func (n Entity[R]) List(filter Filter) cmdkit.Command {
 	var all bool
 	return cmdkit.Command{
 		Name: "list", Usage: "list " + n.noun() + "s, newest first", Example: n.Example("list"),
-		Flags: slices.Concat(filter.flags(), filter.ListFlags, bind.Flags{
+		Flags: slices.Concat(filter.flags(), filter.listFlags(), bind.Flags{
 			bind.OptionalInt(&filter.Page.Limit, "limit", "at most `N` records on a page, up to 1000").DefaultText("100"),
 			bind.String(&filter.Page.Cursor, "cursor", "continue after the page that printed this `CURSOR`"),
 			bind.Bool(&all, "all", "fetch all pages"),
@@ -36,7 +36,11 @@ func (n Entity[R]) list(ctx context.Context, s *cmdkit.Session, filter Filter, a
 		return err
 	}
 
-	pages := client.Pages[jsontext.Value](ctx, s.Conn, n.Name+".list", filter.Request)
+	if filter.Brief != nil && !s.JSON {
+		*filter.Brief = true
+	}
+
+	pages := client.Pages[jsontext.Value](ctx, BriefFallback{s.Conn}, n.Name+".list", filter.Request)
 	if filter.searches() {
 		pages = n.fullPages(ctx, s, filter)
 	}
@@ -64,7 +68,7 @@ func (n Entity[R]) fullPages(ctx context.Context, s *cmdkit.Session, filter Filt
 
 	return func(yield func(jsontext.Value, error) bool) {
 		var earlier api.Page[jsontext.Value]
-		for page, err := range client.Pages[api.Page[jsontext.Value]](ctx, s.Conn, n.Name+"."+filter.verb(), filter.Request) {
+		for page, err := range client.Pages[api.Page[jsontext.Value]](ctx, BriefFallback{s.Conn}, n.Name+"."+filter.verb(), filter.Request) {
 			s.Term.EndProgress()
 			if err != nil {
 				yield(nil, err)

@@ -63,7 +63,7 @@ func searchFilter() crud.Filter {
 
 func filterOf(in *api.ItemList) crud.Filter {
 	return crud.Filter{
-		Request: in, Page: &in.List, Where: &in.Where,
+		Request: in, Page: &in.List, Where: &in.Where, Brief: &in.Brief,
 		Flags:     slices.Concat(bind.Flags{crud.StatusFilter(&in.Status)}, filterFlags(&in.ItemFilter), bind.Flags{crud.ExpiredFilter(&in.ExpiredSince)}),
 		ListFlags: bind.Flags{bind.String(&in.Order, "order", "`due` lists the items that run next first, instead of the newest")},
 	}

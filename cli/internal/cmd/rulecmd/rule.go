@@ -171,18 +171,28 @@ func getRule(n crud.Entity[api.Rule]) cmdkit.Command {
 			if err != nil || r.Created == 0 {
 				return err
 			}
-			in := api.ItemList{List: api.List{Limit: new(madeShown)}, ItemFilter: api.ItemFilter{Rule: &api.RefInput{IDOrName: r.ID}}}
-			return cmdkit.AskAndPrint(ctx, s, "item", "list", in, func(made api.Page[api.Item]) error {
-				defer s.Term.NoteHistory(made.HistorySince)
-				err := s.Term.Print("\n", render.Table(itemcmd.Entity().ColumnsFor(made.Records), made.Records, true))
-				if made.Next != "" {
-					s.Term.Note("the rule has more items: see belfry item list --rule %s", r.ID)
-				}
-				return err
-			})
+			return printLatestItems(ctx, s, r.ID)
 		})
 	}
 	return v
+}
+
+func printLatestItems(ctx context.Context, s *cmdkit.Session, rule string) error {
+	in := api.ItemList{List: api.List{Limit: new(madeShown)}, ItemFilter: api.ItemFilter{Rule: &api.RefInput{IDOrName: rule}}, Brief: true}
+	raw, err := crud.BriefFallback{Conn: s.Conn}.Ask(ctx, "item", "list", in)
+	if err != nil {
+		return err
+	}
+
+	return cmdkit.PrintResponse(s, raw, func(made api.Page[api.Item]) error {
+		defer s.Term.NoteHistory(made.HistorySince)
+
+		err := s.Term.Print("\n", render.Table(itemcmd.Entity().ColumnsFor(made.Records), made.Records, true))
+		if made.Next != "" {
+			s.Term.Note("the rule has more items: see belfry item list --rule %s", rule)
+		}
+		return err
+	})
 }
 
 func pauseRule(n crud.Entity[api.Rule]) cmdkit.Command {

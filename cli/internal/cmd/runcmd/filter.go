@@ -77,9 +77,11 @@ func searchFilter() crud.Filter {
 	filter.Request = &in
 	filter.Page = &in.List
 	filter.Text = &in.Text
+	filter.Brief = &in.Brief
 	filter.Resolve = func(ctx context.Context, s *cmdkit.Session) error {
 		err := opts.resolve(ctx, s)
 		opts.request.List = in.List
+		opts.request.Brief = in.Brief
 		in.RunList = opts.request
 		return err
 	}
@@ -89,7 +91,7 @@ func searchFilter() crud.Filter {
 func (o *filterOptions) filter() crud.Filter {
 	in := &o.request
 	return crud.Filter{
-		Request: in, Page: &in.List, Where: &in.Where, Resolve: o.resolve, ShowsData: &in.Data,
+		Request: in, Page: &in.List, Where: &in.Where, Brief: &in.Brief, Resolve: o.resolve, ShowsData: &in.Data,
 		Flags:     append(bind.Flags{crud.StatusFilter(&in.Status)}, o.flags()...),
 		ListFlags: bind.Flags{bind.Bool(&in.Data, "data", "show a summary of the data of each run; with -o json, include all of it")},
 	}

@@ -30,10 +30,10 @@ export function Find({ close }: { close: () => void }) {
     ["Rule", useAnswer<Page<Meta>>("rule.list", input)],
     ["Limit", useAnswer<Page<Meta>>("limit.list", input)],
     ["Calendar", useAnswer<Page<Meta>>("calendar.list", input)],
-    ["Item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due" })],
+    ["Item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due", brief: true })],
   ] as const
   const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
-  const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed)
+  const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed && { ...keyed, brief: true })
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
   const hits = useManualHits(words)
   const messages = items.value?.records.filter(item => item.name.startsWith(words) && envelopeOf(item.data)) ?? [] // by their task id

@@ -594,6 +594,10 @@ export interface Item extends Meta {
   match?: TextMatch
   /** names the required parameters that `data` is missing; only in the response to a change */
   note?: string
+  /** the fields that a list with `brief` has left out or shortened */
+  omitted?: string[]
+  /** the beginning of the result's JSON, if `omitted` names `result` */
+  result_excerpt?: string
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
@@ -1141,6 +1145,10 @@ export interface Run extends Meta {
   choices?: unknown[]
   handled_by?: string
   handles?: JobFailure
+  /** the fields that a list with `brief` has left out or shortened */
+  omitted?: string[]
+  /** the beginning of the result's JSON, if `omitted` names `result` */
+  result_excerpt?: string
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
   /** when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs` */

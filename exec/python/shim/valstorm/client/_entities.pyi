@@ -766,6 +766,7 @@ class ItemOperations:
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
+        brief: bool | None = ...,
         request_id: str | None = ...,
     ) -> ItemPage:
         """Returns a page of the items that match the filters.
@@ -786,6 +787,7 @@ class ItemOperations:
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
+            brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
         """
     def search(
         self, *,
@@ -804,6 +806,7 @@ class ItemOperations:
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
+        brief: bool | None = ...,
         text: _String,
         request_id: str | None = ...,
     ) -> ItemPage:
@@ -825,6 +828,7 @@ class ItemOperations:
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
+            brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
         """
     def count(
@@ -2179,6 +2183,7 @@ class RunOperations:
         batch: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        brief: bool | None = ...,
         request_id: str | None = ...,
     ) -> RunPage:
         """Returns a page of the runs that match the filters, newest first.
@@ -2214,6 +2219,7 @@ class RunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
+            brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
         """
     def search(
         self, *,
@@ -2247,6 +2253,7 @@ class RunOperations:
         batch: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        brief: bool | None = ...,
         text: _String,
         request_id: str | None = ...,
     ) -> RunPage:
@@ -2283,6 +2290,7 @@ class RunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
+            brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
         """
     def count(
@@ -3040,6 +3048,7 @@ class Entities:
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
+        brief: bool | None = ...,
         request_id: str | None = ...,
     ) -> Iterator[Item]:
         """Yields the records of all pages of item.list."""
@@ -3061,6 +3070,7 @@ class Entities:
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
+        brief: bool | None = ...,
         text: _String,
         request_id: str | None = ...,
     ) -> Iterator[Item]:
@@ -3158,6 +3168,7 @@ class Entities:
         batch: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        brief: bool | None = ...,
         request_id: str | None = ...,
     ) -> Iterator[Run]:
         """Yields the records of all pages of run.list."""
@@ -3194,6 +3205,7 @@ class Entities:
         batch: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        brief: bool | None = ...,
         text: _String,
         request_id: str | None = ...,
     ) -> Iterator[Run]:
@@ -4008,6 +4020,7 @@ class AsyncItemOperations:
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
+        brief: bool | None = ...,
         request_id: str | None = ...,
     ) -> ItemPage:
         """Returns a page of the items that match the filters.
@@ -4028,6 +4041,7 @@ class AsyncItemOperations:
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
+            brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
         """
     async def search(
         self, *,
@@ -4046,6 +4060,7 @@ class AsyncItemOperations:
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
+        brief: bool | None = ...,
         text: _String,
         request_id: str | None = ...,
     ) -> ItemPage:
@@ -4067,6 +4082,7 @@ class AsyncItemOperations:
             order: sorts by due time if it is `due`. Defaults to the newest first
             where: selects by values in the data, such as {"customer.id": 5}
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
+            brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
         """
     async def count(
@@ -5421,6 +5437,7 @@ class AsyncRunOperations:
         batch: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        brief: bool | None = ...,
         request_id: str | None = ...,
     ) -> RunPage:
         """Returns a page of the runs that match the filters, newest first.
@@ -5456,6 +5473,7 @@ class AsyncRunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
+            brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
         """
     async def search(
         self, *,
@@ -5489,6 +5507,7 @@ class AsyncRunOperations:
         batch: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        brief: bool | None = ...,
         text: _String,
         request_id: str | None = ...,
     ) -> RunPage:
@@ -5525,6 +5544,7 @@ class AsyncRunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
+            brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
         """
     async def count(
@@ -6282,6 +6302,7 @@ class AsyncEntities:
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
+        brief: bool | None = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Item]:
         """Yields the records of all pages of item.list."""
@@ -6303,6 +6324,7 @@ class AsyncEntities:
         order: Literal["due", ""] | _String | None = ...,
         where: _Object | None = ...,
         expired_since: _String | None = ...,
+        brief: bool | None = ...,
         text: _String,
         request_id: str | None = ...,
     ) -> AsyncIterator[Item]:
@@ -6400,6 +6422,7 @@ class AsyncEntities:
         batch: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        brief: bool | None = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Run]:
         """Yields the records of all pages of run.list."""
@@ -6436,6 +6459,7 @@ class AsyncEntities:
         batch: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
+        brief: bool | None = ...,
         text: _String,
         request_id: str | None = ...,
     ) -> AsyncIterator[Run]:

@@ -1319,6 +1319,10 @@ class Item(TypedDict):
     """where `item.search` has found its text"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
+    omitted: NotRequired[list[str]]
+    """the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"""
+    result_excerpt: NotRequired[str]
+    """the beginning of the result's JSON, if `omitted` names `result`"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -1472,6 +1476,10 @@ class ItemResult(TypedDict):
     """where `item.search` has found its text"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
+    omitted: NotRequired[list[str]]
+    """the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"""
+    result_excerpt: NotRequired[str]
+    """the beginning of the result's JSON, if `omitted` names `result`"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -2564,6 +2572,10 @@ class Run(_RunKeywords):
     """the id of the run of its failure handler, or of the item until that begins. Only run.get has it"""
     handles: NotRequired[JobFailure]
     """the failure for which a failure handler runs. Only run.get has it"""
+    omitted: NotRequired[list[str]]
+    """the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"""
+    result_excerpt: NotRequired[str]
+    """the beginning of the result's JSON, if `omitted` names `result`"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
     history_since: NotRequired[str]

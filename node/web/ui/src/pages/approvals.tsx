@@ -11,7 +11,7 @@ const shownMax = 20
 export function Approvals({ none }: { none?: string }) {
   const approver = session.value?.user
   const [all, setAll] = useState(false)
-  const input = all ? { approver } : { approver, limit: shownMax }
+  const input = all ? { approver, brief: true } : { approver, limit: shownMax, brief: true }
   const page = useLast(useAnswer<Page<Run>>("run.list", approver ? input : undefined, ["run", "item"], all ? askAll : ask))
   if (!page?.records.length) return page && none ? <p class="sheet pad before">{none}</p> : null
   return <div class="sheet pad before waiting"><h2>Waiting for your answer</h2>

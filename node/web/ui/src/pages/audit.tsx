@@ -149,7 +149,7 @@ function RecordSearch() {
   const found = [
     ["schedule", useAnswer<Page<Meta>>("trigger.list", input)], ["function", useAnswer<Page<Meta>>("function.list", input)],
     ["rule", useAnswer<Page<Meta>>("rule.list", input)], ["automation", useAnswer<Page<Meta>>("automation.list", input)],
-    ["item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due" })], ["user", useAnswer<Page<Meta>>("user.list", input)],
+    ["item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due", brief: true })], ["user", useAnswer<Page<Meta>>("user.list", input)],
   ] as const
   const records = found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map(record => ({ kind, ...record })))
   const open = (id?: string) => { if (id) setQuery({ id, entity: "", cursor: "" }) }

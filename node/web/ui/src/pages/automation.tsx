@@ -21,7 +21,7 @@ const runsShown = 20
 export function AutomationPage({ id }: { id: string }) {
   const answer = useAnswer<Automation>("automation.get", { id }, [id, "function", "automation"]) // its steps name others
   const a = answer.value, form = place.value.query.has("edit")
-  const runs = useAnswer<Page<Run>>("run.list", form ? undefined : { function: id, limit: runsShown }, ["run", "item"]), referrers = useReferrers(id)
+  const runs = useAnswer<Page<Run>>("run.list", form ? undefined : { function: id, limit: runsShown, brief: true }, ["run", "item"]), referrers = useReferrers(id)
   useHeading(form ? undefined : a?.name)
   if (!a) return <Empty answer={answer} what="such automation" />
   if (form) return <AutomationForm automation={a} />

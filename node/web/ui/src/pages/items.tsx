@@ -40,7 +40,7 @@ function useFilters(): Record<string, string> {
 function ItemList() {
   const filters = { ...useFilters(), ...searchFilter() }
   const { query } = place.value
-  const answer = usePage<Item>("item.list", { ...filters, order: filters.text ? undefined : "due", cursor: query.get("cursor") ?? "", limit: 100 }, ["item"])
+  const answer = usePage<Item>("item.list", { ...filters, order: filters.text ? undefined : "due", cursor: query.get("cursor") ?? "", limit: 100, brief: true }, ["item"])
   const last = useLast(answer), page = answer.sofar ?? last, byText = !!filters.text // changes of all that match take no text
   useHeld(answer, byText ? [] : page?.records)
   const places = new Map(page?.records.map((item, n) => [item.id, n]))
@@ -99,7 +99,7 @@ function Count({ filters }: { filters: Record<string, string> }) {
 export function Says({ item }: { item: Item }) {
   if (item.held) return <HeldBriefly held={item.held} />
   if (item.waiting) return <WaitingFor wait={item.waiting} />
-  if (hides(item, "error") || hides(item, "result")) return <Hidden />
+  if (hides(item, "error") || hides(item, "result") || hides(item, "result_excerpt")) return <Hidden />
   if (item.error) return <span class="bad">{item.error.type}: {item.error.message}</span>
-  return <span class="soft">{cancelReason(item) ?? (item.result == null ? "" : resultText(item.result).slice(0, 80))}</span>
+  return <span class="soft">{cancelReason(item) ?? (item.result == null ? item.result_excerpt ?? "" : resultText(item.result)).slice(0, 80)}</span>
 }

@@ -18,7 +18,7 @@ interface Past { says: string; input: { run: string } | { place: string } }
 function usePast({ kind }: Happening, subjects: string[]): Record<string, Past> {
   const ofRuns = kind === "message" ? subjects.some(subject => subject.startsWith("belfry.")) : kind !== "skipped"
   const status = kind === "message" ? undefined : kind === "fails" || kind === "anyFails" ? "Failed" : "Completed"
-  const runs = useAnswer<Page<Run>>("run.list", ofRuns ? { status, limit: pastMax } : undefined).value?.records ?? []
+  const runs = useAnswer<Page<Run>>("run.list", ofRuns ? { status, limit: pastMax, brief: true } : undefined).value?.records ?? []
   const skips = useAnswer<Events>("audit.events", kind === "skipped" ? { entity: "trigger", verbs: ["skipped"], newest: true, names: true, limit: pastMax } : undefined, [], search).value
   return Object.fromEntries([
     ...runs.map(run => [run.id, { says: `${run.name}, ${run.status.toLowerCase()}, ${moment(run.scheduled_for, now.peek())}`, input: { run: run.id } }]),

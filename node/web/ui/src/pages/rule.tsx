@@ -93,7 +93,7 @@ function Settings({ rule: r }: { rule: Rule }) {
 }
 
 function Made({ id }: { id: string }) {
-  const answer = useAnswer<Page<Item>>("item.list", { rule: id, limit: itemsShown }, ["item"])
+  const answer = useAnswer<Page<Item>>("item.list", { rule: id, limit: itemsShown, brief: true }, ["item"])
   useHeld(answer, answer.value?.records)
   return <div class="sheet">
     {answer.value?.records.length

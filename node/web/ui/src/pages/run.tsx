@@ -135,7 +135,7 @@ function Caller({ id }: { id: string }) {
 
 /** Links to the runs that repeat this one. */
 function Repetitions({ run }: { run: Run }) {
-  const runs = useAnswer<Page<Run>>("run.list", { retry_of: run.id, since: run.created_date, limit: 5 }).value?.records
+  const runs = useAnswer<Page<Run>>("run.list", { retry_of: run.id, since: run.created_date, limit: 5, brief: true }).value?.records
   return runs?.length ? <p class="sheet pad note">Reruns of this run: {runs.map((next, n) => <>{n > 0 && ", "}<a href={"/runs/" + next.id}><StatusMark status={statusOf(next)} /></a> <When at={next.scheduled_for} /></>)}.</p> : null
 }
 

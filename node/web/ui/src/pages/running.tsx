@@ -14,7 +14,7 @@ const shownMax = 8, waitingMax = 4
 const shortRun = 1000 // ms; shorter ones would only flicker
 
 export function RunningNow() {
-  const runs = useAnswer<Page<Run>>("run.list", { status: "Processing", limit: 100 }, ["run", "item"])
+  const runs = useAnswer<Page<Run>>("run.list", { status: "Processing", limit: 100, brief: true }, ["run", "item"])
   const all = (runs.value?.records ?? []).filter(run => now.value - +new Date(run.started_date ?? run.scheduled_for) > shortRun)
   const long = all.slice(0, shownMax), more = all.length > shownMax || runs.value?.next
   useReloading(runs, long.length ? lookEvery : 0) // for their progress
@@ -31,7 +31,7 @@ export function RunningNow() {
 }
 
 function WaitingNow() {
-  const page = useAnswer<Page<Run>>("run.list", { waiting: true, limit: waitingMax }, ["run", "item"]).value
+  const page = useAnswer<Page<Run>>("run.list", { waiting: true, limit: waitingMax, brief: true }, ["run", "item"]).value
   const all = useAnswer<{ count: number }>("run.count", page?.next ? { waiting: true } : undefined, ["run", "item"]).value
   if (!page?.records.length) return null
   return <div class="later"><h2>Waiting</h2>

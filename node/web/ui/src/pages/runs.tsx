@@ -4,7 +4,7 @@ import { Action, count, Hidden, hides, StatusMark, statusOf, When, RefLink, Empt
 import { Choice, filtersOf, NewRows, Pages, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { resultText } from "../file-reference"
-import { now, useAnswer } from "../live"
+import { now, useAnswer, usePace } from "../live"
 import { place, setQuery } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch } from "../search"
 import { may, seesContents } from "../session"
@@ -26,7 +26,7 @@ export function Runs() {
     ...(place.value.query.get("status") === "Waiting" && { status: "Queued", waiting: true }),
   }
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
-  const list = useList<Run>("run.list", folded ? { top_level: true } : filters, ["run", "item", "trigger"])
+  const list = useList<Run>("run.list", { ...(folded ? { top_level: true } : filters), brief: true }, ["run", "item", "trigger"])
   const byText = !!filters.text // changes of all that match take no text
   useHeld(list.answer, byText ? [] : list.value)
   const status = filters.status ?? "Failed" // of the runs that can be run again here
@@ -72,6 +72,8 @@ const flag = (name: string) => place.value.query.has(name) && { [name]: true }
 /** "1,208 runs", counted on the server. */
 function Count({ filters }: { filters: object }) {
   const answer = useAnswer<{ count: number }>("run.count", filters, ["run", "item", "trigger"])
+  const hasPeriod = Object.keys(timeFilter()).length > 0 // the node keeps no count for a period, so it reads the runs
+  usePace(hasPeriod ? answer.value?.count : 0)
   return <span class="soft">{answer.value && count(answer.value.count, "run")}</span>
 }
 
@@ -140,8 +142,8 @@ function Says({ run }: { run: Run }) {
   const cut = (text: string) => text.length > 80 ? text.slice(0, 80) + "…" : text
   if (run.held) return <HeldBriefly held={run.held} />
   if (run.waiting) return <WaitingFor wait={run.waiting} />
-  if (hides(run, "error") || hides(run, "result")) return <Hidden />
+  if (hides(run, "error") || hides(run, "result") || hides(run, "result_excerpt")) return <Hidden />
   if (run.error) return <span class="bad">{cut(`${run.error.type}: ${run.error.message}`)}</span>
   if (run.cancel_reason) return <span class="soft">{cut(cancelReason(run)!)}</span>
-  return <span class="soft">{run.result == null ? "" : cut(resultText(run.result))}</span>
+  return <span class="soft">{cut(run.result == null ? run.result_excerpt ?? "" : resultText(run.result))}</span>
 }

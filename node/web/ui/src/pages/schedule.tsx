@@ -33,7 +33,7 @@ export function SchedulePage({ id }: { id: string }) {
 
 function Schedule({ id }: { id: string }) {
   const answer = useAnswer<Trigger>("trigger.get", { id }, [id, "run", "calendar"])
-  const runs = useAnswer<Page<Run>>("run.list", { trigger: id, limit: runsShown }, [id, "run"])
+  const runs = useAnswer<Page<Run>>("run.list", { trigger: id, limit: runsShown, brief: true }, [id, "run"])
   const next = useAnswer<{ times: string[]; words?: string }>("trigger.preview", { id, count: 5 }, [id, "calendar"])
   const t = answer.value, [backfill, setBackfill] = useState(false)
   useHeld(runs, runs.value?.records)

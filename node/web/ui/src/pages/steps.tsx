@@ -25,7 +25,7 @@ const calls = (step: RunStep) => step.kind === "call" || step.kind === "call_eac
 export function Steps({ run }: { run: Run }) {
   const [first, setFirst] = useState(firstShown), [query, setQuery] = useState("")
   const steps = run.steps ?? [], shownCalls = useCalled(steps.some(calls) ? run.id : undefined)
-  const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked } : undefined, ["run"]).value?.records
+  const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked, brief: true } : undefined, ["run"]).value?.records
   const allCalls = useAnswer<{ count: number }>("run.count", steps.some(calls) ? { called_by: run.id } : undefined, ["run"]).value?.count ?? 0
   if (hides(run, "steps")) return <p>Its steps are <Hidden />.</p>
   const lost = run.finished_date && run.history_since && run.has_steps && <p class="bad later">Retention has pruned its earliest steps, which {run.status === "Canceled" ? "may be" : "are"} missing here.</p>

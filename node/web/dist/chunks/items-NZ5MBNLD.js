@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-7PBE6FIX.js";import"./chunk-BVOZDBJ4.js";import"./chunk-OFZRIMAN.js";import"./chunk-75JDOSEW.js";import"./chunk-HVTBTYLP.js";import"./chunk-DRED5OKR.js";import"./chunk-6JJ6LQCR.js";import"./chunk-GWXBOKFS.js";import"./chunk-KMBYDNAE.js";import"./chunk-S4TJP5EB.js";import"./chunk-JOPETENZ.js";export{r as Items,m as Says};

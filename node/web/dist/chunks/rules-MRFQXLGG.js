@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-WLVZHP4S.js";import"./chunk-W53DD7XD.js";import"./chunk-6ZTQQRYP.js";import"./chunk-LCMGRPDR.js";import"./chunk-MG6IKMTQ.js";import"./chunk-6JJ6LQCR.js";import"./chunk-GWXBOKFS.js";import"./chunk-KMBYDNAE.js";import"./chunk-S4TJP5EB.js";import"./chunk-JOPETENZ.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-CPP66RQW.js";import"./chunk-75JDOSEW.js";import"./chunk-HVTBTYLP.js";import"./chunk-MG6IKMTQ.js";import"./chunk-KMBYDNAE.js";import"./chunk-S4TJP5EB.js";import"./chunk-JOPETENZ.js";export{m as RunTable,r as Runs,p as Took};
