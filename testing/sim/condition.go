@@ -15,6 +15,7 @@ import (
 // and output of a process that is cut off are lost.
 type condition struct {
 	name   string
+	born   time.Time
 	random *random
 
 	mu      sync.Mutex
@@ -26,7 +27,7 @@ type condition struct {
 
 func (w *World) newCondition(process string) *condition {
 	name := w.nextName(process)
-	return &condition{name: name, random: w.randomOf(name)}
+	return &condition{name: name, born: time.Now(), random: w.randomOf(name)}
 }
 
 var errCut = errors.New("the process is cut off")
@@ -119,15 +120,18 @@ func (c *condition) kill() {
 // cutDelay is how long a process that is cut off waits for an answer of the log.
 const cutDelay = 2 * time.Second
 
-// faults returns the faults of the log for this process.
-func (c *condition) faults() memlog.Faults {
+// faults returns the faults of the log for this process. slowness returns what disks and distance add to an append.
+func (c *condition) faults(slowness func() time.Duration) memlog.Faults {
 	return memlog.Faults{
 		BeforeAppend: func(string, string) memlog.Fault {
 			c.waitResumed(nil)
 			if c.isCutOff() {
 				return memlog.Fault{Kind: memlog.Lost, Delay: cutDelay}
 			}
-			return c.random.appendFault()
+
+			fault := c.random.appendFault()
+			fault.Delay += slowness()
+			return fault
 		},
 		BeforeRead: func() error {
 			c.waitResumed(nil)

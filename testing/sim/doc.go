@@ -14,7 +14,7 @@
 //	           │        └ runtime: writes the journal; replay models code with steps
 //	           ├── clients:   send requests and messages, and record the answers
 //	           ├── raftModel: replaces Raft, and has the leader decide
-//	           ├── nemesis:   crashes, pauses, splits, elections, two leaders, wrong clocks, damaged stores
+//	           ├── nemesis:   crashes, pauses, slow disks, latency, splits, elections, two leaders, wrong clocks, damaged stores
 //	           └── judge:     log + answers + journal + faults ──▶ check
 //
 // # Leaders
@@ -23,6 +23,11 @@
 // that works. The former leader learns of that late, so two nodes may lead at once. In half of the worlds, nodes have
 // keepers: they send heartbeats, compare their clocks, and a leader with a fault hands over. In the others, a node with a
 // wrong clock goes on to lead. A world may also have one node.
+//
+// # Silence
+//
+// An executor that is paused or cut off keeps its subscriptions, so it is only silent. A killed one loses them, and a request
+// to it fails at once, as in NATS. The simulation has no NATS servers, so only testing/cluster covers a frozen one.
 //
 // # Stores
 //

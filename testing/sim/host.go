@@ -34,7 +34,7 @@ type host struct {
 func (h *host) start() {
 	c := h.w.newCondition(h.name)
 	scale := h.w.plan.scale
-	bus := &incarnationBus{Bus: h.w.net.endpoint(c)}
+	bus := &incarnationBus{Bus: h.w.net.endpoint(c), silences: h.w.silences, condition: c}
 
 	slots := h.w.plan.slots
 	if h.w.plan.autoSlots {
@@ -67,6 +67,7 @@ func (h *host) kill() {
 	if e == nil {
 		return
 	}
+	h.w.silences.noteEnd(c)
 	c.kill()
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -82,6 +83,7 @@ func (h *host) stop() {
 	if e == nil {
 		return
 	}
+	h.w.silences.noteEnd(c)
 	err := e.Stop(context.Background())
 	if hungNow, _ := h.faults(); err != nil && hung == nil && hungNow == nil {
 		h.w.fail("executor %s does not stop: %v", h.name, err)
@@ -139,6 +141,8 @@ type runtime struct {
 // the executor sends before it gets a run.
 type incarnationBus struct {
 	exec.Bus
+	silences    *silences
+	condition   *condition
 	incarnation atomic.Value
 }
 
@@ -150,6 +154,7 @@ func (b *incarnationBus) Publish(subject string, data []byte) error {
 			return err
 		}
 		b.incarnation.Store(a.Incarnation)
+		b.silences.noteStart(a.Incarnation, b.condition)
 	}
 	return b.Bus.Publish(subject, data)
 }

@@ -98,6 +98,7 @@ func (w *World) judge() *check.Verdict {
 	}
 	w.failures = append(w.failures, w.auditErrors()...)
 	w.judgeLeader()
+	w.judgeLosses()
 	commits := w.commits()
 	v := check.Log(commits)
 	v.Lateness = lateMax * w.plan.scale

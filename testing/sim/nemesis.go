@@ -17,6 +17,10 @@ const (
 	faultStoreBit      = "bit of the store changed"
 	faultDeploy        = "deploy"
 	faultPause         = "pause"
+	faultPauseAll      = "pause of all processes"
+	faultSlowDisk      = "slow disk"
+	faultSlowDisks     = "all disks slow"
+	faultLatency       = "latency"
 	faultCut           = "cut off"
 	faultUnreliable    = "log and network unreliable"
 	faultClock         = "clock"
@@ -28,6 +32,7 @@ const (
 	faultNewLeaderLost = "new leader lost while it takes over"
 	faultSecondProcess = "second process of a node"
 	faultExecKill      = "executor killed"
+	faultExecPause     = "executor paused"
 	faultExecCut       = "executor cut off and back late"
 	faultExecRestart   = "executor restarted"
 	faultExecHung      = "executor hung"
@@ -41,6 +46,7 @@ func faultKinds() []string {
 		faultCrash, faultCrash, faultDeploy, faultPause, faultCut, faultUnreliable, faultUnreliable, faultClock,
 		faultHandOver, faultHandOver, faultLeaderDead, faultLeaderDead, faultLeaderSlow, faultLeaderSlow, faultLeaderLive, faultTwoLeaders,
 		faultNewLeaderLost, faultSecondProcess, faultExecKill, faultExecKill, faultExecCut, faultExecRestart, faultExecHung, faultExecHandsBack,
+		faultExecPause, faultExecPause, faultPauseAll, faultSlowDisk, faultSlowDisks, faultLatency,
 	}
 }
 
@@ -103,6 +109,16 @@ func (w faultRun) throw() {
 		ifNot(w.deploy(n), "")
 	case faultPause, faultCut:
 		ifNot(w.interrupt(n, kind, func() { time.Sleep(rng.between(0, 20*scale)) }), "")
+	case faultPauseAll:
+		ifNot(w.pauseTogether(conditionsOf(w.nodes, w.hosts...)), "")
+	case faultExecPause:
+		ifNot(w.pauseTogether(conditionsOf(nil, h)), "")
+	case faultSlowDisk:
+		w.slowDown(syncMax, &n.syncDelay)
+	case faultSlowDisks:
+		w.slowDown(syncMax, w.disks()...)
+	case faultLatency:
+		w.slowDown(latencyMax, &w.net.latency)
 	case faultUnreliable:
 		w.faultRate.now.Store(manyFaults)
 		time.Sleep(rng.between(scale, 20*scale))

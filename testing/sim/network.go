@@ -15,7 +15,10 @@ import (
 // network carries messages between simulated processes. Some are lost, late, or arrive twice. A receiver gets its
 // messages in the order in which they were sent, as over one connection.
 type network struct {
-	planted *plantedFaults
+	planted  *plantedFaults
+	silences *silences
+	latency  delay // of each message
+
 	mu      sync.Mutex
 	subs    map[*subscription]struct{}
 	replies int
@@ -30,8 +33,9 @@ type subscription struct {
 }
 
 type delivery struct {
-	msg *nats.Msg
-	at  time.Time
+	msg  *nats.Msg
+	from *condition
+	at   time.Time
 }
 
 // queueMax is how many messages can wait for a receiver. Further ones are lost, as with a slow consumer of NATS.
@@ -98,7 +102,7 @@ func (e *endpoint) carry(m *nats.Msg) {
 		}
 		for range copies {
 			select {
-			case s.queue <- delivery{m, time.Now().Add(s.to.condition.random.delay())}:
+			case s.queue <- delivery{m, e.condition, time.Now().Add(s.to.condition.random.delay() + n.latency.get())}:
 			default:
 			}
 		}
@@ -141,6 +145,7 @@ func (s *subscription) run(deliver func(*nats.Msg)) {
 			if !s.wait(time.Until(d.at)) || !s.to.condition.waitResumed(s.quit) {
 				return
 			}
+			s.to.net.silences.noteDelivery(d.msg.Subject, d.from, s.to.condition)
 			deliver(d.msg)
 		}
 	}
@@ -165,7 +170,7 @@ func (e *endpoint) Subscribe(subject string, handle func(string, []byte)) (func(
 
 // Request implements scheduler.Bus.
 func (e *endpoint) Request(ctx context.Context, subject string, body []byte) ([]byte, error) {
-	answer, err := e.request(ctx, &nats.Msg{Subject: subject, Data: body})
+	answer, err := e.RequestMsgWithContext(ctx, &nats.Msg{Subject: subject, Data: body})
 	if err != nil {
 		return nil, err
 	}

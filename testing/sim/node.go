@@ -26,6 +26,8 @@ type node struct {
 	w    *World
 	name string
 	skew atomic.Int64 // of its clock, in nanoseconds
+	// syncDelay is added to the appends of this node. The log has no replicas, so only the leader's disk counts.
+	syncDelay delay
 
 	mu       sync.Mutex
 	procs    []*process // that run; a newer one replaces the others
@@ -79,7 +81,7 @@ func (n *node) startProcess() *process {
 	p.Scheduler = scheduler.New(scheduler.Config{
 		Node: n.name, Process: c.name, Version: "sim", Log: log, Stream: stream,
 		Bus: bus, Store: p.disk.dir(w.plan.storeMemory), SaveRows: w.plan.saveRows,
-		Housekeeping: w.plan.scale, HeartbeatEvery: w.plan.scale,
+		Housekeeping: w.plan.scale, HeartbeatEvery: w.plan.scale, ExecutorTimeout: w.planted.executorTimeout,
 		AuditEvery: 8, Enqueue: p.enqueue, Clock: n.clock, Logger: w.logger(n.name),
 		CutGrace: w.plan.cutGrace, Purge: func(ctx context.Context, before uint64) error { return w.purge(ctx, c, before) },
 	})
@@ -203,7 +205,9 @@ func (w *World) logger(name string) *slog.Logger {
 
 // log returns the log as a process sees it, with faults.
 func (w *World) log(n *node, c *condition) eventlog.Log {
-	var log eventlog.Log = lossyLog{w.store.With(c.faults()), c}
+	slowness := func() time.Duration { return n.syncDelay.get() + 2*w.net.latency.get() }
+
+	var log eventlog.Log = timedLog{lossyLog{w.store.With(c.faults(slowness)), c}, w.silences, c}
 	if w.planted.log != nil {
 		log = w.planted.log(n.name, log)
 	}

@@ -45,6 +45,7 @@ type World struct {
 	history   history.History
 	journal   Journal
 	faults    timeline
+	silences  *silences
 
 	mu       sync.Mutex
 	failures []string       // found by the simulation itself
@@ -79,6 +80,8 @@ type plantedFaults struct {
 	message func(*nats.Msg) *nats.Msg
 	// startDelay is how long a run waits before its code begins.
 	startDelay time.Duration
+	// executorTimeout replaces the default of the product.
+	executorTimeout time.Duration
 	// oneElection prevents the election of a second leader.
 	oneElection bool
 }
@@ -166,6 +169,8 @@ func (w *World) populate() {
 // start starts the nodes and executors, without faults.
 func (w *World) start() {
 	w.faultRate.now.Store(noFaults)
+	w.silences = newSilences(w.plan.scale)
+	w.net.silences = w.silences
 	w.raft = newRaftModel(w)
 	go w.raft.run()
 	for _, n := range w.nodes {
