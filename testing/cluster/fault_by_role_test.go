@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -17,10 +18,6 @@ import (
 const (
 	// quiet is how long the load runs before the first fault, to measure the usual lateness.
 	quiet = 4 * time.Second
-	// killStandby is the kind of the fault, as FAULTS names it.
-	killStandby = "kill standby"
-	// frozenFor is how long a node is frozen: long enough that another takes over the lead.
-	frozenFor = 8 * time.Second
 	// logBytesMax bounds the log that a failed test shows of one process, in bytes.
 	logBytesMax = 4000
 	// goneFor is how long two of three nodes are down.
@@ -35,20 +32,24 @@ type faultRun struct {
 	roles      *roles
 	load       *load
 	faults     []check.Fault
-	after      time.Duration // how long the cluster works normally after each fault
-	disk       *cluster.Disk // of the last node; nil if no fault fills it
-	fills      int           // how often the disk was full
-	splitCount int           // how often the network was split
-	splitFor   time.Duration // how long each time
+	thrown     map[string]int // how often each kind was thrown
+	after      time.Duration  // how long the cluster works normally after each fault
+	disk       *cluster.Disk  // of the last node; nil if no fault fills it
+	fills      int            // how often the disk was full
+	splitCount int            // how often the network was split
+	splitFor   time.Duration  // how long each time
 }
 
 // newFaultRun starts the cluster and the load. The kinds of faults decide whether it needs a network that can be
-// split, and a disk that can be filled.
+// split or delayed, slow disks, and a disk that can be filled.
 func newFaultRun(t *testing.T, rate int, after, ahead time.Duration, kinds ...string) *faultRun {
 	t.Helper()
-	o := &faultRun{t: t, m: cluster.NewMembers(t, 3, "--no-exec"), after: after, splitFor: splitFor}
-	if slices.ContainsFunc(kinds, func(kind string) bool { return strings.HasPrefix(kind, "split ") }) {
+	o := &faultRun{t: t, m: cluster.NewMembers(t, 3, "--no-exec"), after: after, splitFor: splitFor, thrown: map[string]int{}}
+	if slices.ContainsFunc(kinds, func(kind string) bool { return strings.HasPrefix(kind, "split ") || kind == latency }) {
 		o.m.Connect()
+	}
+	if slices.ContainsFunc(kinds, func(kind string) bool { return strings.HasPrefix(kind, "slow ") }) {
+		o.m.SlowDisks(0)
 	}
 	if slices.Contains(kinds, fillDisk) {
 		o.smallDisk()
@@ -90,13 +91,19 @@ func (o *faultRun) kinds() map[string]func(kind string) {
 		}
 	}
 	return map[string]func(string){
-		killStandby:       kill(o.roles.standby),
+		"kill standby":    kill(o.roles.standby),
 		"kill leader":     kill(o.roles.leader),
 		"kill meta":       kill(o.metaLeader),
 		"stop standby":    stop(o.roles.standby),
 		"stop leader":     stop(o.roles.leader),
 		"freeze standby":  func(kind string) { o.freeze(kind, o.roles.standby()) },
 		"freeze leader":   func(kind string) { o.freeze(kind, o.roles.leader()) },
+		freezeExecutor:    func(kind string) { o.freeze(kind, o.executors[0]) },
+		"freeze all":      func(kind string) { o.freeze(kind, slices.Concat(o.m.Nodes, o.executors)...) },
+		"slow disks":      o.slowDisks,
+		"slow leader":     o.slowLeader,
+		slowFailover:      o.slowFailover,
+		latency:           o.addLatency,
 		splitStandby:      func(kind string) { o.split(kind, o.roles.standby()) },
 		splitLeader:       func(kind string) { o.split(kind, o.roles.leader()) },
 		"kill executor":   o.killExecutor,
@@ -110,7 +117,19 @@ func (o *faultRun) kinds() map[string]func(kind string) {
 // throw throws one fault and waits until the cluster works normally again.
 func (o *faultRun) throw(kind string) {
 	o.t.Helper()
-	o.kinds()[kind](kind)
+	throw, known := o.kinds()[kind]
+	if !known {
+		o.t.Fatalf("FAULTS names the unknown fault %q: use %q", kind, slices.Sorted(maps.Keys(o.kinds())))
+	}
+
+	if sparesExecutors(kind) {
+		finish := o.startLongRuns()
+		defer finish()
+	}
+
+	throw(kind)
+	o.thrown[kind]++
+
 	o.roles.waitSettled()
 	time.Sleep(o.after) // real processes, real time
 }
@@ -132,14 +151,6 @@ func (o *faultRun) interrupt(kind string, p *cluster.Process, how func(*cluster.
 	time.Sleep(o.after)
 	p.Start()
 	o.record(kind, p.Name, what, from, fmt.Sprintf("ended after %v, ready again after %v", took.Round(time.Millisecond), p.Startup.Round(time.Millisecond)))
-}
-
-func (o *faultRun) freeze(kind string, p *cluster.Process) {
-	what, from := o.roles.rolesOf(p), time.Now()
-	p.Freeze()
-	time.Sleep(frozenFor)
-	p.Thaw()
-	o.record(kind, p.Name, what, from, "")
 }
 
 // metaLeader makes a node lead JetStream and nothing else.
@@ -237,7 +248,9 @@ func (o *faultRun) judge() {
 		v.StaleFor = staleFor
 	}
 	v.History(o.load.history.All())
-	v.Lines(cluster.JournalLines(o.load.t, o.load.journal))
+	lines := cluster.JournalLines(o.t, o.load.journal)
+	v.Lines(lines)
+	o.judgeRepeats(lines)
 	v.Owned("n1", "n2", "n3")
 	v.AllEnded()
 	o.judgeCopies(v, commits[len(commits)-1].Seq)
@@ -252,17 +265,21 @@ func (o *faultRun) judge() {
 		len(o.load.history.All()), v.Events, v.Commits, len(o.faults), v.Counts(), table(o.load.rows(o.faults, end)))
 }
 
-// A cluster under load loses no item, repeats none that has ended, and completes all, whichever role the failing node
-// has. These variables set the faults: FAULTS lists their kinds, separated by commas; FAULTS_TIMES is how often each
+// A cluster under load elects a leader, loses no item, repeats no run of a healthy executor, and completes all, whichever
+// role the failing node has.
+//
+// These variables set the faults: FAULTS lists their kinds, separated by commas; FAULTS_TIMES is how often each
 // is thrown, FAULTS_RATE the number of runs due each second, and FAULTS_AFTER the seconds between two faults.
 func TestFaultsByRole(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	kinds := []string{killStandby, fillDisk}
+	kinds := []string{freezeExecutor, slowFailover, fillDisk}
+	ahead := shortlyAhead
 	if asked := os.Getenv("FAULTS"); asked != "" {
 		kinds = strings.Split(asked, ",")
+		ahead = farAhead
 	}
-	o := newFaultRun(t, setting.Number(t, "FAULTS_RATE", 20), time.Duration(setting.Number(t, "FAULTS_AFTER", 4))*time.Second, farAhead, kinds...)
+	o := newFaultRun(t, setting.Number(t, "FAULTS_RATE", 20), time.Duration(setting.Number(t, "FAULTS_AFTER", 1))*time.Second, ahead, kinds...)
 	for range setting.Number(t, "FAULTS_TIMES", 1) {
 		for _, kind := range kinds {
 			o.throw(kind)
