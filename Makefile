@@ -81,7 +81,7 @@ release: ## make the packages of a release in bin/release, and try them outside 
 	node/deploy/release
 
 bench: ## run the benchmarks of testing/bench
-	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 60m ./testing/bench/...
+	$(GO) test -run '^$$' -bench . -skip BesideEtcd -benchtime 1x -timeout 60m ./testing/bench/...
 
 help-all: ## also list the parts of make check, and the long campaigns
 	@for file in $(MAKEFILE_LIST); do echo "$$file"; $(list-targets) $$file; done

@@ -95,11 +95,14 @@ nats: ## run, back up and restore on each of NATS_VERSIONS as the external NATS
 backup: ## measure backup and restore of BACKUP_ITEMS (1000000) items
 	$(GO) test -run '^$$' -bench BenchmarkBackup -benchtime 1x -timeout 30m ./testing/cluster
 
-FAULTS ?= kill standby,kill leader,kill meta,fill disk,stop standby,stop leader,freeze standby,freeze leader,kill executor,two gone,kill all,restart rolling,split standby,split leader
+FAULTS ?= kill standby,kill leader,kill meta,fill disk,stop standby,stop leader,freeze standby,freeze leader,freeze executor,freeze all,slow disks,slow leader,slow failover,latency,kill executor,two gone,kill all,restart rolling,split standby,split leader
 FAULTS_TIMES ?= 3
 FAULTS_RATE ?= 200
 faults: ## measure the delay that each kind of failure causes, FAULTS_TIMES (3) times each
 	FAULTS="$(FAULTS)" FAULTS_TIMES=$(FAULTS_TIMES) FAULTS_RATE=$(FAULTS_RATE) FAULTS_AFTER=8 $(GO) test -count=1 -run TestFaultsByRole -v -timeout 0 ./testing/cluster
+
+beside-etcd: build bin/bench/environment.yml ## give Belfry and etcd slow disks, pauses and kills; PARTS='disks|pauses|failovers' selects
+	PATH="$(CURDIR)/bin/bench/bin:$$PATH" BELFRY_PROGRAM="$(CURDIR)/bin/belfry" $(GO) test -run '^$$' -bench 'BesideEtcd/($(or $(PARTS),.))' -benchtime 1x -timeout 0 ./testing/bench
 
 cuts: ## kill -9 at each step of CUTS (5) cuts of history, alone and in a cluster, and cut the logs of all releases
 	CUTS=$(or $(CUTS),5) $(GO) test -count=1 -run TestCuts -v -timeout 0 ./testing/cluster

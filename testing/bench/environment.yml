@@ -6,6 +6,7 @@ dependencies:
   - brotli-python=1
   - celery=5.6
   - django=6.0
+  - etcd=3.4
   - gevent=25.9
   - pandas=2.3
   - redis-py=5
