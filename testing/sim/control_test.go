@@ -45,7 +45,7 @@ func TestControls(t *testing.T) {
 		"the result of an old attempt": {
 			func(w *World) plantedFaults {
 				w.plan.hosts, w.plan.long = 3, true
-				return plantedFaults{message: new(reportForger).rewrite}
+				return plantedFaults{message: new(reportForger).rewrite, executorTimeout: 5 * w.plan.scale} // so that old attempts exist
 			},
 			[]string{faultExecCut, faultExecKill}, []string{"R2", "R6"},
 		},
