@@ -14,8 +14,8 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 	contents := map[string]string{
 		"Function": "code files lock env note secret_note parameters data_fields", "Automation": "note data_fields", "Step": "data when each", "StepWait": "for_expression until signal by",
 		"Trigger": "data pause_reason", "Rule": "when key data signal pause_reason last_error", "CancelOn": "when key", "Effect": "key error warning",
-		"Item": "description data key about match result error cancel_reason note", "Wait": "step signals", "CalledBy": "step", "Trace": "tracestate",
-		"Run":     "data key about match signals steps choices result error cancel_reason logs logs_truncated note",
+		"Item": "description data key about match result result_excerpt error cancel_reason note", "Wait": "step signals", "CalledBy": "step", "Trace": "tracestate",
+		"Run":     "data key about match signals steps choices result result_excerpt error cancel_reason logs logs_truncated note",
 		"Failure": "id name error place messages other_runs", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
 		"User": "email organization_id organization_name permissions",
 		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note secret_note",
