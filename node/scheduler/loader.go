@@ -195,5 +195,12 @@ func (l *loader) foldTo(ctx context.Context, last uint64) error {
 
 	saved, failed := folding.Finish()
 	l.saved = max(l.saved, saved)
-	return cmp.Or(failed, err)
+	if err = cmp.Or(failed, err); err != nil || unsaved(l.cfg, l.state) == 0 {
+		return err
+	}
+
+	// The rest of a replay's checkpoint would be too much for one turn of the loop.
+	l.saved = l.state.Seq()
+	_, err = l.store.SaveAll(l.state)
+	return asUnusable(err)
 }

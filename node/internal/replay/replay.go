@@ -15,7 +15,7 @@ const (
 	defaultRows = 4000
 	saveBytes   = 4 << 20
 	// A replay's checkpoints are larger by bulkScale, since no request waits for them. A job that begins and ends within one
-	// is written once, and never read. That takes up to 250 MB more, so it needs a limit of the heap above bulkHeapMin.
+	// is written once, and never read. That takes up to 300 MB more, so it needs a limit of the heap above bulkHeapMin.
 	bulkScale   = 4
 	bulkHeapMin = 512 << 20
 )
