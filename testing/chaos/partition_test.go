@@ -23,7 +23,7 @@ import (
 const (
 	// pauseMax is how long a pool may pause. Only make partitions checks it, since a busy machine takes longer.
 	pauseMax = 15 * time.Second
-	// partitionMin is the least length of a partition. By then the leader has given up an executor that stays silent.
+	// partitionMin is the least length of a partition. By then the leader has given up an executor without a connection.
 	partitionMin = 8 * time.Second
 	// runEvery is the pause between two short runs of a pool.
 	runEvery = 200 * time.Millisecond

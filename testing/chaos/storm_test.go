@@ -88,7 +88,7 @@ func TestStorm(t *testing.T) {
 func newStorm(t *testing.T, seed uint64) *storm {
 	t.Helper()
 	s := &storm{
-		t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 1)), node: cluster.New(t, "--slots", "4"),
+		t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 1)), node: cluster.New(t, "--slots", "4", "--executor-timeout", "5s"),
 		journal: filepath.Join(t.TempDir(), "journal"), began: time.Now(),
 	}
 	disk, err := cluster.NewDisk(t, diskMegabytes)
