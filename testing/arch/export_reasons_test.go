@@ -156,5 +156,15 @@ func exportReasons() map[string]string {
 		"node/store.Dir.ReplaceWith":       "an adoption needs it, and only this package knows pebble",
 		"node/store.Store.SetBulk":         "node/internal/replay calls it",
 		"projection.StoredForm":            "node/store asks it without opening a state",
+
+		"testing/cluster.FreezeTrees":        "make faults and the benchmarks share it",
+		"testing/cluster.Members.SlowDisks":  "make faults and the benchmarks share it",
+		"testing/cluster.Network.SetLatency": "the tests of real processes are in other packages",
+		"testing/cluster.Process.SlowDisk":   "the tests of real processes are in other packages",
+		"testing/cluster.Repeat":             "make faults and the benchmarks share it",
+		"testing/cluster.Repeat.Earlier":     "make faults and the benchmarks share it",
+		"testing/cluster.Repeat.Later":       "make faults and the benchmarks share it",
+		"testing/cluster.Repeats":            "make faults and the benchmarks share it",
+		"testing/cluster.StartLongRuns":      "make faults and the benchmarks share it",
 	}
 }
