@@ -38,13 +38,13 @@ type follower struct {
 	timeout time.Duration
 	alive   bool // this consumer brought a message or a heartbeat
 	// streamDamage is about the stream as a whole, and nextDamage about the next message.
-	streamDamage, nextDamage eventlog.DamageCheck
+	streamDamage, nextDamage damageCheck
 	overdue                  uint64 // the sequence that was stored and not delivered at the last look, 0 for none
 }
 
 // Follow implements eventlog.Log.
 func (l *Log) Follow(ctx context.Context, seq uint64, deliver func(eventlog.Message) error) error {
-	damage := eventlog.DamageCheck{After: l.cfg.DamageConfirmedAfter}
+	damage := l.newDamageCheck()
 	f := &follower{log: l, deliver: deliver, next: max(seq, 1), streamDamage: damage, nextDamage: damage}
 	pause := retryMin
 	for {
@@ -153,7 +153,7 @@ func (f *follower) take(ctx context.Context, m *nats.Msg) error {
 	if err := f.deliver(f.log.message(m.Subject, f.next, m.Header, m.Data)); err != nil {
 		return final{err}
 	}
-	_ = f.nextDamage.Confirm(nil, 1, time.Time{}) // the message came, so it is not damaged
+	f.nextDamage = f.log.newDamageCheck() // the message came, so it is not damaged
 	f.last = f.next
 	f.next++
 	return nil

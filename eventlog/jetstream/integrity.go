@@ -14,7 +14,7 @@ import (
 // between them: that is Scrub. It repeats its look while there is no leader with a majority, and while damage of several
 // replicas is not confirmed.
 func (l *Log) Integrity(ctx context.Context, remembered uint64) error {
-	damage := eventlog.DamageCheck{After: l.cfg.DamageConfirmedAfter}
+	damage := l.newDamageCheck()
 	for {
 		leader, found := l.checkOnce(ctx, remembered)
 		err := l.confirmDamage(ctx, &damage, found, leader)
@@ -84,11 +84,39 @@ func errUnreadable(seq uint64) error {
 // stepDownSubject and the stream's name are the subject on which its leader is asked to step down.
 const stepDownSubject = "$JS.API.STREAM.LEADER.STEPDOWN."
 
+// staleLeaderShare is the part of Config.DamageConfirmedAfter for which a leader's copy may look damaged without consequence:
+// 2 s by default. A former leader that returns from a pause answers with its old state for a moment.
+const staleLeaderShare = 15
+
+// damageCheck is an eventlog.DamageCheck that also knows whose copy looks damaged.
+type damageCheck struct {
+	eventlog.DamageCheck
+	leader string    // "" while no copy looks damaged
+	since  time.Time // when that leader's copy first did
+}
+
+func (l *Log) newDamageCheck() damageCheck {
+	return damageCheck{DamageCheck: eventlog.DamageCheck{After: l.cfg.DamageConfirmedAfter}}
+}
+
+// blames notes the leader whose copy looks damaged, or "". It returns true once that has lasted.
+func (d *damageCheck) blames(leader string, now time.Time) bool {
+	if leader != d.leader {
+		d.leader = leader
+		d.since = now
+	}
+	return leader != "" && now.Sub(d.since) >= d.After/staleLeaderShare
+}
+
 // confirmDamage is DamageCheck.Confirm. Only the leader's copy can be read. So while it looks damaged, this asks for
 // another leader: one damaged copy is not a damaged stream.
-func (l *Log) confirmDamage(ctx context.Context, d *eventlog.DamageCheck, found error, leader string) error {
+func (l *Log) confirmDamage(ctx context.Context, d *damageCheck, found error, leader string) error {
 	err := d.Confirm(found, l.replicas, time.Now())
-	if errors.Is(err, eventlog.ErrUnconfirmed) && leader != "" && l.mayStepDown(leader) {
+	if !errors.Is(err, eventlog.ErrUnconfirmed) {
+		leader = ""
+	}
+
+	if d.blames(leader, time.Now()) && l.mayStepDown(leader) {
 		l.cfg.Logger.Warn("the copy of the event stream on the node that leads it cannot be read: another one is to lead; stop and start that node, and the others fill its copy",
 			"node", leader, "cause", found)
 		if err := call(ctx, l.nc, stepDownSubject+l.stream, nil, new(answer)); err != nil {
