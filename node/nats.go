@@ -55,7 +55,7 @@ func (n *Node) startBroker(ctx context.Context) (err error) {
 	cfg := broker.Config{
 		Name: n.cfg.name(), Prefix: n.cfg.Prefix, Addr: n.cfg.NATSAddr, DontListen: n.cfg.DontListen, StoreDir: n.dir.Store(),
 		Executors: n.cfg.executorNames(), Logger: n.cfg.Logger,
-		PingEvery: max(n.cfg.scaled(timers.ClientPing), n.cfg.ExecutorTimeout), WriteTimeout: n.cfg.ExecutorTimeout,
+		PingEvery:   max(n.cfg.scaled(timers.ClientPing), n.cfg.ExecutorTimeout),
 		Unsynced:    n.cfg.Cluster == nil && n.cfg.Restore != nil,
 		Logins:      n.logins,
 		ServiceDeny: service.KnownSubjects(wire.Prefix(n.cfg.Prefix), n.cfg.serviceName()),

@@ -128,8 +128,7 @@ func options(cfg Config) (*server.Options, error) {
 		// stores nothing more until its next start. 0 means the server's default.
 		MaxConn: min(OpenFilesMax()/2, server.DEFAULT_MAX_CONNECTIONS),
 
-		PingInterval:  cfg.PingEvery,
-		WriteDeadline: max(cfg.WriteTimeout, server.DEFAULT_FLUSH_DEADLINE),
+		PingInterval: cfg.PingEvery,
 
 		JetStream:              true,
 		StoreDir:               cfg.StoreDir,

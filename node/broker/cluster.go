@@ -46,7 +46,7 @@ func applyCluster(c *Cluster, opts *server.Options) error {
 		Name: clusterName, Host: host, Port: port,
 		Username: clusterUser, Password: c.Password,
 		TLSConfig: c.TLS, TLSTimeout: handshakeTimeout.Seconds(),
-		PingInterval: timers.RoutePing, MaxPingsOut: timers.RoutePingsMax, WriteDeadline: server.DEFAULT_FLUSH_DEADLINE,
+		PingInterval: timers.RoutePing, MaxPingsOut: timers.RoutePingsMax,
 	}
 	if c.Advertise != "" {
 		opts.Cluster.Advertise = net.JoinHostPort(c.Advertise, strconv.Itoa(port))

@@ -32,9 +32,6 @@ type Config struct {
 	// PingEvery is the interval at which both sides of an idle connection check each other, and at
 	// which the stores check themselves. Defaults to 2 minutes.
 	PingEvery time.Duration
-	// WriteTimeout is how long a client may read nothing while messages wait for it. Then the server closes its connection,
-	// so a paused executor would look like a crashed one. Defaults to 10 s, which is also the least.
-	WriteTimeout time.Duration
 	// Executors are the names with which ExecutorConn can be called. Defaults to none.
 	Executors []string
 	// Cluster makes the server one of several. Defaults to a single server.

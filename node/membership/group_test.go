@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	testHeartbeat   = 750 * time.Millisecond // that of a real node; with much less, a busy machine finishes no election
+	testHeartbeat   = 750 * time.Millisecond // with much less, a busy machine finishes no election
 	steadyHeartbeat = 3 * time.Second        // a busy machine keeps its leader
 	testTimeout     = wait.Timeout           // bounds each wait of a test
 )

@@ -17,6 +17,8 @@ const (
 	appendsInFlight = 1
 	// heartbeatsMissed bounds one message between members, in heartbeat timeouts.
 	heartbeatsMissed = 3
+	// brokenWithin is how soon a request fails on a connection whose other end is closed. A slower failure is a timeout.
+	brokenWithin = time.Second
 	// returnPoll is how often a failed attempt checks whether the member is back.
 	returnPoll = 10 * time.Millisecond
 )
@@ -45,11 +47,14 @@ func closeTransport(transport raft.Transport) error {
 	return nil
 }
 
-// transport is Raft's own transport, with two differences.
+// transport is Raft's own transport, with three differences.
 //
 // If it fails to send entries to a member, AppendEntries returns only when the member answers heartbeats again. Raft
 // itself would wait longer after each failure, up to ten seconds, even if the member is back. Its start would take that
 // much longer.
+//
+// The requests of an election are repeated at once after a broken connection. Followers never talk to each other, so their
+// idle connections may date from before a restart. Raft would wait for the next election.
 //
 // Close also waits for the heartbeat that Raft is handling: Raft panics if its store is closed meanwhile.
 type transport struct {
@@ -73,6 +78,28 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 			last, ok := t.answered.Load(id)
 			return ok && last.(time.Time).After(now) || !n.isLeader() || !n.isServer(string(id)) || n.transfers.Load() > 0, nil
 		})
+	}
+	return err
+}
+
+// RequestPreVote implements raft.WithPreVote.
+func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	return untilConnected(func() error { return t.NetworkTransport.RequestPreVote(id, target, args, resp) })
+}
+
+// RequestVote implements raft.Transport.
+func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
+	return untilConnected(func() error { return t.NetworkTransport.RequestVote(id, target, args, resp) })
+}
+
+// untilConnected repeats a request that has failed, until it has had a new connection. Each failure discards one idle connection.
+func untilConnected(request func() error) (err error) {
+	for range connectionsMax + 1 {
+		began := time.Now()
+		err = request()
+		if err == nil || time.Since(began) > brokenWithin {
+			return err
+		}
 	}
 	return err
 }

@@ -120,11 +120,8 @@ func (s *silences) findAbsent(ctx context.Context, names []string) (absent []str
 	return absent
 }
 
-// silentNotesMax bounds the executors that the status names.
-const silentNotesMax = 10
-
-// notes says which silent executors keep runs, and for how long.
-func (s *silences) notes(state *projection.State) (notes []string) {
+// notes says for how long each silent executor keeps its runs, by its name.
+func (s *silences) notes(state *projection.State) map[string]string {
 	if len(s.byName) == 0 {
 		return nil
 	}
@@ -137,15 +134,12 @@ func (s *silences) notes(state *projection.State) (notes []string) {
 		}
 	})
 
-	for n, name := range slices.Sorted(maps.Keys(runs)) {
-		if n == silentNotesMax {
-			return append(notes, fmt.Sprintf("%d more executors with runs are silent", len(runs)-n))
-		}
-
+	notes := map[string]string{}
+	for name, count := range runs {
 		length := s.byName[name].length.Round(time.Second)
 		left := max(s.cfg.ExecutorTimeout-length, time.Second)
-		notes = append(notes, fmt.Sprintf("executor %s has been silent for %s, and may be paused: check its machine; "+
-			"unless it returns, its runs (%d) start again in %s", name, eventlog.Duration(length), runs[name], eventlog.Duration(left)))
+		notes[name] = fmt.Sprintf("executor %s has been silent for %s, and may be paused: check its machine; "+
+			"unless it returns, its runs (%d) start again in %s", name, eventlog.Duration(length), count, eventlog.Duration(left))
 	}
 	return notes
 }

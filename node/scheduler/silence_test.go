@@ -54,7 +54,7 @@ func TestAPausedExecutorKeepsItsRunsAndGetsNoNewOnes(t *testing.T) {
 		h.burst("f", "b", 1)
 		time.Sleep(time.Second)
 		h.wantFirstOfBurst("b", projection.Completed)
-		if notes := h.Status(t.Context()).Silent; len(notes) != 1 || !strings.Contains(notes[0], "executor large has been silent for 31s") {
+		if notes := h.Status(t.Context()).Silent; len(notes) != 1 || !strings.Contains(notes["large"], "executor large has been silent for 31s") {
 			t.Errorf("the status says %q, want a note about the silence", notes)
 		}
 

@@ -34,8 +34,8 @@ type Status struct {
 	CanReload map[string]bool
 	// Draining says, by name, whether an executor is stopping, or has just stopped.
 	Draining map[string]bool
-	// Silent has a sentence for each executor that is missing from Executors and still has runs.
-	Silent []string
+	// Silent has a sentence for each executor that is missing from Executors and still has runs, by name.
+	Silent map[string]string
 	// Pools are those that have live executors, or had something to run. Those of tasks begin with fair.TaskPrefix.
 	Pools     map[string]PoolStatus
 	Items     map[api.Status]int

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -157,7 +158,7 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 	h.addStatus(ctx, &answer)
 	problem.Add(&answer, problem.Drained, drained...)
 	problem.Add(&answer, problem.ReloadFailed, failedReloads(st))
-	answer.Notes = append(answer.Notes, st.Silent...)
+	answer.Notes = append(answer.Notes, silentNotes(st)...)
 	answer.Notes = append(answer.Notes, notes...)
 	answer.Notes = append(answer.Notes, sandboxNotes(st)...)
 	if known := answer.History.FirstSeq; known != 0 && info.FirstSeq > known && h.lacksCut(ctx, info.FirstSeq) {
@@ -177,6 +178,19 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 		}
 	}
 	return answer
+}
+
+// silentNotesMax bounds the silent executors that the status names.
+const silentNotesMax = 10
+
+func silentNotes(st scheduler.Status) (notes []string) {
+	for n, name := range slices.Sorted(maps.Keys(st.Silent)) {
+		if n == silentNotesMax {
+			return append(notes, fmt.Sprintf("%d more executors with runs are silent", len(st.Silent)-n))
+		}
+		notes = append(notes, st.Silent[name])
+	}
+	return notes
 }
 
 // lacksCut reports whether no cut explains that the stream begins at first. This node may not have folded the last one yet.

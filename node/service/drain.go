@@ -49,7 +49,7 @@ func (h *drains) drain(ctx context.Context, r *request, in api.ClusterDrain) (an
 	return response, err
 }
 
-// names lists the nodes and the live executors.
+// names lists the nodes, the live executors, and the silent ones that have runs.
 func (h *drains) names(ctx context.Context) (names []string, _ error) {
 	if h.scheduler.WaitHeartbeats(ctx) != nil {
 		return nil, api.Errorf(api.Unavailable, "", "this node does not know all executors yet: try again")
@@ -61,6 +61,9 @@ func (h *drains) names(ctx context.Context) (names []string, _ error) {
 
 	for _, e := range st.Executors {
 		names = append(names, e.Name)
+	}
+	for name := range st.Silent {
+		names = append(names, name)
 	}
 	if h.members != nil {
 		for _, n := range h.members() {

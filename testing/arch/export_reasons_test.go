@@ -120,7 +120,6 @@ func exportReasons() map[string]string {
 		"exec/wire.TaskVersion.Signature":        "the leader sends it to executors as JSON",
 		"exec/wire.TaskVersion.TypesHash":        "the leader sends it to executors as JSON",
 		"node.Config.ExecutorTimeout":            "--executor-timeout sets it",
-		"node/broker.Config.WriteTimeout":        "the node sets it from --executor-timeout",
 		"node/leader.Keeper.FellSilent":          "the node asks it before it takes an executor for crashed",
 		"node/membership.Peer.Ended":             "the node tells a killed member from a frozen one by it",
 		"node/scheduler.Config.ExecutorTimeout":  "the node sets it",

@@ -27,7 +27,7 @@ const (
 
 	// StreamElectionMax is the same for the event stream, whose election runs at the same time. nats-server fixes it.
 	StreamElectionMax = 9 * time.Second
-	// FailoverMax is how long changes wait after the leader's death, on healthy disks.
+	// FailoverMax is how long changes wait after the leader's death, on healthy disks. A tied vote adds another election.
 	FailoverMax = max(RaftElectionMax, StreamElectionMax) + time.Second
 
 	// RoutePing is how often NATS servers check each other. They disconnect after RoutePingsMax pings without an answer.

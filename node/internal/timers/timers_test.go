@@ -24,7 +24,7 @@ func TestTheTimersKeepTheirOrder(t *testing.T) {
 	}{
 		{"an election finishes on a slow disk", slowVote, timers.RaftVote},
 		{"a pause of a second starts no election", time.Second + timers.NodeHeartbeat, timers.RaftSilence},
-		{"a client outlasts a split vote", timers.RaftElectionMax + 2*timers.RaftVote, timers.ClientRetry},
+		{"a client outlasts a tied vote of Raft", timers.RaftElectionMax + 2*timers.RaftVote, timers.ClientRetry},
 		{"Raft does not slow a failover", timers.RaftElectionMax, timers.StreamElectionMax},
 		{"a client outlasts a failover and one more request", timers.FailoverMax + timers.Request, timers.ClientRetry},
 		{"a stopping executor's reports outlast a failover", timers.FailoverMax, wire.LastReportsWait},
