@@ -189,21 +189,23 @@ func formatPlace(attempt int, p OutputPlace) string {
 	if p.live == 0 { // nodes of 0.6.0 read only three parts; in their clusters, it is always 0
 		return place
 	}
-	return fmt.Sprintf("%s.%d", place, p.live)
+	return fmt.Sprintf("%s_%d", place, p.live)
 }
 
 func parsePlace(s string) (attempt int, p OutputPlace, ok bool) {
-	part := strings.Split(s, ".")
-	if len(part) == 3 {
-		part = append(part, "0")
+	s, checksum, hasLive := strings.Cut(s, "_")
+	if !hasLive {
+		checksum = "0"
 	}
-	if len(part) != 4 {
+
+	part := strings.Split(s, ".")
+	if len(part) != 3 {
 		return 0, p, false
 	}
 	n, err1 := strconv.ParseUint(part[0], 10, 31)
 	line, err2 := strconv.ParseUint(part[1], 10, 31)
 	seq, err3 := strconv.ParseUint(part[2], 10, 63)
-	live, err4 := strconv.ParseUint(part[3], 10, 32)
+	live, err4 := strconv.ParseUint(checksum, 10, 32)
 	return int(n), OutputPlace{Line: int(line), Seq: seq, live: uint32(live)}, errors.Join(err1, err2, err3, err4) == nil
 }
 

@@ -43,7 +43,8 @@ func TestTheScriptsOfThePackage(t *testing.T) {
 func TestThePackagePreparesAnUpgradeBeforeItRestarts(t *testing.T) {
 	t.Parallel()
 	const (
-		prepares = "upgrade prepare --data /var/lib/belfry, "
+		prepares = "belfry: preparing the upgrade while the node serves; that takes minutes for a million runs\n" +
+			"upgrade prepare --data /var/lib/belfry, "
 		restarts = "try-restart belfry, try-restart belfry-node, try-restart belfry-exec, "
 	)
 	for _, c := range []struct{ name, active, status, want string }{

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -144,7 +145,9 @@ func TestRootPreparesAnUpgradeAsTheNodesUser(t *testing.T) {
 
 	p := startLastRelease(t)
 	p.Kill()
-	for dir := p.Dir; dir != filepath.Clean(os.TempDir()); dir = filepath.Dir(dir) {
+	program := filepath.Join(filepath.Dir(p.Dir), "belfry") // where any user can run it
+	cluster.WriteProgram(t, program, string(must[[]byte](t)(os.ReadFile(cluster.Binary(t)))))
+	for dir := filepath.Dir(p.Dir); dir != filepath.Clean(os.TempDir()); dir = filepath.Dir(dir) {
 		if err := os.Chmod(dir, 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -158,6 +161,13 @@ func TestRootPreparesAnUpgradeAsTheNodesUser(t *testing.T) {
 
 	if others := must[[]byte](t)(exec.Command("find", p.Dir, "!", "-user", fmt.Sprint(user)).Output()); len(others) > 0 {
 		t.Errorf("the node's user does not own:\n%s", others)
+	}
+
+	// Another user must not be told to take the directory from the node.
+	another := exec.Command(program, "upgrade", "prepare", "--data", p.Dir)
+	another.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: user + 1, Gid: user + 1}}
+	if out, err := another.CombinedOutput(); err == nil || !strings.Contains(string(out), "as the node's user, or as root") {
+		t.Errorf("another user gets %v: %s", err, out)
 	}
 }
 

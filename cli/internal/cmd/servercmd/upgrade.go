@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/datadir"
 )
@@ -43,7 +45,7 @@ func discardCommand() cmdkit.Command {
 	var opts upgradeOptions
 	return cmdkit.Command{
 		Name: "discard", Usage: "delete a prepared store, if you put off the upgrade",
-		Example: "belfry upgrade discard --data /var/lib/belfry",
+		Example: "./belfry upgrade discard --data /var/lib/belfry",
 		Flags:   bind.Flags{opts.dataFlag()},
 		Run:     opts.discard,
 	}
@@ -76,8 +78,9 @@ func (o *upgradeOptions) prepare(ctx context.Context, s *cmdkit.Session) error {
 	case seq == 0:
 		s.Term.Note("nothing to prepare: this program can start on %s as it is", o.dataDir)
 	default:
-		s.Term.Note("the store is prepared up to sequence %d: restart the node with this program", seq)
-		s.Term.Note("if you put that off, run \"belfry upgrade discard\": an erasure by 0.6.0 or earlier misses the prepared store")
+		s.Term.Note("the store is prepared up to sequence %d: the next start of this program uses it", seq)
+		s.Term.Note("an erasure by 0.6.0 or earlier misses that store: if you put off the restart, run: %s upgrade discard --data %s",
+			render.ShellWord(os.Args[0]), render.ShellWord(o.dataDir))
 	}
 	return nil
 }
@@ -97,7 +100,11 @@ func (o *upgradeOptions) discard(_ context.Context, s *cmdkit.Session) error {
 // becomeOwner makes root continue as the node's user. The node could not read root's files, and root would follow that
 // user's links. The identity file names the user, since the directory itself may be a mount point of root's.
 func becomeOwner(dataDir string) error {
-	info, err := os.Lstat(filepath.Join(dataDir, datadir.IdentityFile))
+	identity := filepath.Join(dataDir, datadir.IdentityFile)
+	info, err := os.Lstat(identity)
+	if errors.Is(err, fs.ErrPermission) { // a node's advice, to change the owner, would break the one that runs there
+		return cmderr.Usagef("you may not read %s: run the command as the node's user, or as root", dataDir)
+	}
 	if err != nil {
 		return nil //nolint:nilerr // the next step explains it
 	}
@@ -105,6 +112,8 @@ func becomeOwner(dataDir string) error {
 	owner := info.Sys().(*syscall.Stat_t)
 	switch self := os.Geteuid(); {
 	case self == int(owner.Uid):
+		return nil
+	case owner.Uid == 0 && syscall.Access(identity, readWrite) == nil: // through its group, as with Kubernetes' fsGroup
 		return nil
 	case self != 0:
 		return cmderr.Usagef("%s belongs to user %d: run the command as that user, or as root", dataDir, owner.Uid)
@@ -120,8 +129,15 @@ func becomeOwner(dataDir string) error {
 	if err != nil {
 		return fmt.Errorf("cannot continue as user %d, who owns %s (%w): run the command as that user", owner.Uid, dataDir, err)
 	}
+
+	if _, err := os.Lstat(identity); errors.Is(err, fs.ErrPermission) {
+		return cmderr.Usagef("user %d, who owns %s, may not reach it from here: give --data the path that the node uses", owner.Uid, dataDir)
+	}
 	return nil
 }
+
+// readWrite is the mode R_OK|W_OK of access(2).
+const readWrite = 6
 
 // groupsOf returns the groups of a user, or none for a user without an account, as in a container.
 func groupsOf(uid uint32) (groups []int) {

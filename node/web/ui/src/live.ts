@@ -86,6 +86,8 @@ const pauseMax = 2000
 // A page that sums up more runs than this pauses longer in proportion, up to slowdownMax times as long.
 const runsAtFullPace = 50_000
 const slowdownMax = 30
+// A list shows what runs now, so it pauses at most this many ms.
+const listPauseMax = 5000
 let slowdown = 1
 
 /** Paces the page by the runs that the node reads for its summary. A page has at most one such summary. */
@@ -99,7 +101,8 @@ export function usePace(runs = 0): void {
 /** The pause after an answer that took so many ms. A single record keeps the full pace, as its user may wait for it. */
 function pauseAfter(name: string, took: number): number {
   const pause = Math.min(pauseMax, Math.max(pauseMin, 30 * took))
-  return name.endsWith(".get") ? pause : pause * slowdown
+  if (name.endsWith(".get")) return pause
+  return name.endsWith(".list") ? Math.min(listPauseMax, pause * slowdown) : pause * slowdown
 }
 
 /** Answers that are shown again at once when somebody comes back to a page. A single record is not: forms begin with it. */

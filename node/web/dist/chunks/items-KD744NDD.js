@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-YVHYEUHV.js";import"./chunk-NGOZN2MY.js";import"./chunk-T2WE57BE.js";import"./chunk-KJ6RIEDO.js";import"./chunk-RDANQJIT.js";import"./chunk-FJ7O7JHL.js";import"./chunk-VS7OZGRL.js";import"./chunk-GWXBOKFS.js";import"./chunk-BKSCINCB.js";import"./chunk-HDH63LHV.js";import"./chunk-2X7SSNKD.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-V4HWSZPR.js";import"./chunk-W2C7EPZX.js";import"./chunk-J7ZOVO56.js";import"./chunk-K7LYXJWN.js";import"./chunk-IZ6YJF54.js";import"./chunk-VS7OZGRL.js";import"./chunk-GWXBOKFS.js";import"./chunk-BKSCINCB.js";import"./chunk-HDH63LHV.js";import"./chunk-2X7SSNKD.js";export{r as Rules,m as counted};

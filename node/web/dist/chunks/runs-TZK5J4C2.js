@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-JHEDDFH4.js";import"./chunk-KJ6RIEDO.js";import"./chunk-RDANQJIT.js";import"./chunk-IZ6YJF54.js";import"./chunk-BKSCINCB.js";import"./chunk-HDH63LHV.js";import"./chunk-2X7SSNKD.js";export{m as RunTable,r as Runs,p as Took};
