@@ -57,6 +57,8 @@ func (r *Execution) readContents(from *cborReader) {
 			r.Attempt = int(from.number())
 		case 4:
 			r.Executor = string(from.bytes())
+		case 5:
+			r.Incarnation = string(from.bytes())
 		case 8:
 			from.decode(&r.Open)
 		case 12:

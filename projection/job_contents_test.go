@@ -21,7 +21,7 @@ func TestContentsFollowTheTagsOfARow(t *testing.T) {
 		ItemSpec:     eventlog.ItemSpec{Description: strings.Repeat("ü", 40_000), Data: []byte(`{"a":1}`)},
 		CancelReason: "late", Modified: 1 << 41, Progress: &Progress{Steps: 2},
 		Run: &Execution{
-			Attempt: 300, UnstartedClaims: 24, Executor: "x1", Open: true, Error: &eventlog.Error{Type: "OSError"}, Result: []byte("5"),
+			Attempt: 300, UnstartedClaims: 24, Executor: "x1", Incarnation: "i1", Open: true, Error: &eventlog.Error{Type: "OSError"}, Result: []byte("5"),
 			Ended: eventlog.Ended{Logs: []eventlog.LogLine{{Text: "one"}, {}}, LogsTruncated: true, Sandbox: eventlog.SandboxRestricted},
 		},
 	}}

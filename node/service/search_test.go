@@ -35,6 +35,9 @@ func (o attemptOutput) Read(ctx context.Context, of query.Printed, at query.Outp
 }
 
 func (o attemptOutput) ReadLive(_ context.Context, of query.Printed) ([]wire.LogLine, uint64, error) {
+	if of.Incarnation == "" { // it names the process that holds the line
+		return nil, 0, nil
+	}
 	return []wire.LogLine{{Text: fmt.Sprint("live ", of.Attempt)}}, 1, nil
 }
 
