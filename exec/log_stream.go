@@ -15,8 +15,11 @@ import (
 )
 
 const (
-	// ackTimeoutMin is how long the first try waits for the log stream. The time doubles up to ackTimeoutMax, so that a slow
-	// disk gets few duplicates.
+	// chunkWindow is how many chunks of an executor may be unacknowledged. The others wait in the executor, so a checkpoint
+	// follows at most so many fsyncs.
+	chunkWindow = 16
+	// A message is sent again after twice the latency of the last acknowledgement, within these bounds. So a message that only
+	// waits for a slow disk is not. Each further try waits twice as long.
 	ackTimeoutMin = 4 * time.Second
 	ackTimeoutMax = 32 * time.Second
 	// The pause after the log stream has refused a message, as during an election, doubles between these.
@@ -33,10 +36,14 @@ type logStream struct {
 	conn        *connection
 	bus         replyingBus
 	incarnation string
+	window      chan struct{} // has a value for each unacknowledged chunk
 
 	mu      sync.Mutex
 	number  uint64               // of the last message
 	waiting map[string]chan bool // by the subject of the answer; true means stored
+
+	latency     time.Duration // of the last acknowledgement
+	chunkStored time.Time     // when the last chunk was acknowledged
 }
 
 // newLogStream returns nil if the Bus cannot get acknowledgements.
@@ -45,7 +52,36 @@ func newLogStream(conn *connection, incarnation string) *logStream {
 	if !ok {
 		return nil
 	}
-	return &logStream{conn: conn, bus: bus, incarnation: incarnation, waiting: map[string]chan bool{}}
+	return &logStream{
+		conn: conn, bus: bus, incarnation: incarnation,
+		window: make(chan struct{}, chunkWindow), waiting: map[string]chan bool{},
+	}
+}
+
+// storeChunk is store for a message that waits for its turn in the window.
+func (s *logStream) storeChunk(ctx context.Context, subject string, data []byte) error {
+	select {
+	case s.window <- struct{}{}:
+		defer func() { <-s.window }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+
+	if err := s.store(ctx, subject, data, false); err != nil {
+		return err
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.chunkStored = time.Now()
+	return nil
+}
+
+// sinceChunkStored is very long before the first chunk.
+func (s *logStream) sinceChunkStored() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return time.Since(s.chunkStored)
 }
 
 // store repeats a message until the log stream has it, maybe twice. With replace, it removes the earlier messages of its
@@ -59,12 +95,14 @@ func (s *logStream) store(ctx context.Context, subject string, data []byte, repl
 	answers := s.expectAnswer(msg)
 	defer s.forget(msg)
 
+	sent := time.Now()
 	timeout := ackTimeoutMin
 	pause := refusedPauseMin
 	for ctx.Err() == nil {
 		err := s.try(ctx, msg, answers, timeout)
 		switch {
 		case err == nil:
+			s.noteLatency(time.Since(sent))
 			return nil
 		case errors.Is(err, nats.ErrMaxPayload):
 			s.conn.log.Warn("output is lost, as NATS refuses its size: set max_payload to at least 1 MB", "subject", subject)
@@ -75,6 +113,7 @@ func (s *logStream) store(ctx context.Context, subject string, data []byte, repl
 			s.conn.log.Debug("output was not stored: trying again", "subject", subject, "error", err)
 			sleep(ctx, pause)
 			pause = min(2*pause, refusedPauseMax)
+			sent = time.Now()
 		}
 	}
 	return ctx.Err()
@@ -90,19 +129,33 @@ func (s *logStream) try(ctx context.Context, msg *nats.Msg, answers <-chan bool,
 		return err
 	}
 
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
-	select {
-	case stored := <-answers:
-		if !stored {
-			return errRefused
+	sent := time.Now()
+	for left := timeout; left > 0; left = s.usualTimeout() - time.Since(sent) { // the latency grows while a queue builds up
+		select {
+		case stored := <-answers:
+			if !stored {
+				return errRefused
+			}
+			return nil
+		case <-time.After(left):
+		case <-ctx.Done():
+			return ctx.Err()
 		}
-		return nil
-	case <-timer.C:
-		return nats.ErrTimeout
-	case <-ctx.Done():
-		return ctx.Err()
 	}
+	return nats.ErrTimeout
+}
+
+func (s *logStream) noteLatency(latency time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.latency = latency
+}
+
+// usualTimeout is the timeout that the last acknowledgement suggests.
+func (s *logStream) usualTimeout() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return min(2*s.latency, ackTimeoutMax)
 }
 
 // expectAnswer gives a message its subject for answers.

@@ -17,9 +17,13 @@ const checkpointsPerGeneration = 12
 // A generation is a subject of the log stream. Its first checkpoint has all held lines, and replaces the subject's messages.
 // The later ones add what has changed. Two generations take turns: a checkpoint may need several messages, and a crash
 // between them leaves the other generation whole.
+//
+// After a restore, two other subjects take turns. The earlier ones hold the backup's lines of attempts that the executor has
+// forgotten.
 type checkpoints struct {
 	outputs     *heldOutputs
 	incarnation string
+	restores    func() int
 	written     atomic.Int64
 }
 
@@ -87,7 +91,7 @@ func (c *checkpoints) clear() {
 
 func (c *checkpoints) subject(generation int) string {
 	conn := c.outputs.conn
-	return conn.prefix.CheckpointSubject(conn.name, c.incarnation, strconv.Itoa(generation%2))
+	return conn.prefix.CheckpointSubject(conn.name, c.incarnation, strconv.Itoa(2*c.restores()+generation%2))
 }
 
 // checkpoint returns the JSON of what has changed since the last call, or nil. With whole, it has all held lines.

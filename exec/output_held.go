@@ -12,7 +12,8 @@ const (
 	// chunkBytesMin is how much of a long output makes a chunk while its attempt runs. Each chunk costs an fsync, and
 	// checkpoints repeat the lines that are not in one yet.
 	chunkBytesMin = 16 << 10
-	// endedHoldMax is for how long the lines of an ended attempt wait for the log stream. It outlasts a failover.
+	// endedHoldMax is for how long the lines of an ended attempt wait while the log stream stores no chunk. It outlasts a
+	// failover.
 	endedHoldMax = time.Minute
 	// endedBytesMax bounds the memory of all such lines. Each attempt counts with endedOverhead more, for its goroutine and
 	// the lines of its report.
@@ -102,7 +103,7 @@ func (h *heldOutput) storeRest() {
 	if h.dropped {
 		return
 	}
-	h.deadline = time.AfterFunc(endedHoldMax, h.abandon)
+	h.deadline = time.AfterFunc(endedHoldMax, h.expire)
 	h.counted = int64(h.bytes + endedOverhead)
 
 	total := h.all.endedBytes.Add(h.counted)
@@ -133,7 +134,7 @@ func (h *heldOutput) storeChunk(ctx context.Context) bool {
 		return false
 	}
 
-	err := h.all.stream.store(ctx, h.subject(), encode(chunk), false)
+	err := h.all.stream.storeChunk(ctx, h.subject(), encode(chunk))
 	if err != nil {
 		return false // the output was dropped, or the executor stops
 	}
@@ -165,6 +166,20 @@ func (h *heldOutput) removeLines(n int) {
 	}
 	h.lines = slices.Clone(h.lines[n:]) // frees the others
 	h.stored += n
+}
+
+// expire stops waiting for the log stream, unless that works through a backlog.
+func (h *heldOutput) expire() {
+	h.out.mu.Lock()
+	defer h.out.mu.Unlock()
+	left := endedHoldMax - h.all.stream.sinceChunkStored()
+	switch {
+	case h.dropped:
+	case left > 0:
+		h.deadline.Reset(left)
+	default:
+		h.publishRest()
+	}
 }
 
 // abandon stops waiting for the log stream.

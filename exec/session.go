@@ -69,7 +69,7 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	s := &session{
 		log: log, life: life, conn: conn, work: work, grace: cfg.Grace, reportMax: cfg.FlushMax, graceForReports: cfg.GraceForReports,
 		gauge:       cmp.Or[gauge](cfg.gauge, &hostGauge{}),
-		checkpoints: &checkpoints{outputs: outputs, incarnation: incarnation},
+		checkpoints: &checkpoints{outputs: outputs, incarnation: incarnation, restores: work.countRestores},
 		receiver: &receiver{
 			log: log, conn: conn, work: work, questions: questions, reporter: reporter, heartbeatEvery: cfg.HeartbeatEvery,
 			checks:      &checks{runtime: runtime, conn: conn, life: life, max: cfg.CheckMax, places: make(chan struct{}, checksMax)},

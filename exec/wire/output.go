@@ -44,7 +44,7 @@ func (p Prefix) OutputSubject(executor, incarnation string) string {
 }
 
 // CheckpointSubject is where an incarnation of an executor stores the lines that it holds, for the case of its crash.
-// generation is "0" or "1", or "*" for both.
+// generation is a number, or "*" for all.
 func (p Prefix) CheckpointSubject(executor, incarnation, generation string) string {
 	return p.String() + ".logs." + executor + ".checkpoint." + incarnation + "." + generation
 }

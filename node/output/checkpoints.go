@@ -1,9 +1,9 @@
 package output
 
 import (
-	"bytes"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -16,18 +16,58 @@ import (
 // checkpointMessagesMax bounds a read of checkpoints. An executor keeps 24, mostly of one message each.
 const checkpointMessagesMax = 4096
 
+// checkpointEntries has the JSON of each wire.HeldOutput in checkpoints, oldest first.
+type checkpointEntries map[wire.Attempt][]jsontext.Value
+
 // readCheckpoints returns what the checkpoints of its executor have of an attempt, oldest first. Lines may repeat.
 func (s *Stream) readCheckpoints(ctx context.Context, of query.Printed) ([]wire.HeldOutput, error) {
-	stream, err := s.opened()
-	if err != nil || !mayHold(of) {
+	if !mayHold(of) {
+		return nil, nil
+	}
+
+	entries, err := s.findEntries(ctx, s.cfg.Prefix.CheckpointSubject(of.Executor, of.Incarnation, "*"), attemptOf(of))
+	if err != nil {
 		return nil, err
 	}
 
-	subject := jetstream.WithGetMsgSubject(s.cfg.Prefix.CheckpointSubject(of.Executor, of.Incarnation, "*"))
 	var found []wire.HeldOutput
-	seq := uint64(1)
+	for _, entry := range entries {
+		var held wire.HeldOutput
+		if json.Unmarshal(entry, &held) == nil && isValid(held, of) {
+			found = append(found, held)
+		}
+	}
+	return found, nil
+}
+
+// findEntries returns the entries of an attempt. It fetches only the messages that follow the index of the subject.
+func (s *Stream) findEntries(ctx context.Context, subject string, id wire.Attempt) ([]jsontext.Value, error) {
+	stream, err := s.opened()
+	if err != nil {
+		return nil, err
+	}
+
+	index, err := s.indexes.lock(ctx, subject)
+	if err != nil {
+		return nil, err
+	}
+	defer index.unlock()
+
+	if index.first > 0 { // any node may have erased the output meanwhile
+		present, err := s.find(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if present.CachedInfo().State.FirstSeq > index.first {
+			index.clear()
+		}
+	}
+
+	found := slices.Clone(index.entries[id])
+	seq := index.last + 1
+	indexing := true
 	for range checkpointMessagesMax {
-		m, err := stream.GetMsg(ctx, seq, subject)
+		m, err := stream.GetMsg(ctx, seq, jetstream.WithGetMsgSubject(subject))
 		if errors.Is(err, jetstream.ErrMsgNotFound) {
 			break
 		}
@@ -35,25 +75,29 @@ func (s *Stream) readCheckpoints(ctx context.Context, of query.Printed) ([]wire.
 			return nil, err
 		}
 
-		found = append(found, entriesOf(m.Data, of)...)
+		entries := entriesOf(m.Data)
+		if indexing {
+			indexing = index.add(m, entries)
+		}
+		found = append(found, entries[id]...)
 		seq = m.Sequence + 1
 	}
 	return found, nil
 }
 
-// entriesOf decodes only the entries of one attempt, since a message may have thousands.
-func entriesOf(message []byte, of query.Printed) (found []wire.HeldOutput) {
-	run := []byte(of.Run)
-	var entries []jsontext.Value
-	if !bytes.Contains(message, run) || json.Unmarshal(message, &entries) != nil {
+// entriesOf decodes no lines, since a message may have thousands of entries.
+func entriesOf(message []byte) checkpointEntries {
+	var list []jsontext.Value
+	if json.Unmarshal(message, &list) != nil {
 		return nil
 	}
 
-	for _, entry := range entries {
-		var held wire.HeldOutput
-		if bytes.Contains(entry, run) && json.Unmarshal(entry, &held) == nil && isValid(held, of) {
-			found = append(found, held)
+	entries := checkpointEntries{}
+	for _, entry := range list {
+		var id wire.Attempt
+		if json.Unmarshal(entry, &id) == nil {
+			entries[id] = append(entries[id], entry)
 		}
 	}
-	return found
+	return entries
 }

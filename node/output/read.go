@@ -55,12 +55,12 @@ func (s *Stream) read(ctx context.Context, r *reading) error {
 
 	for {
 		held, ok := s.executors.ask(ctx, r.of, wire.OutputRequest{Lines: true, After: r.at.Line})
-		if !ok {
+		if !ok || held.Version == 0 { // after a restore, only checkpoints have what the executor has forgotten
 			return s.readStored(ctx, r)
 		}
 
 		// The executor holds a line until a chunk has it. So the chunks that are there after its answer leave no gap.
-		if held.Version == 0 || held.Stored > r.at.Line {
+		if held.Stored > r.at.Line {
 			err := s.readChunks(ctx, r)
 			if err != nil || r.done() {
 				return err
@@ -145,7 +145,7 @@ func (s *Stream) readChunks(ctx context.Context, r *reading) error {
 
 // ReadLive implements query.Output. If the run has followers, they are woken when its executor has more.
 func (s *Stream) ReadLive(ctx context.Context, of query.Printed) (lines []wire.LogLine, seq uint64, err error) {
-	held, answered := s.executors.ask(ctx, of, wire.OutputRequest{})
+	held, _ := s.executors.ask(ctx, of, wire.OutputRequest{})
 	s.wakeAtChange(of, held.Version)
 	if held.Version > 0 {
 		return numbered(held.Live), 0, nil
@@ -163,8 +163,6 @@ func (s *Stream) ReadLive(ctx context.Context, of query.Printed) (lines []wire.L
 		return numbered(lines), m.Sequence, nil
 	case !errors.Is(err, jetstream.ErrMsgNotFound):
 		return nil, 0, err
-	case answered:
-		return nil, 0, nil
 	}
 
 	checkpoints, err := s.readCheckpoints(ctx, of)

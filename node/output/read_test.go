@@ -73,6 +73,7 @@ type rig struct {
 	executor    *exec.Executor
 	executorNC  *nats.Conn
 	incarnation string
+	log         string // the id of the event log
 	printer     printer
 	claims      uint64
 }
@@ -92,13 +93,19 @@ func inRig(t *testing.T, streamBytes int64, test func(r *rig)) {
 		r.must(r.executor.Start(t.Context()))
 		t.Cleanup(func() { _ = r.executor.Stop(t.Context()) }) // the context has ended, so it stops at once
 
-		reply, err := r.js.Conn().RequestWithContext(t.Context(), "belfry.exec.e1.ask", r.encode(wire.Ask{Owner: "n1", Stream: "s", Epochs: wire.OneEpoch(1)}))
-		r.must(err)
-		var heartbeat wire.Heartbeat
-		r.must(json.Unmarshal(reply.Data, &heartbeat))
-		r.incarnation = heartbeat.Incarnation
+		r.log = "s"
+		r.introduce()
 		test(r)
 	})
+}
+
+// introduce tells the executor who leads, and with which event log.
+func (r *rig) introduce() {
+	reply, err := r.js.Conn().RequestWithContext(r.Context(), "belfry.exec.e1.ask", r.encode(wire.Ask{Owner: "n1", Stream: r.log, Epochs: wire.OneEpoch(1)}))
+	r.must(err)
+	var heartbeat wire.Heartbeat
+	r.must(json.Unmarshal(reply.Data, &heartbeat))
+	r.incarnation = heartbeat.Incarnation
 }
 
 func (r *rig) must(err error) {
@@ -123,7 +130,7 @@ func (r *rig) begin() *printing {
 	r.claims++
 	run := fmt.Sprint("run_", r.claims)
 	r.send("belfry.run.default.e1", wire.Run{
-		Stream: "s", Incarnation: r.incarnation, Epoch: 1, ClaimSeq: r.claims,
+		Stream: r.log, Incarnation: r.incarnation, Epoch: 1, ClaimSeq: r.claims,
 		RunSpec: wire.RunSpec{Run: run, Attempt: 1, Function: "f", Version: 1, Code: "c", User: []byte("{}"), Data: []byte("{}"), HoldsOutput: true},
 	})
 
@@ -141,7 +148,7 @@ func (r *rig) finish(p *printing, void bool) {
 	close(p.end)
 	synctest.Wait()
 
-	stored := wire.Stored{Stream: "s", Incarnation: r.incarnation, Epoch: 1, Attempts: []wire.Attempt{attemptOf(p.Printed)}}
+	stored := wire.Stored{Stream: r.log, Incarnation: r.incarnation, Epoch: 1, Attempts: []wire.Attempt{attemptOf(p.Printed)}}
 	if void {
 		stored.WithoutOutput = stored.Attempts
 	}

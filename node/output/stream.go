@@ -51,6 +51,7 @@ type Stream struct {
 	stream    jetstream.Stream
 	followers followers
 	executors executors
+	indexes   checkpointIndexes
 
 	life          *lifecycle.Life
 	startConsumer func() // once
@@ -65,6 +66,7 @@ func Start(ctx context.Context, js jetstream.JetStream, cfg Config) *Stream {
 	s := &Stream{cfg: cfg, js: js, ready: make(chan struct{}), life: lifecycle.New()}
 	s.followers.waiting = make(map[string][]chan struct{})
 	s.followers.asked = make(map[query.Printed]struct{})
+	s.indexes.bySubject = make(map[string]*checkpointIndex)
 	s.executors = executors{conn: js.Conn(), prefix: cfg.Prefix, silent: make(map[string]time.Time)}
 	s.startConsumer = sync.OnceFunc(func() { s.life.Go(s.consume) })
 	s.life.Go(func(ctx context.Context) { s.open(ctx, js) })
