@@ -141,7 +141,7 @@ func (h *heldOutput) storeChunk(ctx context.Context) bool {
 
 	h.out.mu.Lock()
 	defer h.out.mu.Unlock()
-	if h.dropped || len(chunk) == 0 {
+	if h.dropped || len(chunk) == 0 || chunk[len(chunk)-1].Last {
 		h.drop()
 		return false
 	}
@@ -149,7 +149,8 @@ func (h *heldOutput) storeChunk(ctx context.Context) bool {
 	return true
 }
 
-// nextChunk returns the lines to store. After the last ones, an empty chunk tells readers that the output is complete.
+// nextChunk returns the lines to store. The last line tells readers that the output is complete. If that line
+// was stored before the attempt ended, an empty chunk does.
 func (h *heldOutput) nextChunk() (chunk []wire.LogLine, ok bool) {
 	h.out.mu.Lock()
 	defer h.out.mu.Unlock()
@@ -157,7 +158,12 @@ func (h *heldOutput) nextChunk() (chunk []wire.LogLine, ok bool) {
 		h.storing = nil
 		return nil, false
 	}
-	return h.linesAfter(h.stored, chunkBytesMax), true
+
+	chunk = h.linesAfter(h.stored, chunkBytesMax)
+	if h.out.closed && len(chunk) > 0 && len(chunk) == len(h.lines) {
+		chunk[len(chunk)-1].Last = true
+	}
+	return chunk, true
 }
 
 func (h *heldOutput) removeLines(n int) {

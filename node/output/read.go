@@ -132,8 +132,9 @@ func (s *Stream) readChunks(ctx context.Context, r *reading) error {
 		}
 
 		r.add(chunk)
-		if r.full {
-			r.at.Seq = m.Sequence
+		if r.full || chunk[len(chunk)-1].Last {
+			r.ended = !r.full
+			r.at.Seq = m.Sequence // the next read finds the rest, or the end
 			return nil
 		}
 		r.at.Seq = m.Sequence + 1

@@ -336,6 +336,25 @@ func TestAShortOutputIsStoredOnlyIfNoEventHasIt(t *testing.T) {
 	})
 }
 
+func TestTheEndOfAnOutputIsFoundAgainFromItsPlace(t *testing.T) {
+	inRig(t, 1<<30, func(r *rig) {
+		for _, width := range []int{5000, 20_000} { // the second line is stored before the attempt ends
+			p := r.begin()
+			p.print(1, width)
+			synctest.Wait()
+			r.finish(p, false)
+
+			var at query.OutputPlace
+			for range 2 {
+				var end bool
+				if at, end = r.read(p, at, 1); at.Line != 1 || !end {
+					r.Errorf("with %d bytes, got %d lines and the end %t, want the line and the end", width, at.Line, end)
+				}
+			}
+		}
+	})
+}
+
 func TestAStoppedExecutorLeavesNoLinesInCheckpoints(t *testing.T) {
 	inRig(t, 1<<30, func(r *rig) {
 		p := r.begin()

@@ -42,7 +42,7 @@ func (r *rig) slowDisk(fsync time.Duration, lose func(*nats.Msg) bool) (chunks *
 	return chunks
 }
 
-// burst ends so many runs of 5 KB at once. Each needs two messages: its lines, and their end.
+// burst ends so many runs of 5 KB at once. Each needs one chunk.
 func (r *rig) burst(size int) (runs []*printing) {
 	for range size {
 		p := r.begin()
@@ -57,7 +57,7 @@ func (r *rig) burst(size int) (runs []*printing) {
 func TestASlowDiskGetsEachChunkOnce(t *testing.T) {
 	inRig(t, 1<<30, func(r *rig) {
 		chunks := r.slowDisk(500*time.Millisecond, nil)
-		runs := r.burst(100)
+		runs := r.burst(200)
 		time.Sleep(3 * time.Minute)
 
 		if got := chunks.Load(); got != 200 {
@@ -74,7 +74,7 @@ func TestCheckpointsOvertakeABacklogOfChunks(t *testing.T) {
 	inRig(t, 1<<30, func(r *rig) {
 		r.slowDisk(100*time.Millisecond, nil)
 		p := r.begin()
-		r.burst(200)
+		r.burst(400)
 		for range 30 {
 			p.print(1, 5)
 			time.Sleep(time.Second)
@@ -96,6 +96,6 @@ func TestALostChunkIsSentAgainWhileOthersAreStored(t *testing.T) {
 		time.Sleep(10 * time.Second)
 
 		first.Incarnation = "" // only chunks
-		r.wantAll(first, false)
+		r.wantAll(first, true)
 	})
 }

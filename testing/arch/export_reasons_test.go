@@ -25,6 +25,7 @@ func exportReasons() map[string]string {
 		"exec/wire.Prefix.CheckpointSubject": "executors and nodes use the same subject",
 		"exec/wire.Prefix.OutputSubject":     "executors and nodes use the same subject",
 		"exec/wire.RunSpec.HoldsOutput":      "the leader sends it to executors as JSON",
+		"exec/wire.LogLine.Last":             "executors send it to nodes as JSON",
 		"exec/wire.Stored.WithoutOutput":     "the leader sends it to executors as JSON",
 		"exec/wire.VerbLogged":               "it stands with the other verbs, so that none takes its subjects",
 		"node/query.Printed.Incarnation":     "node/output requests the lines from that incarnation",
