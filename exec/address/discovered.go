@@ -17,7 +17,7 @@ import (
 func KeepDiscovered(o *nats.Options) error {
 	known := &discovered{}
 
-	o.ConnectedCB = chain(o.ConnectedCB, known.learn)
+	o.ConnectedCB = chain(known.learn, o.ConnectedCB) // so that handler can rely on it
 	o.DiscoveredServersCB = chain(o.DiscoveredServersCB, known.learn)
 	o.ReconnectedCB = chain(o.ReconnectedCB, func(nc *nats.Conn) {
 		restored := known.restore(nc)
@@ -36,13 +36,15 @@ func KeepDiscovered(o *nats.Options) error {
 	return nil
 }
 
-// chain calls both handlers. first may be nil.
+// chain calls both handlers. Either may be nil.
 func chain(first, second nats.ConnHandler) nats.ConnHandler {
 	return func(nc *nats.Conn) {
 		if first != nil {
 			first(nc)
 		}
-		second(nc)
+		if second != nil {
+			second(nc)
+		}
 	}
 }
 

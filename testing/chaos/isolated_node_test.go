@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/go-json-experiment/json"
@@ -97,11 +98,15 @@ func (c partitioned) leaveWithOneAddress() {
 	executor := n3.ExecutorAt(n3.URL, "single", "--data", n3.Dir)
 	executor.Start()
 
-	caller, err := client.Connect(wait.Context(c.t), client.Config{URL: n3.URL})
+	// The client remembers the peers in a callback, which may run after Connect has returned.
+	var knowsPeers atomic.Bool
+	connected := nats.ConnectHandler(func(nc *nats.Conn) { knowsPeers.Store(len(nc.DiscoveredServers()) >= 2) })
+	caller, err := client.Connect(wait.Context(c.t), client.Config{URL: n3.URL, Options: []nats.Option{connected}})
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	defer caller.Close()
+	wait.Until(c.t, "the caller knows the peers of n3", knowsPeers.Load)
 
 	c.Network.Cut(cluster.Closed, c.links("n3-n1 n3-n2")...)
 	wait.Until(c.t, "the executor moves", func() bool { return c.Network.Between("single", "n1")+c.Network.Between("single", "n2") > 0 })
