@@ -69,11 +69,16 @@ func (s *Scheduler) SetShuttingDown(is bool) {
 	})
 }
 
-// OpenAttempts counts the attempts whose ends this node has not seen, and those of them on executors that are stopping.
+// OpenAttempts counts the attempts whose ends this node has not seen, and those of them on executors that are stopping. It
+// leaves out those of silent executors, which may never report.
 func (s *Scheduler) OpenAttempts(ctx context.Context) (all, stopping int, _ error) {
 	var counted struct{ all, stopping int } // the loop may still write after ctx has ended
 	err := s.loop.run(ctx, func() {
 		s.decider.state.OpenClaims(func(job *projection.Job) {
+			if s.dispatcher.silences.isLong(job.Live.Run.Executor) {
+				return
+			}
+
 			counted.all++
 			if e := s.executors.byName[job.Live.Run.Executor]; e != nil && e.draining {
 				counted.stopping++

@@ -62,6 +62,12 @@ func (s *silences) distrust() {
 	}
 }
 
+// isLong says that an executor no longer counts as alive.
+func (s *silences) isLong(name string) bool {
+	q := s.byName[name]
+	return q != nil && q.length > s.cfg.lostAfter()
+}
+
 // isLost says that the runs of an executor must start again.
 func (s *silences) isLost(name string) bool {
 	q := s.byName[name]
@@ -129,7 +135,7 @@ func (s *silences) notes(state *projection.State) map[string]string {
 	runs := map[string]int{}
 	state.OpenClaims(func(job *projection.Job) {
 		name := job.Live.Run.Executor
-		if q := s.byName[name]; q != nil && q.length > s.cfg.lostAfter() && !s.isLost(name) {
+		if s.isLong(name) && !s.isLost(name) {
 			runs[name]++
 		}
 	})

@@ -58,6 +58,10 @@ func TestAPausedExecutorKeepsItsRunsAndGetsNoNewOnes(t *testing.T) {
 			t.Errorf("the status says %q, want a note about the silence", notes)
 		}
 
+		if open, _, err := h.OpenAttempts(t.Context()); err != nil || open != 0 {
+			t.Errorf("a stop would wait for %d attempts, %v; want none", open, err)
+		}
+
 		time.Sleep(25 * time.Second)
 		resume()
 		time.Sleep(10 * time.Minute)

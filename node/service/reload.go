@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"sync"
@@ -74,11 +75,14 @@ func (h *reloads) reload(ctx context.Context, r *request, in api.ClusterReload) 
 	}
 
 	if in.Executors != "" {
-		st.Executors = slices.DeleteFunc(st.Executors, func(e api.ExecStatus) bool {
-			matches, _ := path.Match(in.Executors, e.Name) // a malformed pattern matches none
-			return !matches || st.Draining[e.Name]
-		})
-		if len(st.Executors) == 0 {
+		matches := func(name string) bool {
+			is, _ := path.Match(in.Executors, name) // a malformed pattern matches none
+			return is
+		}
+		st.Executors = slices.DeleteFunc(st.Executors, func(e api.ExecStatus) bool { return !matches(e.Name) || st.Draining[e.Name] })
+		maps.DeleteFunc(st.Silent, func(name, _ string) bool { return !matches(name) })
+
+		if len(st.Executors)+len(st.Silent) == 0 {
 			return nil, api.Errorf(api.NotFound, "executors", "no executor matches %q: see cluster.status", api.Cut(in.Executors, api.NameLengthMax))
 		}
 	}
@@ -106,6 +110,12 @@ func (h *reloads) reload(ctx context.Context, r *request, in api.ClusterReload) 
 		answer.Nodes = h.reloadNodes(ctx)
 	}
 	asked.Wait()
+
+	for _, name := range slices.Sorted(maps.Keys(st.Silent)) { // each may return, and start runs with its old code
+		answer.Executors = append(answer.Executors, api.ReloadResult{
+			Name: name, Status: api.ReloadFailed, Error: "it is silent: reload again when it is back, or when cluster.status no longer names it",
+		})
+	}
 
 	answer.Complete = !slices.ContainsFunc(slices.Concat(answer.Executors, answer.Nodes), func(r api.ReloadResult) bool { return r.Status != api.ReloadDone })
 	h.peers.logger.Info("a user has asked for a reload", "user", r.user, "complete", answer.Complete)

@@ -43,6 +43,14 @@ func TestAFrozenNodeKeepsItsRunAndAKilledOneLosesIt(t *testing.T) {
 		t.Fatalf("after the silence, the run is %+v, %v; want its first attempt in progress", run, err)
 	}
 
+	reload, err := other.Ask(wait.Context(t), "cluster", "reload", map[string]string{"executors": node.Name})
+	if err != nil || !strings.Contains(string(reload), `"complete":false`) {
+		t.Errorf("a reload of the silent executor gives %s, %v; want it incomplete", reload, err)
+	}
+	if _, err := other.Ask(wait.Context(t), "cluster", "drain", map[string]string{"name": node.Name}); err != nil {
+		t.Errorf("a drain of the silent executor: %v", err)
+	}
+
 	node.Kill()
 	g.waitBegun(1, 2)
 	g.open("")
