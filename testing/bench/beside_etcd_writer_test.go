@@ -129,7 +129,7 @@ func postJSON(url, body string, header http.Header, timeout time.Duration) ([]by
 	if err != nil {
 		return nil, err
 	}
-	defer response.Body.Close() //nolint:errcheck // it was only read
+	defer response.Body.Close()
 
 	received, err := io.ReadAll(response.Body)
 	if response.StatusCode > http.StatusCreated {

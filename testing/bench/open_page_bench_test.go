@@ -39,7 +39,7 @@ func BenchmarkOpenPage(b *testing.B) {
 		}
 
 		measure := func(url, shows string) float64 {
-			openPage(b, tab, url, shows)
+			openPage(tab, b, url, shows)
 			percentUnderLoad(b, p, period/6) // leaves out the first load of the page
 			return percentUnderLoad(b, p, period)
 		}
@@ -81,7 +81,7 @@ func startBrowser(b *testing.B) context.Context {
 }
 
 // openPage waits for a text, since a broken page or a hidden tab would cost nothing.
-func openPage(b *testing.B, tab context.Context, url, text string) {
+func openPage(tab context.Context, b *testing.B, url, text string) {
 	b.Helper()
 	shows := fmt.Sprintf("!document.hidden && document.body.innerText.includes(%q)", text)
 	if err := chromedp.Run(tab, chromedp.Navigate(url), chromedp.Poll(shows, nil)); err != nil {

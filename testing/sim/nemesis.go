@@ -136,19 +136,7 @@ func (w faultRun) throw() {
 		time.Sleep(rng.between(0, 10*scale))
 		n.ensureRunning()
 	case faultLeaderSlow, faultSecondProcess: // a node gets a second process only while the first one does not answer
-		thrown, instead := false, pick(rng, []string{faultPause, faultCut})
-		interrupted := w.interrupt(n, instead, func() {
-			time.Sleep(rng.between(0, 5*scale))
-			if kind == faultSecondProcess {
-				thrown = n.startProcess() != nil
-			} else {
-				thrown = w.raft.elect(n, 0) != nil
-			}
-			time.Sleep(rng.between(0, 5*scale))
-		})
-		ifNot(thrown, instead)
-		ifNot(interrupted, "")
-		n.ensureRunning()
+		kind = w.replaceSilent(n, kind)
 	case faultLeaderLive:
 		ifNot(w.raft.elect(n, 0) != nil, "")
 	case faultTwoLeaders:
@@ -163,6 +151,32 @@ func (w faultRun) throw() {
 	default:
 		ifNot(w.throwAtExecutor(h, kind), "")
 	}
+}
+
+// replaceSilent interrupts a node, and meanwhile gives it a second process or elects another. It returns the kind that it threw.
+func (w faultRun) replaceSilent(n *node, kind string) string {
+	rng, scale := w.random, w.plan.scale
+	instead := pick(rng, []string{faultPause, faultCut})
+
+	thrown := false
+	interrupted := w.interrupt(n, instead, func() {
+		time.Sleep(rng.between(0, 5*scale))
+		if kind == faultSecondProcess {
+			thrown = n.startProcess() != nil
+		} else {
+			thrown = w.raft.elect(n, 0) != nil
+		}
+		time.Sleep(rng.between(0, 5*scale))
+	})
+	n.ensureRunning()
+
+	switch {
+	case !interrupted:
+		return ""
+	case !thrown:
+		return instead
+	}
+	return kind
 }
 
 // crash kills a node, and starts it again. Meanwhile its store may be lost or replaced.

@@ -65,7 +65,7 @@ class Settings:
         self.timeout, self.retry_for = timeout, retry_for
         default_timeout = FAILOVER_TIMEOUT if len(self.nodes) > 1 else ENQUEUE_TIMEOUT
         self.enqueue_timeout = default_timeout if enqueue_timeout is None else enqueue_timeout
-        self.enqueue_try = ENQUEUE_TIMEOUT if enqueue_timeout is None else enqueue_timeout / 2  # at one of several nodes
+        self.enqueue_try = ENQUEUE_TIMEOUT if enqueue_timeout is None else enqueue_timeout / 2  # for each node
         self.executor_timeout = enqueue_timeout or 0  # by default, a job outlasts a failover
         if not 0 < self.enqueue_timeout <= REPEAT_MAX:
             message = "enqueue_timeout must be seconds above 0, at most %d" % REPEAT_MAX
