@@ -37,6 +37,7 @@ type logStream struct {
 	bus         replyingBus
 	incarnation string
 	window      chan struct{} // has a value for each unacknowledged chunk
+	backlog     chan struct{} // has a value for each chunk of an ended attempt that is next for the window, or in it
 
 	mu      sync.Mutex
 	number  uint64               // of the last message
@@ -54,18 +55,17 @@ func newLogStream(conn *connection, incarnation string) *logStream {
 	}
 	return &logStream{
 		conn: conn, bus: bus, incarnation: incarnation,
-		window: make(chan struct{}, chunkWindow), waiting: map[string]chan bool{},
+		window: make(chan struct{}, chunkWindow), backlog: make(chan struct{}, chunkWindow), waiting: map[string]chan bool{},
 	}
 }
 
-// storeChunk is store for a message that waits for its turn in the window.
-func (s *logStream) storeChunk(ctx context.Context, subject string, data []byte) error {
-	select {
-	case s.window <- struct{}{}:
-		defer func() { <-s.window }()
-	case <-ctx.Done():
-		return ctx.Err()
+// storeChunk is store for a message that waits for its turn in the window. ended is closed when its attempt ends.
+func (s *logStream) storeChunk(ctx context.Context, subject string, data []byte, ended <-chan struct{}) error {
+	leave, err := s.enterWindow(ctx, ended)
+	if err != nil {
+		return err
 	}
+	defer leave()
 
 	if err := s.store(ctx, subject, data, false); err != nil {
 		return err
@@ -75,6 +75,35 @@ func (s *logStream) storeChunk(ctx context.Context, subject string, data []byte)
 	defer s.mu.Unlock()
 	s.chunkStored = time.Now()
 	return nil
+}
+
+// enterWindow waits for a place in the window. The chunks of ended attempts first queue for the backlog's places. So the chunk
+// of a running attempt waits behind at most chunkWindow of them, however long the backlog is.
+func (s *logStream) enterWindow(ctx context.Context, ended <-chan struct{}) (leave func(), err error) {
+	select {
+	case s.window <- struct{}{}:
+		return func() { <-s.window }, nil
+	case <-ended:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+
+	select {
+	case s.backlog <- struct{}{}:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+
+	select {
+	case s.window <- struct{}{}:
+		return func() {
+			<-s.window
+			<-s.backlog
+		}, nil
+	case <-ctx.Done():
+		<-s.backlog
+		return nil, ctx.Err()
+	}
 }
 
 // sinceChunkStored is very long before the first chunk.

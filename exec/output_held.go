@@ -24,9 +24,10 @@ const (
 // heldOutput is the sender that keeps lines in memory until an event or a chunk in the log stream has them. Meanwhile the
 // nodes request them for followers, and checkpoints save them for the case of a crash.
 type heldOutput struct {
-	all *heldOutputs
-	id  wire.Attempt
-	out *output // its lock guards the fields below
+	all   *heldOutputs
+	id    wire.Attempt
+	ended chan struct{} // closed when the rest of an ended attempt has to be stored
+	out   *output       // its lock guards the fields below
 
 	lines   []wire.LogLine // Invariant: directly follows the stored lines
 	bytes   int            // of lines: see heldBytesOf
@@ -103,6 +104,7 @@ func (h *heldOutput) storeRest() {
 	if h.dropped {
 		return
 	}
+	closeOnce(h.ended)
 	h.deadline = time.AfterFunc(endedHoldMax, h.expire)
 	h.counted = int64(h.bytes + endedOverhead)
 
@@ -134,7 +136,7 @@ func (h *heldOutput) storeChunk(ctx context.Context) bool {
 		return false
 	}
 
-	err := h.all.stream.storeChunk(ctx, h.subject(), encode(chunk))
+	err := h.all.stream.storeChunk(ctx, h.subject(), encode(chunk), h.ended)
 	if err != nil {
 		return false // the output was dropped, or the executor stops
 	}

@@ -48,7 +48,7 @@ func (a *heldOutputs) outputOf(r *wire.Run) *output {
 		return a.conn.unheldOutputOf(r)
 	}
 	return newOutput(r.OutputLimit, func(o *output) sender {
-		return &heldOutput{all: a, id: wire.Attempt{Run: r.Run, Attempt: r.Attempt}, out: o}
+		return &heldOutput{all: a, id: wire.Attempt{Run: r.Run, Attempt: r.Attempt}, ended: make(chan struct{}), out: o}
 	})
 }
 
@@ -155,6 +155,9 @@ func (a *heldOutputs) flush(ctx context.Context, max time.Duration) (allStored b
 	}
 
 	left := a.list()
+	if a.endedBytes.Load() > 0 {
+		a.conn.log.Warn("this executor stops before the output of ended runs is stored, so some of it may be lost", "runs", len(left))
+	}
 	for _, h := range left {
 		h.abandon()
 	}

@@ -88,6 +88,36 @@ func TestCheckpointsOvertakeABacklogOfChunks(t *testing.T) {
 	})
 }
 
+// The attempt prints more than checkpoints take, so its chunks have to save the lines.
+func TestARunningAttemptOvertakesABacklogOfChunks(t *testing.T) {
+	for name, lines := range map[string]int{"the backlog begins as attempts end": 5, "the backlog begins while they run": 20} {
+		t.Run(name, func(t *testing.T) {
+			inRig(t, 1<<30, func(r *rig) {
+				r.slowDisk(100*time.Millisecond, nil)
+				p := r.begin()
+				for range 300 {
+					ended := r.begin()
+					ended.print(lines, 1000)
+					synctest.Wait()
+					r.finish(ended, false)
+				}
+
+				const perSecond = 500
+				for range 20 {
+					p.print(perSecond, 40)
+					time.Sleep(time.Second)
+				}
+				r.executorNC.Close()
+				synctest.Wait()
+
+				if at, _ := r.read(p, query.OutputPlace{}, p.lines); at.Line < p.lines-5*perSecond {
+					r.Errorf("got %d of %d lines, of which %d were printed each second", at.Line, p.lines, perSecond)
+				}
+			})
+		})
+	}
+}
+
 func TestALostChunkIsSentAgainWhileOthersAreStored(t *testing.T) {
 	inRig(t, 1<<30, func(r *rig) {
 		var lost atomic.Bool
