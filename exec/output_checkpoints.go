@@ -97,7 +97,8 @@ func (c *checkpoints) subject(generation int) string {
 // checkpoint returns the JSON of what has changed since the last call, or nil. With whole, it has all held lines.
 func (h *heldOutput) checkpoint(whole bool) []byte {
 	h.out.mu.Lock()
-	from, version := h.checkpointed, h.version
+	from := h.checkpointed
+	version := h.version
 	h.out.mu.Unlock()
 	if whole {
 		from = position{}

@@ -39,7 +39,7 @@ type heldOutput struct {
 	counted  int64              // its part of heldOutputs.endedBytes
 	dropped  bool
 
-	checkpointed position // what the checkpoints have
+	checkpointed position // the checkpoints contain the output up to here
 }
 
 // position is a state of an output.

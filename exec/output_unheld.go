@@ -113,5 +113,6 @@ func (u *unheldOutput) publishChunk() {
 	u.unsent[0].N = u.sent + 1
 	u.publish(encode(u.unsent))
 	u.sent += len(u.unsent)
-	u.unsent, u.unsentBytes = nil, 0
+	u.unsent = nil
+	u.unsentBytes = 0
 }

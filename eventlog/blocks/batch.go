@@ -10,7 +10,7 @@ import (
 
 // Batch is the messages of one block, from some sequence on and without a gap.
 type Batch struct {
-	// Messages stay valid. There are none if the files end before the sequence.
+	// Messages belong to the caller. The list is empty if the files end before the sequence.
 	Messages []Stored
 	// Later is the number of blocks that follow.
 	Later int

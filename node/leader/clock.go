@@ -74,7 +74,8 @@ func (c *clocks) sample(node string, r reading, now time.Time) {
 		return
 	}
 	s.at = now
-	if s.last = append(s.last, r); len(s.last) > samplesMax {
+	s.last = append(s.last, r)
+	if len(s.last) > samplesMax {
 		s.last = s.last[1:]
 	}
 }

@@ -183,7 +183,8 @@ func (l *loader) foldTo(ctx context.Context, last uint64) error {
 
 	var unread error
 	err := l.cfg.Log.Follow(ctx, max(l.state.Seq()+1, l.first), func(m eventlog.Message) error {
-		if unread = folding.Take(m); unread != nil || m.Seq >= last {
+		unread = folding.Take(m)
+		if unread != nil || m.Seq >= last {
 			return errFolded
 		}
 		meter.count(ctx, m)
@@ -195,7 +196,8 @@ func (l *loader) foldTo(ctx context.Context, last uint64) error {
 
 	saved, failed := folding.Finish()
 	l.saved = max(l.saved, saved)
-	if err = cmp.Or(failed, err); err != nil || unsaved(l.cfg, l.state) == 0 {
+	err = cmp.Or(failed, err)
+	if err != nil || unsaved(l.cfg, l.state) == 0 {
 		return err
 	}
 

@@ -1,13 +1,15 @@
 package cluster
 
 import (
+	"os"
 	"time"
 
 	"github.com/belfryhq/belfry/testing/internal/slowdisk"
 )
 
 // SlowDisk returns the disk of the process, whose SetDelay slows each fsync. The first call must come before the process
-// starts. The disk keeps its delay when the process restarts. A machine that cannot delay fsyncs skips the test.
+// starts. The disk keeps its delay when the process restarts. A machine that cannot delay fsyncs skips the test,
+// except in CI.
 func (p *Process) SlowDisk() *slowdisk.Disk {
 	p.t.Helper()
 	if p.slowDisk != nil {
@@ -18,6 +20,9 @@ func (p *Process) SlowDisk() *slowdisk.Disk {
 		p.t.Fatal("the process already runs on a fast disk: call SlowDisk before Start")
 	}
 	if err := slowdisk.Supported(); err != nil {
+		if os.Getenv("CI") != "" {
+			p.t.Fatal(err)
+		}
 		p.t.Skip(err)
 	}
 

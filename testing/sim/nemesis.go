@@ -155,7 +155,8 @@ func (w faultRun) throw() {
 
 // replaceSilent interrupts a node, and meanwhile gives it a second process or elects another. It returns the kind that it threw.
 func (w faultRun) replaceSilent(n *node, kind string) string {
-	rng, scale := w.random, w.plan.scale
+	rng := w.random
+	scale := w.plan.scale
 	instead := pick(rng, []string{faultPause, faultCut})
 
 	thrown := false

@@ -59,7 +59,8 @@ func (a Adoption) waitForLock(ctx context.Context) (unlock func(), err error) {
 	waits := false
 	err = retry.Until(ctx, lockEvery, func() (bool, error) {
 		var failed error
-		if unlock, failed = lock(a.StateDir); !errors.Is(failed, ErrRunning) {
+		unlock, failed = lock(a.StateDir)
+		if !errors.Is(failed, ErrRunning) {
 			return true, failed
 		}
 

@@ -35,7 +35,7 @@ type Replay struct {
 	state *projection.State
 	store *store.Store
 
-	writing *projection.Checkpoint // nil if there is none
+	writing *projection.Checkpoint // the store is writing it; nil between two writes
 	written chan error
 	saved   uint64
 }

@@ -2,6 +2,7 @@ package slowdisk_test
 
 import (
 	"errors"
+	"os"
 	"os/exec"
 	"testing"
 	"time"
@@ -16,7 +17,7 @@ func start(t *testing.T, disk *slowdisk.Disk, command ...string) <-chan error {
 	cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
 
 	err := disk.Start(cmd)
-	if errors.Is(err, errors.ErrUnsupported) {
+	if errors.Is(err, errors.ErrUnsupported) && os.Getenv("CI") == "" {
 		t.Skip(err)
 	}
 	if err != nil {
