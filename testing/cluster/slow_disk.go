@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"os"
 	"time"
 
 	"github.com/belfryhq/belfry/testing/internal/slowdisk"
@@ -20,10 +19,7 @@ func (p *Process) SlowDisk() *slowdisk.Disk {
 		p.t.Fatal("the process already runs on a fast disk: call SlowDisk before Start")
 	}
 	if err := slowdisk.Supported(); err != nil {
-		if os.Getenv("CI") != "" {
-			p.t.Fatal(err)
-		}
-		p.t.Skip(err)
+		Missing(p.t, err)
 	}
 
 	p.slowDisk = new(slowdisk.Disk)
