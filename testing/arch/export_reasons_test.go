@@ -158,6 +158,7 @@ func exportReasons() map[string]string {
 		"projection.StoredForm":            "node/store asks it without opening a state",
 
 		"testing/cluster.FreezeTrees":        "make faults and the benchmarks share it",
+		"testing/cluster.LongJournalCode":    "make faults and the benchmarks share it",
 		"testing/cluster.Members.SlowDisks":  "make faults and the benchmarks share it",
 		"testing/cluster.Network.SetLatency": "the tests of real processes are in other packages",
 		"testing/cluster.Process.SlowDisk":   "the tests of real processes are in other packages",

@@ -43,7 +43,7 @@ func startBelfry(b *testing.B) *belfrySystem {
 	b.Cleanup(s.logOutput)
 
 	s.client = s.cluster.Client(api.Admin)
-	s.create("function", map[string]any{"name": "f", "code": cluster.JournalCode, "timeout": "2h"})
+	s.create("function", map[string]any{"name": "f", "code": cluster.LongJournalCode, "timeout": "2h"})
 	cluster.StartLongRuns(b, s.client, s.journal, members, func(data map[string]any) string {
 		return s.create("item", map[string]any{"name": "long", "function": "f", "after": "0s", "data": data})
 	})

@@ -11,8 +11,8 @@ import (
 )
 
 // JournalCode is a function that writes a line to a file outside Belfry when a run
-// begins, and one when it ends. It takes as many seconds as its data says, and
-// lasts until the file until exists. Attempts up to the number fail raise an error.
+// begins, and one when it ends. It takes as many seconds as its data says. Attempts
+// up to the number fail raise an error.
 const JournalCode = `import json, os, time
 import valstorm
 
@@ -22,11 +22,9 @@ def note(journal, what):
     os.write(fd, line.encode())
     os.close(fd)
 
-def execute(current_user, journal, seconds=0, fail=0, until=None, **kwargs):
+def execute(current_user, journal, seconds=0, fail=0, **kwargs):
     note(journal, "begin")
     time.sleep(seconds)
-    while until and not os.path.exists(until):
-        time.sleep(0.1)
     note(journal, "end")
     if valstorm.run.attempt <= fail:
         raise ValueError("told to fail")

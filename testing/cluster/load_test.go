@@ -63,7 +63,7 @@ func newLoad(t *testing.T, m *cluster.Members, rate int, ahead time.Duration) *l
 	t.Cleanup(stop)
 	everywhere := l.connect(m.URL())
 	wait.Until(t, "the function is created", func() bool {
-		o := l.call(ctx, everywhere, "feeder", "all", "function", "create", "function", map[string]any{"name": "lines", "code": cluster.JournalCode, "timeout": "1h"})
+		o := l.call(ctx, everywhere, "feeder", "all", "function", "create", "function", map[string]any{"name": "lines", "code": cluster.LongJournalCode, "timeout": "1h"})
 		return o.Outcome == check.Acknowledged
 	})
 	next := time.Now().Add(3 * time.Second)

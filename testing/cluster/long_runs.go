@@ -12,7 +12,18 @@ import (
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// StartLongRuns gives each of so many executors a run of JournalCode that lasts until finish is called. A fault shows on
+// LongJournalCode is JournalCode whose runs also last until the file exists that their data names as until.
+const LongJournalCode = JournalCode + `
+def execute(current_user, journal, seconds=0, until=None, **kwargs):
+    note(journal, "begin")
+    time.sleep(seconds)
+    while until and not os.path.exists(until):
+        time.sleep(0.1)
+    note(journal, "end")
+    return {"attempt": valstorm.run.attempt}
+`
+
+// StartLongRuns gives each of so many executors a run of LongJournalCode that lasts until finish is called. A fault shows on
 // such a run, while a short one has mostly ended before any timer expires.
 //
 // create stores an item that is due and has this data, and returns its id.
