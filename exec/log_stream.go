@@ -113,6 +113,12 @@ func (s *logStream) sinceChunkStored() time.Duration {
 	return time.Since(s.chunkStored)
 }
 
+func (s *logStream) hasSent() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.number > 0
+}
+
 // store repeats a message until the log stream has it, maybe twice. With replace, it removes the earlier messages of its
 // subject. The only error is that of ctx.
 func (s *logStream) store(ctx context.Context, subject string, data []byte, replace bool) error {

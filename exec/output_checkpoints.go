@@ -25,6 +25,7 @@ type checkpoints struct {
 	incarnation string
 	restores    func() int
 	written     atomic.Int64
+	writing     chan struct{} // has a value while lines are read for a checkpoint, or on their way
 }
 
 // run writes a checkpoint soon after a change, and then pauses, until ctx ends.
@@ -45,6 +46,9 @@ func (c *checkpoints) run(ctx context.Context) {
 
 // write stores a checkpoint, and reports whether there was anything to store.
 func (c *checkpoints) write(ctx context.Context) bool {
+	c.writing <- struct{}{}
+	defer func() { <-c.writing }()
+
 	number := int(c.written.Load())
 	first := number%checkpointsPerGeneration == 0
 	subject := c.subject(number / checkpointsPerGeneration)
@@ -77,6 +81,19 @@ func (c *checkpoints) write(ctx context.Context) bool {
 		c.written.Add(1)
 	}
 	return messages > 0
+}
+
+// barrier returns when no earlier checkpoint or chunk is on its way. It stores an empty checkpoint, since the log stream keeps
+// the order of a connection's messages. The only error is that of ctx.
+func (c *checkpoints) barrier(ctx context.Context) error {
+	c.writing <- struct{}{}
+	defer func() { <-c.writing }()
+
+	stream := c.outputs.stream
+	if stream == nil || !stream.hasSent() {
+		return nil
+	}
+	return stream.store(ctx, c.subject(0), encode(nil), false)
 }
 
 // clear empties the checkpoints of an incarnation that ends. If that fails, they expire like any output.

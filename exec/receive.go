@@ -23,6 +23,7 @@ type receiver struct {
 	resolutions    *resolutions
 	trials         *resolutions // with places of their own, as downloads take long
 	reloads        *reloads
+	erasures       *erasures
 	logStream      *logStream // may be nil
 	reporter       reporter
 	heartbeatEvery time.Duration // see Config.HeartbeatEvery
@@ -61,9 +62,7 @@ func (r *receiver) handle(msg *nats.Msg) error {
 	case wire.VerbStored:
 		return decode(msg, func(m *wire.Stored) error { return r.work.stored(m, now) })
 	case wire.VerbAlive:
-		return decode(msg, func(m *wire.Alive) error {
-			return r.work.introduce(introduction{name: m.Owner, stream: m.Stream, epoch: m.Epoch, batches: m.Batches, shares: m.Shares}, now)
-		})
+		return decode(msg, func(m *wire.Alive) error { return r.onAlive(m, now) })
 	case wire.VerbAsk:
 		return decode(msg, func(m *wire.Ask) error { return r.onAsk(msg, m, now) })
 	case wire.VerbCancel:
@@ -119,6 +118,16 @@ func (r *receiver) onRecall(m *wire.Recall, now time.Time) error {
 	return err
 }
 
+func (r *receiver) onAlive(m *wire.Alive, now time.Time) error {
+	err := r.work.introduce(introduction{name: m.Owner, stream: m.Stream, epoch: m.Epoch, batches: m.Batches, shares: m.Shares}, now)
+	if err != nil {
+		return err
+	}
+
+	r.erasures.hear(m.Erasure)
+	return nil
+}
+
 // onAsk answers with a heartbeat. It includes the effect of all messages that arrived before. A node without an epoch gets
 // an answer and does not lead.
 func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
@@ -133,6 +142,7 @@ func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
 		if err := r.work.introduce(introduction{m.Owner, m.Stream, epoch, m.Replaces, m.Batches, m.Shares}, now); err != nil {
 			return err
 		}
+		r.erasures.hear(m.Erasure) // before the first run, whose output an old erasure must not drop
 	}
 	closeOnce(r.joined)
 	if msg.Reply == "" {

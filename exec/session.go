@@ -66,16 +66,19 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 		chunks: make(chan struct{}, chunksInFlightMax), open: map[uint64]chan wire.CallbackResult{},
 	}
 	outputs := newHeldOutputs(conn, newLogStream(conn, incarnation), life)
+	checkpoints := &checkpoints{outputs: outputs, incarnation: incarnation, restores: work.countRestores, writing: make(chan struct{}, 1)}
+	erasures := &erasures{outputs: outputs, checkpoints: checkpoints, confirm: work.confirmErasure, changed: make(chan struct{}, 1)}
 	s := &session{
 		log: log, life: life, conn: conn, work: work, grace: cfg.Grace, reportMax: cfg.FlushMax, graceForReports: cfg.GraceForReports,
 		gauge:       cmp.Or[gauge](cfg.gauge, &hostGauge{}),
-		checkpoints: &checkpoints{outputs: outputs, incarnation: incarnation, restores: work.countRestores},
+		checkpoints: checkpoints,
 		receiver: &receiver{
 			log: log, conn: conn, work: work, questions: questions, reporter: reporter, heartbeatEvery: cfg.HeartbeatEvery,
 			checks:      &checks{runtime: runtime, conn: conn, life: life, max: cfg.CheckMax, places: make(chan struct{}, checksMax)},
 			resolutions: newResolutions(packages, conn, life),
 			trials:      newResolutions(packages, conn, life),
 			reloads:     &reloads{variables: cfg.Variables, announce: work.announce, conn: conn, life: life, places: make(chan struct{}, reloadsMax)},
+			erasures:    erasures,
 			logStream:   outputs.stream,
 			joined:      make(chan struct{}), nameTaken: make(chan struct{}),
 		},
@@ -87,7 +90,8 @@ func start(ctx context.Context, cfg Config, bus Bus, runtime Runtime) (*session,
 	life.Go(s.receiver.receive)
 	life.Go(s.keepTime)
 	life.Go(outputs.serve)
-	life.Go(s.checkpoints.run)
+	life.Go(checkpoints.run)
+	life.Go(erasures.run)
 	if work.self.Packages {
 		life.Go(preparing.sweep)
 	}

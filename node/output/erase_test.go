@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 func wantMessages(t *testing.T, o *Stream, want uint64) {
@@ -59,4 +61,54 @@ func TestExpireRemovesOnlyOlderOutput(t *testing.T) {
 		}
 		wantMessages(t, o, 5-n)
 	}
+}
+
+// eraseWhenConfirmed does the leader's part of an erasure.
+func (r *rig) eraseWhenConfirmed() {
+	r.erasure++
+	r.send("belfry.exec.e1.demand", wire.Alive{Owner: "n1", Stream: r.log, Epoch: 1, Erasure: r.erasure})
+
+	for began := time.Now(); r.introduce().Erased != r.erasure; time.Sleep(10 * time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			r.Fatal("the executor does not confirm the erasure")
+		}
+	}
+	r.must(r.stream.Purge(r.Context()))
+}
+
+func TestNoOutputOfEndedAttemptsFollowsTheirErasure(t *testing.T) {
+	for name, backlog := range map[string]time.Duration{"chunks are on their way": 0, "a checkpoint is on its way": time.Second} {
+		t.Run(name, func(t *testing.T) {
+			inRig(t, 1<<30, func(r *rig) {
+				r.slowDisk(100*time.Millisecond, nil)
+				r.burst(400)
+				time.Sleep(backlog)
+
+				r.eraseWhenConfirmed()
+				time.Sleep(3 * time.Minute)
+
+				if got := r.state().Msgs; got != 0 {
+					r.Errorf("%d messages have followed the purge", got)
+				}
+			})
+		})
+	}
+}
+
+func TestAnErasureSparesRunningAndLaterAttempts(t *testing.T) {
+	inRig(t, 1<<30, func(r *rig) {
+		r.slowDisk(100*time.Millisecond, nil)
+		running := r.begin()
+		running.print(5, 1000)
+
+		r.eraseWhenConfirmed()
+		r.finish(running, false)
+		runs := append(r.burst(100), running)
+		r.introduce() // it names the same erasure
+		time.Sleep(time.Minute)
+
+		for _, p := range runs {
+			r.wantAll(p, true)
+		}
+	})
 }

@@ -74,6 +74,7 @@ type rig struct {
 	executorNC  *nats.Conn
 	incarnation string
 	log         string // the id of the event log
+	erasure     uint64 // see wire.Alive.Erasure
 	printer     printer
 	claims      uint64
 }
@@ -100,12 +101,14 @@ func inRig(t *testing.T, streamBytes int64, test func(r *rig)) {
 }
 
 // introduce tells the executor who leads, and with which event log.
-func (r *rig) introduce() {
-	reply, err := r.js.Conn().RequestWithContext(r.Context(), "belfry.exec.e1.ask", r.encode(wire.Ask{Owner: "n1", Stream: r.log, Epochs: wire.OneEpoch(1)}))
+func (r *rig) introduce() (heartbeat wire.Heartbeat) {
+	question := wire.Ask{Owner: "n1", Stream: r.log, Epochs: wire.OneEpoch(1), Erasure: r.erasure}
+	reply, err := r.js.Conn().RequestWithContext(r.Context(), "belfry.exec.e1.ask", r.encode(question))
 	r.must(err)
-	var heartbeat wire.Heartbeat
+
 	r.must(json.Unmarshal(reply.Data, &heartbeat))
 	r.incarnation = heartbeat.Incarnation
+	return heartbeat
 }
 
 func (r *rig) must(err error) {

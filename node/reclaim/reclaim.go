@@ -129,6 +129,10 @@ func (r *Reclaimer) removeOutput(ctx context.Context, h projection.History, held
 	ctx, cancel := context.WithTimeout(ctx, requestMax)
 	defer cancel()
 	if mark := h.Erasure; mark.Seq != r.outputErased {
+		if err := r.cfg.Scheduler.CheckOutputDropped(ctx, mark.Seq); err != nil {
+			return err
+		}
+
 		restoredAfter := mark.Time
 		if h.Erased < mark.Seq { // it is under way, so no clock may spare the output
 			restoredAfter = projection.Never
