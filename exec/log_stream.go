@@ -39,9 +39,13 @@ type logStream struct {
 	window      chan struct{} // has a value for each unacknowledged chunk
 	backlog     chan struct{} // has a value for each chunk of an ended attempt that is next for the window, or in it
 
+	// sending is held for each publication. A message whose ctx ends under this lock is sent no more.
+	sending sync.Mutex
+
 	mu      sync.Mutex
-	number  uint64               // of the last message
-	waiting map[string]chan bool // by the subject of the answer; true means stored
+	number  uint64                 // of the last message
+	settled uint64                 // see settle
+	waiting map[string]chan uint64 // by the subject of the answer; gets the message's sequence, or 0 for a refusal
 
 	latency     time.Duration // of the last acknowledgement
 	chunkStored time.Time     // when the last chunk was acknowledged
@@ -55,7 +59,7 @@ func newLogStream(conn *connection, incarnation string) *logStream {
 	}
 	return &logStream{
 		conn: conn, bus: bus, incarnation: incarnation,
-		window: make(chan struct{}, chunkWindow), backlog: make(chan struct{}, chunkWindow), waiting: map[string]chan bool{},
+		window: make(chan struct{}, chunkWindow), backlog: make(chan struct{}, chunkWindow), waiting: map[string]chan uint64{},
 	}
 }
 
@@ -67,7 +71,7 @@ func (s *logStream) storeChunk(ctx context.Context, subject string, data []byte,
 	}
 	defer leave()
 
-	if err := s.store(ctx, subject, data, false); err != nil {
+	if _, err := s.store(ctx, subject, data, false); err != nil {
 		return err
 	}
 
@@ -113,15 +117,25 @@ func (s *logStream) sinceChunkStored() time.Duration {
 	return time.Since(s.chunkStored)
 }
 
-func (s *logStream) hasSent() bool {
+// settle notes this moment, unless a message is on its way.
+func (s *logStream) settle() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.number > 0
+	if len(s.waiting) == 0 {
+		s.settled = s.number
+	}
 }
 
-// store repeats a message until the log stream has it, maybe twice. With replace, it removes the earlier messages of its
-// subject. The only error is that of ctx.
-func (s *logStream) store(ctx context.Context, subject string, data []byte, replace bool) error {
+// isSettled says that no message has followed the moment of settle.
+func (s *logStream) isSettled() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.settled == s.number
+}
+
+// store repeats a message until the log stream has it, maybe twice, and returns its sequence. With replace, it removes the
+// earlier messages of its subject. The only error is that of ctx.
+func (s *logStream) store(ctx context.Context, subject string, data []byte, replace bool) (uint64, error) {
 	msg := &nats.Msg{Subject: subject, Data: data}
 	if replace {
 		msg.Header = nats.Header{jetstream.MsgRollup: {jetstream.MsgRollupSubject}}
@@ -134,14 +148,14 @@ func (s *logStream) store(ctx context.Context, subject string, data []byte, repl
 	timeout := ackTimeoutMin
 	pause := refusedPauseMin
 	for ctx.Err() == nil {
-		err := s.try(ctx, msg, answers, timeout)
+		seq, err := s.try(ctx, msg, answers, timeout)
 		switch {
 		case err == nil:
 			s.noteLatency(time.Since(sent))
-			return nil
+			return seq, nil
 		case errors.Is(err, nats.ErrMaxPayload):
 			s.conn.log.Warn("output is lost, as NATS refuses its size: set max_payload to at least 1 MB", "subject", subject)
-			return nil
+			return 0, nil
 		case errors.Is(err, nats.ErrTimeout):
 			timeout = min(2*timeout, ackTimeoutMax)
 		default:
@@ -151,33 +165,42 @@ func (s *logStream) store(ctx context.Context, subject string, data []byte, repl
 			sent = time.Now()
 		}
 	}
-	return ctx.Err()
+	return 0, ctx.Err()
 }
 
 var errRefused = errors.New("the log stream has refused it, or has no leader")
 
-func (s *logStream) try(ctx context.Context, msg *nats.Msg, answers <-chan bool, timeout time.Duration) error {
+func (s *logStream) try(ctx context.Context, msg *nats.Msg, answers <-chan uint64, timeout time.Duration) (uint64, error) {
 	if !s.conn.bus.IsConnected() { // each try would take room in the connection's buffer
-		return nats.ErrDisconnected
+		return 0, nats.ErrDisconnected
 	}
-	if err := s.bus.PublishMsg(msg); err != nil {
-		return err
+	if err := s.publish(ctx, msg); err != nil {
+		return 0, err
 	}
 
 	sent := time.Now()
 	for left := timeout; left > 0; left = s.usualTimeout() - time.Since(sent) { // the latency grows while a queue builds up
 		select {
-		case stored := <-answers:
-			if !stored {
-				return errRefused
+		case seq := <-answers:
+			if seq == 0 {
+				return 0, errRefused
 			}
-			return nil
+			return seq, nil
 		case <-time.After(left):
 		case <-ctx.Done():
-			return ctx.Err()
+			return 0, ctx.Err()
 		}
 	}
-	return nats.ErrTimeout
+	return 0, nats.ErrTimeout
+}
+
+func (s *logStream) publish(ctx context.Context, msg *nats.Msg) error {
+	s.sending.Lock()
+	defer s.sending.Unlock()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return s.bus.PublishMsg(msg)
 }
 
 func (s *logStream) noteLatency(latency time.Duration) {
@@ -194,13 +217,13 @@ func (s *logStream) usualTimeout() time.Duration {
 }
 
 // expectAnswer gives a message its subject for answers.
-func (s *logStream) expectAnswer(msg *nats.Msg) <-chan bool {
+func (s *logStream) expectAnswer(msg *nats.Msg) <-chan uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.number++
 	msg.Reply = s.conn.prefix.ExecSubject(s.conn.name, wire.VerbLogged+"."+s.incarnation+"."+strconv.FormatUint(s.number, 10))
 
-	answers := make(chan bool, 1)
+	answers := make(chan uint64, 1)
 	s.waiting[msg.Reply] = answers
 	return answers
 }
@@ -214,12 +237,12 @@ func (s *logStream) forget(msg *nats.Msg) {
 // onAnswer takes an acknowledgement, a refusal, or the server's empty message that no stream listens.
 func (s *logStream) onAnswer(msg *nats.Msg) {
 	var ack jetstream.PubAck
-	stored := json.Unmarshal(msg.Data, &ack) == nil && ack.Sequence > 0
+	_ = json.Unmarshal(msg.Data, &ack) // only an acknowledgement has a sequence
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	select {
-	case s.waiting[msg.Subject] <- stored:
+	case s.waiting[msg.Subject] <- ack.Sequence:
 	default: // the sender has given up, or has an answer already
 	}
 }

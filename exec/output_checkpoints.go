@@ -57,7 +57,7 @@ func (c *checkpoints) write(ctx context.Context) bool {
 	var message []byte
 	send := func() {
 		message[0] = '['
-		_ = c.outputs.stream.store(ctx, subject, append(message, ']'), first && messages == 0) // fails only if ctx has ended
+		_, _ = c.outputs.stream.store(ctx, subject, append(message, ']'), first && messages == 0) // fails only if ctx has ended
 		messages++
 		message = nil
 	}
@@ -84,14 +84,14 @@ func (c *checkpoints) write(ctx context.Context) bool {
 }
 
 // barrier returns when no earlier checkpoint or chunk is on its way. It stores an empty checkpoint, since the log stream keeps
-// the order of a connection's messages. The only error is that of ctx.
-func (c *checkpoints) barrier(ctx context.Context) error {
+// the order of a connection's messages, and returns its sequence. A settled stream needs none. The only error is that of ctx.
+func (c *checkpoints) barrier(ctx context.Context) (uint64, error) {
 	c.writing <- struct{}{}
 	defer func() { <-c.writing }()
 
 	stream := c.outputs.stream
-	if stream == nil || !stream.hasSent() {
-		return nil
+	if stream == nil || stream.isSettled() {
+		return 0, nil
 	}
 	return stream.store(ctx, c.subject(0), encode(nil), false)
 }

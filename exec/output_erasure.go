@@ -5,28 +5,36 @@ import (
 	"sync/atomic"
 )
 
-// erasures keeps the lines of erased runs from reaching the log stream after its purge. The leader purges when each executor
-// has confirmed the erasure: see wire.Heartbeat.Erased.
+// erasures keeps the lines of erased runs from staying in the log stream. The executor sends no more of them, and tells the
+// leader how far its purge must reach: see wire.Heartbeat.Erased.
 type erasures struct {
 	outputs     *heldOutputs
 	checkpoints *checkpoints
-	confirm     func(mark uint64)
+	confirm     func(mark, upTo uint64)
 
-	mark    atomic.Uint64 // of the last erasure that the leader has named
-	changed chan struct{} // gets a value when mark has changed
+	mark      atomic.Uint64 // of the last erasure that the leader has named
+	confirmed atomic.Uint64 // follows mark
+	changed   chan struct{} // gets a value when mark has changed
 }
 
-// hear drops the outputs of ended attempts if the erasure is new. Leaders of 0.6.0 name none.
-func (e *erasures) hear(mark uint64) {
-	if mark == 0 || mark == e.mark.Load() {
+// hear takes wire.Alive.Erasure. If the erasure is new, it drops the outputs of ended attempts.
+func (e *erasures) hear(mark *uint64) {
+	if mark == nil {
 		return
 	}
 
-	for _, h := range e.outputs.list() {
-		h.dropIfEnded()
+	if *mark == e.mark.Load() {
+		if *mark == e.confirmed.Load() {
+			e.outputs.settle() // what it has stored lies before the next erasure's purge
+		}
+		return
 	}
 
-	e.mark.Store(mark)
+	if *mark != 0 { // a restore can take the mark back
+		e.outputs.dropEnded()
+	}
+
+	e.mark.Store(*mark)
 	signal(e.changed)
 }
 
@@ -40,9 +48,32 @@ func (e *erasures) run(ctx context.Context) {
 		}
 
 		mark := e.mark.Load()
-		if e.checkpoints.barrier(ctx) == nil {
-			e.confirm(mark)
+		upTo, err := e.checkpoints.barrier(ctx)
+		if err != nil {
+			return
 		}
+
+		e.confirm(mark, upTo)
+		e.confirmed.Store(mark)
+	}
+}
+
+func (a *heldOutputs) settle() {
+	if a.stream != nil {
+		a.stream.settle()
+	}
+}
+
+// dropEnded lets no chunk pass meanwhile, as each dropped one frees a place in the window.
+func (a *heldOutputs) dropEnded() {
+	if a.stream == nil {
+		return
+	}
+	a.stream.sending.Lock()
+	defer a.stream.sending.Unlock()
+
+	for _, h := range a.list() {
+		h.dropIfEnded()
 	}
 }
 

@@ -142,7 +142,6 @@ func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
 		if err := r.work.introduce(introduction{m.Owner, m.Stream, epoch, m.Replaces, m.Batches, m.Shares}, now); err != nil {
 			return err
 		}
-		r.erasures.hear(m.Erasure) // before the first run, whose output an old erasure must not drop
 	}
 	closeOnce(r.joined)
 	if msg.Reply == "" {

@@ -17,13 +17,22 @@ const erasedForm = "erased at mark %d, up to %d"
 // Erase removes all output, once for the mark of an erasure. Only a purge of everything removes the bytes from the files, too.
 // A stream that has never been erased and is newer than restoredAfter comes from a later backup: it keeps its output.
 func (s *Stream) Erase(ctx context.Context, mark uint64, restoredAfter time.Time) error {
+	return s.EraseUpTo(ctx, mark, 0, restoredAfter)
+}
+
+// EraseUpTo is Erase, but removes all output again if the message with the sequence upTo has followed the purge.
+func (s *Stream) EraseUpTo(ctx context.Context, mark, upTo uint64, restoredAfter time.Time) error {
 	stream, err := s.find(ctx)
 	if err != nil {
 		return err
 	}
 	info := stream.CachedInfo()
-	switch done, _ := erasureOf(info); {
-	case done == mark:
+	if upTo > info.State.LastSeq { // it is of the stream before a restore
+		upTo = 0
+	}
+
+	switch done, last := erasureOf(info); {
+	case done == mark && last >= upTo:
 		return nil
 	case done == 0 && info.Created.After(restoredAfter):
 		info.State.LastSeq = 0

@@ -63,17 +63,73 @@ func TestExpireRemovesOnlyOlderOutput(t *testing.T) {
 	}
 }
 
-// eraseWhenConfirmed does the leader's part of an erasure.
-func (r *rig) eraseWhenConfirmed() {
-	r.erasure++
-	r.send("belfry.exec.e1.demand", wire.Alive{Owner: "n1", Stream: r.log, Epoch: 1, Erasure: r.erasure})
+func TestEraseIsRepeatedOnlyForOutputAfterItsPurge(t *testing.T) {
+	o, store := startStream(t)
+	for _, step := range []struct{ upTo, left uint64 }{{upTo: 0}, {upTo: 1, left: 1}, {upTo: 2}, {upTo: 2, left: 1}, {upTo: 99, left: 2}} {
+		store("e", "[]")
+		if err := o.EraseUpTo(t.Context(), 7, step.upTo, time.Now().Add(time.Hour)); err != nil {
+			t.Fatal(err)
+		}
+		wantMessages(t, o, step.left)
+	}
+}
 
-	for began := time.Now(); r.introduce().Erased != r.erasure; time.Sleep(10 * time.Millisecond) {
+// greet names the last erasure.
+func (r *rig) greet() {
+	r.send("belfry.exec.e1.demand", wire.Alive{Owner: "n1", Stream: r.log, Epoch: 1, Erasure: &r.erasure})
+}
+
+// confirm names an erasure, and returns how far the executor wants the purge to reach.
+func (r *rig) confirm(mark uint64) (upTo uint64) {
+	r.erasure = mark
+	r.greet()
+
+	for began := time.Now(); r.introduce().Erased != mark; time.Sleep(10 * time.Millisecond) {
 		if time.Since(began) > time.Minute {
 			r.Fatal("the executor does not confirm the erasure")
 		}
 	}
+	return r.introduce().ErasedUpTo
+}
+
+// eraseWhenConfirmed does the leader's part of an erasure.
+func (r *rig) eraseWhenConfirmed() {
+	r.confirm(r.erasure + 1)
 	r.must(r.stream.Purge(r.Context()))
+}
+
+func TestAnExecutorAsksForAPurgeOnlyOfOutputSinceItsLastGreeting(t *testing.T) {
+	inRig(t, 1<<30, func(r *rig) {
+		r.burst(3)
+		time.Sleep(time.Minute)
+		r.greet()
+		if upTo := r.confirm(1); upTo != 0 {
+			r.Errorf("a quiet executor wants a purge up to %d, want none", upTo)
+		}
+
+		r.burst(3)
+		time.Sleep(time.Minute)
+		stored := r.state().LastSeq
+		if upTo := r.confirm(2); upTo < stored {
+			r.Errorf("the executor wants a purge up to %d, but has stored up to %d", upTo, stored)
+		}
+	})
+}
+
+func TestAnErasureAfterARestoreMayHaveAnEarlierMarkAgain(t *testing.T) {
+	inRig(t, 1<<30, func(r *rig) {
+		r.slowDisk(100*time.Millisecond, nil)
+		r.eraseWhenConfirmed()
+		r.confirm(0)
+		r.burst(400)
+
+		r.eraseWhenConfirmed()
+		time.Sleep(3 * time.Minute)
+
+		if got := r.state().Msgs; got != 0 {
+			r.Errorf("%d messages have followed the purge", got)
+		}
+	})
 }
 
 func TestNoOutputOfEndedAttemptsFollowsTheirErasure(t *testing.T) {
@@ -104,7 +160,7 @@ func TestAnErasureSparesRunningAndLaterAttempts(t *testing.T) {
 		r.eraseWhenConfirmed()
 		r.finish(running, false)
 		runs := append(r.burst(100), running)
-		r.introduce() // it names the same erasure
+		r.greet()
 		time.Sleep(time.Minute)
 
 		for _, p := range runs {

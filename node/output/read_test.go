@@ -102,7 +102,7 @@ func inRig(t *testing.T, streamBytes int64, test func(r *rig)) {
 
 // introduce tells the executor who leads, and with which event log.
 func (r *rig) introduce() (heartbeat wire.Heartbeat) {
-	question := wire.Ask{Owner: "n1", Stream: r.log, Epochs: wire.OneEpoch(1), Erasure: r.erasure}
+	question := wire.Ask{Owner: "n1", Stream: r.log, Epochs: wire.OneEpoch(1)}
 	reply, err := r.js.Conn().RequestWithContext(r.Context(), "belfry.exec.e1.ask", r.encode(question))
 	r.must(err)
 

@@ -52,8 +52,8 @@ type Config struct {
 // Reclaimer does one node's part.
 type Reclaimer struct {
 	cfg          Config
-	rewritten    uint64 // the cut after which the store was written again
-	outputErased uint64 // the mark for which the output is known to be purged
+	rewritten    uint64        // the cut after which the store was written again
+	outputErased outputErasure // for which the output is known to be purged
 	expiredCut   uint64
 	raftLogs     map[raftLog]broker.Replica
 
@@ -62,6 +62,9 @@ type Reclaimer struct {
 	filesLooked      time.Time
 	residueRewritten time.Time
 }
+
+// outputErasure is an erasure's mark, and the sequence that its purge of the output must reach.
+type outputErasure struct{ mark, upTo uint64 }
 
 // raftLog is a stream's Raft log at the time of an erasure.
 type raftLog struct {
@@ -124,24 +127,13 @@ func (r *Reclaimer) note(erased uint64) error {
 	return r.cfg.Dir.Replace(datadir.ReclaimedFile, fmt.Appendln(nil, r.rewritten, erased))
 }
 
-// removeOutput purges at an erasure's mark, not at its cut: runs that begin in between stay, and keep their output.
 func (r *Reclaimer) removeOutput(ctx context.Context, h projection.History, held bool) error {
 	ctx, cancel := context.WithTimeout(ctx, requestMax)
 	defer cancel()
-	if mark := h.Erasure; mark.Seq != r.outputErased {
-		if err := r.cfg.Scheduler.CheckOutputDropped(ctx, mark.Seq); err != nil {
-			return err
-		}
-
-		restoredAfter := mark.Time
-		if h.Erased < mark.Seq { // it is under way, so no clock may spare the output
-			restoredAfter = projection.Never
-		}
-		if err := r.cfg.Output.Erase(ctx, mark.Seq, restoredAfter.Std()); err != nil {
-			return err
-		}
-		r.outputErased = mark.Seq
+	if err := r.eraseOutput(ctx, h); err != nil {
+		return err
 	}
+
 	if held || h.First.Seq == r.expiredCut {
 		return nil
 	}
@@ -152,6 +144,36 @@ func (r *Reclaimer) removeOutput(ctx context.Context, h projection.History, held
 		r.expiredCut = h.First.Seq
 	}
 	return err
+}
+
+// eraseOutput purges at an erasure's mark, not at its cut: runs that begin in between stay, and keep their output. Until the
+// cut, it purges again if an executor that was away has sent output meanwhile.
+func (r *Reclaimer) eraseOutput(ctx context.Context, h projection.History) error {
+	erasure := outputErasure{mark: h.Erasure.Seq}
+	underWay := h.Erased < erasure.mark
+	if !underWay && erasure.mark == r.outputErased.mark {
+		return nil
+	}
+
+	upTo, err := r.cfg.Scheduler.ErasedOutput(ctx, erasure.mark)
+	if err != nil {
+		return err
+	}
+
+	restoredAfter := h.Erasure.Time
+	if underWay {
+		erasure.upTo = upTo
+		restoredAfter = projection.Never // no clock may spare the output
+	}
+	if erasure == r.outputErased {
+		return nil
+	}
+
+	if err := r.cfg.Output.EraseUpTo(ctx, erasure.mark, erasure.upTo, restoredAfter.Std()); err != nil {
+		return err
+	}
+	r.outputErased = erasure
+	return nil
 }
 
 // finishErasure is an error while the streams still have something from before the request.

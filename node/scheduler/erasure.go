@@ -2,39 +2,39 @@ package scheduler
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"time"
 )
 
-// CheckOutputDropped is an error while an executor may still send output of the runs that an erasure removes. It does not
-// wait for executors that are lost, or for those of 0.6.0, which hold no output.
-func (s *Scheduler) CheckOutputDropped(ctx context.Context, mark uint64) error {
+// ErasedOutput returns up to which sequence the log stream may have output of the runs that an erasure removes, as far as
+// the executors have said. It is an error while one of them is about to say so. The sequence can grow later, when an executor
+// returns from a silence or ends an attempt that the leader had closed.
+func (s *Scheduler) ErasedOutput(ctx context.Context, mark uint64) (upTo uint64, err error) {
 	var pending error
-	if err := s.loop.run(ctx, func() { pending = s.dispatcher.checkOutputDropped(mark) }); err != nil {
-		return err
+	if err := s.loop.run(ctx, func() { upTo, pending = s.dispatcher.executors.erasedOutput(mark) }); err != nil {
+		return 0, err
 	}
-	return pending
+	return upTo, pending
 }
 
-func (d *dispatcher) checkOutputDropped(mark uint64) error {
-	if time.Since(d.listeningSince) <= d.cfg.lostAfter() {
-		return errors.New("this node may not have heard all executors yet")
-	}
-
-	for name, e := range d.executors.byName {
-		if e.erases && e.erased != mark {
-			return fmt.Errorf("executor %s has not confirmed the erasure: if this lasts, restart it", name)
+func (x *executors) erasedOutput(mark uint64) (upTo uint64, err error) {
+	for name, e := range x.byName {
+		switch {
+		case e.erased == mark:
+			upTo = max(upTo, e.erasedUpTo)
+		case e.erases && e.agreesOnEnded():
+			return 0, fmt.Errorf("executor %s has not confirmed the erasure: if this lasts, restart it", name)
 		}
 	}
-
-	for name := range d.silences.byName {
-		if !d.silences.isLost(name) {
-			return fmt.Errorf("executor %s is silent: the erasure continues when it returns, or after the executor timeout", name)
-		}
-	}
-	return nil
+	return upTo, nil
 }
 
-// erasure is wire.Alive.Erasure.
-func (x *executors) erasure() uint64 { return x.decider.state.History().Erasure.Seq }
+// erasureFor returns wire.Alive.Erasure.
+func (x *executors) erasureFor(e *executor) *uint64 {
+	if !e.agreesOnEnded() {
+		return nil
+	}
+	return new(x.decider.state.History().Erasure.Seq)
+}
+
+// agreesOnEnded says that the executor runs no attempt that has ended in the log.
+func (e *executor) agreesOnEnded() bool { return e.known && len(e.hung) == 0 }

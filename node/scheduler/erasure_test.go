@@ -4,6 +4,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/go-json-experiment/json"
@@ -25,65 +26,82 @@ func (h *harness) markErasure() uint64 {
 	return mark
 }
 
-// wantPurgeToWaitFor checks why the output of an erasure may not be purged. "" means that it may.
-func (h *harness) wantPurgeToWaitFor(mark uint64, reason string) {
+// erasing makes an executor confirm erasures. It confirms a mark only when the test stores it in confirmed.
+type erasing struct {
+	named     atomic.Uint64
+	confirmed atomic.Uint64
+}
+
+const erasedUpTo = 42
+
+func (c *erasing) install(e *executor) {
+	e.changeHeartbeat = func(beat *wire.Heartbeat) {
+		beat.Erases = true
+		beat.Erased = c.confirmed.Load()
+		beat.ErasedUpTo = erasedUpTo
+	}
+	e.subscribe(wire.DefaultPrefix.ExecSubject(e.name, wire.VerbAlive), func(body []byte) {
+		var alive wire.Alive
+		_ = json.Unmarshal(body, &alive)
+		if alive.Erasure != nil {
+			c.named.Store(*alive.Erasure)
+		}
+	})
+}
+
+func (h *harness) wantErasedOutput(mark, want uint64) {
 	h.t.Helper()
-	err := h.CheckOutputDropped(h.t.Context(), mark)
-	if (err == nil) != (reason == "") || err != nil && !strings.Contains(err.Error(), reason) {
-		h.t.Errorf("got %v, want the reason %q", err, reason)
+	if got, err := h.ErasedOutput(h.t.Context(), mark); got != want || err != nil {
+		h.t.Errorf("the purge must reach %d, want %d: %v", got, want, err)
 	}
 }
 
 func TestThePurgeOfOutputWaitsForTheConfirmationOfExecutors(t *testing.T) {
 	withScheduler(t, func(t *testing.T, h *harness) {
-		var named, confirmed atomic.Uint64
 		earlier := h.startExecutor("earlier-release", "i1", 1, succeed(0))
 		defer earlier.kill()
-
-		slow := h.startExecutor("slow", "i1", 1, succeed(0), func(e *executor) {
-			e.changeHeartbeat = func(beat *wire.Heartbeat) {
-				beat.Erases = true
-				beat.Erased = confirmed.Load()
-			}
-			e.subscribe(wire.DefaultPrefix.ExecSubject(e.name, wire.VerbAlive), func(body []byte) {
-				var alive wire.Alive
-				_ = json.Unmarshal(body, &alive)
-				named.Store(alive.Erasure)
-			})
-		})
-		defer slow.kill()
-		h.wantPurgeToWaitFor(1, "may not have heard all executors")
+		var slow erasing
+		defer h.startExecutor("slow", "i1", 1, succeed(0), slow.install).kill()
 
 		mark := h.markErasure()
-		h.wantPurgeToWaitFor(mark, "executor slow has not confirmed")
+		if _, err := h.ErasedOutput(t.Context(), mark); err == nil || !strings.Contains(err.Error(), "executor slow has not confirmed") {
+			t.Errorf("got %v, want a wait for the executor", err)
+		}
 
-		confirmed.Store(named.Load())
+		slow.confirmed.Store(slow.named.Load())
 		time.Sleep(2 * time.Second)
-		h.wantPurgeToWaitFor(mark, "")
+		h.wantErasedOutput(mark, erasedUpTo)
+	})
+}
 
-		later := h.startExecutor("later", "i1", 1, succeed(0))
-		defer later.kill()
-		time.Sleep(time.Second)
+func TestANewExecutorHearsTheLastErasureWhenItJoins(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		mark := h.markErasure()
 
-		later.mu.Lock()
-		defer later.mu.Unlock()
-		if len(later.questions) == 0 || later.questions[0].Erasure != mark {
-			t.Errorf("a new executor got the questions %+v, want the erasure %d before its first run", later.questions, mark)
+		var later erasing
+		defer h.startExecutor("later", "i1", 1, succeed(0), later.install).kill()
+		synctest.Wait()
+
+		if got := later.named.Load(); got != mark {
+			t.Errorf("the executor has heard the erasure %d, want %d", got, mark)
 		}
 	})
 }
 
-func TestThePurgeOfOutputWaitsForASilentExecutorUntilItIsLost(t *testing.T) {
+func TestThePurgeOfOutputDoesNotWaitForASilentExecutor(t *testing.T) {
 	withScheduler(t, func(_ *testing.T, h *harness) {
-		frozen := h.startExecutor("frozen", "i1", 1, succeed(0))
+		var away erasing
+		frozen := h.startExecutor("frozen", "i1", 1, succeed(0), away.install)
 		defer frozen.kill()
 		time.Sleep(time.Second)
-		frozen.freeze()
+		resume := frozen.freeze()
 
 		mark := h.markErasure()
-		h.wantPurgeToWaitFor(mark, "executor frozen is silent")
+		h.wantErasedOutput(mark, 0)
 
-		time.Sleep(time.Minute)
-		h.wantPurgeToWaitFor(mark, "")
+		away.confirmed.Store(mark)
+		resume()
+		time.Sleep(2 * time.Second)
+		h.wantErasedOutput(mark, erasedUpTo)
 	})
 }

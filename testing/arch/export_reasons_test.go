@@ -157,6 +157,13 @@ func exportReasons() map[string]string {
 		"node/store.Store.SetBulk":         "node/internal/replay calls it",
 		"projection.StoredForm":            "node/store asks it without opening a state",
 
+		"exec/wire.Alive.Erasure":               "the leader sends it to executors as JSON",
+		"exec/wire.Heartbeat.Erased":            "executors send it as JSON",
+		"exec/wire.Heartbeat.ErasedUpTo":        "executors send it as JSON",
+		"exec/wire.Heartbeat.Erases":            "executors send it as JSON",
+		"node/output.Stream.EraseUpTo":          "node/reclaim calls it",
+		"node/scheduler.Scheduler.ErasedOutput": "node/reclaim calls it",
+
 		"testing/cluster.FreezeTrees":        "make faults and the benchmarks share it",
 		"testing/cluster.LongJournalCode":    "make faults and the benchmarks share it",
 		"testing/cluster.Members.SlowDisks":  "make faults and the benchmarks share it",

@@ -6,9 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -232,44 +229,6 @@ func eraseInCluster(t *testing.T, program string) {
 	erased.wantErased(t, m.Nodes...)
 	finish(down.Client(api.Admin))
 	wantOutput(t, down, later)
-}
-
-// Each run needs an fsync for its output, but shares that of its events. So the output still waits when all runs have ended.
-func eraseBesideABacklog(t *testing.T, program string) {
-	p := cluster.New(t)
-	p.Program = program
-	slow := p.SlowDisk()
-	p.Start()
-	c := p.Client(api.Admin)
-	create(t, c, "chatty", "def execute(current_user, word, **kwargs):\n    print((word[::-1] + '\\n') * 200)\n")
-	markers := map[string]string{"output": rand.Text()}
-	word := []byte(markers["output"])
-	slices.Reverse(word)
-
-	slow.SetDelay(50 * time.Millisecond)
-	var calls errgroup.Group
-	calls.SetLimit(100)
-	for range 500 {
-		calls.Go(func() error {
-			_, err := c.RunFunction(t.Context(), api.Call{ID: "chatty", Data: fmt.Appendf(nil, `{"word": %q}`, word), Wait: "1m"})
-			return err
-		})
-	}
-	if err := calls.Wait(); err != nil {
-		t.Fatal(err)
-	}
-	markedRun{markers: markers}.wantFound(t, p, "output in BELFRY_LOGS")
-
-	erase(t, c)
-	waitErased(t, p, datadir.StandaloneName)
-	slow.SetDelay(0)
-	if err := p.Stop(); err != nil { // its executor sends what it still holds
-		t.Fatal(err)
-	}
-
-	if found := search(t, p.Dir, markers); found != "" {
-		t.Errorf("after the erasure, the node has:\n%s", found)
-	}
 }
 
 // A node whose history has filled the disk takes a limit, frees the log and the store, and goes on.
