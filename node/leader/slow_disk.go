@@ -11,20 +11,26 @@ import (
 const (
 	// slowerBy is how many times as long as another node's the leader's fsync must take for a handover.
 	slowerBy = 4
+	// slowerThanPeakBy is the same for that node's worst figure of the last minutes.
+	slowerThanPeakBy = 2
 	// slowBeats is timers.DiskHandover in beats.
 	slowBeats = timers.DiskHandover / timers.NodeHeartbeat
 )
 
-// withFasterDisk returns those of the candidates whose disks were much faster throughout the last minutes than this node's
-// slow disk is now. So a node that has handed over does not get the leadership back when its disk has a good moment.
+// withFasterDisk returns those of the candidates whose disks are much faster than this node's slow disk is now, and were
+// faster throughout the last minutes. So a node that has handed over does not get the leadership back when its disk has a
+// good moment.
 func (n *nodes) withFasterDisk(candidates []string) []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
 	own := n.detector.last[n.cfg.Node]
 	return slices.DeleteFunc(candidates, func(candidate string) bool {
-		peak := n.detector.last[candidate].FsyncPeakMicros
-		return !own.DiskSlow || peak == 0 || own.FsyncMicros < slowerBy*peak
+		other := n.detector.last[candidate]
+		if !own.DiskSlow || other.FsyncPeakMicros == 0 {
+			return true
+		}
+		return own.FsyncMicros < slowerBy*other.FsyncMicros || own.FsyncMicros < slowerThanPeakBy*other.FsyncPeakMicros
 	})
 }
 

@@ -26,15 +26,16 @@ func TestALeaderWithASlowDisk(t *testing.T) {
 		n1, n2, n3 *leader.Condition
 		want       string
 	}{
-		"hands over to a fast node":                  {slow, fast, fast, "n2"},
-		"passes over another slow node":              {slow, slow, fast, "n3"},
-		"prefers a fast node to a less slow one":     {slow, disk(150, 150), fast, "n3"},
-		"hands over to a node that is far less slow": {slow, slow, disk(150, 150), "n3"},
-		"stays if all are slow":                      {slow, disk(300, 300), disk(500, 500), "n1"},
-		"stays if it is only slower, and not slow":   {disk(40, 40), fast, fast, "n1"},
-		"stays if the others were slow lately":       {slow, disk(1, 800), disk(1, 800), "n1"},
-		"stays if the others report no speed":        {slow, nil, nil, "n1"},
-		"stays if it has recovered":                  {disk(1, 800), fast, fast, "n1"},
+		"hands over to a fast node":                    {slow, fast, fast, "n2"},
+		"passes over another slow node":                {slow, slow, fast, "n3"},
+		"prefers a fast node to a less slow one":       {slow, disk(150, 150), fast, "n3"},
+		"hands over to a node that is far less slow":   {slow, slow, disk(150, 150), "n3"},
+		"stays if all are slow":                        {slow, disk(300, 300), disk(500, 500), "n1"},
+		"stays if it is only slower, and not slow":     {disk(40, 40), fast, fast, "n1"},
+		"stays if the others were slow lately":         {slow, disk(1, 800), disk(1, 800), "n1"},
+		"hands over after a milder spell on all disks": {slow, disk(1, 300), disk(1, 800), "n2"},
+		"stays if the others report no speed":          {slow, nil, nil, "n1"},
+		"stays if it has recovered":                    {disk(1, 800), fast, fast, "n1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			runCluster(t, []string{"n1", "n2", "n3"}, func(t *testing.T, cluster *testCluster) {
