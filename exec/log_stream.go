@@ -45,6 +45,7 @@ type logStream struct {
 	mu      sync.Mutex
 	number  uint64                 // of the last message
 	settled uint64                 // see settle
+	ended   bool                   // an output has ended since then
 	waiting map[string]chan uint64 // by the subject of the answer; gets the message's sequence, or 0 for a refusal
 
 	latency     time.Duration // of the last acknowledgement
@@ -123,14 +124,21 @@ func (s *logStream) settle() {
 	defer s.mu.Unlock()
 	if len(s.waiting) == 0 {
 		s.settled = s.number
+		s.ended = false
 	}
 }
 
-// isSettled says that no message has followed the moment of settle.
+func (s *logStream) noteEndedOutput() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.ended = true
+}
+
+// isSettled says that no message since the moment of settle can have lines of an output that has ended.
 func (s *logStream) isSettled() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.settled == s.number
+	return s.settled == s.number || !s.ended
 }
 
 // store repeats a message until the log stream has it, maybe twice, and returns its sequence. With replace, it removes the

@@ -151,8 +151,8 @@ func (h *heldOutput) storeChunk(ctx context.Context) bool {
 	return true
 }
 
-// nextChunk returns the lines to store. The last line tells readers that the output is complete. If that line
-// was stored before the attempt ended, an empty chunk does.
+// nextChunk returns the lines to store. The last line tells readers that the output is complete, and how long it is, so a
+// running attempt keeps its newest one. If the last line was a chunk of its own, an empty chunk marks the end.
 func (h *heldOutput) nextChunk() (chunk []wire.LogLine, ok bool) {
 	h.out.mu.Lock()
 	defer h.out.mu.Unlock()
@@ -162,8 +162,12 @@ func (h *heldOutput) nextChunk() (chunk []wire.LogLine, ok bool) {
 	}
 
 	chunk = h.linesAfter(h.stored, chunkBytesMax)
-	if h.out.closed && len(chunk) > 0 && len(chunk) == len(h.lines) {
-		chunk[len(chunk)-1].Last = true
+	switch last := len(chunk) - 1; {
+	case last < 0 || len(chunk) < len(h.lines):
+	case h.out.closed:
+		chunk[last].Last = true
+	case last > 0:
+		chunk = chunk[:last]
 	}
 	return chunk, true
 }

@@ -59,6 +59,8 @@ func (a *heldOutputs) add(h *heldOutput) {
 }
 
 func (a *heldOutputs) remove(h *heldOutput) {
+	a.stream.noteEndedOutput()
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.byID[h.id] == h { // after a restore, the same attempt may have begun again

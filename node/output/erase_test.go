@@ -2,10 +2,12 @@ package output
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/query"
 )
 
 func wantMessages(t *testing.T, o *Stream, want uint64) {
@@ -112,6 +114,44 @@ func TestAnExecutorAsksForAPurgeOnlyOfOutputSinceItsLastGreeting(t *testing.T) {
 		stored := r.state().LastSeq
 		if upTo := r.confirm(2); upTo < stored {
 			r.Errorf("the executor wants a purge up to %d, but has stored up to %d", upTo, stored)
+		}
+	})
+}
+
+func TestTheOutputOfARunningAttemptNeedsNoSecondPurge(t *testing.T) {
+	inRig(t, 1<<30, func(r *rig) {
+		r.burst(3)
+		time.Sleep(time.Minute)
+		r.greet()
+
+		running := r.begin()
+		running.print(50, 1000)
+		time.Sleep(time.Minute)
+		if upTo := r.confirm(1); upTo != 0 {
+			r.Errorf("the executor wants a purge up to %d, want none", upTo)
+		}
+		r.finish(running, false)
+	})
+}
+
+// A reader learns from its number that earlier lines are missing.
+func TestTheLastLineOutlastsAnErasureDuringItsAttempt(t *testing.T) {
+	inRig(t, 1<<30, func(r *rig) {
+		running := r.begin()
+		running.print(3, 6000)
+		time.Sleep(time.Minute)
+
+		r.eraseWhenConfirmed()
+		r.finish(running, false)
+		time.Sleep(time.Minute)
+
+		var numbers []int
+		_, end, err := r.stream.Read(r.Context(), running.Printed, query.OutputPlace{}, func(l wire.LogLine) bool {
+			numbers = append(numbers, l.N)
+			return true
+		})
+		if err != nil || !end || !slices.Equal(numbers, []int{3}) {
+			r.Errorf("the stream has the lines %v, and the end: %v; want line 3 as the end: %v", numbers, end, err)
 		}
 	})
 }
