@@ -62,7 +62,8 @@ func (p *peers) subject(node, verb string) string {
 // may be lost. A repeated request is not carried out twice.
 const leaderTimeout = time.Second
 
-// forwardTimeout is leaderTimeout, or more for a verb that takes longer.
+// forwardTimeout is leaderTimeout, or more for a verb that takes longer. A repetition gets more too, since slow disks or a
+// long distance delay every answer.
 func forwardTimeout(r *request) time.Duration {
 	switch operation := r.operation(); {
 	case operation.Has(trait.Delivery) && len(r.body.JSON) >= longBody: // a second attempt would slow the first one down
@@ -71,6 +72,8 @@ func forwardTimeout(r *request) time.Duration {
 		return 3 * time.Second
 	case operation.Has(trait.Slow):
 		return deadline
+	case r.unanswered:
+		return 2 * leaderTimeout
 	}
 	return leaderTimeout
 }

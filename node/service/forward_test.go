@@ -48,6 +48,25 @@ func TestAChangeWithALostReplyIsCarriedOutOnce(t *testing.T) {
 	})
 }
 
+// With slow disks or a long distance, each answer of the leader takes longer than the first attempt waits.
+func TestAStandbyWaitsLongerForALeaderThatAnswersLate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a", "b")
+		defer c.stop()
+		c.createFunction()
+		c.onForward = func(*nats.Msg, int) (bool, bool) {
+			time.Sleep(1300 * time.Millisecond)
+			return true, true
+		}
+
+		c.must("b", "item.create", "", `{"name":"one",`+inAnHour+`}`)
+
+		if got := c.countByName("a", "item")["one"]; got != 1 {
+			t.Errorf("there are %d items, want 1", got)
+		}
+	})
+}
+
 // The leader does not answer a forwarded change, and then an error says that nothing was stored. The first attempt may still
 // arrive and be carried out, so the answer is timeout.
 func TestTheOutcomeAfterALostRequestIsUnknown(t *testing.T) {

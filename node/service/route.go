@@ -29,6 +29,7 @@ func (p *peers) route(ctx context.Context, r *request, do verb) (any, error) {
 			t.unknown = r.callerError(err)
 		case leader != p.name:
 			r.setForwardID()
+			r.unanswered = t.unknown != nil && t.silent == election
 			answer, err := p.forward(ctx, kept, r, leader, election)
 			if err == nil {
 				return answer, nil
