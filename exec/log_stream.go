@@ -44,7 +44,7 @@ type logStream struct {
 
 	mu      sync.Mutex
 	number  uint64                 // of the last message
-	settled uint64                 // see settle
+	settled uint64                 // the value of number at the last settle
 	ended   bool                   // an output has ended since then
 	waiting map[string]chan uint64 // by the subject of the answer; gets the message's sequence, or 0 for a refusal
 
@@ -118,7 +118,7 @@ func (s *logStream) sinceChunkStored() time.Duration {
 	return time.Since(s.chunkStored)
 }
 
-// settle notes this moment, unless a message is on its way.
+// settle records that the log stream has stored all messages so far. It does nothing while one is unacknowledged.
 func (s *logStream) settle() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -134,7 +134,7 @@ func (s *logStream) noteEndedOutput() {
 	s.ended = true
 }
 
-// isSettled says that no message since the moment of settle can have lines of an output that has ended.
+// isSettled says that the executor has sent no lines of an ended attempt since the last settle.
 func (s *logStream) isSettled() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -25,7 +25,7 @@ func (e *erasures) hear(mark *uint64) {
 
 	if *mark == e.mark.Load() {
 		if *mark == e.confirmed.Load() {
-			e.outputs.settle() // what it has stored lies before the next erasure's purge
+			e.outputs.settle() // the next erasure's first purge will remove all output that is stored by now
 		}
 		return
 	}

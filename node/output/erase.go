@@ -27,7 +27,7 @@ func (s *Stream) EraseUpTo(ctx context.Context, mark, upTo uint64, restoredAfter
 		return err
 	}
 	info := stream.CachedInfo()
-	if upTo > info.State.LastSeq { // it is of the stream before a restore
+	if upTo > info.State.LastSeq { // the executor got this sequence before a restore
 		upTo = 0
 	}
 
