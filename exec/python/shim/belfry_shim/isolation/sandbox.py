@@ -117,7 +117,9 @@ class Sandbox:
         pid = os.fork()
         if pid == 0:
             try:
-                if fork(level):
+                # Only namespaces need a further process, which our parent adopts. At the other levels it would
+                # be our child, and the kernel would kill it when we exit.
+                if level == "isolated" and fork(level):
                     os._exit(0)
                 self.enter(level, "/", self.own_user, {}, 64, 64, 0)
                 os.write(w, b"+")
