@@ -62,8 +62,7 @@ func (p *peers) subject(node, verb string) string {
 // may be lost. A repeated request is not carried out twice.
 const leaderTimeout = time.Second
 
-// forwardTimeout is leaderTimeout, or more for a verb that takes longer. A repetition gets more too, since slow disks or a
-// long distance delay every answer.
+// forwardTimeout is leaderTimeout, or more for a verb that takes longer.
 func forwardTimeout(r *request) time.Duration {
 	switch operation := r.operation(); {
 	case operation.Has(trait.Delivery) && len(r.body.JSON) >= longBody: // a second attempt would slow the first one down
@@ -72,20 +71,23 @@ func forwardTimeout(r *request) time.Duration {
 		return 3 * time.Second
 	case operation.Has(trait.Slow):
 		return deadline
-	case r.unanswered:
-		return 2 * leaderTimeout
 	}
 	return leaderTimeout
 }
 
-// forward asks the leader to carry out a request. It stops waiting when kept ends, as another node is elected then.
+// forward asks another node once to carry out a request, and waits for at most forwardTimeout.
 func (p *peers) forward(ctx, kept context.Context, r *request, leader string, election uint64) (jsontext.Value, error) {
-	until, _ := ctx.Deadline()
+	m := p.forwardMessage(ctx, r, leader, election)
+
 	ctx, cancel := context.WithTimeout(ctx, forwardTimeout(r))
 	defer cancel()
-	if !r.operation().Has(trait.Elects) {
-		defer context.AfterFunc(kept, cancel)()
-	}
+	return p.send(ctx, kept, r.verb, leader, m)
+}
+
+// forwardMessage is the message that forwards a request. The leader has until the deadline of ctx.
+func (p *peers) forwardMessage(ctx context.Context, r *request, leader string, election uint64) *nats.Msg {
+	until, _ := ctx.Deadline()
+
 	m := nats.NewMsg(p.subject(leader, r.verb))
 	m.Header.Set(headerUser, r.user)
 	m.Header.Set(api.HeaderRequestID, r.id)
@@ -96,6 +98,17 @@ func (p *peers) forward(ctx, kept context.Context, r *request, leader string, el
 	}
 	tracecontext.Write(m.Header, r.trace)
 	m.Data = r.body.JSON
+	return m
+}
+
+// send sends a forwarded request, and returns the answer. It stops waiting when kept ends, as another node is elected then.
+func (p *peers) send(ctx, kept context.Context, verb, leader string, m *nats.Msg) (jsontext.Value, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if !operationOf(verb).Has(trait.Elects) {
+		defer context.AfterFunc(kept, cancel)()
+	}
+
 	reply, err := p.conn.RequestMsgWithContext(ctx, m)
 	switch {
 	case errors.Is(err, nats.ErrNoResponders):
@@ -112,7 +125,7 @@ func (p *peers) forward(ctx, kept context.Context, r *request, leader string, el
 	if err := json.Unmarshal(reply.Data, &body); err != nil || body.Error == nil {
 		return nil, errNoAnswer()
 	}
-	return nil, newfield.Explain(r.verb, m.Data, body.Error.DecidedBy(reply.Header.Get(headerOwner)))
+	return nil, newfield.Explain(verb, m.Data, body.Error.DecidedBy(reply.Header.Get(headerOwner)))
 }
 
 // errNoAnswer is the error if the leader does not answer. It may have carried out the request, or

@@ -48,23 +48,28 @@ func TestAChangeWithALostReplyIsCarriedOutOnce(t *testing.T) {
 	})
 }
 
-// With slow disks or a long distance, each answer of the leader takes longer than the first attempt waits.
-func TestAStandbyWaitsLongerForALeaderThatAnswersLate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newTestCluster(t, "a", "b")
-		defer c.stop()
-		c.createFunction()
-		c.onForward = func(*nats.Msg, int) (bool, bool) {
-			time.Sleep(1300 * time.Millisecond)
-			return true, true
-		}
+// With slow disks or a long distance, each answer of the leader takes longer than an attempt waits.
+func TestAStandbyAcceptsALateAnswerOfTheLeader(t *testing.T) {
+	for _, delay := range []time.Duration{1300 * time.Millisecond, 2500 * time.Millisecond, 3900 * time.Millisecond} {
+		t.Run(delay.String(), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newTestCluster(t, "a", "b")
+				defer c.stop()
+				c.createFunction()
+				c.onForward = func(*nats.Msg, int) (bool, bool) {
+					time.Sleep(delay)
+					return true, true
+				}
 
-		c.must("b", "item.create", "", `{"name":"one",`+inAnHour+`}`)
+				c.must("b", "item.create", "", `{"name":"one",`+inAnHour+`}`)
+				time.Sleep(delay) // the repetitions arrive
 
-		if got := c.countByName("a", "item")["one"]; got != 1 {
-			t.Errorf("there are %d items, want 1", got)
-		}
-	})
+				if got := c.countByName("a", "item")["one"]; got != 1 {
+					t.Errorf("there are %d items, want 1", got)
+				}
+			})
+		})
+	}
 }
 
 // The leader does not answer a forwarded change, and then an error says that nothing was stored. The first attempt may still

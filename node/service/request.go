@@ -31,8 +31,6 @@ type request struct {
 	machine    string // the actor of a token, in place of user: see onMachine
 	// fromRun is set if the code of a run has sent the request through its executor.
 	fromRun *command.RunningAttempt
-	// unanswered says that the present leader has not answered an earlier attempt in time.
-	unanswered bool
 	// ownItemsOnly says that this code could not read other items over HTTP.
 	ownItemsOnly bool
 	// token is the caller's token if that is narrowed. The leader learns it only if it has Functions.
