@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -102,6 +103,11 @@ func neverStored(err error) bool {
 type OpenCommits struct {
 	open []*commit
 	own  int // the place of the first one that may hold events of the request itself
+}
+
+// hasAny reports whether one of the sequences is that of an open commit.
+func (o OpenCommits) hasAny(seqs []uint64) bool {
+	return slices.ContainsFunc(o.open, func(c *commit) bool { return slices.Contains(seqs, c.seq) })
 }
 
 // wait returns nil when all are stored. errNotStored and errPartlyStored are final, and concern the request's own commits;

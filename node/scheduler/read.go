@@ -13,6 +13,19 @@ import (
 // that was acknowledged before the call, unless a leader of the stream was just cut off and
 // does not know it yet: see StrongRead. View may be called several times; the last call counts.
 func (s *Scheduler) Read(ctx context.Context, view View) error {
+	return s.read(ctx, view, func(OpenCommits) bool { return true })
+}
+
+// CommitsOf reads which commits have the id of a request. Unlike Read, it waits for the open commits only if it
+// finds one of them, since the loss of others would not change the result.
+func (s *Scheduler) CommitsOf(ctx context.Context, requestID string) (commits []uint64, err error) {
+	see := func(state *projection.State) { commits = state.Request(requestID) }
+	err = s.read(ctx, see, func(open OpenCommits) bool { return open.hasAny(commits) })
+	return commits, err
+}
+
+// read is Read. After view, dependsOn says whether the loss of the open commits could change what it saw.
+func (s *Scheduler) read(ctx context.Context, view View, dependsOn func(OpenCommits) bool) error {
 	if err := s.barrier.catchUp(ctx); err != nil {
 		return s.requests.errNoRead()
 	}
@@ -27,7 +40,7 @@ func (s *Scheduler) Read(ctx context.Context, view View) error {
 		if api.Is(failed, api.Unavailable) && s.loop.wait(ctx, kept.Done()) == nil {
 			continue // the store has failed, and the node has read its log again
 		}
-		if failed != nil {
+		if failed != nil || !dependsOn(open) {
 			return failed
 		}
 		err := open.wait(ctx, s.loop)

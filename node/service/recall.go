@@ -62,11 +62,11 @@ func (ch *changer) dryRun(ctx context.Context, r *request, see func(*projection.
 }
 
 // commitsOf returns the commits that have the id of a request.
-func (ch *changer) commitsOf(ctx context.Context, r *request) (commits []uint64, err error) {
-	if r.once() {
-		err = ch.scheduler.Read(ctx, func(st *projection.State) { commits = st.Request(r.id) })
+func (ch *changer) commitsOf(ctx context.Context, r *request) ([]uint64, error) {
+	if !r.once() {
+		return nil, nil
 	}
-	return commits, err
+	return ch.scheduler.CommitsOf(ctx, r.id)
 }
 
 // lastCovered returns the last commit that a request covers: the last one in the log, or for a

@@ -123,6 +123,7 @@ func exportReasons() map[string]string {
 		"node.Config.ExecutorTimeout":            "--executor-timeout sets it",
 		"node/leader.Keeper.FellSilent":          "the node asks it before it takes an executor for crashed",
 		"node/membership.Peer.Ended":             "the node tells a killed member from a frozen one by it",
+		"node/scheduler.Scheduler.CommitsOf":     "node/service recognizes a repeated request by it",
 		"node/scheduler.Config.ExecutorTimeout":  "the node sets it",
 		"node/scheduler.Config.MayHideExecutors": "the node sets it",
 		"node/scheduler.Status.Silent":           "node/service shows it in the status",
