@@ -145,7 +145,7 @@ func (s *silences) notes(state *projection.State) map[string]string {
 		length := s.byName[name].length.Round(time.Second)
 		left := max(s.cfg.ExecutorTimeout-length, time.Second)
 		notes[name] = fmt.Sprintf("executor %s has been silent for %s, and may be paused: check its machine; "+
-			"unless it returns, its runs (%d) start again in %s", name, eventlog.Duration(length), count, eventlog.Duration(left))
+			"unless it returns, it loses its runs (%d) in %s", name, eventlog.Duration(length), count, eventlog.Duration(left))
 	}
 	return notes
 }

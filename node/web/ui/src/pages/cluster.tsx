@@ -74,7 +74,7 @@ export function Cluster() {
           <td>{!status.drained && <DrainAction name={e.name} drained={e.drained} />}</td>
         </tr>)}</tbody>
       </table>
-      : <p class="pad">No executor is connected, so nothing runs. Start one with <code>belfry exec</code>.</p>}</div>
+      : <p class="pad">No executor answers, so no run starts. If you have none, start one with <code>belfry exec</code>.</p>}</div>
     {!!status.more_executors && <p class="soft">And {count(status.more_executors, "more executor")}.</p>}
     {!!status.without_token?.length && <WithoutToken callers={status.without_token} />}
     {status.history && <Retention history={status.history}><ChangeRetention history={status.history} /></Retention>}

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-3CQI7TOA.js";import"./chunk-3IDYKEON.js";import"./chunk-33SRTEMV.js";import"./chunk-N72N3JTK.js";import"./chunk-4CCJNU3C.js";import"./chunk-XSUI6WAR.js";import"./chunk-DK54GWAF.js";import"./chunk-GWXBOKFS.js";import"./chunk-NZRQEWBH.js";import"./chunk-ERHFDLTT.js";import"./chunk-2OCDIZOJ.js";export{r as Items,m as Says};

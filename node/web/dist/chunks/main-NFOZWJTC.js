@@ -1,0 +1,1 @@
+import"./chunk-IJB4K3DH.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-F6IZ36AT.js";import"./chunk-DPGP2NE3.js";import"./chunk-S4G325II.js";import"./chunk-4ONP3MRC.js";import"./chunk-OOTRJGMB.js";import"./chunk-DK54GWAF.js";import"./chunk-GWXBOKFS.js";import"./chunk-NZRQEWBH.js";import"./chunk-ERHFDLTT.js";import"./chunk-2OCDIZOJ.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-V2SAMBFG.js";import"./chunk-N72N3JTK.js";import"./chunk-4CCJNU3C.js";import"./chunk-OOTRJGMB.js";import"./chunk-NZRQEWBH.js";import"./chunk-ERHFDLTT.js";import"./chunk-2OCDIZOJ.js";export{m as RunTable,r as Runs,p as Took};
