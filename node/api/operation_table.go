@@ -265,7 +265,7 @@ var operations = []Operation{
 	row[UserDelete, UserDeleted]("user.delete", superuser, dryRun|trait.Slow,
 		"Deletes a user that is not in use, or first hands their work over to another user.").
 		requires("id").notNull("hand_over_to"),
-	row[TokenCreate, NewTokenInfo]("user.token_create", none, trait.GivesLogin,
+	row[TokenCreate, NewTokenInfo]("user.token_create", none, trait.GivesLogin|trait.Slow,
 		"Creates a token; only this response shows it.").
 		notNull("only", "functions"),
 	row[TokenList, Tokens]("user.token_list", none, read,

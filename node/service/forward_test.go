@@ -56,10 +56,7 @@ func TestAStandbyAcceptsALateAnswerOfTheLeader(t *testing.T) {
 				c := newTestCluster(t, "a", "b")
 				defer c.stop()
 				c.createFunction()
-				c.onForward = func(*nats.Msg, int) (bool, bool) {
-					time.Sleep(delay)
-					return true, true
-				}
+				c.delayForwards(delay)
 
 				c.must("b", "item.create", "", `{"name":"one",`+inAnHour+`}`)
 				time.Sleep(delay) // the repetitions arrive
@@ -69,6 +66,51 @@ func TestAStandbyAcceptsALateAnswerOfTheLeader(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// A rejection is final once the leader has also rejected the repetitions.
+func TestAStandbyAcceptsALateRejectionOfTheLeader(t *testing.T) {
+	for _, delay := range []time.Duration{1300 * time.Millisecond, 2500 * time.Millisecond} {
+		t.Run(delay.String(), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newTestCluster(t, "a", "b")
+				defer c.stop()
+				c.createFunction()
+				c.must("a", "item.create", "", `{"name":"one",`+inAnHour+`}`)
+				c.delayForwards(delay)
+
+				if _, err := c.ask("b", "function.delete", "", `{"id":"hello"}`); !api.Is(err, api.InUse) {
+					t.Errorf("error %v, want %s", err, api.InUse)
+				}
+			})
+		})
+	}
+}
+
+// Each repetition would make another token, so a standby sends none to a leader that is only slow.
+func TestASlowLeaderCreatesOneToken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const delay = 1300 * time.Millisecond
+		c := newTestCluster(t, "a", "b")
+		defer c.stop()
+		c.must("a", "user.create", "", `{"id":"shop"}`)
+		c.delayForwards(delay)
+
+		c.must("b", "user.token_create", "", `{"id":"shop","name":"orders"}`)
+		time.Sleep(delay)
+
+		if list, err := c.ask("a", "user.token_list", "", `{"id":"shop"}`); err != nil || strings.Count(string(list), `"orders"`) != 1 {
+			t.Errorf("user.token_list answers %s, %v, want one token", list, err)
+		}
+	})
+}
+
+// delayForwards lets each forwarded request arrive late.
+func (c *testCluster) delayForwards(delay time.Duration) {
+	c.onForward = func(*nats.Msg, int) (bool, bool) {
+		time.Sleep(delay)
+		return true, true
 	}
 }
 
@@ -87,7 +129,10 @@ func TestTheOutcomeAfterALostRequestIsUnknown(t *testing.T) {
 			"item.create", `{"name":"x",` + inAnHour + `}`, func(c *testCluster, _ *faultyLog) { c.leader.cfg.Scheduler.SetDiskFull(diskFull) }, api.Unavailable,
 		},
 		"the standby cannot read the log": {
-			"item.cancel", `{"id":"one"}`, func(_ *testCluster, ofB *faultyLog) { ofB.set(func() { ofB.readErr = errors.New("no leader") }) }, api.Unavailable,
+			"item.update", `{"id":"one","name":"two"}`, func(c *testCluster, ofB *faultyLog) {
+				c.leader.cfg.Scheduler.SetDiskFull(diskFull) // or else the repetition succeeds
+				ofB.set(func() { ofB.readErr = errors.New("no leader") })
+			}, api.Unavailable,
 		},
 	} {
 		for lost, want := range map[bool]api.Code{true: api.Timeout, false: test.code} {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/go-json-experiment/json/jsontext"
-
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/retry"
 )
@@ -15,21 +13,6 @@ import (
 // Owner.
 func (p *peers) route(ctx context.Context, r *request, do verb) (any, error) {
 	var t retries
-	answer, err := p.retry(ctx, r, do, &t)
-	if err == nil {
-		return answer, nil
-	}
-
-	select {
-	case late := <-t.succeeded:
-		return late, nil
-	default:
-		return nil, err
-	}
-}
-
-// retry makes the attempts of route.
-func (p *peers) retry(ctx context.Context, r *request, do verb, t *retries) (any, error) {
 	for {
 		election, kept := p.scheduler.Election() // before do, so that it is never later than the one that do has seen
 		answer, err := do(ctx, r)
@@ -46,8 +29,7 @@ func (p *peers) retry(ctx context.Context, r *request, do verb, t *retries) (any
 			t.unknown = r.callerError(err)
 		case leader != p.name:
 			r.setForwardID()
-			m, name := p.forwardMessage(ctx, r, leader, election), r.verb
-			answer, err := t.attempt(t.patience(r, election), func() (jsontext.Value, error) { return p.send(ctx, kept, name, leader, m) })
+			answer, err := p.forwardToLeader(ctx, kept, r, leader, election)
 			if err == nil {
 				return answer, nil
 			}
@@ -81,53 +63,6 @@ type retries struct {
 	silent  uint64
 	unknown error // the last error with an unknown outcome
 	wait    time.Duration
-	// succeeded has the answer of the first forwarded attempt that succeeds; nil before any is sent.
-	succeeded chan jsontext.Value
-}
-
-// patience is how long the next attempt waits. It doubles if this leader has not answered in time, as it may be slow.
-func (t *retries) patience(r *request, election uint64) time.Duration {
-	if t.unknown != nil && t.silent == election {
-		return 2 * forwardTimeout(r)
-	}
-	return forwardTimeout(r)
-}
-
-// attempt calls send, and waits for its error, or for the success of this or an earlier attempt. When the patience is over,
-// send continues: slow disks or a long distance delay every answer, so the first one often comes first.
-func (t *retries) attempt(patience time.Duration, send func() (jsontext.Value, error)) (jsontext.Value, error) {
-	if t.succeeded == nil {
-		t.succeeded = make(chan jsontext.Value, 1)
-	}
-
-	select {
-	case answer := <-t.succeeded:
-		return answer, nil
-	default:
-	}
-
-	succeeded, failed := t.succeeded, make(chan error, 1)
-	go func() {
-		answer, err := send()
-		if err != nil {
-			failed <- err
-			return
-		}
-
-		select {
-		case succeeded <- answer:
-		default: // another attempt was first
-		}
-	}()
-
-	select {
-	case answer := <-succeeded:
-		return answer, nil
-	case err := <-failed:
-		return nil, err
-	case <-time.After(patience):
-		return nil, errNoAnswer()
-	}
 }
 
 // failed notes an error that does not settle the request.

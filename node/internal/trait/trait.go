@@ -6,7 +6,8 @@ const (
 	// Large marks a read that may visit thousands of records or lines. Only a few of them run at once.
 	Large = 1 << (16 + iota)
 	// Slow makes a node forward the request once, and wait until the deadline. A retry after a second would transfer
-	// leadership again, miss the impacts of a deploy, or report as left over what the first attempt still stores.
+	// leadership again, create another token, miss the impacts of a deploy, or report as left over what the first attempt
+	// still stores.
 	Slow
 	// ChecksCode allows the leader time to start Python.
 	ChecksCode
