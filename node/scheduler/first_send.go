@@ -64,7 +64,8 @@ func (d *decider) retryableRefusal(c command.Command, refusal error) error {
 	name, mayRefuse := command.UnknownTask(d.state, c)
 	isNew := mayRefuse && !d.state.HasDeleted(eventlog.EntityFunction, name)
 	if isNew && (d.anyLearning() || d.awaitsApplication()) {
-		return api.Errorf(api.Unavailable, "", "an application is just loading or connecting, and may have the task %.200q: try again; nothing was stored", name)
+		return api.Errorf(api.Unavailable, "", "an application is just loading or connecting, and may have the task %.200q: "+
+			"try again, or run belfry apply --app MODULE in its project; nothing was stored", name)
 	}
 	return refusal
 }

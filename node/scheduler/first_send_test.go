@@ -137,8 +137,14 @@ func TestASendJustAfterAStartIsToldToTryAgainOnlyIfAnApplicationMayCome(t *testi
 			}
 			time.Sleep(c.after)
 
-			if err := h.refusalOf(h.newItem("a", c.sent, 0)); !api.Is(err, c.want) {
-				t.Errorf("%s: got %v, want %s", name, err, c.want)
+			err := h.refusalOf(h.newItem("a", c.sent, 0))
+			if !api.Is(err, c.want) {
+				t.Fatalf("%s: got %v, want %s", name, err, c.want)
+			}
+
+			// A client may give up before the answer becomes not_found.
+			if c.want == api.Unavailable && !strings.Contains(err.Error(), "run belfry apply") {
+				t.Errorf("%s: got %v, want the remedy for a task that is not applied", name, err)
 			}
 		})
 	}
