@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/belfryhq/belfry/eventlog/blocks"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/membership"
 	"github.com/belfryhq/belfry/testing/cluster"
@@ -137,6 +138,7 @@ func (u *testUsers) restoreOlder(members ...*cluster.Process) {
 			cluster.CopyRunning(u.t, backups[p], p.Dir)
 		}
 		u.create(60)
+		u.waitForCopies()
 		for _, p := range u.m.Nodes {
 			p.Kill()
 		}
@@ -151,5 +153,18 @@ func (u *testUsers) restoreOlder(members ...*cluster.Process) {
 			cluster.Copy(u.t, p.Dir, backup)
 		}
 		return
+	}
+}
+
+// waitForCopies waits until the files of each member have all events. A create returns as soon as a majority has them.
+func (u *testUsers) waitForCopies() {
+	u.t.Helper()
+	last := cluster.LastSeq(u.t, u.m.Conn())
+
+	for _, p := range u.m.Nodes {
+		wait.Until(u.t, "the copy of "+p.Name+" has all events", func() bool {
+			found, err := blocks.Check(u.t.Context(), eventsDir(p))
+			return err == nil && found.LastSeq >= last
+		})
 	}
 }
