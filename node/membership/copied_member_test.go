@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -131,6 +132,7 @@ func TestMembersAgreeAfterARestoreOfDifferentMoments(t *testing.T) {
 	}
 	put("only n3 has this one in the end", "n1", "n2", "n3")
 	s.waitSameState()
+	s.waitClockReachesTerm("n3")
 	s.kill("n1", "n2", "n3")
 	s.cfgs["n1"], s.cfgs["n2"] = older["n1"], older["n2"]
 	put("b", "n1", "n2")
@@ -139,6 +141,16 @@ func TestMembersAgreeAfterARestoreOfDifferentMoments(t *testing.T) {
 	if got := s.waitMembers("n1", "n2", "n3"); got != id || string(s.node("n3").State().Secrets["new"]) != "b" {
 		t.Errorf("got cluster %s and the state %+v on n3, want cluster %s and the secret of the others", got, s.node("n3").State(), id)
 	}
+}
+
+// waitClockReachesTerm waits until skipTerms would reach the term of a member. Only a test can restore copies sooner.
+func (s *setup) waitClockReachesTerm(name string) {
+	s.t.Helper()
+	member := s.node(name).raft.running.Load()
+
+	wait.Until(s.t, "the clock has reached the term of "+name, func() bool {
+		return uint64(time.Now().UnixNano()/int64(termUnit)) >= member.CurrentTerm()
+	})
 }
 
 // A member whose snapshot is ahead of all that the others know cannot follow them. It says so, and what to do.

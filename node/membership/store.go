@@ -132,8 +132,9 @@ func (s *store) founding() foundCluster {
 	return founding
 }
 
-// termUnit is less than the time between two elections. A longer one would make the numbers of skipTerms smaller than
-// those that clusters have stored, and so end its protection.
+// termUnit is less than the time between two elections. Only electEarly is quicker, and puts the term ahead of the clock
+// for a second or two. A longer unit would make the numbers of skipTerms smaller than those that clusters have stored,
+// and so end its protection.
 const termUnit = 750 * time.Millisecond
 
 // skipTerms raises Raft's term to the number of termUnits since 1970, which is more than
