@@ -19,7 +19,8 @@ func (p *peers) forwardToLeader(ctx, kept context.Context, r *request, leader st
 	copies := openCopies{results: make(chan copyResult), abandoned: make(chan struct{})}
 	defer close(copies.abandoned)
 
-	verb, timeout := r.verb, forwardTimeout(r)
+	verb := r.verb // the copies may outlive this call, so they do not read r
+	timeout := forwardTimeout(r)
 	for patience := timeout; ; patience = 2 * timeout {
 		m := p.forwardMessage(ctx, r, leader, election)
 		copies.add(func() (jsontext.Value, error) { return p.send(ctx, kept, verb, leader, m) })
@@ -40,7 +41,7 @@ type copyResult struct {
 type openCopies struct {
 	count     int
 	results   chan copyResult
-	abandoned chan struct{} // closed when nobody takes results any more
+	abandoned chan struct{} // forwardToLeader closes it when it returns
 }
 
 // add sends a copy in the background.
