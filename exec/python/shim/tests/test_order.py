@@ -14,8 +14,9 @@ from functools import wraps
 from random import Random
 from unittest.mock import patch
 
-from valstorm import aio, sleep, step
+from valstorm import _steps, aio, sleep, step
 from valstorm._replay import order
+from valstorm._replay.attempt import Attempt
 from valstorm.testing import PlayFailed, play
 
 ROUNDS = int(os.environ.get("ORDER_ROUNDS", "1"))
@@ -126,6 +127,45 @@ class Replays(unittest.TestCase):
             self.assertGreater(len(decided), 1)
             self.assertEqual(decided, decided[:1] * len(decided))
         return decided[0]
+
+
+class SharedJournal(unittest.TestCase):
+    """Threads take their steps out of the stored ones, so a search without the lock would rarely raise RuntimeError."""
+
+    def play_with_guard(self, execute):
+        next_stored = Attempt.next_stored
+        unlocked = []
+
+        def guarded(attempt):
+            if not _steps._running().lock._is_owned():
+                unlocked.append(inspect.stack()[1].function)
+            return next_stored(attempt)
+
+        try:
+            with patch.object(Attempt, "next_stored", guarded):
+                return play(execute).result
+        finally:
+            self.assertEqual(unlocked, [])
+
+    def test_a_timeout_searches_with_the_lock(self):
+        is_stored = threading.Event()
+
+        def execute(_):
+            if is_stored.is_set():
+                futures.wait([futures.Future()], timeout=0)
+            with ThreadPoolExecutor() as pool:
+                return pool.submit(step, "a", is_stored.set).result()
+
+        self.assertIsNone(self.play_with_guard(execute))
+
+    def test_a_mismatch_searches_with_the_lock(self):
+        is_stored = threading.Event()
+
+        def execute(_):
+            step("b" if is_stored.is_set() else "a", is_stored.set)
+
+        with self.assertRaisesRegex(PlayFailed, 'the run had step "a" here'):
+            self.play_with_guard(execute)
 
 
 class Patience(unittest.TestCase):

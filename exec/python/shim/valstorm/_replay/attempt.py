@@ -113,7 +113,7 @@ class Attempt:
         self._old_timeouts_left = OLD_TIMEOUTS_MAX - len(self.old_timeouts)
 
     def next_stored(self) -> Message | None:
-        """The step of the main thread that comes next."""
+        """The step of the main thread that comes next. Callers hold Steps.lock, since threads take their steps."""
         return next((step for step in self.stored.values() if not step.get("thread")), None)
 
     def end_of_journal(self) -> Place:

@@ -124,7 +124,8 @@ class Patches:
                 self._note_if_spare(job, name, key, place.position)
 
     def _is_open(self, name: str) -> bool:
-        return not _positions(self._choices.journaled.get(TOPIC + name, {}))
+        fields = self._choices.journaled.get(TOPIC + name, {}).copy()  # another thread may be storing an entry
+        return not _positions(fields)
 
     def _applies(self, name: str, position: int) -> bool:
         fields = self._recorded[name]

@@ -167,7 +167,8 @@ class Steps:
             results = stored.get("result")
             if stored["kind"] == "call_each" and results is not None and len(results) != len(wait["calls"]):
                 now = "gives it %d data in place of %d" % (len(wait["calls"]), len(results))
-                self._fail(attempt, DIFFERS, mismatch(attempt, stored, now))
+                with self.lock:
+                    self._fail(attempt, DIFFERS, mismatch(attempt, stored, now))
             return self._take_turn(work)
         except Leave:
             self._leave(attempt)
@@ -259,9 +260,9 @@ class Steps:
             name = attempt.expiries.journal_name(first_name)
             stored, other = matching.take(attempt, name, kind, main)
             attempt.count_step(main, is_known=bool(stored) or name in attempt.canceled)
+            if other:
+                self._fail(attempt, DIFFERS, mismatch(attempt, other, 'comes to %s "%s"' % (kind, name)))
 
-        if other:
-            self._fail(attempt, DIFFERS, mismatch(attempt, other, 'comes to %s "%s"' % (kind, name)))
         if attempt.count > STEPS_MAX:
             self._fail(attempt, "TooManySteps", "a run may have %d steps: let it schedule a successor" % STEPS_MAX)
         if stored and main:

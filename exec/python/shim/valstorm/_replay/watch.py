@@ -176,7 +176,7 @@ class Watch:
                 self._cutoff = attempt.old_timeouts.pop(name, math.inf)
             if self._cutoff == math.inf:
                 yield from self._wait(lambda: bool(self._collect()))
-                if name and not self._collect() and attempt.needs_old_timeout():
+                if name and not self._collect() and self._needs_old_timeout():
                     _steps._running().store_entry(name, None)
                     return
 
@@ -190,6 +190,10 @@ class Watch:
             self._take([future for future, job in self._collect().items() if job.last == first])
             if self._is_over(until):
                 return
+
+    def _needs_old_timeout(self) -> bool:
+        with _steps._running().lock:
+            return self._attempt.needs_old_timeout()
 
     def _has_earlier_job(self) -> bool:
         """Whether a job may still end with an earlier step than the futures that are done."""
