@@ -111,7 +111,7 @@ func (d *Interrupted) level() int {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
-	if e.hasFailureSettings() || e.hasTaskHashes() {
+	if e.hasFailureSettings() || e.hasTaskHashes() || e.isMove() {
 		return Type("belfry.user.token_scoped").Level()
 	}
 	if e.ofTasks() {
@@ -166,6 +166,12 @@ func (e *Event) Level() int {
 		return LevelProjects
 	}
 	return e.levelOfPolicies()
+}
+
+// isMove says whether an event is a cancel with Moved. An earlier log verifier would miss its abort report.
+func (e *Event) isMove() bool {
+	d, ok := e.Data.(*Canceled)
+	return ok && d.Moved
 }
 
 // levelOfPolicies is that of limits if the event has a field that came with them, and else that of its type.

@@ -101,6 +101,8 @@ type Canceled struct {
 	RunAttempt
 	Ended
 	Reason string `json:"reason,omitzero"`
+	// Moved says that another system now has the work, so the application gets no report of an abort.
+	Moved bool `json:"moved,omitzero"`
 }
 
 // CancelRequested lets the attempt that is under way end by itself, and rules out another one. If that would follow, after a

@@ -232,6 +232,9 @@ func samples() []eventlog.Event {
 			payloadOf{entity, &eventlog.Interrupted{RunAttempt: head, Reason: eventlog.InterruptionHandedBack, Declined: declined}},
 			payloadOf{entity, &eventlog.Snoozed{Until: later, Holds: "fun_01", HoldsRevision: 2, TaskHash: "384707decccf"}})
 	}
+	for _, entity := range []eventlog.Entity{eventlog.EntityRun, eventlog.EntityItem} {
+		payloads = append(payloads, payloadOf{entity, &eventlog.Canceled{RunAttempt: head, Moved: true}})
+	}
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -60,7 +60,7 @@ func (a *aborts) noteEnd(e *Event, j *jobs) {
 		return
 	}
 
-	if !e.Data.Recorded {
+	if !e.Data.Recorded && !e.Data.Moved {
 		a.noteAbort(e, j)
 	}
 	if e.verb == "failed" {

@@ -37,6 +37,7 @@ func abortControls() (all []control) {
 	for _, c := range []ruleControl{
 		{"R9", "a report in a later commit", func(g *ruleLog) { g.named["report"].sameCommit = false }},
 		{"R9", "a report to another function", func(g *ruleLog) { g.named["report"].data["function"] = functionRef }},
+		{"R9", "a report of a moved job", func(g *ruleLog) { g.named["revoked"].data["moved"] = true }},
 		{"R9", "a report of a report", func(g *ruleLog) { g.then("loop", "item.created", "sci_trr", reportOf("sci_tr")) }},
 		{"R9", "a failure without its handler", func(g *ruleLog) { g.drop("handling", "handling canceled") }},
 		{"R9", "a failure handler in a later commit", func(g *ruleLog) { g.named["handling"].sameCommit = false }},

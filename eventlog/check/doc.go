@@ -88,8 +88,8 @@
 //	    completed run of a function has one. Journal: the same by counts alone.
 //	R8  AllEnded: each item and run has exactly one end.
 //	R9  A cancel or an unrecorded failure of a task has one item of its on_abort in the same commit. Such
-//	    an item has none itself, nor has a queued job of a schedule or a rule. Likewise, each failure has
-//	    one item of on_failure, except that of a test run. Such an item and its reruns have neither.
+//	    an item has none itself, nor has a moved job, or a queued job of a schedule or a rule. Likewise, each
+//	    failure has one item of on_failure, except that of a test run. Such an item and its reruns have neither.
 //
 // Of keys, messages and rules, judged by Commit:
 //

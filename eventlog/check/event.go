@@ -126,6 +126,7 @@ type Facts struct {
 
 	Task     json.RawMessage `json:"task"`
 	Recorded bool            `json:"recorded"`
+	Moved    bool            `json:"moved"`
 	AbortOf  string          `json:"abort_of"`
 	SharedBy int             `json:"shared_by"`
 

@@ -162,9 +162,11 @@ type CancelRuns struct {
 	RunList
 	IDs *[]string `json:"ids,omitzero"` // selects these runs; an empty list selects none
 	// RunsOnly spares the items that have not begun, so the request cancels only what run.list shows.
-	RunsOnly bool   `json:"runs_only,omitzero"`
-	Reason   string `json:"reason,omitzero"`
-	DryRun   bool   `json:"dry_run,omitzero"`
+	RunsOnly bool `json:"runs_only,omitzero"`
+	// Moved says that another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued.
+	Moved  bool   `json:"moved,omitzero"`
+	Reason string `json:"reason,omitzero"`
+	DryRun bool   `json:"dry_run,omitzero"`
 }
 
 // HasFilter reports whether a field is set that selects runs.

@@ -35,7 +35,9 @@ func AbortReports(state *projection.State, events []eventlog.Event) (reports []e
 	for n := range events {
 		e := &events[n]
 		failed, isFailure := e.Data.(*eventlog.Failed)
-		if _, isCancel := e.Data.(*eventlog.Canceled); !isCancel && !isFailure {
+		canceled, isCancel := e.Data.(*eventlog.Canceled)
+		isAbort := isFailure || isCancel && !canceled.Moved
+		if !isAbort {
 			continue
 		}
 

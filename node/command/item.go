@@ -202,6 +202,7 @@ type CancelJob struct {
 	ID         string
 	IfRevision *uint64
 	Reason     string
+	Moved      bool // see eventlog.Canceled
 }
 
 // Target implements Command.
@@ -233,7 +234,9 @@ func (c CancelJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	case projection.Canceled:
 		return nil, nil
 	case projection.Queued:
-		return c.passSignalsOn(state, job, []eventlog.Event{c.cancelEvent(job, c.Reason)}), nil
+		canceled := cancelOf(job, c.Reason)
+		canceled.Moved = c.Moved
+		return c.passSignalsOn(state, job, []eventlog.Event{c.jobEvent(job, canceled)}), nil
 	case projection.Processing:
 		return nil, api.Errorf(api.IllegalTransition, "", "the item is Processing: run.cancel stops its run, %s", job.RunID())
 	case projection.Completed, projection.Failed:

@@ -19,6 +19,10 @@ func TestAbortReports(t *testing.T) {
 			item.count {"function":"aborted","running_user":"bob","where":{"task":"shop.mail","cause":"canceled","reason":"typo","data.to":"Ann"}} => {"count":1}
 			item.cancel_many {"function":"aborted"} => {"canceled":1}
 			item.count {} => {"count":2}`,
+		"a move has none": tasks + `item.create {"name":"i","function":"mail","after":"1d"}
+			run.cancel_many {"function":"mail","moved":true} => invalid moved
+			run.cancel_many {"status":"Queued","moved":true} => {"canceled":1}
+			item.count {} => {"count":1}`,
 		"an expiry has one": tasks + `item.create {"name":"i","function":"mail","after":"0s","start_within":"1s"}
 			wait 5s
 			item.count {"function":"aborted","where":{"cause":"expired"}} => {"count":1}`,

@@ -29,6 +29,13 @@ func (h *runs) cancelMany(ctx context.Context, r *request, in api.CancelRuns) (a
 	if err = cmp.Or(err, checkCancelMany(in)); err != nil {
 		return nil, err
 	}
+	if in.Moved { // also in a dry run, since the caller sends the tasks before it cancels them
+		move := eventlog.Event{Entity: eventlog.EntityItem, Data: &eventlog.Canceled{Moved: true}}
+		if err := h.scheduler.CheckLevel(move.Level()); err != nil {
+			return nil, err
+		}
+	}
+
 	m := &cancelMany{runs: h, r: r, in: in}
 	past, err := h.changer.past(ctx, r)
 	if err != nil {
@@ -53,6 +60,8 @@ func checkCancelMany(in api.CancelRuns) error {
 		return api.Errorf(api.Invalid, "", `cancel_many needs a filter, such as function or key: for all that are queued, give {"status": "Queued"}`)
 	case in.Status.Final():
 		return api.Errorf(api.Invalid, "status", "cancel_many cancels only unfinished runs, not %s ones: use Queued or Processing, or leave status out", in.Status)
+	case in.Moved && in.Status != api.Queued:
+		return api.Errorf(api.Invalid, "moved", "only queued work can move: set status to Queued")
 	}
 	return checkWholeList("cancel_many cancels", in.RunList)
 }
@@ -98,7 +107,7 @@ func (m *cancelMany) changed(ctx context.Context) (int, error) {
 
 func (m *cancelMany) commands(_ context.Context, chunk []query.Selected) (commands []command.Command, _ error) {
 	for _, of := range chunk {
-		commands = append(commands, command.CancelJob{By: m.runs.changer.by(m.r), ID: of.ID, Reason: m.in.Reason})
+		commands = append(commands, command.CancelJob{By: m.runs.changer.by(m.r), ID: of.ID, Reason: m.in.Reason, Moved: m.in.Moved})
 	}
 	return commands, nil
 }

@@ -2542,6 +2542,7 @@ class RunOperations:
         batch: _String | None = ...,
         ids: Sequence[_String] | None = ...,
         runs_only: bool | None = ...,
+        moved: bool | None = ...,
         reason: _String | None = ...,
         dry_run: bool | None = ...,
         request_id: str | None = ...,
@@ -2577,6 +2578,7 @@ class RunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             ids: selects these runs; an empty list selects none
             runs_only: spares the items that have not begun, so the request cancels only what run.list shows
+            moved: true if another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued
             reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
         """
@@ -5796,6 +5798,7 @@ class AsyncRunOperations:
         batch: _String | None = ...,
         ids: Sequence[_String] | None = ...,
         runs_only: bool | None = ...,
+        moved: bool | None = ...,
         reason: _String | None = ...,
         dry_run: bool | None = ...,
         request_id: str | None = ...,
@@ -5831,6 +5834,7 @@ class AsyncRunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             ids: selects these runs; an empty list selects none
             runs_only: spares the items that have not begun, so the request cancels only what run.list shows
+            moved: true if another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued
             reason: the reason, for people
             dry_run: stores nothing, and shows what the request would do
         """
