@@ -10,6 +10,7 @@ from typing import Any, Callable, Optional
 
 from valstorm import _host
 from valstorm._json import OwnError, conversion_failure
+from valstorm._parameters import read_signature
 from valstorm._retry import Fail
 from valstorm._tasks.annotations import Annotations, qualifier_of, unreadable
 from valstorm._tasks.codec import Codec, Mismatch, at
@@ -37,7 +38,7 @@ class Contract:
 
         with self._raising(TypeError):
             try:
-                self._signature = inspect.signature(function)
+                self._signature = read_signature(function)
                 self._fields = _fields_of(self._signature, Annotations(namespace, omits_unset=True))
                 self._result = at("result", _result_of, self._signature, Annotations(namespace, omits_unset=False))
             except NameError as error:  # of annotations that Python evaluates lazily

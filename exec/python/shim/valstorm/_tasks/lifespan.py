@@ -7,6 +7,8 @@ import inspect
 from contextlib import ExitStack, asynccontextmanager, contextmanager
 from typing import Any, Awaitable, Callable, TypeVar
 
+from valstorm._parameters import read_signature
+
 Function = TypeVar("Function", bound=Callable[[], object])
 
 registered: list[Callable[[], Any]] = []  # each returns a context manager
@@ -29,7 +31,7 @@ def lifespan(function: Function) -> Function:
         raise TypeError("the lifespan %r does not yield: write yield between opening and closing" % function)
 
     try:
-        inspect.signature(function).bind()
+        read_signature(function).bind()
     except TypeError:
         raise TypeError("the lifespan %s gets no arguments: give its parameters defaults" % inner.__name__) from None
 

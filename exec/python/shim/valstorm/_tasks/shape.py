@@ -13,6 +13,7 @@ from enum import EnumMeta
 from functools import lru_cache
 from typing import Any, Callable
 
+from valstorm._parameters import read_signature
 from valstorm._tasks.annotations import Annotations, qualifier_of
 from valstorm._tasks.source import digest
 
@@ -32,7 +33,7 @@ def annotations_of(function: Callable[..., Any]) -> dict[str, Any]:
     annotations = Annotations(getattr(inspect.unwrap(function), "__globals__", {}), omits_unset=True)
     return {
         name: Any if parameter.annotation is parameter.empty else annotations.resolve(parameter.annotation)
-        for name, parameter in inspect.signature(function).parameters.items()
+        for name, parameter in read_signature(function).parameters.items()
     }
 
 
@@ -40,7 +41,7 @@ def types_hash_of(function: Callable[..., Any]) -> str:
     annotations = annotations_of(function)
 
     fields: _Fields = {}
-    for name, parameter in inspect.signature(function).parameters.items():
+    for name, parameter in read_signature(function).parameters.items():
         annotation = annotations[name]
         if parameter.default is None:
             annotation = typing.Optional[annotation]
@@ -52,7 +53,7 @@ def types_hash_of(function: Callable[..., Any]) -> str:
 
 def result_hash_of(function: Callable[..., Any]) -> str:
     """Returns "" for a function without a result type."""
-    annotation = inspect.signature(function).return_annotation
+    annotation = read_signature(function).return_annotation
     if annotation is inspect.Signature.empty:
         return ""
 

@@ -7,6 +7,8 @@ import types
 import typing
 from typing import Any
 
+from valstorm._parameters import read_signature
+
 _BYTES_MAX = 16 << 10  # Belfry refuses a longer signature
 
 
@@ -20,8 +22,8 @@ class _Source(str):
 def signature_of(function: Any) -> str:
     """Returns the parameters without brackets."""
     try:
-        parameters = inspect.signature(function).parameters.values()
-    except (TypeError, ValueError, NameError):  # a function in C, or an annotation that only type checkers can resolve
+        parameters = read_signature(function).parameters.values()
+    except (TypeError, ValueError):  # a function in C
         return "*args, **kwargs"
 
     text = str(inspect.Signature([_printable(p) for p in parameters]))[1:-1]

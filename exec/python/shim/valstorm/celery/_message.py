@@ -16,7 +16,6 @@ The data has the arguments by name. The rest is in its envelope, `_celery`, whos
 from __future__ import annotations
 
 import base64
-import inspect
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
@@ -29,6 +28,7 @@ from kombu.utils import json as kombu_json
 from kombu.utils.encoding import ensure_bytes
 
 from valstorm._json import DATA, compact
+from valstorm._parameters import read_signature
 from valstorm.client._error import BelfryError
 from valstorm.client._item import DEPTH_MAX, _deeper_than
 from valstorm.client._request import Record
@@ -223,7 +223,7 @@ def _named(task: Any, parts: list[Any], envelope: Record) -> Record:
 def _positional_names(task: Any) -> list[str]:
     """The names are only labels. A worker with another signature still gets the arguments by position."""
     try:
-        parameters = inspect.signature(task.run).parameters.values() if task else ()
+        parameters = read_signature(task.run).parameters.values() if task else ()
     except (TypeError, ValueError):
         return []
     return [p.name for p in parameters if p.kind in (p.POSITIONAL_ONLY, p.POSITIONAL_OR_KEYWORD)]

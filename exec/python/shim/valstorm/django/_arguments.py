@@ -7,6 +7,7 @@ from __future__ import annotations
 import inspect
 from typing import Any
 
+from valstorm._parameters import read_signature
 from valstorm.client._request import Record
 
 POSITIONAL = "_django_args"  # as in internal/signature
@@ -18,10 +19,7 @@ _NAMES = {key: name for name, key in _KEYS.items()}
 
 def parameters_of(task: Any) -> list[inspect.Parameter]:
     """Returns the parameters that a caller fills."""
-    try:
-        parameters = list(inspect.signature(task.func).parameters.values())
-    except NameError:  # an annotation that only type checkers can resolve
-        return []
+    parameters = list(read_signature(task.func).parameters.values())
     return parameters[1:] if task.takes_context else parameters
 
 

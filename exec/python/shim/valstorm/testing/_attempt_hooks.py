@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from typing import Any, Callable
 
 from valstorm._hooks import Registration, registered
+from valstorm._parameters import read_signature
 
 
 class AttemptHooks:
@@ -50,4 +51,4 @@ def _of_other_function(found: Registration, execute: Callable[..., Any]) -> bool
     other = getattr(sys.modules.get(found.caller), "execute", None)
     if other is execute or not inspect.isfunction(other):
         return False
-    return "current_user" in inspect.signature(other).parameters
+    return "current_user" in read_signature(other).parameters
