@@ -31,6 +31,14 @@ func (q *questions) enqueue(ctx context.Context, r *wire.Run, item wire.Item) (w
 	sending, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
+	if item.Operation == "item.upload" { // see chunksInFlightMax
+		select {
+		case q.chunks <- struct{}{}:
+			defer func() { <-q.chunks }()
+		case <-sending.Done(): // send reports it
+		}
+	}
+
 	number, answer := q.begin(map[string]bool{}, item.RequestID)
 	result, err := q.send(sending, r, wire.CallbackRequest{Number: number, Item: item}, answer)
 

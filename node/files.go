@@ -25,6 +25,8 @@ const (
 	filesReserves = 4
 	// sweepIdles is the pause between two sweeps of files, in Config.Idle.
 	sweepIdles = 60
+	// uploadGrace is how long an upload waits for its item.
+	uploadGrace = time.Hour
 )
 
 // openFiles prepares the files of runs, before the scheduler starts.
@@ -43,6 +45,7 @@ func (n *Node) openFiles() error {
 	n.fileKeeper = runfiles.New(runfiles.Config{
 		Scheduler: n.scheduler, Stream: n.files, Room: n.roomForFiles, Logger: n.cfg.Logger,
 		FileBytes: n.cfg.MaxFileSize, TotalBytes: cmp.Or(n.cfg.MaxFilesTotal, n.defaultFilesTotal()), Keep: n.cfg.KeepFiles,
+		UploadGrace: uploadGrace,
 	})
 	return nil
 }

@@ -109,8 +109,16 @@ func (c *Checkpoint) Write(to Writer) (hash uint64, err error) {
 	return c.head.hash(), err
 }
 
+// comparedRowsMax is up to how many index rows writeIndex compares each with each. Only references to files make more.
+const comparedRowsMax = 64
+
 // writeIndex replaces the index rows of a job.
 func writeIndex(to Writer, was, now []indexRow) {
+	if len(was) > comparedRowsMax {
+		rewriteIndex(to, was, now)
+		return
+	}
+
 	for _, old := range was {
 		if !slices.ContainsFunc(now, func(r indexRow) bool { return r.key == old.key }) {
 			to.Delete([]byte(old.key))
@@ -119,6 +127,21 @@ func writeIndex(to Writer, was, now []indexRow) {
 	for _, r := range now {
 		if !slices.Contains(was, r) {
 			to.Set([]byte(r.key), []byte(r.value))
+		}
+	}
+}
+
+// rewriteIndex is writeIndex for many rows. It also writes those that stay.
+func rewriteIndex(to Writer, was, now []indexRow) {
+	stays := make(map[string]bool, len(now))
+	for _, r := range now {
+		stays[r.key] = true
+		to.Set([]byte(r.key), []byte(r.value))
+	}
+
+	for _, old := range was {
+		if !stays[old.key] {
+			to.Delete([]byte(old.key))
 		}
 	}
 }

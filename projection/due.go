@@ -9,6 +9,7 @@ import (
 	"unique"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/fileref"
 )
 
 // Due is a queued job in the due index. It is small, since memory has one for each job of a backlog.
@@ -39,6 +40,7 @@ type Due struct {
 	place     int32   // in the heap, plus one; 0 when not in it
 
 	HandlesFailure bool // see LiveJob.Handles; here it keeps a Due at 128 bytes
+	HasUploads     bool // large values of its data are in files
 }
 
 // Holder keeps entries that TakeDue has returned. Evolve tells it when one becomes stale, so that its counts are exact.
@@ -51,6 +53,7 @@ func dueOf(job *Job) *Due {
 		skippable: job.skippable(), names: dueNames(job), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival, HandlesFailure: job.Live.Handles != nil,
 		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
+		HasUploads: len(fileref.UploadsIn(job.Live.Data)) > 0,
 	}
 }
 
@@ -99,7 +102,7 @@ func (d *Due) row() indexRow {
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
-	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.hold)} {
+	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.hold), int64(bits(d.HasUploads))} {
 		head = binary.AppendVarint(head, n)
 	}
 	return indexRow{d.key(), string(head) + d.Target + "/" + d.names}
@@ -123,6 +126,7 @@ func parseDue(key, value []byte) *Due {
 	d.HandlesFailure = bit(flags, 7)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.hold = uint32(number())
+	d.HasUploads = number() != 0
 	d.Target, d.names, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
 	return d
 }

@@ -105,6 +105,7 @@ func indexOf(job *Job) []indexRow {
 	if job.Status == Processing || job.Status == Queued && job.owner() != "" {
 		rows = append(rows, indexRow{prefixOpen + job.ID, string(rune(job.Status)) + job.owner()})
 	}
+	rows = appendFileUseRows(rows, job)
 	return appendAttentionRow(rows, job, entry)
 }
 

@@ -92,6 +92,8 @@ const (
 	prefixExpired  = "x" // index: target, 0, the time at which a job expired, id
 	prefixSnoozed  = "z" // index: the time of a snoozed job's last progress, id
 	prefixApproval = "a" // index: the beginning of a wait that names approvers, id
+
+	prefixFileUse = "uf" // index: a file in the data of a job, 0, see fileUseTime, id
 )
 
 // timeKey appends a time and an id, so that keys sort as cursors do.

@@ -16,6 +16,9 @@ func CheckToken(token projection.Token, verb string) error {
 	if token.Only == nil || slices.Contains(*token.Only, verb) {
 		return nil
 	}
+	if verb == "item.upload" && (slices.Contains(*token.Only, "item.create") || slices.Contains(*token.Only, "item.create_many")) {
+		return nil // it is a part of sending a large item
+	}
 	return api.Errorf(api.Forbidden, "", "this token is narrowed to %s, and the request needs %s: use a token that allows it",
 		strings.Join(*token.Only, ", "), api.Cut(verb, api.NameLengthMax))
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/canvas"
@@ -28,13 +29,18 @@ func checkScope(state *projection.State, c Command) error {
 		if item, ok := c.record.(*itemDraft); ok && item.Function != (eventlog.Ref{}) {
 			return cmp.Or(
 				c.checkStart(state, item.sendersFunction(state), item.Data),
+				c.checkFiles(state, item.Function, item.Data),
 				c.checkJobs(state, state.Job(c.ID), state.MergedInto(c.ID)),
 				c.checkJobs(state, state.OpenFamily(item.Key)...),
 			)
 		}
 	case Call:
 		if run := c.New; run.RetryOf == "" && run.Function != (eventlog.Ref{}) {
-			return cmp.Or(c.checkStart(state, run.Function, run.Data), c.checkJobs(state, state.OpenFamily(run.Key)...))
+			return cmp.Or(
+				c.checkStart(state, run.Function, run.Data),
+				c.checkFiles(state, run.Function, run.Data),
+				c.checkJobs(state, state.OpenFamily(run.Key)...),
+			)
 		}
 	}
 	return api.Errorf(api.Forbidden, "", "this token can only enqueue and cancel the work of its functions: use another token")
@@ -66,9 +72,33 @@ func (by By) checkStart(state *projection.State, function eventlog.Ref, data jso
 	}
 
 	for _, task := range further {
-		name, aliases := functionNames(state, eventlog.Ref{Name: task})
-		if err := access.CheckFunction(by.Functions, name, aliases...); err != nil {
+		if err := CheckSender(state, by.Functions, task); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// CheckSender refuses the name of a function for which a token with these functions may send no work. nil allows all.
+func CheckSender(state *projection.State, functions *[]string, function string) error {
+	name, aliases := functionNames(state, eventlog.Ref{Name: function})
+	return access.CheckFunction(functions, name, aliases...)
+}
+
+// checkFiles refuses data that refers to a file of other work. The new work would keep that file, and could return its bytes.
+func (by By) checkFiles(state *projection.State, function eventlog.Ref, data jsontext.Value) error {
+	unescaped := data.Clone()
+	_ = unescaped.Format() // the data is valid, or absent
+
+	name, _ := functionNames(state, function)
+	for _, id := range fileref.In(unescaped) {
+		isOwn := fileref.IsUploadOf(id, by.User, function.Name) || fileref.IsUploadOf(id, by.User, name)
+		if owner := state.Run(eventlog.RunOfFile(id)); owner != nil {
+			isOwn = access.CheckWork(state, by.Functions, owner) == nil
+		}
+
+		if !isOwn {
+			return api.Errorf(api.Forbidden, "data", "the data refers to %s, which is no file of the functions of this token: use a token that allows it", id)
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@ package login
 
 import (
 	"context"
+	"slices"
 
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
@@ -31,6 +32,9 @@ func (g *Gate) GrantConnection(named, token string, end func()) (rights grant.Co
 	}
 	if c.Token.Only != nil {
 		rights.Inbox = api.TokenInboxPrefix(token)
+	}
+	if c.Token.Only != nil && access.CheckToken(c.Token, "item.upload") == nil { // its list need not name that
+		rights.Only = new(slices.Concat(*c.Token.Only, []string{"item.upload"}))
 	}
 	if c.Token.Functions != nil { // NATS does not tell the service which token has sent a request
 		rights.Only = &[]string{}

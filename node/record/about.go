@@ -24,6 +24,9 @@ const (
 	valueField = "__value__"
 )
 
+// largeField is the first field of an object that stands for a value in a file. It has the beginning of that value.
+const largeField = "belfry_value"
+
 // about tells a called run from the others of its step, which have the same name.
 func about(l *projection.LiveJob) string {
 	if l.CalledBy == nil {
@@ -54,15 +57,27 @@ func Summary(data jsontext.Value) string {
 			if name := nameAt(d.StackPointer()); name != typeField {
 				fields = append(fields, api.Cut(name, aboutLettersMax)+": "+api.Cut(value, aboutLettersMax))
 			}
+			if d.StackPointer().LastToken() == largeField {
+				skipFields(d)
+			}
 		}
 	}
 	return strings.Join(strings.Fields(strings.Join(fields, ", ")), " ")
 }
 
+// skipFields skips the other fields of the current object.
+func skipFields(d *jsontext.Decoder) {
+	for d.PeekKind() != '}' {
+		if d.SkipValue() != nil {
+			return
+		}
+	}
+}
+
 // nameAt returns the name of the value at a pointer. The parts of a typed argument have the name of that argument.
 func nameAt(pointer jsontext.Pointer) (name string) {
 	for token := range pointer.Tokens() {
-		if token == valueField {
+		if token == valueField || token == largeField {
 			break
 		}
 		name = token

@@ -33,7 +33,7 @@ func needsOf(state *projection.State, due *projection.Due) features {
 	// An earlier executor would mask a plain variable, and knows only required names.
 	needs := features{secrets: usesSecrets(state, f), variables: usesVariables(state, f)}
 	needs.async = f.RunsPerWorker > 0 && !due.NeedsSteps
-	needs.failureSettings = f.FiltersRetries() || due.HandlesFailure
+	needs.failureSettings = f.FiltersRetries() || due.HandlesFailure || due.HasUploads // uploads have come with the same release
 	if due.Draft { // its code may use any
 		needs.steps = true
 		needs.approvers = true

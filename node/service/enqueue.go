@@ -15,8 +15,8 @@ import (
 // it for an item of valstorm.schedule.
 const levelEnqueue = eventlog.LevelItemZones
 
-// Enqueue carries out an item.create or item.create_many that the code of a run has sent through its executor, and returns
-// the response as JSON. Only the leader calls it: see scheduler.Config.Enqueue.
+// Enqueue carries out an item.create, item.create_many or item.upload that the code of a run has sent through its executor, and
+// returns the response as JSON. Only the leader calls it: see scheduler.Config.Enqueue.
 func (s *Service) Enqueue(ctx context.Context, from command.RunningAttempt, item wire.Item) ([]byte, error) {
 	if err := s.cfg.Scheduler.CheckLevel(levelEnqueue); err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func (s *Service) Enqueue(ctx context.Context, from command.RunningAttempt, item
 func (s *Service) requestOfRun(from command.RunningAttempt, item wire.Item) (*request, error) {
 	body := command.ReadBody(item.Data)
 
-	creates := item.Operation == "item.create" || item.Operation == "item.create_many"
+	creates := item.Operation == "item.create" || item.Operation == "item.create_many" || item.Operation == "item.upload"
 	if !creates || item.RequestID == "" {
 		return nil, api.Errorf(api.Forbidden, "", "a run can only create items, with a request id: give the client an address and a token")
 	}

@@ -59,6 +59,7 @@ var exampleRequests = []exampleRequest{
 	{"", "item.create_many", "m1", `{"items":[{"name":"m",` + inAnHour + `},{"name":"bad"},{"id":"sci_00000000000000000000000002","name":"n",` + inAnHour + `}]}`},
 	{"", "item.create_many", "", `{"items":[{"name":"p",` + inAnHour + `},{"id":"sci_00000000000000000000000001","name":"other",` + inAnHour + `}]}`},
 	{"", "item.create_many", "", `{"items":[]}`},
+	{"", "item.upload", "", `{"function":"hello"}`},
 	{"", "item.update", "", `{"id":"$i","priority":3}`},
 	{"", "item.update", "", `{"id":"sci_00000000000000000000000009","priority":3}`},
 	{"", "item.cancel", "c1", `{"id":"$i"}`},

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
@@ -59,6 +60,10 @@ func (h *runFiles) list(ctx context.Context, by query.Caller, in api.Get) (out a
 func (h *runFiles) read(ctx context.Context, by query.Caller, in api.ReadFile) (api.FilePart, error) {
 	if err := runfiles.CheckID(in.File); err != nil {
 		return api.FilePart{}, err
+	}
+
+	if fileref.IsUpload(in.File) && h.keeper != nil {
+		return h.keeper.ReadUpload(ctx, in, func(function string) error { return h.checkFunction(ctx, by, function) })
 	}
 
 	job, err := h.reader.JobOfRun(ctx, by, eventlog.RunOfFile(in.File))

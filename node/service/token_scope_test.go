@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/trait"
 )
@@ -31,6 +32,7 @@ func TestATokenForFunctionsReachesNoOtherWork(t *testing.T) {
 		refused = "this token"
 		mail    = `{"name":"n","function":"shop.mail","after":"1h",`
 	)
+	upload := fileref.UploadID("shop", "pay", 1, "")
 
 	// Each request has a part of its response, or of its error.
 	attempts := map[string]map[string]string{
@@ -46,7 +48,12 @@ func TestATokenForFunctionsReachesNoOtherWork(t *testing.T) {
 			mail + `"id":"sci_1234567890123456"}`:                refused,
 
 			mail + `"data":{"_celery":{"canvas":{"chain":[{"task":"pay"}]}}}}`: refused,
+
+			mail + `"data":{"a":[{"belfry_file":"$file"}]}}`:        refused,
+			mail + `"data":{"a":{"belfry_fil\u0065":"$file"}}}`:     refused,
+			mail + `"data":{"a":{"belfry_file":"` + upload + `"}}}`: refused,
 		},
+		"item.upload":      {`{"function":"pay"}`: refused},
 		"item.create_many": {`{"items":[` + mail + `"key":"item","again":"replace"}]}`: refused},
 		"function.run":     {`{"id":"pay"}`: refused, `{"id":"shop.mail","key":"item","again":"replace"}`: refused},
 		"item.get": {

@@ -22,6 +22,7 @@ type verb func(context.Context, *request) (any, error)
 // newVerbs makes the API: it gives each kind of record its handler, and returns all verbs by entity.verb.
 func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages, hooks *hooks, waits *waitSlots, life *lifecycle.Life) map[string]verb {
 	sched, reader := cfg.Scheduler, changer.reader
+	files := &runFiles{reader: reader, keeper: cfg.Files}
 	table := map[string]verb{}
 	add := func(entity eventlog.Entity, verbs map[string]verb) {
 		for action, do := range verbs {
@@ -29,7 +30,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 			if table[name] != nil {
 				panic("two handlers carry out " + name) // a test finds it
 			}
-			table[name] = changer.byRole(name, changer.withTraits(api.OperationOf(name), do))
+			table[name] = changer.byRole(name, files.checkingUploads(name, changer.withTraits(api.OperationOf(name), do)))
 		}
 	}
 
@@ -65,7 +66,8 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 
 	runs := &runs{scheduler: sched, reader: reader, changer: changer, waits: waits, lost: newLostMessages(cfg, reader, cluster.peers), backups: cfg.backupAttention}
 	add(eventlog.EntityRun, runs.verbs())
-	add(eventlog.EntityRun, (&runFiles{reader: reader, keeper: cfg.Files}).verbs())
+	add(eventlog.EntityRun, files.verbs())
+	add(eventlog.EntityItem, map[string]verb{"upload": decoded(reader, files.upload)})
 	(&approvals{runs: runs, reader: reader}).extend(table)
 
 	add(entityAudit, map[string]verb{"events": queries(reader, reader.Events), "at": queries(reader, reader.At)})

@@ -6,6 +6,13 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 // A key looks like "exec.New" or "exec.Config.Slots". Each release begins with an empty list.
 func exportReasons() map[string]string {
 	return map[string]string{
+		"node/command.CheckSender":  "the service checks the function of an upload",
+		"projection.Due.HasUploads": "the scheduler keeps such jobs from older executors",
+		"projection.FileUse":        "the sweep of files reads it",
+		"projection.FileUse.Ended":  "the sweep of files reads it",
+		"projection.FileUse.Open":   "the sweep of files reads it",
+		"projection.State.FileUses": "the sweep of files keeps those to which data refers",
+
 		"exec/wire.CheckpointEvery":          "executors keep it, and the tests of node/output check the promise",
 		"exec/wire.OutputWaitMax":            "a node's timeout must outlast it",
 		"exec/wire.HeldOutput":               "executors send it to the nodes as JSON",

@@ -24,9 +24,10 @@ func packages() []entry {
 		{path: "eventlog/check", imports: "eventlog/check/crontab", sentence: "the judge: checks an event log for broken promises"},
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
 		{path: "internal/work", imports: "eventlog", pure: true, sentence: "whether a piece of work is done"},
+		{path: "internal/fileref", imports: "eventlog", pure: true, sentence: "finds the references to files in data, and makes the ids of uploads"},
 		{path: "internal/traceback", pure: true, sentence: "the place in the code at which a run has failed"},
 		{path: "internal/appexec", pure: true, sentence: "names the application executor of a node"},
-		{path: "projection", imports: "internal/appexec internal/traceback internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
+		{path: "projection", imports: "internal/fileref internal/appexec internal/traceback internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
 		// A package of its own, so that only one place knows pebble, and projection stays pure.
 		{path: "node/store", imports: "projection exec/logging node/retry", sentence: "keeps the rows of the state on disk"},
 
@@ -34,7 +35,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "node/internal/canvas node/internal/tracecontext internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "internal/fileref node/internal/canvas node/internal/tracecontext internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -105,7 +106,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/internal/progress node/internal/replay node/internal/timers node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "internal/fileref node/internal/progress node/internal/replay node/internal/timers node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
@@ -127,7 +128,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/timers node/internal/tracecontext internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "internal/fileref node/internal/timers node/internal/tracecontext internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -153,7 +154,7 @@ func packages() []entry {
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
 		{path: "node/internal/filestream", imports: "eventlog exec/wire", sentence: "the stream that keeps the bytes of attached files"},
-		{path: "node/internal/runfiles", imports: "eventlog exec/wire projection node/api node/command node/internal/filestream node/retry node/scheduler", sentence: "stores, reads and expires the files that runs attach"},
+		{path: "node/internal/runfiles", imports: "internal/fileref eventlog exec/wire projection node/api node/command node/internal/filestream node/retry node/scheduler", sentence: "stores, reads and expires the files that runs attach"},
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server, and the requests of local access"},
 		{path: "node/internal/budget", imports: "node/api", sentence: "bounds the memory of requests in flight"},
 		{path: "node/internal/newfield", imports: "node/api", sentence: "recognises that an earlier release has refused a new field"},

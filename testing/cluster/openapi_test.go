@@ -140,6 +140,7 @@ func (c *schemaCaller) startRuns() {
 
 	file := c.call("run.files", `{"id":%q}`, failed)["files"].([]any)[0].(map[string]any)
 	c.call("run.read_file", `{"file":%q}`, file["belfry_file"])
+	c.call("item.upload", `{"function":"f","size":1,"sha256":"6b86b273ff34fce19d6b804eff5a3f5747ada4eaa22f1d49c01e52ddb7875b4b","data":"MQ=="}`)
 
 	c.call("trigger.run", `{"id":"t","wait":"1m"}`)
 	c.call("trigger.ledger", `{"id":"t"}`)

@@ -290,6 +290,8 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"name": d.name(entity)}
 	case verb == "run.timeline":
 		in = body{"rows": 1 + d.random.number(9)}
+	case verb == "item.upload":
+		in = body{"function": "hello"}
 	case verb == "run.read_file":
 		in = body{"file": "fil_1_00000000000000000000000000000000"}
 	case verb == "run.recent":

@@ -22,7 +22,13 @@ type object = map[string]any
 
 const builtIn = "celery."
 
-var errForm = errors.New("it has an unknown form")
+// largeValue is the field of an object that stands for a value in a file: see valstorm/_large.py.
+const largeValue = "belfry_value"
+
+var (
+	errForm  = errors.New("it has an unknown form")
+	errLarge = errors.New("its body or its further tasks are too large for an item")
+)
 
 // Tasks returns the sorted names of the tasks that the data of a function starts. It fails unless it can tell them all.
 func Tasks(function string, data []byte) ([]string, error) {
@@ -58,15 +64,42 @@ func hasEnvelope(data []byte) bool {
 type message struct {
 	ID         string   `json:"id"`
 	Positional []string `json:"positional"`
-	Args       []any    `json:"args"`
+	Args       list     `json:"args"`
 	Kwargs     object   `json:"kwargs"`
 	Canvas     object   `json:"canvas"`
 	Headers    object   `json:"headers"`
 	Properties object   `json:"properties"`
 
-	Body     []byte `json:"body"` // in place of the arguments and Canvas
+	Body     body   `json:"body"` // in place of the arguments and Canvas
 	Type     string `json:"content_type"`
 	Encoding string `json:"content_encoding"`
+}
+
+// list has positional arguments. If they are in a file, it has only an object with largeValue.
+type list []any
+
+func (l *list) UnmarshalJSON(text []byte) error {
+	if jsontext.Value(text).Kind() == jsontext.KindBeginObject {
+		*l = list{object{largeValue: nil}}
+		return nil
+	}
+	return json.Unmarshal(text, (*[]any)(l))
+}
+
+// body is Celery's body, unless that is in a file.
+type body []byte
+
+func (b *body) UnmarshalJSON(text []byte) error {
+	if jsontext.Value(text).Kind() == jsontext.KindBeginObject {
+		return errLarge
+	}
+	return json.Unmarshal(text, (*[]byte)(b))
+}
+
+func isLarge(value any) bool {
+	fields, _ := value.(object)
+	_, has := fields[largeValue]
+	return has
 }
 
 func readMessage(data []byte) (message, error) {
@@ -74,7 +107,12 @@ func readMessage(data []byte) (message, error) {
 		Message message `json:"_celery"`
 		Named   object  `json:",embed"`
 	}
-	if json.Unmarshal(data, &outer) != nil {
+
+	err := json.Unmarshal(data, &outer)
+	if errors.Is(err, errLarge) {
+		return message{}, errLarge
+	}
+	if err != nil {
 		return message{}, errForm
 	}
 
@@ -166,6 +204,8 @@ func (s *search) options(value any) {
 			s.options(fields[name])
 		case "subtask_type", "__type__": // it would decode to something else
 			s.err = errForm
+		case largeValue:
+			s.err = errLarge
 		}
 	}
 }
@@ -212,6 +252,10 @@ func (s *search) signature(whole object) {
 func (s *search) arguments(function string, m message) {
 	if m.ID == "" { // without it, headers replace the arguments
 		s.err = errForm
+	}
+
+	if isLarge(m.Kwargs) || slices.ContainsFunc(m.Args, isLarge) || isLarge(m.Kwargs["task"]) {
+		s.err = errLarge
 	}
 
 	switch function {

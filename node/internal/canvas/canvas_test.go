@@ -23,6 +23,7 @@ func compressed(size int) string {
 
 func TestTheTasksOfAMessage(t *testing.T) {
 	const unknown = "?"
+	const large = `{"belfry_value":"1 MB","task":"decoy"}`
 
 	link := func(signature string) string { return `{"_celery":{"canvas":{"callbacks":[` + signature + `]}}}` }
 	opaque := func(contentType string) string {
@@ -49,6 +50,14 @@ func TestTheTasksOfAMessage(t *testing.T) {
 		"the end of a chord":    {"celery.chord_unlock", `{"x":"g","y":{"task":"a"},"_celery":{"id":"1","positional":["x","y"]}}`, "a"},
 		"a map":                 {"celery.starmap", `{"task":{"task":"a"},"_celery":{"id":"1","kwargs":{"task":{"task":"b"}}}}`, "a"},
 		"a map without message": {"celery.map", `{"task":{"task":"a"}}`, unknown},
+		"large arguments":       {"f", `{"x":` + large + `,"_celery":{"args":` + large + `,"kwargs":` + large + `,"canvas":{"chain":["a"]}}}`, "a"},
+		"a large canvas":        {"f", `{"_celery":{"canvas":` + large + `}}`, unknown},
+		"a body in a file":      {"f", `{"_celery":{"content_encoding":"utf-8","content_type":"application/json","body":` + large + `}}`, unknown},
+		"a large chord":         {"celery.chord_unlock", `{"result":` + large + `,"_celery":{"id":"1","args":["g",{"task":"a"}]}}`, "a"},
+		"a large callback":      {"celery.chord_unlock", `{"callback":` + large + `,"_celery":{"id":"1"}}`, unknown},
+		"its large arguments":   {"celery.chord_unlock", `{"_celery":{"id":"1","args":` + large + `}}`, unknown},
+		"its large keywords":    {"celery.chord_unlock", `{"_celery":{"id":"1","kwargs":` + large + `}}`, unknown},
+		"a map of a large task": {"celery.map", `{"task":` + large + `,"_celery":{"id":"1"}}`, unknown},
 		"another built-in task": {"celery.group", `{"_celery":{"id":"1"}}`, unknown},
 	} {
 		tasks, err := canvas.Tasks(c.function, []byte(c.data))

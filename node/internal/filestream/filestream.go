@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -17,7 +18,10 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
-const headerWork = "Belfry-Work"
+const (
+	headerWork   = "Belfry-Work"
+	headerUpload = "Belfry-Upload"
+)
 
 // ErrGone says that the stream does not have a chunk.
 var ErrGone = errors.New("the chunk is not stored")
@@ -30,6 +34,31 @@ type Chunk struct {
 	// Work is the id of the work that keeps the file while it is unfinished. It is stored here because it can outlast the
 	// row of the file's run.
 	Work string
+	// Upload is zero for the file of a run.
+	Upload Upload
+}
+
+// Upload describes a file that no event describes.
+type Upload struct {
+	Function string        `json:"function"`
+	Size     int64         `json:"size"`
+	SHA256   string        `json:"sha256"`
+	Began    eventlog.Time `json:"began"` // when the leader got the first chunk
+}
+
+func (c Chunk) header() nats.Header {
+	if c.Upload == (Upload{}) {
+		return nats.Header{headerWork: {c.Work}}
+	}
+
+	upload, _ := json.Marshal(c.Upload) // its strings come from JSON
+	return nats.Header{headerUpload: {string(upload)}}
+}
+
+func chunkOf(m *jetstream.RawStreamMsg) Chunk {
+	c := Chunk{Data: m.Data, Work: m.Header.Get(headerWork)}
+	_ = json.Unmarshal([]byte(m.Header.Get(headerUpload)), &c.Upload) // the file of a run has none
+	return c
 }
 
 // Chunks is how many chunks a file has. An empty file has one.
@@ -79,7 +108,7 @@ func (s *Stream) Create(ctx context.Context) error {
 
 // Put returns when a chunk is stored.
 func (s *Stream) Put(ctx context.Context, c Chunk) error {
-	_, err := s.js.PublishMsg(ctx, &nats.Msg{Subject: s.subject(c.File, strconv.Itoa(c.Index)), Header: nats.Header{headerWork: {c.Work}}, Data: c.Data})
+	_, err := s.js.PublishMsg(ctx, &nats.Msg{Subject: s.subject(c.File, strconv.Itoa(c.Index)), Header: c.header(), Data: c.Data})
 	return err
 }
 
@@ -100,7 +129,17 @@ func (s *Stream) Get(ctx context.Context, file string, index int) (Chunk, error)
 	if err != nil {
 		return Chunk{}, err
 	}
-	return Chunk{File: file, Index: index, Data: m.Data, Work: m.Header.Get(headerWork)}, nil
+
+	c := chunkOf(m)
+	c.File = file
+	c.Index = index
+	return c, nil
+}
+
+// Count returns how many chunks of a file are stored.
+func (s *Stream) Count(ctx context.Context, file string) (int, error) {
+	state, err := s.state(ctx, s.subject(file, "*"))
+	return len(state.Subjects), err
 }
 
 // Counts returns how many chunks are stored of each file of a run, by the id of the file.

@@ -86,7 +86,7 @@ func (s *Stream) moveUpTo(ctx context.Context, stream jetstream.Stream, last uin
 	for next := uint64(1); next <= last; {
 		m, err := stream.GetMsg(ctx, next, jetstream.WithGetMsgSubject(subjectRoot(s.prefix)+">"))
 		if err == nil && !strings.HasPrefix(m.Subject, s.paddingRoot()) {
-			again := &nats.Msg{Subject: m.Subject, Header: nats.Header{headerWork: {m.Header.Get(headerWork)}}, Data: m.Data}
+			again := &nats.Msg{Subject: m.Subject, Header: chunkOf(m).header(), Data: m.Data}
 			_, err = s.js.PublishMsg(ctx, again, jetstream.WithExpectLastSequencePerSubject(m.Sequence))
 		}
 		if err == nil {

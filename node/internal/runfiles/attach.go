@@ -45,9 +45,9 @@ func (k *Keeper) attach(ctx context.Context, by command.RunningAttempt, in wire.
 		return wire.FileResult{}, err
 	}
 
-	u, err := k.uploads.take(c)
-	if err != nil {
-		return wire.FileResult{}, err
+	u, _ := k.uploads.take(file, by.Attempt)
+	if u == nil {
+		return wire.FileResult{}, errBusy()
 	}
 	defer k.uploads.release(file.ID, u)
 

@@ -32,8 +32,8 @@ type leader struct {
 	state  *projection.State
 	seq    uint64
 
-	levelErr, strongErr error
-	afterRead           func()
+	levelErr, strongErr, leaderErr error
+	afterRead                      func()
 }
 
 func newLeader(t *testing.T) *leader {
@@ -46,7 +46,7 @@ func newLeader(t *testing.T) *leader {
 
 	l := &leader{t: t, state: projection.NewState(), afterRead: func() {}}
 	l.cfg = runfiles.Config{
-		Scheduler: l, Stream: filestream.New(js, "belfry"), FileBytes: 2 << 20, TotalBytes: 1 << 30, Keep: time.Hour,
+		Scheduler: l, Stream: filestream.New(js, "belfry"), FileBytes: 2 << 20, TotalBytes: 1 << 30, Keep: time.Hour, UploadGrace: time.Hour,
 		Room: func() int64 { return 1 << 30 }, Logger: slog.New(slog.DiscardHandler),
 	}
 	l.restart()
@@ -57,6 +57,7 @@ func newLeader(t *testing.T) *leader {
 func (l *leader) restart() { l.keeper = runfiles.New(l.cfg) }
 
 func (l *leader) CheckLevel(int) error             { return l.levelErr }
+func (l *leader) CheckLeader() error               { return l.leaderErr }
 func (l *leader) StrongRead(context.Context) error { return l.strongErr }
 
 func (l *leader) Look(view scheduler.View) error {

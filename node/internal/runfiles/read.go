@@ -7,6 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/filestream"
@@ -21,8 +22,8 @@ func (k *Keeper) readForCode(ctx context.Context, by command.RunningAttempt, in 
 		return wire.FileResult{}, err
 	}
 
-	data, err := k.chunk(ctx, in.ID, in.Chunk)
-	return wire.FileResult{Data: data}, err
+	chunk, err := k.chunk(ctx, in.ID, in.Chunk)
+	return wire.FileResult{Data: chunk.Data}, err
 }
 
 // CheckID returns an error unless a text has the form of a file's id.
@@ -40,23 +41,26 @@ func (k *Keeper) Read(ctx context.Context, file projection.File, offset int64) (
 	}
 
 	index := min(int(offset/wire.FileChunkBytes), filestream.Chunks(file.Size)-1)
-	data, err := k.chunk(ctx, file.ID, index)
+	chunk, err := k.chunk(ctx, file.ID, index)
 	if err != nil {
 		return api.FilePart{}, err
 	}
 
 	start := int64(index) * wire.FileChunkBytes
 	end := min(start+wire.FileChunkBytes, file.Size)
-	if int64(len(data)) != end-start {
+	if int64(len(chunk.Data)) != end-start {
 		return api.FilePart{}, api.Errorf(api.Internal, "", "the stored file %s is damaged: rerun its run", file.ID)
 	}
-	return api.FilePart{File: k.record(file), Data: data[offset-start:], More: end < file.Size}, nil
+	return api.FilePart{File: k.record(file), Data: chunk.Data[offset-start:], More: end < file.Size}, nil
 }
 
-func (k *Keeper) chunk(ctx context.Context, id string, index int) ([]byte, error) {
+func (k *Keeper) chunk(ctx context.Context, id string, index int) (filestream.Chunk, error) {
 	chunk, err := k.cfg.Stream.Get(ctx, id, index)
-	if errors.Is(err, filestream.ErrGone) {
-		return nil, api.Errorf(api.NotFound, "", "the file %s has expired, was erased, or belongs to another Belfry: rerun the run that has attached it", id)
+	if errors.Is(err, filestream.ErrGone) && fileref.IsUpload(id) {
+		return chunk, api.Errorf(api.NotFound, "", "the large value %s has expired, was erased, or belongs to another Belfry: send the task again", id)
 	}
-	return chunk.Data, k.streamError(err)
+	if errors.Is(err, filestream.ErrGone) {
+		return chunk, api.Errorf(api.NotFound, "", "the file %s has expired, was erased, or belongs to another Belfry: rerun the run that has attached it", id)
+	}
+	return chunk, k.streamError(err)
 }

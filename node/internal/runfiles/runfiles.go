@@ -1,9 +1,10 @@
-// Package runfiles stores, reads and expires the files that runs attach.
+// Package runfiles stores, reads and expires the files that runs attach, and the large values that senders upload.
 //
 //	worker ── chunk ──▶ executor ──▶ leader ── checks the claim, hashes ──▶ stream of files
 //	                                    └───── after the last chunk ──────▶ event log
 //
-// A run's row says which files it has attached. The stream alone says whether their bytes still exist.
+// A run's row says which files it has attached. The stream alone says whether their bytes still exist. An upload has no
+// row: its chunks describe it, and the jobs that refer to it keep it.
 package runfiles
 
 import (
@@ -36,6 +37,7 @@ type Scheduler interface {
 	StrongRead(context.Context) error
 	Do(context.Context, scheduler.Request) (scheduler.Answer, error)
 	CheckLevel(level int) error
+	CheckLeader() error
 }
 
 // Config is what a Keeper works with. All fields are required.
@@ -44,8 +46,10 @@ type Config struct {
 	Stream    *filestream.Stream
 	// FileBytes limits one file, and TotalBytes all of them.
 	FileBytes, TotalBytes int64
-	// Keep is how long a file stays after it was attached.
+	// Keep is how long a file stays after it was attached, and after the end of the last job whose data refers to it.
 	Keep time.Duration
+	// UploadGrace is how long an upload stays without such a job. Half of it must outlast a sweep and a request.
+	UploadGrace time.Duration
 	// Room returns how many more bytes of the disk files may take.
 	Room   func() int64
 	Logger *slog.Logger

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/projection"
@@ -63,7 +64,9 @@ func (k *Keeper) Sweep(ctx context.Context) error {
 // candidate is a file that a sweep may remove.
 type candidate struct {
 	file string
-	work string // that of its chunks, or "" before they are read
+	// Those of its first chunk. They are zero before that is read.
+	work   string
+	upload filestream.Upload
 }
 
 // candidates returns the files that are not needed, as far as this node knows.
@@ -84,6 +87,7 @@ func (k *Keeper) candidates(ctx context.Context, files []string) ([]candidate, e
 			return nil, err
 		}
 		found[n].work = first.Work
+		found[n].upload = first.Upload
 	}
 
 	err := k.cfg.Scheduler.Look(dropNeeded)
@@ -108,9 +112,29 @@ func (k *Keeper) remove(ctx context.Context, found []candidate, lastSeq uint64) 
 }
 
 func (k *Keeper) unneeded(state *projection.State, all []candidate) []candidate {
-	return slices.DeleteFunc(all, func(c candidate) bool { return k.isNeeded(state, c) })
+	all = slices.DeleteFunc(all, func(c candidate) bool { return k.isNeeded(state, c) })
+	if len(all) == 0 {
+		return nil
+	}
+
+	files := make([]string, len(all))
+	for n, c := range all {
+		files[n] = c.file
+	}
+
+	uses := state.FileUses(files)
+	return slices.DeleteFunc(all, func(c candidate) bool { return k.isUsed(state, c, uses[c.file]) })
 }
 
+// isUsed says that the data of a job keeps a file, or that an upload still waits for its item.
+func (k *Keeper) isUsed(state *projection.State, c candidate, use projection.FileUse) bool {
+	if fileref.IsUpload(c.file) {
+		return use.Open || time.Now().Before(k.uploadExpiry(state, c.upload, use))
+	}
+	return use.Open || use.Ended != 0 && time.Since(use.Ended.Std()) < k.cfg.Keep
+}
+
+// isNeeded says that the run which has attached a file keeps it.
 func (k *Keeper) isNeeded(state *projection.State, c candidate) bool {
 	job := ownerOf(state, c.file)
 

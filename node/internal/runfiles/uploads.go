@@ -1,15 +1,16 @@
 package runfiles
 
 import (
+	"context"
 	"crypto/sha256"
 	"hash"
 	"maps"
 	"sync"
 	"time"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/command"
 )
 
 const (
@@ -19,15 +20,16 @@ const (
 	uploadsMax = 4096
 )
 
-// upload is a file whose chunks arrive. Only the request that has taken it uses next and hash.
+// upload is a file whose chunks arrive. Only the request that has taken it uses next, hash and began.
 type upload struct {
 	attempt int
 	size    int64
-	next    int       // the chunks before it are stored
-	hash    hash.Hash // of those chunks
+	next    int           // the chunks before it are stored
+	hash    hash.Hash     // of those chunks
+	began   eventlog.Time // see filestream.Upload
 
 	// uploads.mu guards these.
-	taken    bool
+	taken    chan struct{} // release closes it, and sets it to nil
 	used     time.Time
 	reserved int64 // the bytes that are still to come
 }
@@ -38,25 +40,54 @@ type uploads struct {
 	byFile map[string]*upload
 }
 
-// take returns the upload of a file for one request, which then calls release.
-func (all *uploads) take(c command.AttachFile) (*upload, error) {
+func (u *upload) offset() int64 { return int64(u.next) * wire.FileChunkBytes }
+
+func errBusy() error {
+	return api.Errorf(api.Unavailable, "", "other chunks are being stored: try again")
+}
+
+// await is take for a file that several senders may bring at once. They take turns.
+func (all *uploads) await(ctx context.Context, file eventlog.File) (*upload, error) {
+	for {
+		u, released := all.take(file, 0)
+		if u != nil {
+			return u, nil
+		}
+		if released == nil {
+			return nil, errBusy()
+		}
+
+		select {
+		case <-released:
+		case <-ctx.Done():
+			return nil, errBusy()
+		}
+	}
+}
+
+// take returns the upload of a file for one request, which then calls release. If another request has it, take returns only
+// a channel that closes at its release. With too many uploads, it returns neither.
+func (all *uploads) take(file eventlog.File, attempt int) (u *upload, released <-chan struct{}) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
-	maps.DeleteFunc(all.byFile, func(_ string, u *upload) bool { return !u.taken && time.Since(u.used) > uploadIdleMax })
+	maps.DeleteFunc(all.byFile, func(_ string, u *upload) bool { return u.taken == nil && time.Since(u.used) > uploadIdleMax })
 
-	u := all.byFile[c.File.ID]
-	if u != nil && u.taken || u == nil && len(all.byFile) >= uploadsMax {
-		return nil, api.Errorf(api.Unavailable, "", "other chunks are being stored: try again")
+	u = all.byFile[file.ID]
+	if u != nil && u.taken != nil {
+		return nil, u.taken
+	}
+	if u == nil && len(all.byFile) >= uploadsMax {
+		return nil, nil
 	}
 
 	// A sweep may be removing the chunks of an earlier attempt, so each attempt writes all of them.
-	if u == nil || u.attempt != c.Attempt || u.size != c.File.Size {
-		u = &upload{attempt: c.Attempt, size: c.File.Size, hash: sha256.New()}
-		all.byFile[c.File.ID] = u
+	if u == nil || u.attempt != attempt || u.size != file.Size {
+		u = &upload{attempt: attempt, size: file.Size, hash: sha256.New()}
+		all.byFile[file.ID] = u
 	}
 
-	u.taken = true
+	u.taken = make(chan struct{})
 	return u, nil
 }
 
@@ -65,9 +96,10 @@ func (all *uploads) release(file string, u *upload) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 
-	u.taken = false
+	close(u.taken)
+	u.taken = nil
 	u.used = time.Now()
-	u.reserved = max(u.size-int64(u.next)*wire.FileChunkBytes, 0)
+	u.reserved = max(u.size-u.offset(), 0)
 	if u.next == 0 {
 		delete(all.byFile, file)
 	}

@@ -732,6 +732,24 @@ class ItemOperations:
         Args:
             items: without `wait`; each succeeds or fails on its own
         """
+    def upload(
+        self, *,
+        function: _String,
+        size: int,
+        sha256: _String,
+        offset: int | None = ...,
+        data: _String,
+        request_id: str | None = ...,
+    ) -> Uploaded:
+        """Stores a part of a value that is too large for the data of an item.
+
+        Args:
+            function: the name of the item's function
+            size: the size of the value's JSON, in bytes
+            sha256: the hash of that JSON, in lowercase hexadecimal
+            offset: 0 at first, and then next of the last response
+            data: 512 KiB from the offset on, or the rest, in base64
+        """
     def get(
         self, id: _String = ..., *,
         name: _String = ...,
@@ -3987,6 +4005,24 @@ class AsyncItemOperations:
 
         Args:
             items: without `wait`; each succeeds or fails on its own
+        """
+    async def upload(
+        self, *,
+        function: _String,
+        size: int,
+        sha256: _String,
+        offset: int | None = ...,
+        data: _String,
+        request_id: str | None = ...,
+    ) -> Uploaded:
+        """Stores a part of a value that is too large for the data of an item.
+
+        Args:
+            function: the name of the item's function
+            size: the size of the value's JSON, in bytes
+            sha256: the hash of that JSON, in lowercase hexadecimal
+            offset: 0 at first, and then next of the last response
+            data: 512 KiB from the offset on, or the rest, in base64
         """
     async def get(
         self, id: _String = ..., *,

@@ -3446,6 +3446,13 @@ class UpdatedMany(TypedDict):
     updated: int
     """how many of them were moved"""
 
+class Uploaded(TypedDict):
+    """Uploaded is the response of item.upload."""
+    belfry_file: NotRequired[str]
+    """the id of the file, once all its bytes are on disk"""
+    next: int
+    """until then, the offset of the part that Belfry needs; 0 again after a failover"""
+
 class UserDeleted(TypedDict):
     """UserDeleted is the response of user.delete."""
     id: str

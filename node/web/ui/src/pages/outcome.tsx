@@ -2,6 +2,7 @@
 import type { Item, Run } from "../api"
 import { Hidden, hides, json } from "../parts"
 import { envelopeOf } from "../task-message"
+import { LargeValues } from "./large-values"
 import { Result } from "./result"
 import { ErrorInFull } from "./run-error"
 import { TaskArguments } from "./task"
@@ -20,6 +21,7 @@ export function Failed({ of }: { of: Run | Item }) {
 export function DataAndResult({ of }: { of: Run | Item }) {
   return <>
     {envelopeOf(of.data) ? <TaskArguments of={of} /> : <><h2>Data</h2>{hides(of, "data") ? <Hidden /> : <pre>{json(of.data ?? {})}</pre>}</>}
+    <LargeValues data={of.data} />
     {hides(of, "result") && <><h2 class="later">Result</h2><Hidden /></>}
     {of.result != null && <><h2 class="later">Result</h2><Result of={of} /></>}
   </>

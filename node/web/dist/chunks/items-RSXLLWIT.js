@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-7XD5XGPS.js";import"./chunk-5EIYGVFH.js";import"./chunk-CWBSLKH2.js";import"./chunk-GK3PIHH6.js";import"./chunk-WN65YIP5.js";import"./chunk-FMCCXLSL.js";import"./chunk-CWQE564B.js";import"./chunk-GWXBOKFS.js";import"./chunk-P4JMSVOB.js";import"./chunk-SL5OUAAR.js";import"./chunk-IJB4K3DH.js";export{r as Items,m as Says};

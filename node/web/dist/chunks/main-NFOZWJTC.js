@@ -1,1 +1,0 @@
-import"./chunk-IJB4K3DH.js";

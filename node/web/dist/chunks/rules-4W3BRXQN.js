@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-36Y4VXDR.js";import"./chunk-UGNVE5NE.js";import"./chunk-ICU5TEEJ.js";import"./chunk-ZWXE7LD7.js";import"./chunk-GPXVDIEW.js";import"./chunk-CWQE564B.js";import"./chunk-GWXBOKFS.js";import"./chunk-P4JMSVOB.js";import"./chunk-SL5OUAAR.js";import"./chunk-IJB4K3DH.js";export{r as Rules,m as counted};

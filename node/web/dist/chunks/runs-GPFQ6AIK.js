@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-5MQKXZUW.js";import"./chunk-GK3PIHH6.js";import"./chunk-WN65YIP5.js";import"./chunk-GPXVDIEW.js";import"./chunk-P4JMSVOB.js";import"./chunk-SL5OUAAR.js";import"./chunk-IJB4K3DH.js";export{m as RunTable,r as Runs,p as Took};
