@@ -15,6 +15,11 @@ const (
 	ScheduleBytesMax = 8 << 10
 )
 
+// OperationScheduleMany is the Item.Operation of several calls of valstorm.schedule. Its body has them as the list "items".
+// Its response has the list "results", with a CallbackResult for each of the first items that are stored. The code asks
+// for the next item alone, and so learns why it is refused. Leaders up to 0.6.0 refuse this operation.
+const OperationScheduleMany = "schedule_many"
+
 // Item is an item that the code of a run schedules. Its fields are as the code wrote them: the leader
 // parses and checks them.
 type Item struct {
@@ -38,8 +43,8 @@ type Item struct {
 	// TimeZone is the zone that the item keeps. Leaders up to 0.5.0 ignore it, so At must have an offset then.
 	TimeZone string `json:"time_zone,omitzero"`
 
-	// Operation is item.create or item.create_many if the Python client sends that request. Data is then its body, and
-	// RequestID identifies it. The fields above and ScheduledItemsMax do not apply.
+	// Operation is item.create or item.create_many if the Python client sends that request, or OperationScheduleMany. Data is
+	// then its body, and RequestID identifies it. The fields above do not apply, and the executor counts no items.
 	Operation string `json:"operation,omitzero"`
 	RequestID string `json:"request_id,omitzero"`
 	// TimeoutMS ends the executor's retries of that request early.

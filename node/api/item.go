@@ -79,9 +79,11 @@ type ItemInput struct {
 }
 
 // ItemsInput is the request of create_many. Each item is read on its own, so an invalid one
-// does not stop the others.
+// does not stop the others, unless StopAtError is set.
 type ItemsInput struct {
 	Items []jsontext.Value `json:"items"`
+	// StopAtError stores no item after the first refused one, whose error is then the last of the results.
+	StopAtError bool `json:"stop_at_error,omitzero"`
 }
 
 // ItemResult is one of create_many's results: a record or an error.

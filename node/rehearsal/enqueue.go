@@ -48,6 +48,10 @@ func (e enqueuer) createMany(requestID string, body jsontext.Value) (any, error)
 		if err != nil {
 			results[n] = api.ErrorBody{Error: api.AsError(err)}
 		}
+		if err != nil && in.StopAtError {
+			results = results[:n+1]
+			break
+		}
 	}
 	return map[string]any{"results": results}, nil
 }

@@ -29,10 +29,13 @@ func (s *Scheduler) Do(ctx context.Context, r Request) (Answer, error) {
 			return part, err
 		}
 		all.Results, all.Open.open = append(all.Results, part.Results...), append(all.Open.open, part.Open.open...)
-		if left = left[len(part.Results):]; len(left) == 0 || !r.Until.IsZero() && time.Now().After(r.Until) {
+		all.Known = part.Known
+
+		left = left[len(part.Results):]
+		if len(left) == 0 || part.stopped || !r.Until.IsZero() && time.Now().After(r.Until) {
 			return all, nil
 		}
-		r.Election, r.Known = part.leader.Seq, part.known
+		r.Election, r.Known = part.leader.Seq, part.Known
 	}
 }
 

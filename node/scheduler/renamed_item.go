@@ -18,11 +18,11 @@ const fieldWas = "was"
 // followRename keeps a run from scheduling a renamed function twice. An item without a name of its own is named after its
 // function, so this gives it the name under which an earlier attempt has created it.
 func (q *questions) followRename(a *attempt, item *wire.Item) *wire.CallbackError {
-	var function string
-	if a == nil || item.Name == "" || item.Key != "" || json.Unmarshal(item.Function, &function) != nil || function != item.Name {
+	if a == nil || !isNamedAfterFunction(*item) {
 		return nil
 	}
 
+	function := item.Name
 	state := q.decider.state
 	earlier := a.takeEarlierItems(state.Job(a.job), item)
 	isEarlier := func(name string) bool { return earlier[eventlog.AnswerHash(name)] }
@@ -41,6 +41,11 @@ func (q *questions) followRename(a *attempt, item *wire.Item) *wire.CallbackErro
 		return nil
 	}
 	return refuseBeforeApply(state, q.executors.of(a), function, isEarlier)
+}
+
+func isNamedAfterFunction(item wire.Item) bool {
+	var function string
+	return item.Name != "" && item.Key == "" && json.Unmarshal(item.Function, &function) == nil && function == item.Name
 }
 
 // takeEarlierItems notes that the code has asked for an item. It returns the hashed names of the items of that step, without

@@ -31,6 +31,9 @@ type Request struct {
 	// Until, if not zero, is the time after which no further part of the request begins: see Do. Then Answer.Results lacks the
 	// last commands, and View has seen the state without them.
 	Until time.Time
+	// StopsAt, if not nil, sees each result with the state after it, as a View does. Once it returns true, no further command
+	// is decided, and Answer.Results ends with that result.
+	StopsAt func(*projection.State, Result) bool
 }
 
 // View looks at the state of one moment. It must copy what it keeps, and return soon.
@@ -43,8 +46,10 @@ type Answer struct {
 	// was done now.
 	Repeated []uint64
 	Open     OpenCommits
-	leader   projection.Leader // this process, when it made the answer
-	known    []uint64          // the commits with the request's id after this part of it
+	// Known are the commits with the request's id so far. A request that continues this one takes them as Request.Known.
+	Known   []uint64
+	leader  projection.Leader // this process, when it made the answer
+	stopped bool              // by Request.StopsAt
 }
 
 // Result is the outcome of one command.
@@ -88,25 +93,28 @@ func (q *requests) decide(r Request) (answer Answer, failed error) {
 	answer.Results = make([]Result, len(r.Commands))
 	began := d.steps()
 	for n, c := range r.Commands {
-		if d.steps()-began > turnStepsMax {
+		if answer.stopped || d.steps()-began > turnStepsMax {
 			answer.Results = answer.Results[:n]
 			break
 		}
-		if err := q.checkDisk(c); err != nil {
-			answer.Results[n].Err = err
+
+		result := Result{Err: q.checkDisk(c)}
+		if result.Err != nil {
 			noRoom++
-			continue
+		} else {
+			d.skipOverdueOf(c)
+			d.fireBeforeManualRun(c)
+			result = d.result(c)
 		}
-		d.skipOverdueOf(c)
-		d.fireBeforeManualRun(c)
-		result := d.result(c)
 		if d.stale { // by a defect: nothing of this request will be stored
 			return answer, result.Err
 		}
+
 		answer.Results[n] = result
+		answer.stopped = q.stopsAt(r, result)
 	}
 	if r.Once && len(r.Commands) > 0 {
-		answer.known = d.state.Request(r.Commands[0].RequestID())
+		answer.Known = d.state.Request(r.Commands[0].RequestID())
 	}
 	if r.View != nil {
 		if failed = d.show(r.View); failed != nil && answer.Stores() && !d.isStale() {
@@ -121,6 +129,16 @@ func (q *requests) decide(r Request) (answer Answer, failed error) {
 	}
 	answer.Open = OpenCommits{d.commits.open, own}
 	return answer, failed
+}
+
+// stopsAt asks Request.StopsAt. A defect in that function stops the request too.
+func (q *requests) stopsAt(r Request, result Result) (stops bool) {
+	if r.StopsAt == nil {
+		return false
+	}
+
+	defect := q.decider.show(func(st *projection.State) { stops = r.StopsAt(st, result) })
+	return stops || defect != nil
 }
 
 // unlessKnown returns the commits if some of them are not known, else nil.

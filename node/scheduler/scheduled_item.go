@@ -50,7 +50,8 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 		q.askFile(executor, ask)
 		return
 	}
-	if ask.Item.Operation != "" && q.cfg.Enqueue != nil {
+	isBatch := ask.Item.Operation == wire.OperationScheduleMany
+	if ask.Item.Operation != "" && !isBatch && q.cfg.Enqueue != nil {
 		q.askEnqueue(executor, ask)
 		return
 	}
@@ -65,10 +66,10 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 		return
 	}
 
-	var full bool
+	room := q.cfg.itemsMax()
 	var index *command.AnswerIndex
 	if a != nil {
-		full = a.items >= q.cfg.itemsMax() // executors check this limit first
+		room -= a.items // for single items, executors check this limit first
 		index = &a.answers
 	}
 
@@ -88,8 +89,10 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 			isFinal = q.storeStep(ctx, executor, ask, version, &reply)
 		case ask.Calls != nil:
 			isFinal = q.moveCalls(ctx, executor, ask, &reply)
+		case isBatch:
+			isFinal = q.answerMany(ctx, executor, ask, room, index, &reply)
 		default:
-			isFinal = q.answer(ctx, executor, ask, full, index, &reply)
+			isFinal = q.answer(ctx, executor, ask, room <= 0, index, &reply)
 		}
 
 		if isFinal {
@@ -110,37 +113,12 @@ func ItemOf(i wire.Item) command.ItemRequest {
 // may, it only looks whether the item exists. It returns false if there is no final answer: the
 // executor asks again, perhaps the next leader.
 func (q *questions) answer(ctx context.Context, executor string, ask wire.CallbackRequest, full bool, index *command.AnswerIndex, reply *wire.CallbackReply) bool {
-	item := ItemOf(ask.Item)
-	item.Zones = q.cfg.Zones
-
-	c, failed := command.NewScheduleItem(q.decider.now(), command.RunningAttempt{
-		Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation,
-	}, item)
-
-	level, _ := q.cfg.EventLevel()
-	c.StoresAnswer = level >= eventlog.LevelKeptWork
-	c.Index = index
+	c, failed := q.scheduleItem(executor, ask, ask.Item, index)
 
 	request := Request{View: func(state *projection.State) {
 		reply.Epoch = state.Cluster().Leader.Seq
-		run := state.Run(ask.Run)
-		if run == nil || failed != nil {
-			return
-		}
-		if stored := c.Answer(run); stored != nil {
-			reply.Answer = resultOf(stored)
-			return
-		}
-		id := c.ItemID(state, run)
-		job := state.Job(id)
-		if gone := state.Scheduled(id); job == nil && gone.Run != "" {
-			job = &projection.Job{ID: id, RunDateTime: gone.RunDateTime} // it has ended with history
-		}
-		if job == nil && !full {
-			job = state.ByKey(ask.Item.Key, projection.Queued) // it stands for the new item, or the command has failed
-		}
-		if job != nil {
-			reply.Answer.ID, reply.Answer.RunDateTime = job.ID, job.RunDateTime.Std().Format(eventlog.TimeLayout)
+		if failed == nil {
+			reply.Answer = scheduledResult(state, c, ask.Item.Key, full)
 		}
 	}}
 	if failed == nil && !full {
@@ -155,11 +133,7 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 			failed = o.Err
 		}
 		if o.Events > 0 && reply.Answer.Error == nil {
-			q.loop.post(func() {
-				if a := q.attempts.open[ask.Run]; a != nil {
-					a.items++
-				}
-			})
+			q.countItems(ask.Run, 1)
 		}
 	}
 	if failed == nil && full && reply.Answer.ID == "" && reply.Answer.Error == nil {
@@ -173,6 +147,54 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 		reply.Answer = wire.CallbackResult{Error: &wire.CallbackError{Code: string(refused.Code), Message: refused.Message, Field: refused.Field}}
 	}
 	return true
+}
+
+// scheduleItem makes the command for an item of a question.
+func (q *questions) scheduleItem(executor string, ask wire.CallbackRequest, asked wire.Item, index *command.AnswerIndex) (command.ScheduleItem, error) {
+	item := ItemOf(asked)
+	item.Zones = q.cfg.Zones
+
+	c, err := command.NewScheduleItem(q.decider.now(), command.RunningAttempt{
+		Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation,
+	}, item)
+
+	level, _ := q.cfg.EventLevel()
+	c.StoresAnswer = level >= eventlog.LevelKeptWork
+	c.Index = index
+	return c, err
+}
+
+// scheduledResult finds the answer to a command in the state after it. It is zero if there is none.
+func scheduledResult(state *projection.State, c command.ScheduleItem, key string, full bool) wire.CallbackResult {
+	run := state.Run(c.Run)
+	if run == nil {
+		return wire.CallbackResult{}
+	}
+	if stored := c.Answer(run); stored != nil {
+		return resultOf(stored)
+	}
+
+	id := c.ItemID(state, run)
+	job := state.Job(id)
+	if gone := state.Scheduled(id); job == nil && gone.Run != "" {
+		job = &projection.Job{ID: id, RunDateTime: gone.RunDateTime} // it has ended with history
+	}
+	if job == nil && !full {
+		job = state.ByKey(key, projection.Queued) // it stands for the new item, or the command has failed
+	}
+	if job == nil {
+		return wire.CallbackResult{}
+	}
+	return wire.CallbackResult{ID: job.ID, RunDateTime: job.RunDateTime.Std().Format(eventlog.TimeLayout)}
+}
+
+// countItems adds to the items that the open attempt of a run has created.
+func (q *questions) countItems(run string, created int) {
+	q.loop.post(func() {
+		if a := q.attempts.open[run]; a != nil {
+			a.items += created
+		}
+	})
 }
 
 func resultOf(a *eventlog.ScheduleAnswer) wire.CallbackResult {

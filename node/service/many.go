@@ -3,25 +3,31 @@ package service
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// createMany creates the items of a list independently.
+// createMany creates the items of a list: independently, or up to the first refused one.
 func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (any, error) {
+	if err := access.CheckBatch(r.token, in.StopAtError); err != nil {
+		return nil, err
+	}
 	if len(in.Items) == 0 {
 		return nil, api.Errorf(api.Invalid, "items", "items is missing: give a list of 1 to %d items", api.ManyMax)
 	}
-	m := many{changer: h.changer, r: r, items: in.Items, results: make([]any, len(in.Items))}
+	m := many{changer: h.changer, r: r, items: in.Items, results: make([]any, len(in.Items)), stopAtError: in.StopAtError}
 	if err := m.create(ctx); err != nil {
 		return nil, err
 	}
+	m.dropAfterError()
 	if m.repeats {
 		if err := h.reader.CatchUp(ctx, r.caller()); err != nil {
 			return nil, r.callerError(err)
@@ -46,15 +52,43 @@ type many struct {
 	results  []any // by place: a record, or an error; nil until it is settled
 	existing []int // places of items that existed already
 	repeats  bool  // some of the results are of items that an earlier request has created
+
+	stopAtError bool
 }
 
 func (m *many) refuse(place int, err error) {
 	m.results[place] = api.ErrorBody{Error: api.AsError(err)}
 }
 
+// endsWith reports whether a result leaves the later items undecided.
+func (m *many) endsWith(result any) bool {
+	_, isRefused := result.(api.ErrorBody)
+	return isRefused && m.stopAtError
+}
+
+// dropAfterError removes the places of the items that stay undecided.
+func (m *many) dropAfterError() {
+	last := slices.IndexFunc(m.results, m.endsWith)
+	if last < 0 {
+		return
+	}
+
+	m.results = m.results[:last+1]
+	m.existing = slices.DeleteFunc(m.existing, func(place int) bool { return place > last })
+}
+
+// stopsAt ends a decision at a refusal. An item whose key stands for an open one is not refused.
+func (m *many) stopsAt(_ *projection.State, result scheduler.Result) bool {
+	_, exists := errors.AsType[*command.ExistingError](result.Err)
+	return m.stopAtError && result.Err != nil && !exists
+}
+
 // commands returns the commands for undecided items, with their places.
 func (m *many) commands() (commands []command.Command, places []int) {
 	for place, raw := range m.items {
+		if place > 0 && m.endsWith(m.results[place-1]) {
+			break
+		}
 		if m.results[place] != nil {
 			continue
 		}
@@ -86,12 +120,25 @@ func (m *many) create(ctx context.Context) error {
 				views[n].see(st)
 			}
 		}
-		answer, err := m.changer.decide(ctx, m.r, scheduler.Request{Commands: commands, View: see, Once: m.r.once(), Known: known})
+		answer, err := m.changer.decide(ctx, m.r, scheduler.Request{Commands: commands, View: see, Once: m.r.once(), Known: known, StopsAt: m.stopsAt})
+		if err != nil && !m.r.once() { // another leader would store the earlier rounds again
+			err = m.r.callerError(err)
+		}
 		if err != nil {
 			return err
 		}
 		if len(answer.Repeated) == 0 {
-			return m.r.callerError(m.settleAll(ctx, places, commands, views, answer))
+			decided := len(answer.Results)
+			err := m.settleAll(ctx, places, commands, views, answer)
+			if err != nil || m.endsWith(m.results[places[decided-1]]) {
+				return m.r.callerError(err)
+			}
+
+			// The decision refuses an id that exists, and only the log tells that the item is a duplicate.
+			commands = commands[decided:]
+			places = places[decided:]
+			known = answer.Known
+			continue
 		}
 		m.repeats = true
 		if err := m.addPast(ctx, answer); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/projection"
 )
 
 // callerKey is the key of the calling user's id in the context of a request that has passed admit.
@@ -45,7 +46,7 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 		case caller.Token.Functions != nil && !slices.Contains(scopedRoutes, r.Pattern):
 			err = api.Errorf(api.Forbidden, "", "%s is not limited to the functions of this token: use another token", r.URL.Path)
 		default:
-			err = access.CheckToken(caller.Token, cmp.Or(verb, operationOf(r)))
+			err = checkToken(caller.Token, verb, r)
 		}
 		if err != nil {
 			s.deny(w, r, err)
@@ -61,6 +62,15 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 		})()
 		next(w, r.WithContext(ctx))
 	}
+}
+
+// checkToken leaves a batch of items to the service, which reads its body.
+func checkToken(token projection.Token, verb string, r *http.Request) error {
+	operation := cmp.Or(verb, operationOf(r))
+	if verb == "" && operation == "item.create_many" {
+		return access.CheckBatch(token, true)
+	}
+	return access.CheckToken(token, operation)
 }
 
 // operationOf returns the operation that a narrowed token needs for a route without a role. /status and /metrics show the

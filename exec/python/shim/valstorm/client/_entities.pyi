@@ -725,12 +725,14 @@ class ItemOperations:
     def create_many(
         self, *,
         items: Sequence[ItemCreateRequest | _Object],
+        stop_at_error: bool | None = ...,
         request_id: str | None = ...,
     ) -> ItemResults:
         """Schedules many items, and returns a record or an error for each.
 
         Args:
-            items: without `wait`; each succeeds or fails on its own
+            items: without `wait`; each succeeds or fails on its own, unless `stop_at_error` is set
+            stop_at_error: stores no item after the first refused one, whose error is then the last of the results
         """
     def upload(
         self, *,
@@ -3999,12 +4001,14 @@ class AsyncItemOperations:
     async def create_many(
         self, *,
         items: Sequence[ItemCreateRequest | _Object],
+        stop_at_error: bool | None = ...,
         request_id: str | None = ...,
     ) -> ItemResults:
         """Schedules many items, and returns a record or an error for each.
 
         Args:
-            items: without `wait`; each succeeds or fails on its own
+            items: without `wait`; each succeeds or fails on its own, unless `stop_at_error` is set
+            stop_at_error: stores no item after the first refused one, whose error is then the last of the results
         """
     async def upload(
         self, *,
