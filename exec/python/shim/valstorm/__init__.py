@@ -11,10 +11,12 @@
     from valstorm import before_run, after_run  # hooks around each attempt
     from valstorm import attach       # stores a file with the run; valstorm.open reads it
     from valstorm import progress     # reports how far the run has come
+    from valstorm import batch        # stores the items of a loop with few requests
     from valstorm import task         # marks a typed task of an application
 """
 
 from valstorm import aio  # noqa: F401
+from valstorm._batch import batch  # noqa: F401
 from valstorm._file_error import FileError  # noqa: F401
 from valstorm._files import attach, open  # noqa: F401
 from valstorm._hooks import after_run, before_run  # noqa: F401

@@ -1,5 +1,6 @@
 # The types of __init__.py. "import x as x" makes a name public although __all__ lacks it.
 from valstorm import aio as aio, models as models
+from valstorm._batch import batch as batch
 from valstorm._file_error import FileError as FileError
 from valstorm._files import attach as attach, open as open
 from valstorm._hooks import after_run as after_run, before_run as before_run

@@ -8,7 +8,7 @@ Any task may run steps, each with a unique name. Only the task of `execute` may 
 
 from __future__ import annotations
 
-from valstorm import _steps
+from valstorm import _batch, _steps
 from valstorm._run import current as _current
 from valstorm._schedule import Scheduled, scheduler
 
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 async def step(name: str, function: Callable[P, Any], /, *args: P.args, **kwargs: P.kwargs) -> Any:
     """Like `valstorm.step`. Other tasks continue while the function awaits."""
     name = _steps._step_name(name, function)
+    await _batch.aflush()
     return _steps._result(await _steps._running().work_in_task(name, function, *args, **kwargs))
 
 

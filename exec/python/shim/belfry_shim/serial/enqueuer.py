@@ -32,7 +32,8 @@ class Enqueuer:
         job may enqueue the rest of its work when it is stopped."""
         worker = self._worker
         item = {"name": operation, "operation": operation, "request_id": request_id, "timeout_ms": timeout_ms}
-        self._warn_of_replay()
+        if operation != "schedule_many":  # a replay finds those items by their names
+            self._warn_of_replay()
 
         with worker.asking:
             if not self.serves_caller():

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from functools import cached_property
 from math import inf
 from time import monotonic
 from typing import Generic, Literal, TypeVar, cast
 
 from valstorm._progress import Progress
+from valstorm._schedule import Scheduled
 from valstorm._tasks import clients
 from valstorm._tasks.definition import Definition
 from valstorm._tasks.item import task_names
@@ -156,3 +158,17 @@ class TaskHandle(Generic[T]):
                 if item["status"] == status:  # else it has started or ended meanwhile
                     raise
         return bool(item["status"] == "Canceled")
+
+
+class ScheduledHandle(TaskHandle[T]):
+    """The handle of `Task.schedule` within a batch. The leader chooses the id, so reading it waits for the item."""
+
+    def __init__(self, scheduled: Scheduled, definition: Definition) -> None:
+        self._scheduled = scheduled
+        self._definition = definition
+        self._client = None
+        self._pending = False
+
+    @cached_property
+    def id(self) -> str:  # type: ignore[override]
+        return self._scheduled.id

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from valstorm._tasks import clients
+from valstorm.client import _batched
 from valstorm.client._entity import _finish
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record, Request
@@ -33,10 +34,9 @@ async def asend(body: Record, client: clients.AnyClient | None = None, transacti
 
 
 async def _create(session: Session, body: Record) -> str:
-    try:
-        item = await session.enqueue(Request("item.create", body))
-    except BelfryError as error:
+    def explain(error: BelfryError) -> None:
         if error.code == "not_found" and error.field == "function":
             error.message = "Belfry has no task %r: run belfry apply --app MODULE in its project" % body["function"]
-        raise
+
+    item = await _batched.enqueue(session, Request("item.create", body), explain)
     return str(item["id"])

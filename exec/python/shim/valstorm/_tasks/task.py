@@ -11,11 +11,11 @@ from functools import update_wrapper
 from types import GenericAlias
 from typing import TYPE_CHECKING, Any, Callable, Generic, Literal, Protocol, TypeVar, cast, overload
 
-from valstorm import _host, _steps, aio
-from valstorm._schedule import scheduler
+from valstorm import _batch, _host, _steps, aio
+from valstorm._schedule import Scheduled, scheduler
 from valstorm._tasks.clients import AnyClient
 from valstorm._tasks.definition import Definition, Schedule, registered, with_durations
-from valstorm._tasks.handle import TaskHandle
+from valstorm._tasks.handle import ScheduledHandle, TaskHandle
 from valstorm._tasks.item import build
 from valstorm._tasks.send import asend, send
 from valstorm.client._error import BelfryError
@@ -101,11 +101,11 @@ class Task(Generic[P, R, T]):
 
     def schedule(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Like `valstorm.schedule`: enqueues from a run once for each `name` or `key` of `using`, despite retries."""
-        return self.handle(scheduler.schedule(self.name, **self._scheduled(args, kwargs)).id)
+        return self._handle_of(scheduler.schedule(self.name, **self._scheduled(args, kwargs)))
 
     async def aschedule(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Like `schedule`."""
-        return self.handle((await aio.schedule(self.name, **self._scheduled(args, kwargs))).id)
+        return self._handle_of(await aio.schedule(self.name, **self._scheduled(args, kwargs)))
 
     def step(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `valstorm.step`, with a typed result. It runs within the caller's run, whose settings apply."""
@@ -145,6 +145,9 @@ class Task(Generic[P, R, T]):
         with self._typing_partial_results():
             results = await aio.call_each(self.name, each, **self._only("acall_each", "name"))
         return list(map(self._typed, results))
+
+    def _handle_of(self, scheduled: Scheduled) -> TaskHandle[T]:
+        return ScheduledHandle(scheduled, self._definition) if _batch.current() else self.handle(scheduled.id)
 
     def _body(self, args: tuple[Any, ...], kwargs: Record) -> Record:
         fields = {name: value for name, value in self._options.items() if name not in ("client", "transaction")}

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Callable, TypeVar, cast, overload
 
+from valstorm.client import _batched
 from valstorm.client._download import Reference, Target, download
 from valstorm.client._entities import AsyncEntities, Entities
 from valstorm.client._entity import Entity, Verb, _finish  # noqa: F401
@@ -131,12 +132,14 @@ class Client(_Client, Entities):
         - `user`: the id of the user as whom the function runs.
         - `priority`: among the items that are due, higher numbers run first.
         - `request_id`: the id from an error with `may_be_stored`, so that your retry stores no second item.
+
+        Within `valstorm.batch`, the item has only `id`, `name` and the `status` "Pending".
         """
         request = item_request(
             function, data, after=after, at=at, key=key, again=again, user=user, priority=priority,
             request_id=request_id,
         )
-        return cast(Item, _finish(self._session.enqueue(request)))
+        return cast(Item, _finish(_batched.enqueue(self._session, request)))
 
     def ask(self, verb: str, /, **fields: Any) -> Record:
         """Sends an operation such as "item.create", and returns the response.
@@ -204,7 +207,7 @@ class AsyncClient(_Client, AsyncEntities):
             function, data, after=after, at=at, key=key, again=again, user=user, priority=priority,
             request_id=request_id,
         )
-        return cast(Item, await self._session.enqueue(request))
+        return cast(Item, await _batched.enqueue(self._session, request))
 
     async def ask(self, verb: str, /, **fields: Any) -> Record:
         """Like `Client.ask`."""

@@ -34,6 +34,7 @@ class Request:
                   for name, value in fields.items()}
         own = fields.pop("request_id", None)
         self.verb, self.id = verb, os.urandom(16).hex() if own is None else header("request_id", own).strip()
+        self.has_own_id = own is not None
         if not self.id:
             raise BelfryError("invalid", "request_id is empty: give one, or leave it out", "request_id")
         try:

@@ -11,10 +11,11 @@ from datetime import timedelta
 from math import inf
 from time import monotonic
 
+from valstorm import _batch
 from valstorm.client import _executor
 from valstorm.client._error import BelfryError
 from valstorm.client._http import Connection, NotHTTP
-from valstorm.client._network import TURNS_MAX, Network
+from valstorm.client._network import TURNS_MAX, AsyncNetwork, BlockingNetwork, Network
 from valstorm.client._operations import COUNTS, PAGES
 from valstorm.client._request import Record, Request
 from valstorm.client._settings import REPEAT_MAX, Node, Settings, seconds
@@ -31,12 +32,34 @@ ENDED = ("Completed", "Failed", "Canceled")
 class Session:
     """Any number of threads or tasks may use it at once: each request has a connection of its own."""
 
+    _blocking: Session | None = None
+
     def __init__(self, settings: Settings, network: Network) -> None:
         self.settings, self.network = settings, network
         self.node = settings.nodes[0]  # gets the requests until it fails
         self.idle: list[tuple[object, Node, Connection]] = []  # each with Network.owner
 
+    def is_async(self) -> bool:
+        return isinstance(self.network, AsyncNetwork)
+
+    def blocking(self) -> Session:
+        """Returns a session with the same settings for a batch, which sends from threads."""
+        if not self.is_async():
+            return self
+
+        self._blocking = self._blocking or Session(self.settings, BlockingNetwork())
+        return self._blocking
+
+    async def flush_batch(self) -> None:
+        if self.is_async():
+            await _batch.aflush()
+        else:
+            _batch.flush()
+
     def close(self) -> None:
+        if self._blocking:
+            self._blocking.close()
+
         with suppress(IndexError):
             while True:
                 self.idle.pop()[2].stream.close()
@@ -86,6 +109,8 @@ class Session:
 
     async def _send(self, request: Request, end: float = inf) -> Record:
         """Chooses between the executor and HTTP for each request, since a client may be older than the run."""
+        await self.flush_batch()  # the request may be about an item of the caller's batch
+
         if not self.settings.are_default or not _executor.in_worker():
             return await self._repeat(request, end)
 

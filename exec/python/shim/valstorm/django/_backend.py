@@ -15,6 +15,7 @@ from django.tasks.signals import task_enqueued
 from django.utils import timezone
 from django.utils.json import normalize_json
 
+from valstorm import _batch
 from valstorm._tasks import clients
 from valstorm._tasks.item import build, task_names
 from valstorm._tasks.send import asend, send
@@ -63,7 +64,8 @@ class Backend(BaseTaskBackend):
         item_id = send(body, self._sender(), self._transaction())
 
         result = ready_result(task, item_id, body["data"], timezone.now())
-        task_enqueued.send(type(self), task_result=result)
+        if not self._defer_signal(result):
+            task_enqueued.send(type(self), task_result=result)
         return result
 
     async def aenqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
@@ -71,7 +73,8 @@ class Backend(BaseTaskBackend):
         item_id = await asend(body, self._sender(), self._transaction())
 
         result = ready_result(task, item_id, body["data"], timezone.now())
-        await task_enqueued.asend(type(self), task_result=result)
+        if not self._defer_signal(result):
+            await task_enqueued.asend(type(self), task_result=result)
         return result
 
     def get_result(self, result_id: str) -> Any:
@@ -87,6 +90,10 @@ class Backend(BaseTaskBackend):
             raise BelfryError("forbidden", "your role may not see the result of %s: use another token" % result_id)
 
         return stored_result(changed(task, backend=self.alias), {**record, "id": result_id})
+
+    def _defer_signal(self, result: Any) -> bool:
+        """Within valstorm.batch, the item is stored later."""
+        return not self._outbox and _batch.defer(lambda: task_enqueued.send(type(self), task_result=result))
 
     def _sender(self) -> Client | None:
         """A run enqueues through its executor, since workers do not get BELFRY_TOKEN."""

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import os
 import re
-import time
 from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
@@ -12,14 +10,13 @@ from valstorm._json import compact
 from valstorm._times import parse_duration, parse_time
 from valstorm._trace import current_context
 from valstorm.client._error import BelfryError
+from valstorm.client._ids import new_item_id
 from valstorm.client._request import Record
 from valstorm.outbox._table import ITEM_BYTES_MAX
 
 # The node has the same limits.
 KEY_LENGTH_MAX = 500
 PRIORITY_MAX = 1_000_000
-
-_BASE32 = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 
 
 class Row(NamedTuple):
@@ -45,7 +42,7 @@ def make(fields: Record) -> Row:
         raise BelfryError("too_large", "the job has %d bytes, more than %d: pass less" % (size, ITEM_BYTES_MAX), "data")
 
     replaces = fields.get("again") == "replace"
-    return Row(fields.get("id") or _new_id(), fields["function"], fields.get("key") or None, replaces, item)
+    return Row(fields.get("id") or new_item_id(), fields["function"], fields.get("key") or None, replaces, item)
 
 
 def _with_due_time(fields: Record) -> Record:
@@ -66,12 +63,6 @@ def _with_due_time(fields: Record) -> Record:
 
     others = {name: value for name, value in fields.items() if name != "after"}
     return {**others, "run_date_time": due.isoformat(timespec="milliseconds")}
-
-
-def _new_id() -> str:
-    """A ULID, like the ids that nodes make."""
-    number = time.time_ns() // 1_000_000 << 80 | int.from_bytes(os.urandom(10), "big")
-    return "sci_" + "".join(_BASE32[number >> shift & 31] for shift in range(125, -1, -5))
 
 
 def _check_options(fields: Record) -> None:

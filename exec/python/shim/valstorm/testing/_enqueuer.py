@@ -20,6 +20,9 @@ class Enqueuer:
         self, operation: str, request_id: str, body: bytes, timeout_ms: int, trace: dict[str, str]
     ) -> Message:
         fields = json.loads(body)
+        if operation == "schedule_many" or fields.get("stop_at_error"):  # a batch then sends each item alone
+            return {"error": {"code": "invalid", "message": "a play has no stop_at_error: use valstorm.batch"}}
+
         if operation == "item.create":
             response = self._create(request_id, fields)
         else:
