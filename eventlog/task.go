@@ -73,6 +73,17 @@ func (e *Event) ofTasks() bool {
 	return false
 }
 
+// hasTriggerOverrides says whether an event gives a trigger a pool or a timeout. An older leader would fire it without them.
+func (e *Event) hasTriggerOverrides() bool {
+	switch d := e.Data.(type) {
+	case *TriggerCreated:
+		return d.Pool != "" || d.Timeout != 0
+	case *Updated:
+		return e.Entity == EntityTrigger && (d.Has("pool") || d.Has("timeout"))
+	}
+	return false
+}
+
 // hasTaskHashes says whether an event gives a task a hash or a CodePool. An older member would drop it,
 // and take that for a change by hand.
 func (e *Event) hasTaskHashes() bool {

@@ -44,6 +44,8 @@ type TriggerSpec struct {
 	Retry         *Retry         `json:"retry"`                 // nil: the function's
 	Priority      int            `json:"priority,omitzero"`     // of its runs
 	StartWithin   Duration       `json:"start_within,omitzero"` // likewise
+	Pool          string         `json:"pool,omitzero"`         // replaces that of the function, which must be a Task
+	Timeout       Duration       `json:"timeout,omitzero"`      // likewise
 	Calendar      Ref            `json:"calendar,omitzero"`
 	OnClosed      OnClosed       `json:"on_closed,omitzero"` // set with Calendar; an Updated that empties it removes the calendar
 	Anchor        Time           `json:"anchor"`             // @every counts from here
@@ -110,6 +112,8 @@ type TriggerFired struct {
 	Retry       *Retry         `json:"retry,omitzero"`
 	Priority    int            `json:"priority,omitzero"`
 	StartWithin Duration       `json:"start_within,omitzero"` // counts from Due, or else from ScheduledFor
+	Pool        string         `json:"pool,omitzero"`         // the trigger's own pool; absent for that of the function
+	Timeout     Duration       `json:"timeout,omitzero"`      // the trigger's own timeout; absent for that of the function
 	// Missed are the missed occurrences that this run replaces, including its own. It is
 	// absent for a run in time.
 	Missed *Span `json:"missed,omitzero"`

@@ -325,6 +325,8 @@ func (job *Job) fired(e *eventlog.Event, d *eventlog.TriggerFired, seq uint64) {
 			Continues: d.Continues, Answers: slices.Clip(d.Answers), InheritedUser: d.InheritedUser,
 		},
 	}
+	job.Live.Pool = d.Pool
+	job.Live.Timeout = d.Timeout
 	job.Live.Trace = d.Trace
 	job.countKeptSteps(d.Steps, nil, d.KeptCalls)
 	job.beginCopy(d.CopyFrom)

@@ -1,10 +1,14 @@
 package check
 
-import "bytes"
+import (
+	"bytes"
+	"cmp"
+)
 
 // content is what a trigger gives to its runs. nil and "" mean that no event has set it.
 type content struct {
 	name, runner string
+	pool         string
 	data, retry  []byte
 }
 
@@ -19,6 +23,9 @@ func (c *content) change(e *Event) {
 	}
 	if d.RunningUser != nil && *d.RunningUser != "" {
 		c.runner = *d.RunningUser
+	}
+	if d.Pool != nil {
+		c.pool = *d.Pool
 	}
 	if d.Data != nil {
 		c.data = bytes.Clone(d.Data)
@@ -45,6 +52,9 @@ func (s *schedules) judgeContent(t *Trigger, e *Event) {
 	}
 	if !d.Manual && !bytes.Equal(normalized(d.Data), normalized(c.data)) { // a run by hand may have its own
 		differs("data", normalized(d.Data), normalized(c.data))
+	}
+	if pool := *cmp.Or(d.Pool, new("")); pool != c.pool {
+		differs("pool", pool, c.pool)
 	}
 	zone := ""
 	if d.TimeZone != nil {

@@ -81,6 +81,7 @@ type Facts struct {
 	RunningUser   *string         `json:"running_user"`
 	CronSchedule  *string         `json:"cron_schedule"`
 	TimeZone      *string         `json:"time_zone"`
+	Pool          *string         `json:"pool"`
 	Active        bool            `json:"active"`
 	KeepMessages  bool            `json:"keep_messages"`
 	Overlap       *string         `json:"overlap"`

@@ -39,7 +39,7 @@ func harmless() map[reflect.Type]string {
 
 		reflect.TypeFor[api.Trigger](): job + owned + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
-			paused_until backfill seam`,
+			pool timeout paused_until backfill seam`,
 		reflect.TypeFor[api.Seam]():       "last next warning",
 		reflect.TypeFor[api.Backfill]():   "count first last note doubts continued started ended failed canceled skipped next run finished_date",
 		reflect.TypeFor[api.Backfilled](): "count first last note doubts continued",

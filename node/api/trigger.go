@@ -98,6 +98,8 @@ type TriggerInput struct {
 	Retry         *RetryInput    `json:"retry,omitzero"`
 	Priority      *int           `json:"priority,omitzero"`
 	StartWithin   *string        `json:"start_within,omitzero"`
+	Pool          *string        `json:"pool,omitzero"`
+	Timeout       *string        `json:"timeout,omitzero"`
 	Calendar      *RefInput      `json:"calendar,omitzero"`
 	OnClosed      *string        `json:"on_closed,omitzero"`
 	Options
@@ -145,6 +147,8 @@ func triggerKind() Kind {
 		retryField(),
 		Field{Name: "priority", Means: "the priority of its runs: among the runs that are due, those with the highest number run first", Help: "higher `NUMBER`s first among the runs that are due", Default: "0"},
 		startWithinField("a run"),
+		Field{Name: "pool", Means: "the pool of its runs; absent for that of the function. Only for the task of an application", Help: "the `POOL` of its runs, if the function is an application's task (default: the function's)"},
+		Field{Name: "timeout", Means: "how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application", Help: "how long a run may take, if the function is an application's task: a `DURATION` such as 90s (default: the function's)"},
 		Field{Name: "calendar", Means: "a calendar of closed days, which are local in `time_zone`", Help: "leave out the closed days of this calendar, by `NAME_OR_ID`; '' removes it"},
 		Field{Name: "on_closed", Means: "whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`", Help: "`WHAT` to do on a closed day: skip, next or previous (default: skip)"},
 		Field{Name: "anchor", Means: "the time from which `@every` counts"},

@@ -130,7 +130,7 @@ func (i *itemDraft) resolve(who runner, state *projection.State, old draft) erro
 	if err := resolveTarget(state, &i.Function, &i.Automation, was.Function, was.Automation); err != nil {
 		return err
 	}
-	if err := i.checkOverrides(state); err != nil {
+	if err := (overrides{i.Pool, i.Timeout}).check(state, i.Function.ID, "item"); err != nil {
 		return err
 	}
 

@@ -146,7 +146,7 @@ func (c RunTrigger) BlocksDueTime(state *projection.State) bool {
 func fire(t *projection.Trigger, run string, at eventlog.Time) *eventlog.TriggerFired {
 	fired := &eventlog.TriggerFired{
 		Run: run, ScheduledFor: at, Overlap: t.Overlap, Name: t.Name, TimeZone: t.TimeZone, Data: t.Data, RunningUser: t.Runner(), Retry: t.Retry,
-		Priority: t.Priority, StartWithin: t.StartWithin,
+		Priority: t.Priority, StartWithin: t.StartWithin, Pool: t.Pool, Timeout: t.Timeout,
 	}
 	fired.Function.ID, fired.Automation.ID = t.Function.ID, t.Automation.ID
 	return fired

@@ -115,6 +115,7 @@ func (f *functionDraft) checkConversion(state *projection.State, stored *project
 		err := cmp.Or(
 			must(f.Code != "", api.Invalid, "code", "code is missing: give Python that defines execute(current_user, **kwargs), or keep the task"),
 			checkPool(f.Pool), // also if the request leaves it alone
+			checkNoOverrides(state, stored),
 		)
 		if err != nil {
 			return err
@@ -132,20 +133,36 @@ func (f *functionDraft) keepsTask(old draft) bool {
 	return f.IsTask() && f.Task.Matches(old.(*functionDraft).Task)
 }
 
-// checkOverrides refuses the pool and the timeout of an item unless it runs a task. The target must be resolved.
-func (i *itemDraft) checkOverrides(state *projection.State) error {
-	if i.Pool == "" && i.Timeout == 0 {
+// overrides are the settings of its function that an item or a schedule replaces.
+type overrides struct {
+	pool    string
+	timeout eventlog.Duration
+}
+
+// check refuses them unless the function is a task. owner is "item" or "schedule".
+func (o overrides) check(state *projection.State, function, owner string) error {
+	if o == (overrides{}) {
 		return nil
 	}
 
-	if !isTask(state, i.Function.ID) {
+	if !isTask(state, function) {
 		field := "timeout"
-		if i.Pool != "" {
+		if o.pool != "" {
 			field = "pool"
 		}
-		return api.Errorf(api.Invalid, field, "only the item of an application's task has its own %s: set it on the function, and to null here", field)
+		return api.Errorf(api.Invalid, field, "only the %s of an application's task has its own %s: set it on the function, and to null here", owner, field)
 	}
-	return cmp.Or(checkTaskPool(cmp.Or(i.Pool, api.DefaultPool)), checkRange("timeout", i.Timeout, 0, api.TimeoutMax))
+	return cmp.Or(checkTaskPool(cmp.Or(o.pool, api.DefaultPool)), checkRange("timeout", o.timeout, 0, api.TimeoutMax))
+}
+
+// checkNoOverrides refuses to make stored code of a task while a schedule would give its runs a pool or a timeout.
+func checkNoOverrides(state *projection.State, task *projection.Function) error {
+	for t := range state.Triggers {
+		if t.Target() == task.ID && (t.Pool != "" || t.Timeout != 0) {
+			return api.Errorf(api.InUse, "task", "the schedule %s gives %s a pool or a timeout, which only a task takes: set them to null there", show(t.Name), show(task.Name))
+		}
+	}
+	return nil
 }
 
 func isTask(state *projection.State, id string) bool {

@@ -82,6 +82,9 @@ func (t *triggerDraft) resolve(who runner, state *projection.State, old draft) e
 	if err := resolveTarget(state, &t.Function, &t.Automation, was.Function, was.Automation); err != nil {
 		return err
 	}
+	if err := (overrides{t.Pool, t.Timeout}).check(state, t.Function.ID, "schedule"); err != nil {
+		return err
+	}
 	if err := resolveCalendar(state, &t.TriggerSpec, &was.TriggerSpec); err != nil {
 		return err
 	}

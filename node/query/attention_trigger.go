@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -116,7 +117,7 @@ func causeOfDeferral(p *present, t *projection.Trigger) (a api.Attention) {
 	live := p.live
 	if f != nil {
 		live = live.For(f)
-		pool = f.Pool
+		pool = cmp.Or(t.Pool, f.Pool)
 	}
 
 	switch name, drained := live.Drain(pool); {

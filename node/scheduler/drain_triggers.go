@@ -1,16 +1,21 @@
 package scheduler
 
 import (
+	"cmp"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// deferredTriggers has the ids of the due triggers that wait for the end of a drain, by function or automation. Their
+// deferredTriggers has the ids of the due triggers that wait for the end of a drain, by their destination. Their
 // occurrences stay undecided, so catch_up applies as after downtime. A run for the first one would block the later ones.
 //
 // A new leader finds the same triggers due. An id may be stale or repeated, since firing decides only what is due.
-type deferredTriggers map[string][]string
+type deferredTriggers map[destination][]string
+
+// destination is the function or the automation of a trigger, and the trigger's own pool or "".
+type destination struct{ target, pool string }
 
 // fireOrDefer takes a trigger that has left the index of schedules.
 func (d *decider) fireOrDefer(live Live, t *projection.Trigger, at eventlog.Time) {
@@ -19,8 +24,8 @@ func (d *decider) fireOrDefer(live Live, t *projection.Trigger, at eventlog.Time
 	}
 
 	hasOccurrence := t.NextRun != 0 && t.NextRun <= at
-	if hasOccurrence && live.isDownForDrain(t.Target()) {
-		d.deferred[t.Target()] = append(d.deferred[t.Target()], t.ID)
+	if to := (destination{t.Target(), t.Pool}); hasOccurrence && live.isDownForDrain(to) {
+		d.deferred[to] = append(d.deferred[to], t.ID)
 		return
 	}
 	d.fire(t, at)
@@ -28,15 +33,15 @@ func (d *decider) fireOrDefer(live Live, t *projection.Trigger, at eventlog.Time
 
 // releaseDeferred fires the deferred triggers whose runs can start again.
 func (d *decider) releaseDeferred(live Live, at eventlog.Time) {
-	for target, ids := range d.deferred {
-		if live.isDownForDrain(target) {
+	for to, ids := range d.deferred {
+		if live.isDownForDrain(to) {
 			continue
 		}
 
-		delete(d.deferred, target)
+		delete(d.deferred, to)
 		for n, id := range ids {
 			if d.overloaded() {
-				d.deferred[target] = append(ids[n:], d.deferred[target]...)
+				d.deferred[to] = append(ids[n:], d.deferred[to]...)
 				return
 			}
 			if t := d.state.Trigger(id); t != nil {
@@ -59,22 +64,22 @@ func (d *decider) fireBeforeManualRun(c command.Command) {
 	}
 }
 
-// isDownForDrain says that there is a drain, and that no executor is left for a function or an automation. Unlike Drain,
+// isDownForDrain says that there is a drain, and that no executor is left for a destination. Unlike Drain,
 // it stays true while the drained executor restarts.
-func (l Live) isDownForDrain(target string) bool {
+func (l Live) isDownForDrain(to destination) bool {
 	state := l.dispatcher.decider.state
 	drains := state.Cluster().Drains
 	if len(drains) == 0 || drains.All() {
 		return drains.All()
 	}
 
-	f := state.FunctionByRef(target, true)
+	f := state.FunctionByRef(to.target, true)
 	if f == nil {
 		return false
 	}
 
 	for _, e := range l.dispatcher.executors.byName {
-		if !l.For(f).counts(e, f.Pool) {
+		if !l.For(f).counts(e, cmp.Or(to.pool, f.Pool)) {
 			continue
 		}
 		if _, drained := e.drain(drains); !drained {

@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"github.com/go-json-experiment/json"
 
@@ -14,6 +15,9 @@ import (
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )
+
+// beatSenderPrefix begins the names of the tasks that send beat entries. Only a schedule needs one, whichever executors have it.
+const beatSenderPrefix = "belfry.beat."
 
 // deploys carries out project.deploy.
 type deploys struct {
@@ -132,7 +136,8 @@ func (h *deploys) liveTasks(ctx context.Context, in api.Deploy, ids []string) (m
 	err := h.scheduler.Read(ctx, func(st *projection.State) {
 		for n, id := range ids {
 			f := st.FunctionByRef(id, true)
-			if f != nil && f.IsTask() && in.Changes[n].Prune != nil {
+			isSent := f != nil && f.IsTask() && !strings.HasPrefix(f.Task.Name, beatSenderPrefix)
+			if isSent && in.Changes[n].Prune != nil {
 				live[id] = h.scheduler.Live().OwnerHas(f, sentAs(st, f))
 			}
 		}

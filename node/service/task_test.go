@@ -100,6 +100,16 @@ func TestTasksAreFunctions(t *testing.T) {
 			item.update {"id":"a","pool":"Low","timeout":"1m"} => {"pool":"Low","timeout":"1m"}
 			item.update {"id":"a","function":"hello"} => invalid pool
 			item.update {"id":"a","function":"hello","pool":null,"timeout":null} => {"pool":null,"timeout":null}`,
+		"so has its schedule": createMailTask + `
+			trigger.create {"name":"a","cron_schedule":"@yearly","function":"hello","pool":"gpu"} => invalid pool
+			trigger.create {"name":"a","cron_schedule":"@yearly","function":"mail","pool":"a b"} => invalid pool
+			trigger.create {"name":"a","cron_schedule":"@yearly","function":"mail","timeout":"8d"} => invalid timeout
+			trigger.create {"name":"a","cron_schedule":"@yearly","function":"mail","pool":"High","timeout":"9s"} => {"pool":"High","timeout":"9s"}
+			trigger.update {"id":"a","function":"hello"} => invalid pool
+			function.update {"id":"mail","task":null,"code":"pass"} => in_use task
+			trigger.run {"id":"a"} => {"pool":"High"}
+			trigger.update {"id":"a","pool":null,"timeout":null} => {"pool":null,"timeout":null}
+			trigger.run {"id":"a","overlap":"allow"} => {"pool":null}`,
 	})
 }
 

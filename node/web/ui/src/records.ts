@@ -1502,6 +1502,10 @@ export interface Trigger extends Meta {
   priority?: number
   /** a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit */
   start_within?: string
+  /** the pool of its runs; absent for that of the function. Only for the task of an application */
+  pool?: string
+  /** how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application */
+  timeout?: string
   /** a calendar of closed days, which are local in `time_zone` */
   calendar?: Ref
   /** whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip` */

@@ -378,6 +378,8 @@ class TriggerOperations:
         retry: RetryInput | _Object | None = ...,
         priority: int | None = ...,
         start_within: _Duration | None = ...,
+        pool: _String | None = ...,
+        timeout: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
         on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         dry_run: bool | None = ...,
@@ -407,6 +409,8 @@ class TriggerOperations:
             retry: how failed attempts are retried; default: as the function says
             priority: the priority of its runs: among the runs that are due, those with the highest number run first
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            pool: the pool of its runs; absent for that of the function. Only for the task of an application
+            timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             calendar: a calendar of closed days, which are local in `time_zone`
             on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -491,6 +495,8 @@ class TriggerOperations:
         retry: RetryInput | _Object | None = ...,
         priority: int | None = ...,
         start_within: _Duration | None = ...,
+        pool: _String | None = ...,
+        timeout: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
         on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         dry_run: bool | None = ...,
@@ -523,6 +529,8 @@ class TriggerOperations:
             retry: how failed attempts are retried; default: as the function says
             priority: the priority of its runs: among the runs that are due, those with the highest number run first
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            pool: the pool of its runs; absent for that of the function. Only for the task of an application
+            timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             calendar: a calendar of closed days, which are local in `time_zone`
             on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -3654,6 +3662,8 @@ class AsyncTriggerOperations:
         retry: RetryInput | _Object | None = ...,
         priority: int | None = ...,
         start_within: _Duration | None = ...,
+        pool: _String | None = ...,
+        timeout: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
         on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         dry_run: bool | None = ...,
@@ -3683,6 +3693,8 @@ class AsyncTriggerOperations:
             retry: how failed attempts are retried; default: as the function says
             priority: the priority of its runs: among the runs that are due, those with the highest number run first
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            pool: the pool of its runs; absent for that of the function. Only for the task of an application
+            timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             calendar: a calendar of closed days, which are local in `time_zone`
             on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -3767,6 +3779,8 @@ class AsyncTriggerOperations:
         retry: RetryInput | _Object | None = ...,
         priority: int | None = ...,
         start_within: _Duration | None = ...,
+        pool: _String | None = ...,
+        timeout: _Duration | None = ...,
         calendar: _String | RefByID | _Object | None = ...,
         on_closed: Literal["skip", "next", "previous", ""] | _String | None = ...,
         dry_run: bool | None = ...,
@@ -3799,6 +3813,8 @@ class AsyncTriggerOperations:
             retry: how failed attempts are retried; default: as the function says
             priority: the priority of its runs: among the runs that are due, those with the highest number run first
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
+            pool: the pool of its runs; absent for that of the function. Only for the task of an application
+            timeout: how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application
             calendar: a calendar of closed days, which are local in `time_zone`
             on_closed: whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`
             dry_run: checks the request and stores nothing. The response is the record as it would be

@@ -3256,6 +3256,10 @@ class Trigger(TypedDict):
     """the priority of its runs: among the runs that are due, those with the highest number run first"""
     start_within: NotRequired[str]
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
+    pool: NotRequired[str]
+    """the pool of its runs; absent for that of the function. Only for the task of an application"""
+    timeout: NotRequired[str]
+    """how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application"""
     calendar: NotRequired[Ref]
     """a calendar of closed days, which are local in `time_zone`"""
     on_closed: NotRequired[Literal["skip", "next", "previous", ""]]
@@ -3329,6 +3333,10 @@ class TriggerCreateRequest(TypedDict):
     """the priority of its runs: among the runs that are due, those with the highest number run first"""
     start_within: NotRequired[_Duration | None]
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
+    pool: NotRequired[_String | None]
+    """the pool of its runs; absent for that of the function. Only for the task of an application"""
+    timeout: NotRequired[_Duration | None]
+    """how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application"""
     calendar: NotRequired[_String | RefByID | _Object | None]
     """a calendar of closed days, which are local in `time_zone`"""
     on_closed: NotRequired[Literal["skip", "next", "previous", ""] | _String | None]
@@ -3395,6 +3403,10 @@ class TriggerUpdateRequest(TypedDict):
     """the priority of its runs: among the runs that are due, those with the highest number run first"""
     start_within: NotRequired[_Duration | None]
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
+    pool: NotRequired[_String | None]
+    """the pool of its runs; absent for that of the function. Only for the task of an application"""
+    timeout: NotRequired[_Duration | None]
+    """how long each attempt may take, at most `7d`; absent or `0s` for the timeout of the function. Only for the task of an application"""
     calendar: NotRequired[_String | RefByID | _Object | None]
     """a calendar of closed days, which are local in `time_zone`"""
     on_closed: NotRequired[Literal["skip", "next", "previous", ""] | _String | None]

@@ -13,7 +13,7 @@ import { SeamNote } from "./schedule-seam"
 import { WhenField } from "./schedule-when"
 import type { Previewed } from "../records"
 
-const rare = ["description", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "priority", "start_within", "retry", "running_user"]
+const rare = ["description", "overlap", "catch_up", "catch_up_window", "jitter", "starts_at", "ends_at", "priority", "start_within", "pool", "timeout", "retry", "running_user"]
 
 /** Other crons take the time zone in front of the expression. */
 const namesZone = (cron: string) => /^\s*(CRON_)?TZ=/i.test(cron)
@@ -36,6 +36,7 @@ function read(fields: Fields): object {
     overlap: fields.overlap, catch_up: fields.catch_up, catch_up_window: fields.catch_up_window || null, jitter: fields.jitter || null,
     starts_at: fromInput(fields.starts_at, fields.time_zone), ends_at: fromInput(fields.ends_at, fields.time_zone), retry: readRetry(fields),
     priority: fields.priority ? Number(fields.priority) : null, start_within: fields.start_within!.trim() || null,
+    ...(fields.pool !== undefined && { pool: fields.pool.trim() || null, timeout: fields.timeout!.trim() || null }),
     calendar: fields.calendar ? { id: fields.calendar } : null, on_closed: fields.calendar ? fields.on_closed : null,
   }
 }
@@ -90,6 +91,10 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
             <InputField label="Not after" name="ends_at" error={error} hint={boundHint(ends, of)} type="datetime-local" step={stepOf(ends)} value={ends} onInput={event => setEnds(event.currentTarget.value)} />
             <PriorityField of={from} error={error} /><StartWithinField of={from} error={error} />
           </div>
+          {(from?.pool || from?.timeout) && <div class="pair">
+            <InputField label="Pool" name="pool" error={error} hint="Empty: that of the task." defaultValue={from.pool ?? ""} />
+            <InputField label="Timeout" name="timeout" error={error} hint="Such as 90s. Empty: that of the task." defaultValue={from.timeout ?? ""} />
+          </div>}
           <RetryFields retry={from?.retry} error={error} />
           <UserField of={from} error={error} />
         </More>

@@ -103,6 +103,8 @@ function Settings({ trigger: t }: { trigger: Trigger }) {
     ["Delay", t.jitter && `up to ${t.jitter}`],
     ["Must start within", t.start_within && lengthInWords(t.start_within)],
     ["Priority", t.priority],
+    ["Pool", t.pool],
+    ["Timeout", t.timeout && lengthInWords(t.timeout)],
     ["Not before", t.starts_at && <Bound at={t.starts_at} of={t.time_zone} />],
     ["Not after", t.ends_at && <Bound at={t.ends_at} of={t.time_zone} />],
     ["If it fails", t.retry && retryWords(t.retry)],

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-FADCJB7Q.js";import"./chunk-L3GJNSKD.js";import"./chunk-HMEK4Z35.js";import"./chunk-A7OKIBQC.js";import"./chunk-UG527PYD.js";import"./chunk-I5XC5V67.js";import"./chunk-KR5Q5HOV.js";import"./chunk-GWXBOKFS.js";import"./chunk-RRVTTPNM.js";import"./chunk-AZ5A4A7S.js";import"./chunk-RBXLZIYU.js";export{r as Items,m as Says};

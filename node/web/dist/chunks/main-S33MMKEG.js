@@ -1,0 +1,1 @@
+import"./chunk-TLECIGZN.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-G6B53HQX.js";import"./chunk-XI5ZQEYF.js";import"./chunk-GXV4PRX6.js";import"./chunk-M3ASG7MS.js";import"./chunk-DTNVX6NS.js";import"./chunk-KR5Q5HOV.js";import"./chunk-GWXBOKFS.js";import"./chunk-RRVTTPNM.js";import"./chunk-AZ5A4A7S.js";import"./chunk-RBXLZIYU.js";export{r as Rules,m as counted};

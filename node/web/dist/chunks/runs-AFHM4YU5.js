@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-KY47HQBD.js";import"./chunk-A7OKIBQC.js";import"./chunk-UG527PYD.js";import"./chunk-DTNVX6NS.js";import"./chunk-RRVTTPNM.js";import"./chunk-AZ5A4A7S.js";import"./chunk-RBXLZIYU.js";export{m as RunTable,r as Runs,p as Took};
