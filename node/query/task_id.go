@@ -2,7 +2,11 @@ package query
 
 import (
 	"context"
+	"encoding/hex"
 	"slices"
+	"strings"
+
+	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
@@ -20,6 +24,9 @@ func (rd *Reader) idByTaskID(ctx context.Context, by Caller, entity eventlog.Ent
 		// Stored code may have a million keys with this prefix. collect then gives up.
 		messages, _ := v.collect(jobs.that(func(e *projection.Entry) bool { return e.Name == taskID }), v.WithKey(taskID+"/"))
 		newest = newestOf(jobs.order(), v.matching(jobs, slices.Values(messages)))
+		if job := v.Job(runOfUUID(taskID)); job != nil && jobs.runs && newest == nil {
+			newest = job.Entry()
+		}
 
 		for jobs.runs && newest != nil && newest.Repeated { // a rerun has no key
 			rerun := newestOf(jobs.order(), v.all(jobs.retriesOf(newest.RunID())))
@@ -42,6 +49,18 @@ func (rd *Reader) idByTaskID(ctx context.Context, by Caller, entity eventlog.Ent
 		return "", err
 	}
 	return jobs.idOf(newest), nil
+}
+
+// runOfUUID returns the id of the run that has a UUID as its task id without a message: see valstorm/celery/_task_id.py.
+// It is "" for other text.
+func runOfUUID(taskID string) string {
+	bytes, err := hex.DecodeString(strings.ReplaceAll(taskID, "-", ""))
+
+	var id ulid.ULID
+	if err != nil || id.UnmarshalBinary(bytes) != nil {
+		return ""
+	}
+	return eventlog.PrefixRun + id.String()
 }
 
 // newestOf returns a copy of the last entry in an order, or nil.

@@ -25,6 +25,7 @@ def main() -> None:
     sys.path[:1] = [os.getcwd(), source_root]
     try:
         description = load(module).describe()
+        description["tasks"] = [task for task in description["tasks"] if not task.get("obsolete")]
         description["warnings"] += warnings_of(description["tasks"])
         result = json.dumps({"description": description})
     except BaseException as error:  # settings may call sys.exit

@@ -8,7 +8,8 @@ from typing import Any
 
 from celery import beat
 
-from valstorm.celery._beat import record_name, schedules_of, send_entry
+from valstorm.celery._beat import schedules_of
+from valstorm.celery._beat_call import record_name, send_entry
 from valstorm.celery._transport import Transport
 
 _log = logging.getLogger("celery.beat")

@@ -46,6 +46,7 @@ def _describe_task(name: str, task: Any) -> dict[str, Any]:
         "sent_pool": settings.get("pool", "default"),
         "on_abort": _settings.on_abort_of(task),
         "redelivers": bool(task.acks_late and task.reject_on_worker_lost),
+        "obsolete": getattr(task, "belfry_is_obsolete", False),
         "rate": _settings.rate_of(task),
         **_describe_models(task),
     }

@@ -8,6 +8,7 @@ from typing import Any
 from celery import states
 from celery.backends.base import DisabledBackend
 
+from valstorm.celery._task_id import run_of
 from valstorm.client import BelfryError, Client
 from valstorm.client._request import Record
 
@@ -68,11 +69,13 @@ def _runs(client: Client, task_id: str) -> dict[str, str]:
         if record["key"].rpartition("/")[0] == task_id
     ]
 
-    if task_id.startswith("run_"):  # the task id of a run without a message, as of a schedule
+    run_id = run_of(task_id)  # a run without a message, as of a schedule
+    if run_id == task_id or run_id and not records:
         try:
-            records.append(client.ask("run.get", id=task_id))
+            records.append(client.ask("run.get", id=run_id))
         except BelfryError as error:
-            if error.code not in ("not_found", "invalid"):
+            is_guess = run_id != task_id and error.code == "forbidden"  # most tokens for revoking have never needed run.get
+            if error.code not in ("not_found", "invalid") and not is_guess:
                 raise
 
     return {"run_" + record["id"].partition("_")[2]: record["status"] for record in records}

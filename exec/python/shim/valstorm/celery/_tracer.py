@@ -21,6 +21,7 @@ from valstorm._frames import locals_of
 from valstorm._retry import Fail, Snooze
 from valstorm._run import run
 from valstorm.celery._aborted import announce_revoked
+from valstorm.celery._beat_hooks import added_headers
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, request_of
 from valstorm.celery._retries import WORK_ID, Retries, latest_message
@@ -96,6 +97,10 @@ class Tracer:
         seconds = data.get(ENVELOPE, {}).get("expires_after")  # of a schedule, whose start_within enforces it
         if seconds:
             request["expires"] = (run.scheduled_for + timedelta(seconds=seconds)).isoformat()
+
+        entry = retries.data.get(ENVELOPE, {}).get("entry")
+        if entry and run.trigger and not is_retry:
+            request.update(added_headers(self._app, entry))
 
         if signals.task_received.receivers:
             self._send_received(task, request)

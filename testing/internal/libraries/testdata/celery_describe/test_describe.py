@@ -114,6 +114,16 @@ class Schedules(Case):
         self.has(trigger["data"], to="Ann")
         self.has(trigger["data"]["_celery"], expires_after=30)
 
+    def test_its_options_are_those_of_the_schedule(self):
+        for routing in ({}, {"routing_key": "ignored"}, {"exchange": "slow", "routing_key": "slow"}):
+            app = application(**entry(options={"queue": "slow", "time_limit": 90, **routing}, description="Mails."))
+
+            self.has(self.only(app), function="shop.mail", pool="slow", timeout="90s", description="Mails.")
+            self.has(describe(app), warnings=[])
+            self.has(task_of(app, "belfry.beat.shop.often"), obsolete=True)
+
+        self.has(self.only(application({"queue": "mail"}, **entry(options={"queue": "celery"}))), pool="default")
+
     def test_a_crontab_has_the_zone_and_the_deadline(self):
         times = crontab("*/15", "9-17,20", day_of_week="wed", day_of_month="2-8")
         app = application(timezone="Asia/Tokyo", beat_cron_starting_deadline=300, **entry(schedule=times))
@@ -138,7 +148,7 @@ class Schedules(Case):
                 pass
 
         for app in [
-            application(**entry(options={"queue": "other"})),
+            application(**entry(options={"exchange": "other", "routing_key": "other"})),
             application(**entry(options={"countdown": 5})),
             application(**entry(args=[Decimal(1)])),
             application(**entry(kwargs={"to": beat.BeatLazyFunc(random.random)})),
@@ -146,6 +156,7 @@ class Schedules(Case):
             application({"base": Locking}, **entry()),
         ]:
             self.has(self.only(app), function="belfry.beat.shop.often")
+            self.assertEqual([warning[:23] for warning in describe(app)["warnings"]], ["beat_schedule['often']:"])
 
         self.connect(signals.before_task_publish)
         self.has(self.only(application(**entry())), function="belfry.beat.shop.often")
