@@ -127,8 +127,8 @@ func TestAttachedFileOnAnExternalNATSExpires(t *testing.T) {
 	wait.Until(t, "the file has expired", func() bool { return doors{Process: node, t: t}.send(route, "").status == http.StatusNotFound })
 }
 
-// One file is attached before the kill, and another one is on its way.
-func TestAttachedFilesSurviveKill9OfTheLeader(t *testing.T) {
+// One file is attached before the kill, and another one is on its way. A large message is queued.
+func TestFilesAndLargeMessagesSurviveKill9OfTheLeader(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	m := cluster.NewMembers(t, 3, "--no-exec")
@@ -150,11 +150,14 @@ func TestAttachedFilesSurviveKill9OfTheLeader(t *testing.T) {
 		return err == nil
 	})
 
+	large := sendLarge(t, other, "")
+
 	leader.Kill()
 	os.Remove(gate)
 
 	for _, route := range []string{before, downloadRoute(t, c, uploading)} {
 		wantAttached(t, doors{Process: other, t: t}.send(route, ""))
 	}
+	large.wantRun(t, c)
 	cluster.Report(t, cluster.Judge(t, other.Conn()))
 }

@@ -179,7 +179,12 @@ func eraseAlone(t *testing.T, program string) {
 		t.Fatal(err)
 	}
 	erased.wantFound(t, p, "data in a compressed block", "key in a compressed block", "result in a compressed block", "output in BELFRY_LOGS")
-	erased.wantFound(t, p, "file in BELFRY_FILES")
+
+	erased.markers["large value"] = rand.Text()
+	sendLarge(t, p, erased.markers["large value"]).wantRun(t, c)
+	queued := sendLarge(t, p, "")
+
+	erased.wantFound(t, p, "file in BELFRY_FILES", "large value in BELFRY_FILES")
 	if err := p.Stop(); err != nil { // the store writes its tables
 		t.Fatal(err)
 	}
@@ -199,6 +204,7 @@ func eraseAlone(t *testing.T, program string) {
 		t.Errorf("after a start, the status has the history %+v with %+v, want the completed erasure: %v", h, h.Erasure, err)
 	}
 	finish(p.Client(api.Admin))
+	queued.wantRun(t, p.Client(api.Admin))
 	wantOutput(t, p, later)
 }
 

@@ -61,11 +61,12 @@ func fileStreamDir(p *cluster.Process) string {
 	return broker.StreamDir(filepath.Join(p.Dir, "nats"), "BELFRY_FILES")
 }
 
-func TestAFileSurvivesARestore(t *testing.T) {
+func TestFilesAndLargeMessagesSurviveARestore(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	live := start(cluster.New(t))
 	run := attachNoise(t, live)
+	large := sendLarge(t, live, "")
 
 	file := filepath.Join(t.TempDir(), "belfry.tar")
 	mustRun(t, live, "backup", file)
@@ -77,6 +78,10 @@ func TestAFileSurvivesARestore(t *testing.T) {
 	}
 	mustRun(t, restored, "run", "download", run, "--dir", dir, "--overwrite")
 	wait.Until(t, "the status has the size of files", func() bool { return wholeStatus(t, restored.Client(api.Admin)).History.FileBytes > 1_300_000 })
+
+	mustRun(t, restored, "cluster", "resume", "--overdue", "run")
+	restored.Executor("e1").Start()
+	large.wantRun(t, restored.Client(api.Admin))
 
 	// A node starts without a damaged stream of files, and says that they are gone.
 	live.Kill()

@@ -6,7 +6,7 @@ from unittest import mock
 
 import valstorm
 from valstorm.client import BelfryError
-from valstorm.testing import PlayFailed, inline, play
+from valstorm.testing import FakeClient, PlayFailed, inline, play
 
 journal = []
 
@@ -37,9 +37,31 @@ async def loop_id(price: Decimal = Decimal(1)) -> tuple[int, Decimal]:
     return id(asyncio.get_running_loop()), await triple.acall(price)
 
 
+@valstorm.task
+def halves(text: str) -> int:
+    if len(text) > 250_000:
+        halves.schedule(text[:len(text) // 2])
+    return len(text)
+
+
 class Inline(unittest.TestCase):
     def setUp(self):
         journal.clear()
+
+    def test_large_arguments(self):
+        text = "large" * 200_000
+        with inline() as tasks:
+            self.assertEqual(halves.enqueue(text).result(), len(text))
+            self.assertEqual([len(job.data["text"]) for job in tasks.jobs], [1_000_000, 500_000, 250_000])
+
+            with self.assertRaisesRegex(BelfryError, "too_large: data has"):
+                halves.using(transaction=object()).enqueue(text)
+
+        self.assertEqual(play(lambda _: halves.enqueue(text) and None).scheduled[0].function, halves.name)
+
+        fake = FakeClient()
+        halves.using(client=fake).enqueue(text)
+        self.assertEqual(fake.enqueued[0].data, {"text": text})
 
     def test_a_task_runs_before_enqueue_returns(self):
         with inline():

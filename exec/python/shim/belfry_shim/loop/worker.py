@@ -19,7 +19,7 @@ from functools import partial
 from time import time_ns
 from typing import Callable, NoReturn
 
-from valstorm import _attempt, _host, _json, _sentry_support, _steps
+from valstorm import _attempt, _host, _json, _large, _sentry_support, _steps
 from valstorm._run import current, run as valstorm_run
 from valstorm._stop import Canceled, TimedOut
 
@@ -257,6 +257,9 @@ class LoopWorker:
         if self._load_error:
             run.answer["retired"] = "failure"
             raise self._load_error.with_traceback(self._load_traceback)
+
+        if _large.needs_restoring(run.spec["data"]):
+            run.spec["data"] = await asyncio.to_thread(_large.restored, run.spec["data"])
 
         call = job.bind(run.spec)
         if not job.is_async:

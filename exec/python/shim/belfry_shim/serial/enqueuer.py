@@ -32,7 +32,7 @@ class Enqueuer:
         job may enqueue the rest of its work when it is stopped."""
         worker = self._worker
         item = {"name": operation, "operation": operation, "request_id": request_id, "timeout_ms": timeout_ms}
-        if operation != "schedule_many":  # a replay finds those items by their names
+        if operation not in ("schedule_many", "item.upload"):  # a replay finds these by their names or their hash
             self._warn_of_replay()
 
         with worker.asking:

@@ -6,7 +6,7 @@ import sys
 import threading
 from time import time_ns
 
-from valstorm import _attempt, _host, _json, _sentry_support
+from valstorm import _attempt, _host, _json, _large, _sentry_support
 from valstorm._hooks import Hooks, registered
 from valstorm._replay.steps import Leave, Steps, flush
 from valstorm._run import run
@@ -241,6 +241,9 @@ class Worker:
 
     def call(self, spec, is_renewed):
         """Returns the result as JSON. The scope stays open, so that the report of a failure has its data."""
+        if _large.needs_restoring(spec["data"]):
+            spec["data"] = _large.restored(spec["data"])
+
         function = self.function
         job = function.bind(spec)
 

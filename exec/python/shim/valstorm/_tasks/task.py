@@ -16,7 +16,7 @@ from valstorm._schedule import Scheduled, scheduler
 from valstorm._tasks.clients import AnyClient
 from valstorm._tasks.definition import Definition, Schedule, registered, with_durations
 from valstorm._tasks.handle import ScheduledHandle, TaskHandle
-from valstorm._tasks.item import build
+from valstorm._tasks.large import abody_of, ascheduled_data, body_of, scheduled_data
 from valstorm._tasks.send import asend, send
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record
@@ -81,13 +81,15 @@ class Task(Generic[P, R, T]):
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Stores an item that runs the task, and returns its handle. It fails as `Client.enqueue` does."""
         transaction = self._options.get("transaction")
-        id = send(self._body(args, kwargs), self._options.get("client"), transaction)
+        body = body_of(self.name, self._definition.contract.data_of_call(args, kwargs), **self._options)
+        id = send(body, self._options.get("client"), transaction)
         return self.handle(id, pending=transaction is not None)
 
     async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Like `enqueue`."""
         transaction = self._options.get("transaction")
-        id = await asend(self._body(args, kwargs), self._options.get("client"), transaction)
+        body = await abody_of(self.name, self._definition.contract.data_of_call(args, kwargs), **self._options)
+        id = await asend(body, self._options.get("client"), transaction)
         return self.handle(id, pending=transaction is not None)
 
     def handle(self, id: str, *, pending: bool = False) -> TaskHandle[T]:
@@ -101,11 +103,15 @@ class Task(Generic[P, R, T]):
 
     def schedule(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Like `valstorm.schedule`: enqueues from a run once for each `name` or `key` of `using`, despite retries."""
-        return self._handle_of(scheduler.schedule(self.name, **self._scheduled(args, kwargs)))
+        item = self._scheduled(args, kwargs)
+        item["data"] = scheduled_data(self.name, item["data"])
+        return self._handle_of(scheduler.schedule(self.name, **item))
 
     async def aschedule(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Like `schedule`."""
-        return self._handle_of(await aio.schedule(self.name, **self._scheduled(args, kwargs)))
+        item = self._scheduled(args, kwargs)
+        item["data"] = await ascheduled_data(self.name, item["data"])
+        return self._handle_of(await aio.schedule(self.name, **item))
 
     def step(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `valstorm.step`, with a typed result. It runs within the caller's run, whose settings apply."""
@@ -148,10 +154,6 @@ class Task(Generic[P, R, T]):
 
     def _handle_of(self, scheduled: Scheduled) -> TaskHandle[T]:
         return ScheduledHandle(scheduled, self._definition) if _batch.current() else self.handle(scheduled.id)
-
-    def _body(self, args: tuple[Any, ...], kwargs: Record) -> Record:
-        fields = {name: value for name, value in self._options.items() if name not in ("client", "transaction")}
-        return build(self.name, self._definition.contract.data_of_call(args, kwargs), **fields)
 
     def _scheduled(self, args: tuple[Any, ...], kwargs: Record) -> Record:
         options = self._only("schedule", *_OPTIONS_OF_SCHEDULE)

@@ -15,6 +15,7 @@ from valstorm import _steps
 from valstorm._json import ResultTooLarge, compact
 from valstorm._retry import AFTER_MAX, Snooze
 from valstorm._run import run
+from valstorm.celery import _large
 from valstorm.celery._broker import Broker
 from valstorm.celery._item import pool_of, time_of
 from valstorm.celery._message import ENVELOPE, bare_request
@@ -37,6 +38,7 @@ class Retries:
 
         steps = _take_steps()
         self._count = len(steps)
+        self._own_data = data
         self.data, self.first_attempt = latest_message(data, steps, run.id)
 
     @contextmanager
@@ -84,6 +86,9 @@ class Retries:
 
     def _store(self, data: Record) -> bool:
         """Returns False if the run has no room. Usually only metadata changes, so the rest is not stored again."""
+        if _large.has_other_files(data, than=self._own_data):  # only the data of an item keeps files
+            return False
+
         entry = {
             "run": run.id, "attempt": run.attempt,
             "metadata": {name: data[ENVELOPE].get(name, {}) for name in _METADATA},

@@ -17,7 +17,8 @@ from django.utils.json import normalize_json
 
 from valstorm import _batch
 from valstorm._tasks import clients
-from valstorm._tasks.item import build, task_names
+from valstorm._tasks.item import task_names
+from valstorm._tasks.large import abody_of, body_of
 from valstorm._tasks.send import asend, send
 from valstorm.client import Client
 from valstorm.client._entity import _finish
@@ -60,19 +61,19 @@ class Backend(BaseTaskBackend):
             declare(self._transaction())
 
     def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
-        body = self._body(task, args, kwargs)
-        item_id = send(body, self._sender(), self._transaction())
+        call = self._call(task, args, kwargs)
+        item_id = send(body_of(**call), call["client"], call["transaction"])
 
-        result = ready_result(task, item_id, body["data"], timezone.now())
+        result = ready_result(task, item_id, call["data"], timezone.now())
         if not self._defer_signal(result):
             task_enqueued.send(type(self), task_result=result)
         return result
 
     async def aenqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
-        body = self._body(task, args, kwargs)
-        item_id = await asend(body, self._sender(), self._transaction())
+        call = self._call(task, args, kwargs)
+        item_id = await asend(await abody_of(**call), call["client"], call["transaction"])
 
-        result = ready_result(task, item_id, body["data"], timezone.now())
+        result = ready_result(task, item_id, call["data"], timezone.now())
         if not self._defer_signal(result):
             await task_enqueued.asend(type(self), task_result=result)
         return result
@@ -102,7 +103,8 @@ class Backend(BaseTaskBackend):
     def _transaction(self) -> Any:
         return connections[self._outbox] if self._outbox else None
 
-    def _body(self, task: Any, args: Any, kwargs: Any) -> Record:
+    def _call(self, task: Any, args: Any, kwargs: Any) -> Record:
+        """Returns the arguments of body_of."""
         self.validate_task(task)
         if clients.stand_in:
             print(_NOT_INLINE % task.module_path, file=sys.stderr)
@@ -111,8 +113,11 @@ class Backend(BaseTaskBackend):
         if due is not None and timezone.is_naive(due):  # without USE_TZ
             due = timezone.make_aware(due, timezone.get_default_timezone())
 
-        data = data_of(task, normalize_json(args), normalize_json(kwargs))
-        return build(task.module_path, data, at=due, priority=int(task.priority), pool=task.queue_name)
+        return {
+            "function": task.module_path, "data": data_of(task, normalize_json(args), normalize_json(kwargs)),
+            "at": due, "priority": int(task.priority), "pool": task.queue_name,
+            "client": self._sender(), "transaction": self._transaction(),
+        }
 
     def _read_outbox(self, item_id: str) -> Record:
         if not self._outbox:

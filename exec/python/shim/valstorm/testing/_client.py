@@ -10,6 +10,7 @@ from typing import Any
 from valstorm.client import AsyncClient, BelfryError, Client
 from valstorm.client._request import Record, Request
 from valstorm.client._session import Session
+from valstorm.testing._files import upload_part, with_large_values
 from valstorm.testing._leader import _length, _moment, _text
 from valstorm.testing._played import PlayFailed
 
@@ -61,6 +62,9 @@ class _Recorder(Session):
         pass
 
     async def enqueue(self, request: Request) -> Record:
+        if request.verb == "item.upload":
+            return upload_part(request.fields)
+
         sent = json.loads(request.body)
         try:
             after = _length(sent.get("after", "0s"))
@@ -74,7 +78,7 @@ class _Recorder(Session):
             raise self.fake.error
 
         item = Enqueued(
-            sent["function"], sent.get("data", {}), after=after or None, at=at, key=sent.get("key"),
+            sent["function"], with_large_values(sent.get("data", {})), after=after or None, at=at, key=sent.get("key"),
             again=sent.get("again"), user=sent.get("running_user"), priority=sent.get("priority"),
         )
         self.fake.enqueued.append(item)

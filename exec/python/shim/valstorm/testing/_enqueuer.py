@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import Callable
 
+from valstorm.testing._files import upload_part
 from valstorm.testing._leader import Message
 
 
@@ -23,7 +24,9 @@ class Enqueuer:
         if operation == "schedule_many" or fields.get("stop_at_error"):  # a batch then sends each item alone
             return {"error": {"code": "invalid", "message": "a play has no stop_at_error: use valstorm.batch"}}
 
-        if operation == "item.create":
+        if operation == "item.upload":
+            response = upload_part(fields)
+        elif operation == "item.create":
             response = self._create(request_id, fields)
         else:
             items = enumerate(fields.get("items", ()))

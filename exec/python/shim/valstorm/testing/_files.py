@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import os
-from binascii import b2a_base64
+from binascii import a2b_base64, b2a_base64
 from hashlib import sha256
 from typing import Any
 
+from valstorm import _large
 from valstorm._file_transfer import CHUNK, upload
 
 _stored: dict[str, bytes] = {}  # by id
+_parts: dict[str, dict[int, bytes]] = {}  # of unfinished uploads, by id and offset
 
 
 def file(name: str, content: str | os.PathLike[str] | bytes) -> dict[str, Any]:
@@ -18,6 +20,23 @@ def file(name: str, content: str | os.PathLike[str] | bytes) -> dict[str, Any]:
         play("import_leads.py", {"sheet": file("leads.csv", b"ann@example.com")})
     """
     return upload(Files({}).ask, name, content)
+
+
+def upload_part(request: dict[str, Any]) -> dict[str, Any]:
+    """Responds to item.upload."""
+    id = "fil_upload_test_" + request["sha256"][:32]
+    if id not in _stored:
+        _parts.setdefault(id, {})[request["offset"]] = a2b_base64(request["data"])
+        if request["offset"] + CHUNK < request["size"]:
+            return {"next": request["offset"] + CHUNK}
+        _stored[id] = b"".join(_parts.pop(id).values())
+
+    return {"belfry_file": id}
+
+
+def with_large_values(data: dict[str, Any]) -> dict[str, Any]:
+    """Returns data as its function gets it."""
+    return _large.restored(data, lambda reference: _stored[reference["belfry_file"]])
 
 
 class Files:

@@ -18,6 +18,7 @@ from valstorm.client._entity import _finish
 from valstorm.client._network import AsyncNetwork, BlockingNetwork, Network
 from valstorm.client._request import Record, Request
 from valstorm.client._session import ENDED, Session
+from valstorm.testing._files import upload_part
 from valstorm.testing._inline_django import atransactions, transactions
 from valstorm.testing._inline_queue import Job, Queue
 from valstorm.testing._inline_runner import Caller, Runner
@@ -92,6 +93,9 @@ class _Session(Session):
         await self.network.blocking(lambda: _outside_of_loop(lambda: self._runner.run_due(caller, databases)))
 
     async def enqueue(self, request: Request) -> Record:
+        if request.verb == "item.upload":
+            return upload_part(request.fields)
+
         job = self._queue.add(json.loads(request.body))
         await self.run_due()
         return job._record()

@@ -13,6 +13,7 @@ from valstorm._progress import Progress
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record
 from valstorm.client._session import ENDED
+from valstorm.testing._files import with_large_values
 from valstorm.testing._leader import _described, _length, _moment
 from valstorm.testing._played import PlayFailed
 
@@ -60,7 +61,8 @@ class Queue:
     def hold(self, body: Record) -> str:
         """Stores the body of an item.create as a job that is not due. Returns the id."""
         id: str = body.get("id") or "sci_" + uuid.uuid4().hex
-        job = Job(id, body["function"], body.get("data") or {}, _due_time(body), body.get("key"), _fields=body)
+        data = with_large_values(body.get("data") or {})
+        job = Job(id, body["function"], data, _due_time(body), body.get("key"), _fields=body)
 
         if id in self._by_id:
             if not _is_duplicate(job, self._by_id[id]):

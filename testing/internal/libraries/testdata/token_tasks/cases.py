@@ -1,6 +1,8 @@
+import io
+import json
 import unittest
 
-from shop import double, pay, report
+from shop import double, length, pay, report
 
 from valstorm.client import BelfryError, Client
 
@@ -29,6 +31,21 @@ class Cases(unittest.TestCase):
         result.refresh()
 
         self.assertEqual(result.return_value, 42)
+
+    def test_it_sends_and_reads_large_values(self) -> None:
+        numbers = list(range(100_000))
+        result = length.enqueue(numbers)
+        self.assertEqual(result.args, [numbers])
+
+        item = Client().wait(result.id, timeout=120)
+        self.assertEqual(item["result"], len(numbers))
+
+        file = io.BytesIO()
+        Client().download(item["data"]["numbers"], file)
+        self.assertEqual(json.loads(file.getvalue()), numbers)
+
+        with self.assertRaisesRegex(BelfryError, "no file of the functions of this token"):
+            double.enqueue(item["data"]["numbers"])
 
     def test_another_task_is_refused(self) -> None:
         with self.assertRaisesRegex(BelfryError, "only for the functions"):

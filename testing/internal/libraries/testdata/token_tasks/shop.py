@@ -13,6 +13,11 @@ def double(n: int) -> int:
     return 2 * n
 
 
+@task
+def length(numbers: list[int]) -> int:
+    return len(numbers)
+
+
 @valstorm.task
 def report(text: str) -> str:
     valstorm.attach("report.txt", text.encode())

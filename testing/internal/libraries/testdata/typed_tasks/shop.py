@@ -98,3 +98,19 @@ async def is_connected(path: str) -> bool:
     global connection
     connection = connection or await asyncio.open_unix_connection(path)
     return not connection[0].at_eof()
+
+
+@valstorm.task(runs_per_worker=5)
+async def size(content: bytes) -> int:
+    return len(content)
+
+
+@valstorm.task
+def cleans_up(content: bytes) -> None:
+    note("cleaned up %d bytes" % len(content))
+
+
+@valstorm.task(on_failure=cleans_up)
+def passes_on(content: bytes) -> None:
+    note("sent %s %s" % (size.enqueue(content + b"1").id, size.schedule(content + b"12").id))
+    raise ValueError("afterwards")

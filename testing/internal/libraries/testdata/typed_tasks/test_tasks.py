@@ -49,6 +49,18 @@ class Tasks(unittest.TestCase):
         self.assertEqual(belfry.limit.get("shop.triple")["rate"], "1000/1s")
         self.assertEqual(belfry.wait(belfry.trigger.run("yearly"), PATIENCE)["result"], 3)
 
+    def test_large_arguments_reach_tasks_and_failure_handlers(self):
+        content = os.urandom(1_000_000)
+        once = shop.size.using(after="1h", key="large")
+        self.assertEqual(once.enqueue(content).id, once.enqueue(content).id)
+        self.assertEqual(asyncio.run(shop.size.aenqueue(content)).result(PATIENCE), 1_000_000)
+
+        shop.passes_on.enqueue(content)
+        until(lambda: Path("journal").exists() and "cleaned up 1000000 bytes" in journal())
+
+        (sent,) = (line.split()[1:] for line in journal() if line.startswith("sent "))
+        self.assertEqual([shop.size.handle(id).result(PATIENCE) for id in sent], [1_000_001, 1_000_002])
+
     def test_numbers_and_the_order_of_keys_pass_through_the_node(self):
         numbers = shop.Numbers({9: 10**400 + 1, 2: 3.0, 5: -0.0, 1: Decimal("1.10"), 3: 5e-324, 4: 1e22})
         self.assertEqual(repr(shop.echo.enqueue(numbers).result(PATIENCE)), repr(numbers))

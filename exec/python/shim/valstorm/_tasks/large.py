@@ -1,0 +1,73 @@
+"""Builds the item of a task whose arguments may be too large for it."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Any
+
+from valstorm._json import DATA, compact
+from valstorm._run import current
+from valstorm._tasks import clients
+from valstorm._tasks.item import build
+from valstorm.client import _upload
+from valstorm.client._entity import _finish
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record
+from valstorm.client._session import Session
+
+
+def body_of(
+    function: str, data: Record, client: clients.AnyClient | None = None, transaction: object = None, **options: Any
+) -> Record:
+    """Like `build`. Large values become files, unless the item is for an outbox: that must work without Belfry."""
+    body = _body_if_small(function, data, transaction, options)
+    return body or build(function, _finish(_with_references(clients.blocking(client), function, data)), **options)
+
+
+async def abody_of(
+    function: str, data: Record, client: clients.AnyClient | None = None, transaction: object = None, **options: Any
+) -> Record:
+    body = _body_if_small(function, data, transaction, options)
+    return body or build(function, await _with_references(clients.awaitable(client), function, data), **options)
+
+
+def scheduled_data(function: str, data: Record) -> Record:
+    """Returns the data for valstorm.schedule, and raises as that does."""
+    if _fits(data):
+        return data
+
+    try:
+        return _finish(_with_references(clients.blocking(), function, data))
+    except BelfryError as error:
+        if error.code == "too_large":
+            raise ValueError(error.message) from None
+        raise
+
+
+async def ascheduled_data(function: str, data: Record) -> Record:
+    """Like aio.schedule, it takes a thread only if other runs need the loop."""
+    if current.get() is None or _fits(data):
+        return scheduled_data(function, data)
+    return await asyncio.to_thread(scheduled_data, function, data)
+
+
+def _fits(data: Record) -> bool:
+    return len(compact(data).encode()) <= DATA.bytes_max
+
+
+def _body_if_small(function: str, data: Record, transaction: object, options: Record) -> Record | None:
+    try:
+        return build(function, data, **options)
+    except BelfryError as error:
+        if error.code != "too_large" or transaction is not None:
+            raise
+    return None
+
+
+async def _with_references(session: Session, function: str, data: Record) -> Record:
+    _upload.check_size(function, len(compact(data).encode()))
+
+    data = dict(data)
+    chosen = _upload.choose(data, [_upload.Field(data, name) for name in data])
+    await _upload.move(session.enqueue, function, chosen)
+    return data

@@ -1,0 +1,86 @@
+"""Keeps the large arguments, canvas or body of a message in files. valstorm/_large.py has the format."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Iterable
+from functools import partial
+from typing import Callable
+
+from kombu.exceptions import OperationalError
+
+from valstorm import _large
+from valstorm._json import DATA
+from valstorm._large import ENVELOPE
+from valstorm.celery._broker import Broker
+from valstorm.client import _executor, _upload
+from valstorm.client._entity import _finish
+from valstorm.client._error import BelfryError
+from valstorm.client._request import Record, Request
+
+_MOVABLE = ("args", "kwargs", "canvas", "body")  # of the envelope; the leader reads its other fields
+_PORTION = 1 << 20  # bytes
+
+
+def with_references(broker: Broker, task: str, forms: Iterable[Record]) -> Record:
+    """Uploads the large values of the first form whose rest fits an item, and returns that form."""
+    chosen = None
+    for data in forms:
+        envelope = data[ENVELOPE]
+        fields = [_upload.Field(data, name) for name in data if name != ENVELOPE]
+
+        # The leader must see the canvas of a token for some functions.
+        fields += [_upload.Field(envelope, name, name == "canvas") for name in _MOVABLE if name in envelope]
+
+        chosen = _upload.choose(data, fields)
+        if chosen is not None:
+            break
+
+    try:
+        _finish(_upload.move(partial(_send, broker), task, chosen))
+    except BelfryError as error:
+        if error.code == "unavailable":
+            raise OperationalError(str(error)) from error
+        raise
+    return data
+
+
+async def _send(broker: Broker, request: Request) -> Record:
+    """Takes the way of the item."""
+    if broker.nodes == Broker.own_nodes and _executor.in_run():
+        return _executor.send(request)
+    return await broker.client._session.enqueue(request)
+
+
+def restored(data: Record, read: Callable[[Record], bytes] = _large.read_in_run) -> Record:
+    """Returns a message with its values in place of their references."""
+    named = dict(data)
+    envelope = named.pop(ENVELOPE)
+    movable = {name: envelope[name] for name in _MOVABLE if name in envelope}
+    return {**_large.restored(named, read), ENVELOPE: {**envelope, **_large.restored(movable, read)}}
+
+
+def is_moved(name: str, value: object) -> bool:
+    """Takes a field of the envelope."""
+    return name in _MOVABLE and _large.is_reference(value)
+
+
+def has_other_files(data: Record, than: Record) -> bool:
+    """Whether data has large values that other data does not keep."""
+    return not _files_of(data) <= _files_of(than)
+
+
+def _files_of(data: Record) -> set[str]:
+    values = [*data.values(), *data.get(ENVELOPE, {}).values()]
+    return {value["belfry_file"] for value in values if _large.is_reference(value)}
+
+
+def may_fit_compressed(body: bytes) -> bool:
+    """Gives up early, as compressing the largest body would take seconds."""
+    compressor = zlib.compressobj()
+    size = 0
+    for start in range(0, len(body), _PORTION):
+        if size > DATA.bytes_max:
+            return False
+        size += len(compressor.compress(body[start:start + _PORTION]))
+    return True
