@@ -39,6 +39,12 @@ func exceptions() map[string][]exception {
 			old:         `["id", "headers", "properties", "positional"]`,
 			new:         `["id", "app", "headers", "properties", "positional"]`,
 			wrongResult: "A message did not name its application, so another one with a task of that name could run it. The envelope has one more field.",
+		}, {
+			test:        "TestEachEndOfATaskReachesItsCaller",
+			file:        "testing/internal/libraries/testdata/celery_ends/checks.py",
+			old:         `"failure:WorkerLostError", "errback:WorkerLostError"`,
+			new:         `"errback:WorkerLostError", "failure:WorkerLostError"`,
+			wrongResult: "After a crash, task_failure came before the errbacks. Celery calls them first, as Belfry did after an exception.",
 		}},
 		"effects": {{
 			test:        "TestCodeReadsTheSecretsInResultsAndPeopleDoNot",

@@ -21,6 +21,7 @@ from valstorm._retry import Fail
 from valstorm._run import run
 from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, name_of, request_of
+from valstorm.celery._request import call_timeout_handlers, stores_errors
 from valstorm.celery._retries import WORK_ID, latest_message
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
@@ -142,29 +143,43 @@ def _recorded_state(backend: Any, task_id: str, error: Exception) -> str | None:
 
 
 def _store(task: Any, context: Any, error: Exception, state: str) -> None:
-    store_result = not (task.ignore_result and context.ignore_result) or task.store_errors_even_if_ignored
+    store_result = stores_errors(task, context)
     task.backend.mark_as_failure(
         context.id, error, request=context, store_result=store_result, call_errbacks=False, state=state,
     )
 
 
 def _announce_failure(task: Any, context: Any, error: Exception) -> None:
+    """It has the order of Celery's Request.on_failure, but an errback that raises does not hide the failure."""
+    failures = []
+    is_sent = False
     try:
         raise error  # backends and receivers read the current exception
     except Exception:
         info = ExceptionInfo()
         _store(task, context, error, states.FAILURE)
         _log.error("Task %s[%s] failed: %r", task.name, context.id, error, exc_info=(type(error), error, None))
-        signals.task_failure.send(
-            task, task_id=context.id, exception=error, args=context.args, kwargs=context.kwargs,
-            traceback=error.__traceback__, einfo=info,
-        )
 
-    try:
-        if context.errbacks:
-            task.backend._call_task_errbacks(context, error, None)
-    except Exception as failure:  # a retry would repeat all of the above
-        raise Fail("an errback of %s has raised %r" % (task.name, failure)) from failure
+        try:
+            if context.errbacks:
+                task.backend._call_task_errbacks(context, error, None)
+        except Exception as failure:
+            failures.append(("an errback", failure))
+
+        try:
+            is_sent = isinstance(error, TimeLimitExceeded) and call_timeout_handlers(task, context, error.args[0])
+        except Exception as failure:
+            failures.append(("a handler", failure))
+
+        if not is_sent:
+            signals.task_failure.send(
+                task, task_id=context.id, exception=error, args=context.args, kwargs=context.kwargs,
+                traceback=error.__traceback__, einfo=info,
+            )
+
+    if failures:  # a retry would repeat all of the above
+        what, first = failures[0]
+        raise Fail("%s of %s has raised %r" % (what, task.name, first)) from first
 
 
 def _fail_chord(app: Any, body: Any, cause: Exception) -> Record:

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import logging
 from datetime import datetime, timedelta, timezone
-from types import SimpleNamespace
 from typing import Any
 
 from celery import signals, states
 from celery.app import trace
 from celery.app.task import Context
 from celery.exceptions import Reject, Retry
-from celery.worker.request import Request
 from kombu.exceptions import EncodeError
 
 from valstorm import _json, _sentry_support
@@ -24,6 +22,7 @@ from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._beat_hooks import added_headers
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, request_of
+from valstorm.celery._request import announce_rejection, celery_request
 from valstorm.celery._retries import WORK_ID, Retries, latest_message
 from valstorm.celery._revoke import has_marker, is_revoked
 from valstorm.celery._soft_limit import SoftLimit
@@ -131,6 +130,8 @@ class Tracer:
             return _state(states.IGNORED, str(info.retval) or "the task raised Ignore")
         if info.state == states.REJECTED and info.retval.requeue and task.acks_late:  # as on Celery
             raise Snooze("the task raised Reject with requeue", after=0, hold=None)
+        if info.state == states.REJECTED and not has_next_attempt(info.retval):
+            announce_rejection(task, request, info.retval)
         raise mark_recorded(info.retval)
 
     def _trace(self, task: Any, request: Record) -> Any:
@@ -148,14 +149,7 @@ class Tracer:
             return None, _TraceInfo(states.REJECTED, rejection), None, None
 
     def _send_received(self, task: Any, request: Record) -> None:
-        canvas = {name: request[name] for name in ("callbacks", "errbacks", "chain", "chord")}
-        body = (request["args"], request["kwargs"], canvas)
-        message = SimpleNamespace(
-            headers=request, body=body, payload=body, properties=request["properties"],
-            delivery_info=request["delivery_info"],
-        )
-
-        received = Request(message, app=self._app, task=task, hostname=self._worker.hostname, decoded=True)
+        received = celery_request(task, request)
         signals.task_received.send(sender=self._worker, request=received)
         request.update(received.request_dict)
 

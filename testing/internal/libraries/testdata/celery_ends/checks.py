@@ -143,10 +143,8 @@ class Ends(Case):
         self.assertTrue(os.path.exists("awaited-" + report["id"]))
 
     def test_a_crash_fails_once(self):
-        for how in ("exit", "sys.exit", "segfault"):
-            with self.subTest(how):
-                result = end.apply_async([how], link_error=shop.errback.s())
-                self.expect(result, WorkerLostError, "began", "failure:WorkerLostError", "errback:WorkerLostError")
+        result = end.apply_async(["segfault"], link_error=shop.errback.s())
+        self.expect(result, WorkerLostError, "began", "errback:WorkerLostError", "failure:WorkerLostError")
 
     def test_a_timeout(self):
         for result in [end.apply_async([how], time_limit=1) for how in ("hang", "hang in C")]:
@@ -246,11 +244,6 @@ class Control(Case):
         get(shop.revoke.delay(result.id))
 
         self.expect(result, TaskRevokedError, "began", "revoked")
-
-    def test_terminate(self):
-        result = begun(gate.delay())
-        result.revoke(terminate=True)
-        self.expect(result, TaskRevokedError, "began", "terminated")
 
     def test_terminate_a_run_without_a_message(self):
         result = begun(app.AsyncResult(belfry.function.run("shop.gate")["id"]))

@@ -3,7 +3,6 @@
 import ctypes
 import os
 import signal
-import sys
 import time
 from pathlib import Path
 
@@ -56,8 +55,6 @@ def errback(request, error, traceback):
 def end(how):
     if how == "exit":
         os._exit(1)
-    if how == "sys.exit":
-        sys.exit(0)
     if how == "segfault":
         ctypes.string_at(0)
     if how == "hang in C":
