@@ -81,12 +81,16 @@ func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, sl
 // Start runs the application's startup code, which may enqueue tasks. Call it once, before Run and Reload.
 func (a *App) Start(ctx context.Context) error {
 	g := a.workers.generation()
-	if err := g.start(ctx, a.executor, a.cfg.Logger); err != nil {
+	if err := a.start(ctx, g); err != nil {
 		return err
 	}
 
 	a.adopt(g)
 	return nil
+}
+
+func (a *App) start(ctx context.Context, g *generation) error {
+	return g.start(ctx, appExecutor{Name: a.executor, Slots: a.Slots(), Pools: a.app.Pools}, a.cfg.Logger)
 }
 
 // Version returns the version of Python.
@@ -188,7 +192,7 @@ func (a *App) load(rel release, vars *variables) (*generation, error) {
 		return nil, err
 	}
 
-	if err := g.start(ctx, a.executor, a.cfg.Logger); err != nil {
+	if err := a.start(ctx, g); err != nil {
 		g.close()
 		return nil, err
 	}

@@ -65,11 +65,15 @@ func (g *generation) logLoaded(log *slog.Logger, number int64) {
 	log.Info("the application is loaded, and runs without a sandbox",
 		"tasks", len(g.offer.Tasks), "pools", strings.Join(g.offer.Pools, ","), "python", g.parent.hello.Python, "directory", g.release.dir, "import", number)
 
-	for _, warning := range description.Warnings {
-		log.Warn("Belfry does not support a setting of the application", "do", g.mask.Text(warning))
-	}
+	g.logUnsupported(log, description.Warnings)
 	if pools := description.unserved(g.offer.Pools); len(pools) > 0 {
 		log.Warn("some tasks are routed to pools that this executor does not serve: add them to --pool, unless another executor has them",
 			"pools", strings.Join(pools, ","))
+	}
+}
+
+func (g *generation) logUnsupported(log *slog.Logger, warnings []string) {
+	for _, warning := range warnings {
+		log.Warn("Belfry does not support a setting of the application", "do", g.mask.Text(warning))
 	}
 }

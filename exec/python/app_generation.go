@@ -38,11 +38,20 @@ type appFailure struct {
 	Traceback string `json:"traceback"`
 }
 
+// appExecutor is what an application learns of its executor at the start.
+type appExecutor struct {
+	Name  string   `json:"name"`
+	Slots int      `json:"slots"`
+	Pools []string `json:"pools"` // of AppConfig
+}
+
 // appStarted is the response to command.Start.
 type appStarted struct {
 	appFailure
 
-	Warnings []string `json:"warnings"` // about connections that the import has left open
+	Warnings    []string `json:"warnings"`    // about connections that the import has left open
+	Unsupported []string `json:"unsupported"` // like appDescription.Warnings
+	Pools       []string `json:"pools"`       // to serve too, such as those that Celery's signals have added
 }
 
 // loadGeneration imports the application in a new parent process.
@@ -92,8 +101,8 @@ func loadGeneration(ctx context.Context, rel release, cfg AppConfig, vars *varia
 }
 
 // start calls the application's start. Workers can be forked afterwards.
-func (g *generation) start(ctx context.Context, hostname string, log *slog.Logger) error {
-	g.parent.tell(command{Start: hostname})
+func (g *generation) start(ctx context.Context, executor appExecutor, log *slog.Logger) error {
+	g.parent.tell(command{Start: &executor})
 
 	var failure appFailure
 	select {
@@ -101,6 +110,8 @@ func (g *generation) start(ctx context.Context, hostname string, log *slog.Logge
 		for _, warning := range answer.Warnings {
 			log.Warn("the import of the application has left connections open", "do", g.mask.Text(warning))
 		}
+		g.logUnsupported(log, answer.Unsupported)
+		g.serve(answer.Pools)
 
 		failure = answer.appFailure
 		if !answered {
@@ -115,7 +126,17 @@ func (g *generation) start(ctx context.Context, hostname string, log *slog.Logge
 	if failure.Error != "" {
 		return g.errorOf(failure, "cannot start the application "+g.offer.Module, "fix the code that runs when a worker starts")
 	}
-	return nil
+	return g.offer.Check()
+}
+
+// serve adds pools to the offer.
+func (g *generation) serve(pools []string) {
+	for _, pool := range pools {
+		isServed := slices.Contains(g.offer.Pools, pool) || slices.Contains(g.offer.Pools, wire.AllPools)
+		if !isServed {
+			g.offer.Pools = append(slices.Clip(g.offer.Pools), pool)
+		}
+	}
 }
 
 // tryWorker starts a worker, and lets it exit. That worker takes no slot, since long runs may have all of them.

@@ -8,7 +8,7 @@ from importlib import import_module
 from importlib.util import find_spec
 from typing import Any, Callable
 
-from valstorm._application import Application
+from valstorm._application import Application, Executor, Startup
 
 
 def with_setup_if_needed(do_import: Callable[[], None]) -> None:
@@ -71,7 +71,13 @@ class Connections(Application):
     def describe(self) -> dict[str, Any]:
         return {"django_zone": local_zone()}
 
-    def start(self, hostname: str) -> None:
+    def start(self, executor: Executor) -> None:
+        self._close()
+
+    def ready(self, startup: Startup) -> None:
+        self._close()
+
+    def _close(self) -> None:
         from django.core.cache import close_caches
         from django.db import connections
 

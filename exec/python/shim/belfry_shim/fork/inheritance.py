@@ -31,10 +31,11 @@ class Inheritance:
         self._pools: list[Pools] = []
 
     def search(self) -> list[str]:
-        """Call it once, before the first fork. Returns warnings about what stays shared."""
+        """Call it before the first fork. A later search replaces it. Returns warnings about what stays shared."""
         objects = Objects()
         self._seeds.search(objects)
 
+        self._pools = []
         for library in _LIBRARIES:
             try:
                 self._pools.append(library(objects))
@@ -43,6 +44,10 @@ class Inheritance:
 
         dropped = [connection for pools in self._pools for connection in pools.connections]
         return [text for pools in self._pools for text in pools.warnings] + sockets.warnings(objects, dropped)
+
+    def settle(self) -> None:
+        """Call it after the last search."""
+        self._seeds.stop()
 
     def drop(self) -> None:
         """Call it in each fork, before the application's code."""

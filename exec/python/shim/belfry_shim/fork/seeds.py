@@ -14,7 +14,7 @@ _ENTROPY_BYTES = 16  # that numpy draws for a generator without a seed
 
 
 class Seeds:
-    """Until `search`, it records which generators get their seed from the system. The others keep their state."""
+    """Until `stop`, it records which generators get their seed from the system. The others keep their state."""
 
     def __init__(self) -> None:
         self._is_unseeded: dict[int, bool] = {}  # by the id of a random.Random
@@ -29,12 +29,13 @@ class Seeds:
         self._record(*[original for _, _, original in self._originals])
 
     def search(self, objects: Objects) -> None:
-        for owner, name, original in self._originals:
-            setattr(owner, name, original)
-
         if any(self._is_unseeded.values()):
             self._of_python = [found for found in objects.of("random", "Random") if self._is_unseeded.get(id(found))]
         self._of_numpy = list(filter(self._has_system_seed, objects.of("numpy.random", "BitGenerator")))
+
+    def stop(self) -> None:
+        for owner, name, original in self._originals:
+            setattr(owner, name, original)
         self._entropy.clear()
 
     def renew(self) -> None:

@@ -1,19 +1,55 @@
-"""The receivers that an application has connected to a signal."""
+"""The receivers that an application has connected to Celery's signals."""
 
 from __future__ import annotations
 
+import inspect
 import weakref
-from typing import Any
+from typing import Any, NamedTuple
+
+from celery import signals
+from celery.utils.dispatch import Signal
+
+
+class Connected(NamedTuple):
+    """One receiver of one signal."""
+
+    signal: Any
+    key: tuple[object, int]  # Celery's ids of the receiver and of its sender
+    receiver: Any
+
+    @property
+    def name(self) -> str:
+        named = self.receiver if hasattr(self.receiver, "__qualname__") else type(self.receiver)
+        return f"{named.__module__}.{named.__qualname__}"
+
+    def has_code_of(self, other: Connected) -> bool:
+        """Whether both come from one definition, and wait for the same signal from the same sender."""
+        code, other_code = (getattr(inspect.unwrap(found.receiver), "__code__", None) for found in (self, other))
+        return self.signal is other.signal and self.key[1] == other.key[1] and code is not None and code is other_code
+
+    def disconnect(self) -> None:
+        """Signal.disconnect would need the sender. Tracers keep the list, so it changes in place."""
+        with self.signal.lock:
+            self.signal.receivers[:] = [entry for entry in self.signal.receivers if entry[0] != self.key]
+            self.signal.sender_receivers_cache.clear()
+
+
+def connected() -> list[Connected]:
+    """Returns the receivers of all signals, without those of Celery and our own."""
+    return [found for signal in vars(signals).values() if isinstance(signal, Signal) for found in _connected_to(signal)]
 
 
 def receivers_of(signal: Any) -> list[str]:
     """Returns their names, without those of Celery and our own."""
-    names = []
-    for _, reference in signal.receivers:
-        receiver = reference() if isinstance(reference, weakref.ref) else reference
-        named = receiver if hasattr(receiver, "__qualname__") else type(receiver)
-        name = f"{named.__module__}.{named.__qualname__}"
+    return sorted(found.name for found in _connected_to(signal))
 
-        if receiver is not None and not name.startswith(("celery.", "valstorm.")):
-            names.append(name)
-    return sorted(names)
+
+def _connected_to(signal: Any) -> list[Connected]:
+    receivers = [
+        Connected(signal, key, reference() if isinstance(reference, weakref.ref) else reference)
+        for key, reference in signal.receivers
+    ]
+    return [
+        found for found in receivers
+        if found.receiver is not None and not found.name.startswith(("celery.", "valstorm."))
+    ]

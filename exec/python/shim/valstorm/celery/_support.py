@@ -1,5 +1,8 @@
 """What Belfry does with Celery's settings and signals. One that these tables miss counts as unsupported."""
 
+# Belfry uses private parts of Celery. testing/internal/libraries runs 5.2 and this version.
+NEWEST_TESTED = (5, 6)
+
 # Result backends and message signing are Celery's own code, with all their settings.
 SUPPORTED_PREFIXES = (
     "result_", "security_", "arangodb_", "azureblockblob_", "cache_", "cassandra_", "cosmosdbsql_", "couchbase_",

@@ -5,19 +5,29 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from celery import Task, signals
+from celery import VERSION, Task, signals
 from celery.app.defaults import DEFAULTS
 from celery.backends.rpc import RPCBackend
 from celery.utils.dispatch import Signal
 
 from valstorm.celery import _beat, _broker, _settings, _support
+from valstorm.celery._bootsteps import services_of
 from valstorm.celery._receivers import receivers_of
 
 _NAMES_SHOWN_MAX = 3
 
 
 def warnings_of(app: Any) -> list[str]:
-    return [*_of_settings(app), *_of_transport(app), *_of_queues(app), *_of_tasks(app), *_of_extensions(app)]
+    return [
+        *_of_version(), *_of_settings(app), *_of_transport(app), *_of_queues(app), *_of_tasks(app),
+        *_of_extensions(app),
+    ]
+
+
+def _of_version() -> Iterator[str]:
+    newest = "%d.%d" % _support.NEWEST_TESTED
+    if VERSION[:2] > _support.NEWEST_TESTED:
+        yield f"Celery {VERSION[0]}.{VERSION[1]}: Belfry is tested up to {newest}: test your tasks, or install {newest}"
 
 
 def _of_settings(app: Any) -> Iterator[str]:
@@ -99,10 +109,8 @@ def _of_extensions(app: Any) -> Iterator[str]:
         if receivers:
             yield f"signal {name}: Belfry does not send it: connect {_some(receivers)} to another signal"
 
-    for kind, steps in sorted(app.steps.items()):
-        names = sorted(str(getattr(step, "name", step)) for step in steps)
-        if names:
-            yield f"steps[{kind!r}]: Belfry runs no bootsteps: move {_some(names)} to a signal such as worker_ready"
+    for kind, names in services_of(app):
+        yield f"steps[{kind!r}]: Belfry starts no StartStopStep: move {_some(names)} to the signal worker_init"
 
     if app.user_options["worker"] or app.user_options["preload"]:
         yield "user_options: belfry does not accept these flags: use environment variables"
