@@ -64,9 +64,9 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.GroupUse]():    "running waiting held",
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
-		reflect.TypeFor[api.Item](): job + `task_aliases status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
+		reflect.TypeFor[api.Item](): job + `task_aliases data_from status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
 			started_date finished_date canceled_by start_within pool timeout held progress cold_start omitted`,
-		reflect.TypeFor[api.Run](): job + `task_aliases source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
+		reflect.TypeFor[api.Run](): job + `task_aliases data_from source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since
 			handled_by handles omitted`,
 		reflect.TypeFor[eventlog.JobFailure](): "run function attempts first_scheduled_for",
@@ -100,6 +100,7 @@ func harmlessInFailures() map[reflect.Type]string {
 func harmlessInStatistics() map[reflect.Type]string {
 	const sum = "completed failed typical_ms slowest_ms "
 	return map[reflect.Type]string{
+		reflect.TypeFor[api.Backlog]():         "pools",
 		reflect.TypeFor[api.RecentRuns]():      "recent history_since",
 		reflect.TypeFor[api.StatsView]():       sum + "since until slowest_run step_ms steps history_since",
 		reflect.TypeFor[api.StatsStep]():       sum + "from",

@@ -38,6 +38,8 @@ type Item struct {
 	About string     `json:"about,omitzero"` // only in lists: the beginning of its data
 	Match *TextMatch `json:"match,omitzero"` // only in searches
 
+	DataFrom string `json:"data_from,omitzero"` // only in lists: see eventlog.ItemCreated
+
 	// Note names the required parameters that the data is missing. Only the response to a change has it.
 	Note string `json:"note,omitzero"`
 
@@ -206,6 +208,7 @@ func itemKind() Kind {
 		Field{Name: "waiting", Means: "the step in which its run waits"},
 		heldField(),
 		Field{Name: "about", Means: "the first strings and numbers of its data, as a label; only in lists"},
+		dataFromField(),
 		Field{Name: "match", Means: "where `item.search` has found its text"},
 	)
 	return Kind{
@@ -234,6 +237,10 @@ func itemKind() Kind {
 			"belfry item cancel --key lead/42/greet",
 		},
 	}
+}
+
+func dataFromField() Field {
+	return Field{Name: "data_from", Means: "`rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists"}
 }
 
 // endFields describe how an item or a run has ended.

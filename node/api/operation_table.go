@@ -306,6 +306,8 @@ var operations = []Operation{
 	row[Recent, RecentRuns]("run.recent", viewer, scan,
 		"Returns the newest runs of some schedules.").
 		requires("triggers"),
+	row[ReadInput, Backlog]("run.backlog", viewer, scan|scoped,
+		"Counts the tasks of applications that are due and have not started, for each pool."),
 	row[Stats, StatsView]("run.stats", viewer, scan,
 		"Returns the counts and durations of the runs of a schedule or a function."),
 	row[Failures, FailuresView]("run.failures", viewer, scan,

@@ -65,6 +65,8 @@ type Run struct {
 	// Note says what a rerun does again, one sentence to a line. Only the response to run.retry has it.
 	Note string `json:"note,omitzero"`
 
+	DataFrom string `json:"data_from,omitzero"` // only in lists: see eventlog.ItemCreated
+
 	// Choices are what a replay needs beside Steps, such as the answers of valstorm.patched. Their form may change.
 	Choices []jsontext.Value `json:"choices,omitzero"`
 
@@ -251,6 +253,7 @@ func runKind() Kind {
 			{Name: "priority", Means: "the priority of its item, its schedule, its caller or the run that it reruns; absent if 0"},
 			{Name: "called_by", Means: "the step of another run that started it"},
 			{Name: "about", Means: "the first strings and numbers of its data, as a label; only in lists, and for a called run"},
+			dataFromField(),
 			{Name: "match", Means: "where `run.search` has found its text"},
 			{Name: "called", Means: "counts the runs that it has called, except pruned ones; only in lists with `top_level`"},
 			{Name: "waiting", Means: "the step in which it waits"},

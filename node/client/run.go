@@ -31,6 +31,11 @@ func (c *Client) RecentRuns(ctx context.Context, in api.Recent) (api.RecentRuns,
 	return call[api.RecentRuns](ctx, c, "run", "recent", in)
 }
 
+// Backlog counts the due tasks of each pool.
+func (c *Client) Backlog(ctx context.Context) (api.Backlog, error) {
+	return call[api.Backlog](ctx, c, "run", "backlog", api.ReadInput{})
+}
+
 // RunStats reads how often runs succeed, and how long they take.
 func (c *Client) RunStats(ctx context.Context, in api.Stats) (api.StatsView, error) {
 	return call[api.StatsView](ctx, c, "run", "stats", in)

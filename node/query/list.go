@@ -33,6 +33,7 @@ func (rd *Reader) listItems(ctx context.Context, by Caller, in api.ItemList, tex
 	l.show = func(found hit, st *projection.State) record.Record {
 		item := record.Item(found.job, st)
 		item.About = record.Summary(item.Data)
+		item.DataFrom = found.job.Live.DataFrom
 		item.Match = found.match
 		if in.Brief {
 			abridgeItem(item)
@@ -76,6 +77,7 @@ func (rd *Reader) listRuns(ctx context.Context, by Caller, in api.RunList, text 
 	l.show = func(found hit, st *projection.State) record.Record {
 		run := record.Run(found.job, st)
 		run.About = record.Summary(run.Data)
+		run.DataFrom = found.job.Live.DataFrom
 		run.Match = found.match
 		if !in.Data {
 			run.Data = nil

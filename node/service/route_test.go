@@ -120,6 +120,7 @@ var exampleRequests = []exampleRequest{
 	{"", "run.count", "", `{}`},
 	{"", "run.timeline", "", `{"function":"hello"}`},
 	{"", "run.recent", "", `{"triggers":["$t"]}`},
+	{"", "run.backlog", "", `{}`},
 	{"", "run.stats", "", `{"function":"hello"}`},
 	{"", "run.failures", "", `{}`},
 	{"", "run.resolve", "", `{"id":"$r"}`},

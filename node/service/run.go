@@ -25,8 +25,8 @@ type runs struct {
 func (h *runs) verbs() map[string]verb {
 	rd := h.reader
 	return map[string]verb{
-		"search": queries(rd, rd.SearchRuns),
-		"get":    queries(rd, rd.GetRun), "list": queries(rd, rd.ListRuns), "count": queries(rd, rd.CountRuns), "logs": decoded(rd, h.logs),
+		"search": queries(rd, rd.SearchRuns), "backlog": queries(rd, rd.Backlog),
+		"get": queries(rd, rd.GetRun), "list": queries(rd, rd.ListRuns), "count": queries(rd, rd.CountRuns), "logs": decoded(rd, h.logs),
 		"recent": queries(rd, rd.Recent), "stats": queries(rd, rd.Stats), "timeline": queries(rd, rd.Timeline),
 		"failures": queries(rd, h.failures), "resolve": h.resolves(true), "reopen": h.resolves(false),
 		"cancel": decoded(rd, h.cancel), "cancel_many": decoded(rd, h.cancelMany), "signal": decoded(rd, h.signal), "skip": decoded(rd, h.skip),

@@ -202,6 +202,7 @@ func markedReads() []markedRead {
 		{"run.failures", `{}`, `"name":"marked"`, marked},
 		{"run.timeline", `{}`, `"running":[{`, marked},
 		{"run.recent", `{"triggers":["$trigger"]}`, `"status":"Completed"`, plain},
+		{"run.backlog", `{}`, `"pools"`, plain},
 		{"run.stats", `{}`, `"slowest_run"`, plain},
 		{"function.health", `{}`, `"p95_ms"`, plain},
 		{"audit.events", `{}`, forbidden, marked},

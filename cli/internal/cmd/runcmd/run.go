@@ -27,6 +27,7 @@ func Command() cmdkit.Command {
 		runTimeline(),
 		recentRuns(),
 		runStats(),
+		runBacklog(),
 		runFailures(),
 		resolveRun(n.Argument),
 		reopenRun(n.Argument),

@@ -54,6 +54,7 @@ export const reads: ReadonlySet<string> = new Set([
   "run.count",
   "run.timeline",
   "run.recent",
+  "run.backlog",
   "run.stats",
   "run.failures",
   "run.logs",

@@ -592,6 +592,8 @@ export interface Item extends Meta {
   about?: string
   /** where `item.search` has found its text */
   match?: TextMatch
+  /** `rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists */
+  data_from?: string
   /** names the required parameters that `data` is missing; only in the response to a change */
   note?: string
   /** the fields that a list with `brief` has left out or shortened */
@@ -1142,6 +1144,8 @@ export interface Run extends Meta {
   file_count?: number
   /** what a rerun does again, one sentence to a line; only in the response to `run.retry` */
   note?: string
+  /** `rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists */
+  data_from?: string
   choices?: unknown[]
   handled_by?: string
   handles?: JobFailure

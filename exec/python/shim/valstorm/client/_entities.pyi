@@ -2423,6 +2423,16 @@ class RunOperations:
             limit: the most runs for each schedule, up to `50`; default: `12`
             strong: makes the read linearizable, even during a network partition
         """
+    def backlog(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Backlog:
+        """Counts the tasks of applications that are due and have not started, for each pool.
+
+        Args:
+            strong: makes the read linearizable, even during a network partition
+        """
     def stats(
         self, *,
         trigger: _String | None = ...,
@@ -5705,6 +5715,16 @@ class AsyncRunOperations:
         Args:
             triggers: the ids of the schedules, at most `100`
             limit: the most runs for each schedule, up to `50`; default: `12`
+            strong: makes the read linearizable, even during a network partition
+        """
+    async def backlog(
+        self, *,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Backlog:
+        """Counts the tasks of applications that are due and have not started, for each pool.
+
+        Args:
             strong: makes the read linearizable, even during a network partition
         """
     async def stats(

@@ -283,6 +283,11 @@ class Backfilled(TypedDict):
     continued: NotRequired[int]
     """counts the missing times that continue after the finished steps of an earlier run"""
 
+class Backlog(TypedDict):
+    """Backlog is the response of run.backlog."""
+    pools: dict[str, int]
+    """counts the due items and runs of tasks, also blocked ones, by their pool. A pool without any is absent"""
+
 class Backup(TypedDict):
     """Backup is the request of cluster.backup, and its response. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is JSON with id, settings, closed, has_files and error. A node on an external NATS also accepts an empty `to`, since only responses pass between accounts. `to` of the response is then the subject at which the caller requests each chunk. Each request is a random key of 32 bytes. Its response is a nonce of 12 bytes, and the chunk encrypted with AES-GCM. The last response has the header Belfry-Backup-End, and that JSON in plain."""
     stream: str
@@ -1317,6 +1322,8 @@ class Item(TypedDict):
     """the first strings and numbers of its data, as a label; only in lists"""
     match: NotRequired[TextMatch]
     """where `item.search` has found its text"""
+    data_from: NotRequired[str]
+    """`rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
     omitted: NotRequired[list[str]]
@@ -1474,6 +1481,8 @@ class ItemResult(TypedDict):
     """the first strings and numbers of its data, as a label; only in lists"""
     match: NotRequired[TextMatch]
     """where `item.search` has found its text"""
+    data_from: NotRequired[str]
+    """`rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
     omitted: NotRequired[list[str]]
@@ -2566,6 +2575,8 @@ class Run(_RunKeywords):
     """how many files it has attached; `run.files` lists them"""
     note: NotRequired[str]
     """what a rerun does again, one sentence to a line; only in the response to `run.retry`"""
+    data_from: NotRequired[str]
+    """`rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists"""
     choices: NotRequired[list[Any]]
     """what a replay needs beside `steps`, such as the answers of valstorm.patched. Their form may change"""
     handled_by: NotRequired[str]

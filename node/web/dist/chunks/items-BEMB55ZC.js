@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-RNSWXA4I.js";import"./chunk-ZGFZ6AI5.js";import"./chunk-XKCLFJSH.js";import"./chunk-CI6X6IKG.js";import"./chunk-RZUVYGNR.js";import"./chunk-KG3YAKYN.js";import"./chunk-2TNG6RRX.js";import"./chunk-GWXBOKFS.js";import"./chunk-L33V2MRX.js";import"./chunk-KQPVSG5H.js";import"./chunk-TLECIGZN.js";export{r as Items,m as Says};

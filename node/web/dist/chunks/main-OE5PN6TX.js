@@ -1,0 +1,1 @@
+import"./chunk-NO4D2KX3.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-3KV76CL2.js";import"./chunk-CYDYBXAD.js";import"./chunk-YBERNZDF.js";import"./chunk-OIDCHQCJ.js";import"./chunk-ZTHVAZ3G.js";import"./chunk-2TNG6RRX.js";import"./chunk-GWXBOKFS.js";import"./chunk-L33V2MRX.js";import"./chunk-KQPVSG5H.js";import"./chunk-TLECIGZN.js";export{r as Rules,m as counted};

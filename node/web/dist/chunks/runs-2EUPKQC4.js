@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-A3MWQWZ6.js";import"./chunk-CI6X6IKG.js";import"./chunk-RZUVYGNR.js";import"./chunk-ZTHVAZ3G.js";import"./chunk-L33V2MRX.js";import"./chunk-KQPVSG5H.js";import"./chunk-TLECIGZN.js";export{m as RunTable,r as Runs,p as Took};
