@@ -42,6 +42,9 @@ class Broker:
     def client(self) -> Client:
         return _shared_client(self.nodes, **self._settings)
 
+    def client_with(self, **options: Any) -> Client:
+        return _shared_client(self.nodes, **self._settings, **options)
+
     def create(self, item: Record) -> None:
         """Stores an item. The client retries with one request id, and kombu does not retry an OperationalError."""
         try:

@@ -1,9 +1,11 @@
-"""Celery's remote control. The caller's own process carries out revoke and ping through Belfry's API."""
+"""Celery's remote control. The caller's own process carries it out through Belfry's API."""
 
 from __future__ import annotations
 
 import logging
 import signal
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 from uuid import uuid4
 
@@ -12,8 +14,9 @@ from celery.utils.nodenames import default_nodename
 from kombu import matcher, serialization
 from kombu.exceptions import OperationalError
 
-from valstorm.celery import _sender
+from valstorm.celery import _inspect, _sender
 from valstorm.celery._broker import Broker
+from valstorm.celery._item import pool_of
 from valstorm.celery._revoke import revoke
 from valstorm.client import BelfryError, Client
 from valstorm.client._request import Record
@@ -21,11 +24,8 @@ from valstorm.client._request import Record
 _logger = logging.getLogger("valstorm.celery")
 
 _EQUIVALENTS = {
-    ("active",): "belfry run list --status Processing",
-    ("reserved", "scheduled"): "belfry item list --status Queued",
     ("revoked",): "belfry item list --status Canceled",
     ("query_task",): "belfry item list --key 'TASK_ID/*'",
-    ("registered",): "belfry function list",
     ("purge",): "belfry item cancel-many --status Queued",
     ("revoke_by_stamped_headers",): "revoke with the ids of the tasks",
     ("rate_limit",): "belfry limit create",
@@ -45,26 +45,62 @@ replies: dict[str, list[Record]] = {}
 
 def unsupported(command: str) -> NotImplementedError:
     equivalent = next((use for names, use in _EQUIVALENTS.items() if command in names), "belfry cluster status")
-    return NotImplementedError("Belfry supports only revoke and ping: for %s, use %s" % (command, equivalent))
+    return NotImplementedError("Belfry does not support %s: use %s" % (command, equivalent))
 
 
 def handle(transport: Any, message: Record) -> None:
     """Carries out a message to the workers' mailbox."""
     content_type = message["content-type"]
     command = serialization.loads(message["body"], content_type, message["content-encoding"], accept=[content_type])
-    if command["method"] not in ("ping", "revoke", "terminate"):
+    if command["method"] not in ("ping", "revoke", "terminate", *_inspect.COMMANDS):
         raise unsupported(command["method"])
 
+    with _outage_as_kombu_error():
+        by_worker = _carry_out(transport, command)
+
+    if "reply_to" in command:
+        queue = "%(routing_key)s.%(exchange)s" % command["reply_to"]
+        addressed = [name for name in by_worker if _is_addressed(name, command)]
+        replies[queue] = [_reply_message({name: by_worker[name]}, command["ticket"], content_type) for name in addressed]
+
+
+def queue_length(broker: Broker, queue: str) -> int:
+    """Counts the tasks that are due and have not started. As on other brokers, those with a later eta are left out."""
+    with _outage_as_kombu_error():
+        return int(_reader(broker).ask("run.backlog")["pools"].get(pool_of(queue), 0))
+
+
+@contextmanager
+def _outage_as_kombu_error() -> Iterator[None]:
     try:
-        reply = {"ok": "pong"} if command["method"] == "ping" else _revoke(transport, command)
-        if "reply_to" in command:
-            workers = _addressed_workers(transport.broker.client, command)
-            queue = "%(routing_key)s.%(exchange)s" % command["reply_to"]
-            replies[queue] = [_reply_message({name: reply}, command["ticket"], content_type) for name in workers]
+        yield
     except BelfryError as error:
         if error.code in ("unavailable", "timeout"):
             raise OperationalError(str(error)) from error
         raise
+
+
+def _reader(broker: Broker) -> Client:
+    """Gives up as early as delay() does, since health checks use it."""
+    return broker.client_with(retry_for=broker.client._session.settings.enqueue_timeout)
+
+
+def _carry_out(transport: Any, command: Record) -> Record:
+    """Returns the reply of each worker, by its name."""
+    method = command["method"]
+    is_revoke = method in ("revoke", "terminate")
+    reply = _revoke(transport, command) if is_revoke else {"ok": "pong"}
+    if "reply_to" not in command:
+        return {}
+
+    client = transport.broker.client if is_revoke else _reader(transport.broker)
+    executors = [each for each in client.ask("cluster.status")["executors"] if each["alive"] and each.get("tasks")]
+    if method not in _inspect.COMMANDS:
+        return {default_nodename(each["name"]): reply for each in executors}
+
+    inspection = _inspect.Inspection(client, transport.client, executors)
+    by_executor = _inspect.COMMANDS[method](inspection, command["arguments"] or {})
+    return {default_nodename(name): answer for name, answer in by_executor.items()}
 
 
 def _revoke(transport: Any, command: Record) -> Record:
@@ -96,15 +132,10 @@ def _check_signal(given: str | int) -> None:
         raise NotImplementedError("Belfry cannot send %s: leave signal out, and catch valstorm.Canceled" % name)
 
 
-def _addressed_workers(client: Client, command: Record) -> list[str]:
-    executors = client.ask("cluster.status")["executors"]
-    names = [default_nodename(each["name"]) for each in executors if each["alive"] and each.get("tasks")]
-
+def _is_addressed(worker: str, command: Record) -> bool:
     if command["destination"]:
-        return [name for name in names if name in command["destination"]]
-    if command["pattern"]:
-        return [name for name in names if matcher.match(name, command["pattern"], command["matcher"])]
-    return names
+        return worker in command["destination"]
+    return not command["pattern"] or bool(matcher.match(worker, command["pattern"], command["matcher"]))
 
 
 def _reply_message(reply: Record, ticket: str, content_type: str) -> Record:

@@ -56,7 +56,7 @@ UNSUPPORTED = {
         worker_agent worker_cancel_long_running_tasks_on_connection_loss worker_consumer
         worker_enable_soft_shutdown_on_idle worker_lost_wait worker_pool_putlocks worker_proc_alive_timeout
         worker_soft_shutdown_timeout worker_state_db worker_timer""",
-    "revoke and ping always work, and other remote control raises an error: remove it": """
+    "revoke, ping and inspect always work, and other remote control raises an error: remove it": """
         worker_enable_remote_control worker_pool_restarts""",
     "an executor has no queue of its own: give it one with --pool": "worker_direct",
     "sending a task raises an error: use protocol 2": "task_protocol",

@@ -7,6 +7,7 @@ from functools import cached_property
 from queue import Empty
 from typing import Any
 
+from amqp.protocol import queue_declare_ok_t
 from celery import signals
 from kombu.transport import virtual
 
@@ -44,6 +45,12 @@ class Channel(virtual.Channel):
     def basic_consume(self, queue: str, *args: Any, **options: Any) -> None:
         _check_is_for_replies(queue)
         super().basic_consume(queue, *args, **options)
+
+    def queue_declare(self, queue: str | None = None, passive: bool = False, **options: Any) -> Any:
+        """Programs read the length of a queue with a passive declaration. Each publish makes the other kind."""
+        if passive and queue:
+            return queue_declare_ok_t(queue, _control.queue_length(self.connection.broker, queue), 0)
+        return super().queue_declare(queue, **options)
 
     def after_reply_message_received(self, queue: str) -> None:
         _control.replies.pop(queue, None)
@@ -100,10 +107,6 @@ class Channel(virtual.Channel):
 
     def _new_queue(self, queue: str, **_: Any) -> None:
         self.connection.queues.add(queue)
-
-    def _has_queue(self, queue: str, **_: Any) -> bool:
-        """kombu asks this for a passive declaration, with which programs read the length of a queue."""
-        raise NotImplementedError("Belfry has no queues to measure: use belfry item count --status queued")
 
     def _delete(self, queue: str, *_: Any, **__: Any) -> None:
         self.connection.queues.discard(queue)

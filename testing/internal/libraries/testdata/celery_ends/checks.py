@@ -290,7 +290,7 @@ class Control(Case):
         self.assertEqual(app.control.ping(["celery@other"], timeout=0.01), [])
 
     def test_other_commands_name_their_equivalent(self):
-        self.assertRaisesRegex(NotImplementedError, "belfry run list", app.control.inspect().active)
+        self.assertRaisesRegex(NotImplementedError, "belfry item list", app.control.inspect().revoked)
         self.assertRaisesRegex(NotImplementedError, "belfry item cancel-many", app.control.purge)
         self.assertRaisesRegex(NotImplementedError, "SIGUSR1", app.control.terminate, "x", signal="USR1")
 
