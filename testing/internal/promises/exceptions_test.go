@@ -42,15 +42,15 @@ func exceptions() map[string][]exception {
 		}, {
 			test:        "TestEachEndOfATaskReachesItsCaller",
 			file:        "testing/internal/libraries/testdata/celery_ends/checks.py",
-<<<<<<< ours
 			old:         `"failure:WorkerLostError", "errback:WorkerLostError"`,
 			new:         `"errback:WorkerLostError", "failure:WorkerLostError"`,
 			wrongResult: "After a crash, task_failure came before the errbacks. Celery calls them first, as Belfry did after an exception.",
-=======
+		}, {
+			test:        "TestEachEndOfATaskReachesItsCaller",
+			file:        "testing/internal/libraries/testdata/celery_ends/checks.py",
 			old:         `"belfry run list", app.control.inspect().active)`,
 			new:         `"belfry item list", app.control.inspect().revoked)`,
 			wrongResult: "inspect active raised an error, which failed health checks. It now lists the running tasks.",
->>>>>>> theirs
 		}},
 		"effects": {{
 			test:        "TestCodeReadsTheSecretsInResultsAndPeopleDoNot",
