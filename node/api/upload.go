@@ -13,4 +13,6 @@ type Upload struct {
 type Uploaded struct {
 	File string `json:"belfry_file,omitzero"` // the id of the file, once all its bytes are on disk
 	Next int64  `json:"next"`                 // until then, the offset of the part that Belfry needs; 0 again after a failover
+	// Scoped says that the token is only for some functions. It cannot send a Celery message that inflates to more than 4 MiB.
+	Scoped bool `json:"scoped,omitzero"`
 }

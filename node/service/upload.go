@@ -18,7 +18,10 @@ func (h *runFiles) upload(ctx context.Context, r *request, in api.Upload) (any, 
 	if h.keeper == nil {
 		return nil, api.Errorf(api.NotFound, "", "this node keeps no files: send less data")
 	}
-	return h.keeper.Upload(ctx, r.user, in)
+
+	out, err := h.keeper.Upload(ctx, r.user, in)
+	out.Scoped = r.token.Functions != nil
+	return out, err
 }
 
 // checkFunction checks the caller's role and functions in the current state.

@@ -40,6 +40,12 @@ func exceptions() map[string][]exception {
 			new:         `["id", "app", "headers", "properties", "positional"]`,
 			wrongResult: "A message did not name its application, so another one with a task of that name could run it. The envelope has one more field.",
 		}, {
+			test:        "TestCeleryMessagesRunAsOnCelery",
+			file:        "testing/internal/libraries/testdata/celery_messages/test_sending.py",
+			old:         `"after compression": {"args": [os.urandom(300_000).hex()]},`,
+			new:         "",
+			wrongResult: "A call raised an error for a message that Redis takes. Its large values are now stored as files.",
+		}, {
 			test:        "TestEachEndOfATaskReachesItsCaller",
 			file:        "testing/internal/libraries/testdata/celery_ends/checks.py",
 			old:         `"failure:WorkerLostError", "errback:WorkerLostError"`,

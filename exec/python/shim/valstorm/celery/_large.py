@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import zlib
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from typing import Callable
 
@@ -19,7 +20,10 @@ from valstorm.client._error import BelfryError
 from valstorm.client._request import Record, Request
 
 _MOVABLE = ("args", "kwargs", "canvas", "body")  # of the envelope; the leader reads its other fields
-_PORTION = 1 << 20  # bytes
+
+# In bytes:
+_PORTION = 64 << 10
+_INFLATED_MAX = 4 << 20  # the leader inflates no more to check a token's functions
 
 
 def with_references(broker: Broker, task: str, forms: Iterable[Record]) -> Record:
@@ -36,13 +40,25 @@ def with_references(broker: Broker, task: str, forms: Iterable[Record]) -> Recor
         if chosen is not None:
             break
 
-    try:
+    with _as_on_other_brokers():
         _finish(_upload.move(partial(_send, broker), task, chosen))
+    return data
+
+
+def may_send_compressed(broker: Broker, task: str, size: int) -> bool:
+    """Takes the size of the plain body. Executors of 0.6.0 can run a compressed one, so it is the first choice."""
+    with _as_on_other_brokers():
+        return size <= _INFLATED_MAX or not _finish(_upload.is_scoped(partial(_send, broker), task))
+
+
+@contextmanager
+def _as_on_other_brokers() -> Iterator[None]:
+    try:
+        yield
     except BelfryError as error:
         if error.code == "unavailable":
             raise OperationalError(str(error)) from error
         raise
-    return data
 
 
 async def _send(broker: Broker, request: Request) -> Record:

@@ -11,6 +11,8 @@ The data has the arguments by name. The rest is in its envelope, `_celery`, whos
     body          Celery's body in Base64, in place of all arguments and the canvas; with content_type, content_encoding
     headers       those that differ from the defaults
     properties    likewise
+
+If no form fits an item, references to files replace the large ones of the arguments, args, kwargs, canvas and body.
 """
 
 from __future__ import annotations
@@ -29,6 +31,9 @@ from kombu.utils.encoding import ensure_bytes
 
 from valstorm._json import DATA, compact
 from valstorm._parameters import read_signature
+from valstorm.celery import _large
+from valstorm.celery._broker import Broker
+from valstorm.client import _upload
 from valstorm.client._error import BelfryError
 from valstorm.client._item import DEPTH_MAX, _deeper_than
 from valstorm.client._request import Record
@@ -69,7 +74,7 @@ def data_of_call(
     return data
 
 
-def data_of_message(task: Any, message: Record) -> Record:
+def data_of_message(task: Any, message: Record, broker: Broker) -> Record:
     """Takes a message of kombu's virtual transport. task is None if the sender does not have it."""
     headers = message["headers"]
     envelope = {
@@ -78,7 +83,17 @@ def data_of_message(task: Any, message: Record) -> Record:
         "headers": _changed(headers, _default_headers(headers["task"], headers["id"])),
         "properties": _changed(message["properties"], _default_properties(headers["id"])),
     }
-    return _first_that_fits(headers["task"], _forms(task, message, envelope))
+
+    size = len(message["body"])
+    forms = []
+    for data in _forms(task, message, envelope):
+        if _size(data) > DATA.bytes_max:
+            forms.append(data)
+        elif _large.may_send_compressed(broker, headers["task"], size):
+            return data
+
+    _upload.check_size(headers["task"], size)
+    return _large.with_references(broker, headers["task"], forms)
 
 
 def bare_request(name: str, data: Record, run_id: str) -> Record:
@@ -125,7 +140,7 @@ def _check(envelope: Any) -> None:
         raise TypeError("_celery in the data is not an object: remove it, and give the arguments by name")
 
     for name, value in envelope.items():
-        if not isinstance(value, _TYPES.get(name, object)):
+        if not isinstance(value, _TYPES.get(name, object)) and not _large.is_moved(name, value):
             raise TypeError("_celery.%s in the data is not a %s: correct or remove it" % (name, _TYPES[name].__name__))
 
 
@@ -153,14 +168,17 @@ def _without_empty(fields: Record) -> Record:
     return {name: value for name, value in fields.items() if value}
 
 
+def _size(data: Record) -> int:
+    return len(compact(data).encode())
+
+
 def _first_that_fits(name: str, forms: Iterator[Record]) -> Record:
     for data in forms:
-        size = len(compact(data).encode())
-        if size <= DATA.bytes_max:
+        if _size(data) <= DATA.bytes_max:
             return data
 
-    message = "the message for %s has %d bytes after compression, more than %d: pass a reference to large values"
-    raise BelfryError("too_large", message % (name, size, DATA.bytes_max), "data")
+    message = "the message for %s has more than %d bytes after compression: pass a reference to large values"
+    raise BelfryError("too_large", message % (name, DATA.bytes_max), "data")
 
 
 def _forms(task: Any, message: Record, envelope: Record) -> Iterator[Record]:
@@ -182,7 +200,7 @@ def _forms(task: Any, message: Record, envelope: Record) -> Iterator[Record]:
     envelope.update(content_type=message["content-type"], content_encoding=message["content-encoding"])
     yield _opaque(body, envelope)
 
-    if not method:
+    if not method and _large.may_fit_compressed(body):
         body, method = compression.compress(body, "zlib")
         yield _opaque(body, {**envelope, "headers": {**headers, "compression": method}})
 
@@ -238,7 +256,7 @@ def _body(app: Any, data: Record, method: str | None) -> Sequence[Any]:
     if ENVELOPE not in data:
         return [], data, None
 
-    named = dict(data)
+    named = _large.restored(data)
     envelope = named.pop(ENVELOPE)
     accept = serialization.prepare_accept_content(app.conf.accept_content)
 

@@ -82,8 +82,9 @@ class Channel(virtual.Channel):
     def _items(self, message: Record, queues: list[str]) -> list[Record]:
         headers = message["headers"]
         app = _sender.app_of(headers["task"])
+        marked = _sender.with_hidden_marked(app, message)
         common = {
-            "data": data_of_message(app._tasks.get(headers["task"]), _sender.with_hidden_marked(app, message)),
+            "data": data_of_message(app._tasks.get(headers["task"]), marked, self.connection.broker),
             "priority": priority_of(message["properties"]["priority"], self.connection.client.transport_options),
         }
         return [{**item_of(app, headers, queue, os.urandom(10).hex()), **common} for queue in queues]

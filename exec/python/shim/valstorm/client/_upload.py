@@ -62,7 +62,7 @@ async def move(send: Send, function: str, chosen: list[tuple[Field, bytes]] | No
         raise BelfryError("too_large", message % (function, DATA.bytes_max), "data")
 
     for field, text in chosen:
-        reference = {_large.FIELD: _preview(text), **await _upload(send, function, text)}
+        reference: Record = {_large.FIELD: _preview(text), **await _upload(send, function, text)}
         if files := _files_in(text):  # so the item keeps them
             reference["refers_to"] = files
         field.parent[field.name] = reference
@@ -80,18 +80,35 @@ def _preview(text: bytes) -> str:
 
 async def _upload(send: Send, function: str, text: bytes) -> Record:
     """Sends the parts that the leader asks for. It asks for none after the first if it has the file."""
-    file = {"size": len(text), "sha256": sha256(text).hexdigest()}
+    file = _described(text)
 
     response: Record = {"next": 0}
     while "belfry_file" not in response:
-        offset = response["next"]
-        part = {"function": function, **file, "offset": offset, "data": b64encode(text[offset:offset + CHUNK]).decode()}
-        try:
-            response = await send(Request("item.upload", part))
-        except BelfryError as error:
-            raise _of_item(error, function) from None
-
+        response = await _send_part(send, function, file, text, response["next"])
     return {"belfry_file": response["belfry_file"], "name": _large.FILE_NAME, **file}
+
+
+async def is_scoped(send: Send, function: str) -> bool:
+    """Whether the sender's token is only for some functions. An upload is the one request that each sender may make."""
+    try:
+        response = await _send_part(send, function, _described(b"0"), b"0", 0)
+    except BelfryError as error:
+        if error.code != "too_large":
+            raise
+        return False
+    return bool(response.get("scoped"))
+
+
+def _described(text: bytes) -> Record:
+    return {"size": len(text), "sha256": sha256(text).hexdigest()}
+
+
+async def _send_part(send: Send, function: str, file: Record, text: bytes, offset: int) -> Record:
+    part = {"function": function, **file, "offset": offset, "data": b64encode(text[offset:offset + CHUNK]).decode()}
+    try:
+        return await send(Request("item.upload", part))
+    except BelfryError as error:
+        raise _of_item(error, function) from None
 
 
 def _of_item(error: BelfryError, function: str) -> BelfryError:

@@ -1,3 +1,4 @@
+import hashlib
 import logging
 import os
 import signal
@@ -59,6 +60,11 @@ def note_received(request, **_):
 @app.task
 def add(x, y):
     return x + y
+
+
+@app.task
+def digest(text, **others):
+    return hashlib.sha256(text.encode()).hexdigest()
 
 
 @app.task(bind=True)

@@ -136,7 +136,7 @@ class Options(unittest.TestCase):
 class Refusals(unittest.TestCase):
     def test_a_refused_call_stores_nothing(self):
         calls = {
-            "after compression": {"args": [os.urandom(300_000).hex()]},
+            "too many arguments, headers": {"headers": {"large": "x" * 300_000}},
             "run belfry apply": {"name": "shop.unknown"},
             "no queue has the routing key": {"exchange": "news", "routing_key": "other"},
             "does not broadcast": {"queue": Broadcast("all")},

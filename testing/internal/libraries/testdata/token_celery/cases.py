@@ -1,9 +1,12 @@
+import os
 import unittest
 
 from celery import chord, group
 from shop import add, app, pay, total
 
 from valstorm.client import BelfryError, Client
+
+LARGE = os.urandom(300_000).hex()
 
 
 class Cases(unittest.TestCase):
@@ -12,6 +15,8 @@ class Cases(unittest.TestCase):
             (add.delay(1, 2), 3),
             (add.apply_async((1, 2), argsrepr="hidden", link_error=add.si(0, 0)), 3),
             ((add.s(1, 2) | add.s(3)).delay(), 6),
+            ((add.s(LARGE, "a") | add.s("b")).delay(), LARGE + "ab"),
+            (add.delay("x" * 5_000_000, ""), "x" * 5_000_000),  # the leader would not inflate it
             (group(add.s(1, 2), add.s(3, 4)).delay(), [3, 7]),
             (chord([add.s(1, 2), add.s(3, 4)])(total.s()), 10),
             ((add.s(1, 1) | group(add.s(1), add.s(2)) | total.s() | add.s(1)).delay(), 8),
@@ -35,6 +40,9 @@ class Cases(unittest.TestCase):
             add.s(1, 2).set(link=pay.s(), argsrepr="hidden"),
             add.s(1, 2).set(link=pay.s(), compression="zlib", argsrepr="hidden"),
             add.s(1, 2).on_error(pay.s()),
+            add.s(1, 2) | pay.s(LARGE),
+            add.s(LARGE, "").set(link=pay.s(), argsrepr="hidden"),
+            pay.s(LARGE),
             add.s(1, 2) | group(add.s(1), pay.s()) | total.s(),
             chord([add.s(1, 2), add.s(3, 4)], pay.s()),
             app.signature("celery.chord_unlock", ("group", pay.s())),
