@@ -46,7 +46,7 @@ func (u *fileUsage) addTo(st *api.ClusterStatus) {
 	st.History.FileBytesMax = u.limit.Load()
 
 	if percent := 100 * bytes / max(st.History.FileBytesMax, 1); percent >= filesNotePercent {
-		st.Notes = append(st.Notes, fmt.Sprintf("the files of runs take %d %% of their limit, at which valstorm.attach fails: raise --max-files-total, or shorten --keep-files", percent))
+		st.Notes = append(st.Notes, fmt.Sprintf("the files of runs take %d %% of their limit, at which valstorm.attach and large messages fail: raise --max-files-total, or shorten --keep-files", percent))
 	}
 }
 

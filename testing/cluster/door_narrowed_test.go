@@ -74,7 +74,7 @@ func TestEveryVerbWithANarrowedToken(t *testing.T) {
 				"cookie": d.send(route, "[]", withCookie(cookie)...).refusedWith(api.Forbidden),
 				"NATS":   d.violates(token, publishing("belfry.api.admin."+op.Name, "[]")),
 			} {
-				if refused == (op.Name == "item.create") {
+				if refused == (op.Name == "item.create" || op.Name == "item.upload") {
 					t.Errorf("%s by %s: refused is %t", op.Name, way, refused)
 				}
 			}
@@ -85,8 +85,8 @@ func TestEveryVerbWithANarrowedToken(t *testing.T) {
 		}
 	})
 
-	if a := d.send("GET /api/session", "", bearer(token)...); !strings.HasSuffix(a.body, `"may":["item.create"]}`) {
-		t.Errorf("the session is %s, want only item.create", a.body)
+	if a := d.send("GET /api/session", "", bearer(token)...); !strings.HasSuffix(a.body, `"may":["item.create","item.upload"]}`) {
+		t.Errorf("the session is %s, want only item.create and its uploads", a.body)
 	}
 }
 

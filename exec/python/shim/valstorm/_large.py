@@ -36,6 +36,7 @@ def restored(fields: Record, read: Callable[[Record], bytes] = read_in_run) -> R
     }
 
 
-def needs_restoring(data: Record | None) -> bool:
-    """A Celery message keeps its references, so that a retry can use them. celery/_large.py reads its files."""
-    return data is not None and ENVELOPE not in data and any(map(is_reference, data.values()))
+def needs_restoring(spec: Record) -> bool:
+    """The message of a Celery task keeps its references, so that a retry can use them. celery/_large.py reads them."""
+    data = spec["data"]
+    return bool(data) and not (ENVELOPE in data and spec.get("task")) and any(map(is_reference, data.values()))

@@ -258,7 +258,7 @@ class LoopWorker:
             run.answer["retired"] = "failure"
             raise self._load_error.with_traceback(self._load_traceback)
 
-        if _large.needs_restoring(run.spec["data"]):
+        if _large.needs_restoring(run.spec):
             run.spec["data"] = await asyncio.to_thread(_large.restored, run.spec["data"])
 
         call = job.bind(run.spec)

@@ -241,7 +241,7 @@ class Worker:
 
     def call(self, spec, is_renewed):
         """Returns the result as JSON. The scope stays open, so that the report of a failure has its data."""
-        if _large.needs_restoring(spec["data"]):
+        if _large.needs_restoring(spec):
             spec["data"] = _large.restored(spec["data"])
 
         function = self.function

@@ -3475,6 +3475,8 @@ class Uploaded(TypedDict):
     """the id of the file, once all its bytes are on disk"""
     next: int
     """until then, the offset of the part that Belfry needs; 0 again after a failover"""
+    scoped: NotRequired[bool]
+    """true if the token is only for some functions. It cannot send a Celery message that inflates to more than 4 MiB"""
 
 class UserDeleted(TypedDict):
     """UserDeleted is the response of user.delete."""
