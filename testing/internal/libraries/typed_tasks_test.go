@@ -15,7 +15,7 @@ func TestTypedTasksRunOnANode(t *testing.T) {
 	a.start("--slots", "1")
 	a.apply()
 
-	a.python(`import unittest; unittest.main("test_tasks")`)
+	a.python(`import unittest; unittest.main(None, argv=["cases", "test_tasks", "test_batches"])`)
 }
 
 func TestWaitingRunsSurviveChangedSteps(t *testing.T) {

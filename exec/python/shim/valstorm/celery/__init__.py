@@ -9,7 +9,7 @@ The setting `broker_transport = "valstorm.celery:Transport"` works in place of t
 
 from kombu.transport import TRANSPORT_ALIASES
 
-from valstorm.celery import _beat_guard, _connection_check
+from valstorm.celery import _batching, _beat_guard, _connection_check
 from valstorm.celery._transport import Transport
 
 __all__ = ["Transport"]
@@ -17,3 +17,4 @@ __all__ = ["Transport"]
 TRANSPORT_ALIASES.update(belfry="valstorm.celery:Transport", belfrys="valstorm.celery:Transport")
 _beat_guard.install()
 _connection_check.install()
+_batching.install()

@@ -8,9 +8,9 @@ from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
 
 from kombu.exceptions import OperationalError
 
-from valstorm.client import BelfryError, Client
+from valstorm.celery import _batching
+from valstorm.client import BelfryError, Client, _executor
 from valstorm.client._entity import _finish
-from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record, Request
 
 OPTIONS = ("priority_order", "enqueue_timeout", "fingerprint", "ca_file", "allow_unencrypted")
@@ -46,17 +46,26 @@ class Broker:
         return _shared_client(self.nodes, **self._settings, **options)
 
     def create(self, item: Record) -> None:
-        """Stores an item. The client retries with one request id, and kombu does not retry an OperationalError."""
+        """Stores an item, or leaves it to the batch of the caller's send_task."""
+        request = Request("item.create", item)
+        route = (self.nodes, *self._settings.items())  # a group may use several connections
+
+        is_held = _batching.hold(route, self.send, request)
+        if not is_held:
+            self.send(request)
+
+    def send(self, request: Request) -> Record:
+        """Stores items. The client retries with one request id, and kombu does not retry an OperationalError."""
         try:
-            stored = create_in_run(item) if self.nodes == self.own_nodes else None
-            if stored is None:
-                _finish(self.client._session.enqueue(Request("item.create", item)))
+            if self.nodes == self.own_nodes and _executor.in_run():
+                return _executor.send(request)
+            return _finish(self.client._session.enqueue(request))
         except BelfryError as error:
             if error.code in ("unavailable", "timeout"):
                 raise OperationalError(str(error)) from error
             if error.code == "not_found" and error.field == "function":
-                message = "Belfry has no task %r: run belfry apply --app MODULE in its project" % item["function"]
-                raise BelfryError(error.code, message, error.field) from None
+                message = "Belfry has no task %r: run belfry apply --app MODULE in its project"
+                raise BelfryError(error.code, message % request.fields["function"], error.field) from None
             if error.code == "unauthorized":
                 error.message += "; a broker URL takes the token as in belfrys://:TOKEN@HOST:PORT"
             raise

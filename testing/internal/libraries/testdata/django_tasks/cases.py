@@ -104,6 +104,19 @@ class Workers(unittest.TestCase):
         for result, end in zip(results, ["SUCCESSFUL NoneType", "FAILED Error", "FAILED ValueError"]):
             self.assertEqual(output_of(result), ["RUNNING NoneType", end])
 
+    def test_in_a_batch_the_signal_follows_the_storing(self):
+        seen = []
+
+        def note(task_result, **_):
+            seen.append(belfry.item.get(task_result.id)["id"])
+
+        signals.task_enqueued.connect(note)
+        with valstorm.batch() as batch:
+            ids = [jobs.echo.enqueue(n).id for n in range(3)]
+        signals.task_enqueued.disconnect(note)
+
+        self.assertEqual((seen, batch.stored), (ids, 3))
+
     def test_an_async_task_enqueues(self):
         second = asyncio.run(jobs.echo.aget_result(finished(jobs.forward.enqueue("on")).return_value))
         self.assertEqual(finished(second).return_value[0], "on")

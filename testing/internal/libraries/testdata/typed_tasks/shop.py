@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from decimal import Decimal
 from pathlib import Path
+from unittest import mock
 
 import valstorm
 
@@ -114,3 +115,39 @@ def cleans_up(content: bytes) -> None:
 def passes_on(content: bytes) -> None:
     note("sent %s %s" % (size.enqueue(content + b"1").id, size.schedule(content + b"12").id))
     raise ValueError("afterwards")
+
+
+@valstorm.task
+def schedule_in_batch() -> list[str]:
+    """The wait stores the first three items. The step stores its item before it ends, and the block the last one."""
+
+    def schedule(name):
+        return triple.using(name=name, after="1h").schedule(Decimal(1))
+
+    def in_step():
+        return triple.using(after="1h").enqueue(Decimal(1)).id
+
+    with mock.patch("valstorm._batch.LINGER", 1000), valstorm.batch() as batch:
+        handles = [schedule(name) for name in "abc"]
+        valstorm.sleep(0.001)
+        assert batch.stored == 3
+
+        of_step = valstorm.step("enqueue", in_step)
+        handles.append(schedule("d"))
+
+    assert batch.stored == 4
+    return [handle.id for handle in handles] + [of_step]
+
+
+@valstorm.task
+def schedule_past_refusal() -> tuple[str, int]:
+    later = triple.using(key="after a refusal", again="replace", after="1h")
+    try:
+        with valstorm.batch() as batch:
+            triple.using(name="first", after="1h").schedule(Decimal(1))
+            valstorm.schedule("shop.unknown", name="unknown", after="1h")
+            later.schedule(Decimal(1))
+    except valstorm.ScheduleRefused as refusal:
+        later.schedule(Decimal(2))
+        return refusal.code, batch.stored
+    raise AssertionError("the unknown function was accepted")
