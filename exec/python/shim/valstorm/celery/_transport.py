@@ -21,6 +21,10 @@ from valstorm.client._request import Record
 _ITEMS = "belfry_items"  # a property, since kombu passes the same properties to each try of a publish
 
 _NO_CONSUMER = "Belfry has no queues to consume: use belfry exec --app for celery worker, and the web UI for Flower"
+_NO_TEST_WORKER = (
+    "celery_worker and start_worker need a broker with queues: "
+    "run the tests with CELERY_BROKER_URL=memory://, and without the setting broker_transport"
+)
 _NO_RPC = "Belfry does not carry rpc:// results: set result_backend to a database or Redis, or remove it"
 _NO_TASK = (
     "Belfry carries only Celery tasks with task_protocol = 2: use another broker for other messages, "
@@ -152,4 +156,5 @@ def _check_is_for_replies(queue: str) -> None:
 def _refuse_celery_worker(sender: Any = None, **_: Any) -> None:
     connection = getattr(sender, "_conninfo", None)
     if connection and isinstance(connection.transport, Transport):
-        raise SystemExit(_NO_CONSUMER)  # Celery only logs other exceptions of a receiver
+        is_of_test = type(sender).__module__ == "celery.contrib.testing.worker"
+        raise SystemExit(_NO_TEST_WORKER if is_of_test else _NO_CONSUMER)  # Celery only logs other exceptions

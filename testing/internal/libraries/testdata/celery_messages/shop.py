@@ -42,16 +42,6 @@ if sentry_sdk:
     )
 
 
-def note_signal(signal, **_):
-    with open("signals.txt", "a") as file:
-        print(signal.name, file=file)
-
-
-for name in """celeryd_init worker_init after_setup_logger after_setup_task_logger celeryd_after_setup worker_ready
-        worker_process_init worker_process_shutdown worker_shutting_down worker_shutdown""".split():
-    getattr(signals, name).connect(note_signal)
-
-
 @signals.task_received.connect
 def note_received(request, **_):
     request.request_dict["received"] = request.name

@@ -160,7 +160,7 @@ class Refusals(unittest.TestCase):
     def test_consumers(self):
         with self.assertRaisesRegex(NotImplementedError, "belfry exec --app"):
             kombu.Connection(URL).SimpleQueue("celery").get(timeout=PATIENCE)
-        with mock.patch("shop.open", mock.mock_open()), self.assertRaisesRegex(SystemExit, "belfry exec --app"):
+        with self.assertRaisesRegex(SystemExit, "belfry exec --app"):
             other_app().WorkController()
 
     def test_a_bad_url_does_not_show_its_token(self):

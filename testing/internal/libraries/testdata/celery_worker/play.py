@@ -6,6 +6,7 @@ import time
 from itertools import count
 from pathlib import Path
 
+from celery.exceptions import SoftTimeLimitExceeded, TimeLimitExceeded
 from shop import app, describe_process, early, errback, late
 from valstorm.client import Client
 
@@ -31,12 +32,12 @@ def send(task_id, how, task=early, **options):
     return task.apply_async([how], task_id=task_id, link_error=errback.s(), **options)
 
 
-def exceed(name, how, limit):
+def exceed(name, how, error, **limits):
     """On a busy machine, a limit may end before the task begins. The last try with a name counts."""
     for n in count():
-        result = send(f"{name}#{n}", how, **{limit: 4 ** n})
+        result = send(f"{name}#{n}", how, **{limit: seconds * 4 ** n for limit, seconds in limits.items()})
         until(result.ready)
-        if has_noted(result.id, "body"):
+        if has_noted(result.id, "body") and isinstance(result.result, error):
             return
 
 
@@ -64,8 +65,8 @@ for task_id in ("retry", "requeue", "replace", "redelivered crash"):
 for task_id in ("last retry", "crash", "ignored crash", "sys.exit"):
     until(lambda: has_noted(task_id, "task_failure"))
 
-exceed("soft limit", "sleep", "soft_time_limit")
-exceed("hard limit", "hang", "time_limit")
+exceed("soft limit", "sleep", SoftTimeLimitExceeded, soft_time_limit=1, time_limit=20)
+exceed("hard limit", "hang", TimeLimitExceeded, time_limit=1)
 
 running = send("terminate", "sleep")
 until(lambda: has_noted(running.id, "body"))

@@ -16,6 +16,7 @@ from celery.utils.dispatch import Signal
 
 app = Celery("shop")
 app.conf.task_track_started = True
+app.conf.worker_lost_wait = 1
 
 opened_by = []  # stands for a pool that connects at its first use
 

@@ -4,6 +4,7 @@ import unittest
 from unittest import mock
 
 from celery import Celery, bootsteps
+from celery.contrib.testing import app as testing, worker
 from valstorm.celery._unsupported import warnings_of
 
 
@@ -29,3 +30,12 @@ class Advice(unittest.TestCase):
 
         with mock.patch("valstorm.celery._unsupported.VERSION", (5, 10, 0)):
             self.assertRegex(warnings_of(app)[0], "Celery 5.10: Belfry is tested up to")
+
+    def test_the_worker_of_pytests_fixture_says_what_to_set(self):
+        def ping():
+            with worker.start_worker(testing.TestApp(), ping_task_timeout=120, shutdown_timeout=120):
+                pass
+
+        self.assertRaisesRegex(SystemExit, "CELERY_BROKER_URL=memory://", ping)
+        with mock.patch.dict("os.environ", CELERY_BROKER_URL="memory://"):
+            ping()
