@@ -76,6 +76,8 @@ func jsonError(err error) error {
 		return unknownField(field)
 	case semantic.Err != nil && semantic.JSONKind == 0:
 		return api.Errorf(api.Invalid, field, "%v", semantic.Err)
+	case semantic.GoType == reflect.TypeFor[[]byte]():
+		return api.Errorf(api.Invalid, field, "%s is not base64: encode its bytes as a string, with padding", nameOf(field))
 	case semantic.GoType != nil:
 		return wrongKind(field, kindOf(semantic.GoType), semantic.JSONKind)
 	}
@@ -133,7 +135,7 @@ func kindOf(t reflect.Type) string {
 		return "a string"
 	case reflect.Bool:
 		return "true or false"
-	case reflect.Int:
+	case reflect.Int, reflect.Int64:
 		return "a whole number"
 	case reflect.Uint64:
 		return "a whole number from 0 on"
