@@ -145,7 +145,9 @@ func (o overrides) check(state *projection.State, function, owner string) error 
 		return nil
 	}
 
-	if !isTask(state, function) {
+	f := state.FunctionByRef(function, true)
+	isAssumed := f != nil && f.Revision == 0 // by the dry run of a first apply, which does not say what kind it is
+	if !isAssumed && !isTask(state, function) {
 		field := "timeout"
 		if o.pool != "" {
 			field = "pool"
