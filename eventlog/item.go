@@ -61,6 +61,21 @@ type ItemCreated struct {
 
 	Merged
 	Provenance
+	Succession
+}
+
+// Succession is set for an item to which a task hands its work on, such as a Celery retry in another queue.
+type Succession struct {
+	// Succeeds says that the run ScheduledBy hands its work on to this item, alone or with others.
+	Succeeds bool `json:"succeeds,omitzero"`
+	// FirstRun is the run that has begun the work. It is absent if the item is only a part, such as a member of a group.
+	FirstRun string `json:"first_run,omitzero"`
+	// Work is the id of the work of FirstRun, since that run may be pruned.
+	Work string `json:"work,omitzero"`
+	// FirstTrigger is the trigger of FirstRun, unless that is a rerun or a backfill.
+	FirstTrigger string `json:"first_trigger,omitzero"`
+	// OtherUser says that the item continues a due time, and does not run as the schedule's user.
+	OtherUser bool `json:"other_user,omitzero"`
 }
 
 func (*ItemCreated) verb() string { return "created" }

@@ -111,7 +111,7 @@ func (d *Interrupted) level() int {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
-	if e.hasFailureSettings() || e.hasTaskHashes() || e.isMove() || e.hasTriggerOverrides() {
+	if e.hasFailureSettings() || e.hasTaskHashes() || e.isMove() || e.hasTriggerOverrides() || e.isRetryByTask() {
 		return Type("belfry.user.token_scoped").Level()
 	}
 	if e.ofTasks() {

@@ -219,6 +219,13 @@ type RetryScheduled struct {
 	Ended
 	RetryAt Time  `json:"retry_at"`
 	Error   Error `json:"error"`
+	// ByTask says that the task's framework has decided on this retry, as Celery's does. It uses none of max_attempts.
+	ByTask bool `json:"by_task,omitzero"`
+}
+
+func (e *Event) isRetryByTask() bool {
+	d, ok := e.Data.(*RetryScheduled)
+	return ok && d.ByTask
 }
 
 // RetryAdvanced ends the wait for a retry, or the run's own snooze. The next attempt is due at RetryAt.
@@ -234,6 +241,8 @@ type Completed struct {
 	Ended
 	Result jsontext.Value `json:"result"`
 	Masks  Masks          `json:"masks,omitzero"` // of Result
+	// Successor is the first item to which the run has handed its work on. The work is then not done yet.
+	Successor string `json:"successor,omitzero"`
 }
 
 // Failed ends an item or a run whose last attempt failed.

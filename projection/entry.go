@@ -44,6 +44,9 @@ func encodeEntry(job *Job) string {
 	if job.Status.Final() {
 		b = binary.AppendVarint(b, int64(job.Live.Modified-job.RunSince()))
 	}
+	if job.Status == Completed {
+		b = binary.AppendVarint(b, int64(bits(job.HandsOn)))
+	}
 	if job.Status == Failed {
 		group, message := job.failureHashes()
 		b = binary.AppendVarint(b, int64(group))
@@ -80,6 +83,10 @@ func (e *Entry) decode(b []byte) {
 	e.Modified = 0
 	if e.Status.Final() {
 		e.Modified = e.RunSince() + eventlog.Time(number())
+	}
+	e.HandsOn = false
+	if e.Status == Completed {
+		e.HandsOn = number() != 0
 	}
 	e.FailureGroup = 0
 	e.MessageHash = 0

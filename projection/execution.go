@@ -74,6 +74,7 @@ func (job *Job) claimed(e *eventlog.Event, d *eventlog.Claimed, seq uint64) {
 	r.Attempt, r.Open, r.Claimed, r.ClaimSeq = d.Attempt, true, e.Time, seq
 	r.Executor, r.Incarnation, r.Pool = d.Executor, d.Incarnation, d.Pool
 	r.RetryAt = 0
+	job.Live.Successor = ""
 }
 
 func (job *Job) interrupted(e *eventlog.Event, d *eventlog.Interrupted) {

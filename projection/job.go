@@ -38,6 +38,8 @@ type Job struct {
 	CatchUpAll bool `json:"catch_up_all" cbor:"60,keyasint,omitempty"`
 	// Repeated says that this run is the Original of another one.
 	Repeated bool `json:"repeated" cbor:"32,keyasint,omitempty"`
+	// HandsOn says that the run has completed with a Successor, so its work is not done yet.
+	HandsOn bool `json:"hands_on,omitzero" cbor:"61,keyasint,omitempty"`
 	// NamedByKey says that it was created with its key as its name. Such a name is content.
 	NamedByKey bool `json:"named_by_key" cbor:"31,keyasint,omitempty"`
 	// Failure is the same for runs that failed with the same error, and 0 for all others.
@@ -103,7 +105,9 @@ type LiveJob struct {
 	Progress *Progress          `json:"progress" cbor:"progress,omitempty"`
 	CalledBy *eventlog.CalledBy `json:"called_by" cbor:"called_by,omitempty"`
 	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's
-	// Continues, FirstCaller and CallerKey are those of the run's eventlog.RunCreated.
+	// Successor is the first item to which the last attempt has handed its work on.
+	Successor string `json:"successor,omitzero" cbor:"successor,omitempty"`
+	// Continues, FirstCaller and CallerKey are those of the run's eventlog.RunCreated. An item continues Succession.FirstRun.
 	Continues   string            `json:"continues,omitzero" cbor:"continues,omitempty"`
 	FirstCaller string            `json:"first_caller,omitzero" cbor:"first_caller,omitempty"`
 	CallerKey   *eventlog.RuleKey `json:"caller_key,omitzero" cbor:"caller_key,omitempty"`
@@ -141,7 +145,7 @@ func (job *Job) RunID() string {
 	return job.ID
 }
 
-// Original is the run that the job reruns, or that it continues as a call or in a backfill; else "". Live must be set.
+// Original is the run that the job reruns, or that it continues as a call, in a backfill or as a successor; else "". Live must be set.
 func (job *Job) Original() string { return cmp.Or(job.RetryOf, job.Live.Continues) }
 
 // RunSince is when the job's run was created. For an item that is its first claim, 0 before it.
@@ -242,7 +246,11 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.Status, job.Live.Due = Queued, max(d.RetryAt, job.Live.Due)
 		job.ended(d.Ended, &d.Error)
 		r := job.run()
-		r.RetryAt, r.Failures, r.Snoozes = d.RetryAt, r.Failures+1, 0
+		r.RetryAt = d.RetryAt
+		r.Snoozes = 0
+		if !d.ByTask {
+			r.Failures++
+		}
 	case *eventlog.Snoozed:
 		job.Status, job.Live.Due = Queued, max(d.Until, job.Live.Due)
 		job.ended(d.Ended, nil)
@@ -273,6 +281,8 @@ func (job *Job) apply(e *eventlog.Event, seq uint64) {
 		job.ended(d.Ended, nil)
 		job.run().Result = d.Result
 		job.run().Masks = d.Masks
+		job.HandsOn = d.Successor != ""
+		job.Live.Successor = d.Successor
 	case *eventlog.Failed:
 		job.Status, job.Failure = Failed, failureOf(&d.Error)
 		job.ended(d.Ended, &d.Error)
@@ -294,6 +304,7 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.Live.DataFrom = d.DataFrom
 	job.Live.Handles = d.Handles
 	job.Live.InheritedUser = d.InheritedUser
+	job.succeed(d.Succession)
 	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
 }

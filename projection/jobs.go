@@ -20,6 +20,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		s.arrivals.stamp(job, e, seq)
 		s.addJob(job)
 		s.noteOriginal(job)
+		s.noteSuccessor(e)
 	} else {
 		job = s.jobs.edit(job.ID)
 		was, due, pinned := groupOf(job), job.RunDateTime, job.pin()
@@ -60,7 +61,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 
 // noteOriginal tells a run that a new job reruns or continues it.
 func (s *State) noteOriginal(job *Job) {
-	if of := s.Run(job.Original()); of != nil {
+	if of := s.JobOf(job.Original()); of != nil {
 		of = s.jobs.edit(of.ID)
 		of.Live.Forked = of.Repeated
 		of.Repeated = true

@@ -42,6 +42,8 @@ type Progress struct {
 	ChoiceBytes int `json:"choice_bytes,omitzero" cbor:"72,keyasint,omitempty"`
 	// FailedSteps is how many of Steps have an error.
 	FailedSteps int `json:"failed_steps,omitzero" cbor:"81,keyasint,omitempty"`
+	// TaskRetries is how many of Steps are the retries of a Celery task.
+	TaskRetries int `json:"task_retries,omitzero" cbor:"82,keyasint,omitempty"`
 	// MaskBytes is the stored size of the masks of the steps that have ended.
 	MaskBytes int `json:"mask_bytes,omitzero" cbor:"70,keyasint,omitempty"`
 
@@ -183,10 +185,13 @@ func (l *Progress) countKind(step *eventlog.RunStep) {
 		l.FanOutBytes += returned.Size()
 	}
 
-	if step.Choices {
+	switch {
+	case step.Choices:
 		l.Choices++
 		l.ChoiceBytes += step.Size()
-	} else if step.Error != nil {
+	case step.Error != nil:
 		l.FailedSteps++
+	case IsTaskRetry(step):
+		l.TaskRetries++
 	}
 }

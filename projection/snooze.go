@@ -5,7 +5,7 @@ import "github.com/belfryhq/belfry/eventlog"
 // WaitsForRetry says that a job is queued to repeat code that has begun: after a failure, a snooze or a lost executor.
 func (job *Job) WaitsForRetry() bool {
 	r := job.Live.Run
-	return job.Status == Queued && job.Waiting() == nil && r != nil && r.Failures+r.Snoozes+r.Losses > 0
+	return job.Status == Queued && job.Waiting() == nil && r != nil && (r.Failures+r.Snoozes+r.Losses > 0 || r.RetryAt != 0)
 }
 
 // snoozedUntil is when the snooze of a gate ends, or 0 if it has ended. l is the gate's limit, or nil.

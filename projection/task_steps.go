@@ -9,6 +9,17 @@ import (
 // celeryRetry begins the name of the journal entry in which valstorm.celery stores a retry.
 const celeryRetry = "Celery retry "
 
+// IsTaskRetry says that a step is no step of the code, but the message of a Celery retry.
+func IsTaskRetry(step *eventlog.RunStep) bool {
+	return step.Thread && strings.HasPrefix(step.Name, celeryRetry)
+}
+
+// HasStepsOfCode is HasSteps without the retries of a Celery task.
+func (job *Job) HasStepsOfCode() bool {
+	have := job.Progress()
+	return job.HasSteps() && (have.Wait != nil || have.Steps > have.Choices+have.TaskRetries)
+}
+
 // noteTaskSteps sets Function.TaskUsedSteps. It changes the function only in passing: see Restatements.
 func (s *State) noteTaskSteps(job *Job, e *eventlog.Event) {
 	if !isStepOfCode(e) {
@@ -30,7 +41,7 @@ func isStepOfCode(e *eventlog.Event) bool {
 	case *eventlog.Suspended:
 		return true
 	case *eventlog.StepEnded:
-		return !d.Choices && !strings.HasPrefix(d.Name, celeryRetry)
+		return !d.Choices && !IsTaskRetry(&d.RunStep)
 	}
 	return false
 }

@@ -137,10 +137,15 @@ func (t *Trigger) apply(e *eventlog.Event) {
 	t.SetRevision = e.Revision
 }
 
-// countFailure tells the trigger of a run how the run has ended.
+// countFailure tells the trigger of a run how the run has ended, or the successor to which it has handed its work on.
 func (s *State) countFailure(job *Job) {
-	t := s.Trigger(job.Trigger)
-	if t != nil && t.LastRun == job.ID && job.Status.Final() {
+	if job.HandsOn {
+		return
+	}
+
+	t := s.Trigger(cmp.Or(job.Trigger, job.SucceededTrigger()))
+	isLast := t != nil && (t.LastRun == job.ID || job.Kind == KindItem && t.LastRun == job.Live.Continues)
+	if isLast && job.Status.Final() {
 		s.triggers.edit(t.ID).LastStatus = job.Status
 	}
 	switch {

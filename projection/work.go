@@ -108,7 +108,7 @@ func (s *State) joinDueWork(job *Job) {
 func (s *State) inheritedWork(job *Job) work.Row {
 	l := job.Live
 	known := s.work.ids.peek(job.ID)
-	original := s.Run(job.Original())
+	original := s.JobOf(job.Original())
 
 	switch {
 	case known != "":

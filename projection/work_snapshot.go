@@ -1,6 +1,7 @@
 package projection
 
 import (
+	"cmp"
 	"iter"
 
 	"github.com/cespare/xxhash/v2"
@@ -11,7 +12,7 @@ import (
 
 // WorkRun returns what the row of its work keeps of a job. OtherUser and Data need Live.
 func (e *Entry) WorkRun() work.Run {
-	run := work.Run{ID: e.RunID(), RetryOf: e.RetryOf, Backfill: e.Backfill, Try: e.Try, Created: e.RunSince()}
+	run := work.Run{ID: e.RunID(), RetryOf: e.RetryOf, Backfill: e.Backfill, Try: e.Try, Created: cmp.Or(e.RunSince(), e.Created)}
 	if e.Live != nil {
 		run.OtherUser = e.Live.OtherUser
 		run.Data = xxhash.Sum64(e.Live.Data)
@@ -21,6 +22,7 @@ func (e *Entry) WorkRun() work.Run {
 	}
 
 	run.Status = [...]work.Status{Completed: work.Completed, Failed: work.Failed, Canceled: work.Canceled}[e.Status]
+	run.HandsOn = e.HandsOn
 	run.Began = e.FirstClaimed
 	run.Ended = e.Modified
 	run.Seq = e.Seq
@@ -33,7 +35,7 @@ func (v *Snapshot) Work(e *Entry) work.Row {
 	switch {
 	case e.DueTime != 0:
 		row = v.storedWork(work.DueID(e.Trigger, e.DueTime))
-	case e.Repeated || e.RetryOf != "" || e.Caller != "":
+	case e.Repeated || e.RetryOf != "" || e.Caller != "" || e.Scheduled:
 		v.readDerived(prefixWorkID+e.ID, &row.ID)
 		row = v.storedWork(row.ID)
 	}

@@ -51,9 +51,23 @@ func (s *schedules) noteOccurrence(r *Run) {
 	s.occurrences[key] = append(s.occurrences[key], r)
 }
 
-// covers says that the run or one of its reruns has completed or is open.
+// covers says that the run, or one of its reruns or successors, has done the work or is open.
 func (r *Run) covers() bool {
-	return !r.ended() || r.Status == completed && !r.otherUser || slices.ContainsFunc(r.reruns, (*Run).covers)
+	isDoing := func(l *Job) bool { return !l.ended() || l.Status == completed && !l.handsOn }
+
+	return !r.ended() || isDoing(&r.Job) && !r.otherUser || slices.ContainsFunc(r.successors, isDoing) || slices.ContainsFunc(r.reruns, (*Run).covers)
+}
+
+// judgeSuccessor judges C8: a run hands its work on only to an item that it has created.
+func (j *jobs) judgeSuccessor(l *Job, e *Event) {
+	if e.Data.Successor == "" {
+		return
+	}
+
+	l.handsOn = true
+	if i := j.items[e.Data.Successor]; i != nil && i.scheduledBy != e.Data.Run {
+		j.findings.fail("C8", e.place(), "run %s hands its work on to %s at %d, which it has not created", e.Data.Run, i.ID, e.Seq)
+	}
 }
 
 // missingStep judges C8 of an event that fires or skips a listed time. The times come in order, and exactly those
@@ -79,7 +93,7 @@ func (s *schedules) missingStep(t *Trigger, e *Event) {
 		s.findings.fail("C8", e.place(), "trigger %s fires %s as missing at %d, and that time has a success or an open run", t.ID, timeText(at), e.Seq)
 	case e.verb == "fired" && s.settled[occurrenceOf(t.ID, at, listed.MovedFrom)]:
 		s.findings.fail("C8", e.place(), "trigger %s fires %s as missing at %d, and a user has settled that time", t.ID, timeText(at), e.Seq)
-	case e.verb != "fired" && named != nil && !named.covers():
+	case e.verb != "fired" && named != nil && !named.covers() && !named.handsOn: // a group may still do its work
 		s.findings.fail("C8", e.place(), "trigger %s skips the missing time %s at %d for %s, which has no success", t.ID, timeText(at), e.Seq, named.ID)
 	}
 }

@@ -93,6 +93,10 @@ func rareControls() []control {
 	}, append(rareRuns(), []control{
 		{"C6", "a run as another user than the trigger says", setFired("running_user", "bob")},
 		{"C6", "a run with another retry than the trigger says", setFired("retry", fields{"max_attempts": 5})},
+		{"C6", "a run in another pool than the trigger says", setFired("pool", "other")},
+		{"C8", "a successor that another has created", func(g *validLog) {
+			g.find("item.completed", 0).data["successor"] = g.find("item.created", 0).id
+		}},
 		{"C6", "a run with another name than the trigger", setFired("name", "u")},
 		{"C6", "a run with another time zone than the trigger", setFired("time_zone", "Europe/Berlin")},
 		{"C8", "two runs that catch up with the same outage", func(g *validLog) {

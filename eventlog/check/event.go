@@ -70,6 +70,8 @@ type Facts struct {
 	OtherUser         bool      `json:"other_user"`
 	Undone            bool      `json:"undone"`
 	RetryOf           string    `json:"retry_of"`
+	FirstRun          string    `json:"first_run"`
+	Successor         string    `json:"successor"`
 	FirstScheduledFor time.Time `json:"first_scheduled_for"`
 	Priority          *int      `json:"priority"`
 

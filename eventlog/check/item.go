@@ -26,6 +26,9 @@ func (j *jobs) item(e *Event) {
 		if failed := j.get(e.Data.AbortOf); failed != nil {
 			j.judgeKeptUser(&i.Job, failed, e)
 		}
+		if first := j.runs[e.Data.FirstRun]; first != nil && !e.Data.OtherUser {
+			first.successors = append(first.successors, &i.Job)
+		}
 		j.items[e.Subject] = i
 		return
 	}

@@ -39,6 +39,7 @@ type Job struct {
 	open        bool      // it has an open claim
 	draft       bool      // it runs code of its own
 	stopping    bool      // a rule has ruled out another attempt
+	handsOn     bool      // it has completed with a successor
 	unstarted   int       // claims that were undone
 	interrupted int       // attempts in a row that ended without a result
 	lostAmong   int       // how many runs its last lost worker had
@@ -177,6 +178,7 @@ func (j *jobs) judgeAttempt(l *Job, e *Event) {
 		j.judgeAdvance(l, e)
 	case "completed", "failed":
 		j.judgeEnd(l, e)
+		j.judgeSuccessor(l, e)
 		l.Status = completed
 		if e.verb == "failed" {
 			l.Status = failed

@@ -12,11 +12,12 @@ type Run struct {
 	ScheduledFor time.Time
 	Manual       bool
 
-	try       bool      // rules do not see it
-	released  time.Time // when its occurrence was fired, if that may have waited for another run
-	life      *Trigger  // its trigger, before any deletion; nil for a call
-	reruns    []*Run
-	otherUser bool // its success does not settle a due time
+	try        bool      // rules do not see it
+	released   time.Time // when its occurrence was fired, if that may have waited for another run
+	life       *Trigger  // its trigger, before any deletion; nil for a call
+	reruns     []*Run
+	successors []*Job // the items that continue its work
+	otherUser  bool   // its success does not settle a due time
 }
 
 func (j *jobs) run(e *Event) {

@@ -123,6 +123,7 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 		}
 		if slices.Contains([]wire.Snooze{wire.SnoozeGroup, wire.SnoozeLimit, wire.SnoozeRun}, answer.Snooze) {
 			o.Snooze = answer.Snooze
+			o.RetryByTask = answer.RetryByTask
 		}
 	case answer.Wait != nil:
 		o = wire.Outcome{Kind: wire.Waiting, Wait: answer.Wait}

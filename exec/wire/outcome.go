@@ -125,6 +125,8 @@ type Outcome struct {
 	RetryAfterMS int64 `json:"retry_after_ms,omitzero"`
 	// Snooze is set if the code has raised Snooze. The outcome is Failed, so a leader of an earlier release takes it for a Retry.
 	Snooze Snooze `json:"snooze,omitzero"`
+	// RetryByTask says of a Snooze that the task's framework retries after Error. A leader of an earlier release sees only the snooze.
+	RetryByTask bool `json:"retry_by_task,omitzero"`
 	// SharedBy is set if the attempt is Lost because its worker died: it is how many attempts that worker had, at least 2.
 	// Any of them may be the cause. Error says how the worker died.
 	SharedBy int `json:"shared_by,omitzero"`

@@ -31,10 +31,12 @@ type Run struct {
 	Ended     eventlog.Time `cbor:"9,keyasint,omitempty"`
 	Seq       uint64        `cbor:"10,keyasint,omitempty"` // of its end
 	Data      uint64        `cbor:"11,keyasint,omitempty"` // a hash
+	// HandsOn marks a completed run that has left its work to a successor. Its success does not count.
+	HandsOn bool `cbor:"12,keyasint,omitempty"`
 }
 
 // Succeeded says that the run has done its work.
-func (r Run) Succeeded() bool { return r.Status == Completed && !r.OtherUser }
+func (r Run) Succeeded() bool { return r.Status == Completed && !r.OtherUser && !r.HandsOn }
 
 // endedAfter compares two runs that have ended. It is never true in both directions.
 func (r Run) endedAfter(other Run) bool {
@@ -44,7 +46,7 @@ func (r Run) endedAfter(other Run) bool {
 // replaces says that the run counts in place of one that has ended. It is never true in both directions, so one run stays.
 func (r Run) replaces(of Run) bool {
 	switch {
-	case r.ID == of.ID:
+	case r.ID == of.ID, r.HandsOn && r.Created <= of.Created:
 		return false
 	case r.Status == Unfinished:
 		return true

@@ -1,7 +1,7 @@
 // Package work says whether a piece of work is done.
 //
-// A piece of work is one due time of a schedule, one item, one call, or one manual start. Its reruns and backfills belong to
-// it. The projection keeps a Row for it, and every other part asks that row.
+// A piece of work is one due time of a schedule, one item, one call, or one manual start. Its reruns, backfills and
+// successors belong to it. The projection keeps a Row for it, and every other part asks that row.
 package work
 
 import (
@@ -74,8 +74,14 @@ func (w Row) Success() Run { return w.first(Run.Succeeded) }
 // LastSuccess is the newest run that has done the work.
 func (w Row) LastSuccess() Run { return w.last(Run.Succeeded) }
 
-// Open is the newest unfinished run.
-func (w Row) Open() Run { return w.last(func(r Run) bool { return r.Status == Unfinished }) }
+// Open is the newest unfinished run. While the members of a group do the work, it is the run that has handed it on to them.
+func (w Row) Open() Run {
+	open := w.last(func(r Run) bool { return r.Status == Unfinished })
+	if newest := w.last(func(Run) bool { return true }); open.ID == "" && newest.HandsOn {
+		return newest
+	}
+	return open
+}
 
 // Deciding is the run that explains the state: the first success, or else an unfinished run, or else the last unsuccessful one.
 func (w Row) Deciding() Run {
@@ -123,7 +129,8 @@ func (w Row) Settles(run string) bool {
 // Resolves says that a failed run needs no attention: its work is done or settled, or a later failure stands in its place.
 func (w Row) Resolves(run string) bool {
 	of := w.Run(run)
-	return w.Settles(run) || slices.ContainsFunc(w.Beside(run).Runs, func(r Run) bool { return (r.Succeeded() || r.Status == Failed) && r.replaces(of) })
+	stands := func(r Run) bool { return (r.Succeeded() || r.HandsOn || r.Status == Failed) && r.replaces(of) }
+	return w.Settles(run) || slices.ContainsFunc(w.Beside(run).Runs, stands)
 }
 
 // With adds a run, or replaces the one with its id.

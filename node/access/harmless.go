@@ -65,10 +65,10 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
 		reflect.TypeFor[api.Item](): job + `task_aliases data_from status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
-			started_date finished_date canceled_by start_within pool timeout held progress cold_start omitted`,
+			started_date finished_date canceled_by start_within pool timeout held progress cold_start omitted successor first_run`,
 		reflect.TypeFor[api.Run](): job + `task_aliases data_from source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since
-			handled_by handles omitted`,
+			handled_by handles omitted successor first_run rerun_warning`,
 		reflect.TypeFor[eventlog.JobFailure](): "run function attempts first_scheduled_for",
 
 		reflect.TypeFor[api.Source]():        "kind id",
@@ -121,7 +121,7 @@ func harmlessInLedger() map[reflect.Type]string {
 		reflect.TypeFor[api.Ledger]():       "trigger time_zone from to unknown totals rows manual namesakes names next",
 		reflect.TypeFor[api.LedgerPeriod](): "from to",
 		reflect.TypeFor[api.LedgerRow]():    "time outcome state settlement time_zone reason by moved_to unplanned missing run function_version seq runs more_runs",
-		reflect.TypeFor[api.LedgerRun]():    "id kind status function automation function_version by created_date started_date finished_date seq continues other_user",
+		reflect.TypeFor[api.LedgerRun]():    "id kind status function automation function_version by created_date started_date finished_date seq continues successor other_user",
 		reflect.TypeFor[api.Doubt]():        "time run reason",
 		reflect.TypeFor[api.Settlement]():   "run by date",
 		reflect.TypeFor[api.LedgerTotals](): `rows completed rerun backfilled failed canceled open skipped paused closed unknown

@@ -32,6 +32,11 @@ type Item struct {
 	// TaskAliases are the other names of its task, after a rename with was.
 	TaskAliases []string `json:"task_aliases,omitzero"`
 
+	// Successor is the first item to which its completed task has handed its work on, as by Celery's replace.
+	Successor string `json:"successor,omitzero"`
+	// FirstRun is the run whose work it continues as a successor.
+	FirstRun string `json:"first_run,omitzero"`
+
 	CanceledBy   string `json:"canceled_by,omitzero"`
 	CancelReason string `json:"cancel_reason,omitzero"`
 

@@ -107,12 +107,13 @@ const (
 	LedgerRunRerun     = "rerun"
 	LedgerRunBackfill  = "backfill"
 	LedgerRunManual    = "manual"
+	LedgerRunSuccessor = "successor"
 )
 
 // LedgerRun is a run in a ledger.
 type LedgerRun struct {
 	ID              string        `json:"id"`                        // the id of the run
-	Kind            string        `json:"kind"`                      // scheduled, rerun, backfill or manual
+	Kind            string        `json:"kind"`                      // scheduled, rerun, backfill, manual or successor
 	Status          string        `json:"status"`                    // the status of the run
 	Function        eventlog.Ref  `json:"function,omitzero"`         // the function that it ran
 	Automation      eventlog.Ref  `json:"automation,omitzero"`       // the automation that it ran
@@ -124,6 +125,8 @@ type LedgerRun struct {
 	Started         eventlog.Time `json:"started_date,omitzero"`     // when its first attempt began
 	// Continues is the run whose finished steps it has kept.
 	Continues string `json:"continues,omitzero"`
+	// Successor is the item to which it has handed its work on. Its own completion does not settle the time.
+	Successor string `json:"successor,omitzero"`
 	// OtherUser is set for a rerun that did not run as the schedule's user: the id of its user. It does not settle the time.
 	OtherUser string `json:"other_user,omitzero"`
 }

@@ -70,6 +70,13 @@ type Run struct {
 	// Choices are what a replay needs beside Steps, such as the answers of valstorm.patched. Their form may change.
 	Choices []jsontext.Value `json:"choices,omitzero"`
 
+	// Successor is the first item to which a completed task has handed its work on, as by Celery's replace.
+	Successor string `json:"successor,omitzero"`
+	// FirstRun is the run whose work it continues as a successor.
+	FirstRun string `json:"first_run,omitzero"`
+	// RerunWarning says what a rerun cannot achieve. Only run.get has it.
+	RerunWarning string `json:"rerun_warning,omitzero"`
+
 	// HandledBy is the id of the run of its failure handler, or of the item until that begins. Only run.get has it.
 	HandledBy string `json:"handled_by,omitzero"`
 	// Handles is the failure for which a failure handler runs. Only run.get has it.

@@ -111,11 +111,15 @@ func (d *described) job(state *projection.State, job *projection.Job) {
 	if by := state.Run(job.Caller); by != nil {
 		d.CalledBy = &caller{Run: job.Caller, Name: by.Name}
 	}
-	if t := state.Trigger(job.Trigger); t != nil {
+	if t := state.Trigger(cmp.Or(job.Trigger, job.SucceededTrigger())); t != nil {
 		d.Recovered = t.RecoveredBy == job.ID
 	}
+	if job.HandsOn { // its successor says how the trigger's run has ended
+		return
+	}
+
 	first := job
-	if job.RetryOf != "" { // a backup has succeeded also if somebody had to repeat it
+	if job.RetryOf != "" || job.Kind == projection.KindItem && job.Original() != "" { // a rerun or a successor may finish a backup
 		first = cmp.Or(state.Run(state.Work(job).Runs[0].ID), job)
 	}
 	if trigger := cmp.Or(first.Trigger, job.Live.FirstTrigger); trigger != "" {

@@ -30,6 +30,7 @@ func (c Create) enqueue(state *projection.State) ([]eventlog.Event, error) {
 			created.ScheduledBy = from.Run
 			created.LedBy = job.Live.LedBy
 			created.StartedBy = c.inheritedStarter(job)
+			created.Succession = succession(state, job, created)
 		}
 	}
 	return events, err

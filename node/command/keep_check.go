@@ -26,7 +26,7 @@ func checkLatest(state *projection.State, row work.Row, of *projection.Job) erro
 			continue
 		}
 
-		switch job := state.Run(run.ID); {
+		switch job := state.JobOf(run.ID); {
 		case !job.Status.Final():
 			return api.Errorf(api.IllegalTransition, "keep_steps",
 				"the rerun %s does the same work and is %s: wait until it has ended, and retry that run if it fails", job.ID, job.Status)

@@ -39,7 +39,7 @@ func (c Call) checkWork(state *projection.State, of *projection.Job) error {
 func checkOnce(state *projection.State, row work.Row, run string) error {
 	const remedy = "to run it once more all the same, leave once out"
 
-	if successor := state.Run(row.Successor(run).ID); successor != nil {
+	if successor := state.JobOf(row.Successor(run).ID); successor != nil {
 		return api.Errorf(api.Conflict, "once", "%s does the same work and is %s: %s", successor.RunID(), successor.Status, remedy)
 	}
 	if row.Settles(run) {

@@ -95,6 +95,8 @@ type Reported struct {
 	Recorded bool
 	// Redeliver is that of wire.Outcome.
 	Redeliver bool
+	// RetryByTask is that of wire.Outcome. Set it only if all members know eventlog.RetryScheduled.ByTask.
+	RetryByTask bool
 	// Declined is that of eventlog.Interrupted.
 	Declined *eventlog.Declined
 	// TaskHash is that of eventlog.Snoozed.
@@ -258,8 +260,12 @@ func (c FinishAttempt) ending(job *projection.Job, state *projection.State, noRe
 			return c.failure(job, state, true, eventlog.Error{Type: ErrorResultTooLarge, Message: fmt.Sprintf("the result is nested more than %d deep: flatten it", api.ResultDepthMax)})
 		}
 		c.Result, _ = eventlog.NormalizeJSON(c.Result) // it was decoded before
-		return &eventlog.Completed{RunAttempt: head, Ended: ended, Result: c.Result, Masks: c.Masks}
+		return &eventlog.Completed{RunAttempt: head, Ended: ended, Result: c.Result, Masks: c.Masks, Successor: job.Live.Successor}
 	case EndedFailed:
+		hasStored := job.Progress().Last >= job.Live.Run.Claimed // each such retry is a step, so their number has a limit
+		if c.RetryByTask && hasStored && !noRetry {
+			return &eventlog.RetryScheduled{RunAttempt: head, Ended: ended, Error: bounded(c.Error), RetryAt: c.nextTry(retryOf(job, state), 1), ByTask: true}
+		}
 		if c.Snooze != NoSnooze && !noRetry && job.Live.Run.Snoozes < api.SnoozesMax {
 			return c.snoozed(job, state)
 		}

@@ -92,7 +92,7 @@ func (rd *Reader) statusAt(ctx context.Context, t *projection.Trigger, until tim
 	if api.Is(err, api.NotFound) {
 		return t.LastStatus, nil
 	}
-	return projection.JobFromLog(until.cut(events, seqs)).Status, err
+	return t.StatusOfLast(new(projection.JobFromLog(until.cut(events, seqs)))), err
 }
 
 func newTimeFilter(in api.AuditAt) (timeFilter, error) {

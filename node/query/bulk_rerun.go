@@ -160,6 +160,9 @@ func (b *bulkRerun) findDoubts(v *snapshot) {
 
 		doubts := v.works().doubts(job, b.in.KeepSteps, b.schedules[job.Target])
 		doubts = append(doubts, lostSignals(v.works().of(job.Entry()), v.works().Get)...)
+		if isInLostChord(job, v.byKey) {
+			doubts = append(doubts, api.Doubt{Run: job.RunID(), Reason: reasonLostChord})
+		}
 		if b.in.KeepSteps {
 			doubts = append(doubts, handledFailures(v.works().of(job.Entry()), v.works().Get, v.works().store.Job)...)
 		}

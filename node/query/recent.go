@@ -41,7 +41,7 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 				if v.begins.Ended(&e.Job) {
 					continue
 				}
-				if runs = append(runs, api.LastRun{ID: e.ID, Status: api.Status(e.Status.String()), ScheduledFor: e.RunDateTime}); len(runs) == limit {
+				if runs = append(runs, api.LastRun{ID: e.ID, Status: api.Status(v.outcome(e).String()), ScheduledFor: e.RunDateTime}); len(runs) == limit {
 					break
 				}
 			}

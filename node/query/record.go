@@ -49,10 +49,7 @@ func RecordIn(st *projection.State, entity eventlog.Entity, id string) record.Re
 func recordOf(r projection.Record, st *projection.State) record.Record {
 	last := projection.Queued
 	if t, ok := r.(*projection.Trigger); ok && t.LastRun != "" {
-		last = t.LastStatus
-		if job := st.Job(t.LastRun); job != nil {
-			last = job.Status
-		}
+		last = t.StatusOfLast(st.Job(t.LastRun))
 	}
 	return record.Of(r, last, st)
 }

@@ -29,7 +29,7 @@ func (rd *Reader) Stats(ctx context.Context, by Caller, in api.Stats) (any, erro
 	err = rd.query(ctx, by, func(v *snapshot) {
 		view.HistorySince = v.begins.shortens(view.Since)
 		view.Since = max(view.Since, view.HistorySince)
-		v.addStats(&view, s.inStats().endedIn(period{from: view.Since}))
+		v.addStats(&view, s.inStats().endedIn(period{from: view.Since}), in.Trigger != "")
 	})
 	return view, err
 }
@@ -52,8 +52,8 @@ func (s selection) inStats() selection {
 	return s.only(projection.Completed, projection.Failed).that(func(e *projection.Entry) bool { return !e.Try && e.RetryOf == "" })
 }
 
-// addStats adds the sums of runs, each in the step of its end.
-func (v *snapshot) addStats(view *api.StatsView, s selection) {
+// addStats adds the sums of runs, each in the step of its end. For a trigger, a run counts with its outcome.
+func (v *snapshot) addStats(view *api.StatsView, s selection, ofTrigger bool) {
 	earliest := v.earliestEnd(s)
 	if earliest == 0 {
 		return
@@ -62,6 +62,14 @@ func (v *snapshot) addStats(view *api.StatsView, s selection) {
 
 	all, steps := tally{took: map[uint32]int{}}, map[eventlog.Time]*tally{}
 	for _, e := range v.oldestFirst(s) {
+		if e.HandsOn && ofTrigger {
+			e = new(*e)
+			e.Status = v.outcome(e)
+		}
+		if e.Status != projection.Completed && e.Status != projection.Failed {
+			continue
+		}
+
 		end := e.End().Time
 		view.Until = max(view.Until, end+1) // so that run.list until then has them all, also if the clock of another node is ahead
 		begin := end - (end-view.Since)%eventlog.Time(view.StepMS)

@@ -222,7 +222,7 @@ func (t *timeline) addRuns(v *snapshot, runs selection) {
 			}
 			switch row := t.row(cmp.Or(e.Trigger, e.Target)); {
 			case e.Status.Final():
-				t.addEnded(row, &e.Job, at.Time)
+				t.addEnded(row, &e.Job, v.outcome(e), at.Time)
 			case e.Status == projection.Processing:
 				t.Running++
 				if row.urgent = true; len(row.Running) < api.TimelineRunningMax {
@@ -237,7 +237,7 @@ func (t *timeline) addRuns(v *snapshot, runs selection) {
 	}
 
 	for _, e := range v.newestFirst(runs.only(projection.Failed).endedIn(shown), projection.Cursor{}) {
-		t.addEnded(t.row(cmp.Or(e.Trigger, e.Target)), &e.Job, e.End().Time)
+		t.addEnded(t.row(cmp.Or(e.Trigger, e.Target)), &e.Job, e.Status, e.End().Time)
 		if e.RunSince() < t.Since {
 			t.Older++
 		}
@@ -245,14 +245,14 @@ func (t *timeline) addRuns(v *snapshot, runs selection) {
 }
 
 // addEnded keeps the latest step first in row.Past.
-func (t *timeline) addEnded(row *timelineRow, job *projection.Job, at eventlog.Time) {
+func (t *timeline) addEnded(row *timelineRow, job *projection.Job, outcome projection.Status, at eventlog.Time) {
 	n, found := slices.BinarySearchFunc(row.Past, at/t.step, func(in api.TimelineRuns, step eventlog.Time) int { return cmp.Compare(step, in.From/t.step) })
 	if !found {
 		row.Past = slices.Insert(row.Past, n, api.TimelineRuns{From: at})
 	}
 
 	in := &row.Past[n]
-	failed := job.Status == projection.Failed
+	failed := outcome == projection.Failed
 	switch {
 	case in.Count == 0, failed && in.Failed == 0:
 		in.Run = job.RunID()
@@ -264,10 +264,12 @@ func (t *timeline) addEnded(row *timelineRow, job *projection.Job, at eventlog.T
 	t.Ended++
 	if failed {
 		in.Failed++
-		t.Failed++
 		row.urgent = true
 	}
-	if job.Status == projection.Canceled {
+	if job.Status == projection.Failed { // a failed successor counts in its own row
+		t.Failed++
+	}
+	if outcome == projection.Canceled {
 		in.Canceled++
 	}
 }

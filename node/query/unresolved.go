@@ -18,7 +18,8 @@ import (
 // failure, or fails in its place.
 func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
 	runs := selection{runs: true}.that(func(e *projection.Entry) bool { return f.upTo == 0 || e.Seq <= f.upTo })
-	completed := &successes{v: v, runs: runs.only(projection.Completed), byTrigger: map[string]*triggerSuccesses{}}
+	succeeded := runs.only(projection.Completed).that(func(e *projection.Entry) bool { return v.outcome(e) == projection.Completed })
+	completed := &successes{v: v, runs: succeeded, byTrigger: map[string]*triggerSuccesses{}}
 	runs = runs.startedIn(period{from: f.all.started.from}).endedIn(period{from: f.all.ended.from})
 
 	workOf := func(e *projection.Entry) work.Row {

@@ -175,6 +175,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
 	r.TimeZone = l.TimeZone
 	r.Timeout = l.Timeout
+	r.Successor, r.FirstRun = succession(job)
 	r.Trace = l.Trace
 	if job.FirstClaimed != 0 {
 		r.Run, r.Started = eventlog.RunOfItem(job.ID), started(job, l.Run)
@@ -201,6 +202,17 @@ func canceled(job *projection.Job) (by, reason string) {
 	return job.Live.ModifiedBy, job.Live.CancelReason
 }
 
+// succession names the item to which a job has handed its work on, and the run whose work it continues.
+func succession(job *projection.Job) (successor, firstRun string) {
+	if job.HandsOn {
+		successor = job.Live.Successor
+	}
+	if job.Kind == projection.KindItem {
+		firstRun = job.Live.Continues
+	}
+	return successor, firstRun
+}
+
 func orEmpty(d jsontext.Value) jsontext.Value {
 	if d == nil {
 		return jsontext.Value("{}")
@@ -211,7 +223,7 @@ func orEmpty(d jsontext.Value) jsontext.Value {
 // started is when the last attempt began. For an open attempt it is the time of the claim, as an
 // executor has a free slot then. A run with steps goes on in each attempt, so it began with the first.
 func started(job *projection.Job, r *projection.Execution) eventlog.Time {
-	if job.HasSteps() {
+	if job.HasStepsOfCode() {
 		return job.FirstClaimed
 	}
 	if r.Open {
@@ -280,7 +292,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		Started: started(job, run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
 		Result: run.Result, Error: run.Error,
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
-		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasSteps(), FileCount: len(l.Files),
+		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasStepsOfCode(), FileCount: len(l.Files),
 		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped, ColdStart: coldStart(run, names.FunctionOf(job)),
 		Progress: Progress(job),
 	}
@@ -290,6 +302,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		r.ColdStart = nil // each draft has one, and no setting of the function avoids it
 	}
 
+	r.Successor, r.FirstRun = succession(job)
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()
 	r.Trace = l.Trace
 	r.Function, r.Automation = Target(names, job.Target)

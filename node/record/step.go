@@ -100,7 +100,7 @@ func StatusOf(step *eventlog.RunStep) api.Status {
 	switch {
 	case step.Canceled():
 		return api.Canceled
-	case step.Error != nil:
+	case step.Error != nil, projection.IsTaskRetry(step):
 		return api.Failed
 	case step.Skipped:
 		return api.Skipped

@@ -228,6 +228,7 @@ func (t *attempts) end(a *attempt, how command.Ending, what command.Reported) {
 	}
 	what.Unstarted = what.Unstarted && t.undoesClaims()
 	what.Planned = (what.Planned || a.stopping) && t.notesPlannedStops()
+	what.RetryByTask = what.RetryByTask && t.cfg.keepsWorkIDs() // both came in one release
 	what.Progress = cmp.Or(what.Progress, a.progress)
 
 	n, err := t.decider.decide(command.FinishAttempt{

@@ -182,5 +182,18 @@ func exportReasons() map[string]string {
 		"testing/cluster.Repeat.Later":       "make faults and the benchmarks share it",
 		"testing/cluster.Repeats":            "make faults and the benchmarks share it",
 		"testing/cluster.StartLongRuns":      "make faults and the benchmarks share it",
+
+		"eventlog/check.Facts.FirstRun":     "the verifier decodes it from JSON",
+		"eventlog/check.Facts.Pool":         "the verifier decodes it from JSON",
+		"eventlog/check.Facts.Successor":    "the verifier decodes it from JSON",
+		"exec/wire.Outcome.RetryByTask":     "executors send it as JSON",
+		"node/command.Reported.RetryByTask": "the scheduler passes it on from the executor",
+		"projection.IsTaskRetry":            "records show such a step as failed",
+		"projection.Job.HandsOn":            "the store keeps it, and queries read it",
+		"projection.Job.HasStepsOfCode":     "records count the attempts of other runs",
+		"projection.Job.SucceededTrigger":   "commands pass it on to the next successor, and to rules",
+		"projection.LiveJob.Successor":      "the store keeps it, and records show it",
+		"projection.Progress.TaskRetries":   "the store keeps it, and reruns do not take it for progress",
+		"projection.Trigger.StatusOfLast":   "the record of a schedule and audit.at share it",
 	}
 }

@@ -24,6 +24,12 @@ func runErrors() []runError {
 			guide:   "steps.md",
 		},
 		{
+			name:    "ChordResultsLost",
+			meaning: "A Celery chord has failed, and its result backend is missing the result of a member. That member ignores its result, or the result has expired.",
+			remedy:  "Send the chord again, and resolve this failure.",
+			guide:   "celery.md",
+		},
+		{
 			name:    "CPULimitExceeded",
 			meaning: "The run used more processor time than the function's `cpu_limit` allows.",
 			remedy:  "Look for an endless loop, or raise `cpu_limit`.",
@@ -184,6 +190,12 @@ func runErrors() []runError {
 			meaning: "The function has `runs_per_worker`, and used a step, a wait or a call. Belfry does not retry.",
 			remedy:  "Remove the setting, or move the steps to a function that calls this one.",
 			guide:   "async.md",
+		},
+		{
+			name:    "SuccessorNotSent",
+			meaning: "A Celery task has finished, and its callback, the next task of its chain or the body of its chord could not be sent.",
+			remedy:  "Fix the cause in the message, and rerun this run. That sends the successor, and does not repeat the finished task.",
+			guide:   "celery.md",
 		},
 		{
 			name:    "Timeout",

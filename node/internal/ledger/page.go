@@ -146,7 +146,7 @@ func (l *Ledger) readManual(at *cursor, limit int) *list[api.LedgerRun] {
 				continue
 			}
 
-			runs.add(l.describe(l.store.Job(r.ID)))
+			runs.add(l.describe(l.jobOf(r)))
 			if runs.full {
 				at.Manual = projection.Cursor{Time: started, ID: e.ID}
 				at.Reruns = n

@@ -73,7 +73,7 @@ func (l *Ledger) zoneOf(s *slot) string {
 	if s.phase != nil {
 		return s.phase.zoneName
 	}
-	return cmp.Or(l.store.Job(s.runs[0].ID).Live.TimeZone, "UTC")
+	return cmp.Or(l.jobOf(s.runs[0]).Live.TimeZone, "UTC")
 }
 
 func (l *Ledger) addState(row *api.LedgerRow, s *slot) {
@@ -141,14 +141,14 @@ func (l *Ledger) addReason(row *api.LedgerRow, s *slot) {
 
 func (l *Ledger) addRuns(row *api.LedgerRow, s *slot) {
 	for _, r := range s.runs[:min(len(s.runs), rowRunsMax)] {
-		row.Runs = append(row.Runs, l.describe(l.store.Job(r.ID)))
+		row.Runs = append(row.Runs, l.describe(l.jobOf(r)))
 	}
 	row.MoreRuns = len(s.runs) - len(row.Runs)
 
-	job := l.store.Job(s.work.Deciding().ID)
+	job := l.jobOf(s.work.Deciding())
 	described := l.describe(job)
 
-	row.Run = job.ID
+	row.Run = job.RunID()
 	row.FunctionVersion = described.FunctionVersion
 	row.Seq = job.Seq
 	row.By = described.By
@@ -164,11 +164,22 @@ func (l *Ledger) addRuns(row *api.LedgerRow, s *slot) {
 	}
 }
 
+// jobOf reads a run, which is an item if it is a successor.
+func (l *Ledger) jobOf(r work.Run) *projection.Job {
+	if job := l.store.Job(r.ID); job != nil {
+		return job
+	}
+	return l.store.Job(eventlog.ItemOfRun(r.ID))
+}
+
 // describe leaves out the name of the function or automation.
 func (l *Ledger) describe(job *projection.Job) api.LedgerRun {
 	r := api.LedgerRun{ID: job.RunID(), Status: job.Status.String(), Created: job.Created, Started: job.FirstClaimed, Seq: job.Seq}
 	if job.Live.KeepsSteps {
 		r.Continues = job.Original()
+	}
+	if job.HandsOn {
+		r.Successor = job.Live.Successor
 	}
 	if job.Live.OtherUser {
 		r.OtherUser = job.Runner
@@ -188,6 +199,8 @@ func (l *Ledger) describe(job *projection.Job) api.LedgerRun {
 	case job.RetryOf != "":
 		r.Kind = api.LedgerRunRerun
 		r.By = job.Live.CreatedBy
+	case job.Kind == projection.KindItem && job.Original() != "":
+		r.Kind = api.LedgerRunSuccessor
 	case job.Backfill:
 		r.Kind = api.LedgerRunBackfill
 		r.By = l.past.backfillOf(job.Fired).by

@@ -54,7 +54,7 @@ func (s *slot) outcome() string {
 		return api.LedgerWaived
 	case r.ID == "":
 		return s.planned
-	case r.Status == work.Unfinished:
+	case r.Status == work.Unfinished, r.HandsOn:
 		return api.LedgerOpen
 	case r.Status == work.Failed:
 		return api.LedgerFailed
@@ -96,7 +96,7 @@ func (s *slot) addTo(totals *api.LedgerTotals, now eventlog.Time) {
 
 	successes := 0
 	for _, r := range s.runs {
-		if r.Status == work.Completed {
+		if r.Status == work.Completed && !r.HandsOn {
 			successes++
 		}
 	}

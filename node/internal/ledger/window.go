@@ -155,12 +155,12 @@ func (w *window) addRuns() {
 	}
 }
 
-// withReruns lists a run, its reruns, and theirs.
+// withReruns lists a run, its reruns and successors, and theirs.
 func (l *Ledger) withReruns(first *projection.Entry) []work.Run {
 	runs := []work.Run{first.WorkRun()}
 	for n := 0; first.Repeated && n < len(runs); n++ {
 		for e := range l.store.Scan(projection.Range{Order: projection.RunsByStart, Scope: projection.OfRetry(runs[n].ID), Ascending: true}) {
-			if e.RetryOf != "" { // else a backfill has continued it
+			if e.RetryOf != "" || e.Kind == projection.KindItem { // else a backfill has continued it
 				runs = append(runs, e.WorkRun())
 			}
 		}

@@ -42,7 +42,7 @@ func (t totals) lines() (lines []line) {
 
 func completions(row api.LedgerRow) (n int) {
 	for _, run := range row.Runs {
-		if run.Status == string(api.Completed) {
+		if run.Status == string(api.Completed) && run.Successor == "" {
 			n++
 		}
 	}

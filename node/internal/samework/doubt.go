@@ -39,6 +39,8 @@ func (r Runs) Doubts(row work.Row, kept *projection.Job) (doubts []api.Doubt) {
 
 func (r Runs) doubtOf(job *projection.Job, row work.Row, kept *projection.Job) string {
 	switch {
+	case job.HandsOn:
+		return ""
 	case job.Status == projection.Completed && job.Live.OtherUser:
 		return "completed as " + job.Runner + ", who is not the schedule's user"
 	case job.Status == projection.Completed:

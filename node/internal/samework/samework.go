@@ -110,11 +110,19 @@ func (r Runs) ToContinue(row work.Row) (latest *projection.Job) {
 			continue
 		}
 
-		if job := r.Get(run.ID); job != nil && HasProgress(job) {
+		if job := r.Get(run.ID); job != nil && HasProgress(job) && job.Target == r.firstTarget(row, job) {
 			latest = job
 		}
 	}
 	return latest
+}
+
+// firstTarget is the function with which the work has begun if the job is a successor, and else the job's own.
+func (r Runs) firstTarget(row work.Row, job *projection.Job) string {
+	if first := r.Get(row.Runs[0].ID); first != nil && first.HandsOn {
+		return first.Target
+	}
+	return job.Target
 }
 
 // HasProgress says that a run has finished steps, made calls or scheduled items, or has kept some.
@@ -124,7 +132,7 @@ func HasProgress(job *projection.Job) bool {
 
 func finishedSteps(job *projection.Job) int {
 	have := job.Progress()
-	return have.Steps - have.Choices - have.FailedSteps
+	return have.Steps - have.Choices - have.FailedSteps - have.TaskRetries
 }
 
 // openCalls lists the calls of the steps that a run has not finished.

@@ -66,18 +66,27 @@ func TestApplyDeploysACeleryApplication(t *testing.T) {
 			t.Errorf("apply has written files: %v", files)
 		}
 
+		hasSentry := python != debiansPython
+		if hasSentry {
+			a.env = append(a.env, "WITH_SENTRY=1")
+		}
+
 		a.start("--slots", "1", "--pool", "default,other")
 		a.typesAndSees("PYTHONPATH= WITH_THREAD=1 belfry apply --app shop", `created limit "shop.note"`)
-		if again := a.types("belfry apply --app shop"); strings.ContainsAny(again, ",\n") {
-			t.Errorf("a second apply changes something, or warns:\n%s", again)
+		if again := a.types("belfry apply --app shop 2>&1 | grep -v \"warning: beat_schedule\\['\\(sent\\|late\\)']: .* sender\""); strings.ContainsAny(again, ",\n") {
+			t.Errorf("a second apply changes something, or warns of more than the senders:\n%s", again)
 		}
 
 		for entry, want := range map[string]string{"direct": "1 celery\n", "sent": "1.50 other\n"} {
 			a.types("belfry trigger run --wait " + entry)
-			wait.Until(t, "the task of the entry "+entry+" has run", func() bool {
-				journal, _ := os.ReadFile(a.path(entry))
-				return string(journal) == want
-			})
+			if journal, _ := os.ReadFile(a.path(entry)); string(journal) != want {
+				t.Errorf("the task of the entry %s has written %q, want %q", entry, journal, want)
+			}
+		}
+
+		a.checkFailingEntries()
+		if hasSentry {
+			a.typesAndSees("cat check-ins", "direct in_progress\ndirect ok", "sent in_progress\nsent ok", "queued in_progress\nqueued error")
 		}
 
 		// A rolling deploy: the old release still runs.
@@ -86,6 +95,21 @@ func TestApplyDeploysACeleryApplication(t *testing.T) {
 
 		a.checkPoolOfProjectFile()
 	})
+}
+
+// checkFailingEntries runs one entry whose schedule has a pool, and one that needs a sender.
+func (a *celeryApp) checkFailingEntries() {
+	a.t.Helper()
+	a.typesAndSees("! belfry trigger run --wait late", "has handed its work on", "OSError: the bank is down in other, None")
+	a.typesAndSees("belfry trigger get late", "Failed")
+	a.typesAndSees("! belfry function get belfry.beat.shop.queued", "there is no function")
+
+	printed := a.types("! belfry trigger run --wait queued")
+	_, taskID, _ := strings.Cut(printed, "OSError: the bank is down in other, 600: ")
+	if len(taskID) < 36 {
+		a.t.Fatalf("the entry with a queue ends with %s", printed)
+	}
+	a.typesAndSees("belfry run get "+taskID[:36], "queued", "other")
 }
 
 // checkPoolOfProjectFile needs an executor of the pools default and other.

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The cases are in testdata/celery_ends/checks.py.
+// The cases are in checks.py and statuses.py of testdata/celery_ends.
 func TestEachEndOfATaskReachesItsCaller(t *testing.T) {
 	forEachCelery(t, func(t *testing.T, python string) {
 		t.Run("Redis", func(t *testing.T) {
@@ -32,7 +32,7 @@ func playEnds(t *testing.T, python, backend string) *celeryApp {
 	a.start("--slots", "3")
 	a.apply()
 
-	a.types("python3 -m unittest --failfast checks.Ends checks.Control checks.BeforeKill")
+	a.types("python3 -m unittest --failfast statuses checks.Ends checks.Control checks.BeforeKill")
 	a.kill()
 	a.start("--slots", "3")
 	a.types("python3 -m unittest --failfast checks.AfterKill")

@@ -46,6 +46,10 @@ func (o *retryOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 
 	prompts := !o.once && !o.yes && s.Term.IsTerminal(s.Term.In) && s.Term.IsTerminal(s.Term.Errs)
+	if prompts && !o.confirmsWarning(ctx, s, id) {
+		return errors.New("nothing was started")
+	}
+
 	call := api.Call{ID: id, Key: o.which.Key, Data: o.data, Once: o.once || prompts, KeepSteps: o.keepSteps}
 	raw, err := s.Conn.Ask(ctx, "run", "retry", call)
 
@@ -66,4 +70,16 @@ func (o *retryOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		cmdkit.NoteWarnings(s, rerun.Note)
 	}
 	return runEntity().PrintOrAwait(ctx, s, raw, o.wait)
+}
+
+// confirmsWarning asks if the rerun cannot achieve what a person expects. An error is left to the request for the rerun.
+func (o *retryOptions) confirmsWarning(ctx context.Context, s *cmdkit.Session, id string) bool {
+	raw, _ := s.Conn.Ask(ctx, "run", "get", api.Get{ID: id, Key: o.which.Key})
+	run, err := lenient.Decode[api.Run](raw)
+	if err != nil || run.RerunWarning == "" {
+		return true
+	}
+
+	s.Term.Note("%s", run.RerunWarning)
+	return s.Term.Confirm(ctx, "rerun it all the same?")
 }

@@ -113,6 +113,9 @@ func runFields(r api.Run) map[string]string {
 	if r.HasSteps {
 		shown["attempt"] = "see the steps"
 	}
+	if r.Successor != "" {
+		shown["successor"] = r.Successor + ", which continues its work"
+	}
 	if by := r.CalledBy; by != nil {
 		shown["called_by"] = fmt.Sprintf("%s, step %s, index %d", by.Run, by.Step, by.Index)
 	}

@@ -66,7 +66,7 @@ func (c *devConsole) Ended(run *wire.RunSpec, o wire.Outcome) {
 	switch label := runLabel(run); {
 	case o.Wait != nil:
 		c.say("%s waits in the step %q", label, o.Wait.Name)
-	case o.Snooze != "":
+	case o.Snooze != "" && !o.RetryByTask:
 		c.say("%s snoozed", label)
 	case o.Error != nil:
 		c.say("%s %s (%s): %s: %s\n%s", label, how, run.Run, o.Error.Type, o.Error.Message, o.Error.Traceback)

@@ -26,7 +26,7 @@ func (o outputLog) Printed(run *wire.RunSpec, line wire.LogLine) {
 
 // Ended implements exec.Observer.
 func (o outputLog) Ended(run *wire.RunSpec, outcome wire.Outcome) {
-	hasFailed := outcome.Kind == wire.Failed && outcome.Snooze == "" || outcome.Kind == wire.TimedOut
+	hasFailed := outcome.Kind == wire.Failed && (outcome.Snooze == "" || outcome.RetryByTask) || outcome.Kind == wire.TimedOut
 	if failure := outcome.Error; hasFailed && failure != nil {
 		o.about(run).Error("an attempt failed", "type", failure.Type, "error", failure.Message, "traceback", failure.Traceback)
 	}

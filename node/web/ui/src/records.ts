@@ -584,6 +584,8 @@ export interface Item extends Meta {
   /** why it failed */
   error?: Error
   task_aliases?: string[]
+  successor?: string
+  first_run?: string
   /** the id of the user who canceled it */
   canceled_by?: string
   /** why it was canceled */
@@ -694,6 +696,7 @@ export interface LedgerRun {
   seq: number
   started_date?: string
   continues?: string
+  successor?: string
   other_user?: string
 }
 
@@ -1147,6 +1150,9 @@ export interface Run extends Meta {
   /** `rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists */
   data_from?: string
   choices?: unknown[]
+  successor?: string
+  first_run?: string
+  rerun_warning?: string
   handled_by?: string
   handles?: JobFailure
   /** the fields that a list with `brief` has left out or shortened */

@@ -72,7 +72,7 @@ def _handle(app: Any, report: Record) -> Record:
     if run.data_from not in ARGUMENTS_ONLY:  # steps contain envelopes too
         report["data"], _ = latest_message(report.get("data") or {}, report.get("steps", []), report["run"])
 
-    task = app.tasks.get(report["task"]) or _stand_in(app, report["task"])
+    task = task_named(app, report["task"])
     context = Context(_request(app, report), hostname=app.current_task.request.hostname, called_directly=False)
     error = _exception(report)
 
@@ -92,14 +92,17 @@ def _handle(app: Any, report: Record) -> Record:
         return {"task_id": context.id, "redelivered_as": _redeliver(app, context, report)}
 
     with _sentry_support.tagging(report["task"], report["run"], will_retry=False):
-        _announce_failure(task, context, error)
+        announce_failure(task, context, error)
 
     _sentry_support.await_delivery()  # the worker does that only after a run that fails
     return {"task_id": context.id, "state": states.FAILURE}
 
 
-def _stand_in(app: Any, name: str) -> Any:
-    """Stands for a task that only another version of the application has."""
+def task_named(app: Any, name: str) -> Any:
+    """A plain task stands for one that only another version of the application has."""
+    if name in app.tasks:
+        return app.tasks[name]
+
     unknown: Any = type("Unknown", (Task,), {"name": name})
     unknown.bind(app)
     return unknown()
@@ -149,7 +152,7 @@ def _store(task: Any, context: Any, error: Exception, state: str) -> None:
     )
 
 
-def _announce_failure(task: Any, context: Any, error: Exception) -> None:
+def announce_failure(task: Any, context: Any, error: Exception) -> None:
     """It has the order of Celery's Request.on_failure, but an errback that raises does not hide the failure."""
     failures = []
     is_sent = False

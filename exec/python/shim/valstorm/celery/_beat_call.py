@@ -1,4 +1,4 @@
-"""The call of a beat entry. Its schedule runs the task itself, or else a sender that publishes the entry as beat does."""
+"""The call of a beat entry. Its schedule runs the task itself, or a sender that publishes it as beat does."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 import celery
 from celery import beat, signals
 
-from valstorm.celery import _item, _message, _settings
+from valstorm.celery import _item, _message, _settings, _successors
 from valstorm.celery._beat_hooks import as_beat_sends
 from valstorm.celery._receivers import receivers_of
 from valstorm.client._request import Record
@@ -62,7 +62,8 @@ def direct_call(app: Any, entry: Any) -> Record:
     if expiry:  # a task may compute its due time from request.expires
         envelope["expires_after"] = math.ceil(options["expires"])
 
-    # Release 0.6.0 has sent these entries. Their tasks may rely on a UUID, and their schedules on the sender until an apply.
+    # Release 0.6.0 sends these entries. Their tasks may rely on a UUID, and their schedules need the sender until
+    # the next apply.
     if "pool" in call or entry.options.keys() - _BASIC_OPTIONS or options.keys() & {"exchange", "routing_key"}:
         envelope["uuid"] = True
         register_sender(app, entry, is_obsolete=True)
@@ -137,6 +138,7 @@ def register_sender(app: Any, entry: Any, is_obsolete: bool = False) -> str:
     Only executors offer an obsolete one: belfry apply leaves it out."""
 
     def send() -> Any:
+        _successors.hand_on_any()
         scheduler = beat.Scheduler(app, lazy=True)
         result = send_entry(scheduler, as_beat_sends(app, entry), advance=False)
         return getattr(result, "id", None)

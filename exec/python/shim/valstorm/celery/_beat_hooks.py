@@ -1,4 +1,4 @@
-"""Runs the code that libraries put around beat's Scheduler.apply_entry. Sentry opens the check-in of a monitor there."""
+"""Runs the code that libraries put around beat's Scheduler.apply_entry. Sentry checks in to its monitors there."""
 
 from __future__ import annotations
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from functools import cached_property, lru_cache
-from typing import Any
+from functools import cached_property, lru_cache, partial
+from typing import Any, Callable
 from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
 
 from kombu.exceptions import OperationalError
@@ -45,14 +45,24 @@ class Broker:
     def client_with(self, **options: Any) -> Client:
         return _shared_client(self.nodes, **self._settings, **options)
 
-    def create(self, item: Record) -> None:
-        """Stores an item, or leaves it to the batch of the caller's send_task."""
+    def create(self, item: Record, on_refusal: Callable[[Exception], Record] | None = None) -> None:
+        """Stores an item, or leaves it to the batch of the caller's send_task.
+
+        `on_refusal` stores another item in place of one that Belfry refuses within a batch."""
         request = Request("item.create", item)
         route = (self.nodes, *self._settings.items())  # a group may use several connections
 
-        is_held = _batching.hold(route, self.send, request)
+        is_held = _batching.hold(route, partial(self._send_held, on_refusal), request)
         if not is_held:
             self.send(request)
+
+    def _send_held(self, on_refusal: Callable[[Exception], Record] | None, request: Request) -> Record:
+        try:
+            return self.send(request)
+        except BelfryError as error:
+            if on_refusal is None or request.verb != "item.create":
+                raise
+            return on_refusal(error)
 
     def send(self, request: Request) -> Record:
         """Stores items. The client retries with one request id, and kombu does not retry an OperationalError."""

@@ -9,13 +9,14 @@ from typing import Any
 from valstorm._tasks.describe import describe_types, summary_of
 from valstorm._tasks.signature import signature_of
 from valstorm._tasks.source import hash_of
-from valstorm.celery import _aborted, _beat, _item, _settings, _unsupported
+from valstorm.celery import _aborted, _beat, _chords, _item, _settings, _stand_in, _unsent, _unsupported
 
 
 def describe(app: Any) -> dict[str, Any]:
     """Needs an application whose task modules are imported. It may register further tasks."""
     app.finalize()  # add_periodic_task may wait for this
     _aborted.register(app)
+    _stand_in.register(app, successor=_unsent.handle, chord=_chords.handle_failed, finished=_chords.handle_finished)
     schedules, warnings = _beat.schedules_of(app)
     conf = app.conf
 

@@ -11,6 +11,8 @@ The data has the arguments by name. The rest is in its envelope, `_celery`, whos
     body          Celery's body in Base64, in place of all arguments and the canvas; with content_type, content_encoding
     headers       those that differ from the defaults
     properties    likewise
+    entry         the name of a beat entry whose schedule runs the task itself; with expires_after, in seconds
+    uuid          true if the task id is that of the run, written as a UUID
 
 If no form fits an item, references to files replace the large ones of the arguments, args, kwargs, canvas and body.
 """
@@ -33,6 +35,7 @@ from valstorm._json import DATA, compact
 from valstorm._parameters import read_signature
 from valstorm.celery import _large
 from valstorm.celery._broker import Broker
+from valstorm.celery._task_id import uuid_of
 from valstorm.client import _upload
 from valstorm.client._error import BelfryError
 from valstorm.client._item import DEPTH_MAX, _deeper_than
@@ -50,7 +53,7 @@ _RESERVED = frozenset((ENVELOPE, "current_user"))
 _NO_CANVAS = dict.fromkeys(("callbacks", "errbacks", "chain", "chord"))
 _TYPES = {
     "positional": list, "args": list, "kwargs": dict, "canvas": dict, "headers": dict, "properties": dict, "body": str,
-    "expires_after": int,
+    "expires_after": int, "entry": str, "uuid": bool,
 }
 
 
@@ -61,14 +64,16 @@ def name_of(app: Any) -> str:
 
 def data_of_call(
     task: Any, args: Sequence[Any], kwargs: Mapping[str, Any], headers: Record | None = None,
-    properties: Record | None = None, serializer: str | None = None,
+    properties: Record | None = None, serializer: str | None = None, broker: Broker | None = None,
 ) -> Record:
-    """Returns data without a task id, for a schedule."""
+    """Returns data without a task id, as for a schedule. Large values need a broker."""
     content_type, encoding, body = serialization.dumps((args, kwargs, {}), serializer or task.serializer)
     message = {"body": body, "content-type": content_type, "content-encoding": encoding}
     envelope = {"headers": headers or {}, "properties": properties or {}}
-    data = _first_that_fits(task.name, _forms(task, message, envelope))
+    if broker:
+        return _fitted(task.name, message, _forms(task, message, envelope), broker)
 
+    data = _first_that_fits(task.name, _forms(task, message, envelope))
     if data == {**kwargs, ENVELOPE: {}}:
         del data[ENVELOPE]
     return data
@@ -83,17 +88,21 @@ def data_of_message(task: Any, message: Record, broker: Broker) -> Record:
         "headers": _changed(headers, _default_headers(headers["task"], headers["id"])),
         "properties": _changed(message["properties"], _default_properties(headers["id"])),
     }
+    return _fitted(headers["task"], message, _forms(task, message, envelope), broker)
 
+
+def _fitted(name: str, message: Record, forms: Iterator[Record], broker: Broker) -> Record:
+    """Returns the first form that fits an item, or else one with references to files."""
     size = len(message["body"])
-    forms = []
-    for data in _forms(task, message, envelope):
+    too_large = []
+    for data in forms:
         if _size(data) > DATA.bytes_max:
-            forms.append(data)
-        elif _large.may_send_compressed(broker, headers["task"], size):
+            too_large.append(data)
+        elif _large.may_send_compressed(broker, name, size):
             return data
 
-    _upload.check_size(headers["task"], size)
-    return _large.with_references(broker, headers["task"], forms)
+    _upload.check_size(name, size)
+    return _large.with_references(broker, name, too_large)
 
 
 def bare_request(name: str, data: Record, run_id: str) -> Record:
@@ -101,7 +110,8 @@ def bare_request(name: str, data: Record, run_id: str) -> Record:
     envelope = data.get(ENVELOPE, {})
     _check(envelope)
 
-    parts = [envelope.get("id", run_id), envelope.get("headers", {}), envelope.get("properties", {})]
+    default_id = uuid_of(run_id) if envelope.get("uuid") else run_id
+    parts = [envelope.get("id", default_id), envelope.get("headers", {}), envelope.get("properties", {})]
     task_id, headers, properties = kombu_json.loads(compact(parts))
 
     properties = {**_default_properties(task_id), **properties}
@@ -129,8 +139,9 @@ def request_of(app: Any, name: str, data: Record, run_id: str) -> Record:
         request.update(ignore_result=task.ignore_result, timelimit=[task.time_limit, task.soft_time_limit])
         request.update(kombu_json.loads(compact(envelope.get("headers", {}))))
 
-        route = app.amqp.router.route(dict(task._get_exec_options()), name, args, kwargs, task)
-        request["delivery_info"]["routing_key"] = route.get("queue", app.amqp.default_queue).name
+        if "delivery_info" not in envelope.get("properties", {}):
+            route = app.amqp.router.route(dict(task._get_exec_options()), name, args, kwargs, task)
+            request["delivery_info"]["routing_key"] = route.get("queue", app.amqp.default_queue).name
     return request
 
 

@@ -1,6 +1,6 @@
 """Keeps Celery's retries in one run, so that the run ends when its task does.
 
-The transport hands over the message that self.retry publishes. The run stores it as a step, and snoozes until its eta.
+The transport hands over the message that self.retry publishes. The run stores it as a step, and waits until its eta.
 The next attempt runs that message.
 """
 
@@ -10,8 +10,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from time import time
+from typing import Any
 
 from valstorm import _steps
+from valstorm._application import mark_retry
 from valstorm._json import ResultTooLarge, compact
 from valstorm._retry import AFTER_MAX, Snooze
 from valstorm._run import run
@@ -62,8 +64,8 @@ class Retries:
         self._published = (broker, item)
         return True
 
-    def snooze(self, reason: str, cause: object) -> None:
-        """Raises Snooze, unless the retry needs an item of its own. The replay looks for a timeout behind `cause`."""
+    def snooze(self, reason: str, raised: Any) -> None:
+        """Raises Snooze, unless the retry needs an item of its own. `raised` is Celery's Retry."""
         if self._published is None:
             return
 
@@ -74,9 +76,17 @@ class Retries:
             return
 
         is_stored = self._store(item["data"])
-        if is_stored:
-            snooze = Snooze(reason, after=max(0, due - time()), hold=None)
-            raise snooze from cause if isinstance(cause, BaseException) else None  # Celery takes any exc
+        if not is_stored:
+            return
+
+        cause = raised.exc or raised.__context__
+        if not isinstance(cause, BaseException):  # Celery takes any exc
+            cause = None
+        elif cause.__traceback__ is None:
+            cause.__traceback__ = raised.__traceback__
+
+        snooze = Snooze(reason, after=max(0, due - time()), hold=None)
+        raise mark_retry(snooze, cause or raised) from cause  # the replay looks for a timeout behind it
 
     def send(self) -> None:
         """Stores the intercepted retry, if any, as an item."""
@@ -119,6 +129,10 @@ def pass_work_id(message: Record) -> None:
     retries = _current.get()
     if retries and retries.is_retry(message["headers"]) and "work_id" in run._spec:
         message["properties"][WORK_ID] = run.work_id
+
+
+def is_rerun() -> bool:
+    return bool(run.first_scheduled_for != run.scheduled_for)
 
 
 def latest_message(data: Record, steps: list[Record], run_id: str) -> tuple[Record, int]:

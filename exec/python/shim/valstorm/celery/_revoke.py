@@ -60,6 +60,11 @@ def has_marker(backend: Any, task_id: str) -> bool:
         return False
 
 
+def forget_markers(backend: Any, task_ids: list[str]) -> None:
+    for task_id in task_ids:
+        backend.forget(_MARKER % task_id)
+
+
 def _runs(client: Client, task_id: str) -> dict[str, str]:
     """Returns the status of each run with a task id, by the id that the run has or will have."""
     records = [
@@ -74,7 +79,7 @@ def _runs(client: Client, task_id: str) -> dict[str, str]:
         try:
             records.append(client.ask("run.get", id=run_id))
         except BelfryError as error:
-            is_guess = run_id != task_id and error.code == "forbidden"  # most tokens for revoking have never needed run.get
+            is_guess = run_id != task_id and error.code == "forbidden"  # a token may revoke without run.get
             if error.code not in ("not_found", "invalid") and not is_guess:
                 raise
 

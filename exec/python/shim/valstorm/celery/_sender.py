@@ -42,6 +42,12 @@ def queues_of(connection: Any) -> list[Any]:
     return [queue for app in apps_of(connection) for queue in list(app.amqp.queues.values())]
 
 
+def body_of(message: Record) -> Any:
+    """Returns the body before serialization, or None if the message has bypassed Celery."""
+    published, body = _publishing.get()
+    return body if published is message["headers"] else None
+
+
 def with_hidden_marked(app: Any, message: Record) -> Record:
     """Adds the property HIDDEN unless argsrepr and kwargsrepr are those that Celery makes."""
     headers = message["headers"]

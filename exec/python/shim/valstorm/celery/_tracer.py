@@ -18,17 +18,20 @@ from valstorm._attempt import has_next_attempt
 from valstorm._frames import locals_of
 from valstorm._retry import Fail, Snooze
 from valstorm._run import run
+from valstorm.celery import _chords, _successors, _unsent
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._beat_hooks import added_headers
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, request_of
 from valstorm.celery._request import announce_rejection, celery_request
-from valstorm.celery._retries import WORK_ID, Retries, latest_message
+from valstorm.celery._retries import WORK_ID, Retries, is_rerun, latest_message
 from valstorm.celery._revoke import has_marker, is_revoked
 from valstorm.celery._soft_limit import SoftLimit
 from valstorm.client._request import Record
 
 _TEXT_LENGTH_MAX = 4096  # of a reason, or of a repr in place of a result
+
+_ABANDONED = "the task has raised Ignore, so its chord cannot finish: return or raise instead, and rerun it"
 
 _RESULT = _json.Value("result", _json.RESULT.bytes_max, ValueError, ValueError, "")
 _RESULT.warn = lambda _: None  # the result backend has the exact value
@@ -59,6 +62,7 @@ class Tracer:
         self._worker = worker
         self._app = worker.app
         self._soft_limit = SoftLimit()
+        _unsent.install()
 
     def arguments_of(self, name: str, data: Record) -> tuple[list[Any], Record]:
         """Returns those that `run` would pass."""
@@ -84,13 +88,21 @@ class Tracer:
         if WORK_ID in request["properties"]:
             run._spec["work_id"] = request["properties"][WORK_ID]
 
+        with _successors.running(request) as work:
+            return self._run_request(task, data, retries, work)
+
+    def _run_request(self, task: Any, data: Record, retries: Retries, work: _successors.Work) -> Any:
+        request = work.request
+        _chords.watch(self._app.backend)
+        _chords.watch(task.backend)
+
         is_retry = retries.first_attempt > 1
         discard = _discard_retry if run.attempt > 1 else _discard
-        if request["expires"] and not is_retry and _is_rerun():
+        if request["expires"] and not is_retry and is_rerun():
             request["expires"] = None
         if request["expires"] and time_of(request["expires"]) < datetime.now(timezone.utc):
             return discard(task, request, "expired")
-        if (is_retry or not _is_rerun()) and is_revoked(self._app.backend, request):
+        if (is_retry or not is_rerun()) and is_revoked(self._app.backend, request):
             return discard(task, request, "revoked")
 
         seconds = data.get(ENVELOPE, {}).get("expires_after")  # of a schedule, whose start_within enforces it
@@ -112,7 +124,7 @@ class Tracer:
                 return _discard_retry(task, request, "revoked")
 
             _logger.info("%s", info.retval)  # an exception may quote a secret, which steps and results would not mask
-            retries.snooze(_text(str(info.retval)), info.retval.exc or info.retval.__context__)
+            retries.snooze(_text(str(info.retval)), info.retval)
         retries.send()  # also if the task has caught Celery's Retry
 
         if info is None:
@@ -126,6 +138,8 @@ class Tracer:
             raise info.retried_error
         if info.state == states.RETRY:
             return _state(states.RETRY, "the task raised Retry")
+        if info.state == states.IGNORED and _chords.is_abandoned(task.backend, work):
+            raise mark_recorded(Fail(_ABANDONED)) from info.retval
         if info.state == states.IGNORED:
             return _state(states.IGNORED, str(info.retval) or "the task raised Ignore")
         if info.state == states.REJECTED and info.retval.requeue and task.acks_late:  # as on Celery
@@ -165,10 +179,6 @@ def _is_about_result(error: Any) -> bool:
     if not (isinstance(error, EncodeError) or is_of_pickle) or error.__traceback__ is None:
         return False
     return bool(locals_of(error.__traceback__.tb_frame).get("state") == states.SUCCESS)
-
-
-def _is_rerun() -> bool:
-    return run.first_scheduled_for != run.scheduled_for
 
 
 def _discard(task: Any, request: Record, reason: str) -> Record:

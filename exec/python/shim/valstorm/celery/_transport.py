@@ -11,7 +11,7 @@ from amqp.protocol import queue_declare_ok_t
 from celery import signals
 from kombu.transport import virtual
 
-from valstorm.celery import _control, _retries, _sender
+from valstorm.celery import _control, _retries, _sender, _successors, _unsent
 from valstorm.celery._broker import Broker
 from valstorm.celery._item import item_of, priority_of
 from valstorm.celery._message import data_of_message
@@ -74,6 +74,7 @@ class Channel(virtual.Channel):
         if _ITEMS not in properties:
             properties["delivery_info"] = {"exchange": exchange, "routing_key": routing_key}
             _retries.pass_work_id(message)
+            _successors.mark(message, _sender.body_of(message))
             properties[_ITEMS] = self._items(message, self._route(exchange, routing_key))
 
         is_retry = _retries.intercept(self.connection.broker, message["headers"], properties[_ITEMS])
@@ -81,7 +82,7 @@ class Channel(virtual.Channel):
             return
 
         for item in properties[_ITEMS]:
-            self.connection.broker.create(item)
+            self.connection.broker.create(item, _unsent.refusal_handler())
 
     def _items(self, message: Record, queues: list[str]) -> list[Record]:
         headers = message["headers"]

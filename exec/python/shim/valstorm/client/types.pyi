@@ -1314,6 +1314,10 @@ class Item(TypedDict):
     """why it failed"""
     task_aliases: NotRequired[list[str]]
     """the other names of its task, after a rename with was"""
+    successor: NotRequired[str]
+    """the first item to which its completed task has handed its work on, as by Celery's replace"""
+    first_run: NotRequired[str]
+    """the run whose work it continues as a successor"""
     canceled_by: NotRequired[str]
     """the id of the user who canceled it"""
     cancel_reason: NotRequired[str]
@@ -1473,6 +1477,10 @@ class ItemResult(TypedDict):
     error: NotRequired[Any]
     task_aliases: NotRequired[list[str]]
     """the other names of its task, after a rename with was"""
+    successor: NotRequired[str]
+    """the first item to which its completed task has handed its work on, as by Celery's replace"""
+    first_run: NotRequired[str]
+    """the run whose work it continues as a successor"""
     canceled_by: NotRequired[str]
     """the id of the user who canceled it"""
     cancel_reason: NotRequired[str]
@@ -1639,7 +1647,7 @@ class LedgerRun(TypedDict):
     id: str
     """the id of the run"""
     kind: str
-    """scheduled, rerun, backfill or manual"""
+    """scheduled, rerun, backfill, manual or successor"""
     status: str
     """the status of the run"""
     function: NotRequired[Ref]
@@ -1660,6 +1668,8 @@ class LedgerRun(TypedDict):
     """when its first attempt began"""
     continues: NotRequired[str]
     """the run whose finished steps it has kept"""
+    successor: NotRequired[str]
+    """the item to which it has handed its work on. Its own completion does not settle the time"""
     other_user: NotRequired[str]
     """set for a rerun that did not run as the schedule's user: the id of its user. It does not settle the time"""
 
@@ -2579,6 +2589,12 @@ class Run(_RunKeywords):
     """`rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists"""
     choices: NotRequired[list[Any]]
     """what a replay needs beside `steps`, such as the answers of valstorm.patched. Their form may change"""
+    successor: NotRequired[str]
+    """the first item to which a completed task has handed its work on, as by Celery's replace"""
+    first_run: NotRequired[str]
+    """the run whose work it continues as a successor"""
+    rerun_warning: NotRequired[str]
+    """says what a rerun cannot achieve. Only run.get has it"""
     handled_by: NotRequired[str]
     """the id of the run of its failure handler, or of the item until that begins. Only run.get has it"""
     handles: NotRequired[JobFailure]

@@ -115,6 +115,7 @@ function Settings({ item }: { item: Item }) {
     ["Combines", item.count && count(item.count, "message")],
     ["Runs as", <RefLink to={item.running_user} />],
     ["Run", item.run && <><a class="text" href={"/runs/" + item.run}>{item.automation || item.waiting ? "Open the run" : "Output and attempts"}</a>{item.started_date && <> <small>{item.waiting ? "for" : "took"} <Took run={item} /></small></>}</>],
+    ["Handed its work on to", item.successor && <a class="text" href={"/items/" + item.successor}>another item</a>],
     ["Canceled", item.status === "Canceled" && <>by {item.canceled_by}{item.cancel_reason && `: “${cancelReason(item)}”`}</>],
     ["Must start within", item.start_within && lengthInWords(item.start_within)],
     ["Pool", item.pool],

@@ -78,7 +78,7 @@ function Settled({ ledger, settlement: { run, by, date, reason } }: { ledger: Le
 
 function RunOfRow({ ledger, run, due }: { ledger: Ledger; run: LedgerRun; due: string }) {
   return <div>
-    <a class="text whole" href={"/runs/" + run.id} data-row>{run.kind}, {run.status.toLowerCase()}</a>
+    <a class="text whole" href={"/runs/" + run.id} data-row>{run.kind}, {run.successor ? "handed on" : run.status.toLowerCase()}</a>
     <div class="soft"><Ran ledger={ledger} run={run} after={due} /></div>
     {run.continues && <div class="soft">continues <a class="text" href={"/runs/" + run.continues}>an earlier run</a></div>}
     {run.other_user && <div class="soft">as {userWords(ledger, run.other_user)}, not as the schedule’s user</div>}

@@ -8,6 +8,7 @@ import { search } from "./audit-search"
 import type { Events } from "./history"
 import { lineText, Log } from "./log"
 import { HistoryBegins } from "./retention"
+import { stepsOf } from "./steps"
 import type { LeftOut, RunLogs } from "../records"
 
 interface Printed {
@@ -65,7 +66,7 @@ function join(last: Printed, { attempt, lines, live = [], left_out, missing, his
 /** The output of a run: of its latest attempt, or of one that somebody chooses. A run with steps goes on in each attempt, so it has one. */
 export function Output({ run }: { run: Run }) {
   const [wanted, setChosen] = useState(0)
-  const whole = !!run.steps?.length, chosen = whole ? 0 : wanted
+  const whole = stepsOf(run).length > 0, chosen = whole ? 0 : wanted
   const printed = usePrinted(run.id, chosen, whole)
   const { attempt, lines, live, missing, failure, error } = printed
   const open = run.status === "Queued" || run.status === "Processing"
@@ -108,7 +109,7 @@ function CopyAndDownload({ copy, download }: { copy: () => Promise<void>; downlo
 /** Saves the output as a text file, as `belfry run logs` prints it. */
 function save(run: Run, { attempt, lines, live }: Printed): void {
   const text = [...lines, ...live].map(line => `${line.time}  ${line.stream.padEnd(6)}  ${lineText(line)}\n`)
-  saveFile(`${fileName(run.name)}-${run.id}${run.steps?.length ? "" : "-attempt-" + attempt}.txt`, new Blob(text, { type: "text/plain" }))
+  saveFile(`${fileName(run.name)}-${run.id}${stepsOf(run).length ? "" : "-attempt-" + attempt}.txt`, new Blob(text, { type: "text/plain" }))
 }
 
 /** Says so if an attempt has ended with a snooze. Only the events know that. */

@@ -4,7 +4,7 @@ import { type ApiError, ask, failure, type Item, type Page, Question, type Run }
 import { DataField } from "../data-form"
 import { copy } from "../copy"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
-import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, RefLink, say, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
+import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, RefLink, say, sentenceOf, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
 import { go } from "../route"
 import { actsForOthers, changesData, may, me } from "../session"
 import { age, dayAndTime, relative, span } from "../time"
@@ -23,7 +23,7 @@ import { RunFiles } from "./run-files"
 import { HandledBy, HandledFailure } from "./run-handler"
 import { Took } from "./runs"
 import { sent } from "./signal"
-import { Steps } from "./steps"
+import { Steps, stepsOf } from "./steps"
 import { Waiting } from "./waiting"
 import { Trace } from "./trace"
 
@@ -78,6 +78,7 @@ function Details({ run, open }: { run: Run; open: boolean }) {
     <ColdStart run={run} />
     <Trace run={run} />
     {!open && <Repetitions run={run} />}
+    {run.successor && <Successor id={run.successor} />}
     <Failed of={run} />
     {run.handled_by && <HandledBy id={run.handled_by} />}
     <HandledFailure run={run} />
@@ -88,7 +89,7 @@ function Details({ run, open }: { run: Run; open: boolean }) {
       {!run.automation && <div class="sheet">{may("run.logs") ? <Output key={run.id} run={run} /> : <div class="pad"><h2>Output</h2><Hidden /></div>}</div>}
       <div class="sheet pad">
         <DataAndResult of={run} />
-        <h2 class="later">What happened</h2><History id={run.source.kind === "item" ? run.source.id : run.id} verbs={run.steps && verbsOfSteps} />
+        <h2 class="later">What happened</h2><History id={run.source.kind === "item" ? run.source.id : run.id} verbs={stepsOf(run).length ? verbsOfSteps : undefined} />
       </div>
     </div>
     {run.draft && <DraftCode run={run} />}
@@ -119,18 +120,25 @@ function Story({ run }: { run: Run }) {
     {run.called_by && <>Called by {run.called_by.step ? `the step “${run.called_by.step}”` : "a step"} of <Caller id={run.called_by.run} />, </>}
     {run.source.kind === "call" && !run.called_by && <>{run.try ? "Test run," : "Manual run,"} </>}
     <When at={run.scheduled_for} seconds />.{" "}
-    {run.started_date && <>It {run.status === "Processing" ? "has run for" : run.waiting ? "has lasted" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{!run.steps && <>{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}</>}. </>}
+    {run.started_date && <>It {run.status === "Processing" ? "has run for" : run.waiting ? "has lasted" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{!stepsOf(run).length && <>{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}</>}. </>}
     {run.rule && <>The rule <RefLink to={run.rule} /> made it{messages > 1 && ` for ${count(messages, "message")}`}. </>}
     {run.pool && <>Its pool is <span class="mono">{run.pool}</span>. </>}
     {run.key && <>Its key is <KeyLink to="runs" name={run.key} />. </>}
     {run.retry_at && run.status === "Queued" && !run.held && <>The next attempt begins <When at={run.retry_at} seconds />. </>}
     {run.cancel_reason && <>Canceled by {run.canceled_by}: {cancelReason(run)}. </>}
+    {run.first_run && <>It continues the work of <a class="text" href={"/runs/" + run.first_run}>an earlier run</a>. </>}
     {run.retry_of && <>It is a rerun of <a class="text" href={"/runs/" + run.retry_of}>an earlier run</a>.</>}
   </p>
 }
 
 function Caller({ id }: { id: string }) {
   return <a class="text" href={"/runs/" + id}>{useAnswer<Run>("run.get", { id }).value?.name ?? "another run"}</a>
+}
+
+/** A run that has handed its work on has completed, and its work has not. */
+function Successor({ id }: { id: string }) {
+  const item = useAnswer<Item>("item.get", { id }).value
+  return <p class="sheet pad note">It has handed its work on to <a class="text" href={item?.run ? "/runs/" + item.run : "/items/" + id}>{item?.function?.name ?? "another task"}</a>{item && <>: <StatusMark status={statusOf(item)} /></>}</p>
 }
 
 /** Links to the runs that repeat this one. */
@@ -171,9 +179,10 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   }
   return <Dialog title={`Rerun ${name}`} close={close}>
     {answer.value ? <Form manual="failures#rerun-a-run" send={send} submit="Rerun" close={close}>{error => <>
+      {answer.value!.rerun_warning && <p class="bad" role="alert">{sentenceOf(answer.value!.rerun_warning)}</p>}
       <DataField data={answer.value!.data} target={(answer.value!.function ?? answer.value!.automation)?.id} readOnly={!changesData()} changed={compare} error={error}
         hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`} />
-      {answer.value!.status !== "Completed" && (answer.value!.steps || answer.value!.has_steps) && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
+      {answer.value!.status !== "Completed" && (stepsOf(answer.value!).length > 0 || answer.value!.has_steps) && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
         ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>
         : "You have changed the data, so all steps run again, and people are asked again.")}>
         <select name="keep_steps" value={keep} onInput={event => setChosen(event.currentTarget.value)}><option value="on">Keep the finished steps, and continue where it {answer.value!.status === "Failed" ? "failed" : "was canceled"}</option><option value="">Run all steps again</option></select>

@@ -143,7 +143,8 @@ function Says({ run }: { run: Run }) {
   if (run.held) return <HeldBriefly held={run.held} />
   if (run.waiting) return <WaitingFor wait={run.waiting} />
   if (hides(run, "error") || hides(run, "result") || hides(run, "result_excerpt")) return <Hidden />
-  if (run.error) return <span class="bad">{cut(`${run.error.type}: ${run.error.message}`)}</span>
+  if (run.successor) return <span class="soft">handed its work on</span>
+  if (run.error) return <span class="bad">{run.retry_at && !run.has_steps && `Attempt ${run.attempt}: `}{cut(`${run.error.type}: ${run.error.message}`)}</span>
   if (run.cancel_reason) return <span class="soft">{cut(cancelReason(run)!)}</span>
   return <span class="soft">{cut(run.result == null ? run.result_excerpt ?? "" : resultText(run.result))}</span>
 }

@@ -22,9 +22,12 @@ const lineMax = 80 // characters of a result in its row
 const kinds: Record<string, string> = { sleep: "wait", wait_for: "wait for a signal", call: "call", call_each: "calls" }
 const calls = (step: RunStep) => step.kind === "call" || step.kind === "call_each"
 
+/** The retries of a Celery task are stored as steps. Alone, they show as attempts. */
+export const stepsOf = (run: Run) => run.steps?.every(step => step.name.startsWith("Celery retry ")) ? [] : run.steps ?? []
+
 export function Steps({ run }: { run: Run }) {
   const [first, setFirst] = useState(firstShown), [query, setQuery] = useState("")
-  const steps = run.steps ?? [], shownCalls = useCalled(steps.some(calls) ? run.id : undefined)
+  const steps = stepsOf(run), shownCalls = useCalled(steps.some(calls) ? run.id : undefined)
   const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked, brief: true } : undefined, ["run"]).value?.records
   const allCalls = useAnswer<{ count: number }>("run.count", steps.some(calls) ? { called_by: run.id } : undefined, ["run"]).value?.count ?? 0
   if (hides(run, "steps")) return <p>Its steps are <Hidden />.</p>

@@ -4,6 +4,7 @@ import os
 import threading
 import time
 from decimal import Decimal
+from uuid import UUID
 
 from celery import Celery
 
@@ -15,7 +16,22 @@ app = Celery("shop")
 app.conf.beat_schedule = {
     "direct": {"task": "shop.note", "schedule": YEAR, "args": ["direct"], "kwargs": {"value": 1}},
     "sent": {"task": "shop.note", "schedule": YEAR, "args": ["sent", Decimal("1.50")], "options": {"queue": "other"}},
+    "queued": {"task": "shop.pay", "schedule": YEAR, "options": {"queue": "other", "soft_time_limit": 600}},
+    "late": {"task": "shop.pay", "schedule": YEAR, "options": {"queue": "other", "countdown": 0.01}},
 }
+
+if os.getenv("WITH_SENTRY"):
+    import sentry_sdk
+    from sentry_sdk.integrations.celery import CeleryIntegration
+
+    class Journal(sentry_sdk.transport.Transport):
+        def capture_envelope(self, envelope):
+            for check_in in (item.payload.json for item in envelope.items if item.type == "check_in"):
+                with open("check-ins", "a") as journal:
+                    print(check_in["monitor_slug"], check_in["status"], file=journal)
+
+    monitors = CeleryIntegration(monitor_beat_tasks=True)
+    sentry_sdk.init("http://k@sentry.invalid/1", transport=Journal, default_integrations=False, integrations=[monitors])
 
 print("{not the result")
 if os.getenv("WITH_THREAD"):
@@ -26,6 +42,13 @@ if os.getenv("WITH_THREAD"):
 def note(self, file, value, since=time.time()):
     with open(file, "a") as journal:
         print(value, self.request.delivery_info["routing_key"], file=journal)
+
+
+@app.task(bind=True)
+def pay(self):
+    request = self.request
+    queue = request.delivery_info["routing_key"]
+    raise OSError("the bank is down in %s, %s: %s" % (queue, request.timelimit[1], UUID(request.id)))
 
 
 @app.task(name=os.getenv("TASK", "shop.old"))

@@ -9,7 +9,8 @@ from pathlib import Path
 import kombu
 import valstorm._sentry_support
 import valstorm.celery  # noqa: F401
-from celery import Celery, signals
+from celery import Celery, Task, group, signals
+from celery.exceptions import Ignore
 from valstorm._attempt import continues_after
 
 app = Celery("shop")
@@ -160,6 +161,52 @@ def revoke(task_id):
 def revoke_with_a_wrong_url():
     with app.connection_for_write(app.conf.broker_url + "?unknown=1") as connection:
         app.control.Mailbox("celery", type="fanout")(connection).abcast("revoke", {"task_id": "x"})
+
+
+@app.task
+def fetch(vendor):
+    """It fails until the file of the vendor exists."""
+    return Path(vendor).read_text()
+
+
+@app.task
+def join(values):
+    return values
+
+
+@app.task
+def give_up():
+    raise Ignore()
+
+
+@app.task(autoretry_for=[ConnectionError], default_retry_delay=86400)
+def notify():
+    raise ConnectionError("the partner is down")
+
+
+@app.task(bind=True)
+def hand_on(self, how, vendor):
+    if how == "queue" and not self.request.retries:
+        raise self.retry(countdown=0, queue="belfry")
+    if how == "queue":
+        return fetch(vendor)
+
+    return self.replace({
+        "task": fetch.s(vendor),
+        "chain": echo.s(vendor) | fetch.s() | echo.s(),
+        "group": group(echo.s(1), fetch.s(vendor)),
+    }[how])
+
+
+class Guarded(Task):
+    def apply_async(self, args=None, *rest, **options):
+        Path(args[0]).read_text()
+        return super().apply_async(args, *rest, **options)
+
+
+@app.task(base=Guarded)
+def guarded(vendor):
+    return "sent"
 
 
 valstorm._sentry_support.await_delivery = lambda: open("awaited-%s" % valstorm.run.item, "w").close()

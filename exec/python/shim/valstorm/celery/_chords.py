@@ -1,0 +1,286 @@
+"""Keeps a failed chord in view, and finishes it once its failed members are rerun.
+
+Celery counts each member once, and a chord ends with its last count. So this module adds three things:
+
+- A failed member leaves a marker in the result backend, and its rerun is not counted again.
+- A failed chord gets a run that stands for its body, fails, and leaves a marker with the members.
+- The last successful rerun creates an item that sends the body. Its id is in that marker, so the body is sent once.
+  That item continues the work of the failed run, and so resolves it.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import inspect
+import logging
+import random
+from datetime import datetime, timedelta, timezone
+from functools import wraps
+from itertools import islice
+from typing import Any, Callable
+
+from celery import group, states
+from celery.backends.base import Backend, DisabledBackend
+from celery.exceptions import ChordError
+from celery.result import GroupResult, result_from_tuple
+
+from valstorm._frames import locals_of, stack
+from valstorm.celery import _revoke, _stand_in, _successors
+from valstorm.celery._retries import is_rerun
+from valstorm.client._error import BelfryError
+from valstorm.client._ids import new_item_id
+from valstorm.client._request import Record
+
+# The states of markers. A backend would never replace SUCCESS.
+_MARKED = "BELFRY_FAILED"
+_RERUN = "BELFRY_RERUN"
+
+_EXPIRE = "belfry_results_expire"  # a property, which node/query/lost_chord.go reads
+_CALLERS_MAX = 4  # of chord_error_from_stack, among which a backend has the members
+
+_WAITS = (
+    "the body %s has not run, as %d of %d members did not succeed, such as %s: "
+    "rerun those before the other results expire, and the body runs"
+)
+_LOST = (
+    "the body %s has not run, and no rerun can run it, since the result backend has no result of %s: "
+    "send the chord again, and resolve this failure"
+)
+
+_logger = logging.getLogger("valstorm.celery")
+
+_watched: set[type] = set()
+
+
+class ChordResultsLost(ChordError):
+    pass
+
+
+def watch(backend: Any) -> None:
+    """Each thread has its own backend, so this wraps the methods of its class."""
+    kind: Any = type(backend)
+    if kind in _watched or isinstance(backend, DisabledBackend):
+        return
+
+    _watched.add(kind)
+    arounds: dict[str, Callable[..., Any]] = {"on_chord_part_return": _count, "chord_error_from_stack": _fail}
+    for name, around in arounds.items():
+        if not hasattr(getattr(kind, name), "belfry_wraps"):  # a base class may be watched
+            setattr(kind, name, _wrapped(getattr(kind, name), around))
+
+
+def _wrapped(method: Callable[..., Any], around: Callable[..., Any]) -> Callable[..., Any]:
+    @wraps(method)
+    def wrapped(backend: Any, *args: Any, **kwargs: Any) -> Any:
+        if _successors.current() is None:
+            return method(backend, *args, **kwargs)
+        return around(method, backend, *args, **kwargs)
+
+    vars(wrapped)["belfry_wraps"] = True
+    return wrapped
+
+
+def is_abandoned(backend: Any, work: _successors.Work) -> bool:
+    """Whether a task that has raised Ignore leaves its chord waiting for ever."""
+    request = work.request
+    if work.has_served_chord or not _successors.is_in_chord(request):
+        return False
+
+    is_polled = getattr(backend.apply_chord, "__func__", None) is Backend.apply_chord
+    return not (is_polled and request["chord"] and _state_of(backend, request["id"]) in states.READY_STATES)
+
+
+def _count(count: Callable[..., Any], backend: Any, request: Any, state: str, result: Any, **options: Any) -> Any:
+    work = _successors.current()
+    assert work
+    work.has_served_chord = True
+
+    marker = _marker(request.group, request.id)
+    may_be_counted = state != states.SUCCESS or is_rerun() or work.request["parent_id"]
+    if not (may_be_counted and _state_of(backend, marker) == _MARKED):
+        counted = count(backend, request, state, result, **options)
+        if state != states.SUCCESS:
+            backend.store_result(marker, None, _MARKED)
+        return counted
+
+    if state == states.SUCCESS:
+        backend.store_result(marker, None, _RERUN)
+        _finish_if_ready(backend, request.group, request.chord)
+    return None
+
+
+def _fail(fail: Callable[..., Any], backend: Any, callback: Any, exc: Any = None) -> Any:
+    """Celery's own code comes first, since it tells the callers."""
+    has_body_run = callback.id and _state_of(backend, callback.id) == states.SUCCESS  # then a member was rerun later
+    failed = fail(backend, callback, exc)
+
+    try:
+        group_id, members = _members_of_caller(backend)
+        if group_id and not has_body_run:
+            _record(backend, group_id, members, callback)
+    except Exception:
+        _logger.exception("Belfry could not list the failure of the chord with the body %s", callback.id)
+    return failed
+
+
+def _members_of_caller(backend: Any) -> tuple[str | None, list[Any] | None]:
+    """Returns the id of the header of the chord that fails, and its results as tuples. Celery passes on neither."""
+    request = None
+    for frame in islice(stack(inspect.currentframe()), 3, 3 + _CALLERS_MAX):
+        variables = locals_of(frame)
+        for header in variables.values():
+            if isinstance(header, GroupResult):
+                return header.id, [member.as_tuple() for member in header.results]
+
+        if frame.f_code.co_name == "on_chord_part_return":
+            request = variables["request"]
+            break
+
+    if request is None:  # the abort of celery.chord_unlock, whose own run is listed
+        return None, None
+    if not hasattr(backend, "_chord_zset"):
+        return request.group, None
+
+    key = backend.get_key_for_group(request.group, ".j")  # Redis keeps a plain header only as its results
+    entries = backend.client.zrange(key, 0, -1) if backend._chord_zset else backend.client.lrange(key, 0, -1)
+    return request.group, [((backend.decode(entry)[1], None), None) for entry in entries]
+
+
+def _record(backend: Any, group_id: str, members: list[Any] | None, body: Any) -> None:
+    if _read_marker(backend, group_id):  # a rerun of a member that had succeeded has failed the chord again
+        return
+
+    work = _successors.current()
+    inherited = work and work.inherited
+    failure = new_item_id()
+    handed: Record | None = {**inherited, "decides": True, "succeeds": False} if inherited else None
+
+    properties: Record = {_successors.WORK: handed} if handed else {}
+    if backend.expires:
+        lifetime = backend.expires if isinstance(backend.expires, timedelta) else timedelta(seconds=backend.expires)
+        properties[_EXPIRE] = (datetime.now(timezone.utc) + lifetime).isoformat(timespec="seconds")
+
+    own: Record = {"run": failure, "until": "", "decides": True, "succeeds": False}
+    chord = {"group": group_id, "body": dict(body), "members": members, "finish": new_item_id(), "work": handed or own}
+    serializer = _stand_in.serializer_of(backend.app, body)
+    key = group_id + "/chord"
+    _stand_in.create(backend.app, {"chord": chord}, serializer, properties, group_id, id=failure, key=key)
+
+
+def handle_failed(app: Any, chord: Record) -> Record:
+    """Runs in the task that stands for the body. Its rerun completes if all members have succeeded."""
+    backend = app.backend
+    unfinished = _unfinished(app, chord)
+
+    marker = {name: chord[name] for name in ("members", "finish", "work")}
+    backend.store_result(_marker(chord["group"]), {**marker, "unfinished": list(unfinished)}, _MARKED)
+
+    # A member may be rerun before the others end. Redis then fails the chord for its first result.
+    reruns = (_was_rerun(backend, chord["group"], task_id) for task_id in _ids(app, chord))
+    may_finish = is_rerun() or unfinished or any(reruns)
+    if may_finish and _finish_if_ready(backend, chord["group"], chord["body"]):
+        return {"sent_by": chord["finish"]}
+    raise _failure(app, chord, unfinished)
+
+
+def handle_finished(app: Any, chord: Record) -> str:
+    """Sends the body, and returns its task id."""
+    unfinished = _unfinished(app, chord)
+    if unfinished:
+        raise _failure(app, chord, unfinished)
+
+    results = [_value_of(result_from_tuple(member, app)) for member in chord["members"]]
+    body = app.signature(chord["body"])
+    if isinstance(body, group):  # Celery has revoked its tasks
+        _revoke.forget_markers(app.backend, [task.id for task in body.tasks])
+
+    sent = body.delay(results)
+    app.backend.store_result(_marker(chord["group"]), None, _RERUN)
+    return str(sent.id)
+
+
+def _finish_if_ready(backend: Any, group_id: str, body: Any) -> bool:
+    """The caller has stored its own result. So the last of several reruns sees all results, and others may too."""
+    marker = _read_marker(backend, group_id)
+    if not marker:
+        return False
+
+    app = backend.app
+    numbers = random.sample(marker["unfinished"], len(marker["unfinished"]))  # so that most reruns read only a few
+    if not all(result_from_tuple(marker["members"][number], app).successful() for number in numbers):
+        return False
+
+    chord = {"group": group_id, "body": dict(body), "members": marker["members"]}
+    properties = {_successors.WORK: marker["work"]}
+    serializer = _stand_in.serializer_of(app, body)
+
+    try:
+        _stand_in.create(app, {"finished": chord}, serializer, properties, group_id, id=marker["finish"])
+    except BelfryError as error:
+        if error.code != "already_exists":
+            raise
+    return True
+
+
+def _unfinished(app: Any, chord: Record) -> dict[int, Any]:
+    """Returns the first task without a success in each member that has one, by the position of that member."""
+    if chord["members"] is None:
+        raise ChordResultsLost(_LOST % (_name_of(chord["body"]), "its members"))
+
+    found = {}
+    for number, member in enumerate(chord["members"]):
+        first = next((task for task in _tasks_of(result_from_tuple(member, app)) if not task.successful()), None)
+        if first is not None:
+            found[number] = first
+    return found
+
+
+def _failure(app: Any, chord: Record, unfinished: dict[int, Any]) -> ChordError:
+    body = _name_of(chord["body"])
+    if not unfinished:
+        return ChordError("the body %s has not run, although all members have succeeded: rerun this run" % body)
+
+    lost = next((task for task in unfinished.values() if task.state == states.PENDING), None)
+    if lost is not None:
+        return ChordResultsLost(_LOST % (body, "the member " + lost.id))
+
+    example = next(iter(unfinished.values())).id
+    return ChordError(_WAITS % (body, len(unfinished), len(chord["members"]), example))
+
+
+def _name_of(body: Record) -> str:
+    """The body may be a chain or a group."""
+    tasks = body["kwargs"].get("tasks") if body.get("subtask_type") else None
+    return _name_of(tasks[0]) if tasks else str(body["task"])
+
+
+def _tasks_of(result: Any) -> list[Any]:
+    if isinstance(result, GroupResult):
+        return [task for member in result.results for task in _tasks_of(member)]
+    return [result]
+
+
+def _value_of(result: Any) -> Any:
+    return [_value_of(member) for member in result.results] if isinstance(result, GroupResult) else result.result
+
+
+def _ids(app: Any, chord: Record) -> list[str]:
+    return [task.id for member in chord["members"] for task in _tasks_of(result_from_tuple(member, app))]
+
+
+def _was_rerun(backend: Any, group_id: str, task_id: str) -> bool:
+    return _state_of(backend, _marker(group_id, task_id)) == _RERUN
+
+
+def _marker(*ids: str) -> str:
+    """A database has room for one id."""
+    return "chord-" + hashlib.sha256(repr(ids).encode()).hexdigest()[:32]
+
+
+def _read_marker(backend: Any, group_id: str) -> Record | None:
+    marker: Record | None = backend.get_task_meta(_marker(group_id), cache=False)["result"]
+    return marker
+
+
+def _state_of(backend: Any, task_id: str) -> str:
+    return str(backend.get_task_meta(task_id, cache=False)["status"])

@@ -1,0 +1,111 @@
+"""Marks the messages to which a task hands its work on, so that their end counts for its schedule.
+
+A task hands its work on if it sends a message that ends in its own task id: a retry as another item, or the canvas of
+replace. The sender of a beat entry does so with any message. Each message on that way has the property belfry_work,
+which node/command/successor.go reads:
+
+    run         the run that has begun the work
+    until       the id of the task that ends it
+    decides     its failure is that of the work; false for the members of a chord, whose failures come together
+    succeeds    its sender has not done the work by completing
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import Any
+
+from valstorm._run import run
+from valstorm.client._request import Record
+
+WORK = "belfry_work"
+UNLOCK = "celery.chord_unlock"
+
+
+class Work:
+    """The work of the running task."""
+
+    def __init__(self, request: Record) -> None:
+        self.request = request
+        self.inherited: Record | None = None if run.failure else request["properties"].get(WORK)
+        self.is_sender = False
+        self.has_served_chord = False  # it has counted itself in a chord, or has sent a task that will
+
+    def of_message(self, task: str, task_id: str, canvas: Record) -> Record | None:
+        """Returns the property of a message that the task sends, or None if that message is other work."""
+        own_id = self.request["id"]
+        is_polling = self.request["task"] == UNLOCK  # each of its retries is an item
+
+        work = self.inherited or {"run": run.id, "until": task_id if self.is_sender else own_id, "decides": True}
+        is_last = task_id == work["until"]
+        if is_polling and not self.inherited or not (is_last or _leads_to(work["until"], canvas)):
+            return None
+
+        decides = is_last or task != UNLOCK and not is_in_chord(canvas)
+        succeeds = work["decides"] or task_id == own_id and not is_polling
+        return {"run": work["run"], "until": work["until"], "decides": decides, "succeeds": succeeds}
+
+
+_current: ContextVar[Work | None] = ContextVar("work", default=None)
+
+
+@contextmanager
+def running(request: Record) -> Iterator[Work]:
+    work = Work(request)
+    token = _current.set(work)
+    try:
+        yield work
+    finally:
+        _current.reset(token)
+
+
+def current() -> Work | None:
+    return _current.get()
+
+
+def hand_on_any() -> None:
+    """Says that the running task only sends the message that does its work."""
+    work = _current.get()
+    if work:
+        work.is_sender = True
+
+
+def mark(message: Record, body: Any) -> None:
+    """Takes a message of kombu, and its body before serialization."""
+    work = _current.get()
+    if work is None or body is None:
+        return
+
+    headers = message["headers"]
+    args, _, canvas = body
+    work.has_served_chord |= is_in_chord(canvas)
+    if headers["task"] == UNLOCK:
+        canvas = {"chord": args[1:]}
+
+    handed = work.of_message(headers["task"], headers["id"], canvas)
+    if handed:
+        message["properties"][WORK] = handed
+
+
+def is_in_chord(canvas: Mapping[str, Any]) -> bool:
+    """Whether a chord waits for a task, or for the end of its chain."""
+    return bool(canvas.get("chord")) or any("chord" in link["options"] for link in canvas.get("chain") or ())
+
+
+def _leads_to(task_id: str, canvas: Any) -> bool:
+    if isinstance(canvas, (list, tuple)):
+        return any(_leads_to(task_id, part) for part in canvas)
+    if not isinstance(canvas, Mapping):
+        return False
+    if "task" not in canvas:
+        return _leads_to(task_id, [canvas.get("chord"), canvas.get("chain")])
+
+    options = canvas.get("options") or {}
+    if canvas.get("subtask_type") not in ("chain", "group", "chord"):
+        return options.get("task_id") == task_id or _leads_to(task_id, options.get("chord"))
+
+    parts = canvas.get("kwargs") or {}
+    last = list(parts["tasks"])[-1:] if canvas["subtask_type"] == "chain" else parts.get("body")
+    return _leads_to(task_id, [last, options.get("chord")])

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-RF43MVIL.js";import"./chunk-YWPXLYKG.js";import"./chunk-EOH2Q4FR.js";import"./chunk-KDFMEAN3.js";import"./chunk-OACZQECO.js";import"./chunk-SV57JEWI.js";import"./chunk-FNJR6PDV.js";import"./chunk-GWXBOKFS.js";import"./chunk-FRSQF55O.js";import"./chunk-GIYWXPUA.js";import"./chunk-NO4D2KX3.js";export{r as Items,m as Says};

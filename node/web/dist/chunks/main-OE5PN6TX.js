@@ -1,1 +1,0 @@
-import"./chunk-NO4D2KX3.js";

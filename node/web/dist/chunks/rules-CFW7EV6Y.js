@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-FAT2TNH6.js";import"./chunk-SPTNSBI6.js";import"./chunk-M2PB7RFL.js";import"./chunk-AXBINM4Q.js";import"./chunk-UCQLUIWC.js";import"./chunk-FNJR6PDV.js";import"./chunk-GWXBOKFS.js";import"./chunk-FRSQF55O.js";import"./chunk-GIYWXPUA.js";import"./chunk-NO4D2KX3.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-3B66AFIB.js";import"./chunk-KDFMEAN3.js";import"./chunk-OACZQECO.js";import"./chunk-UCQLUIWC.js";import"./chunk-FRSQF55O.js";import"./chunk-GIYWXPUA.js";import"./chunk-NO4D2KX3.js";export{m as RunTable,r as Runs,p as Took};

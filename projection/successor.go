@@ -1,0 +1,54 @@
+package projection
+
+import (
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/work"
+)
+
+// succeed makes a new item a part of the work of an earlier run.
+func (job *Job) succeed(s eventlog.Succession) {
+	if s.FirstRun == "" {
+		return
+	}
+
+	l := job.Live
+	l.Continues = s.FirstRun
+	l.Work = s.Work
+	l.OtherUser = s.OtherUser
+	l.FirstTrigger = s.FirstTrigger
+	l.WorkID = work.UUID(job.RunID()) // another task must not get the idempotency key of the first
+}
+
+// noteSuccessor tells a run of the first item to which its attempt hands its work on.
+func (s *State) noteSuccessor(e *eventlog.Event) {
+	d, ok := e.Data.(*eventlog.ItemCreated)
+	if !ok || !d.Succeeds {
+		return
+	}
+
+	if sender := s.Run(d.ScheduledBy); sender != nil && sender.Live.Successor == "" {
+		s.jobs.edit(sender.ID).Live.Successor = e.Subject
+	}
+}
+
+// SucceededTrigger is the trigger for whose run an item decides the outcome; else "". Live must be set.
+func (job *Job) SucceededTrigger() string {
+	if job.Kind != KindItem {
+		return ""
+	}
+	return job.Live.FirstTrigger
+}
+
+// StatusOfLast returns the status of the trigger's last run, or of the successors to which that has handed its work on.
+// last is nil if the run was pruned.
+func (t *Trigger) StatusOfLast(last *Job) Status {
+	switch {
+	case last == nil:
+		return t.LastStatus
+	case !last.HandsOn:
+		return last.Status
+	case t.LastStatus.Final():
+		return t.LastStatus
+	}
+	return Processing
+}

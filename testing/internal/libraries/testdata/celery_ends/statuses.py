@@ -1,0 +1,193 @@
+"""What an operator sees of retries, chords and successors, and what a rerun does. celery_ends_test.go runs it."""
+
+import unittest
+from pathlib import Path
+from uuid import uuid4
+
+import shop
+from celery import chord, group
+from celery.exceptions import ChordError, TaskError
+from checks import DAY, PATIENCE, belfry, get, has_redis, item_of, notes, until
+from shop import app, echo, fetch, join
+
+STAND_IN = "belfry.unsent.shop"
+
+
+def vendor():
+    return "vendor-%s" % uuid4()
+
+
+def repair(name):
+    Path(name).write_text("ok")
+
+
+def ended(result):
+    until(lambda: belfry.item.count(key=result.id + "/*")["count"])
+    return belfry.run.get(belfry.wait(item_of(result), PATIENCE)["run"])
+
+
+def rerun(run):
+    return belfry.wait(belfry.run.retry(run["id"], once=True), PATIENCE)
+
+
+def needs_attention(run):
+    listed = belfry.each("run.list", unresolved=True, function=run["function"]["name"])
+    return run["id"] in [each["id"] for each in listed]
+
+
+def succeeds(result):
+    """get() would raise the failure that the backend still has."""
+    until(lambda: app.backend.get_task_meta(result.id, cache=False)["status"] == "SUCCESS")
+    return app.backend.get_task_meta(result.id, cache=False)["result"]
+
+
+class Retries(unittest.TestCase):
+    def test_a_retry_has_its_error_and_its_count(self):
+        item = item_of(shop.notify.delay())
+
+        for attempt in (1, 2):
+            until(lambda: belfry.item.get(item["id"]).get("run"))
+            run_id = belfry.item.get(item["id"])["run"]
+            until(lambda: (belfry.run.get(run_id)["attempt"], belfry.run.get(run_id)["status"]) == (attempt, "Queued"))
+
+            [run] = belfry.each("run.list", item=item["id"])
+            self.assertEqual("%(type)s: %(message)s" % run["error"], "ConnectionError: the partner is down")
+            self.assertIn("shop.py", run["error"]["traceback"])
+            self.assertEqual({"held", "has_steps"} & run.keys(), set())
+            belfry.run.skip(run_id, retry=True)
+
+
+class Successors(unittest.TestCase):
+    def fire(self, how, name):
+        data = {"how": how, "vendor": name}
+        trigger = belfry.trigger.create(name=how, cron_schedule="0 0 29 2 *", function="shop.hand_on", data=data)
+        run = belfry.wait(belfry.trigger.run(trigger["id"]), PATIENCE)
+
+        self.assertEqual(run["status"], "Completed")
+        self.assertEqual(belfry.item.get(run["successor"])["scheduled_by"], run["id"])
+        return trigger["id"]
+
+    def outcome(self, trigger):
+        until(lambda: belfry.trigger.get(trigger)["last_run"]["status"] != "Processing")
+        return belfry.trigger.get(trigger)["last_run"]["status"]
+
+    def test_the_schedule_ends_as_the_successors_do(self):
+        working = vendor()
+        repair(working)
+
+        ways = ("queue", "task", "chain", "group")
+        fired = {(how, want): self.fire(how, name) for how in ways
+                 for want, name in (("Failed", vendor()), ("Completed", working))}
+        for (how, want), trigger in fired.items():
+            self.assertEqual(self.outcome(trigger), want, how)
+
+
+class Chords(unittest.TestCase):
+    def failure_of(self, joined):
+        self.assertRaises(ChordError, get, app.AsyncResult(joined.id))
+
+        key = joined.parent.id + "/chord"
+        until(lambda: belfry.item.count(key=key, status="Failed")["count"])
+        return belfry.run.get(key=key)
+
+    def test_the_last_rerun_of_its_members_runs_the_body_once(self):
+        names = [vendor(), vendor()]
+        joined = chord([echo.s(1), fetch.s(names[0]), echo.s(names[1]) | fetch.s() | echo.s()], join.s())()
+        _, member, chained = joined.parent.results
+
+        failure = self.failure_of(joined)
+        self.assertRegex(failure["error"]["message"], "the body shop.join has not run, as 2 of 3 members")
+
+        again = rerun(ended(member))
+        self.assertEqual(again["status"], "Failed")
+        repair(names[0])
+        self.assertEqual(rerun(again)["status"], "Completed")
+        self.assertTrue(needs_attention(failure))
+
+        repair(names[1])
+        rerun(ended(chained.parent))
+        self.assertEqual(succeeds(joined), [1, "ok", "ok"])
+        until(lambda: not needs_attention(failure))
+
+        belfry.wait(belfry.run.retry(failure["id"]), PATIENCE)
+        self.assertEqual(notes(joined), ["began"])
+
+    def test_a_member_is_rerun_before_the_others_end(self):
+        name = vendor()
+        joined = chord([fetch.s(name), shop.gate.s()], join.s())()
+        member, slow = joined.parent.results
+
+        failed = ended(member)
+        repair(name)
+        self.assertEqual(rerun(failed)["status"], "Completed")
+        self.assertEqual(notes(joined), [])
+
+        Path(slow.id).touch()
+        self.assertEqual(succeeds(joined), ["ok", "open"])
+
+    def test_a_canceled_member_leaves_a_failure(self):
+        joined = chord([echo.s(1), echo.s().set(countdown=DAY)], join.s())()
+        belfry.item.cancel(item_of(joined.parent.results[1])["id"])
+
+        self.assertTrue(needs_attention(self.failure_of(joined)))
+
+    @unittest.skipUnless(has_redis, "a database would poll for the result")
+    def test_without_results_it_says_so_before_the_rerun(self):
+        name = vendor()
+        joined = chord([echo.s(1).set(ignore_result=True), fetch.s(name)], join.s())()
+        failure = self.failure_of(joined)
+        member = ended(joined.parent.results[1])
+
+        self.assertEqual(failure["error"]["type"], "ChordResultsLost")
+        self.assertIn("send the chord again", member["rerun_warning"])
+        self.assertIn("chord", belfry.run.retry_many(ids=[member["id"]], dry_run=True)["doubts"][0]["reason"])
+
+        repair(name)
+        self.assertEqual(rerun(member)["status"], "Completed")
+        self.assertTrue(needs_attention(failure))
+
+    @unittest.skipUnless(has_redis, "a database would poll for the result")
+    def test_a_member_that_raises_ignore_fails(self):
+        joined = chord([shop.give_up.s(), echo.s(1)], join.s())()
+
+        self.assertIn("its chord cannot finish", ended(joined.parent.results[0])["error"]["message"])
+        self.assertEqual(ended(shop.give_up.delay())["status"], "Completed")
+
+
+class Unsent(unittest.TestCase):
+    def failure_of(self, result):
+        failure = ended(result)
+        self.assertEqual((failure["function"]["name"], failure["error"]["type"]), (STAND_IN, "SuccessorNotSent"))
+        self.assertTrue(needs_attention(failure))
+        return failure
+
+    def test_its_rerun_sends_it_without_the_finished_task(self):
+        name = vendor()
+        last = (echo.s(name) | shop.guarded.s() | echo.s())()
+        first = last.parent.parent
+
+        self.assertRaisesRegex(TaskError, "shop.guarded was not sent: FileNotFoundError", get, app.AsyncResult(last.id))
+        self.assertEqual(ended(first)["status"], "Completed")
+
+        failure = self.failure_of(last.parent)
+        again = rerun(failure)
+        self.assertEqual(again["error"]["type"], "FileNotFoundError")
+
+        repair(name)
+        rerun(again)
+        self.assertEqual(succeeds(last), "sent")
+        self.assertEqual(notes(first), ["began"])
+        self.assertFalse(needs_attention(failure) or needs_attention(again))
+
+    def test_the_body_of_a_chord(self):
+        joined = chord([echo.s(1)], app.signature("of.another.application"))()
+
+        self.assertIn("Belfry has no task", self.failure_of(joined)["error"]["message"])
+
+    def test_the_other_members_of_a_group_are_sent(self):
+        members = [echo.s(), app.signature("of.another.application"), echo.s()]
+        before, refused, after = [member.freeze() for member in members]
+        echo.apply_async([1], link=group(members))
+
+        self.failure_of(refused)
+        self.assertEqual([get(before), get(after)], [1, 1])
