@@ -13,6 +13,11 @@ func exportReasons() map[string]string {
 		"projection.FileUse.Open":   "the sweep of files reads it",
 		"projection.State.FileUses": "the sweep of files keeps those to which data refers",
 
+		"exec/wire.OperationScheduleMany": "workers send it to the leader",
+		"node/access.CheckBatch":          "the listener and the service share one rule for the batches of a token",
+		"node/scheduler.Answer.Known":     "node/service continues a batch with it",
+		"node/scheduler.Request.StopsAt":  "node/service ends a batch at its first refusal",
+
 		"exec/wire.CheckpointEvery":          "executors keep it, and the tests of node/output check the promise",
 		"exec/wire.OutputWaitMax":            "a node's timeout must outlast it",
 		"exec/wire.HeldOutput":               "executors send it to the nodes as JSON",

@@ -4,7 +4,10 @@ import "testing"
 
 func TestCeleryWithATokenForFunctions(t *testing.T) {
 	forEachCelery(t, func(t *testing.T, python string) {
-		runCasesWithToken(newCeleryApp(t, python, "testdata/token_celery"), "shop.*,celery.chord_unlock,celery.starmap")
+		a := newCeleryApp(t, python, "testdata/token_celery")
+		runCasesWithToken(a, "shop.*,celery.chord_unlock,celery.starmap")
+
+		a.types("NARROWED=$(belfry user token create shop --only item.create) " + a.interpreter + " -m unittest narrowed")
 	})
 }
 

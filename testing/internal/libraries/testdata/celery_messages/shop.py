@@ -5,7 +5,7 @@ import signal
 import time
 
 import valstorm
-from celery import Celery, signals
+from celery import Celery, group, signals
 from celery.exceptions import Ignore, Reject, SoftTimeLimitExceeded
 from celery.utils.log import get_task_logger
 from django.db import connection
@@ -167,3 +167,17 @@ def reported(task_id):
 @app.task(bind=True)
 def expiry(self):
     return self.request.expires
+
+
+@app.task
+def fan_out(count):
+    return [result.id for result in group(add.s(n, 0) for n in range(count)).delay().results]
+
+
+@app.task(bind=True)
+def leave_batch(self):
+    with valstorm.batch():
+        add.delay(0, 0)
+        if not self.request.retries:
+            raise self.retry(countdown=0)
+        return self.replace(add.s(1, 2))
