@@ -21,9 +21,9 @@ func TestTheWorkerBehavesAsCelerys(t *testing.T) {
 		stopCelery := startCeleryWorker(&onCelery)
 
 		caller := append(slices.Clone(a.env), "CELERY_RESULT_BACKEND="+redis+"/3")
-		startBelfry := func(journal string) {
+		startBelfry := func(journal string, flags ...string) {
 			a.env = append(slices.Clone(caller), "JOURNAL="+journal)
-			a.start("--slots", "1")
+			a.start(append(flags, "--slots", "1")...)
 			a.env = caller
 		}
 		startBelfry("belfry.journal")
@@ -43,7 +43,7 @@ func TestTheWorkerBehavesAsCelerys(t *testing.T) {
 		a.stop()
 		a.types("python3 -m unittest compare test_advice")
 
-		startBelfry("second.journal")
+		startBelfry("second.journal", "--pool", "default,mail")
 		a.types("python3 revive.py")
 		a.stop()
 

@@ -16,7 +16,9 @@ def notes_of(task_id):
     return [text for noted_id, _, text in notes if noted_id == task_id]
 
 
-parent = parent_of_worker.delay().get(PATIENCE)
+parent = parent_of_worker.apply_async(queue="added").get(PATIENCE)
+assert "concurrency 1 queues added celery mail" in notes_of(None)  # the signal adds its queue to those of --pool
+
 Path("is_advised").touch()
 os.kill(parent, signal.SIGKILL)
 
