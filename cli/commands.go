@@ -29,7 +29,7 @@ func commands() []cmdkit.Command {
 	all := append(servercmd.Commands(),
 		functioncmd.Command(servercmd.Rehearse()),
 		triggercmd.Command(),
-		itemcmd.Command(),
+		itemcmd.Command(projectcmd.MoveToBroker()),
 		rulecmd.Command(),
 		hookcmd.Command(),
 		secretcmd.Command(),

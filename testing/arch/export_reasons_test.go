@@ -13,6 +13,10 @@ func exportReasons() map[string]string {
 		"projection.FileUse.Open":   "the sweep of files reads it",
 		"projection.State.FileUses": "the sweep of files keeps those to which data refers",
 
+		"eventlog/check.Facts.Moved":   "the verifier decodes cancels into it",
+		"node/command.CancelJob.Moved": "the service passes it on from run.cancel_many",
+		"node/query.Reader.Backlog":    "the service answers run.backlog with it",
+
 		"exec/wire.OperationScheduleMany": "workers send it to the leader",
 		"node/access.CheckBatch":          "the listener and the service share one rule for the batches of a token",
 		"node/scheduler.Answer.Known":     "node/service continues a batch with it",

@@ -101,12 +101,7 @@ func (cfg Config) command(ctx context.Context, temp string) (*exec.Cmd, error) {
 
 // run unpacks the script and valstorm into temp, and waits for the result.
 func run(cmd *exec.Cmd, temp string) (r result, _ error) {
-	err := errors.Join(os.CopyFS(temp, shim.Files), os.WriteFile(filepath.Join(temp, scriptFile), script, 0o600))
-	if err != nil {
-		return r, err
-	}
-
-	output, err := os.Create(filepath.Join(temp, outputFile)) // a child of the application could keep a pipe open
+	output, err := unpack(temp, script)
 	if err != nil {
 		return r, err
 	}
@@ -121,11 +116,24 @@ func run(cmd *exec.Cmd, temp string) (r result, _ error) {
 
 	written, err := os.ReadFile(filepath.Join(temp, resultFile))
 	if err != nil {
-		printed, _ := os.ReadFile(output.Name()) // the error is useful without it
-		last := string(printed[max(0, len(printed)-outputBytesMax):])
-		return r, fmt.Errorf("%s ended without a result (%v): check that it is Python 3.9 or later, and can import the module\n%s", cmd.Path, cmd.ProcessState, strings.TrimSpace(last))
+		return r, fmt.Errorf("%s ended without a result (%v): check that it is Python 3.9 or later, and can import the module\n%s", cmd.Path, cmd.ProcessState, lastOutput(temp))
 	}
 
 	err = json.Unmarshal(written, &r, jsontext.AllowInvalidUTF8(true))
 	return r, err
+}
+
+// unpack writes a script and valstorm into temp. It returns a file for Python's output, since a child of the application
+// could keep a pipe open.
+func unpack(temp string, script []byte) (*os.File, error) {
+	err := errors.Join(os.CopyFS(temp, shim.Files), os.WriteFile(filepath.Join(temp, scriptFile), script, 0o600))
+	if err != nil {
+		return nil, err
+	}
+	return os.Create(filepath.Join(temp, outputFile))
+}
+
+func lastOutput(temp string) string {
+	printed, _ := os.ReadFile(filepath.Join(temp, outputFile)) // an error is useful without it
+	return strings.TrimSpace(string(printed[max(0, len(printed)-outputBytesMax):]))
 }

@@ -1,2 +1,2 @@
-// Package application imports an installed application in a local Python, and returns its tasks and schedules.
+// Package application imports an installed application in a local Python, to return its tasks and schedules, or to publish its tasks.
 package application

@@ -13,8 +13,8 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// Command is belfry item.
-func Command() cmdkit.Command {
+// Command is belfry item. moveToBroker imports an application, as apply does, so it comes from that package.
+func Command(moveToBroker cmdkit.Command) cmdkit.Command {
 	n := Entity()
 	bindForm(n.Form)
 
@@ -30,6 +30,7 @@ func Command() cmdkit.Command {
 		n.Cancel("cancel one item before its run starts"),
 		cancelItems(),
 		moveItems(),
+		moveToBroker,
 	)
 }
 

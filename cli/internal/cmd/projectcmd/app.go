@@ -27,24 +27,35 @@ func (i appImporter) run(ctx context.Context, term *terminal.Terminal, p *projec
 		return mask, cmderr.Usagef("--env-file and --secrets-file apply only to the import of an application: give --app, or leave them out")
 	}
 
-	plain, secrets, err := i.variables.Read(slog.New(slog.NewTextHandler(term.Errs, nil)))
+	env, mask, err := i.environment(term)
 	if err != nil {
 		return mask, err
 	}
-	mask = secretmask.New(secrets)
 
-	var env []string
+	err = p.ImportApp(ctx, i.python, env)
+	return mask, printTraceback(term, masked(err, mask))
+}
+
+// environment reads the files of variables.
+func (i appImporter) environment(term *terminal.Terminal) (env []string, mask secretmask.Mask, _ error) {
+	plain, secrets, err := i.variables.Read(slog.New(slog.NewTextHandler(term.Errs, nil)))
+	if err != nil {
+		return nil, mask, err
+	}
+
 	for _, variables := range []map[string]string{plain, secrets} {
 		for name, value := range variables {
 			env = append(env, name+"="+value)
 		}
 	}
+	return env, secretmask.New(secrets), nil
+}
 
-	err = p.ImportApp(ctx, i.python, env)
+func masked(err error, mask secretmask.Mask) error {
 	if err != nil && mask.Text(err.Error()) != err.Error() {
-		err = errors.New(mask.Text(err.Error()))
+		return errors.New(mask.Text(err.Error()))
 	}
-	return mask, printTraceback(term, err)
+	return err
 }
 
 // printTraceback prints the further lines of an import's error, and returns the first one.

@@ -1,2 +1,2 @@
-// Package projectcmd implements belfry apply, lock, export, import and sdk.
+// Package projectcmd implements belfry apply, lock, export, import, sdk and item move-to-broker.
 package projectcmd

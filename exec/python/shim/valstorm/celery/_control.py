@@ -60,8 +60,8 @@ def handle(transport: Any, message: Record) -> None:
 
     if "reply_to" in command:
         queue = "%(routing_key)s.%(exchange)s" % command["reply_to"]
-        addressed = [name for name in by_worker if _is_addressed(name, command)]
-        replies[queue] = [_reply_message({name: by_worker[name]}, command["ticket"], content_type) for name in addressed]
+        addressed = [{name: reply} for name, reply in by_worker.items() if _is_addressed(name, command)]
+        replies[queue] = [_reply_message(reply, command["ticket"], content_type) for reply in addressed]
 
 
 def queue_length(broker: Broker, queue: str) -> int:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import logging
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from datetime import datetime, timezone
 from functools import cached_property
 from typing import Any, Callable
@@ -12,7 +13,7 @@ from typing import Any, Callable
 from celery.utils.nodenames import default_nodename
 from kombu import Exchange, Queue
 
-from valstorm.celery import _sender
+from valstorm.celery import _large, _sender
 from valstorm.celery._aborted import SHARED_HANDLER
 from valstorm.celery._item import pool_of, time_of
 from valstorm.celery._message import ENVELOPE, bare_request, request_of
@@ -158,7 +159,7 @@ def _serves(executor: Record, job: Record, function: Record) -> bool:
     return _has(executor, function) and ("*" in pools or job.get("pool", function["pool"]) in pools)
 
 
-def _with_info(name: str, fields: list[str]) -> str:
+def _with_info(name: str, fields: Sequence[str]) -> str:
     task = _sender.app_of(name).tasks.get(name)
     info = ["%s=%s" % (field, getattr(task, field)) for field in fields if getattr(task, field, None) is not None]
     return "%s [%s]" % (name, " ".join(info)) if info else name
@@ -182,15 +183,16 @@ def _info(job: Record, function: Record, executor: str, safe: bool) -> Record:
 
 
 def _request(job: Record, name: str) -> Record:
-    """Leaves out arguments that the token may not see, and opaque ones, which may be large or a pickle."""
+    """Leaves out arguments that the token may not see, large ones, and opaque ones, which may be a pickle."""
     run_id = "run_" + job["id"].partition("_")[2]
     if "data" in job.get("hidden", ()):
         is_item = job.get("source", {"kind": "item"})["kind"] == "item"
         return bare_request(name, {}, job.get("name", run_id) if is_item else run_id)
 
-    try:
-        if "body" in job["data"].get(ENVELOPE, {}):
-            return bare_request(name, job["data"], run_id)
-        return request_of(_sender.app_of(name), name, job["data"], run_id)
-    except Exception:  # people edit data, and one such task must not hide the others
-        return bare_request(name, {}, run_id)
+    data = job["data"]
+    request = bare_request(name, {}, run_id)
+    with suppress(Exception):  # people edit data, and one such task must not hide the others
+        request = bare_request(name, data, run_id)
+        if "body" not in data.get(ENVELOPE, {}) and not _large.has_other_files(data, than={}):
+            request = request_of(_sender.app_of(name), name, data, run_id)
+    return request
