@@ -15,11 +15,19 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
+// admitBatch completes the listener's check of a narrowed token, before anything else in the body counts.
+func admitBatch(do verb) verb {
+	return func(ctx context.Context, r *request) (any, error) {
+		stopsAtError := r.body.Kind("stop_at_error") == jsontext.KindTrue
+		if err := access.CheckBatch(r.token, stopsAtError); err != nil {
+			return nil, err
+		}
+		return do(ctx, r)
+	}
+}
+
 // createMany creates the items of a list: independently, or up to the first refused one.
 func (h *items) createMany(ctx context.Context, r *request, in api.ItemsInput) (any, error) {
-	if err := access.CheckBatch(r.token, in.StopAtError); err != nil {
-		return nil, err
-	}
 	if len(in.Items) == 0 {
 		return nil, api.Errorf(api.Invalid, "items", "items is missing: give a list of 1 to %d items", api.ManyMax)
 	}

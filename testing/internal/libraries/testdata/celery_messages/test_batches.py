@@ -190,7 +190,7 @@ class Blocks(unittest.TestCase):
         sent = [*members(1), unknown(), *members(2)]
         with self.assertRaisesRegex(BelfryError, "no task"), valstorm.batch() as batch:
             results = [signature.delay() for signature in sent[:3]]
-            self.assertRaisesRegex(BelfryError, "no task", results[2].get)
+            self.assertRaisesRegex(BelfryError, "no task", results[2].get, PATIENCE)
             self.assertRaisesRegex(BelfryError, "no task", sent[3].delay)
 
         self.assertEqual((stored(sent), batch.stored), ([1, 0, 0, 0], 1))
