@@ -68,7 +68,8 @@ func harmless() map[reflect.Type]string {
 			started_date finished_date canceled_by start_within pool timeout held progress cold_start omitted successor first_run`,
 		reflect.TypeFor[api.Run](): job + `task_aliases data_from source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since
-			handled_by handles omitted successor first_run rerun_warning`,
+			handled_by handles omitted successor outcome first_run rerun_warning`,
+		reflect.TypeFor[api.WorkOutcome]():     "status run",
 		reflect.TypeFor[eventlog.JobFailure](): "run function attempts first_scheduled_for",
 
 		reflect.TypeFor[api.Source]():        "kind id",

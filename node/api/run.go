@@ -72,6 +72,8 @@ type Run struct {
 
 	// Successor is the first item to which a completed task has handed its work on, as by Celery's replace.
 	Successor string `json:"successor,omitzero"`
+	// Outcome says how far the successors have come with the work. Only run.get has it, beside Successor.
+	Outcome *WorkOutcome `json:"outcome,omitzero"`
 	// FirstRun is the run whose work it continues as a successor.
 	FirstRun string `json:"first_run,omitzero"`
 	// RerunWarning says what a rerun cannot achieve. Only run.get has it.
@@ -90,6 +92,12 @@ type Run struct {
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 	// HistorySince is when history begins. It is set if pruning has removed the first Steps, or may have removed Logs.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
+}
+
+// WorkOutcome is the state of the work that a run has handed on.
+type WorkOutcome struct {
+	Status Status `json:"status"`       // Processing until the last successor has ended, and then its status
+	Run    string `json:"run,omitzero"` // the id of that successor's run, once it has ended
 }
 
 // ColdStart says that a new worker had to load the function for the last attempt.

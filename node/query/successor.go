@@ -2,6 +2,7 @@ package query
 
 import (
 	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -11,7 +12,25 @@ func (v *snapshot) outcome(e *projection.Entry) projection.Status {
 		return e.Status
 	}
 
-	switch deciding := v.works().of(e).Deciding(); {
+	return statusOfWork(v.works().of(e).Deciding())
+}
+
+// workOutcome is nil unless a run has handed its work on.
+func workOutcome(st *projection.State, job *projection.Job) *api.WorkOutcome {
+	if !job.HandsOn {
+		return nil
+	}
+
+	deciding := st.Work(job).Deciding()
+	outcome := &api.WorkOutcome{Status: api.Status(statusOfWork(deciding).String())}
+	if outcome.Status.Final() && st.Run(deciding.ID) != nil { // a canceled item may have no run
+		outcome.Run = deciding.ID
+	}
+	return outcome
+}
+
+func statusOfWork(deciding work.Run) projection.Status {
+	switch {
 	case deciding.Status == work.Failed:
 		return projection.Failed
 	case deciding.Status == work.Canceled:

@@ -91,6 +91,7 @@ func TestASuccessorDecidesHowTheRunOfAScheduleEnds(t *testing.T) {
 		r.wantSchedule("Failed", "failed")
 		r.id = eventlog.RunOfItem(last)
 		r.tellAll(`
+			run.get {"id":"` + first + `"} => {"outcome":{"status":"Failed","run":"$r"}}
 			run.get {"id":"$r"} => {"first_run":"` + first + `"}
 			run.stats {"trigger":"t"} => {"completed":0,"failed":1}
 			item.count {"rule":"alert"} => {"count":1}

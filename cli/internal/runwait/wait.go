@@ -64,9 +64,9 @@ type outcome struct {
 
 	Progress *eventlog.Progress `json:"progress"`
 
-	Source    api.Source `json:"source"`
-	Successor string     `json:"successor"`
-	FirstRun  string     `json:"first_run"`
+	Source    api.Source       `json:"source"`
+	Successor string           `json:"successor"`
+	Work      *api.WorkOutcome `json:"outcome"`
 
 	CanceledBy   string `json:"canceled_by"`
 	CancelReason string `json:"cancel_reason"`
@@ -137,8 +137,11 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 	}
 
 	end, err := lenient.Decode[outcome](raw)
-	if err == nil && followsSuccessor(ctx, s, entity, id, end) {
-		return o.Await(waiting, s, "item", end.Successor)
+	if end.Successor != "" {
+		s.Term.Note("%s %s has handed its work on to item %s", entity, id, end.Successor)
+	}
+	if end.Work != nil && end.Source.Kind == "trigger" { // other runs end with their own result
+		return o.awaitSuccessors(waiting, s, run)
 	}
 	if err == nil {
 		err = cmdkit.PrintResponse(s, raw, func(outcome) error { return o.printOutcome(ctx, s, run, end) })
@@ -153,23 +156,6 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 		return &cmderr.NotedError{Err: err, Note: SeeManual(end.Error)}
 	}
 	return fmt.Errorf("%s %s has ended %s: see belfry %s get %s", entity, id, end.Status, entity, id)
-}
-
-// followsSuccessor says that a run has handed its work on, and that its successor decides how the run of a schedule ends.
-// Other runs end with their own result.
-func followsSuccessor(ctx context.Context, s *cmdkit.Session, entity, id string, end outcome) bool {
-	if end.Successor == "" {
-		return false
-	}
-
-	s.Term.Note("%s %s has handed its work on to item %s", entity, id, end.Successor)
-	if end.Source.Kind != "trigger" && end.FirstRun == "" {
-		return false
-	}
-
-	raw, _ := s.Conn.Ask(ctx, "item", "get", api.Get{ID: end.Successor}) // a role may see only runs
-	next, err := lenient.Decode[outcome](raw)
-	return err == nil && next.FirstRun != ""
 }
 
 // skipForbiddenOutput turns a refusal of run.logs into a note. The exit status must tell how the run has ended.

@@ -110,11 +110,14 @@ func runFields(r api.Run) map[string]string {
 	shown["progress"] = describe.Progress(r.Progress)
 	shown["steps"] = describe.Steps(r)
 
+	if !slices.ContainsFunc(r.Steps, func(s api.RunStep) bool { return !strings.HasPrefix(s.Name, "Celery retry ") }) {
+		shown["steps"] = fmt.Sprintf("only Celery's retries (%d)", len(r.Steps))
+	}
 	if r.HasSteps {
 		shown["attempt"] = "see the steps"
 	}
-	if r.Successor != "" {
-		shown["successor"] = r.Successor + ", which continues its work"
+	if r.Outcome != nil {
+		shown["outcome"] = strings.TrimSpace("its successors: " + string(r.Outcome.Status) + " " + r.Outcome.Run)
 	}
 	if by := r.CalledBy; by != nil {
 		shown["called_by"] = fmt.Sprintf("%s, step %s, index %d", by.Run, by.Step, by.Index)

@@ -1151,6 +1151,7 @@ export interface Run extends Meta {
   data_from?: string
   choices?: unknown[]
   successor?: string
+  outcome?: WorkOutcome
   first_run?: string
   rerun_warning?: string
   handled_by?: string
@@ -1662,4 +1663,9 @@ export interface Wait {
   since: string
   calls?: number
   calls_left?: number
+}
+
+export interface WorkOutcome {
+  status: Status
+  run?: string
 }

@@ -38,10 +38,7 @@ _RERUN = "BELFRY_RERUN"
 _EXPIRE = "belfry_results_expire"  # a property, which node/query/lost_chord.go reads
 _CALLERS_MAX = 4  # of chord_error_from_stack, among which a backend has the members
 
-_WAITS = (
-    "the body %s has not run, as %d of %d members did not succeed, such as %s: "
-    "rerun those before the other results expire, and the body runs"
-)
+_WAITS = "the body %s runs once you rerun %d of its %d members, such as %s; do so before the other results expire"
 _LOST = (
     "the body %s has not run, and no rerun can run it, since the result backend has no result of %s: "
     "send the chord again, and resolve this failure"

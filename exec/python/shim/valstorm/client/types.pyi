@@ -2591,6 +2591,8 @@ class Run(_RunKeywords):
     """what a replay needs beside `steps`, such as the answers of valstorm.patched. Their form may change"""
     successor: NotRequired[str]
     """the first item to which a completed task has handed its work on, as by Celery's replace"""
+    outcome: NotRequired[WorkOutcome]
+    """says how far the successors have come with the work. Only run.get has it, beside `successor`"""
     first_run: NotRequired[str]
     """the run whose work it continues as a successor"""
     rerun_warning: NotRequired[str]
@@ -3644,3 +3646,10 @@ class WaitInput(_WaitInputKeywords):
     """the ids of the users whose signals end the wait"""
     for_expression: NotRequired[_String | None]
     """as in a response; `for` takes expressions, too"""
+
+class WorkOutcome(TypedDict):
+    """WorkOutcome is the state of the work that a run has handed on."""
+    status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"]
+    """Processing until the last successor has ended, and then its status"""
+    run: NotRequired[str]
+    """the id of that successor's run, once it has ended"""

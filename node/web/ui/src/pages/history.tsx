@@ -151,6 +151,7 @@ export function settledWords({ run, reason, undone }: Event["data"], time: strin
 
 function stepEnded({ name, kind, error, skipped, signal, choices }: RunStep): string {
   if (choices) return "the outcome of a race was stored"
+  if (name.startsWith("Celery retry ")) return `the task asked for ${name}`
   if (error?.type === "StepCanceled") return `the code canceled the step “${name}”`
   if (error || skipped) return `the step “${name}” ${error ? "failed" : "was skipped"}`
   if (kind === "wait_for") return signal ? `the wait ended with the signal “${signal}”` : "the wait ended without a signal"

@@ -78,7 +78,7 @@ function Details({ run, open }: { run: Run; open: boolean }) {
     <ColdStart run={run} />
     <Trace run={run} />
     {!open && <Repetitions run={run} />}
-    {run.successor && <Successor id={run.successor} />}
+    {run.successor && <Successor id={run.successor} outcome={run.outcome} />}
     <Failed of={run} />
     {run.handled_by && <HandledBy id={run.handled_by} />}
     <HandledFailure run={run} />
@@ -136,9 +136,12 @@ function Caller({ id }: { id: string }) {
 }
 
 /** A run that has handed its work on has completed, and its work has not. */
-function Successor({ id }: { id: string }) {
-  const item = useAnswer<Item>("item.get", { id }).value
-  return <p class="sheet pad note">It has handed its work on to <a class="text" href={item?.run ? "/runs/" + item.run : "/items/" + id}>{item?.function?.name ?? "another task"}</a>{item && <>: <StatusMark status={statusOf(item)} /></>}</p>
+function Successor({ id, outcome }: { id: string; outcome: Run["outcome"] }) {
+  const item = useAnswer<Item>("item.get", { id }).value, mark = outcome && <StatusMark status={outcome.status} />
+  return <p class="sheet pad note">
+    It has handed its work on to <a class="text" href={item?.run ? "/runs/" + item.run : "/items/" + id}>{item?.function?.name ?? "another task"}</a>.
+    {mark && <> That work: {outcome.run ? <a href={"/runs/" + outcome.run}>{mark}</a> : mark}</>}
+  </p>
 }
 
 /** Links to the runs that repeat this one. */

@@ -96,7 +96,7 @@ class Chords(unittest.TestCase):
         _, member, chained = joined.parent.results
 
         failure = self.failure_of(joined)
-        self.assertRegex(failure["error"]["message"], "the body shop.join has not run, as 2 of 3 members")
+        self.assertRegex(failure["error"]["message"], "the body shop.join runs once you rerun 2 of its 3 members")
 
         again = rerun(ended(member))
         self.assertEqual(again["status"], "Failed")

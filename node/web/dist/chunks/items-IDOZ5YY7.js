@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-OWUBRSJZ.js";import"./chunk-LUUCGU2Z.js";import"./chunk-FQRQFI5V.js";import"./chunk-YQSY4C2Z.js";import"./chunk-QYKASNOS.js";import"./chunk-6XCPP7KA.js";import"./chunk-W4WOXADC.js";import"./chunk-GWXBOKFS.js";import"./chunk-HTFSKR3E.js";import"./chunk-3KTAQ5I6.js";import"./chunk-QFOMGNGL.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-OTK5XDYZ.js";

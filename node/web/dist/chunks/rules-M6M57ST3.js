@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-WB6WB43C.js";import"./chunk-RGODCDYJ.js";import"./chunk-BXWJMQ4Y.js";import"./chunk-KZJI3DBA.js";import"./chunk-CK67BVIO.js";import"./chunk-W4WOXADC.js";import"./chunk-GWXBOKFS.js";import"./chunk-HTFSKR3E.js";import"./chunk-3KTAQ5I6.js";import"./chunk-QFOMGNGL.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-5LFRG2WC.js";import"./chunk-YQSY4C2Z.js";import"./chunk-QYKASNOS.js";import"./chunk-CK67BVIO.js";import"./chunk-HTFSKR3E.js";import"./chunk-3KTAQ5I6.js";import"./chunk-QFOMGNGL.js";export{m as RunTable,r as Runs,p as Took};
