@@ -34,7 +34,7 @@ func needsOf(state *projection.State, due *projection.Due) features {
 	needs := features{secrets: usesSecrets(state, f), variables: usesVariables(state, f)}
 	needs.async = f.RunsPerWorker > 0 && !due.NeedsSteps
 	needs.failureSettings = f.FiltersRetries() || due.HandlesFailure || due.HasUploads // uploads have come with the same release
-	if due.Draft { // its code may use any
+	if due.Draft {                                                                     // its code may use any
 		needs.steps = true
 		needs.approvers = true
 		needs.files = true

@@ -85,6 +85,7 @@ func typesOutsideTheCatalogue() map[string]string {
 		"TaskFailed":         "a handle raises it in the program that has enqueued",
 		"OwnError":           "it is only a base class",
 		"Unsupported":        "it becomes a warning about a beat entry, outside of runs",
+		"Stays":              "it keeps a task from being moved to another broker, outside of runs",
 		"NeedsSender":        "it becomes a warning about a beat entry, outside of runs",
 	}
 }

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-456ZNBG6.js";import"./chunk-Y5J5X54E.js";import"./chunk-4IYYX4CM.js";import"./chunk-EXDHIW4O.js";import"./chunk-UFGCC3KN.js";import"./chunk-SZPNTPLC.js";import"./chunk-Y6WTCJNP.js";import"./chunk-GWXBOKFS.js";import"./chunk-TQEUGJVL.js";import"./chunk-E3YNHJWZ.js";import"./chunk-OTK5XDYZ.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-OTK5XDYZ.js";

@@ -1,0 +1,1 @@
+import"./chunk-VXECGE4H.js";

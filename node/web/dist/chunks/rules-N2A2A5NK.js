@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-V7YVPNQF.js";import"./chunk-IDLFANBN.js";import"./chunk-HTD6Y742.js";import"./chunk-QG3ZK2TP.js";import"./chunk-AUVQMHBJ.js";import"./chunk-Y6WTCJNP.js";import"./chunk-GWXBOKFS.js";import"./chunk-TQEUGJVL.js";import"./chunk-E3YNHJWZ.js";import"./chunk-OTK5XDYZ.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-DG7X5UEK.js";import"./chunk-EXDHIW4O.js";import"./chunk-UFGCC3KN.js";import"./chunk-AUVQMHBJ.js";import"./chunk-TQEUGJVL.js";import"./chunk-E3YNHJWZ.js";import"./chunk-OTK5XDYZ.js";export{m as RunTable,r as Runs,p as Took};
