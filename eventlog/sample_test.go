@@ -235,6 +235,7 @@ func samples() []eventlog.Event {
 	for _, entity := range []eventlog.Entity{eventlog.EntityRun, eventlog.EntityItem} {
 		payloads = append(payloads, payloadOf{entity, &eventlog.Canceled{RunAttempt: head, Moved: true}})
 	}
+	payloads = append(payloads, successorSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)
