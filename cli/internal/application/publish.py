@@ -6,9 +6,16 @@ import shutil
 import signal
 import sys
 import traceback
+from itertools import takewhile
 from typing import Any
 
 PREFIX = "belfry-response "  # of a response; Python's start may have printed other lines
+
+COMMAND = os.getppid()
+
+
+def is_command_alive() -> bool:
+    return os.getppid() == COMMAND
 
 
 def main() -> None:
@@ -44,7 +51,12 @@ def main() -> None:
     publisher = Publisher(app)
     respond(publisher.describe())
     for line in requests:
-        respond(publisher.handle(json.loads(line)))
+        request = json.loads(line)
+        if "jobs" in request:  # a killed command cancels nothing, so each further message would be sent twice
+            jobs = takewhile(lambda _: is_command_alive(), request["jobs"])
+            respond(publisher.publish(jobs, request["dry_run"]))
+        else:
+            respond(publisher.connect())
 
 
 def failure(module: str, error: BaseException) -> str:
@@ -67,12 +79,11 @@ def celery_app(module: str) -> Any:
 
 
 if __name__ == "__main__":
-    command = os.getppid()
     try:
         main()
-    except BaseException:
+    except BaseException:  # such as the broken pipe of a killed command
         traceback.print_exc()
 
-    if os.getppid() != command:  # it was killed, and cannot clean up
+    if not is_command_alive():  # else the command cleans up
         shutil.rmtree(os.path.dirname(__file__), ignore_errors=True)
     os._exit(0)  # threads of the application must not keep us waiting

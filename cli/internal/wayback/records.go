@@ -55,17 +55,26 @@ func readRecords(ctx context.Context, cfg Config) (records, error) {
 func (r *records) sort(functions map[string]api.Function, cfg Config) map[string]bool {
 	app := cfg.Publisher.App
 	projects := map[string]bool{}
+	names := map[string]bool{}
 	for _, f := range functions {
+		names[f.Name] = true
 		if f.Task.CeleryApp() == app {
 			projects[projectOf(f)] = true
 		}
 	}
 
+	isOwn := func(f api.Function) bool {
+		switch {
+		case f.Task.CeleryApp() != "":
+			return f.Task.CeleryApp() == app
+		case f.Task.IsBuiltin(): // it belongs to no project, and later applications have their own
+			return !names[f.Task.NameIn(app)]
+		}
+		return projects[projectOf(f)] && eventlog.PackageOf(f.Task.App) == eventlog.PackageOf(cfg.Module)
+	}
+
 	for id, f := range functions {
-		// Celery's built-in tasks and typed ones do not name their application.
-		isOwn := f.Task.CeleryApp() == app ||
-			f.Task.CeleryApp() == "" && projects[projectOf(f)] && eventlog.PackageOf(f.Task.App) == eventlog.PackageOf(cfg.Module)
-		if !isOwn {
+		if !isOwn(f) {
 			continue
 		}
 

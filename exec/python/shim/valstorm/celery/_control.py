@@ -66,8 +66,15 @@ def handle(transport: Any, message: Record) -> None:
 
 def queue_length(broker: Broker, queue: str) -> int:
     """Counts the tasks that are due and have not started. As on other brokers, those with a later eta are left out."""
-    with _outage_as_kombu_error():
-        return int(_reader(broker).ask("run.backlog")["pools"].get(pool_of(queue), 0))
+    try:
+        with _outage_as_kombu_error():
+            backlog = _reader(broker).ask("run.backlog")
+    except BelfryError as error:
+        if error.code in ("not_found", "upgrade_pending"):
+            raise NotImplementedError("this release of Belfry cannot measure a queue: upgrade its nodes") from error
+        raise
+
+    return int(backlog["pools"].get(pool_of(queue), 0))
 
 
 @contextmanager

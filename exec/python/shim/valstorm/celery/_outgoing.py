@@ -11,7 +11,7 @@ from kombu import Connection, compression, serialization
 
 from valstorm.celery import _large
 from valstorm.celery._item import pool_of, time_of
-from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, HIDDEN, bare_request, request_of
+from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, HIDDEN, bare_request, name_of, request_of
 from valstorm.celery._retries import _STEP, latest_message
 from valstorm.celery._revoke import is_revoked
 from valstorm.celery._successors import is_in_chord
@@ -47,6 +47,10 @@ def _message_of(app: Any, job: Record) -> Record:
     data, first_attempt = latest_message(job["data"], job["steps"], job["run"])
     if ENVELOPE in data:
         data = _large.restored(data, lambda reference: base64.b64decode(job["files"][reference["belfry_file"]]))
+
+    is_shared = job["task"].startswith("celery.")
+    if is_shared and data.get(ENVELOPE, {}).get("app", name_of(app)) != name_of(app):
+        raise Stays("another application has sent it")
 
     request, content = _request_and_content(app, job, data)
     request["task"] = job["task"]  # a token for some functions may have stored any header

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 from urllib.parse import quote
 
@@ -31,10 +32,7 @@ class Publisher:
     def describe(self) -> Record:
         return {"app": name_of(self._app), "tasks": list(self._app.tasks)}
 
-    def handle(self, request: Record) -> Record:
-        if "jobs" in request:
-            return self._publish(request["jobs"], request["dry_run"])
-
+    def connect(self) -> Record:
         try:
             self._connect()
         except _Refused as error:
@@ -67,7 +65,7 @@ class Publisher:
 
         self._app.amqp._producer_pool = pools.producers[self._connection]  # for the senders of beat entries
 
-    def _publish(self, jobs: list[Record], dry_run: bool) -> Record:
+    def publish(self, jobs: Iterable[Record], dry_run: bool) -> Record:
         """Stops at the first error of the broker. A refusal is "" for a job that the broker has."""
         refusals = []
         for job in jobs:

@@ -113,6 +113,7 @@ class Messages(Case):
             note.s("compressed").set(compression="zlib"),
             note.s("canvas").set(link=[note.s("next")], link_error=[note.s("errback")], chain=[note.s("last")]),
             note.s("one queue").set(queue="web", routing_key="news.short"),
+            app.signature("celery.chord_unlock", ["a group", {"task": "shop.note"}]),
             note.s("large", os.urandom(400_000).hex()),
             note.s("large pickle", os.urandom(400_000)).set(serializer="pickle"),
         ]
@@ -126,9 +127,9 @@ class Messages(Case):
         (scheduled,) = app.control.inspect(limit=1, timeout=PATIENCE).scheduled().values()
         self.assertEqual({task["request"]["id"] for task in scheduled}, {task_id for task_id, _ in sent})
 
-        self.assertIn("would move 9 tasks", self.move("--dry-run"))
+        self.assertIn("would move 10 tasks", self.move("--dry-run"))
         self.assertEqual((messages(), paused()), ({}, []))
-        self.assertIn(f"moved 9 tasks to redis://{address}/1", self.move())
+        self.assertIn(f"moved 10 tasks to redis://{address}/1", self.move())
 
         moved = messages()
         self.assertEqual(moved.keys(), sent.keys())

@@ -82,8 +82,10 @@ def kill_the_move_after(count):
     def publish_and_kill(*args, **options):
         published.append(publish(*args, **options))
         if len(published) == count:
-            os.kill(os.getppid(), signal.SIGKILL)
-            os._exit(1)
+            command = os.getppid()
+            os.kill(command, signal.SIGKILL)
+            while os.getppid() == command:
+                time.sleep(0.01)
 
     kombu.Producer.publish = publish_and_kill
 
