@@ -11,7 +11,7 @@ type Backfill struct {
 	Failed   int           `json:"failed"`   // runs
 	Canceled int           `json:"canceled"` // runs
 	Run      string        `json:"run"`      // the newest one
-	Open     bool          `json:"open"`     // Run has not ended
+	Open     bool          `json:"open"`     // Run or its successor has not ended
 	Stale    bool          `json:"stale"`    // the days of the calendar have changed since Run, so Span and Next may be wrong
 	Finished eventlog.Time `json:"finished"`
 	Reason   string        `json:"reason"` // why it has ended early

@@ -20,6 +20,8 @@ type Entry struct {
 	// for those with exactly the same message. Other jobs have 0.
 	FailureGroup uint32
 	MessageHash  uint32
+	// FailedFor is the trigger whose work a failed successor was to do; else "".
+	FailedFor string
 }
 
 // Entry returns the job as an index has it, together with its Live.
@@ -27,7 +29,7 @@ func (job *Job) Entry() *Entry {
 	group, message := job.failureHashes()
 	return &Entry{
 		Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned(), Expired: job.Expired(),
-		DueTime: job.dueTime(), FailureGroup: group, MessageHash: message,
+		DueTime: job.dueTime(), FailureGroup: group, MessageHash: message, FailedFor: job.failedFor(),
 	}
 }
 
@@ -55,6 +57,7 @@ func encodeEntry(job *Job) string {
 	for _, text := range job.texts() {
 		b = append(binary.AppendVarint(b, int64(len(*text))), *text...)
 	}
+	b = append(b, job.failedFor()...)
 	return string(b)
 }
 
@@ -98,6 +101,7 @@ func (e *Entry) decode(b []byte) {
 		size := int(number())
 		*text, at = all[at:at+size], at+size
 	}
+	e.FailedFor = all[at:]
 }
 
 // bits packs at most eight flags into a byte, the first one lowest.

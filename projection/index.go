@@ -40,7 +40,7 @@ func OfTarget(id string) Scope { return Scope{'f', id} }
 // OfRule selects the items or runs that a rule has made.
 func OfRule(id string) Scope { return Scope{'r', id} }
 
-// OfTrigger selects the runs of a trigger.
+// OfTrigger selects the runs of a trigger, and their failed successors: see Entry.FailedFor.
 func OfTrigger(id string) Scope { return Scope{'t', id} }
 
 // OfCaller selects the runs that the steps of a run have called.
@@ -83,6 +83,7 @@ func indexOf(job *Job) []indexRow {
 	list(RunsByStart, OfTarget(job.Target), run)
 	list(RunsByStart, OfRule(job.Rule), run && job.Rule != "")
 	list(RunsByStart, OfTrigger(job.Trigger), job.Trigger != "")
+	list(RunsByStart, OfTrigger(job.failedFor()), job.failedFor() != "")
 	list(RunsByStart, OfCaller(job.Caller), job.Caller != "")
 	list(RunsByStart, OfRetry(job.Original()), job.Original() != "")
 	list(RunsByStart, OfManualStart(job.Target), job.Kind == KindCall && job.Caller == "" && job.RetryOf == "")

@@ -1,6 +1,8 @@
 package projection
 
 import (
+	"cmp"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/work"
 )
@@ -37,6 +39,39 @@ func (job *Job) SucceededTrigger() string {
 		return ""
 	}
 	return job.Live.FirstTrigger
+}
+
+func (job *Job) failedFor() string {
+	if job.Kind != KindItem || job.Status != Failed {
+		return ""
+	}
+
+	ofDueTime, _ := work.DueTime(job.Live.Work)
+	return cmp.Or(ofDueTime, job.Live.FirstTrigger)
+}
+
+// endOfWork follows the end of a job. It returns the run that has begun its work, and the job whose end decides about that.
+// Both are nil if the work goes on. A successor may end before the run that has sent it.
+func (s *State) endOfWork(job *Job) (first, last *Job) {
+	switch {
+	case job.Kind != KindItem:
+		first = job
+	case job.Live.Continues != "":
+		first = s.Run(job.Live.Continues)
+	}
+
+	switch {
+	case first == nil || !first.HandsOn && first != job:
+		return nil, nil
+	case !job.HandsOn:
+		return first, job
+	}
+
+	runs := s.Work(job).Runs
+	if last = s.JobOf(runs[len(runs)-1].ID); last == nil || last.HandsOn || !last.Status.Final() {
+		return nil, nil
+	}
+	return first, last
 }
 
 // StatusOfLast returns the status of the trigger's last run, or of the successors to which that has handed its work on.

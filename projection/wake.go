@@ -48,19 +48,28 @@ func (s *State) hasRoom(t *Trigger) bool {
 
 // wakeTrigger lets what has waited for a run go on, if that run has just ended.
 func (s *State) wakeTrigger(job *Job) {
-	if job.Trigger == "" || !job.Status.Final() {
+	if !job.Status.Final() {
 		return
 	}
-	t := s.Trigger(job.Trigger)
+
+	first, last := s.endOfWork(job)
+	id := job.Trigger
+	if first != nil {
+		id = first.Trigger
+	}
+
+	t := s.Trigger(id)
 	if t == nil || !t.queues() && !t.Backfill.UnderWay() && !t.Backfill.Open {
 		return
 	}
+
 	t = s.triggers.edit(t.ID)
-	if t.Overlap != eventlog.OverlapAllow && (t.queues() || t.Backfill.Run == job.ID) {
+	endsBackfillRun := first != nil && t.Backfill.Run == first.ID && (t.Backfill.Open || first == last)
+	if t.Overlap != eventlog.OverlapAllow && (t.queues() && job.Trigger != "" || endsBackfillRun) {
 		t.Freed = job.Live.Modified
 	}
-	if t.Backfill.Run == job.ID {
-		t.Backfill.ended(job)
+	if endsBackfillRun {
+		t.Backfill.ended(last)
 	}
 	s.schedule(t)
 }

@@ -104,6 +104,7 @@
 //	M3  An active rule without a condition acts on each stored message and each event that it
 //	    matches, in the same commit, or counts a failure. It reads the triggers that it matches.
 //	    The failure of another rule counts as an event, if the subject names the kind.
+//	    The end of a run that hands its work on may come with that of a successor.
 //	    No rule acts twice on an event, or on a subject with the same id of the sender.
 //	    A message that names a rule is seen by that rule alone.
 //	M4  No rule acts on what it has led to, also through other rules, scheduled items and

@@ -21,6 +21,7 @@ func (j *jobs) item(e *Event) {
 		i := &Item{Job{
 			Kind: "item", ID: e.Subject, Due: e.Data.RunDateTime, Status: queued,
 			partition: e.Partition, born: e.Seq, target: e.Data.target(), runner: runner(e), priority: e.Data.priorityOr(0),
+			firstRun: e.Data.FirstRun,
 		}}
 		j.judgeScheduled(i, e)
 		if failed := j.get(e.Data.AbortOf); failed != nil {

@@ -34,6 +34,7 @@ type Job struct {
 	runner      string    // the user it runs as
 	keptUser    string    // the departed user that its code sees, or ""
 	scheduledBy string    // the run whose code has scheduled it
+	firstRun    string    // the run whose work it continues as a successor
 	keptItems   []string  // that the run before it had scheduled or kept
 	files       []string  // the ids of those that it has attached
 	open        bool      // it has an open claim

@@ -43,6 +43,7 @@ type heard struct {
 	cause    string // of an event
 	time     time.Time
 	subject  []string
+	asRun    []string // another subject for the end of a successor
 	ledBy    []string
 	only     *rule   // that reads a trigger, or that a message names; nil if all rules hear it
 	must     []*rule // those that have to act on it, and have not yet
@@ -94,6 +95,21 @@ func (m *messages) offer(e *Event, ledBy []string) {
 		if len(m.rules.living) > 0 || mayBeDeployed {
 			m.offerAs(feedSubject(e.Entity, e.Subject, e.verb), e, ledBy, nil)
 		}
+	}
+}
+
+// deferEnd follows the offer of a job's event. Rules may see the end of a run that hands its work on only with its successor's.
+func (m *messages) deferEnd(e *Event, l *Job) {
+	if l == nil || !l.ended() || len(m.feed) == 0 {
+		return
+	}
+
+	switch h := m.feed[feedKey{e.ID, feedSubject(e.Entity, e.Subject, e.verb)}]; {
+	case h == nil:
+	case l.handsOn && e.Entity == "run":
+		h.must = nil
+	case !l.handsOn && l.firstRun != "" && e.Entity == "item":
+		h.asRun = words(feedSubject("run", l.firstRun, e.verb))
 	}
 }
 
@@ -224,7 +240,9 @@ func (m *messages) judgeEffect(e *Event, h *heard, r *rule, x *Effect) {
 	if slices.Contains(h.ledBy, r.id) {
 		m.findings.fail("M4", e.place(), "rule %s acts on %s at %d, and has led to it", r.id, h.what, e.Seq)
 	}
-	matches, cancels, own := r.mayMatch(h.subject), r.mayCancel.match(h.subject), isOwn(h.subject)
+	matches := r.mayMatch(h.subject) || r.mayMatch(h.asRun)
+	cancels := r.mayCancel.match(h.subject) || r.mayCancel.match(h.asRun)
+	own := isOwn(h.subject)
 	until, remembered := r.early[familyOf(x.Key)]
 	// Nodes may forget an early cancel at the first message after its end, also if the clock goes back afterwards.
 	withholds := remembered && !own && !m.latest.After(until)

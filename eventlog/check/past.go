@@ -170,6 +170,7 @@ func (p *past) adoptJob(e *Event, id string, r *restatement) {
 	_, suffix, _ := strings.Cut(id, "_")
 	job.run = "run_" + suffix
 	job.unstarted = r.Live.Run.Unstarted
+	job.firstRun = r.Live.Continues
 	job.draft = bool(r.Live.Draft)
 	job.keptUser = cmp.Or(r.Live.Run.FormerUser.ID, r.Live.InheritedUser.ID)
 	for n := range job.Claims { // only the time of the first one and the executor of the last one are read

@@ -42,6 +42,7 @@ type restatement struct {
 	FirstClaimed time.Time `json:"first_claimed"`
 	Live         struct {
 		Draft         Given    `json:"draft"`
+		Continues     string   `json:"continues"`
 		InheritedUser keptUser `json:"inherited_user"`
 		Run           struct {
 			FormerUser  keptUser `json:"former_user"`

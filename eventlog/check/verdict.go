@@ -215,6 +215,7 @@ func (v *Verdict) event(e *Event) {
 	v.statements.judgeChange(e, entity, l)
 	if r := v.jobs.runs[e.Subject]; e.Entity != "run" || r == nil || !r.try {
 		v.messages.offer(e, ledBy)
+		v.messages.deferEnd(e, l)
 	}
 	entity.steps = append(entity.steps, step{seq: e.Seq, status: v.statusOf(e), cause: e.Cause})
 	if e.Time.After(v.Last) {

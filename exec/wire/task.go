@@ -26,6 +26,7 @@ type Task struct {
 	Async       bool   `json:"is_async,omitzero"`
 	Builtin     bool   `json:"builtin,omitzero"`    // the framework gives it to every application
 	Redelivers  bool   `json:"redelivers,omitzero"` // it wants to run again after a crash
+	Obsolete    bool   `json:"obsolete,omitzero"`   // only the schedules of an earlier release run it, so apply leaves it out
 
 	Settings map[string]jsontext.Value `json:"settings,omitzero"` // of its function
 	Rate     string                    `json:"rate,omitzero"`     // of its limit; "" for none

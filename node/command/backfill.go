@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
@@ -58,7 +59,7 @@ func (c BackfillTrigger) decide(state *projection.State) ([]eventlog.Event, erro
 		return s.events, nil
 	case b.UnderWay():
 		return nil, api.Errorf(api.Conflict, "", "a backfill is under way, with %d of %d runs started: wait for it, or cancel it", b.Started, b.Count)
-	case b.Open:
+	case b.Open && slices.Contains(state.OpenRuns(t.ID), b.Run): // its successor may never end
 		return nil, api.Errorf(api.Conflict, "", "%s of the last backfill has not ended: wait for it, or cancel it", b.Run)
 	case !bool(t.Active):
 		return nil, api.Errorf(api.IllegalTransition, "", "the schedule is paused, so a backfill would start no run: resume it first")

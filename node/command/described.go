@@ -114,7 +114,7 @@ func (d *described) job(state *projection.State, job *projection.Job) {
 	if t := state.Trigger(cmp.Or(job.Trigger, job.SucceededTrigger())); t != nil {
 		d.Recovered = t.RecoveredBy == job.ID
 	}
-	if job.HandsOn { // its successor says how the trigger's run has ended
+	if job.HandsOn && job.Kind == projection.KindItem { // its successor says how the trigger's run has ended
 		return
 	}
 

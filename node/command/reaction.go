@@ -42,7 +42,7 @@ func Reactions(state *projection.State, book *Rulebook, events []eventlog.Event,
 			effects = d.Effects
 			all = append(all, failureReactions(state, book, e, ledBy)...)
 		}
-		mayMatch := changesRules || len(state.RulesOfEvents()) > 0 && awaited(state, subjectOf(e))
+		mayMatch := changesRules || len(state.RulesOfEvents()) > 0 && (awaited(state, subjectOf(e)) || awaitedAsRun(state, e))
 		if !mayMatch || !seenByRules(e.Type()) || ofATry(state, e) {
 			continue
 		}
@@ -133,24 +133,38 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	m := ruleMatch{message: message{id: id, own: true, ledBy: c.LedBy}, state: state, book: c.Book, by: BySystem(e.Time)}
 
+	m.provenance.Trace = c.trace
+
 	var seen described
 	if f := c.failure; f != nil {
 		seen = describeFailure(state, e, f)
 		m.id = derivedID(eventlog.PrefixMessage, e.Time, id, f.Rule)
-		m.subject = failedSubject(f.Rule)
+		m.read(failedSubject(f.Rule), seen, c.Spent)
 	} else {
 		seen = describeEvent(state, e)
-		m.subject = subjectOf(e)
 		m.masks = masksOf(e)
+		m.read(subjectOf(e), seen, c.Spent)
 	}
-	m.data = c.Book.encode(seen)
-	m.origin = seen.origin()
-	m.provenance.Trace = c.trace
+	if isDeferred(e, &seen) {
+		return nil, nil
+	}
 
-	m.values = c.Book.evaluator(m.subject, m.data)
-	m.values.spent = c.Spent
+	subject := m.subject
 	m.apply(rules)
+	m.applyAsRun(e, seen, rules)
+
+	m.subject = subject
 	return m.decided(m.by, &eventlog.MessageSent{Event: c.Event.ID}), nil
+}
+
+// read makes an event of Belfry the message of the decision. spent is as in React.
+func (m *ruleMatch) read(subject string, seen described, spent int) {
+	m.subject = subject
+	m.data = m.book.encode(seen)
+	m.origin = seen.origin()
+
+	m.values = m.book.evaluator(m.subject, m.data)
+	m.values.spent = spent
 }
 
 // NoRoom counts the events on which each rule could not act, as their commit was full.

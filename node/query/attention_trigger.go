@@ -151,6 +151,9 @@ func (s *survey) causeOfBackfill(p *present, t *projection.Trigger) (a api.Atten
 	}
 
 	job := p.state.Job(open[0])
+	if job != nil && job.HandsOn {
+		job = p.state.Run(p.state.Work(job).Open().ID)
+	}
 	if job == nil || job.FirstClaimed == 0 {
 		return a
 	}

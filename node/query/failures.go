@@ -109,8 +109,8 @@ func (f *failure) add(job *projection.Entry) {
 		f.name = ""
 	}
 	f.first = job.RunSince()
-	if job.Trigger != "" {
-		f.triggers[job.Trigger] = true
+	if trigger := cmp.Or(job.Trigger, job.FailedFor); trigger != "" {
+		f.triggers[trigger] = true
 	}
 }
 

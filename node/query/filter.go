@@ -202,7 +202,7 @@ func (rd *Reader) withOrigin(ctx context.Context, by Caller, s selection, in api
 		return s, err
 	}
 	if trigger != "" {
-		s = s.ofTrigger(trigger)
+		s = s.ofTriggerOrFailedFor(trigger)
 	}
 	if batch != 0 {
 		s = s.ofBatch(batch)

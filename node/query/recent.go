@@ -38,7 +38,7 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 		for _, id := range in.Triggers {
 			runs := []api.LastRun{}
 			for e := range v.Scan(projection.Range{Order: projection.RunsByStart, Scope: projection.OfTrigger(id)}) {
-				if v.begins.Ended(&e.Job) {
+				if v.begins.Ended(&e.Job) || e.FailedFor != "" {
 					continue
 				}
 				if runs = append(runs, api.LastRun{ID: e.ID, Status: api.Status(v.outcome(e).String()), ScheduledFor: e.RunDateTime}); len(runs) == limit {

@@ -25,6 +25,7 @@ type selection struct {
 	ids                 []string          // of items or runs; nil for all
 	key                 string            // as in api.ItemFilter
 	scope               *projection.Scope // of runs: their trigger, caller, batch, or the run that they repeat
+	itemsInScope        bool
 	due, started, ended period
 }
 
@@ -75,6 +76,12 @@ func (s selection) ofTrigger(id string) selection {
 	return s.within(projection.OfTrigger(id), func(e *projection.Entry) bool { return e.Trigger == id })
 }
 
+// ofTriggerOrFailedFor adds the failed successors of the trigger's runs, since those runs have completed.
+func (s selection) ofTriggerOrFailedFor(id string) selection {
+	s.itemsInScope = true
+	return s.within(projection.OfTrigger(id), func(e *projection.Entry) bool { return e.Trigger == id || e.FailedFor == id })
+}
+
 func (s selection) calledBy(run string) selection {
 	return s.within(projection.OfCaller(run), func(e *projection.Entry) bool { return e.Caller == run })
 }
@@ -108,9 +115,9 @@ func (s selection) endedIn(p period) selection {
 	return s.only(ended()...).that(func(e *projection.Entry) bool { return p.has(e.End().Time) })
 }
 
-// hasGroup reports whether the jobs of a group may be selected. No item lies in a scope.
+// hasGroup reports whether the jobs of a group may be selected.
 func (s *selection) hasGroup(g projection.Group) bool {
-	if g.Item && (s.noItems || s.scope != nil) {
+	if g.Item && (s.noItems || s.scope != nil && !s.itemsInScope) {
 		return false
 	}
 	if s.allowed != nil && !s.allowed[g.Target] {

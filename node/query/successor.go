@@ -1,6 +1,8 @@
 package query
 
 import (
+	"strings"
+
 	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
@@ -13,6 +15,23 @@ func (v *snapshot) outcome(e *projection.Entry) projection.Status {
 	}
 
 	return statusOfWork(v.works().of(e).Deciding())
+}
+
+// asRunOfTrigger gives a failed successor the trigger of its first run, so that a later success resolves it too.
+// A chord waits for its body or for a person.
+func (v *snapshot) asRunOfTrigger(e *projection.Entry) *projection.Entry {
+	if e.FailedFor == "" || strings.HasSuffix(e.Key, chordKeySuffix) {
+		return e
+	}
+
+	first := v.Job(v.Job(e.ID).Live.Continues)
+	if first == nil {
+		return e
+	}
+
+	e = new(*e)
+	e.Trigger, e.Backfill, e.CatchUpAll = first.Trigger, first.Backfill, first.CatchUpAll
+	return e
 }
 
 // workOutcome is nil unless a run has handed its work on.

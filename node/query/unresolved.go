@@ -32,7 +32,7 @@ func (v *snapshot) unresolved(f *runFilter, see func(*projection.Entry)) {
 		switch run := e.RunID(); {
 		case e.Trigger != "" && e.Repeated && !f.repeatedLater[run] && workOf(e).SuccessFor(run).RetryOf != "":
 			completed.add(e)
-		case e.Status != projection.Failed, e.Try, e.Caller != "", completed.supersede(e):
+		case e.Status != projection.Failed, e.Try, e.Caller != "", completed.supersede(v.asRunOfTrigger(e)):
 		case said != nil && e.Seq > resolutionOf(said, e).UntilSeq && !workOf(e).Resolves(run):
 			see(e)
 		}

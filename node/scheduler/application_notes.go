@@ -156,7 +156,8 @@ func appliedTasks(state *projection.State) map[string]bool {
 
 func (a *application) unapplied(applied map[string]bool) (tasks []string) {
 	for _, task := range a.tasks {
-		if !applied[task] {
+		isObsolete := a.catalog[task] != nil && a.catalog[task].Obsolete
+		if !applied[task] && !isObsolete {
 			tasks = append(tasks, task)
 		}
 	}

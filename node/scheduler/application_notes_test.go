@@ -37,3 +37,15 @@ func TestANoteNamesTheExecutorsWithOtherCodeThanTheAppliedOne(t *testing.T) {
 		}
 	})
 }
+
+func TestANoteNamesOnlyTheTasksThatApplyWouldCreate(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		h.serveTasks(wire.Task{Name: "belfry.beat.shop.report", Obsolete: true}, wire.Task{Name: "mail"})
+
+		h.see(func(*projection.State) {
+			if got := strings.Join(h.Live().ApplicationNotes(), "; "); !strings.HasPrefix(got, "1 of the tasks") || !strings.Contains(got, `"mail"`) {
+				t.Errorf("got %q", got)
+			}
+		})
+	})
+}

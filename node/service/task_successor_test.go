@@ -2,6 +2,7 @@ package service
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -156,7 +157,7 @@ func TestARunWithAFailedSuccessorResolvesNoEarlierFailure(t *testing.T) {
 
 		r.firesTask()
 		r.testCluster.end(r.handsOn(r.id, true), command.EndedFailed)
-		r.tell(`run.count {"unresolved":true,"trigger":"t"} => {"count":1}`)
+		r.tell(`run.count {"unresolved":true,"trigger":"t"} => {"count":2}`)
 
 		r.firesTask()
 		r.testCluster.end(r.handsOn(r.id, true), command.EndedCompleted)
@@ -198,4 +199,84 @@ func TestTheRetryOfATaskShowsItsErrorAndUsesNoAttempt(t *testing.T) {
 		r.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "KeyError"}})
 		r.tell(`run.get {"id":"$r"} => {"status":"Queued","steps":[{"status":"Failed"},{},{}]}`)
 	})
+}
+
+func TestRulesSeeTheEndOfASuccessorAsThatOfTheSchedulesRun(t *testing.T) {
+	withScheduledTask(t, func(r *byHand, first string) {
+		rule := func(name, subject, when string) {
+			r.tell(`rule.create {"name":"` + name + `","subject":["belfry.feed.` + subject + `"],"when":"` + when + `","after":"9h","function":"hello"}`)
+		}
+		rule("page", "run.*.failed", "event.source.kind == 'trigger' and event.id == '"+first+"' and event.failures_in_a_row == 1")
+		rule("any failure", "*.*.failed", "event.trigger.name == 't'")
+		rule("success", "run.*.completed", "true")
+		rule("works again", "run.*.completed", "event.recovered and event.trigger.name == 't'")
+		rule("items", "item.*.completed", "event.source.kind == 'item'")
+
+		wantItems := func(counts map[string]int) {
+			t.Helper()
+			for name, count := range counts {
+				r.tell(fmt.Sprintf(`item.count {"rule":%q} => {"count":%d}`, name, count))
+			}
+		}
+
+		r.testCluster.end(r.handsOn(first, true), command.EndedFailed)
+		wantItems(map[string]int{"page": 1, "any failure": 1, "success": 0})
+
+		r.firesTask()
+		successor := r.handsOn(r.id, true)
+		wantItems(map[string]int{"success": 0})
+
+		r.testCluster.end(successor, command.EndedCompleted)
+		wantItems(map[string]int{"success": 1, "works again": 1, "items": 1})
+	})
+}
+
+func TestAFailedSuccessorIsListedWithItsSchedule(t *testing.T) {
+	withScheduledTask(t, func(r *byHand, first string) {
+		successor := r.handsOn(first, true)
+		r.testCluster.end(successor, command.EndedFailed)
+
+		r.id = eventlog.RunOfItem(successor)
+		r.tellAll(`
+			run.list {"trigger":"t","status":"Failed"} => {"records":[{"id":"$r"}]}
+			run.failures {} => {"failures":[{"run":"$r","triggers":[{"name":"t"}]}]}
+			run.retry_many {"trigger":"t","dry_run":true} => {"matched":1}
+			run.stats {"trigger":"t"} => {"failed":1}`)
+
+		r.firesTask()
+		r.testCluster.end(r.handsOn(r.id, true), command.EndedCompleted)
+		r.tell(noFailures)
+	})
+}
+
+func TestABackfillWaitsForTheSuccessorOfItsRun(t *testing.T) {
+	for _, endsFirst := range []bool{false, true} {
+		withScheduledTask(t, func(r *byHand, _ string) {
+			r.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "KeyError"}})
+			r.tell(`trigger.backfill {"id":"t","from":"2000-01-01","missing":true} => {"count":1}`)
+			shortPause()
+
+			r.look(func(st *projection.State) {
+				for t := range st.Triggers {
+					r.takes(t.Backfill.Run)
+				}
+			})
+			r.claim()
+
+			successor := r.sendsSuccessor(r.id, true)
+			steps := []func(){
+				func() { r.end(command.EndedCompleted, command.Reported{Result: jsontext.Value("null")}) },
+				func() { r.testCluster.end(successor, command.EndedFailed) },
+			}
+			if endsFirst {
+				slices.Reverse(steps)
+			}
+
+			steps[0]()
+			r.tell(`trigger.get {"name":"t"} => {"backfill":{"ended":0}}`)
+			steps[1]()
+			r.tell(`trigger.get {"name":"t"} => {"backfill":{"ended":1,"failed":1}}`)
+			r.tell(`run.count {"trigger":"t","status":"Failed"} => {"count":2}`)
+		})
+	}
 }

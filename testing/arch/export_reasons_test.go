@@ -124,6 +124,8 @@ func exportReasons() map[string]string {
 		"exec/wire.Task.Hash":                    "executors send it as JSON",
 		"exec/wire.Task.Module":                  "executors send it as JSON",
 		"exec/wire.Task.Name":                    "executors send it as JSON",
+		"exec/wire.Task.Obsolete":                "executors send it as JSON",
+		"projection.Entry.FailedFor":             "queries list a failed successor with its schedule",
 		"exec/wire.Task.OnAbort":                 "executors send it as JSON",
 		"exec/wire.Task.Rate":                    "executors send it as JSON",
 		"exec/wire.Task.Redelivers":              "executors send it as JSON",
