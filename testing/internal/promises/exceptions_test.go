@@ -57,6 +57,18 @@ func exceptions() map[string][]exception {
 			old:         `"belfry run list", app.control.inspect().active)`,
 			new:         `"belfry item list", app.control.inspect().revoked)`,
 			wrongResult: "inspect active raised an error, which failed health checks. It now lists the running tasks.",
+		}, {
+			test:        "TestCelerysSettingsAreTranslatedOrListed",
+			file:        "testing/internal/libraries/testdata/celery_describe/test_describe.py",
+			old:         `application(**entry(options={"queue": "other"})),`,
+			new:         `application(**entry(options={"exchange": "other", "routing_key": "other"})),`,
+			wrongResult: "A beat entry with a queue ran a sender, so its schedule succeeded although its task had failed.",
+		}, {
+			test:        "TestApplyDeploysACeleryApplication",
+			file:        "testing/internal/libraries/celery_apply_test.go",
+			old:         `again := a.types("belfry apply --app shop")`,
+			new:         `again := a.types("belfry apply --app shop 2>&1 | grep -v 'so the schedule runs a sender'")`,
+			wrongResult: "Nothing said that the run of a schedule only sends its task. Apply now warns of each such entry.",
 		}},
 		"effects": {{
 			test:        "TestCodeReadsTheSecretsInResultsAndPeopleDoNot",

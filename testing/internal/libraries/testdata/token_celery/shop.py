@@ -1,11 +1,8 @@
-import os
-
 from celery import Celery
 
 import valstorm.celery  # noqa: F401
 
-os.makedirs("results", exist_ok=True)
-app = Celery("shop", backend="file://" + os.path.abspath("results"))  # its chords need celery.chord_unlock
+app = Celery("shop", backend="db+sqlite:///results.db?timeout=120")  # its chords need celery.chord_unlock
 
 
 @app.task
