@@ -7,9 +7,8 @@ import celery
 import valstorm.celery  # noqa: F401
 
 NAME = os.environ.get("SERVICE", "billing")
-os.makedirs(NAME, exist_ok=True)
 
-app = celery.Celery(NAME, backend="file://" + os.path.abspath(NAME))
+app = celery.Celery(NAME, backend="db+sqlite:///%s.db?timeout=120" % NAME)
 app.conf.beat_schedule = {"nightly": {"task": "shop.who", "schedule": 86400}}
 
 
