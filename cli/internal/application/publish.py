@@ -36,7 +36,7 @@ def main() -> None:
 
     sys.path[:1] = [os.getcwd(), source_root]
     try:
-        load(module)
+        load(module, any_broker=True)
     except BaseException as error:  # settings may call sys.exit
         respond({"error": failure(module, error)})
         return
@@ -75,7 +75,7 @@ def celery_app(module: str) -> Any:
 
     from valstorm.celery._application import find
 
-    return find(module)
+    return find(module, any_broker=True)
 
 
 if __name__ == "__main__":

@@ -46,6 +46,7 @@ type Job struct {
 	Run          string            `json:"run"` // the id that its run has or will have
 	Task         string            `json:"task"`
 	Pool         string            `json:"pool"`
+	Priority     int               `json:"priority"`
 	Data         jsontext.Value    `json:"data"`
 	DataFrom     string            `json:"data_from"`
 	ScheduledFor eventlog.Time     `json:"scheduled_for"`

@@ -42,6 +42,7 @@ type Move struct {
 	cfg     Config
 	records records
 	batch   []queued
+	read    int               // the jobs that all passes have read, of any application
 	staying map[string]queued // by the ids of their runs
 	result  Result
 }
@@ -100,18 +101,33 @@ func (m *Move) preview(ctx context.Context) (err error) {
 }
 
 // moveUntilIdle ends with a pass that began while no task ran. That pass finds all successors and retries.
+//
+// It also makes passes while it waits, since a running task may wait for a queued one. Each pass reads again what stays.
+// So the next one skips a check for each full page of that, and the load on Belfry does not grow with those jobs.
 func (m *Move) moveUntilIdle(ctx context.Context) error {
 	before := -1
-	for {
+	nextPass := 0
+	for check := 0; ; check++ {
 		running, err := m.countRunning(ctx)
 		if err != nil {
 			return err
 		}
 
-		if running != before {
-			if err := m.moveQueued(ctx); err != nil || running == 0 {
+		if running == 0 {
+			return m.moveQueued(ctx)
+		}
+
+		if check >= nextPass {
+			leftBefore := m.read - m.result.Moved
+			if err := m.moveQueued(ctx); err != nil {
 				return err
 			}
+
+			left := m.read - m.result.Moved - leftBefore
+			nextPass = check + 1 + left/api.PageMax
+		}
+
+		if running != before {
 			m.cfg.Waiting(running)
 		}
 		before = running

@@ -69,7 +69,7 @@ func (m *Move) moveRuns(ctx context.Context, schedule string) error {
 
 func (m *Move) ofItem(item *api.Item) queued {
 	job := queued{function: item.Function, Job: application.Job{
-		Run: eventlog.RunOfItem(item.ID), Pool: item.Pool, Data: item.Data, DataFrom: item.DataFrom,
+		Run: eventlog.RunOfItem(item.ID), Pool: item.Pool, Priority: item.Priority, Data: item.Data, DataFrom: item.DataFrom,
 		ScheduledFor: item.RunDateTime, Due: item.RunDateTime,
 	}}
 
@@ -81,7 +81,7 @@ func (m *Move) ofItem(item *api.Item) queued {
 
 func (m *Move) ofRun(ctx context.Context, run *api.Run) (queued, error) {
 	job := queued{function: run.Function, Job: application.Job{
-		Run: run.ID, Pool: run.Pool, Data: run.Data, DataFrom: run.DataFrom, IsRerun: run.RetryOf != "",
+		Run: run.ID, Pool: run.Pool, Priority: run.Priority, Data: run.Data, DataFrom: run.DataFrom, IsRerun: run.RetryOf != "",
 		ScheduledFor: run.ScheduledFor, Due: cmp.Or(run.RetryAt, run.ScheduledFor),
 	}}
 	if run.Source.Kind == "trigger" && !run.Manual && run.Attempt == 0 {
@@ -112,6 +112,8 @@ func (m *Move) ofRun(ctx context.Context, run *api.Run) (queued, error) {
 
 // add takes any job, and puts it into the batch if it may move.
 func (m *Move) add(ctx context.Context, job queued) error {
+	m.read++
+
 	f, isMovable := m.records.movable[job.function.ID]
 	refusal := m.records.refusals[job.function.ID]
 	if _, stays := m.staying[job.Run]; stays || !isMovable && refusal == "" {

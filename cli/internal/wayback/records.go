@@ -67,8 +67,8 @@ func (r *records) sort(functions map[string]api.Function, cfg Config) map[string
 		switch {
 		case f.Task.CeleryApp() != "":
 			return f.Task.CeleryApp() == app
-		case f.Task.IsBuiltin(): // it belongs to no project, and later applications have their own
-			return !names[f.Task.NameIn(app)]
+		case f.Task.IsBuiltin(): // it belongs to no project
+			return true
 		}
 		return projects[projectOf(f)] && eventlog.PackageOf(f.Task.App) == eventlog.PackageOf(cfg.Module)
 	}
@@ -78,9 +78,13 @@ func (r *records) sort(functions map[string]api.Function, cfg Config) map[string
 			continue
 		}
 
-		if refusal := refusalOf(f, cfg.Publisher.Tasks); refusal != "" {
+		refusal := refusalOf(f, cfg.Publisher.Tasks)
+		switch {
+		case refusal != "":
 			r.refusals[id] = refusal
-		} else {
+		case f.Task.CeleryApp() == "" && names[f.Task.NameIn(app)]: // it may still have jobs from before that function
+			r.refusals[id] = "its function is that of another application"
+		default:
 			r.movable[id] = f
 		}
 	}

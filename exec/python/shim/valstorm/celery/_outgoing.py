@@ -10,7 +10,7 @@ from typing import Any
 from kombu import Connection, compression, serialization
 
 from valstorm.celery import _large
-from valstorm.celery._item import pool_of, time_of
+from valstorm.celery._item import pool_of, priority_of, time_of
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, HIDDEN, bare_request, name_of, request_of
 from valstorm.celery._retries import _STEP, latest_message
 from valstorm.celery._revoke import is_revoked
@@ -21,6 +21,7 @@ _CANVAS = ("callbacks", "errbacks", "chain", "chord")
 _NOT_HEADERS = {"args", "kwargs", *_CANVAS, "properties", "reply_to", "correlation_id", "delivery_info", "is_eager"}
 _NOT_PROPERTIES = {"delivery_info", "expiration", "redeliveries", HIDDEN}  # nor those that begin with belfry_
 
+_PRIORITY_MAX = 255  # of AMQP; kombu lowers it for other brokers
 _ETA_TOLERANCE = timedelta(seconds=2)  # a retry is due a little after its eta, since the leader's clock counts
 
 
@@ -76,12 +77,12 @@ def _message_of(app: Any, job: Record) -> Record:
         name: value for name, value in request["properties"].items()
         if name not in _NOT_PROPERTIES and not name.startswith("belfry_")
     }
+    properties["priority"] = _priority(app, properties["priority"], job["priority"])
     if request["expires"]:  # it counts from the publish
         properties["expiration"] = max(0, (time_of(request["expires"]) - now).total_seconds())
 
     headers = {name: value for name, value in request.items() if name not in _NOT_HEADERS}
-    is_sent = "id" in data.get(ENVELOPE, {})
-    return {**properties, **content, **_route(app, request["delivery_info"], job["pool"], is_sent), "headers": headers}
+    return {**properties, **content, **_route(app, request["delivery_info"], job["pool"]), "headers": headers}
 
 
 def _request_and_content(app: Any, job: Record, data: Record) -> tuple[Record, Record]:
@@ -110,13 +111,22 @@ def _eta(sent: str | None, due: datetime, now: datetime) -> str | None:
     return due.isoformat() if due > now else None
 
 
-def _route(app: Any, sent: Record, pool: str, is_sent: bool) -> Record:
+def _priority(app: Any, sent: int | None, current: int) -> int | None:
+    """The sender's priority stays, unless the job now has another."""
+    if abs(current) == abs(int(sent or 0)):  # in either order, since the settings may no longer have priority_order
+        return sent
+
+    wanted = priority_of(current, app.conf.broker_transport_options or {})  # it is its own inverse
+    return min(max(wanted, 0), _PRIORITY_MAX)
+
+
+def _route(app: Any, sent: Record, pool: str) -> Record:
     """A message for several queues has an item for each, so the exchange must not copy it again."""
     exchange = sent["exchange"]
     routing_key = sent["routing_key"] or "celery"
     names = _bound_queues(app, exchange, routing_key) if exchange else [routing_key]
 
-    if len(names) != 1 or not is_sent and pool_of(names[0]) != pool:
+    if len(names) != 1 or pool_of(names[0]) != pool:
         known = [name for name in (*names, *app.amqp.queues) if pool_of(name) == pool]
         names = known or ["celery" if pool == "default" else pool]
         exchange = ""

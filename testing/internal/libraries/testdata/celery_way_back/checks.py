@@ -46,8 +46,8 @@ def start(*command, url=broker_url, **variables):
     return subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
 
-def start_move(*flags, **options):
-    return start("belfry", "item", "move-to-broker", "--app", "shop", "--python", sys.executable, *flags, **options)
+def start_move(*flags, module="shop", **options):
+    return start("belfry", "item", "move-to-broker", "--app", module, "--python", sys.executable, *flags, **options)
 
 
 def messages():
@@ -114,6 +114,7 @@ class Messages(Case):
             note.s("canvas").set(link=[note.s("next")], link_error=[note.s("errback")], chain=[note.s("last")]),
             note.s("one queue").set(queue="web", routing_key="news.short"),
             app.signature("celery.chord_unlock", ["a group", {"task": "shop.note"}]),
+            app.signature("celery.starmap", kwargs={"task": {"task": "shop.note"}, "it": [["a chunk"]]}),
             note.s("large", os.urandom(400_000).hex()),
             note.s("large pickle", os.urandom(400_000)).set(serializer="pickle"),
         ]
@@ -127,9 +128,9 @@ class Messages(Case):
         (scheduled,) = app.control.inspect(limit=1, timeout=PATIENCE).scheduled().values()
         self.assertEqual({task["request"]["id"] for task in scheduled}, {task_id for task_id, _ in sent})
 
-        self.assertIn("would move 10 tasks", self.move("--dry-run"))
+        self.assertIn("would move 11 tasks", self.move("--dry-run", module="wsgi"))
         self.assertEqual((messages(), paused()), ({}, []))
-        self.assertIn(f"moved 10 tasks to redis://{address}/1", self.move())
+        self.assertIn(f"moved 11 tasks to redis://{address}/1", self.move())
 
         moved = messages()
         self.assertEqual(moved.keys(), sent.keys())
@@ -148,16 +149,18 @@ class Messages(Case):
             sent["headers"].setdefault(header, moved["headers"][header])
         self.assertEqual(moved, sent)
 
-    def test_each_queue_of_an_exchange_gets_one_message(self):
+    def test_each_item_has_one_message_with_its_current_pool_and_priority(self):
         note.apply_async(["both"], task_id="both", queue="web", routing_key="news.long", countdown=DAY)
+        note.apply_async(["edited"], task_id="edited", priority=3, countdown=DAY)
+        belfry.item.update(belfry.item.get("edited")["id"], pool="mail", priority=9)
 
         self.move()
 
-        counts = {key: len(copies) for key, copies in messages().items()}
-        self.assertEqual(counts, {("both", b"web"): 1, ("both", b"print"): 1})
+        moved = {key: [copy["properties"]["priority"] for copy in copies] for key, copies in messages().items()}
+        self.assertEqual(moved, {("both", b"web"): [0], ("both", b"print"): [0], ("edited", b"mail\x06\x169"): [9]})
 
     def test_a_retry_moves_with_its_eta_and_other_work_stays(self):
-        retry = run_of(flaky.apply_async([1], task_id="flaky"), status="Queued", attempt=1)
+        retry = run_of(flaky.apply_async([1], task_id="flaky", priority=1), status="Queued", attempt=1)
         run_of(shop.sleeper.delay(), status="Queued", attempt=1)
         belfry.schedule("shop.typed", after="1d")
         belfry.rule.create(name="hook", subject="hook", function="shop.note", after="1d")
@@ -169,6 +172,7 @@ class Messages(Case):
         (key, (message,)), = messages().items()
         headers = message["headers"]
         self.assertEqual((key, headers["retries"], headers["argsrepr"][1]), (("flaky", b"celery"), 1, "2"))
+        self.assertEqual(message["properties"]["priority"], 1)
         due = datetime.fromisoformat(retry["retry_at"].replace("Z", "+00:00"))
         self.assertAlmostEqual(datetime.fromisoformat(headers["eta"]), due, delta=timedelta(seconds=3))
         self.assertIn("left 1 of shop.sleeper: it waits in a step", output)
@@ -232,12 +236,15 @@ class Live(Case):
 
         move = start_move()
         self.assertIn("waiting for 1 running task", move.stdout.readline())
+        meanwhile = note.delay("sent during the wait")  # the running task might wait for it
+        until(lambda: belfry.item.get(meanwhile.id)["status"] == "Canceled")
         Path("running").touch()
         self.finish(move)
 
         self.start_celery("worker", "--concurrency", "1", "--hostname", "old", "--without-mingle", "--without-gossip")
         self.assertEqual([result.get(PATIENCE) for result in (last, body)], ["successor", "body"])
         moved = ["rerun", "direct entry", "sent entry", "member 1", "member 2", "body", "successor"]
+        moved.append("sent during the wait")
         until(lambda: len(journal()) > len(moved))
         self.assertEqual(journal(), Counter([("running", "belfry"), *((what, "celery") for what in moved)]))
         self.assertEqual(later.state, "PENDING")
