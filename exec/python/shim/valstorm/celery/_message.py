@@ -9,6 +9,7 @@ The data has the arguments by name. The rest is in its envelope, `_celery`, whos
     kwargs        the keyword arguments, if one of them has a reserved name
     canvas        callbacks, errbacks, chain and chord
     body          Celery's body in Base64, in place of all arguments and the canvas; with content_type, content_encoding
+    refers_to     references to the files that the body names, so that the item keeps them
     headers       those that differ from the defaults
     properties    likewise
     entry         the name of a beat entry whose schedule runs the task itself; with expires_after, in seconds
@@ -21,6 +22,7 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from itertools import takewhile
@@ -49,6 +51,7 @@ REPRS = ("argsrepr", "kwargsrepr")
 ARGUMENTS_ONLY = frozenset(("message", "code"))
 
 _JSON = "application/json"
+_FILE_ID = re.compile(rb"fil_[\w-]{1,128}_[0-9a-f]{32}")  # as in eventlog/file.go
 _RESERVED = frozenset((ENVELOPE, "current_user"))
 _NO_CANVAS = dict.fromkeys(("callbacks", "errbacks", "chain", "chord"))
 _TYPES = {
@@ -198,9 +201,10 @@ def _forms(task: Any, message: Record, envelope: Record) -> Iterator[Record]:
     headers = envelope["headers"]
     method = headers.get("compression")
     body = ensure_bytes(message["body"])
+    plain = compression.decompress(body, method) if method else body
 
     if message["content-type"] == _JSON and not envelope["properties"].get(HIDDEN):
-        parts = _displayable(compression.decompress(body, method) if method else body)
+        parts = _displayable(plain)
         if parts:
             rest = {name: value for name, value in headers.items() if name not in REPRS}
             yield _named(task, parts, {**envelope, "headers": rest})
@@ -209,11 +213,13 @@ def _forms(task: Any, message: Record, envelope: Record) -> Iterator[Record]:
         if isinstance(headers.get(name), str):  # saferepr keeps lone surrogates
             headers[name] = headers[name].encode(errors="backslashreplace").decode()
     envelope.update(content_type=message["content-type"], content_encoding=message["content-encoding"])
-    yield _opaque(body, envelope)
+
+    files = _files_in(plain)
+    yield _opaque(body, envelope, files)
 
     if not method and _large.may_fit_compressed(body):
         body, method = compression.compress(body, "zlib")
-        yield _opaque(body, {**envelope, "headers": {**headers, "compression": method}})
+        yield _opaque(body, {**envelope, "headers": {**headers, "compression": method}}, files)
 
 
 def _displayable(body: bytes) -> list[Any] | None:
@@ -258,8 +264,20 @@ def _positional_names(task: Any) -> list[str]:
     return [p.name for p in parameters if p.kind in (p.POSITIONAL_ONLY, p.POSITIONAL_OR_KEYWORD)]
 
 
-def _opaque(body: bytes, envelope: Record) -> Record:
-    return {ENVELOPE: {**_without_empty(envelope), "body": base64.b64encode(body).decode()}}
+def _files_in(body: bytes) -> list[Record]:
+    """Reads the body of any serializer. A pickle names the field of a reference only once."""
+    ids = _FILE_ID.findall(body) if b"belfry_file" in body else []
+    return [{"belfry_file": id.decode()} for id in sorted(set(ids))]
+
+
+def _opaque(body: bytes, envelope: Record, files: list[Record]) -> Record:
+    data = {ENVELOPE: {**_without_empty(envelope), "body": base64.b64encode(body).decode()}}
+    if not files:
+        return data
+
+    listed = {ENVELOPE: {**data[ENVELOPE], "refers_to": files}}
+    fits_only_without = _size(data) <= DATA.bytes_max < _size(listed)  # 0.6.0 takes such a message
+    return data if fits_only_without else listed
 
 
 def _body(app: Any, data: Record, method: str | None) -> Sequence[Any]:

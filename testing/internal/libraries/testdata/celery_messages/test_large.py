@@ -43,6 +43,17 @@ class Large(unittest.TestCase):
         for name, result in results.items():
             self.assertEqual(result.get(PATIENCE), DIGEST, name)
 
+    def test_an_opaque_message_lists_the_files_that_it_must_keep(self):
+        kept = [{"belfry_file": "fil_01MBGRGT665DNV6G3W9BNNW82W_" + digit * 32} for digit in "ab"]
+        for padding, options in [
+            ("compresses well" * 30_000, {}),
+            ("", {"argsrepr": "hidden", "compression": "bzip2"}),
+            (TEXT, {"serializer": "pickle"}),
+        ]:
+            result = shop.add.apply_async([kept, [padding]], **options)
+            self.assertEqual(result.get(PATIENCE)[:2], kept)
+            self.assertEqual(item(result)["data"]["_celery"].get("refers_to"), kept, options)
+
     def test_tasks_pass_them_on(self):
         self.assertEqual((shop.add.s(TEXT, "") | shop.digest.s()).delay().get(PATIENCE), DIGEST)
         self.assertEqual((shop.add.s(1, 2) | shop.digest.si(TEXT)).delay().get(PATIENCE), DIGEST)
