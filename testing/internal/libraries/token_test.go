@@ -7,7 +7,9 @@ func TestCeleryWithATokenForFunctions(t *testing.T) {
 		a := newCeleryApp(t, python, "testdata/token_celery")
 		runCasesWithToken(a, "shop.*,celery.chord_unlock,celery.starmap")
 
-		a.types("NARROWED=$(belfry user token create shop --only item.create) " + a.interpreter + " -m unittest narrowed")
+		a.types("belfry user create --id vera && belfry user set-role vera viewer")
+		tokens := "NARROWED=$(belfry user token create shop --only item.create) VIEWER=$(belfry user token create vera) "
+		a.types(tokens + a.interpreter + " -m unittest narrowed")
 	})
 }
 

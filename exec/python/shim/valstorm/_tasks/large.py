@@ -7,6 +7,7 @@ from typing import Any
 
 from valstorm._json import DATA, compact
 from valstorm._run import current
+from valstorm._schedule import ScheduleRefused
 from valstorm._tasks import clients
 from valstorm._tasks.item import build
 from valstorm.client import _upload
@@ -41,6 +42,8 @@ def scheduled_data(function: str, data: Record) -> Record:
     except BelfryError as error:
         if error.code == "too_large":
             raise ValueError(error.message) from None
+        if error.code == "forbidden":
+            raise ScheduleRefused(error.code, error.message, error.field) from None
         raise
 
 

@@ -37,6 +37,11 @@ _EQUIVALENTS = {
     ("enable_events", "disable_events"): "the web UI",
 }
 
+_NEEDS_TOKEN = (
+    "remote control and a queue's length need a token also in a task, which does not get BELFRY_TOKEN: "
+    "put one into the broker URL, as in belfrys://:TOKEN@HOST:PORT"
+)
+
 _STOP_SIGNALS = ("SIGTERM", "SIGKILL", "SIGINT", "SIGQUIT")
 
 # The unread replies, by their queue. kombu sends a command on one connection, and reads its replies on another.
@@ -55,7 +60,7 @@ def handle(transport: Any, message: Record) -> None:
     if command["method"] not in ("ping", "revoke", "terminate", *_inspect.COMMANDS):
         raise unsupported(command["method"])
 
-    with _outage_as_kombu_error():
+    with _errors_for_celery():
         by_worker = _carry_out(transport, command)
 
     if "reply_to" in command:
@@ -67,7 +72,7 @@ def handle(transport: Any, message: Record) -> None:
 def queue_length(broker: Broker, queue: str) -> int:
     """Counts the tasks that are due and have not started. As on other brokers, those with a later eta are left out."""
     try:
-        with _outage_as_kombu_error():
+        with _errors_for_celery():
             backlog = _reader(broker).ask("run.backlog")
     except BelfryError as error:
         if error.code in ("not_found", "upgrade_pending"):
@@ -78,12 +83,14 @@ def queue_length(broker: Broker, queue: str) -> int:
 
 
 @contextmanager
-def _outage_as_kombu_error() -> Iterator[None]:
+def _errors_for_celery() -> Iterator[None]:
     try:
         yield
     except BelfryError as error:
         if error.code in ("unavailable", "timeout"):
             raise OperationalError(str(error)) from error
+        if error.code == "unauthorized":
+            error.message += "; " + _NEEDS_TOKEN
         raise
 
 

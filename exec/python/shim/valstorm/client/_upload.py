@@ -23,6 +23,7 @@ SMALL = 1 << 10  # its reference would save little
 REFERENCE_MAX = 640  # without the files to which its value refers
 
 _PREVIEW_LENGTH = 48
+_ONLY_ITEMS = "a run can only create items"  # begins the error with which a node of 0.6.0 forbids the upload of a run
 
 
 class Field(NamedTuple):
@@ -93,7 +94,7 @@ async def is_scoped(send: Send, function: str) -> bool:
     try:
         response = await _send_part(send, function, _described(b"0"), b"0", 0)
     except BelfryError as error:
-        if error.code != "too_large":
+        if error.code not in ("too_large", "forbidden"):  # the item itself may be allowed
             raise
         return False
     return bool(response.get("scoped"))
@@ -115,9 +116,11 @@ def _of_item(error: BelfryError, function: str) -> BelfryError:
     """The caller has sent an item, and not an upload. No item is stored, whatever has become of the part."""
     if error.code in ("unavailable", "timeout"):
         return BelfryError("unavailable", "a large value for %s is not stored: %s" % (function, error.message))
-    if error.code == "unauthorized":
+
+    needs_upgrade = error.code == "not_found" or error.message.startswith(_ONLY_ITEMS)
+    if error.code in ("unauthorized", "forbidden") and not needs_upgrade:
         return error
 
-    reason = "upgrade all nodes" if error.code == "not_found" else error.message
+    reason = "upgrade all nodes" if needs_upgrade else error.message
     message = "the message for %s has more than %d bytes, and Belfry has refused to store its values as files: %s"
     return BelfryError("too_large", message % (function, DATA.bytes_max, reason), "data")
