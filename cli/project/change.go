@@ -41,6 +41,8 @@ type Change struct {
 	Stays   string          `json:"stays,omitzero"`   // why it cannot be pruned yet
 	Impacts []string        `json:"impacts,omitzero"` // on live work
 
+	PauseReason string `json:"pause_reason,omitzero"` // with Paused, if the pause has one
+
 	pair      *pair   // nil for Delete
 	before    *record // nil for Create
 	after     *record // the answer of the dry run; nil for Delete and Keep
@@ -106,6 +108,7 @@ func (x *pair) compare(project string, overwrite bool) *Change {
 			delete(c.request, field) // Belfry would refuse a user who is deleted
 		case field == "active" && r.pausedByHand() && !isPaused(x.wanted):
 			c.Paused = true
+			c.PauseReason = r.PauseReason
 			delete(c.request, field)
 		case byHand && (!inFile || adopts) && !overwrite: // only a first send is adopted with manual changes
 			c.Kept = append(c.Kept, field)

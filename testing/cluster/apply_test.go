@@ -82,10 +82,10 @@ func TestApplyTellsChangesOfTheFileFromThoseByHand(t *testing.T) {
 func TestAPauseOutlastsEachApply(t *testing.T) {
 	setting.Long(t)
 	r := nightly(t)
-	r.run(0, "trigger pause nightly")
+	r.run(0, "trigger pause nightly --reason moving")
 	for n, flags := range []string{"", " --overwrite", " --overwrite"} {
 		r.edit("report.py", fmt.Sprintf(`"0 %d`, 3+n), fmt.Sprintf(`"0 %d`, 4+n))
-		r.run(0, "apply ."+flags, "stays paused")
+		r.run(0, "apply ."+flags, `paused with the reason "moving", and stays paused`)
 		r.has("trigger", "nightly", "active", "false")
 		r.has("trigger", "nightly", "cron_schedule", fmt.Sprintf(`"0 %d 1 1 *"`, 4+n))
 	}

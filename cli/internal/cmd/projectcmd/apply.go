@@ -207,7 +207,9 @@ func printChanges(t *terminal.Terminal, result project.Result, dryRun bool, last
 		if len(c.Kept) > 0 {
 			detail("changed by hand, and kept: " + strings.Join(c.Kept, ", ") + "; belfry export brings that into the file")
 		}
-		if c.Paused {
+		if c.PauseReason != "" {
+			detail(fmt.Sprintf("paused with the reason %q, and stays paused", c.PauseReason))
+		} else if c.Paused {
 			detail("paused by hand, and stays paused")
 		}
 		if c.Stays != "" {
