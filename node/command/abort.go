@@ -27,6 +27,8 @@ type abort struct {
 	DataFrom string         `json:"data_from,omitzero"`
 	Steps    jsontext.Value `json:"steps,omitzero"` // of a failed run
 	Final    bool           `json:"final,omitzero"` // a failure handler runs, so the task must not be sent again
+
+	Unstarted bool `json:"unstarted,omitzero"` // the item has no run, so it cannot be rerun
 }
 
 // AbortReports returns an item of eventlog.Task.OnAbort for each job that the events of one command abort, and one of
@@ -117,6 +119,8 @@ func describeAbort(state *projection.State, end *eventlog.Event, job *projection
 	}
 
 	a.Reason = end.Data.(*eventlog.Canceled).Reason
+	a.Unstarted = job.Kind == projection.KindItem && job.Live.Run == nil
+
 	switch {
 	case end.Actor == eventlog.System && a.Reason == eventlog.ReasonExpired:
 		a.Cause = "expired"

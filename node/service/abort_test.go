@@ -25,7 +25,7 @@ func TestAbortReports(t *testing.T) {
 			item.count {} => {"count":1}`,
 		"an expiry has one": tasks + `item.create {"name":"i","function":"mail","after":"0s","start_within":"1s"}
 			wait 5s
-			item.count {"function":"aborted","where":{"cause":"expired"}} => {"count":1}`,
+			item.count {"function":"aborted","where":{"cause":"expired","unstarted":true}} => {"count":1}`,
 		"a replaced item has one, also with the largest data": tasks + `item.create {"name":"i","key":"k",` + large + `}
 			item.create {"name":"i","key":"k","again":"replace",` + large + `} => {"status":"Queued"}
 			item.count {"function":"aborted"} => {"count":1}`,

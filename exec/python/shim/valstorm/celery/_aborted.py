@@ -23,6 +23,7 @@ from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, name_of, request_of
 from valstorm.celery._request import call_timeout_handlers, stores_errors
 from valstorm.celery._retries import WORK_ID, latest_message
+from valstorm.celery._successors import speak_for
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
 
@@ -75,6 +76,7 @@ def _handle(app: Any, report: Record) -> Record:
     task = task_named(app, report["task"])
     context = Context(_request(app, report), hostname=app.current_task.request.hostname, called_directly=False)
     error = _exception(report)
+    speak_for(task.name, None if report.get("unstarted") else report["run"])
 
     if task.name == "celery.chord_unlock":
         return _fail_chord(app, app.signature(context.args[1]), error)

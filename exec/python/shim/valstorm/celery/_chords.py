@@ -6,6 +6,8 @@ Celery counts each member once, and a chord ends with its last count. So this mo
 - A failed chord gets a run that stands for its body, fails, and leaves a marker with the members.
 - The last successful rerun creates an item that sends the body. Its id is in that marker, so the body is sent once.
   That item continues the work of the failed run, and so resolves it.
+
+A chord that no rerun can finish gets such a run too, with the reason in place of the members.
 """
 
 from __future__ import annotations
@@ -14,6 +16,8 @@ import hashlib
 import inspect
 import logging
 import random
+from collections.abc import Iterator
+from contextlib import contextmanager
 from datetime import datetime, timedelta, timezone
 from functools import wraps
 from itertools import islice
@@ -33,16 +37,21 @@ from valstorm.client._request import Record
 
 # The states of markers. A backend would never replace SUCCESS.
 _MARKED = "BELFRY_FAILED"
+_ENDING = "BELFRY_ENDING"  # the member is not counted yet
 _RERUN = "BELFRY_RERUN"
 
 _EXPIRE = "belfry_results_expire"  # a property, which node/query/lost_chord.go reads
 _CALLERS_MAX = 4  # of chord_error_from_stack, among which a backend has the members
 
+_COUNTING_BACKEND = "django_celery_results.backends.database"  # it drops a chord whose results are incomplete
+
 _WAITS = "the body %s runs once you rerun %d of its %d members, such as %s; do so before the other results expire"
-_LOST = (
-    "the body %s has not run, and no rerun can run it, since the result backend has no result of %s: "
-    "send the chord again, and resolve this failure"
-)
+_LOST = "the body %s has not run, and no rerun can run it, since %s: send the chord again, and resolve this failure"
+
+_NO_RESULT = "the result backend has no result of the member %s"
+_IGNORED = "the member %s (%s) has ignore_result, which a chord cannot have on this result backend"
+_UNSTARTED = "the member %s (%s) was canceled or has expired before it started"
+_UNKNOWN = "Belfry does not know its members, as after a failure on an executor of 0.6.0"
 
 _logger = logging.getLogger("valstorm.celery")
 
@@ -83,8 +92,25 @@ def is_abandoned(backend: Any, work: _successors.Work) -> bool:
     if work.has_served_chord or not _successors.is_in_chord(request):
         return False
 
-    is_polled = getattr(backend.apply_chord, "__func__", None) is Backend.apply_chord
-    return not (is_polled and request["chord"] and _state_of(backend, request["id"]) in states.READY_STATES)
+    return not (_is_polled(backend) and request["chord"] and _state_of(backend, request["id"]) in states.READY_STATES)
+
+
+def list_older_failure(backend: Any, request: Record) -> None:
+    """Call it after a rerun has succeeded. An executor of 0.6.0 has left only the ChordError of the body."""
+    links = [link["options"] for link in request.get("chain") or ()]
+    for options in ({"chord": request["chord"], "group_id": request["group"]}, *links):
+        if not (options.get("chord") and options.get("group_id")):
+            continue
+
+        body = backend.app.signature(options["chord"])
+        with _listing(body):
+            body_id = _last_id(body)
+            if body_id and isinstance(backend.get_task_meta(body_id, cache=False)["result"], ChordError):
+                _record(backend, options["group_id"], body, lost=_UNKNOWN)
+
+
+def _is_polled(backend: Any) -> bool:
+    return getattr(backend.apply_chord, "__func__", None) is Backend.apply_chord
 
 
 def _count(count: Callable[..., Any], backend: Any, request: Any, state: str, result: Any, **options: Any) -> Any:
@@ -92,18 +118,46 @@ def _count(count: Callable[..., Any], backend: Any, request: Any, state: str, re
     assert work
     work.has_served_chord = True
 
+    if state != states.FAILURE:  # a failure is listed itself, and its rerun comes here
+        _list_if_unstored(backend, request, work.origin["task"])
+
+    # A polled chord also fails for the body of an inner chord, which has no marker.
     marker = _marker(request.group, request.id)
     may_be_counted = state != states.SUCCESS or is_rerun() or work.request["parent_id"]
-    if not (may_be_counted and _state_of(backend, marker) == _MARKED):
-        counted = count(backend, request, state, result, **options)
-        if state != states.SUCCESS:
-            backend.store_result(marker, None, _MARKED)
-        return counted
+    if may_be_counted and (_state_of(backend, marker) == _MARKED or _read_marker(backend, request.group)):
+        if state == states.SUCCESS:
+            backend.store_result(marker, None, _RERUN)
+            _finish_if_ready(backend, request.group, request.chord)
+        return None
 
     if state == states.SUCCESS:
-        backend.store_result(marker, None, _RERUN)
-        _finish_if_ready(backend, request.group, request.chord)
-    return None
+        return count(backend, request, state, result, **options)
+
+    backend.store_result(marker, work.origin, _ENDING)  # the last count starts the run that reads it
+    counted = count(backend, request, state, result, **options)
+    backend.store_result(marker, work.origin, _MARKED)
+    return counted
+
+
+def _list_if_unstored(backend: Any, request: Any, task: str) -> None:
+    """These backends wait for ever for a member without a stored result. Others need none, or fail the chord."""
+    is_counting = any(kind.__module__ == _COUNTING_BACKEND for kind in type(backend).__mro__)
+    if not (request.group and (is_counting or _is_polled(backend))):
+        return
+
+    body = backend.app.signature(request.chord)
+    with _listing(body):
+        if _state_of(backend, request.id) not in states.READY_STATES:
+            _record(backend, request.group, body, lost=_IGNORED % (task, request.id))
+
+
+@contextmanager
+def _listing(body: Any) -> Iterator[None]:
+    """The running task must end as it would on Celery."""
+    try:
+        yield
+    except Exception:
+        _logger.exception("Belfry could not list the failure of the chord with the body %s", body.id)
 
 
 def _fail(fail: Callable[..., Any], backend: Any, callback: Any, exc: Any = None) -> Any:
@@ -111,12 +165,10 @@ def _fail(fail: Callable[..., Any], backend: Any, callback: Any, exc: Any = None
     has_body_run = callback.id and _state_of(backend, callback.id) == states.SUCCESS  # then a member was rerun later
     failed = fail(backend, callback, exc)
 
-    try:
+    with _listing(callback):
         group_id, members = _members_of_caller(backend)
         if group_id and not has_body_run:
-            _record(backend, group_id, members, callback)
-    except Exception:
-        _logger.exception("Belfry could not list the failure of the chord with the body %s", callback.id)
+            _record(backend, group_id, callback, members)
     return failed
 
 
@@ -140,15 +192,20 @@ def _members_of_caller(backend: Any) -> tuple[str | None, list[Any] | None]:
 
     key = backend.get_key_for_group(request.group, ".j")  # Redis keeps a plain header only as its results
     entries = backend.client.zrange(key, 0, -1) if backend._chord_zset else backend.client.lrange(key, 0, -1)
-    return request.group, [((backend.decode(entry)[1], None), None) for entry in entries]
+    ids = [backend.decode(entry)[1] for entry in entries]
+    if len(set(ids)) < len(ids):  # a member that has failed on 0.6.0 was counted again, in place of another
+        return request.group, None
+    return request.group, [((task_id, None), None) for task_id in ids]
 
 
-def _record(backend: Any, group_id: str, members: list[Any] | None, body: Any) -> None:
-    if _read_marker(backend, group_id):  # a rerun of a member that had succeeded has failed the chord again
+def _record(backend: Any, group_id: str, body: Any, members: list[Any] | None = None, lost: str = _UNKNOWN) -> None:
+    """Creates the run that stands for the body, once. Without members, it fails with the reason `lost`."""
+    listed = _marker(group_id, "", "listed")
+    if _state_of(backend, listed) == _MARKED:
         return
 
     work = _successors.current()
-    inherited = work and work.inherited
+    inherited = work and work.ended_by(body)
     failure = new_item_id()
     handed: Record | None = {**inherited, "decides": True, "succeeds": False} if inherited else None
 
@@ -159,9 +216,17 @@ def _record(backend: Any, group_id: str, members: list[Any] | None, body: Any) -
 
     own: Record = {"run": failure, "until": "", "decides": True, "succeeds": False}
     chord = {"group": group_id, "body": dict(body), "members": members, "finish": new_item_id(), "work": handed or own}
+    if members is None:
+        chord["lost"] = lost
+
     serializer = _stand_in.serializer_of(backend.app, body)
-    key = group_id + "/chord"
-    _stand_in.create(backend.app, {"chord": chord}, serializer, properties, group_id, id=failure, key=key)
+    fields = {"id": failure, "key": group_id + "/chord", "request_id": listed}
+    try:
+        _stand_in.create(backend.app, {"chord": chord}, serializer, properties, group_id, **fields)
+    except BelfryError as error:
+        if error.code != "conflict":  # another member has just used the request id
+            raise
+    backend.store_result(listed, None, _MARKED)
 
 
 def handle_failed(app: Any, chord: Record) -> Record:
@@ -222,7 +287,7 @@ def _finish_if_ready(backend: Any, group_id: str, body: Any) -> bool:
 def _unfinished(app: Any, chord: Record) -> dict[int, Any]:
     """Returns the first task without a success in each member that has one, by the position of that member."""
     if chord["members"] is None:
-        raise ChordResultsLost(_LOST % (_name_of(chord["body"]), "its members"))
+        raise ChordResultsLost(_LOST % (_name_of(chord["body"]), chord.get("lost", _UNKNOWN)))
 
     found = {}
     for number, member in enumerate(chord["members"]):
@@ -239,9 +304,17 @@ def _failure(app: Any, chord: Record, unfinished: dict[int, Any]) -> ChordError:
 
     lost = next((task for task in unfinished.values() if task.state == states.PENDING), None)
     if lost is not None:
-        return ChordResultsLost(_LOST % (body, "the member " + lost.id))
+        return ChordResultsLost(_LOST % (body, _NO_RESULT % lost.id))
+
+    for task in unfinished.values():
+        origin = task.state == states.REVOKED and _read_marker(app.backend, chord["group"], task.id)
+        if origin and not origin["run"]:
+            return ChordResultsLost(_LOST % (body, _UNSTARTED % (origin["task"], task.id)))
 
     example = next(iter(unfinished.values())).id
+    origin = _read_marker(app.backend, chord["group"], example)
+    if origin:
+        example = "%(task)s with `belfry run retry %(run)s`" % origin
     return ChordError(_WAITS % (body, len(unfinished), len(chord["members"]), example))
 
 
@@ -249,6 +322,12 @@ def _name_of(body: Record) -> str:
     """The body may be a chain or a group."""
     tasks = body["kwargs"].get("tasks") if body.get("subtask_type") else None
     return _name_of(tasks[0]) if tasks else str(body["task"])
+
+
+def _last_id(body: Record) -> str | None:
+    """Returns the id under which Celery stores the failure of a chord. In Celery 5.2, a chain has none."""
+    is_chain = body.get("subtask_type") == "chain"
+    return body["options"].get("task_id") or (_last_id(body["kwargs"]["tasks"][-1]) if is_chain else None)
 
 
 def _tasks_of(result: Any) -> list[Any]:
@@ -274,8 +353,8 @@ def _marker(*ids: str) -> str:
     return "chord-" + hashlib.sha256(repr(ids).encode()).hexdigest()[:32]
 
 
-def _read_marker(backend: Any, group_id: str) -> Record | None:
-    marker: Record | None = backend.get_task_meta(_marker(group_id), cache=False)["result"]
+def _read_marker(backend: Any, *ids: str) -> Record | None:
+    marker: Record | None = backend.get_task_meta(_marker(*ids), cache=False)["result"]
     return marker
 
 

@@ -33,6 +33,13 @@ class Work:
         self.is_sender = False
         self.has_served_chord = False  # it has counted itself in a chord, or has sent a task that will
 
+        # The task whose end is told to the result backend, and the run that repeats it. A queued item has no run.
+        self.origin: Record = {"task": request["task"], "run": run.id}
+
+    def ended_by(self, signature: Record) -> Record | None:
+        """Returns the inherited work if the signature leads to its end. A retried member inherits its own work."""
+        return self.inherited if self.inherited and _leads_to(self.inherited["until"], signature) else None
+
     def of_message(self, task: str, task_id: str, canvas: Record) -> Record | None:
         """Returns the property of a message that the task sends, or None if that message is other work."""
         own_id = self.request["id"]
@@ -70,6 +77,13 @@ def hand_on_any() -> None:
     work = _current.get()
     if work:
         work.is_sender = True
+
+
+def speak_for(task: str, run_id: str | None) -> None:
+    """Says that the running task reports the end of another."""
+    work = _current.get()
+    if work:
+        work.origin = {"task": task, "run": run_id}
 
 
 def mark(message: Record, body: Any) -> None:

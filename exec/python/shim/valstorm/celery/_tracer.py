@@ -127,6 +127,8 @@ class Tracer:
             retries.snooze(_text(str(info.retval)), info.retval)
         retries.send()  # also if the task has caught Celery's Retry
 
+        if info is None and is_rerun():
+            _chords.list_older_failure(task.backend, request)
         if info is None:
             return _storable(value, text)
         if isinstance(info.retried_error or info.retval, task.throws or ()):

@@ -20,6 +20,7 @@ from kombu.exceptions import EncodeError
 
 from valstorm._frames import locals_of, stack
 from valstorm._retry import Fail
+from valstorm._run import run
 from valstorm.celery import _aborted, _stand_in, _successors
 from valstorm.celery._retries import is_rerun
 from valstorm.client._error import BelfryError
@@ -63,6 +64,8 @@ def refusal_handler() -> Handler | None:
 def _is_successor() -> bool:
     """Whether the running task has done its work, and Celery sends what follows it."""
     for frame in stack(inspect.currentframe()):
+        if frame.f_code.co_name == "_call_task_errbacks" and "g" in locals_of(frame):  # the errbacks that it sends
+            return True
         if frame.f_code.co_name == "trace_task" and frame.f_globals.get("__name__") == "celery.app.trace":
             tracing = locals_of(frame)
             return bool(tracing.get("state") == states.SUCCESS or tracing["task"].name == _successors.UNLOCK)
@@ -139,6 +142,7 @@ def _announce(app: Any, part: Record, error: Exception) -> None:
         delivery_info={}, properties={}, called_directly=False,
     )
 
+    _successors.speak_for(part["task"], run.id)
     try:
         _aborted.announce_failure(_aborted.task_named(app, part["task"]), context, error)
     except Exception:

@@ -169,6 +169,16 @@ def fetch(vendor):
     return Path(vendor).read_text()
 
 
+@app.task(autoretry_for=[OSError], max_retries=1, default_retry_delay=0)
+def fetch_twice(vendor):
+    return fetch(vendor)
+
+
+@app.task(ignore_result=True)
+def silent():
+    pass
+
+
 @app.task
 def join(values):
     return values

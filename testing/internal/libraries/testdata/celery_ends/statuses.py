@@ -7,7 +7,7 @@ from uuid import uuid4
 import shop
 from celery import chord, group
 from celery.exceptions import ChordError, TaskError
-from checks import DAY, PATIENCE, belfry, get, has_redis, item_of, notes, until
+from checks import DAY, PATIENCE, belfry, get, has_redis, item_of, notes, settle, until
 from shop import app, echo, fetch, join
 
 STAND_IN = "belfry.unsent.shop"
@@ -85,8 +85,10 @@ class Successors(unittest.TestCase):
 class Chords(unittest.TestCase):
     def failure_of(self, joined):
         self.assertRaises(ChordError, get, app.AsyncResult(joined.id))
+        return self.stand_in_of(joined.parent.id)
 
-        key = joined.parent.id + "/chord"
+    def stand_in_of(self, group_id):
+        key = group_id + "/chord"
         until(lambda: belfry.item.count(key=key, status="Failed")["count"])
         return belfry.run.get(key=key)
 
@@ -125,11 +127,66 @@ class Chords(unittest.TestCase):
         Path(slow.id).touch()
         self.assertEqual(succeeds(joined), ["ok", "open"])
 
-    def test_a_canceled_member_leaves_a_failure(self):
-        joined = chord([echo.s(1), echo.s().set(countdown=DAY)], join.s())()
-        belfry.item.cancel(item_of(joined.parent.results[1])["id"])
+    def test_a_last_member_that_has_retried_is_listed_beside_its_chord(self):
+        joined = chord([shop.fetch_twice.s(vendor())], join.s())()
+        failure = self.failure_of(joined)
 
-        self.assertTrue(needs_attention(self.failure_of(joined)))
+        self.assertTrue(needs_attention(ended(joined.parent.results[0])))
+        self.assertTrue(needs_attention(failure))
+
+    def test_a_member_without_a_run_is_not_offered_for_a_rerun(self):
+        joined = chord([shop.gate.s(), echo.s().set(countdown=DAY)], join.s())()
+        slow, member = joined.parent.results
+
+        belfry.item.cancel(item_of(member)["id"])
+        settle(member)
+        Path(slow.id).touch()
+
+        failure = self.failure_of(joined)
+        self.assertTrue(needs_attention(failure))
+        self.assertRegex(failure["error"]["message"], "shop.echo .* before it started: send the chord again")
+
+    def test_the_printed_command_finishes_nested_chords(self):
+        name = vendor()
+        slow = shop.gate.s()
+        first = fetch.s(name)
+        opened, failing = [member.freeze() for member in (slow, first)]
+        joined = chord([echo.s(1), chord([slow, first | echo.s()], join.s())], join.s())()
+
+        failed = ended(failing)
+        Path(opened.id).touch()
+        inner = ended(opened)["data"]["_celery"]["headers"]["group"]
+        message = self.stand_in_of(inner)["error"]["message"]
+        self.assertIn("such as shop.fetch with `belfry run retry %s`" % failed["id"], message)
+
+        outer = None if has_redis else self.failure_of(joined)  # Redis keeps the outer chord waiting
+        repair(name)
+        rerun(failed)
+        self.assertEqual(succeeds(joined), [1, ["open", "ok"]])
+        until(lambda: not (outer and needs_attention(outer)))
+
+    def test_a_member_that_stores_no_result(self):
+        joined = chord([shop.silent.s(), shop.silent.s()], join.s(), max_retries=0)()
+        if has_redis:  # it passes the results on itself
+            self.assertEqual(get(joined), [None, None])
+            return
+
+        error = self.stand_in_of(joined.parent.id)["error"]
+        self.assertRegex("%(type)s: %(message)s" % error, "ChordResultsLost: .* shop.silent .* ignore_result")
+
+        for member in joined.parent.results:
+            self.assertEqual(ended(member)["status"], "Completed")
+        self.assertEqual(belfry.item.count(key=joined.parent.id + "/chord")["count"], 1)
+
+    def test_a_rerun_lists_a_chord_that_has_failed_on_an_older_executor(self):
+        name = vendor()
+        body = echo.s() | join.s()
+        app.backend.mark_as_failure(body.freeze().id, ChordError("Dependency"))  # all that 0.6.0 leaves
+
+        failed = ended(fetch.apply_async([name], chord=body, group_id=name))
+        repair(name)
+        self.assertEqual(rerun(failed)["status"], "Completed")
+        self.assertIn("send the chord again", self.stand_in_of(name)["error"]["message"])
 
     @unittest.skipUnless(has_redis, "a database would poll for the result")
     def test_without_results_it_says_so_before_the_rerun(self):
@@ -183,6 +240,14 @@ class Unsent(unittest.TestCase):
         joined = chord([echo.s(1)], app.signature("of.another.application"))()
 
         self.assertIn("Belfry has no task", self.failure_of(joined)["error"]["message"])
+
+    def test_an_errback_leaves_the_task_its_own_error(self):
+        errback = app.signature("of.another.application")
+        refused = errback.freeze()
+        result = fetch.apply_async([vendor()], link_error=errback)
+
+        self.assertEqual(ended(result)["error"]["type"], "FileNotFoundError")
+        self.failure_of(refused)
 
     def test_the_other_members_of_a_group_are_sent(self):
         members = [echo.s(), app.signature("of.another.application"), echo.s()]
