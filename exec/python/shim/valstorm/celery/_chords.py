@@ -104,8 +104,7 @@ def list_older_failure(backend: Any, request: Record) -> None:
 
         body = backend.app.signature(options["chord"])
         with _listing(body):
-            body_id = _last_id(body)
-            if body_id and isinstance(backend.get_task_meta(body_id, cache=False)["result"], ChordError):
+            if body.id and isinstance(backend.get_task_meta(body.id, cache=False)["result"], ChordError):
                 _record(backend, options["group_id"], body, lost=_UNKNOWN)
 
 
@@ -163,13 +162,13 @@ def _listing(body: Any) -> Iterator[None]:
 def _fail(fail: Callable[..., Any], backend: Any, callback: Any, exc: Any = None) -> Any:
     """Celery's own code comes first, since it tells the callers."""
     has_body_run = callback.id and _state_of(backend, callback.id) == states.SUCCESS  # then a member was rerun later
-    failed = fail(backend, callback, exc)
-
-    with _listing(callback):
-        group_id, members = _members_of_caller(backend)
-        if group_id and not has_body_run:
-            _record(backend, group_id, callback, members)
-    return failed
+    try:
+        return fail(backend, callback, exc)
+    finally:  # Celery 5.2 raises for a body that is a chain
+        with _listing(callback):
+            group_id, members = _members_of_caller(backend)
+            if group_id and not has_body_run:
+                _record(backend, group_id, callback, members)
 
 
 def _members_of_caller(backend: Any) -> tuple[str | None, list[Any] | None]:
@@ -322,12 +321,6 @@ def _name_of(body: Record) -> str:
     """The body may be a chain or a group."""
     tasks = body["kwargs"].get("tasks") if body.get("subtask_type") else None
     return _name_of(tasks[0]) if tasks else str(body["task"])
-
-
-def _last_id(body: Record) -> str | None:
-    """Returns the id under which Celery stores the failure of a chord. In Celery 5.2, a chain has none."""
-    is_chain = body.get("subtask_type") == "chain"
-    return body["options"].get("task_id") or (_last_id(body["kwargs"]["tasks"][-1]) if is_chain else None)
 
 
 def _tasks_of(result: Any) -> list[Any]:

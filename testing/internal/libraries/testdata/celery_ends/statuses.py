@@ -134,6 +134,15 @@ class Chords(unittest.TestCase):
         self.assertTrue(needs_attention(ended(joined.parent.results[0])))
         self.assertTrue(needs_attention(failure))
 
+    def test_a_body_that_is_a_chain(self):
+        name = vendor()
+        joined = chord([fetch.s(name)], join.s() | echo.s())()
+        self.stand_in_of(joined.parent.id)
+
+        repair(name)
+        rerun(ended(joined.parent.results[0]))
+        self.assertEqual(succeeds(joined), ["ok"])
+
     def test_a_member_without_a_run_is_not_offered_for_a_rerun(self):
         joined = chord([shop.gate.s(), echo.s().set(countdown=DAY)], join.s())()
         slow, member = joined.parent.results
@@ -180,7 +189,7 @@ class Chords(unittest.TestCase):
 
     def test_a_rerun_lists_a_chord_that_has_failed_on_an_older_executor(self):
         name = vendor()
-        body = echo.s() | join.s()
+        body = join.s()
         app.backend.mark_as_failure(body.freeze().id, ChordError("Dependency"))  # all that 0.6.0 leaves
 
         failed = ended(fetch.apply_async([name], chord=body, group_id=name))
