@@ -84,6 +84,7 @@ func exportReasons() map[string]string {
 		"node/leader.Condition.FsyncMicros":     "nodes send it to each other as JSON",
 		"node/leader.Condition.FsyncPeakMicros": "nodes send it to each other as JSON",
 
+		"cli/project.Change.PauseReason":   "belfry apply prints it",
 		"cli/project.Project.SetName":      "belfry apply --project calls it",
 		"cli/project.Result.Warnings":      "belfry apply prints them",
 		"node/scheduler.Live.OwnerHas":     "prunes and attention ignore the executors of other applications",

@@ -38,8 +38,8 @@ _EQUIVALENTS = {
 }
 
 _NEEDS_TOKEN = (
-    "remote control and a queue's length need a token also in a task, which does not get BELFRY_TOKEN: "
-    "put one into the broker URL, as in belfrys://:TOKEN@HOST:PORT"
+    "remote control and a queue's length need a valid token, also in a task, which does not get BELFRY_TOKEN: "
+    "put one with the role viewer, or operator to revoke, into the broker URL, as in belfrys://:TOKEN@HOST:PORT"
 )
 
 _STOP_SIGNALS = ("SIGTERM", "SIGKILL", "SIGINT", "SIGQUIT")
@@ -90,7 +90,7 @@ def _errors_for_celery() -> Iterator[None]:
         if error.code in ("unavailable", "timeout"):
             raise OperationalError(str(error)) from error
         if error.code == "unauthorized":
-            error.message += "; " + _NEEDS_TOKEN
+            raise BelfryError(error.code, _NEEDS_TOKEN, "broker_url") from error
         raise
 
 

@@ -271,11 +271,11 @@ def _files_in(body: bytes) -> list[Record]:
 
 
 def _opaque(body: bytes, envelope: Record, files: list[Record]) -> Record:
-    data = {ENVELOPE: {**_without_empty(envelope), "body": base64.b64encode(body).decode()}}
+    data: Record = {ENVELOPE: {**_without_empty(envelope), "body": base64.b64encode(body).decode()}}
     if not files:
         return data
 
-    listed = {ENVELOPE: {**data[ENVELOPE], "refers_to": files}}
+    listed: Record = {ENVELOPE: {**data[ENVELOPE], "refers_to": files}}
     fits_only_without = _size(data) <= DATA.bytes_max < _size(listed)  # 0.6.0 takes such a message
     return data if fits_only_without else listed
 

@@ -29,7 +29,7 @@ class Cases(unittest.TestCase):
 
     def test_a_read_without_a_token_says_what_to_set(self) -> None:
         with mock.patch.dict(os.environ, BELFRY_TOKEN=""), Connection(app.conf.broker_url) as connection:
-            with self.assertRaisesRegex(BelfryError, "^unauthorized: .*also in a task.*://:TOKEN@"):
+            with self.assertRaisesRegex(BelfryError, "^unauthorized: remote control .*also in a task.*://:TOKEN@"):
                 connection.default_channel.queue_declare("mail", passive=True)
 
     def test_the_token_gains_no_other_batch(self) -> None:
