@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/work"
@@ -59,6 +60,7 @@ type bulkRerun struct {
 	lastRepeated string
 	otherUser    int // selected runs of due times that would not run as the schedule's user
 	succeeded    int // runs that are left out for an earlier success of their due time
+	chords       int // runs that stand for a chord, whose failed members are selected in their place
 }
 
 func (b *bulkRerun) selectFrom(v *snapshot, f *runFilter, batch uint64) {
@@ -72,9 +74,25 @@ func (b *bulkRerun) selectFrom(v *snapshot, f *runFilter, batch uint64) {
 
 	selected := f.in(v)
 	b.callers = &callers{v: v, selected: selected, until: f.upTo, known: map[string]bool{}}
-	for _, e := range v.oldestFirst(selected) {
+	consider := func(e *projection.Entry) {
 		if e.Seq <= f.upTo && !f.repeatedLater[e.RunID()] {
 			b.consider(v, e)
+		}
+	}
+
+	byChord := sync.OnceValue(func() map[string][]*projection.Entry { return v.membersByChord(b.needed) })
+	for _, e := range v.oldestFirst(selected) {
+		mayBeChord := b.needed[e.ID] && selected.allowed == nil && strings.HasSuffix(e.Key, chordKeySuffix)
+		if !mayBeChord || len(byChord()[e.Key]) == 0 {
+			consider(e)
+			continue
+		}
+
+		b.chords++
+		for _, member := range byChord()[e.Key] {
+			if !selected.has(member) {
+				consider(member)
+			}
 		}
 	}
 
@@ -160,8 +178,8 @@ func (b *bulkRerun) findDoubts(v *snapshot) {
 
 		doubts := v.works().doubts(job, b.in.KeepSteps, b.schedules[job.Target])
 		doubts = append(doubts, lostSignals(v.works().of(job.Entry()), v.works().Get)...)
-		if isInLostChord(job, v.byKey) {
-			doubts = append(doubts, api.Doubt{Run: job.RunID(), Reason: reasonLostChord})
+		if doubt := v.chords().doubtOf(job); doubt != "" {
+			doubts = append(doubts, api.Doubt{Run: job.RunID(), Reason: doubt})
 		}
 		if b.in.KeepSteps {
 			doubts = append(doubts, handledFailures(v.works().of(job.Entry()), v.works().Get, v.works().store.Job)...)
@@ -185,6 +203,9 @@ func (b *bulkRerun) warnings() string {
 	var lines []string
 	if b.succeeded > 0 {
 		lines = append(lines, plural(b.succeeded, "run")+" left out: the due time was done or waived before; to run it again, select by ids or by status")
+	}
+	if b.chords > 0 {
+		lines = append(lines, plural(b.chords, "chord")+" failed: the failed members are rerun, and the last one runs the body")
 	}
 	if b.otherUser > 0 {
 		lines = append(lines, fmt.Sprintf("%d of the reruns run as you and not as their schedule's user, so their due times stay missing: "+

@@ -77,8 +77,8 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 		run = record.RunWithSteps(job, st)
 		linkFailure(run, job, st, by)
 		run.Outcome = workOutcome(st, job)
-		if isInLostChord(job, byKeyIn(st)) {
-			run.RerunWarning = "it " + reasonLostChord
+		if doubt := chordsIn(st).doubtOf(job); doubt != "" {
+			run.RerunWarning = "it " + doubt
 		}
 		rd.present(st).complete(run)
 		view = rd.viewOf(job, st)

@@ -24,8 +24,8 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 		row = samework.In(st).Work(of)
 		doubts = samework.In(st).Doubts(row, kept)
 		notes = lostSignals(row, samework.In(st).Get)
-		if isInLostChord(of, byKeyIn(st)) {
-			notes = append(notes, api.Doubt{Run: of.RunID(), Reason: reasonLostChord})
+		if doubt := chordsIn(st).doubtOf(of); doubt != "" {
+			notes = append(notes, api.Doubt{Run: of.RunID(), Reason: doubt})
 		}
 		if kept != nil {
 			notes = append(notes, handledFailures(row, st.Run, st.Job)...)

@@ -280,3 +280,24 @@ func TestABackfillWaitsForTheSuccessorOfItsRun(t *testing.T) {
 		})
 	}
 }
+
+func TestTheMemberOfAChordIsDoubtfulOnceItsDueTimeIsDone(t *testing.T) {
+	withScheduledTask(t, func(r *byHand, first string) {
+		const chord = "sci_chord0123456789abc"
+		work := `{"_celery":{"properties":{"belfry_work":{"run":"` + first + `","decides":true,"succeeds":true}}}}`
+		r.sends("item.create", chord, `{"id":"`+chord+`","name":"g","key":"g/chord","after":"0s","function":"mail","data":`+work+`}`, chord)
+		r.end(command.EndedCompleted, command.Reported{Result: jsontext.Value("null")})
+
+		time.Sleep(time.Second)
+		r.testCluster.end(chord, command.EndedFailed)
+		member := r.must("a", "item.create", "", `{"name":"m","after":"0s","function":"mail","data":{"_celery":{"headers":{"group":"g"}}}}`)
+		r.testCluster.end(member, command.EndedFailed)
+
+		r.id = eventlog.RunOfItem(member)
+		r.tell(`run.retry_many {"trigger":"t","dry_run":true} => {"matched":1,"doubts":null}`)
+
+		r.testCluster.end(r.must("a", "run.retry", "", `{"id":"`+first+`"}`), command.EndedCompleted)
+		r.tell(`run.retry_many {"trigger":"t","dry_run":true} => {"matched":0}`)
+		r.tell(`run.retry_many {"function":"mail","dry_run":true} => {"matched":1,"doubts":[{"run":"$r"}]}`)
+	})
+}

@@ -40,13 +40,14 @@ _MARKED = "BELFRY_FAILED"
 _ENDING = "BELFRY_ENDING"  # the member is not counted yet
 _RERUN = "BELFRY_RERUN"
 
-_EXPIRE = "belfry_results_expire"  # a property, which node/query/lost_chord.go reads
+_EXPIRE = "belfry_results_expire"  # a property, which node/query/chord.go reads
 _CALLERS_MAX = 4  # of chord_error_from_stack, among which a backend has the members
 
 _COUNTING_BACKEND = "django_celery_results.backends.database"  # it drops a chord whose results are incomplete
 
 _WAITS = "the body %s runs once you rerun %d of its %d members, such as %s; do so before the other results expire"
 _LOST = "the body %s has not run, and no rerun can run it, since %s: send the chord again, and resolve this failure"
+_SENT = "the body %s is sent already, by the item %s: rerun the body if it has failed, or else resolve this failure"
 
 _NO_RESULT = "the result backend has no result of the member %s"
 _IGNORED = "the member %s (%s) has ignore_result, which a chord cannot have on this result backend"
@@ -229,7 +230,7 @@ def _record(backend: Any, group_id: str, body: Any, members: list[Any] | None = 
 
 
 def handle_failed(app: Any, chord: Record) -> Record:
-    """Runs in the task that stands for the body. Its rerun completes if all members have succeeded."""
+    """Runs in the task that stands for the body. It completes only with a successor, since the body decides."""
     backend = app.backend
     unfinished = _unfinished(app, chord)
 
@@ -239,9 +240,14 @@ def handle_failed(app: Any, chord: Record) -> Record:
     # A member may be rerun before the others end. Redis then fails the chord for its first result.
     reruns = (_was_rerun(backend, chord["group"], task_id) for task_id in _ids(app, chord))
     may_finish = is_rerun() or unfinished or any(reruns)
-    if may_finish and _finish_if_ready(backend, chord["group"], chord["body"]):
-        return {"sent_by": chord["finish"]}
-    raise _failure(app, chord, unfinished)
+    finish = _ready_to_finish(backend, chord["group"]) if may_finish else None
+    if not finish:
+        raise _failure(app, chord, unfinished)
+
+    finish["work"] = {**finish["work"], "succeeds": True}
+    if not _create_finish(app, chord["group"], chord["body"], finish):
+        raise ChordError(_SENT % (_name_of(chord["body"]), chord["finish"]))
+    return {"sent_by": chord["finish"]}
 
 
 def handle_finished(app: Any, chord: Record) -> str:
@@ -260,17 +266,27 @@ def handle_finished(app: Any, chord: Record) -> str:
     return str(sent.id)
 
 
-def _finish_if_ready(backend: Any, group_id: str, body: Any) -> bool:
-    """The caller has stored its own result. So the last of several reruns sees all results, and others may too."""
+def _finish_if_ready(backend: Any, group_id: str, body: Any) -> None:
+    marker = _ready_to_finish(backend, group_id)
+    if marker:
+        _create_finish(backend.app, group_id, body, marker)
+
+
+def _ready_to_finish(backend: Any, group_id: str) -> Record | None:
+    """Returns the marker of a failed chord once all members have succeeded.
+
+    The caller has stored its own result. So the last of several reruns sees all results, and others may too."""
     marker = _read_marker(backend, group_id)
     if not marker:
-        return False
+        return None
 
-    app = backend.app
     numbers = random.sample(marker["unfinished"], len(marker["unfinished"]))  # so that most reruns read only a few
-    if not all(result_from_tuple(marker["members"][number], app).successful() for number in numbers):
-        return False
+    results = (result_from_tuple(marker["members"][number], backend.app) for number in numbers)
+    return marker if all(result.successful() for result in results) else None
 
+
+def _create_finish(app: Any, group_id: str, body: Any, marker: Record) -> bool:
+    """Returns False if another run has created the item that sends the body."""
     chord = {"group": group_id, "body": dict(body), "members": marker["members"]}
     properties = {_successors.WORK: marker["work"]}
     serializer = _stand_in.serializer_of(app, body)
@@ -280,6 +296,7 @@ def _finish_if_ready(backend: Any, group_id: str, body: Any) -> bool:
     except BelfryError as error:
         if error.code != "already_exists":
             raise
+        return False
     return True
 
 

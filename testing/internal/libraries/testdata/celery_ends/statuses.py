@@ -81,6 +81,16 @@ class Successors(unittest.TestCase):
         for (how, want), trigger in fired.items():
             self.assertEqual(self.outcome(trigger), want, how)
 
+    def test_a_bulk_rerun_of_the_schedule_takes_the_members_of_its_chord(self):
+        name = vendor()
+        trigger = self.fire("group", name)
+        self.assertEqual(self.outcome(trigger), "Failed")
+        until(lambda: belfry.run.retry_many(trigger=trigger, dry_run=True).get("note"))  # the member has ended too
+
+        repair(name)
+        self.assertEqual(belfry.run.retry_many(trigger=trigger)["retried"], 1)
+        until(lambda: belfry.trigger.get(trigger)["last_run"]["status"] == "Completed")
+
 
 class Chords(unittest.TestCase):
     def failure_of(self, joined):
@@ -111,7 +121,8 @@ class Chords(unittest.TestCase):
         self.assertEqual(succeeds(joined), [1, "ok", "ok"])
         until(lambda: not needs_attention(failure))
 
-        belfry.wait(belfry.run.retry(failure["id"]), PATIENCE)
+        again = belfry.wait(belfry.run.retry(failure["id"]), PATIENCE)
+        self.assertIn("is sent already", again["error"]["message"])  # a success would hide a failure of the body
         self.assertEqual(notes(joined), ["began"])
 
     def test_a_member_is_rerun_before_the_others_end(self):
