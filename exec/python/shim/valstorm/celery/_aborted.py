@@ -23,7 +23,7 @@ from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, name_of, request_of
 from valstorm.celery._request import call_timeout_handlers, stores_errors
 from valstorm.celery._retries import WORK_ID, latest_message
-from valstorm.celery._successors import speak_for
+from valstorm.celery._successors import mark_redelivery, speak_for
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
 
@@ -217,6 +217,7 @@ def _redeliver(app: Any, context: Any, report: Record) -> str | None:
     properties["redeliveries"] = properties.get("redeliveries", 0) + 1
     if "work_id" in report:
         properties.setdefault(WORK_ID, report["work_id"])
+    mark_redelivery(properties, report["run"])
 
     fields = {
         "function": report["task"], "name": str(context.id)[:NAME_LENGTH_MAX], "after": "0s", "data": data,

@@ -1,11 +1,11 @@
 """Marks the messages to which a task hands its work on, so that their end counts for its schedule.
 
 A task hands its work on if it sends a message that ends in its own task id: a retry as another item, or the canvas of
-replace. The sender of a beat entry does so with any message. Each message on that way has the property belfry_work,
-which node/command/successor.go reads:
+replace. The sender of a beat entry does so with any message. A redelivery continues the work of the run that has
+crashed. Each message on that way has the property belfry_work, which node/command/successor.go reads:
 
     run         the run that has begun the work
-    until       the id of the task that ends it
+    until       the id of the task that ends it; null for the message's own, which may be the id of its run
     decides     its failure is that of the work; false for the members of a chord, whose failures come together
     succeeds    its sender has not done the work by completing
 """
@@ -30,6 +30,9 @@ class Work:
     def __init__(self, request: Record) -> None:
         self.request = request
         self.inherited: Record | None = None if run.failure else request["properties"].get(WORK)
+        if self.inherited:
+            self.inherited = {**self.inherited, "until": self.inherited["until"] or request["id"]}
+
         self.is_sender = False
         self.has_served_chord = False  # it has counted itself in a chord, or has sent a task that will
 
@@ -101,6 +104,12 @@ def mark(message: Record, body: Any) -> None:
     handed = work.of_message(headers["task"], headers["id"], canvas)
     if handed:
         message["properties"][WORK] = handed
+
+
+def mark_redelivery(properties: Record, crashed_run: str) -> None:
+    """Takes the properties of the crashed message. Its sender only reports the crash, so it has no work to hand on."""
+    work = properties.get(WORK) or {"run": crashed_run, "until": None, "decides": True}
+    properties[WORK] = {**work, "succeeds": False}
 
 
 def is_in_chord(canvas: Mapping[str, Any]) -> bool:

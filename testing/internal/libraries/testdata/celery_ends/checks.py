@@ -218,6 +218,18 @@ class Ends(Case):
         result = shop.idempotent.delay("exit", always=True)
         self.expect(result, WorkerLostError, *["began"] * 4, "failure:WorkerLostError")
 
+    def test_a_redelivery_continues_the_work_of_the_crashed_run(self):
+        trigger = belfry.trigger.create(
+            name="redelivered", cron_schedule="0 0 29 2 *", function="shop.idempotent", data={"how": "exit"},
+        )
+        crashed = belfry.wait(belfry.trigger.run(trigger["id"]), PATIENCE)
+        key = crashed["id"] + "/*"
+        until(lambda: belfry.item.count(key=key, status="Completed")["count"])
+
+        [redelivery] = belfry.each("item.list", key=key)
+        self.assertEqual(redelivery.get("first_run"), crashed["id"])
+        self.assertEqual(list(belfry.each("run.list", unresolved=True, trigger=trigger["id"])), [])
+
     def test_redeliveries_and_retries_keep_the_work_id(self):
         first, *later = get(shop.work_ids.delay([]))
         self.assertEqual(later, [first] * 3)
