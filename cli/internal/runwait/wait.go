@@ -64,7 +64,6 @@ type outcome struct {
 
 	Progress *eventlog.Progress `json:"progress"`
 
-	Source    api.Source       `json:"source"`
 	Successor string           `json:"successor"`
 	Work      *api.WorkOutcome `json:"outcome"`
 
@@ -139,9 +138,7 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 	end, err := lenient.Decode[outcome](raw)
 	if end.Successor != "" {
 		s.Term.Note("%s %s has handed its work on to item %s", entity, id, end.Successor)
-	}
-	if end.Work != nil && end.Source.Kind == "trigger" { // other runs end with their own result
-		return o.awaitSuccessors(waiting, s, run)
+		return o.awaitSuccessor(waiting, s, run, end.Successor)
 	}
 	if err == nil {
 		err = cmdkit.PrintResponse(s, raw, func(outcome) error { return o.printOutcome(ctx, s, run, end) })

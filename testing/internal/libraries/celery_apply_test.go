@@ -3,6 +3,7 @@ package libraries_test
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -85,6 +86,7 @@ func TestApplyDeploysACeleryApplication(t *testing.T) {
 		}
 
 		a.checkFailingEntries()
+		a.checkWaitForSuccessors()
 		if hasSentry {
 			a.typesAndSees("cat check-ins", "direct in_progress\ndirect ok", "sent in_progress\nsent ok", "queued in_progress\nqueued error")
 		}
@@ -110,6 +112,24 @@ func (a *celeryApp) checkFailingEntries() {
 		a.t.Fatalf("the entry with a queue ends with %s", printed)
 	}
 	a.typesAndSees("belfry run get "+taskID[:36], "queued", "other")
+}
+
+// checkWaitForSuccessors runs a task whose successor fails unless a file exists.
+func (a *celeryApp) checkWaitForSuccessors() {
+	a.t.Helper()
+	const call = `shop.hand_on --data '{"file":"open"}' --wait`
+
+	a.save("open", "")
+	printed := a.types("belfry function run " + call + " 2>&1")
+	run := regexp.MustCompile(`run (run_\w+) has handed`).FindStringSubmatch(printed)
+	if run == nil || !strings.Contains(printed, `"done"`) {
+		a.t.Fatalf("function run does not end with the result of the successor:\n%s", printed)
+	}
+
+	must(a.t, os.Remove(a.path("open")))
+	for _, command := range []string{"function run " + call, "item create --name x --in 0s --function " + call, "run retry --wait " + run[1]} {
+		a.typesAndSees("! belfry "+command, "FileNotFoundError")
+	}
 }
 
 // checkPoolOfProjectFile needs an executor of the pools default and other.

@@ -54,3 +54,14 @@ def pay(self):
 @app.task(name=os.getenv("TASK", "shop.old"))
 def renamed():
     return "done"
+
+
+@app.task
+def read(file):
+    open(file).close()
+    return "done"
+
+
+@app.task(bind=True)
+def hand_on(self, file):
+    return self.replace(read.si(file))
