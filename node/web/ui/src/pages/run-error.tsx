@@ -9,7 +9,7 @@ const ownTypes = [
   "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RuleFailed",
   "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepCanceled",
   "StepFailed", "StepRefused", "StepsUnavailable", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing",
-  "WorkerCrashed", "WorkerStartFailed",
+  "WorkerCrashed", "WorkerStartFailed", "ChordResultsLost", "SuccessorNotSent",
 ]
 
 /** Libraries such as requests have a class Timeout, too. Only then does the traceback contain the error's own line. */

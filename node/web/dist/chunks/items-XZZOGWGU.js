@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-LQPLDN5H.js";import"./chunk-L275HY7A.js";import"./chunk-SKOEG7RA.js";import"./chunk-AVW6HPKZ.js";import"./chunk-L3TJ2YAR.js";import"./chunk-RC7CXYTW.js";import"./chunk-7PFP6QFF.js";import"./chunk-GWXBOKFS.js";import"./chunk-WM4R56FF.js";import"./chunk-TXJEA3ID.js";import"./chunk-VXECGE4H.js";export{r as Items,m as Says};

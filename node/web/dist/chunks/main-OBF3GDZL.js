@@ -1,0 +1,1 @@
+import"./chunk-ON6DE7LW.js";

@@ -1,1 +1,0 @@
-import"./chunk-VXECGE4H.js";

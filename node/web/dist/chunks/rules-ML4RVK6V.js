@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-ODB54WYC.js";import"./chunk-3DTTD7KM.js";import"./chunk-QVAO2H46.js";import"./chunk-UQXBTG3H.js";import"./chunk-BQUK6WYB.js";import"./chunk-7PFP6QFF.js";import"./chunk-GWXBOKFS.js";import"./chunk-WM4R56FF.js";import"./chunk-TXJEA3ID.js";import"./chunk-VXECGE4H.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-JETWW36R.js";import"./chunk-AVW6HPKZ.js";import"./chunk-L3TJ2YAR.js";import"./chunk-BQUK6WYB.js";import"./chunk-WM4R56FF.js";import"./chunk-TXJEA3ID.js";import"./chunk-VXECGE4H.js";export{m as RunTable,r as Runs,p as Took};
