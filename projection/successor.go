@@ -68,7 +68,8 @@ func (s *State) endOfWork(job *Job) (first, last *Job) {
 	}
 
 	runs := s.Work(job).Runs
-	if last = s.JobOf(runs[len(runs)-1].ID); last == nil || last.HandsOn || !last.Status.Final() {
+	last = s.JobOf(runs[len(runs)-1].ID)
+	if last == nil || last.HandsOn || !last.Status.Final() {
 		return nil, nil
 	}
 	return first, last

@@ -41,7 +41,9 @@ func (rd *Reader) Recent(ctx context.Context, by Caller, in api.Recent) (any, er
 				if v.begins.Ended(&e.Job) || e.FailedFor != "" {
 					continue
 				}
-				if runs = append(runs, api.LastRun{ID: e.ID, Status: api.Status(v.outcome(e).String()), ScheduledFor: e.RunDateTime}); len(runs) == limit {
+
+				runs = append(runs, api.LastRun{ID: e.ID, Status: api.Status(v.outcome(e).String()), ScheduledFor: e.RunDateTime})
+				if len(runs) == limit {
 					break
 				}
 			}

@@ -35,7 +35,8 @@ func (s *Scheduler) Do(ctx context.Context, r Request) (Answer, error) {
 		if len(left) == 0 || part.stopped || !r.Until.IsZero() && time.Now().After(r.Until) {
 			return all, nil
 		}
-		r.Election, r.Known = part.leader.Seq, part.Known
+		r.Election = part.leader.Seq
+		r.Known = part.Known
 	}
 }
 
