@@ -227,7 +227,7 @@ func TestCodeCanBeWrittenBeforeTheEditorIsLoaded(t *testing.T) {
 	u.until("the editor has the focus", `document.querySelector(".code").shadowRoot?.activeElement`)
 	u.write("2")
 	u.press("Ctrl s")
-	u.sees("version 2 ·")
+	u.sees("Code version 2")
 
 	saved := must(c.Functions().Get(patient(t), "greets"))(t)
 	if saved.Code != code+"2" {

@@ -43,7 +43,7 @@ func TestRunAgainKeepsTheDataAndNamesTheUser(t *testing.T) {
 	u.click("Rerun…")
 	u.sees("runs as you (eve), not as admin")
 	u.click("Rerun")
-	u.sees("It is a rerun of", "as eve", "got [20.0, {'2': 0, '1': 0}]")
+	u.sees("Rerun of", "Runs as eve", "got [20.0, {'2': 0, '1': 0}]")
 }
 
 func TestFormsKeepNumbersAsTheyAreWritten(t *testing.T) {

@@ -112,6 +112,6 @@ func TestRerunsAskAboutWorkThatMayBeDone(t *testing.T) {
 	u.click("Rerun")
 	u.sees("admin has already rerun it")
 	u.click("Rerun anyway")
-	u.sees("It is a rerun of", "has done this work already")
+	u.sees("Rerun of", "has done this work already")
 	u.screenshot("note")
 }

@@ -72,7 +72,7 @@ func TestApproveARunThatWaits(t *testing.T) {
 	u.sees("are those for the earlier data")
 	u.screenshot("other data")
 	u.click("Rerun")
-	u.sees("It is a rerun of an earlier run", "kept from the earlier run", "(for the earlier run): fine", "4 steps, 1 failed")
+	u.sees("Rerun of", "kept from the earlier run", "(for the earlier run): fine", "4 steps, 1 failed")
 }
 
 // Somebody who writes no Python makes an automation, corrects it where the error stands, runs it and schedules it. A change
@@ -105,7 +105,7 @@ func TestMakeAnAutomationAndRunIt(t *testing.T) {
 	u.sees(`"greeted": "Ann"`, "Runs that it called")
 	u.screenshot("run")
 	u.click("hello")
-	u.sees("Called by the step “hello” of Welcome", "hello Ann")
+	u.sees("the step “hello” of Welcome", "hello Ann")
 
 	before := createAutomation(t, c, `{"name": "All fields", "steps": [
 		{"name": "a", "automation": "Welcome", "data": {"id": 12345678901234567890}, "each": "data.list", "when": "data.on", "continue_on_error": true,

@@ -22,7 +22,7 @@ func TestThePageExplainsColdStartsAndReloads(t *testing.T) {
 	}
 
 	u := visit(t, p, "/runs/"+run.ID)
-	u.sees("Cold start:", "The warm workers belonged to other users")
+	u.sees("Cold start", "The warm workers belonged to other users")
 	u.screenshot("run")
 	u.click("report")
 	u.sees("Avoidable cold starts took", `isolation = "shared"`)

@@ -44,8 +44,12 @@ const Timeline = onDemand(async () => (await import("./pages/timeline")).Timelin
 const UserPage = onDemand(async () => (await import("./pages/user")).UserPage)
 const Users = onDemand(async () => (await import("./pages/users")).Users)
 
+/** The groups of the navigation, in their order. */
+const groups = ["Monitor", "Start work", "Code", "Manage"] as const
+
 interface Entry {
   title: string
+  group?: typeof groups[number]
   list: ComponentType
   record?: ComponentType<{ id: string }>
   count?: string
@@ -58,20 +62,20 @@ interface Entry {
 
 /** The pages by the first part of their address. */
 const pages: Record<string, Entry> = {
-  "": { title: "Timeline", list: Timeline, reads: "run.timeline" },
-  schedules: { title: "Schedules", list: Schedules, record: SchedulePage, count: "trigger", reads: "trigger.list", writes: "trigger.create" },
+  "": { title: "Timeline", group: "Monitor", list: Timeline, reads: "run.timeline" },
+  runs: { title: "Runs", group: "Monitor", list: Runs, record: RunPage, reads: "run.list" },
+  schedules: { title: "Schedules", group: "Start work", list: Schedules, record: SchedulePage, count: "trigger", reads: "trigger.list", writes: "trigger.create" },
   calendars: { title: "Calendars", list: Calendars, record: CalendarPage, under: "schedules", reads: "calendar.list", writes: "calendar.create" },
-  items: { title: "Scheduled items", list: Items, record: ItemPage, count: "item", reads: "item.list", writes: "item.create" },
-  rules: { title: "Rules", list: Rules, record: RulePage, reads: "rule.list", writes: "rule.create" },
-  hooks: { title: "Webhooks", list: Hooks, record: HookPage, reads: "hook.list", writes: "hook.create" },
-  runs: { title: "Runs", list: Runs, record: RunPage, reads: "run.list" },
-  functions: { title: "Functions", list: Functions, record: FunctionPage, reads: "function.list", writes: "function.create" },
+  items: { title: "Scheduled items", group: "Start work", list: Items, record: ItemPage, count: "item", reads: "item.list", writes: "item.create" },
+  rules: { title: "Rules", group: "Start work", list: Rules, record: RulePage, reads: "rule.list", writes: "rule.create" },
+  hooks: { title: "Webhooks", group: "Start work", list: Hooks, record: HookPage, reads: "hook.list", writes: "hook.create" },
+  functions: { title: "Functions", group: "Code", list: Functions, record: FunctionPage, reads: "function.list", writes: "function.create" },
   limits: { title: "Limits", list: Limits, record: LimitPage, under: "functions", reads: "limit.list", writes: "limit.create" },
-  automations: { title: "Automations", list: Automations, record: AutomationPage, reads: "automation.list", writes: "automation.create" },
-  secrets: { title: "Secrets", list: Secrets, reads: "secret.list" },
-  audit: { title: "Audit log", list: Audit, reads: "audit.events" },
-  users: { title: "Users", list: Users, record: UserPage, reads: "user.roles" },
-  cluster: { title: "Cluster", list: Cluster, reads: "cluster.status" },
+  automations: { title: "Automations", group: "Code", list: Automations, record: AutomationPage, reads: "automation.list", writes: "automation.create" },
+  secrets: { title: "Secrets", group: "Code", list: Secrets, reads: "secret.list" },
+  audit: { title: "Audit log", group: "Manage", list: Audit, reads: "audit.events" },
+  users: { title: "Users", group: "Manage", list: Users, record: UserPage, reads: "user.roles" },
+  cluster: { title: "Cluster", group: "Manage", list: Cluster, reads: "cluster.status" },
 }
 
 const forms = ["new", "edit", "copy"] // in the query
@@ -94,12 +98,23 @@ function Nav({ current, cluster }: { current: string; cluster?: ClusterStatus })
   return <nav aria-label="Main">
     <SkipLink />
     <a class="brand" href="/"><img src="/icon.svg" width="18" height="18" alt="" />Belfry</a>
-    {Object.entries(pages).filter(([, page]) => may(page.reads) && !page.under).map(([path, page]) =>
-      <a key={path} href={"/" + path} aria-current={path === current ? "page" : undefined}>{page.title}{page.count && <Total of={page.count} />}</a>)}
+    {groups.map(group => <NavGroup key={group} group={group} current={current} />)}
     <ManualLink />
     <Me />
     <footer>{may("cluster.status") && <><Nodes status={cluster} /><br /></>}<ZoneChoice /><br /><button class="link" type="button" onClick={() => { overlay.value = "keys" }}>Keyboard shortcuts <kbd>?</kbd></button></footer>
   </nav>
+}
+
+/** The pages of a group that the user may see. */
+function NavGroup({ group, current }: { group: string; current: string }) {
+  const shown = Object.entries(pages).filter(([, page]) => page.group === group && may(page.reads))
+  if (!shown.length) return null
+
+  return <div class="group" role="group" aria-label={group}>
+    <span aria-hidden="true">{group}</span>
+    {shown.map(([path, page]) =>
+      <a key={path} href={"/" + path} aria-current={path === current ? "page" : undefined}>{page.title}{page.count && <Total of={page.count} />}</a>)}
+  </div>
 }
 
 function ZoneChoice() {

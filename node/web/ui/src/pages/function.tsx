@@ -12,6 +12,7 @@ import { may, seesContents } from "../session"
 import { CodeNote, keepNote } from "./code-note"
 import { Advice } from "./cold-start"
 import { FilesAndPackages } from "./files"
+import { FunctionFacts } from "./function-facts"
 import { PauseNote, PauseOrResume } from "./function-pause"
 import { LimitOf } from "./limits"
 import { Settings, SettingsView } from "./settings"
@@ -19,7 +20,7 @@ import { Stats } from "./stats"
 import { TaskSource } from "./task"
 import { LoadTemplate, SendTest, useTemplates } from "./templates"
 import { Try } from "./try"
-import { UsedBy, useReferrers, Uses } from "./uses"
+import { UsedBy, useReferrers } from "./uses"
 import { ProblemsOf } from "./variables"
 import { Versions } from "./versions"
 
@@ -43,10 +44,11 @@ function About({ f }: { f: Func }) {
   const referrers = useReferrers(f.id)
   return <>
     <div class="head">
-      <h1>{f.name}</h1><span class="soft">version {f.version}</span><span class="grow" />
+      <h1>{f.name}</h1><span class="grow" />
       <PauseOrResume f={f} />
       <Action needs="function.versions" act={() => setQuery({ version: String(f.version) })}>Versions</Action>
     </div>
+    <FunctionFacts f={f} referrers={referrers} />
     <PauseNote f={f} />
     <Owner of={f} />
     {f.description && <p>{f.description}</p>}
@@ -68,11 +70,12 @@ function EditTask({ f, saved }: { f: Func; saved: (f: Func) => void }) {
 
   return <>
     <div class="head">
-      <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} referrers={referrers} live /></span><span class="grow" />
+      <h1>{f.name}</h1><span class="grow" />
       <Help page="applications" />
       <PauseOrResume f={f} />
       <Action act={() => setQuery({ version: String(f.version) })}>Versions</Action>
     </div>
+    <FunctionFacts f={f} referrers={referrers} />
     <PauseNote f={f} />
     <Owner of={f} form />
     {f.description && <p class="soft">{f.description}</p>}
@@ -132,12 +135,13 @@ function Edit({ f, saved }: { f: Func; saved: (f: Func) => void }) {
 
   return <>
     <div class="head">
-      <h1>{f.name}</h1><span class="soft">version {f.version} · used by <Uses id={f.id} referrers={referrers} live /></span><span class="grow" />
+      <h1>{f.name}</h1><span class="grow" />
       <Help page="functions" />
       <PauseOrResume f={f} />
       <Action act={() => setQuery({ version: String(f.version) })}>Versions</Action>
       <Action main shortcut="Ctrl s" act={() => save()}>Save the code <kbd>Ctrl S</kbd></Action>
     </div>
+    <FunctionFacts f={f} referrers={referrers} />
     <PauseNote f={f} />
     <Owner of={f} form />
     {f.description && <p class="soft">{f.description}</p>}

@@ -4,28 +4,25 @@ import { type ApiError, ask, failure, type Item, type Page, Question, type Run }
 import { DataField } from "../data-form"
 import { copy } from "../copy"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
-import { Action, askFirst, count, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, RefLink, say, sentenceOf, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
+import { Action, askFirst, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, say, sentenceOf, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
 import { go } from "../route"
 import { actsForOthers, changesData, may, me } from "../session"
-import { age, dayAndTime, relative, span } from "../time"
+import { age, dayAndTime, relative } from "../time"
 import { Approvals } from "./approvals"
-import { ColdStart } from "./cold-start"
 import { runId, Warnings } from "./doubts"
 import { useHeld, WhyHeld } from "./held"
-import { cancelReason, History, verbsOfSteps } from "./history"
+import { History, verbsOfSteps } from "./history"
 import { WhomToAsk } from "./no-access"
-import { KeyLink } from "./origin"
 import { DataAndResult, Failed } from "./outcome"
 import { Output } from "./output"
 import { ProgressBar, useProgress } from "./progress"
 import { DraftCode } from "./run-draft"
+import { RunFacts } from "./run-facts"
 import { RunFiles } from "./run-files"
 import { HandledBy, HandledFailure } from "./run-handler"
-import { Took } from "./runs"
 import { sent } from "./signal"
 import { Steps, stepsOf } from "./steps"
 import { Waiting } from "./waiting"
-import { Trace } from "./trace"
 
 const askAgain = 5000 // ms, for an approver whose role has no live changes
 
@@ -74,9 +71,7 @@ function NotYours({ run }: { run?: Run }) {
 
 function Details({ run, open }: { run: Run; open: boolean }) {
   return <>
-    <Story run={run} />
-    <ColdStart run={run} />
-    <Trace run={run} />
+    <RunFacts run={run} />
     {!open && <Repetitions run={run} />}
     {run.successor && <Successor id={run.successor} outcome={run.outcome} />}
     <Failed of={run} />
@@ -108,32 +103,6 @@ function askCancel(run: Run): void {
 
 /** What tells a run from others in a narrow tab: how it ended, and when it was due. */
 const headingOf = (run: Run) => `${run.finished_date ? run.status === "Completed" ? "✓ " : "✕ " : ""}${dayAndTime(run.scheduled_for)} ${run.name}`
-
-/** Where the run came from, when it ran, and as whom. */
-function Story({ run }: { run: Run }) {
-  const late = run.lateness_ms
-  const messages = useAnswer<Item>("item.get", run.rule && run.source.kind === "item" ? { id: run.source.id } : undefined).value?.count ?? 1
-  return <p class="soft">
-    <RefLink to={run.function ?? run.automation} />{run.function_version ? `, version ${run.function_version}` : ""}{run.draft && ", an unsaved draft"}.{" "}
-    {run.source.kind === "trigger" && <>{run.backfill ? "Started by a backfill of" : run.manual ? "Started manually from" : "Started by"} <a class="text" href={"/schedules/" + run.source.id}>its schedule</a>, </>}
-    {run.source.kind === "item" && <>From <a class="text" href={"/items/" + run.source.id}>a scheduled item</a>, due </>}
-    {run.called_by && <>Called by {run.called_by.step ? `the step “${run.called_by.step}”` : "a step"} of <Caller id={run.called_by.run} />, </>}
-    {run.source.kind === "call" && !run.called_by && <>{run.try ? "Test run," : "Manual run,"} </>}
-    <When at={run.scheduled_for} seconds />.{" "}
-    {run.started_date && <>It {run.status === "Processing" ? "has run for" : run.waiting ? "has lasted" : "ran"} <Took run={run} />, started {late === undefined ? "" : `${span(Math.max(0, late))} after it was due, `}as <RefLink to={run.running_user} />{!stepsOf(run).length && <>{run.executor && <> on <span class="mono">{run.executor}</span></>}, attempt {run.attempt}</>}. </>}
-    {run.rule && <>The rule <RefLink to={run.rule} /> made it{messages > 1 && ` for ${count(messages, "message")}`}. </>}
-    {run.pool && <>Its pool is <span class="mono">{run.pool}</span>. </>}
-    {run.key && <>Its key is <KeyLink to="runs" name={run.key} />. </>}
-    {run.retry_at && run.status === "Queued" && !run.held && <>The next attempt begins <When at={run.retry_at} seconds />. </>}
-    {run.cancel_reason && <>Canceled by {run.canceled_by}: {cancelReason(run)}. </>}
-    {run.first_run && <>It continues the work of <a class="text" href={"/runs/" + run.first_run}>an earlier run</a>. </>}
-    {run.retry_of && <>It is a rerun of <a class="text" href={"/runs/" + run.retry_of}>an earlier run</a>.</>}
-  </p>
-}
-
-function Caller({ id }: { id: string }) {
-  return <a class="text" href={"/runs/" + id}>{useAnswer<Run>("run.get", { id }).value?.name ?? "another run"}</a>
-}
 
 /** A run that has handed its work on has completed, and its work has not. */
 function Successor({ id, outcome }: { id: string; outcome: Run["outcome"] }) {

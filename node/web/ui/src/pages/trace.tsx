@@ -3,7 +3,3 @@ import type { Run } from "../api"
 
 /** The id by which a tracing tool finds the trace. */
 export const traceID = ({ trace }: Pick<Run, "trace">) => trace && <code>{trace.traceparent.split("-")[1]}</code>
-
-export function Trace({ run }: { run: Run }) {
-  return run.trace ? <p class="soft"><b>Trace:</b> {traceID(run)}</p> : null
-}

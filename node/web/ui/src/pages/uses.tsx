@@ -17,7 +17,7 @@ function useCounts(id: string, watched: string[]) {
   }
 }
 
-interface Referrers { rules: Rule[]; automations: Automation[]; callers: FunctionCaller[]; /** Some callers are unknown. */ partial?: boolean }
+export interface Referrers { rules: Rule[]; automations: Automation[]; callers: FunctionCaller[]; /** Some callers are unknown. */ partial?: boolean }
 
 /** All rules and automations, and the callers of one record or of all; undefined while they load. A page asks once for all of its functions. */
 export function useReferrers(id?: string): Referrers | undefined {

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-XU2G6CQB.js";import"./chunk-UJ7N2LFQ.js";import"./chunk-POZCXKTR.js";import"./chunk-QM6EVLZF.js";import"./chunk-YXIMKSS3.js";import"./chunk-4WEVBXU7.js";import"./chunk-6KJH74K3.js";import"./chunk-GWXBOKFS.js";import"./chunk-H235X27D.js";import"./chunk-2UKML7LW.js";import"./chunk-ON6DE7LW.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-ON6DE7LW.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-DP2DQB2Z.js";import"./chunk-IRPHPDSQ.js";import"./chunk-HYVYLWFX.js";import"./chunk-NN5D22S2.js";import"./chunk-U2MPZ5QB.js";import"./chunk-6KJH74K3.js";import"./chunk-GWXBOKFS.js";import"./chunk-H235X27D.js";import"./chunk-2UKML7LW.js";import"./chunk-ON6DE7LW.js";export{r as Rules,m as counted};

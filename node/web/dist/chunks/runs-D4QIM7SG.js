@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-YIOOKP35.js";import"./chunk-QM6EVLZF.js";import"./chunk-YXIMKSS3.js";import"./chunk-U2MPZ5QB.js";import"./chunk-H235X27D.js";import"./chunk-2UKML7LW.js";import"./chunk-ON6DE7LW.js";export{m as RunTable,r as Runs,p as Took};
