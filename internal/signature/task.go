@@ -15,3 +15,21 @@ func Of(f *eventlog.FunctionSpec) Signature {
 	}
 	return Read(f.Code)
 }
+
+// Positional returns the names of the parameters that a call of a task may fill by position.
+func Positional(task eventlog.Task) (names []string) {
+	s := scanner{code: "(" + task.Signature + ")"}
+	head, _ := s.next()
+	list, _ := head.tokens.inside(0)
+
+	for _, part := range list.split(",") {
+		name := part.text(0)
+		if name == "*" {
+			break
+		}
+		if name != "" && isWord(name[0]) {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -20,6 +20,10 @@ func ForApprover(run *api.Run, names Names) (any, error) {
 	}
 	shown := answer.(*api.Run)
 	shown.Data, shown.About, shown.Waiting = run.Data, run.About, run.Waiting
+	if !slices.Contains(shown.Hidden, "name") { // else the title is the key
+		shown.Title = run.Title
+	}
+
 	shown.Hidden = slices.DeleteFunc(shown.Hidden, func(field string) bool {
 		return slices.Contains([]string{"data", "about", "waiting.step", "waiting.signals"}, field)
 	})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -77,18 +78,22 @@ func empty(v reflect.Value) bool {
 
 // replaceNames replaces names and ids that are made of contents, so that a list still has something to show.
 func (names Names) replaceNames(record any) {
-	replace := func(id string, name *string, hidden *[]string) {
+	replace := func(id string, name, title *string, hidden *[]string) {
 		if other, replaced := names(id); replaced {
-			*name, *hidden = other, append(*hidden, "name")
+			*name = other
+			*title = other
+			*hidden = append(*hidden, "name")
 		}
 	}
 	switch r := record.(type) {
 	case *api.Item:
-		replace(r.ID, &r.Name, &r.Hidden)
+		r.Title = titleWithoutContents(r.Title, r.Name, r.Function, r.Automation)
+		replace(r.ID, &r.Name, &r.Title, &r.Hidden)
 	case *api.Run:
-		replace(r.ID, &r.Name, &r.Hidden)
+		r.Title = titleWithoutContents(r.Title, r.Name, r.Function, r.Automation)
+		replace(r.ID, &r.Name, &r.Title, &r.Hidden)
 	case *api.TimelineRunning:
-		replace(r.Run, &r.Name, new([]string))
+		replace(r.Run, &r.Name, new(string), new([]string))
 	case *api.Failure: // its id has a hash of the error
 		r.ID, r.Name = r.Run, r.Function.Name+r.Automation.Name
 	case *api.ResolvedFailure:
@@ -96,6 +101,14 @@ func (names Names) replaceNames(record any) {
 	case *api.User: // it has no field Hidden, since an editor may see a free field of that name
 		r.Further = map[string]jsontext.Value{"hidden": jsontext.Value(`["email","organization_id","organization_name","permissions","*"]`)}
 	}
+}
+
+// titleWithoutContents keeps a title that is the name of its job. Any other may have arguments, so only the target remains.
+func titleWithoutContents(title, name string, function, automation eventlog.Ref) string {
+	if title == name || title == "" {
+		return title
+	}
+	return function.Name + automation.Name
 }
 
 // field is a field of an answer.

@@ -11,6 +11,7 @@ import (
 // Item is a scheduled item: it asks for one run at one time.
 type Item struct {
 	Meta
+	Title  string `json:"title,omitzero"` // its name for people; earlier releases leave it out
 	Status Status `json:"status"`
 	eventlog.ItemSpec
 	Timeout     eventlog.Duration `json:"timeout,omitzero"`
@@ -212,6 +213,7 @@ func itemKind() Kind {
 		Field{Name: "run", Means: "the id of its run, once that has begun"},
 		Field{Name: "waiting", Means: "the step in which its run waits"},
 		heldField(),
+		Field{Name: "title", Means: "its name for people: the `name` that a person, a schedule or a rule has given, or else its function and first arguments, such as `shop.charge(order_id=4711)`. Its form may change"},
 		Field{Name: "about", Means: "the first strings and numbers of its data, as a label; only in lists"},
 		dataFromField(),
 		Field{Name: "match", Means: "where `item.search` has found its text"},

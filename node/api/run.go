@@ -17,6 +17,7 @@ type Source struct {
 // Run is one execution, with its attempts.
 type Run struct {
 	Meta
+	Title           string             `json:"title,omitzero"` // its name for people; earlier releases leave it out
 	Source          Source             `json:"source"`
 	ScheduledFor    eventlog.Time      `json:"scheduled_for"`
 	Status          Status             `json:"status"`
@@ -267,6 +268,7 @@ func runKind() Kind {
 			{Name: "pool", Means: "the pool that its item has chosen; absent for that of the function"},
 			{Name: "priority", Means: "the priority of its item, its schedule, its caller or the run that it reruns; absent if 0"},
 			{Name: "called_by", Means: "the step of another run that started it"},
+			{Name: "title", Means: "its name for people: the `name` that a person, a schedule or a rule has given, or else its function and first arguments, such as `shop.charge(order_id=4711)`. Its form may change"},
 			{Name: "about", Means: "the first strings and numbers of its data, as a label; only in lists, and for a called run"},
 			dataFromField(),
 			{Name: "match", Means: "where `run.search` has found its text"},

@@ -13,6 +13,7 @@ import (
 	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/coldstart"
+	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -171,6 +172,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	l := job.Live
 	r := &api.Item{Meta: meta(job), Status: api.Status(job.Status.String()), ItemSpec: l.ItemSpec, RunningUser: userRef(names, l.Runner())}
 	r.Function, r.Automation = Target(names, job.Target)
+	r.Title = title.Of(job, names)
 	r.TaskAliases = taskAliases(names, job.Target)
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
 	r.TimeZone = l.TimeZone
@@ -306,6 +308,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 	r.ID, r.CreatedDate = job.RunID(), job.RunSince()
 	r.Trace = l.Trace
 	r.Function, r.Automation = Target(names, job.Target)
+	r.Title = title.Of(job, names)
 	r.TaskAliases = taskAliases(names, job.Target)
 	r.CanceledBy, r.CancelReason = canceled(job)
 	return r

@@ -47,13 +47,14 @@ func packages() []entry {
 		{path: "node/command/expression", imports: "exec/wire eventlog", pure: true, sentence: "evaluates the conditions and templates of rules"},
 		{
 			// A package of its own, since service and scheduler both need it and may not import each other.
-			path: "node/record", imports: "internal/signature node/internal/coldstart projection eventlog node/api", pure: true,
+			path: "node/record", imports: "internal/signature node/internal/coldstart node/internal/title projection eventlog node/api", pure: true,
 			sentence: "turns the state into the records that callers and functions get",
 		},
 		// A package of its own, since node/command is pure and loading reads files.
 		{path: "node/zone", sentence: "loads time zones"},
 		// A package of its own, since it embeds Python files.
 		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
+		{path: "node/internal/title", imports: "internal/signature node/internal/keyshape projection eventlog node/api", pure: true, sentence: "names items and runs for people"},
 		{path: "node/internal/coldstart", imports: "exec/wire", pure: true, sentence: "explains the reasons of cold starts"},
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
 		{path: "node/internal/secretkey", imports: "eventlog exec/atomicfile", sentence: "encrypts the values of secrets"},

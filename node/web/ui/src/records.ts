@@ -527,6 +527,8 @@ export interface IdentityChange {
 }
 
 export interface Item extends Meta {
+  /** its name for people: the `name` that a person, a schedule or a rule has given, or else its function and first arguments, such as `shop.charge(order_id=4711)`. Its form may change */
+  title?: string
   /** the state of the item. In an update, `Canceled` cancels it */
   status: Status
   /** a description for people, at most 10,000 characters */
@@ -1056,6 +1058,8 @@ export interface RuleTested {
 }
 
 export interface Run extends Meta {
+  /** its name for people: the `name` that a person, a schedule or a rule has given, or else its function and first arguments, such as `shop.charge(order_id=4711)`. Its form may change */
+  title?: string
   /** the item, schedule or call that started it */
   source: Source
   /** when it was due */

@@ -1256,6 +1256,8 @@ class Item(TypedDict):
     """1 after the create, then one more with each event of the record"""
     seq: int
     """the sequence of the commit with the record's last event"""
+    title: NotRequired[str]
+    """its name for people: the `name` that a person, a schedule or a rule has given, or else its function and first arguments, such as `shop.charge(order_id=4711)`. Its form may change"""
     status: Literal["Queued", "Processing", "Completed", "Failed", "Canceled"]
     """the state of the item. In an update, `Canceled` cancels it"""
     description: str
@@ -1420,6 +1422,8 @@ class ItemResult(TypedDict):
     """1 after the create, then one more with each event of the record"""
     seq: NotRequired[int]
     """the sequence of the commit with the record's last event"""
+    title: NotRequired[str]
+    """its name for people: the `name` that a person, a schedule or a rule has given, or else its function and first arguments, such as `shop.charge(order_id=4711)`. Its form may change"""
     status: NotRequired[Literal["Queued", "Processing", "Completed", "Failed", "Canceled"]]
     """the state of the item. In an update, `Canceled` cancels it"""
     description: NotRequired[str]
@@ -2495,6 +2499,8 @@ class Run(_RunKeywords):
     """1 after the create, then one more with each event of the record"""
     seq: int
     """the sequence of the commit with the record's last event"""
+    title: NotRequired[str]
+    """its name for people: the `name` that a person, a schedule or a rule has given, or else its function and first arguments, such as `shop.charge(order_id=4711)`. Its form may change"""
     source: Source
     """the item, schedule or call that started it"""
     scheduled_for: str

@@ -1,0 +1,58 @@
+package title
+
+import (
+	"strings"
+
+	"github.com/belfryhq/belfry/projection"
+)
+
+// The names of Belfry's own tasks begin like this. valstorm/celery adds them to each application.
+const (
+	abortHandler = "belfry.aborted"
+	standIn      = "belfry.unsent."
+)
+
+// ofHelper names a job of one of Belfry's own tasks by the task that it is about. It returns "" for other jobs.
+func ofHelper(job *projection.Job, to target, state *projection.State) string {
+	switch name := to.task().Name; {
+	case strings.HasPrefix(name, abortHandler):
+		return ofAbortReport(raw(job.Live.Data), state)
+	case strings.HasPrefix(name, standIn):
+		return ofStandIn(raw(job.Live.Data), state)
+	}
+	return ""
+}
+
+// ofAbortReport reads the data that node/command/abort.go writes.
+func ofAbortReport(report raw, state *projection.State) string {
+	task := report.field("task").text()
+	if task == "" {
+		return ""
+	}
+	return "Abort report of " + readCall(report.field("data")).of(targetNamed(task, state))
+}
+
+// ofStandIn reads the data that valstorm/celery/_stand_in.py writes. It has one argument, whose name says what is unsent.
+func ofStandIn(data raw, state *projection.State) string {
+	if next := data.field("successor"); next.field("task").text() != "" {
+		unsent := call{arguments: append(positional(next.field("args")), named(next.field("kwargs"))...)}
+		return "Unsent task " + unsent.of(targetNamed(next.field("task").text(), state))
+	}
+
+	if body := data.field("chord").field("body"); body.field("task").text() != "" {
+		return "Unsent chord body " + ofChordBody(body)
+	}
+	if body := data.field("finished").field("body"); body.field("task").text() != "" {
+		return "Sender of chord body " + ofChordBody(body)
+	}
+	return "Unsent part of a chain or a chord" // the message is encoded
+}
+
+// ofChordBody leaves out positional arguments. Celery puts the results before them, so their names are unknown.
+func ofChordBody(signature raw) string {
+	var body call
+	if signature.field("subtask_type").text() == "" { // the kwargs of a chain or a group are its members
+		body.arguments = named(signature.field("kwargs"))
+	}
+	return body.of(target{name: signature.field("task").text()})
+}
