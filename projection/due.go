@@ -41,6 +41,8 @@ type Due struct {
 
 	HandlesFailure bool // see LiveJob.Handles; here it keeps a Due at 128 bytes
 	HasUploads     bool // large values of its data are in files
+
+	retries, irregular bool // see QueueClass
 }
 
 // Holder keeps entries that TakeDue has returned. Evolve tells it when one becomes stale, so that its counts are exact.
@@ -53,7 +55,7 @@ func dueOf(job *Job) *Due {
 		skippable: job.skippable(), names: dueNames(job), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival, HandlesFailure: job.Live.Handles != nil,
 		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
-		HasUploads: len(fileref.UploadsIn(job.Live.Data)) > 0,
+		HasUploads: len(fileref.UploadsIn(job.Live.Data)) > 0, retries: job.WaitsForRetry(), irregular: job.isIrregular(),
 	}
 }
 
@@ -102,7 +104,7 @@ func (d *Due) row() indexRow {
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
-	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.hold), int64(bits(d.HasUploads))} {
+	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.hold), int64(bits(d.HasUploads, d.retries, d.irregular))} {
 		head = binary.AppendVarint(head, n)
 	}
 	return indexRow{d.key(), string(head) + d.Target + "/" + d.names}
@@ -126,7 +128,10 @@ func parseDue(key, value []byte) *Due {
 	d.HandlesFailure = bit(flags, 7)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.hold = uint32(number())
-	d.HasUploads = number() != 0
+	flags = byte(number())
+	d.HasUploads = bit(flags, 0)
+	d.retries = bit(flags, 1)
+	d.irregular = bit(flags, 2)
 	d.Target, d.names, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
 	return d
 }
@@ -134,6 +139,8 @@ func parseDue(key, value []byte) *Due {
 // dueIndex knows which jobs are due next. Memory has those that are due soon or not saved yet, the store has all others.
 type dueIndex struct {
 	byID map[string]*Due
+	// byClass has the same jobs as byID.
+	byClass map[QueueClass]*dueList
 	// heap and ripe have those of byID that TakeDue has not returned. ripe also has stale ones: see ripen.
 	heap     dueHeap[*Due]
 	ripe     []*Due
@@ -164,6 +171,7 @@ func (x *dueIndex) keep(job *Job) {
 
 func (x *dueIndex) add(d *Due) {
 	x.byID[d.ID] = d
+	x.addToClass(d)
 	x.heap.put(d)
 	if d.expiry != nil {
 		x.expiries.put(d.expiry)
@@ -174,6 +182,7 @@ func (x *dueIndex) drop(d *Due) {
 	d.Stale = true
 	x.heap.remove(d)
 	delete(x.byID, d.ID)
+	x.removeFromClass(d)
 	if d.expiry != nil {
 		x.expiries.remove(d.expiry)
 	}

@@ -1,6 +1,7 @@
 package projection
 
 import (
+	"cmp"
 	"encoding/binary"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -22,6 +23,28 @@ type Entry struct {
 	MessageHash  uint32
 	// FailedFor is the trigger whose work a failed successor was to do; else "".
 	FailedFor string
+	// Pool is that of the last claim. A job that is queued or was never claimed has the pool that it has chosen, or "" for that
+	// of its function.
+	Pool string
+	// Executor has the last attempt, or has had it. It is "" before the first one.
+	Executor string
+
+	retries, irregular bool // see QueueClass
+}
+
+// pool is Entry.Pool.
+func (job *Job) pool() string {
+	if job.Status == Queued || job.Live.Run == nil {
+		return job.Live.Pool
+	}
+	return cmp.Or(job.Live.Run.Pool, job.Live.Pool)
+}
+
+func (job *Job) executor() string {
+	if job.Live.Run == nil {
+		return ""
+	}
+	return job.Live.Run.Executor
 }
 
 // Entry returns the job as an index has it, together with its Live.
@@ -30,6 +53,7 @@ func (job *Job) Entry() *Entry {
 	return &Entry{
 		Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned(), Expired: job.Expired(),
 		DueTime: job.dueTime(), FailureGroup: group, MessageHash: message, FailedFor: job.failedFor(),
+		Pool: job.pool(), Executor: job.executor(), retries: job.WaitsForRetry(), irregular: job.isIrregular(),
 	}
 }
 
@@ -40,6 +64,7 @@ func encodeEntry(job *Job) string {
 	for _, n := range [...]int64{
 		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
 		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()), int64(job.dueTime()),
+		int64(bits(job.WaitsForRetry(), job.isIrregular())),
 	} {
 		b = binary.AppendVarint(b, n)
 	}
@@ -56,6 +81,9 @@ func encodeEntry(job *Job) string {
 	}
 	for _, text := range job.texts() {
 		b = append(binary.AppendVarint(b, int64(len(*text))), *text...)
+	}
+	for _, text := range [...]string{job.pool(), job.executor()} {
+		b = append(binary.AppendVarint(b, int64(len(text))), text...)
 	}
 	b = append(b, job.failedFor()...)
 	return string(b)
@@ -83,6 +111,9 @@ func (e *Entry) decode(b []byte) {
 	e.Due, e.Seq, e.Fired, e.Batch = e.RunDateTime+eventlog.Time(number()), uint64(number()), uint64(number()), uint64(number())
 	e.Revision, e.Failure, e.Took, e.Pinned = uint32(number()), uint32(number()), uint32(number()), int(number())
 	e.DueTime = eventlog.Time(number())
+	flags = byte(number())
+	e.retries = bit(flags, 0)
+	e.irregular = bit(flags, 1)
 	e.Modified = 0
 	if e.Status.Final() {
 		e.Modified = e.RunSince() + eventlog.Time(number())
@@ -97,10 +128,16 @@ func (e *Entry) decode(b []byte) {
 		e.FailureGroup = uint32(number())
 		e.MessageHash = uint32(number())
 	}
-	for _, text := range e.texts() {
+	nextText := func() string {
 		size := int(number())
-		*text, at = all[at:at+size], at+size
+		at += size
+		return all[at-size : at]
 	}
+	for _, text := range e.texts() {
+		*text = nextText()
+	}
+	e.Pool = nextText()
+	e.Executor = nextText()
 	e.FailedFor = all[at:]
 }
 

@@ -1,6 +1,9 @@
 package projection
 
-import "strings"
+import (
+	"iter"
+	"strings"
+)
 
 // Group is what the jobs of one count have in common.
 type Group struct {
@@ -8,19 +11,36 @@ type Group struct {
 	// An item that has begun is both Item and Run.
 	Item, Run, Waits     bool
 	Target, Runner, Rule string
+	// Pool is as in Entry, but "" for jobs that have ended: items name pools freely, and each list reads all groups.
+	Pool    string
+	Retries bool // see Job.WaitsForRetry
 }
 
 func groupOf(job *Job) Group {
-	return Group{job.Status, job.Kind == KindItem, job.RunSince() != 0, job.Waiting() != nil, job.Target, job.Runner, job.Rule}
+	return job.group(job.Waiting() != nil, job.WaitsForRetry(), job.pool())
+}
+
+// Group returns the group that counts the entry's job.
+func (e *Entry) Group() Group { return e.group(e.Waits, e.retries, e.Pool) }
+
+func (job *Job) group(waits, retries bool, pool string) Group {
+	if job.Status.Final() {
+		pool = ""
+	}
+	return Group{
+		Status: job.Status, Item: job.Kind == KindItem, Run: job.RunSince() != 0, Waits: waits,
+		Target: job.Target, Runner: job.Runner, Rule: job.Rule, Pool: pool, Retries: retries,
+	}
 }
 
 func (g Group) key() string {
-	return string(rune(g.Status)) + string(rune(bits(g.Item, g.Run, g.Waits))) + g.Target + "\x00" + g.Rule + "\x00" + g.Runner
+	return string(rune(g.Status)) + string(rune(bits(g.Item, g.Run, g.Waits, g.Retries))) + g.Target + "\x00" + g.Pool + "\x00" + g.Rule + "\x00" + g.Runner
 }
 
 func parseGroup(key string) Group {
-	g := Group{Status: Status(key[0]), Item: bit(key[1], 0), Run: bit(key[1], 1), Waits: bit(key[1], 2)}
+	g := Group{Status: Status(key[0]), Item: bit(key[1], 0), Run: bit(key[1], 1), Waits: bit(key[1], 2), Retries: bit(key[1], 3)}
 	g.Target, key, _ = strings.Cut(key[2:], "\x00")
+	g.Pool, key, _ = strings.Cut(key, "\x00")
 	g.Rule, g.Runner, _ = strings.Cut(key, "\x00")
 	return g
 }
@@ -74,6 +94,17 @@ func (t *totals) add(g Group, by int) {
 func addTo(counts map[string]int, key string, by int) {
 	if counts[key] += by; counts[key] == 0 {
 		delete(counts, key)
+	}
+}
+
+// OpenGroups visits the groups of the jobs that have not ended, with their sizes.
+func (s *State) OpenGroups() iter.Seq2[Group, int] {
+	return func(yield func(Group, int) bool) {
+		for key, n := range s.counts.inMemory() {
+			if !Status(key[0]).Final() && !yield(parseGroup(key), n) {
+				return
+			}
+		}
 	}
 }
 

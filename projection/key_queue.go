@@ -86,6 +86,9 @@ func (s *State) turnOf(name string) string {
 	return f.head()
 }
 
+// HasKeyQueues says that one_at_a_time may block some jobs with a key.
+func (s *State) HasKeyQueues() bool { return len(s.rules.oneAtATime) > 0 }
+
 // JoinsQueue says whether a new job with a key and a rule would be in a queue. The rule may be "".
 func (s *State) JoinsQueue(key, rule string) bool {
 	return key != "" && (s.rules.oneAtATime[rule] || s.isQueue(key, s.families.get(key)))

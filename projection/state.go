@@ -64,6 +64,7 @@ type State struct {
 	held          map[string][]*Due // by function or rule: see Hold
 	queues        keyQueues
 	limitOf       map[string]*Limit // by function
+	flows         map[Line]Flow     // see TakeFlows
 
 	assumed map[string]bool // only in a view of Assuming
 }
@@ -93,8 +94,9 @@ func NewState() *State {
 	b := &backing{epoch: 1}
 	s := &State{
 		backing: b, saved: new(head), cluster: Cluster{Nodes: map[string]Node{}}, definitions: map[eventlog.Entity]*definitions{},
-		due:    dueIndex{byID: map[string]*Due{}, loaded: prefixDue, stored: latest},
+		due:    dueIndex{byID: map[string]*Due{}, byClass: map[QueueClass]*dueList{}, loaded: prefixDue, stored: latest},
 		totals: totals{byTarget: map[string]map[string]int{}, byRule: map[string]int{}},
+		flows:  map[Line]Flow{},
 		held:   map[string][]*Due{},
 		rules:  ruleIndex{oneAtATime: map[string]bool{}},
 		queues: keyQueues{blocked: map[string]*blockedJobs{}, draining: map[string]map[string]string{}, drains: map[string]string{}},

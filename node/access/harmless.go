@@ -100,8 +100,14 @@ func harmlessInFailures() map[reflect.Type]string {
 // harmlessInStatistics is the part of harmless for statistics and the timeline.
 func harmlessInStatistics() map[reflect.Type]string {
 	const sum = "completed failed typical_ms slowest_ms "
+	const counts = "due blocked running retrying later blocked_by oldest_due oldest_blocked oldest_id estimated forecast "
 	return map[reflect.Type]string{
-		reflect.TypeFor[api.Backlog]():         "pools",
+		reflect.TypeFor[api.Queues]():          "now queues total incomplete",
+		reflect.TypeFor[api.Queue]():           counts + "id pool tasks executor_count slots busy shared functions executors",
+		reflect.TypeFor[api.QueueCounts]():     counts,
+		reflect.TypeFor[api.QueueFunction]():   counts + "function automation app",
+		reflect.TypeFor[api.QueueForecast]():   "trend done_at arrivals_per_minute completions_per_minute window_ms",
+		reflect.TypeFor[api.QueueExecutor]():   "name app slots busy async_runs shared drained",
 		reflect.TypeFor[api.RecentRuns]():      "recent history_since",
 		reflect.TypeFor[api.StatsView]():       sum + "since until slowest_run step_ms steps history_since",
 		reflect.TypeFor[api.StatsStep]():       sum + "from",

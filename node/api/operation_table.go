@@ -306,8 +306,8 @@ var operations = []Operation{
 	row[Recent, RecentRuns]("run.recent", viewer, scan,
 		"Returns the newest runs of some schedules.").
 		requires("triggers"),
-	row[ReadInput, Backlog]("run.backlog", viewer, scan|scoped,
-		"Counts the tasks of applications that are due and have not started, for each pool."),
+	row[QueuesInput, Queues]("run.queues", viewer, read|scoped,
+		"Returns the due, blocked, running and retrying runs of each pool, with its slots and a forecast."),
 	row[Stats, StatsView]("run.stats", viewer, scan,
 		"Returns the counts and durations of the runs of a schedule or a function."),
 	row[Failures, FailuresView]("run.failures", viewer, scan,
@@ -326,7 +326,7 @@ var operations = []Operation{
 		"Cancels a run, and stops its code."),
 	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates|scoped,
 		"Cancels all unfinished runs that match the filters.").
-		without("brief"),
+		without("brief", "order"),
 	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID|trait.Signals,
 		"Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id."),
 	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID|operates,
@@ -336,7 +336,7 @@ var operations = []Operation{
 		without("again"),
 	row[RetryMany, RetriedMany]("run.retry_many", editor, bulk|operates,
 		"Reruns the matching runs: unresolved failures, or all with a given status.").
-		without("brief"),
+		without("brief", "order", "state", "unstarted"),
 
 	row[Message, Sent]("message.send", sender, 0,
 		"Sends a message to the rules, and returns what they did."),

@@ -168,8 +168,17 @@ type RunList struct {
 	RetryOf     string `json:"retry_of,omitzero"` // selects the reruns of the run with this id
 	// Batch selects the runs that one RetryMany started, by the value in its response.
 	Batch string `json:"batch,omitzero"`
-	Where *Where `json:"where,omitzero"` // selects by values in the data; only for list and count
-	Data  bool   `json:"data,omitzero"`  // adds the data of each run to the response
+	// Pool selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects
+	// only tasks, and code:POOL only stored code.
+	Pool     string `json:"pool,omitzero"`
+	Executor string `json:"executor,omitzero"` // selects the runs whose last attempt the executor of this name has or had
+	// State selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies Unstarted.
+	State QueueState `json:"state,omitzero"`
+	// Unstarted adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item.
+	Unstarted bool   `json:"unstarted,omitzero"`
+	Order     string `json:"order,omitzero"` // oldest lists the oldest first; defaults to the newest first
+	Where     *Where `json:"where,omitzero"` // selects by values in the data; only for list and count
+	Data      bool   `json:"data,omitzero"`  // adds the data of each run to the response
 	// Brief leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted.
 	Brief bool `json:"brief,omitzero"`
 }
@@ -212,6 +221,8 @@ func (r RetryMany) HasFilter() bool {
 	r.List, r.Data, r.DryRun, r.KeepSteps, r.Seq = List{}, false, false, false, 0
 	r.SkipDoubtful = false
 	r.Brief = false
+	r.Unstarted = false
+	r.Order = ""
 	return !reflect.ValueOf(r).IsZero()
 }
 

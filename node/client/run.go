@@ -31,9 +31,9 @@ func (c *Client) RecentRuns(ctx context.Context, in api.Recent) (api.RecentRuns,
 	return call[api.RecentRuns](ctx, c, "run", "recent", in)
 }
 
-// Backlog counts the due tasks of each pool.
-func (c *Client) Backlog(ctx context.Context) (api.Backlog, error) {
-	return call[api.Backlog](ctx, c, "run", "backlog", api.ReadInput{})
+// Queues counts the unfinished runs of each pool.
+func (c *Client) Queues(ctx context.Context, in api.QueuesInput) (api.Queues, error) {
+	return call[api.Queues](ctx, c, "run", "queues", in)
 }
 
 // RunStats reads how often runs succeed, and how long they take.

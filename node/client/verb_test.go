@@ -180,7 +180,7 @@ func verbs() map[string]struct {
 		"run.get":      {func(x ctx, c c) error { return errorOf(c.GetRun(x, "run_1")) }, `{"id":"run_1"}`, false},
 		"run.timeline": {func(x ctx, c c) error { return errorOf(c.Timeline(x, api.Timeline{Trigger: "sts_1"})) }, `{"trigger":"sts_1"}`, false},
 		"run.recent":   {func(x ctx, c c) error { return errorOf(c.RecentRuns(x, api.Recent{Triggers: []string{"sts_1"}})) }, `{"triggers":["sts_1"]}`, false},
-		"run.backlog":  {func(x ctx, c c) error { return errorOf(c.Backlog(x)) }, `{}`, false},
+		"run.queues":   {func(x ctx, c c) error { return errorOf(c.Queues(x, api.QueuesInput{Pool: "mail"})) }, `{"pool":"mail"}`, false},
 		"run.stats":    {func(x ctx, c c) error { return errorOf(c.RunStats(x, api.Stats{Trigger: "sts_1"})) }, `{"trigger":"sts_1"}`, false},
 		"run.failures": {func(x ctx, c c) error { return errorOf(c.Failures(x, api.Failures{Since: "2026-11-24T10:00:00Z"})) }, `{"since":"2026-11-24T10:00:00Z"}`, false},
 		"run.resolve":  {func(x ctx, c c) error { return errorOf(c.ResolveFailure(x, "run_1")) }, `{"id":"run_1"}`, true},

@@ -158,6 +158,10 @@ func (rd *Reader) selectRuns(ctx context.Context, by Caller, in api.RunList) (*r
 		return nil, err
 	}
 	s.runs, s.waits, s.approver = true, in.Waiting || in.Approver != "", in.Approver
+	s, err = rd.withQueue(ctx, by, s, in)
+	if err != nil {
+		return nil, err
+	}
 	if in.InStats {
 		s = s.inStats()
 	}

@@ -82,7 +82,11 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 		}
 		return nil
 	}
+	return p.heldDue(job)
+}
 
+// heldDue says why a job does not start although its time has come. If it reads a further field of the job, so must isMixed.
+func (p *present) heldDue(job *projection.Job) *api.Held {
 	f := p.state.FunctionOf(job)
 	switch {
 	case p.state.Cluster().Held():

@@ -73,12 +73,19 @@ func (rd *Reader) listRuns(ctx context.Context, by Caller, in api.RunList, text 
 	if err != nil {
 		return Page{}, err
 	}
+	if in.Order != "" && in.Order != api.OrderOldest {
+		return Page{}, api.Errorf(api.Invalid, "order", "%.50q is not an order: use %q, or leave it out for the newest first", in.Order, api.OrderOldest)
+	}
 	l.withCalled = in.TopLevel
 	l.show = func(found hit, st *projection.State) record.Record {
 		run := record.Run(found.job, st)
 		run.About = record.Summary(run.Data)
 		run.DataFrom = found.job.Live.DataFrom
 		run.Match = found.match
+		if found.job.RunSince() == 0 { // run.get would not find the id of its future run
+			run.ID = found.job.ID
+			run.CreatedDate = found.job.Created
+		}
 		if !in.Data {
 			run.Data = nil
 		}
@@ -87,7 +94,7 @@ func (rd *Reader) listRuns(ctx context.Context, by Caller, in api.RunList, text 
 		}
 		return run
 	}
-	return l.read(ctx, f.all, func(v *snapshot) ordered { return v.newestFirst(f.in(v), l.page.last.Cursor) })
+	return l.read(ctx, f.all, func(v *snapshot) ordered { return v.inOrder(f.in(v), l.page.last.Cursor, in.Order != "") })
 }
 
 // countCalled adds to the record of a run how many runs it has called.

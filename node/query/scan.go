@@ -209,6 +209,10 @@ func (v *snapshot) all(s selection) entries {
 
 // count counts a selection. It reads no entry if the kept counts tell.
 func (v *snapshot) count(s selection) (n int) {
+	if s.unstarted {
+		runs, items := s.parts()
+		return v.count(runs) + v.count(items)
+	}
 	if s.isCounted() && (!v.clearing || !s.hasEnded()) {
 		_, n = v.plan(s)
 		return n
@@ -243,10 +247,25 @@ func (v *snapshot) newestFirst(s selection, after projection.Cursor) ordered {
 
 func (v *snapshot) oldestFirst(s selection) ordered { return v.inOrder(s, projection.Cursor{}, true) }
 
-func (v *snapshot) inOrder(s selection, before projection.Cursor, ascending bool) ordered {
+// inOrder is newestFirst, or its reverse.
+func (v *snapshot) inOrder(s selection, after projection.Cursor, ascending bool) ordered {
+	if s.unstarted {
+		runs, items := s.parts()
+		return merged(v.inOrder(runs, after, ascending), v.inOrder(items, after, ascending), ascending)
+	}
+
 	r, most := v.plan(s)
-	if r.Ascending = ascending; before.ID != "" && (r.To.Time == 0 || before.Time < r.To.Time) {
-		r.To = before
+	r.Ascending = ascending
+	switch {
+	case after.ID == "":
+	case ascending && after.Time >= r.From.Time:
+		r.From = after
+	case !ascending && (r.To.Time == 0 || after.Time < r.To.Time):
+		r.To = after
+	}
+
+	isAhead := func(at projection.Cursor) bool {
+		return after.ID == "" || at != after && at.Compare(after) > 0 == ascending
 	}
 	place := func(e *projection.Entry) projection.Cursor { return r.Order.Place(&e.Job) }
 	return func(yield func(projection.Cursor, *projection.Entry) bool) {
@@ -261,7 +280,7 @@ func (v *snapshot) inOrder(s selection, before projection.Cursor, ascending bool
 			source = slices.Values(few)
 		}
 		for e := range v.matching(s, source) {
-			if at := place(e); (before.ID == "" || at.Compare(before) < 0) && !yield(at, e) {
+			if at := place(e); isAhead(at) && !yield(at, e) {
 				return
 			}
 		}

@@ -10,16 +10,20 @@ import (
 // selection selects items or runs. Empty fields select all. Its methods return changed copies.
 type selection struct {
 	runs bool
+	// unstarted adds the queued items that have not begun to the runs. Only count and inOrder know it: see parts.
+	unstarted bool
 
 	// The store keeps counts by these fields.
 	statuses             []projection.Status // nil selects all, an empty list none
 	target, runner, rule string
 	waits, noItems       bool
 	allowed              map[string]bool // the targets of the caller's token; nil for all
+	groupTests           []func(projection.Group) bool
 
 	// tests decide about all else.
 	tests    []func(*projection.Entry) bool
-	approver string // only whole rows name the approvers
+	approver string       // only whole rows name the approvers
+	blocks   *blockFilter // only the state knows what is blocked; it goes with tests
 
 	// These fields tell where the jobs are. Invariant: tests reject each job that lies elsewhere.
 	ids                 []string          // of items or runs; nil for all
@@ -27,6 +31,7 @@ type selection struct {
 	scope               *projection.Scope // of runs: their trigger, caller, batch, or the run that they repeat
 	itemsInScope        bool
 	due, started, ended period
+	dueBy               eventlog.Time // when the next attempts of all jobs are due; 0 for no bound
 }
 
 // period is a range of time. from is inclusive, to exclusive, and 0 is no bound.
@@ -64,6 +69,12 @@ func (s *selection) isCounted() bool { return s.tests == nil && s.approver == ""
 // that adds a test.
 func (s selection) that(test func(*projection.Entry) bool) selection {
 	s.tests = append(slices.Clip(s.tests), test)
+	return s
+}
+
+// inGroups adds a test that the kept counts can answer.
+func (s selection) inGroups(test func(projection.Group) bool) selection {
+	s.groupTests = append(slices.Clip(s.groupTests), test)
 	return s
 }
 
@@ -123,15 +134,18 @@ func (s *selection) hasGroup(g projection.Group) bool {
 	if s.allowed != nil && !s.allowed[g.Target] {
 		return false
 	}
+	if slices.ContainsFunc(s.groupTests, func(test func(projection.Group) bool) bool { return !test(g) }) {
+		return false
+	}
 	return (s.runs && g.Run || !s.runs && g.Item) && s.hasStatus(g.Status) && (!s.waits || g.Waits) &&
 		(s.target == "" || g.Target == s.target) && (s.runner == "" || g.Runner == s.runner) && (s.rule == "" || g.Rule == s.rule)
 }
 
 func (s *selection) has(e *projection.Entry) bool {
-	group := projection.Group{
-		Status: e.Status, Item: e.Kind == projection.KindItem, Run: e.RunSince() != 0, Waits: e.Waits, Target: e.Target, Runner: e.Runner, Rule: e.Rule,
+	if !s.hasGroup(e.Group()) || slices.ContainsFunc(s.tests, func(test func(*projection.Entry) bool) bool { return !test(e) }) {
+		return false
 	}
-	return s.hasGroup(group) && !slices.ContainsFunc(s.tests, func(test func(*projection.Entry) bool) bool { return !test(e) })
+	return s.blocks == nil || s.blocks.has(e)
 }
 
 func (s *selection) order() projection.Order {

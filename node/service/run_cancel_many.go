@@ -60,6 +60,8 @@ func checkCancelMany(in api.CancelRuns) error {
 		return api.Errorf(api.Invalid, "", `cancel_many needs a filter, such as function or key: for all that are queued, give {"status": "Queued"}`)
 	case in.Status.Final():
 		return api.Errorf(api.Invalid, "status", "cancel_many cancels only unfinished runs, not %s ones: use Queued or Processing, or leave status out", in.Status)
+	case in.RunsOnly && in.Unstarted:
+		return api.Errorf(api.Invalid, "runs_only", "runs_only spares the items that unstarted selects: leave one of them out")
 	case in.Moved && in.Status != api.Queued:
 		return api.Errorf(api.Invalid, "moved", "only queued work can move: set status to Queued")
 	}

@@ -56,6 +56,10 @@ func checkRetryMany(in api.RetryMany) error {
 		return err
 	case !in.HasFilter():
 		return api.Errorf(api.Invalid, "", `retry_many needs a filter, such as function or since: for every failed run, give {"status": "Failed"}`)
+	case in.State != "":
+		return api.Errorf(api.Invalid, "state", "retry_many reruns only runs that have ended, and state selects queued ones: leave state out")
+	case in.Unstarted:
+		return api.Errorf(api.Invalid, "unstarted", "retry_many reruns only runs that have ended: leave unstarted out")
 	case in.Status == api.Queued, in.Status == api.Processing:
 		return api.Errorf(api.Invalid, "status", "retry_many reruns only runs that have ended, not %s ones: use Failed, Canceled or Completed", in.Status)
 	}
@@ -74,6 +78,8 @@ func checkWholeList(does string, in api.RunList) error {
 		return api.Errorf(api.Invalid, "data", all, does)
 	case in.Brief:
 		return api.Errorf(api.Invalid, "brief", "%s all runs that match, and returns no records: leave brief out", does)
+	case in.Order != "":
+		return api.Errorf(api.Invalid, "order", "%s all runs that match, and returns no records: leave order out", does)
 	case in.Where != nil:
 		return api.Errorf(api.Invalid, "where", "only list and count take where: find the runs with run.list, and select them by another filter, such as key")
 	}

@@ -67,7 +67,7 @@ func TestATokenForFunctionsReachesNoOtherWork(t *testing.T) {
 		"run.get":          {`{"id":"$ended"}`: refused},
 		"run.list":         {`{"data":true}`: `"records":[]`, `{"unresolved":true}`: `"records":[]`, `{"failure":"$ended"}`: refused},
 		"run.count":        {`{}`: `"count":0`},
-		"run.backlog":      {`{}`: `"pools":{}`},
+		"run.queues":       {`{}`: `"queues":[]`},
 		"run.logs":         {`{"id":"$ended"}`: refused},
 		"run.files":        {`{"id":"$ended"}`: refused},
 		"run.read_file":    {`{"file":"$file"}`: refused},

@@ -25,6 +25,7 @@ func cancelRuns() cmdkit.Command {
 belfry run cancel-many --function campaign --waiting --dry-run`,
 		Flags: append(opts.filter.flags(),
 			bind.Status(&opts.filter.request.Status, "status", "only those with this `STATUS`: Queued or Processing"),
+			opts.filter.stateFlag(),
 			bind.List(&opts.ids, "ids", "only the runs `ID,ID,…`"),
 			bind.Bool(&opts.runsOnly, "runs-only", "do not cancel items that have not started"),
 			bind.Reason(&opts.reason),

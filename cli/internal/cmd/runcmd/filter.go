@@ -27,6 +27,8 @@ func (o *filterOptions) flags() bind.Flags {
 		crud.NameFilter(&in.Name),
 		crud.KeyFilter(&in.Key),
 		bind.Ref(&in.Rule, "rule", "only runs of items that the rule `NAME_OR_ID` has created").NotEmpty(),
+		bind.String(&in.Pool, "pool", "only runs of the `POOL`; app:POOL for its tasks alone, code:POOL for its stored code").NotEmpty(),
+		bind.String(&in.Executor, "executor", "only runs whose last attempt the executor `NAME` has or had").NotEmpty(),
 		bind.Time(&in.DueAfter, "due-after", "only runs due at `TIME` or later, or a duration ago such as 12h"),
 		bind.Time(&in.DueBefore, "due-before", "only runs due before `TIME`, or a duration ago such as 12h"),
 		bind.Time(&in.Since, "since", "only runs created since `TIME`, or a duration ago such as 12h"),
@@ -44,6 +46,11 @@ func (o *filterOptions) flags() bind.Flags {
 		bind.Bool(&in.Unresolved, "unresolved", "only runs that failed and still need attention"),
 		bind.String(&in.Failure, "failure", "only runs that need attention and failed with the same function and error as the run `ID`"),
 	}
+}
+
+func (o *filterOptions) stateFlag() bind.Flag {
+	const usage = "only queued runs and items in this `STATE` of run queues: due, blocked, late (either), retrying or later"
+	return bind.String(&o.request.State, "state", usage).NotEmpty()
 }
 
 func (o *filterOptions) resolve(ctx context.Context, s *cmdkit.Session) (err error) {
@@ -90,9 +97,13 @@ func searchFilter() crud.Filter {
 
 func (o *filterOptions) filter() crud.Filter {
 	in := &o.request
+	unstarted := bind.Bool(&in.Unstarted, "unstarted", "also the queued items that have not started")
 	return crud.Filter{
 		Request: in, Page: &in.List, Where: &in.Where, Brief: &in.Brief, Resolve: o.resolve, ShowsData: &in.Data,
-		Flags:     append(bind.Flags{crud.StatusFilter(&in.Status)}, o.flags()...),
-		ListFlags: bind.Flags{bind.Bool(&in.Data, "data", "show a summary of the data of each run; with -o json, include all of it")},
+		Flags: append(bind.Flags{crud.StatusFilter(&in.Status), o.stateFlag(), unstarted}, o.flags()...),
+		ListFlags: bind.Flags{
+			bind.Bool(&in.Data, "data", "show a summary of the data of each run; with -o json, include all of it"),
+			bind.String(&in.Order, "order", "`oldest` lists the oldest first (default: the newest first)"),
+		},
 	}
 }

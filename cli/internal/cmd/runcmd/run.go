@@ -27,7 +27,7 @@ func Command() cmdkit.Command {
 		runTimeline(),
 		recentRuns(),
 		runStats(),
-		runBacklog(),
+		runQueues(),
 		runFailures(),
 		resolveRun(n.Argument),
 		reopenRun(n.Argument),

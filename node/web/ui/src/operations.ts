@@ -54,7 +54,7 @@ export const reads: ReadonlySet<string> = new Set([
   "run.count",
   "run.timeline",
   "run.recent",
-  "run.backlog",
+  "run.queues",
   "run.stats",
   "run.failures",
   "run.logs",

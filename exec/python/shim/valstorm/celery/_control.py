@@ -73,13 +73,13 @@ def queue_length(broker: Broker, queue: str) -> int:
     """Counts the tasks that are due and have not started. As on other brokers, those with a later eta are left out."""
     try:
         with _errors_for_celery():
-            backlog = _reader(broker).ask("run.backlog")
+            queues = _reader(broker).ask("run.queues")["queues"]
     except BelfryError as error:
         if error.code in ("not_found", "upgrade_pending"):
             raise NotImplementedError("this release of Belfry cannot measure a queue: upgrade its nodes") from error
         raise
 
-    return int(backlog["pools"].get(pool_of(queue), 0))
+    return sum(each["due"] + each["blocked"] for each in queues if each["id"] == "app:" + pool_of(queue))
 
 
 @contextmanager

@@ -2209,6 +2209,11 @@ class RunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
@@ -2245,6 +2250,11 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
@@ -2279,6 +2289,11 @@ class RunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
@@ -2316,6 +2331,11 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
@@ -2351,6 +2371,11 @@ class RunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         request_id: str | None = ...,
@@ -2386,6 +2411,11 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
         """
@@ -2423,15 +2453,17 @@ class RunOperations:
             limit: the most runs for each schedule, up to `50`; default: `12`
             strong: makes the read linearizable, even during a network partition
         """
-    def backlog(
+    def queues(
         self, *,
         strong: bool | None = ...,
+        pool: _String | None = ...,
         request_id: str | None = ...,
-    ) -> Backlog:
-        """Counts the tasks of applications that are due and have not started, for each pool.
+    ) -> Queues:
+        """Returns the due, blocked, running and retrying runs of each pool, with its slots and a forecast.
 
         Args:
             strong: makes the read linearizable, even during a network partition
+            pool: selects the queues of one pool, as in run.list, and adds their functions and executors
         """
     def stats(
         self, *,
@@ -2578,6 +2610,10 @@ class RunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
         ids: Sequence[_String] | None = ...,
         runs_only: bool | None = ...,
         moved: bool | None = ...,
@@ -2614,6 +2650,10 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             ids: selects these runs; an empty list selects none
             runs_only: spares the items that have not begun, so the request cancels only what run.list shows
             moved: true if another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued
@@ -2701,6 +2741,8 @@ class RunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
         ids: Sequence[_String] | None = ...,
         dry_run: bool | None = ...,
         keep_steps: bool | None = ...,
@@ -2737,6 +2779,8 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
             keep_steps: each new run keeps the steps that the old one has finished
@@ -3206,6 +3250,11 @@ class Entities:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
@@ -3243,6 +3292,11 @@ class Entities:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
@@ -5503,6 +5557,11 @@ class AsyncRunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
@@ -5539,6 +5598,11 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
@@ -5573,6 +5637,11 @@ class AsyncRunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
@@ -5610,6 +5679,11 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
@@ -5645,6 +5719,11 @@ class AsyncRunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         request_id: str | None = ...,
@@ -5680,6 +5759,11 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
+            order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
         """
@@ -5717,15 +5801,17 @@ class AsyncRunOperations:
             limit: the most runs for each schedule, up to `50`; default: `12`
             strong: makes the read linearizable, even during a network partition
         """
-    async def backlog(
+    async def queues(
         self, *,
         strong: bool | None = ...,
+        pool: _String | None = ...,
         request_id: str | None = ...,
-    ) -> Backlog:
-        """Counts the tasks of applications that are due and have not started, for each pool.
+    ) -> Queues:
+        """Returns the due, blocked, running and retrying runs of each pool, with its slots and a forecast.
 
         Args:
             strong: makes the read linearizable, even during a network partition
+            pool: selects the queues of one pool, as in run.list, and adds their functions and executors
         """
     async def stats(
         self, *,
@@ -5872,6 +5958,10 @@ class AsyncRunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
         ids: Sequence[_String] | None = ...,
         runs_only: bool | None = ...,
         moved: bool | None = ...,
@@ -5908,6 +5998,10 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             ids: selects these runs; an empty list selects none
             runs_only: spares the items that have not begun, so the request cancels only what run.list shows
             moved: true if another broker now has these tasks, so their application is not told of a revoke. It needs the status Queued
@@ -5995,6 +6089,8 @@ class AsyncRunOperations:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
         ids: Sequence[_String] | None = ...,
         dry_run: bool | None = ...,
         keep_steps: bool | None = ...,
@@ -6031,6 +6127,8 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            executor: selects the runs whose last attempt the executor of this name has or had
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
             keep_steps: each new run keeps the steps that the old one has finished
@@ -6500,6 +6598,11 @@ class AsyncEntities:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,
@@ -6537,6 +6640,11 @@ class AsyncEntities:
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
         batch: _String | None = ...,
+        pool: _String | None = ...,
+        executor: _String | None = ...,
+        state: Literal["due", "blocked", "retrying", "later", "late"] | _String | None = ...,
+        unstarted: bool | None = ...,
+        order: _String | None = ...,
         where: _Object | None = ...,
         data: bool | None = ...,
         brief: bool | None = ...,

@@ -283,11 +283,6 @@ class Backfilled(TypedDict):
     continued: NotRequired[int]
     """counts the missing times that continue after the finished steps of an earlier run"""
 
-class Backlog(TypedDict):
-    """Backlog is the response of run.backlog."""
-    pools: dict[str, int]
-    """counts the due items and runs of tasks, also blocked ones, by their pool. A pool without any is absent"""
-
 class Backup(TypedDict):
     """Backup is the request of cluster.backup, and its response. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is JSON with id, settings, closed, has_files and error. A node on an external NATS also accepts an empty `to`, since only responses pass between accounts. `to` of the response is then the subject at which the caller requests each chunk. Each request is a random key of 32 bytes. Its response is a nonce of 12 bytes, and the chunk encrypted with AES-GCM. The last response has the header Belfry-Backup-End, and that JSON in plain."""
     stream: str
@@ -2072,6 +2067,146 @@ class Progress(TypedDict):
     """how much work there is; absent if unknown"""
     note: NotRequired[str]
     """one line of plain text, with at most 200 bytes"""
+
+class Queue(TypedDict):
+    """Queue has the unfinished runs of a pool: those of stored code, or those of tasks."""
+    id: str
+    """code:POOL, app:POOL or automations:. As the pool of run.list, it selects the runs of this queue"""
+    pool: NotRequired[str]
+    """the name of the pool; absent for automations, which need no executor"""
+    tasks: NotRequired[bool]
+    """true if it has the tasks of applications"""
+    due: int
+    """their time has come, and they wait only for a slot"""
+    blocked: int
+    """their time has come, and a free slot would not start them"""
+    running: int
+    """counts the runs that executors have. Async runs use no slot, and a prefetched run waits up to a second for one"""
+    retrying: int
+    """they wait for the time of their next attempt, after a failure or a snooze"""
+    later: int
+    """they wait for the time of their first attempt, or in a step"""
+    blocked_by: NotRequired[dict[str, int]]
+    """the blocked runs, by the reason in their field held"""
+    oldest_due: NotRequired[str]
+    """since when the oldest of the due runs has been due"""
+    oldest_blocked: NotRequired[str]
+    """the same for the blocked runs"""
+    oldest_id: NotRequired[str]
+    """the id of the older of these two; an item's id until it begins"""
+    estimated: NotRequired[bool]
+    """true if a sample has divided thousands of runs into due and blocked. The sum of both is still exact"""
+    forecast: QueueForecast
+    """what becomes of the backlog"""
+    executor_count: int
+    """how many live executors take its runs"""
+    slots: int
+    """the slots of those executors"""
+    busy: int
+    """how many of these slots are in use, by any pool"""
+    shared: NotRequired[bool]
+    """true if one of those executors also serves other pools, whose queues count the same slots"""
+    functions: NotRequired[list[QueueFunction]]
+    """those with unfinished or recent runs, the longest backlog first. Only a request with a pool gets them"""
+    executors: NotRequired[list[QueueExecutor]]
+    """also lists the drained ones. Only a request with a pool gets them, unless its token is for some functions"""
+
+class QueueCounts(TypedDict):
+    """QueueCounts counts unfinished runs, with the items that have not begun. Each of them is in exactly one of the five counts."""
+    due: int
+    """their time has come, and they wait only for a slot"""
+    blocked: int
+    """their time has come, and a free slot would not start them"""
+    running: int
+    """counts the runs that executors have. Async runs use no slot, and a prefetched run waits up to a second for one"""
+    retrying: int
+    """they wait for the time of their next attempt, after a failure or a snooze"""
+    later: int
+    """they wait for the time of their first attempt, or in a step"""
+    blocked_by: NotRequired[dict[str, int]]
+    """the blocked runs, by the reason in their field held"""
+    oldest_due: NotRequired[str]
+    """since when the oldest of the due runs has been due"""
+    oldest_blocked: NotRequired[str]
+    """the same for the blocked runs"""
+    oldest_id: NotRequired[str]
+    """the id of the older of these two; an item's id until it begins"""
+    estimated: NotRequired[bool]
+    """true if a sample has divided thousands of runs into due and blocked. The sum of both is still exact"""
+    forecast: QueueForecast
+    """what becomes of the backlog"""
+
+class QueueExecutor(TypedDict):
+    """QueueExecutor is a live executor of a queue."""
+    name: str
+    """the name of the executor"""
+    app: NotRequired[str]
+    """the application whose tasks it runs"""
+    slots: int
+    """how many runs it executes at once"""
+    busy: int
+    """how many of its slots are in use, by any pool"""
+    async_runs: NotRequired[int]
+    """how many runs it executes without a slot"""
+    shared: NotRequired[bool]
+    """true if it also serves other pools"""
+    drained: NotRequired[bool]
+    """true if it gets no new runs, so that its queue does not count its slots"""
+
+class QueueForecast(TypedDict):
+    """QueueForecast says what becomes of a backlog at the recent rates. The backlog has the due runs, and those that wait for their turn in a limit or a key. It leaves out a function whose runs are all stopped, as by a pause or a missing executor."""
+    trend: Literal["empty", "draining", "steady", "growing", "stalled", "unknown"]
+    """empty, draining, steady, growing, stalled or unknown"""
+    done_at: NotRequired[str]
+    """when a draining backlog will be gone"""
+    arrivals_per_minute: float
+    """runs that became due, also for a further attempt"""
+    completions_per_minute: float
+    """attempts that ended, with any outcome"""
+    window_ms: int
+    """the period of both rates; 0 while they are unknown"""
+
+class QueueFunction(TypedDict):
+    """QueueFunction has the runs of one function or automation in a queue."""
+    function: NotRequired[Ref]
+    """absent for an automation"""
+    automation: NotRequired[Ref]
+    """absent for a function"""
+    app: NotRequired[str]
+    """the application of a task"""
+    due: int
+    """their time has come, and they wait only for a slot"""
+    blocked: int
+    """their time has come, and a free slot would not start them"""
+    running: int
+    """counts the runs that executors have. Async runs use no slot, and a prefetched run waits up to a second for one"""
+    retrying: int
+    """they wait for the time of their next attempt, after a failure or a snooze"""
+    later: int
+    """they wait for the time of their first attempt, or in a step"""
+    blocked_by: NotRequired[dict[str, int]]
+    """the blocked runs, by the reason in their field held"""
+    oldest_due: NotRequired[str]
+    """since when the oldest of the due runs has been due"""
+    oldest_blocked: NotRequired[str]
+    """the same for the blocked runs"""
+    oldest_id: NotRequired[str]
+    """the id of the older of these two; an item's id until it begins"""
+    estimated: NotRequired[bool]
+    """true if a sample has divided thousands of runs into due and blocked. The sum of both is still exact"""
+    forecast: QueueForecast
+    """what becomes of the backlog"""
+
+class Queues(TypedDict):
+    """Queues is the response of run.queues."""
+    now: str
+    """the time of the counts"""
+    queues: list[Queue]
+    """sorted by pool; automations come last"""
+    total: QueueCounts
+    """the sum of the queues"""
+    incomplete: NotRequired[bool]
+    """true if the node has just started, and is still loading due runs. It counts those as later or retrying"""
 
 class RecentRuns(TypedDict):
     """RecentRuns has the newest runs of some schedules."""

@@ -1,0 +1,200 @@
+// Package trend forecasts a backlog from its recent sizes and rates.
+//
+// The window of the rates is the last minute. It begins no earlier than the backlog, so the burst that has caused a backlog
+// does not count as its rate. For slow runs, the window reaches further back.
+package trend
+
+import (
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Times are in milliseconds.
+const (
+	sampleEvery eventlog.Time = 5_000
+	// windowUsual contains one burst of a schedule that fires each minute.
+	windowUsual eventlog.Time = 60_000
+	windowMin   eventlog.Time = 15_000
+	windowMax   eventlog.Time = 15 * 60_000
+
+	// endedMin is how many ended attempts make a rate. With fewer, the window grows.
+	endedMin = 10
+	// steadyShare is by how much arrivals and completions may differ in a steady backlog.
+	steadyShare = 0.05
+	// forecastMax bounds a forecast, far from an overflow.
+	forecastMax = 10 * 365 * 24 * time.Hour
+)
+
+// point is the backlog at one time, and what has happened since the time before.
+type point struct {
+	backlog int
+	projection.Flow
+}
+
+type linePoint struct {
+	line projection.Line
+	point
+}
+
+type sample struct {
+	at    eventlog.Time
+	lines []linePoint // the active ones
+}
+
+// History has the recent samples of a state. The zero History is empty. Later samples do not change a copy.
+type History struct {
+	state   *projection.State
+	samples []sample // the oldest first
+}
+
+// Record takes a sample if one is due. Only the state's writer may call it.
+func (h *History) Record(state *projection.State, now eventlog.Time) {
+	if len(h.samples) > 0 {
+		since := now - h.samples[len(h.samples)-1].at
+		if h.state != state || since < 0 || since > windowUsual { // the log was read again, or the clock has jumped
+			h.samples = nil
+		} else if since < sampleEvery {
+			return
+		}
+	}
+
+	h.state = state
+	if !state.HasAllDue(now) { // loaded jobs would count as arrivals
+		h.samples = nil
+		return
+	}
+
+	points := map[projection.Line]point{}
+	for line, flow := range state.TakeFlows() {
+		points[line] = point{Flow: flow}
+	}
+	for backlog := range state.Backlogs(now) {
+		p := points[backlog.Line]
+		p.backlog += backlog.Count
+		points[backlog.Line] = p
+	}
+	h.add(now, points)
+}
+
+func (h *History) add(now eventlog.Time, points map[projection.Line]point) {
+	next := sample{at: now, lines: make([]linePoint, 0, len(points))}
+	for line, p := range points {
+		next.lines = append(next.lines, linePoint{line, p})
+	}
+
+	h.samples = append(h.samples, next)
+	for now-h.samples[0].at > windowMax {
+		h.samples = h.samples[1:]
+	}
+}
+
+// Series has a point for each sample of a History. nil is a series of zeros.
+type Series []point
+
+// ByLine returns the series of the lines that are active in some sample.
+func (h History) ByLine() map[projection.Line]Series {
+	all := map[projection.Line]Series{}
+	for n, s := range h.samples {
+		for _, p := range s.lines {
+			series := all[p.line]
+			if series == nil {
+				series = make(Series, len(h.samples))
+				all[p.line] = series
+			}
+			series[n] = p.point
+		}
+	}
+	return all
+}
+
+// Plus returns the sum of two series. It may change s, and never changes other.
+func (s Series) Plus(other Series) Series {
+	if s == nil {
+		return slices.Clone(other)
+	}
+
+	for n, p := range other {
+		s[n].backlog += p.backlog
+		s[n].Left += p.Left
+		s[n].Ended += p.Ended
+	}
+	return s
+}
+
+// Forecast tells what becomes of a backlog that has this size now.
+func (h History) Forecast(s Series, backlog int, now eventlog.Time) api.QueueForecast {
+	forecast := api.QueueForecast{Trend: api.TrendUnknown}
+	if backlog == 0 {
+		forecast.Trend = api.TrendEmpty
+	}
+	if len(h.samples) < 2 {
+		return forecast
+	}
+	if s == nil {
+		s = make(Series, len(h.samples))
+	}
+
+	first, known := h.window(s)
+	last := len(s) - 1
+	sum := s.flowAfter(first)
+	window := h.samples[last].at - h.samples[first].at
+	minutes := float64(window) / float64(time.Minute.Milliseconds())
+
+	forecast.WindowMS = int64(window)
+	forecast.Arrivals = float64(max(0, s[last].backlog-s[first].backlog+sum.Left)) / minutes
+	forecast.Completions = float64(sum.Ended) / minutes
+
+	shrinks := forecast.Completions - forecast.Arrivals
+	switch margin := steadyShare * forecast.Completions; {
+	case backlog == 0, !known, sum.Ended == 0 && window < windowUsual:
+	case sum.Ended == 0:
+		forecast.Trend = api.TrendStalled
+	case shrinks > margin:
+		forecast.Trend = api.TrendDraining
+		forecast.DoneAt = now + eventlog.Time(min(float64(backlog)/shrinks, forecastMax.Minutes())*float64(time.Minute.Milliseconds()))
+	case shrinks < -margin:
+		forecast.Trend = api.TrendGrowing
+	default:
+		forecast.Trend = api.TrendSteady
+	}
+	return forecast
+}
+
+// window returns the sample at which the rates begin. known is false if the backlog is too young for a forecast.
+func (h History) window(s Series) (first int, known bool) {
+	last := len(s) - 1
+	between := func(from, to int) eventlog.Time { return h.samples[to].at - h.samples[from].at }
+
+	first = last
+	for first > 0 && between(first, last) < windowUsual {
+		first--
+	}
+
+	began := last
+	for began > 0 && s[began].backlog > 0 && s[began-1].backlog > 0 {
+		began--
+	}
+	if between(began, last) < windowMin {
+		return first, false
+	}
+
+	first = max(first, began)
+	ended := s.flowAfter(first).Ended
+	for ended < endedMin && first > began && between(began, first-1) >= windowUsual { // a burst may have filled the first minute
+		ended += s[first].Ended
+		first--
+	}
+	return first, true
+}
+
+func (s Series) flowAfter(first int) (sum projection.Flow) {
+	for _, p := range s[first+1:] {
+		sum.Left += p.Left
+		sum.Ended += p.Ended
+	}
+	return sum
+}

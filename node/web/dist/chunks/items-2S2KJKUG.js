@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-GAGVOVGB.js";import"./chunk-ZOLTKK3Z.js";import"./chunk-WFQBEPR6.js";import"./chunk-EL44NJHV.js";import"./chunk-MZI6SOTR.js";import"./chunk-3Y4HIN3C.js";import"./chunk-M56Q64GI.js";import"./chunk-GWXBOKFS.js";import"./chunk-OGMEKWOG.js";import"./chunk-O4GNSLPC.js";import"./chunk-PZBUULXK.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-PZBUULXK.js";

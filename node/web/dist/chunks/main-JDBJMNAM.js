@@ -1,0 +1,1 @@
+import"./chunk-TMQVY7AG.js";

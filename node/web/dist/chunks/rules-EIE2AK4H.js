@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-AMZPVKPD.js";import"./chunk-AOONDFWW.js";import"./chunk-3H5M6SPG.js";import"./chunk-56XV4VBA.js";import"./chunk-S4WGB5O6.js";import"./chunk-M56Q64GI.js";import"./chunk-GWXBOKFS.js";import"./chunk-OGMEKWOG.js";import"./chunk-O4GNSLPC.js";import"./chunk-PZBUULXK.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-6DNVJ72R.js";import"./chunk-EL44NJHV.js";import"./chunk-MZI6SOTR.js";import"./chunk-S4WGB5O6.js";import"./chunk-OGMEKWOG.js";import"./chunk-O4GNSLPC.js";import"./chunk-PZBUULXK.js";export{m as RunTable,r as Runs,p as Took};
