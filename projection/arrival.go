@@ -19,9 +19,11 @@ type arrivals struct {
 	lastMessage uint64
 	// position is lastMessage, or after a resend that of its original.
 	position uint64
+	// about is the run whose event the last message stands for, or "".
+	about string
 }
 
-// stamp sets Arrival, Request and MessagePosition of the job that an event creates.
+// stamp sets Arrival, Request, MessagePosition and ReactsTo of the job that an event creates.
 func (a *arrivals) stamp(job *Job, e *eventlog.Event, seq uint64) {
 	a.enter(seq)
 	a.last++
@@ -33,6 +35,7 @@ func (a *arrivals) stamp(job *Job, e *eventlog.Event, seq uint64) {
 	}
 	if job.Rule != "" && job.Kind == KindItem {
 		job.Live.MessagePosition = a.position
+		job.Live.ReactsTo = a.about
 	}
 }
 
@@ -41,6 +44,7 @@ func (a *arrivals) noteMessage(e *eventlog.Event, seq uint64) {
 	a.message = requestOf(e)
 	a.lastMessage++
 	a.position = a.lastMessage
+	a.about = runOfEvent(e.Data.(*eventlog.MessageSent))
 }
 
 // enter forgets the earlier commits.

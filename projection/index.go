@@ -107,6 +107,7 @@ func indexOf(job *Job) []indexRow {
 		rows = append(rows, indexRow{prefixOpen + job.ID, string(rune(job.Status)) + job.owner()})
 	}
 	rows = appendFileUseRows(rows, job)
+	rows = appendLineageRows(rows, job)
 	return appendAttentionRow(rows, job, entry)
 }
 

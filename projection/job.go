@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/internal/canvas"
 )
 
 // Kind is what a run came from.
@@ -123,6 +124,11 @@ type LiveJob struct {
 	// MessagePosition is that of the message from which a rule has made the item, as in MissedMessage. For a resend, it is that
 	// of the original. It is 0 for other jobs, and where Job.Arrival is unknown.
 	MessagePosition uint64 `json:"message_position,omitzero" cbor:"70,keyasint,omitempty"`
+	// ReactsTo is the run on whose event a rule or an abort report has made the item. Rows that an earlier release has restated
+	// lack it.
+	ReactsTo string `json:"reacts_to,omitzero" cbor:"71,keyasint,omitempty"`
+	// Canvas follows from the data of an item. It is nil unless that is a message in a Celery canvas.
+	Canvas *canvas.Place `json:"canvas,omitzero" cbor:"72,keyasint,omitempty"`
 	// Draft is the unsaved code that the run tests, or nil.
 	Draft *eventlog.Draft `json:"draft,omitzero" cbor:"draft,omitempty"`
 	// Stopping is the reason of a CancelRequested; "" if there was none.
@@ -304,6 +310,9 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.Live.DataFrom = d.DataFrom
 	job.Live.Handles = d.Handles
 	job.Live.InheritedUser = d.InheritedUser
+	if d.AbortOf != "" {
+		job.Live.ReactsTo = eventlog.RunOfItem(d.AbortOf)
+	}
 	job.succeed(d.Succession)
 	job.Key, job.Rule, job.NamedByKey = d.Key, string(d.Rule), namedByKey(d.Name, d.Key)
 	job.specChanged(e)
@@ -321,6 +330,7 @@ func (job *Job) specChanged(e *eventlog.Event) {
 	}
 	job.Name, job.Runner = l.Name, l.Runner()
 	l.SetRevision = uint32(e.Revision)
+	job.noteCanvas()
 }
 
 // fired makes the run of a trigger. It has no event of its own yet.

@@ -90,6 +90,7 @@ func (s *State) adoptJob(id string, job *Job) {
 		s.count(groupOf(old), -1)
 		s.movePin(old.pin(), pin{})
 	}
+	job.noteCanvas() // an earlier release has not
 	s.addJob(job)
 	s.movePin(pin{}, job.pin())
 	s.keepJob(job)

@@ -94,6 +94,8 @@ const (
 	prefixApproval = "a" // index: the beginning of a wait that names approvers, id
 
 	prefixFileUse = "uf" // index: a file in the data of a job, 0, see fileUseTime, id
+	prefixChild   = "up" // index: the run that has led to an item, 0, id
+	prefixCanvas  = "ug" // index: the id of a Celery group or result, 0, id
 )
 
 // timeKey appends a time and an id, so that keys sort as cursors do.

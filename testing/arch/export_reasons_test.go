@@ -13,6 +13,13 @@ func exportReasons() map[string]string {
 		"projection.FileUse.Open":   "the sweep of files reads it",
 		"projection.State.FileUses": "the sweep of files keeps those to which data refers",
 
+		"projection.Job.CreatedIn":     "run.family reads the message of a rule from that commit",
+		"projection.Job.Parent":        "run.family follows it",
+		"projection.LiveJob.Canvas":    "it is a field of a row",
+		"projection.LiveJob.ReactsTo":  "it is a field of a row",
+		"projection.Snapshot.Children": "run.family follows them",
+		"projection.Snapshot.InCanvas": "run.family finds the members of a group with it",
+
 		"eventlog/check.Facts.Moved":   "the verifier decodes cancels into it",
 		"node/command.CancelJob.Moved": "the service passes it on from run.cancel_many",
 		"node/query.Reader.Backlog":    "the service answers run.backlog with it",

@@ -24,10 +24,11 @@ func packages() []entry {
 		{path: "eventlog/check", imports: "eventlog/check/crontab", sentence: "the judge: checks an event log for broken promises"},
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
 		{path: "internal/work", imports: "eventlog", pure: true, sentence: "whether a piece of work is done"},
+		{path: "internal/canvas", pure: true, sentence: "finds the further tasks that a Celery message starts"},
 		{path: "internal/fileref", imports: "eventlog", pure: true, sentence: "finds the references to files in data, and makes the ids of uploads"},
 		{path: "internal/traceback", pure: true, sentence: "the place in the code at which a run has failed"},
 		{path: "internal/appexec", pure: true, sentence: "names the application executor of a node"},
-		{path: "projection", imports: "internal/fileref internal/appexec internal/traceback internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
+		{path: "projection", imports: "internal/canvas internal/fileref internal/appexec internal/traceback internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
 		// A package of its own, so that only one place knows pebble, and projection stays pure.
 		{path: "node/store", imports: "projection exec/logging node/retry", sentence: "keeps the rows of the state on disk"},
 
@@ -35,7 +36,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "internal/fileref node/internal/canvas node/internal/tracecontext internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "internal/fileref internal/canvas node/internal/tracecontext internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -68,7 +69,6 @@ func packages() []entry {
 		{path: "node/internal/chunkseal", sentence: "encrypts the chunks of a backup on an external NATS"},
 		{path: "node/internal/generation", pure: true, sentence: "names the nodes that replace a lost member"},
 		{path: "node/internal/grant", pure: true, sentence: "what a NATS connection with a token may do"},
-		{path: "node/internal/canvas", pure: true, sentence: "finds the further tasks that a Celery message starts"},
 		{path: "node/internal/trait", pure: true, sentence: "the traits of operations that concern only nodes"},
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/node/internal/canvas"
+	"github.com/belfryhq/belfry/internal/canvas"
 )
 
 // compressed returns a message with the task a, and an argument of a size.

@@ -1,0 +1,136 @@
+package canvas
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+)
+
+const (
+	// idBytesMax is the length of an item's name, which is the id of its task.
+	idBytesMax = 200
+	// groupsMax bounds the index rows of a message.
+	groupsMax = 16
+)
+
+// Place says where a message stands in its canvas. It is a part of a job's row, and never changes.
+type Place struct {
+	// Groups are the ids of the groups and chords that wait for the task or for its chain, the innermost first.
+	Groups []string `json:"groups,omitzero" cbor:"1,keyasint,omitempty"`
+	// End is the id of the task or the group that ends the canvas, which is that of the sender's result. It is "" if the
+	// task itself does.
+	End string `json:"end,omitzero" cbor:"2,keyasint,omitempty"`
+	// Polls marks celery.chord_unlock, which waits for the first of Groups without being a member.
+	Polls bool `json:"polls,omitzero" cbor:"3,keyasint,omitempty"`
+}
+
+// PlaceOf returns nil for a message outside a canvas, and for other data. Of an encoded body, it reads only the headers.
+func PlaceOf(data []byte) *Place {
+	if !mayHavePlace(data) {
+		return nil
+	}
+
+	var outer struct {
+		Envelope struct {
+			Headers object `json:"headers"`
+			Canvas  object `json:"canvas"`
+		} `json:"_celery"`
+		Group    any `json:"group_id"`
+		Callback any `json:"callback"`
+	}
+	if json.Unmarshal(data, &outer) != nil {
+		return nil
+	}
+
+	var p Place
+	headers, canvas := outer.Envelope.Headers, outer.Envelope.Canvas
+
+	p.Polls = idOf(outer.Group) != "" && objectOf(outer.Callback)["options"] != nil
+	if p.Polls {
+		p.enter(outer.Group)
+		p.follow(outer.Callback)
+	}
+
+	if headers["group_index"] != nil { // the body of a chord has the group of its header, but no index
+		p.enter(headers["group"])
+	}
+	for _, link := range slices.Backward(listOf(canvas["chain"])) {
+		p.follow(link)
+	}
+	p.follow(canvas["chord"])
+
+	if p.Groups == nil && p.End == "" {
+		return nil
+	}
+	return &p
+}
+
+// mayHavePlace spares nearly all data the decoding.
+func mayHavePlace(data []byte) bool {
+	has := func(name string) bool { return bytes.Contains(data, []byte(name)) }
+	return has(`"_celery"`) && (has(`"group_index"`) || has(`"task_id"`))
+}
+
+// IDs returns those by which a user may look for the canvas.
+func (p *Place) IDs() []string {
+	if p == nil {
+		return nil
+	}
+	if p.End == "" || slices.Contains(p.Groups, p.End) {
+		return p.Groups
+	}
+	return append(slices.Clip(p.Groups), p.End)
+}
+
+func (p *Place) enter(group any) {
+	if id := idOf(group); id != "" && len(p.Groups) < groupsMax && !slices.Contains(p.Groups, id) {
+		p.Groups = append(p.Groups, id)
+	}
+}
+
+// follow notes a signature that runs after the task.
+func (p *Place) follow(value any) {
+	signature := objectOf(value)
+	if signature == nil {
+		return
+	}
+
+	options, parts := objectOf(signature["options"]), objectOf(signature["kwargs"])
+	switch signature["subtask_type"] {
+	case "chain":
+		for _, link := range listOf(parts["tasks"]) {
+			p.follow(link)
+		}
+	case "chord":
+		p.follow(parts["body"])
+	default:
+		p.End = cmp.Or(idOf(options["task_id"]), p.End)
+	}
+
+	if options["group_index"] != nil {
+		p.enter(options["group_id"])
+	}
+	p.follow(options["chord"])
+}
+
+func objectOf(value any) object {
+	fields, _ := value.(object)
+	return fields
+}
+
+func listOf(value any) []any {
+	elements, _ := value.([]any)
+	return elements
+}
+
+// idOf returns "" for a value that cannot be in the key of an index row.
+func idOf(value any) string {
+	id, _ := value.(string)
+	if len(id) > idBytesMax || strings.Contains(id, "\x00") {
+		return ""
+	}
+	return id
+}
