@@ -25,6 +25,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 		job = s.jobs.edit(job.ID)
 		was, due, pinned := groupOf(job), job.RunDateTime, job.pin()
 		begins := job.beginsKey()
+		point := flowPointOf(job, e.Time)
 		if d, ok := e.Data.(*eventlog.Interrupted); ok && d.Unstarted {
 			s.undoRateAndKey(job, d)
 		}
@@ -33,6 +34,7 @@ func (s *State) evolveJob(e *eventlog.Event, seq uint64) {
 			s.saveRateAndKey(job, d, begins)
 			s.noteClaim(job, begins)
 		}
+		s.noteFlow(point, job, e)
 		s.movePin(pinned, job.pin())
 		if now := groupOf(job); now != was {
 			s.count(was, -1)

@@ -9,7 +9,8 @@ const (
 	QueueOfAutomations = "automations:"
 )
 
-// QueueState says why a queued run has not started. Each has one of the first four states.
+// QueueState says why a queued run has not started. Each has one of the first four states. A filter also takes the
+// HeldReason of blocked runs.
 type QueueState string
 
 // The states.

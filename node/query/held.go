@@ -85,7 +85,7 @@ func (p *present) held(id string, shown api.Status) *api.Held {
 	return p.heldDue(job)
 }
 
-// heldDue says why a job does not start although its time has come. If it reads a further field of the job, so must isMixed.
+// heldDue says why a job does not start although its time has come. If it reads a further field of the job, reasonOfClass must know.
 func (p *present) heldDue(job *projection.Job) *api.Held {
 	f := p.state.FunctionOf(job)
 	switch {

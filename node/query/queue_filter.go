@@ -5,6 +5,7 @@ import (
 	"context"
 	"iter"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -96,91 +97,34 @@ func (rd *Reader) withQueue(ctx context.Context, by Caller, s selection, in api.
 
 // inState selects the queued jobs that have a state now, or all jobs if that is "".
 func (rd *Reader) inState(ctx context.Context, by Caller, s selection, state api.QueueState) (selection, error) {
-	switch state {
-	case "":
+	if state == "" {
 		return s, nil
-	case api.QueueDue, api.QueueBlocked, api.QueueLate, api.QueueRetrying, api.QueueLater:
-	default:
-		return s, api.Errorf(api.Invalid, "state", "%.50q is not a state: use due, blocked, late, retrying or later", state)
 	}
 
 	var now eventlog.Time
-	err := rd.Read(ctx, by, func(*projection.State) { now = rd.scheduler.Live().Now() })
+	if err := rd.Read(ctx, by, func(*projection.State) { now = rd.scheduler.Live().Now() }); err != nil {
+		return s, err
+	}
 
 	s = s.only(projection.Queued)
-	if state == api.QueueRetrying || state == api.QueueLater {
+	switch state {
+	case api.QueueRetrying, api.QueueLater:
 		s = s.inGroups(func(g projection.Group) bool { return g.Retries == (state == api.QueueRetrying) })
-		return s.that(func(e *projection.Entry) bool { return e.Due > now }), err
+		return s.that(func(e *projection.Entry) bool { return e.Due > now }), nil
+	case api.QueueLate:
+	case api.QueueDue:
+		s.reasons = rd.newReasonFilter(api.HeldSlots)
+	case api.QueueBlocked:
+		s.reasons = rd.newReasonFilter(blockingReasons()...)
+	default:
+		if !slices.Contains(blockingReasons(), api.HeldReason(state)) {
+			return s, api.Errorf(api.Invalid, "state", "%.50q is not a state: use due, blocked, late, retrying, later, or a reason in blocked_by of run.queues", state)
+		}
+		s.reasons = rd.newReasonFilter(api.HeldReason(state))
 	}
 
 	s.dueBy = now
-	s = s.that(func(e *projection.Entry) bool { return e.Due <= now })
-	if state != api.QueueLate {
-		s.blocks = &blockFilter{reader: rd, wanted: state == api.QueueBlocked, byClass: map[projection.QueueClass]bool{}}
-	}
-	return s, err
-}
-
-// blockFilter selects the blocked ones of the jobs whose time has come, or the others. It lasts for one request.
-type blockFilter struct {
-	reader  *Reader
-	wanted  bool
-	byClass map[projection.QueueClass]bool // whether all jobs of a class are blocked
-	present *present
-	seq     uint64 // of the state that present has seen
-}
-
-// has selects nothing while the state cannot be read, so that a bulk change spares the job.
-func (f *blockFilter) has(e *projection.Entry) bool {
-	class := e.QueueClass()
-	if blocked, known := f.byClass[class]; known {
-		return blocked == f.wanted
-	}
-
-	var blocked bool
-	err := f.reader.scheduler.Look(func(st *projection.State) {
-		if f.present == nil || f.present.state != st || f.seq != st.Seq() {
-			f.present = f.reader.present(st)
-			f.seq = st.Seq()
-		}
-
-		if f.present.isMixed(class) {
-			blocked = f.present.reasonOfJob(e.ID) != api.HeldSlots
-			return
-		}
-		blocked = f.present.reasonOfClass(class) != api.HeldSlots
-		f.byClass[class] = blocked
-	})
-	return err == nil && blocked == f.wanted
-}
-
-// isMixed says that the due jobs of a class may wait for different reasons.
-func (p *present) isMixed(c projection.QueueClass) bool {
-	f := p.state.FunctionByRef(c.Target, true)
-	if p.state.Cluster().Held() || f != nil && f.Paused != nil {
-		return false
-	}
-	if c.Irregular || c.Keyed && p.state.HasKeyQueues() {
-		return true
-	}
-
-	l := p.state.LimitOf(c.Target)
-	return l != nil && l.GroupBy != ""
-}
-
-// reasonOfClass says why the due jobs of a class wait, unless it is mixed.
-func (p *present) reasonOfClass(c projection.QueueClass) api.HeldReason {
-	like := &projection.Job{Target: c.Target, Rule: c.Rule, Live: new(projection.LiveJob)}
-	like.Live.Pool = c.Pool
-	return p.heldDue(like).Reason
-}
-
-// reasonOfJob says why a due job waits. One that has started meanwhile had waited only for a slot.
-func (p *present) reasonOfJob(id string) api.HeldReason {
-	if held := p.held(id, api.Queued); held != nil {
-		return held.Reason
-	}
-	return api.HeldSlots
+	return s.that(func(e *projection.Entry) bool { return e.Due <= now }), nil
 }
 
 // parts divides a selection with unstarted into those that one index has: its runs, and its items that have not begun.

@@ -153,12 +153,11 @@ func (c *census) readBacklogs(p *present) {
 			f.Later -= b.Count
 		}
 
-		if p.isMixed(b.QueueClass) {
+		if reason := p.reasonOfClass(b.QueueClass); reason != "" {
+			f.addLate(reason, b.Count, b.Oldest().At, b.Oldest().ID)
+		} else {
 			mixed = append(mixed, b)
-			continue
 		}
-		oldest := b.Oldest()
-		f.addLate(p.reasonOfClass(b.QueueClass), b.Count, oldest.At, oldest.ID)
 	}
 
 	// Small classes come first, and leave the rest of their share to the large ones.
@@ -352,6 +351,5 @@ func (c *census) sum(functions ...*countedFunction) (sum api.QueueCounts) {
 
 // isStopped says that the function has a backlog, and that the ends of other runs will start none of it.
 func (f *countedFunction) isStopped() bool {
-	takesTurns := []api.HeldReason{api.HeldConcurrency, api.HeldGroupConcurrency, api.HeldRate, api.HeldGroupRate, api.HeldOneAtATime}
-	return f.Due == 0 && f.Blocked > 0 && !slices.ContainsFunc(takesTurns, func(reason api.HeldReason) bool { return f.BlockedBy[reason] > 0 })
+	return f.Due == 0 && f.Blocked > 0 && !slices.ContainsFunc(reasonsOfTurns(), func(reason api.HeldReason) bool { return f.BlockedBy[reason] > 0 })
 }

@@ -22,8 +22,8 @@ type selection struct {
 
 	// tests decide about all else.
 	tests    []func(*projection.Entry) bool
-	approver string       // only whole rows name the approvers
-	blocks   *blockFilter // only the state knows what is blocked; it goes with tests
+	approver string        // only whole rows name the approvers
+	reasons  *reasonFilter // only the state knows why a job waits; a selection with it also has tests
 
 	// These fields tell where the jobs are. Invariant: tests reject each job that lies elsewhere.
 	ids                 []string          // of items or runs; nil for all
@@ -145,7 +145,7 @@ func (s *selection) has(e *projection.Entry) bool {
 	if !s.hasGroup(e.Group()) || slices.ContainsFunc(s.tests, func(test func(*projection.Entry) bool) bool { return !test(e) }) {
 		return false
 	}
-	return s.blocks == nil || s.blocks.has(e)
+	return s.reasons == nil || s.reasons.has(e)
 }
 
 func (s *selection) order() projection.Order {

@@ -1,6 +1,14 @@
 package service
 
-import "testing"
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/setting"
+)
 
 func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 	const tasks = `function.create {"name":"mail","pool":"mail","task":{"name":"shop.mail"}}
@@ -43,5 +51,97 @@ func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 			run.cancel_many {"status":"Queued","unstarted":true,"runs_only":true} => invalid runs_only
 			run.retry_many {"state":"blocked"} => invalid state
 			run.retry_many {"status":"Failed","unstarted":true} => invalid unstarted`,
+	})
+}
+
+func TestTheQueuesSayWhyRunsAreBlocked(t *testing.T) {
+	setting.Long(t)
+	for _, test := range heldCases() {
+		t.Run(test.name, func(t *testing.T) {
+			withAStandby(t, func(c *testCluster) {
+				if test.bounds != "" {
+					c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],`+test.bounds+`}`)
+				}
+				test.given(c)
+				c.dueItem()
+
+				state := strings.Fields(test.want)[0]
+				want := fmt.Sprintf(`"blocked_by":{%q:1}`, state)
+				if state == string(api.HeldSlots) {
+					state = "due"
+					want = `"due":1,"blocked":0`
+				}
+				c.wantAtEachNode("run.queues", `{}`, want)
+				c.wantAtEachNode("run.count", `{"state":"`+state+`"}`, `"count":1`)
+			})
+		})
+	}
+}
+
+func TestAnEndedRunStaysInThePoolOfItsLastAttempt(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.complete(c.dueItem())
+		c.dueItem()
+		c.must("a", "function.update", "", `{"id":"hello","pool":"gpu"}`)
+
+		c.lines(`run.list {"pool":"default","unstarted":true} => {"records":[{"status":"Completed"}]}
+			run.list {"pool":"gpu","unstarted":true} => {"records":[{"status":"Queued"}]}
+			run.list {"executor":"x"} => {"records":[{"status":"Completed"}]}
+			run.list {"executor":"x1"} => {"records":[]}`)
+	})
+}
+
+func TestEachQueueOfAnExecutorCountsItsSlots(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.announceApp("w1", "shop", "mail bulk", "shop.mail")
+		c.announceApp("w2", "crm", "mail", "crm.mail")
+		c.lines(`run.queues {} => {"queues":[{"id":"app:bulk","slots":1,"shared":true},{"id":"code:default","slots":1,"shared":null},{"id":"app:mail","slots":2,"executor_count":2}]}
+			cluster.drain {"name":"w1"}
+			run.queues {"pool":"mail"} => {"queues":[{"slots":1,"shared":null,"executors":[{"name":"w1","drained":true},{"name":"w2","app":"crm"}]}]}`)
+	})
+}
+
+func TestALargeMixedBacklogSaysThatItIsEstimated(t *testing.T) {
+	setting.Long(t)
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"group_by":"data.shop"}`)
+		c.must("a", "limit.pause", "", `{"id":"shops","group":"b"}`)
+		for _, shop := range []string{"a", "b", "c"} {
+			item := `{"name":"order","after":"0s","function":"hello","data":{"shop":"` + shop + `"}}`
+			c.must("a", "item.create_many", "", `{"items":[`+strings.Repeat(item+",", 999)+item+`]}`)
+		}
+
+		total := askFor[api.Queues](c, "b", "run.queues", `{}`).Total
+		if !total.Estimated || total.Due+total.Blocked != 3000 || total.Blocked < 990 || total.Blocked > 1010 {
+			t.Errorf("the total is %+v, want about 1,000 of 3,000 blocked", total)
+		}
+		c.wantAtEachNode("run.count", `{"state":"blocked"}`, `"count":1000`)
+	})
+}
+
+func TestEachNodeForecastsABacklogWithoutItsPausedFunctions(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "function.create", "", `{"name":"paused","code":"pass"}`)
+		c.must("a", "function.pause", "", `{"id":"paused"}`)
+		var items []string
+		for range 60 {
+			c.must("a", "function.run", "", `{"id":"paused"}`)
+			items = append(items, c.dueItem())
+		}
+		c.wantAtEachNode("run.queues", `{}`, `"trend":"unknown"`)
+
+		for _, item := range items[:30] {
+			time.Sleep(time.Second)
+			c.heartbeat()
+			c.complete(item)
+		}
+
+		for node := range c.nodes {
+			view := askFor[api.Queues](c, node, "run.queues", `{}`)
+			got := view.Queues[0].Forecast
+			if left := got.DoneAt.Std().Sub(view.Now.Std()); got.Trend != api.TrendDraining || got.Arrivals != 0 || left < 25*time.Second || left > 35*time.Second {
+				t.Errorf("%s forecasts %+v, want an end in 30s", node, got)
+			}
+		}
 	})
 }

@@ -23,6 +23,7 @@ func Forecast(f api.QueueForecast, now eventlog.Time) string {
 	case api.TrendUnknown:
 		return "too early to tell"
 	case api.TrendStalled:
+		return "stalled"
 	}
 	return render.Printable(string(f.Trend))
 }

@@ -21,8 +21,8 @@ const (
 	windowMin   eventlog.Time = 15_000
 	windowMax   eventlog.Time = 15 * 60_000
 
-	// endedMin is how many ended attempts make a rate. With fewer, the window grows.
-	endedMin = 10
+	// gapsSeen is how many gaps between ends show how slow the runs are. The window has room for as many of the longest.
+	gapsSeen = 3
 	// steadyShare is by how much arrivals and completions may differ in a steady backlog.
 	steadyShare = 0.05
 	// forecastMax bounds a forecast, far from an overflow.
@@ -183,12 +183,27 @@ func (h History) window(s Series) (first int, known bool) {
 	}
 
 	first = max(first, began)
-	ended := s.flowAfter(first).Ended
-	for ended < endedMin && first > began && between(began, first-1) >= windowUsual { // a burst may have filled the first minute
-		ended += s[first].Ended
+	wanted := gapsSeen * h.longestGap(s, began)
+	for between(first, last) < wanted && first > began && between(began, first-1) >= windowUsual { // a burst may have filled the first minute
 		first--
 	}
 	return first, true
+}
+
+// longestGap is the longest of the last times that have passed until an attempt ended. It leaves out the time since the last
+// end, so that a backlog whose runs hang is soon stalled.
+func (h History) longestGap(s Series, began int) (longest eventlog.Time) {
+	var ends []eventlog.Time // the latest first
+	for n := len(s) - 1; n >= began && len(ends) <= gapsSeen; n-- {
+		if s[n].Ended > 0 || n == began {
+			ends = append(ends, h.samples[n].at)
+		}
+	}
+
+	for n := 1; n < len(ends); n++ {
+		longest = max(longest, ends[n-1]-ends[n])
+	}
+	return longest
 }
 
 func (s Series) flowAfter(first int) (sum projection.Flow) {

@@ -25,6 +25,7 @@ type node struct {
 	turn             uint64 // when it last started a run, or began to wait
 	place            int32
 	priority         int32 // of its first run
+	lowest           int32 // of a leaf: no run has a lower priority
 	running, waiting int32
 	// byTurn says that it shares a rate with its siblings, and not slots. There, "fewest running" would starve long runs.
 	byTurn bool

@@ -68,8 +68,8 @@ func (m *model) check(pool string, first fair.Choice, any bool) error {
 	if got := len(slices.Collect(m.queue.Ready(pool))); got != len(ready) || any != (len(ready) > 0) {
 		return fmt.Errorf("the queue has %d runs that may start and a first one (%t), want %d", got, any, len(ready))
 	}
-	if !any {
-		return nil
+	if err := m.checkCount(); err != nil || !any {
+		return err
 	}
 	chosen := m.state.Job(first.ID)
 	_, group := m.place(chosen)
@@ -84,6 +84,21 @@ func (m *model) check(pool string, first fair.Choice, any bool) error {
 		if job.Live.Priority > chosen.Live.Priority || job.Live.Priority == chosen.Live.Priority && (older || others < running) {
 			return fmt.Errorf("%s starts before %s", chosen.ID, job.ID)
 		}
+	}
+	return nil
+}
+
+// checkCount compares CountReady with a visit to each run.
+func (m *model) checkCount() error {
+	times := []eventlog.Time{}
+	for pool := range m.queue.Pools() {
+		for due := range m.queue.Ready(pool) {
+			times = append(times, due.At)
+		}
+	}
+
+	if count, oldest := m.queue.CountReady(); count != len(times) || count > 0 && oldest != slices.Min(times) {
+		return fmt.Errorf("%d runs are ready since %d, want those of %d", count, oldest, times)
 	}
 	return nil
 }

@@ -16,6 +16,9 @@ func (f *flow) ordersRequests() bool { return f.hasGroups() && len(f.limit.Funct
 // keepRun puts a run into a leaf, or takes it out. count must follow.
 func (n *node) keepRun(d *projection.Due, in bool) {
 	before := len(n.runs)
+	if in && (before == 0 || d.Priority < n.lowest) {
+		n.lowest = d.Priority
+	}
 	n.runs.keep((*run)(d), in)
 
 	f := n.gate.flow
