@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -84,6 +85,9 @@ func (e *Executor) Stop(ctx context.Context) error {
 // Joined is closed once the leader has asked for the state of this incarnation, and can
 // give it runs. Call it after Start.
 func (e *Executor) Joined() <-chan struct{} { return e.session.Load().receiver.joined }
+
+// Ready says why this incarnation can take no runs, or returns nil. Busy slots and a reload are no reason. Call it after Start.
+func (e *Executor) Ready() error { return e.session.Load().work.ready(time.Now()) }
 
 // NameTaken is closed once it is certain that another live executor has this name. This
 // one gets no runs, and should be stopped. Call it after Start.

@@ -38,6 +38,8 @@ type Config struct {
 	App python.AppConfig
 	// ReadVariables gives a reload new values for Python.Env and Python.Secrets. Defaults to keeping them.
 	ReadVariables exec.ReadVariables
+	// HealthAddr is where the process answers /healthz and /readyz over HTTP, as HOST:PORT. Defaults to no listener.
+	HealthAddr string
 	// Logger is used by the process, the executor and the runtime. Defaults to slog.Default().
 	Logger *slog.Logger
 }
@@ -75,6 +77,9 @@ func (c Config) Validate() error {
 	}
 	if _, err := credential.Pin(c.Fingerprint); err != nil && c.Fingerprint != "" {
 		return fmt.Errorf("--fingerprint: %w", err)
+	}
+	if err := checkHealthAddr(c.HealthAddr); err != nil {
+		return err
 	}
 	if err := c.App.Validate(); err != nil {
 		return err

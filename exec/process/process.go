@@ -21,6 +21,8 @@ type Process struct {
 	undo  []func(context.Context) error // Stop calls them in reverse order
 	ready string                        // see Ready
 
+	readiness readiness
+
 	appSlots int // Config.Executor.Slots without its default
 }
 
@@ -36,6 +38,11 @@ func New(cfg Config) (*Process, error) {
 // It waits for the node until ctx ends. After an error, call Stop to clean up.
 func (p *Process) Start(ctx context.Context) error {
 	// 1. Find problems of this machine before connecting.
+	p.readiness.refuse("the executor is starting Python, or importing its application")
+	if err := p.serveHealth(ctx); err != nil {
+		return err
+	}
+
 	credentials, err := login(p.cfg)
 	if err != nil {
 		return err
@@ -46,6 +53,7 @@ func (p *Process) Start(ctx context.Context) error {
 	}
 
 	// 2. Connect. The node may start later.
+	p.readiness.refuse("the executor waits for a node")
 	nc, err := connect(ctx, p.cfg, credentials)
 	if err != nil {
 		return err
@@ -64,6 +72,8 @@ func (p *Process) Start(ctx context.Context) error {
 	if err := join(ctx, executor, p.cfg); err != nil {
 		return err
 	}
+	p.readiness.follow(executor.Ready)
+
 	cfg := p.cfg.Executor
 	p.ready = fmt.Sprintf("name=%s %s python=%s nats=%s", cfg.Name, offer, runtime.Version(), address.Shown(nc.ConnectedUrl()))
 
@@ -119,7 +129,9 @@ func (p *Process) Err() error { return p.life.Err() }
 // Stop stops everything that Start has started. Runs have the grace of the executor's Config to end.
 // Stop may be called twice.
 func (p *Process) Stop(ctx context.Context) error {
+	p.readiness.refuse("the executor is stopping")
 	p.life.Stop()
+
 	var all error
 	for i := len(p.undo) - 1; i >= 0; i-- {
 		all = errors.Join(all, p.undo[i](ctx))

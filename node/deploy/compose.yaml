@@ -50,8 +50,10 @@ services:
 
   executor:
     <<: *node
-    command: exec --nats tls://n1:4222,tls://n2:4222,tls://n3:4222 --credentials /keys/executors.key --grace 30s
-    healthcheck: {disable: true} # the image's check asks a node's port
+    # The image's health check asks port 8420.
+    command: >-
+      exec --nats tls://n1:4222,tls://n2:4222,tls://n3:4222 --credentials /keys/executors.key --grace 30s
+      --health-addr 127.0.0.1:8420
     volumes: ["executor-keys:/keys:ro"]
 
 volumes:

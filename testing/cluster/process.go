@@ -81,6 +81,13 @@ func (p *Process) Executor(name string, args ...string) *Process {
 	}
 }
 
+// AppExecutor prepares an executor of an application.
+func (p *Process) AppExecutor(name, module string, args ...string) *Process {
+	e := p.Executor(name, args...)
+	e.line = []string{"exec", "--nats", p.URL, "--data", p.Dir, "--name", name, "--app", module}
+	return e
+}
+
 // ExecutorAt prepares an executor that connects to another address of NATS.
 func (p *Process) ExecutorAt(url, name string, args ...string) *Process {
 	e := p.Executor(name, args...)

@@ -5,7 +5,6 @@ metadata:
   name: belfry-exec
 spec:
   replicas: 2
-  # An executor has no port to probe. It exits if it cannot work, and this setting then stops the rollout.
   minReadySeconds: 10
   selector:
     matchLabels:
@@ -40,8 +39,23 @@ spec:
             # The default counts the processors of the whole machine. Long runs add slots while memory is free.
             - --base-slots=4
             - --grace=60s
+            - --health-addr=:8430
             # For the secrets of functions, create the Secret belfry-functions, and add this.
             # - --secrets-file=/secrets/secrets.env
+          ports:
+            - {name: health, containerPort: 8430}
+          # /healthz answers from the start, also without nodes, so a restart hits only a process that hangs.
+          livenessProbe:
+            httpGet: {port: health, path: /healthz}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 12
+          # A rollout stops an old executor only when a new one can take runs.
+          readinessProbe:
+            httpGet: {port: health, path: /readyz}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
           resources:
             # 512Mi for each base slot, and 1Gi for the executor, idle workers and its reserve.
             # The executor reads the limit, and stops its largest run before the kernel kills the container.

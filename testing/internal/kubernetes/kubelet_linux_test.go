@@ -215,11 +215,14 @@ func (k *kubelet) namesOf(p *pod) (names []string) {
 func (k *kubelet) probeAll(p *pod) {
 	k.t.Helper()
 	main := p.template.Spec.Containers[0]
-	if main.StartupProbe == nil {
+	if main.LivenessProbe == nil {
 		return
 	}
 
 	vital := main.LivenessProbe
+	if main.StartupProbe == nil {
+		p.hasStarted = true
+	}
 	if !p.hasStarted {
 		vital = main.StartupProbe
 	}

@@ -66,8 +66,13 @@ func (k *kubelet) install() {
 	for _, name := range allNodes {
 		k.waitLog(name, "waits to form or join")
 	}
+	if k.pods[executor].isReady {
+		k.t.Error("the executor is ready without a node")
+	}
+
 	k.isDNSDown = false
 	k.waitReady(allNodes...)
+	k.waitReady(executor)
 
 	k.follow(
 		"kubectl exec belfry-0 -- belfry user token create admin --name backup --only cluster.backup --data /data/node > token",

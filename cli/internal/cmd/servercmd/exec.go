@@ -55,6 +55,7 @@ func execCommand() cmdkit.Command {
 				bind.String(&opts.cfg.Credentials, "credentials", "`FILE` with the secret of the node's executors").
 					Env("BELFRY_EXEC_CREDENTIALS").DefaultText("executors.key in --data"),
 				bind.String(&opts.dataDir, "data", "the node's data `DIR`, where the credentials are").Default("./belfry-data"),
+				bind.String(&opts.cfg.HealthAddr, "health-addr", "answer /healthz and /readyz over HTTP on `ADDRESS`, such as :8430").Env("BELFRY_EXEC_HEALTH_ADDR"),
 				bind.Bool(&opts.cfg.External, "external", "--nats is an external NATS, so --credentials is not used; implied by --nats-creds, or a user in --nats"),
 			},
 			opts.log.flags(), bind.Flags{opts.log.outputFlag()}, opts.runtime.paths.flags(), opts.runtime.packages.flags(),
