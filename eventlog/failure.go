@@ -13,6 +13,7 @@ type JobFailure struct {
 
 	WorkID string `json:"work_id,omitzero"` // its valstorm.run.work_id
 	Doubt  string `json:"doubt,omitzero"`   // why its work may have been done; absent after ordinary exceptions
+	Title  string `json:"title,omitzero"`   // its name for people
 }
 
 // FiltersRetries says whether the class of an exception decides on its retry.

@@ -37,7 +37,7 @@ func (job *Job) failureHashes() (group, message uint32) {
 	}
 
 	e := job.Live.Run.Error
-	place := traceback.PlaceOf(e.Type, e.Traceback)
+	place := traceback.PlaceOf(e.Type, e.Traceback, e.Place)
 	return hashText(strconv.FormatUint(uint64(job.Failure), 10) + "\n" + place.Key()), hashText(e.Message)
 }
 

@@ -152,6 +152,7 @@ func (w *loopWorker) complete(o *wire.Outcome, r *loopRun, end loopEnd, arrived 
 	if o.Error != nil {
 		o.Error.Message = r.screen.mask.ErrorText(o.Error.Message)
 		o.Error.Traceback = r.screen.mask.ErrorText(o.Error.Traceback)
+		o.Error.Place = r.screen.mask.ErrorText(o.Error.Place)
 	}
 }
 

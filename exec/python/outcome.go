@@ -101,6 +101,9 @@ func (w *worker) crashed(err error) wire.Outcome {
 	return o
 }
 
+// placeBytesMax bounds the place of an error, which has a path and the name of a function.
+const placeBytesMax = 500
+
 // bounded returns the answer of a worker, cut to the limits. The shim has cut it already, but the code
 // of the run may have forged the answer.
 func bounded(answer *wire.Outcome) wire.Outcome {
@@ -114,6 +117,7 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 				Message:   cut(answer.Error.Message, wire.MessageBytesMax),
 				Traceback: cut(answer.Error.Traceback, wire.TracebackBytesMax),
 				ClassPath: cut(answer.Error.ClassPath, errorTypeBytesMax),
+				Place:     cut(answer.Error.Place, placeBytesMax),
 			},
 		}
 		o.Recorded = answer.Recorded

@@ -153,6 +153,8 @@ type Error struct {
 	Traceback string `json:"traceback,omitzero"`
 	// ClassPath is the module and the qualified name of the exception's class. Built-in exceptions and Belfry's own have none.
 	ClassPath string `json:"class_path,omitzero"`
+	// Place is the last frame of an application's own code, such as "shop/tasks.py, line 7, in charge". Only tasks have it.
+	Place string `json:"place,omitzero"`
 }
 
 // ExtraBytesMax bounds LogLine.Extra.

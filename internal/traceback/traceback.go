@@ -15,13 +15,18 @@ type Place struct {
 }
 
 // PlaceOf returns the last frame of a Python traceback that is outside of libraries.
-func PlaceOf(errorType, traceback string) Place {
+//
+// The own files of stored code have relative paths. Those of an application look like a library's, so its worker records
+// the place, in the form of Place.String. Workers of 0.6.0 record none. Their errors keep the zero Place, on which the
+// stored resolutions of these errors depend.
+func PlaceOf(errorType, traceback, recorded string) Place {
 	switch errorType {
 	case "Timeout", "CPULimitExceeded", "MemoryLimitExceeded", "WorkerCrashed": // these stop the code at any line
 		return Place{}
 	}
 
-	var place Place
+	place := parsePlace(recorded, ", line ")
+	isRecorded := place != Place{}
 	followsPlace := false
 	for line := range strings.Lines(traceback) {
 		line = strings.TrimPrefix(line, "  | ") // the margin of an exception group
@@ -29,30 +34,47 @@ func PlaceOf(errorType, traceback string) Place {
 			place.Code = strings.TrimSpace(line)
 		}
 
-		frame, isOwn := parseFrame(line)
-		if isOwn {
+		frame := parseFrame(line)
+		switch {
+		case isRecorded:
+			followsPlace = frame.Line == place.Line && frame.Function == place.Function && strings.HasSuffix(frame.File, "/"+place.File)
+		case frame.isStored():
 			place = frame
+			followsPlace = true
+		default:
+			followsPlace = false
 		}
-		followsPlace = isOwn
 	}
 	return place
 }
 
-func parseFrame(line string) (frame Place, isOwn bool) {
+// parseFrame returns the zero Place for other lines.
+func parseFrame(line string) Place {
 	rest, isFrame := strings.CutPrefix(line, `  File "`)
 	if !isFrame {
-		return Place{}, false
+		return Place{}
 	}
 
-	frame.File, rest, _ = strings.Cut(rest, `", line `)
-	frame.Line, frame.Function, isFrame = strings.Cut(strings.TrimSpace(rest), ", in ")
+	frame := parsePlace(rest, `", line `)
 	if strings.HasPrefix(frame.File, "<function ") {
 		frame.File = ""
 	}
+	return frame
+}
 
-	// Only the function's files have relative paths, apart from those of libraries that Cython has compiled.
-	isLibrary := strings.HasPrefix(frame.File, "/") || frame.File != "" && !strings.HasSuffix(frame.File, ".py")
-	return frame, isFrame && !isLibrary
+func parsePlace(text, afterFile string) Place {
+	file, rest, _ := strings.Cut(text, afterFile)
+	line, function, isWhole := strings.Cut(strings.TrimSpace(rest), ", in ")
+	if !isWhole {
+		return Place{}
+	}
+	return Place{File: file, Line: line, Function: function}
+}
+
+// isStored says whether a frame is of stored code. Only its files have relative paths, apart from those that Cython has compiled.
+func (p Place) isStored() bool {
+	isLibrary := strings.HasPrefix(p.File, "/") || p.File != "" && !strings.HasSuffix(p.File, ".py")
+	return p != Place{} && !isLibrary
 }
 
 // Key identifies the place. It has no line number, so it outlasts an edit of other lines.

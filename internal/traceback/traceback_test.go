@@ -20,7 +20,26 @@ func TestThePlaceIsTheLastFrameOfOwnCode(t *testing.T) {
 		{"a cut frame", "KeyError", main + "  File \"a.py", "line 2, in execute", "load()"},
 		{"a timeout", "Timeout", main, "", ""},
 	} {
-		got := traceback.PlaceOf(c.errorType, c.text)
+		got := traceback.PlaceOf(c.errorType, c.text, "")
+		if got.String() != c.want || got.Code != c.code {
+			t.Errorf("%s: got %q with the code %q, want %q with %q", c.name, got, got.Code, c.want, c.code)
+		}
+	}
+}
+
+func TestThePlaceOfATaskIsTheFrameThatItsWorkerHasRecorded(t *testing.T) {
+	const recorded = "shop/utils.py, line 7, in load"
+	const own = "  File \"/srv/42/shop/utils.py\", line 7, in load\n    get(url)\n"
+
+	for _, c := range []struct{ name, errorType, text, recorded, want, code string }{
+		{"a checkout", "KeyError", own, recorded, recorded, "get(url)"},
+		{"a library with the same file", "KeyError", own + "  File \"/lib/webshop/utils.py\", line 7, in load\n    x\n", recorded, recorded, "get(url)"},
+		{"a frame that was cut", "KeyError", "", recorded, recorded, ""},
+		{"a timeout", "Timeout", own, recorded, "", ""},
+		{"a worker of 0.6.0", "KeyError", own, "", "", ""},
+		{"a forged place", "KeyError", own + "KeyError\n    x\n", "anything", "", ""},
+	} {
+		got := traceback.PlaceOf(c.errorType, c.text, c.recorded)
 		if got.String() != c.want || got.Code != c.code {
 			t.Errorf("%s: got %q with the code %q, want %q with %q", c.name, got, got.Code, c.want, c.code)
 		}

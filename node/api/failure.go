@@ -48,7 +48,9 @@ type Failure struct {
 	ID  string `json:"id"`
 	Run string `json:"run"` // the id of the last run that failed
 	// Name is the name of all these runs, or of the function if they have several.
-	Name       string       `json:"name"`
+	Name string `json:"name"`
+	// Title is the title of Run.
+	Title      string       `json:"title,omitzero"`
 	Function   eventlog.Ref `json:"function,omitzero"`   // the function of the runs
 	Automation eventlog.Ref `json:"automation,omitzero"` // the automation of the runs, in place of Function
 	// Error is the error of Run, without the traceback.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -18,6 +19,7 @@ type described struct {
 	Type           eventlog.Type   `json:"type"`
 	ID             string          `json:"id"` // of the record
 	Name           string          `json:"name"`
+	Title          string          `json:"title"` // of an item or a run; else Name
 	Time           eventlog.Time   `json:"time"`
 	Actor          string          `json:"actor"`
 	Trigger        *eventlog.Ref   `json:"trigger"`
@@ -97,12 +99,14 @@ func describeFailure(state *projection.State, e *eventlog.Event, failure *eventl
 
 func (b *Rulebook) encode(d described) jsontext.Value {
 	d.Link = b.Site + d.Link
+	d.Title = cmp.Or(d.Title, d.Name)
 	data, _ := json.Marshal(d, jsontext.AllowInvalidUTF8(true)) // the event has the same values, and was written
 	return data
 }
 
 func (d *described) job(state *projection.State, job *projection.Job) {
 	d.Name, d.Key, d.Source, d.ScheduledFor = job.Name, job.Key, new(record.SourceOf(job)), new(job.RunDateTime)
+	d.Title = title.Of(job, state)
 	d.Status, d.Link = projection.Queued.String(), "/items/"+job.ID
 	if job.RunSince() != 0 {
 		d.Run, d.Link = job.RunID(), "/runs/"+job.RunID()

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/internal/samework"
+	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -126,6 +127,7 @@ func describeJobFailure(state *projection.State, job *projection.Job, f *project
 	failure := &eventlog.JobFailure{
 		Run: job.RunID(), Function: f.Name, Attempts: failed.Attempts(), Key: projection.FamilyOf(job.Live.Key), Error: failed.Error,
 		FirstScheduledFor: cmp.Or(job.Live.FirstDue, job.RunDateTime), WorkID: state.WorkID(job), Doubt: doubtOfWork(state, job, failed),
+		Title: title.Of(job, state),
 	}
 
 	if isCeleryTask(f) { // a retry may be a new message: see valstorm/celery/_retries.py

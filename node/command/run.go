@@ -391,6 +391,7 @@ func between(claimed, now eventlog.Time, started, finished time.Time) (_, _ time
 // log from a faulty executor.
 const (
 	errorTypeMax = 200
+	placeMax     = 512
 	messageMax   = 8 << 10
 	tracebackMax = 32 << 10
 	logBytesMax  = 16 << 10
@@ -403,6 +404,7 @@ func bounded(e eventlog.Error) eventlog.Error {
 		Message:   cut(e.Message, messageMax),
 		Traceback: cut(e.Traceback, tracebackMax),
 		ClassPath: cut(e.ClassPath, errorTypeMax),
+		Place:     cut(e.Place, placeMax),
 	}
 }
 

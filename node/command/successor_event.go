@@ -5,6 +5,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -54,6 +55,7 @@ func (m *ruleMatch) applyAsRun(e *eventlog.Event, seen described, rules []*proje
 	seen.Source = &api.Source{Kind: "trigger", ID: seen.Trigger.ID}
 	if first := m.state.Run(run); first != nil { // it may be pruned
 		seen.Name, seen.Key, seen.Source, seen.ScheduledFor = first.Name, first.Key, new(record.SourceOf(first)), &first.RunDateTime
+		seen.Title = title.Of(first, m.state)
 		seen.target(m.state, first.Target)
 	}
 

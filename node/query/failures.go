@@ -118,11 +118,12 @@ func (f *failure) show(st *projection.State) api.Failure {
 	run := record.Run(&f.last.Job, st)
 	one := api.Failure{
 		ID: failureKey{f.last.Target, f.last.FailureGroup}.String(), Run: run.ID, Name: cmp.Or(f.name, run.Function.Name+run.Automation.Name), Function: run.Function, Automation: run.Automation, Count: f.count, First: f.first, Last: run.Finished,
+		Title: run.Title,
 		HasSteps: run.HasSteps || samework.HasProgress(&f.last.Job) || st.UsesSteps(f.last.Target), Triggers: []eventlog.Ref{}, ResolvedBy: f.resolved.By, ResolvedDate: f.resolved.Date,
 	}
 	if run.Error != nil {
 		one.Error = eventlog.Error{Type: run.Error.Type, Message: run.Error.Message}
-		one.Place = shortenError(traceback.PlaceOf(run.Error.Type, run.Error.Traceback).String())
+		one.Place = shortenError(traceback.PlaceOf(run.Error.Type, run.Error.Traceback, run.Error.Place).String())
 	}
 	one.Messages = f.messages.list
 	one.OtherRuns = f.messages.otherRuns

@@ -93,3 +93,49 @@ func TestAResolutionOfAnEarlierReleaseCoversEveryPlace(t *testing.T) {
 		c.tellf(`run.failures {} => {"failures":[{"count":2},{"count":1}],"resolved":[]}`)
 	})
 }
+
+// taskFailsIn runs hello, which fails as a task in a directory does. A worker of 0.6.0 records no place.
+func (c *testCluster) taskFailsIn(directory, code, place string) (run string) {
+	c.t.Helper()
+	time.Sleep(time.Second)
+
+	run = c.must("a", "function.run", "", `{"id":"hello"}`)
+	traceback := fmt.Sprintf("  File \"%s/shop/tasks.py\", line 7, in sync\n    %s\n", directory, code)
+	finish := command.FinishAttempt{Ending: command.EndedFailed}
+	finish.Error = eventlog.Error{Type: "KeyError", Message: "'x'", Traceback: traceback, Place: place}
+	c.finish(run, finish)
+	return run
+}
+
+func TestFailuresOfATaskAreGroupedByPlaceAndKeepTheirEarlierResolution(t *testing.T) {
+	const place = "shop/tasks.py, line 7, in sync"
+	const groupIn060 = 2023520198 // of a KeyError with a quoted message, at any line of a task
+
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+
+		former := command.Resolve{Of: c.createFunction()}
+		email := c.taskFailsIn("/srv/41", "row['email']", "")
+		phone := c.taskFailsIn("/srv/41", "row['phone']", "")
+		former.By = command.By{User: api.Admin, Now: bySystem().Now, CauseIndex: -1}
+		err := c.leader.cfg.Scheduler.Look(func(st *projection.State) {
+			former.Resolution = eventlog.Resolution{Failure: groupIn060, Run: phone, UntilSeq: st.Run(phone).Seq}
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.leader.cfg.Scheduler.Do(t.Context(), scheduler.Request{Commands: []command.Command{former}}); err != nil {
+			t.Fatal(err)
+		}
+		c.tellf(`run.failures {} => {"failures":[],"resolved":[{"run":%q}]}`, phone)
+
+		c.taskFailsIn("/srv/42", "row['email']", place)
+		c.taskFailsIn("/venv/lib/python3.13/site-packages", "row['email']", place)
+		c.taskFailsIn("/srv/42", "row['phone']", place)
+		c.tellf(`run.failures {} => {"failures":[{"count":1,"place":%q},{"count":2,"place":%[1]q}]}`, place)
+
+		c.tellf(`run.reopen {"id":%q}`, email)
+		c.tellf(`run.failures {} => {"failures":[{"count":1},{"count":2},{"count":2,"place":null}]}`)
+	})
+}

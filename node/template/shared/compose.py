@@ -63,7 +63,8 @@ def link_of(data: dict[str, Any]) -> str:
 def describe(event: dict[str, Any]) -> list[str]:
     """The lines about an event of Belfry."""
     run = valstorm.run
-    name, verb = event.get("name") or event.get("id"), event["type"].split(".")[-1].replace("_", " ")
+    name = event.get("title") or event.get("name") or event.get("id")  # events of earlier releases have no title
+    verb = event["type"].split(".")[-1].replace("_", " ")
     time = datetime.fromisoformat(event["time"].replace("Z", "+00:00"))
     minutes, seconds = divmod(int(run.after or 0), 60)
     title, when = f"{name} {verb}", f"{time:%Y-%m-%d %H:%M:%S} UTC"

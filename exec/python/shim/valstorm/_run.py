@@ -49,6 +49,7 @@ class Failure:
     def __init__(self, fields: dict) -> None:
         self.run = fields["run"]
         self.function = fields["function"]
+        self.title = fields.get("title") or fields["function"]
         self.attempts = fields["attempts"]
         self.key = fields.get("key")
         self.work_id = fields.get("work_id")
@@ -236,9 +237,9 @@ class Run:
     @property
     def failure(self) -> "Failure | None":
         """The failure that this run handles as `on_failure` of another function, or `None`. It has the `type`,
-        `message` and `traceback` of the error. `run` is the id of the failed run, and `function`, `attempts`, `key`,
-        `work_id` and `first_scheduled_for` describe that run. `may_be_done` is true if it may have done its work
-        anyway, as after a timeout, a crash or a result that Belfry could not store."""
+        `message` and `traceback` of the error. `run` is the id of the failed run, and `title`, `function`,
+        `attempts`, `key`, `work_id` and `first_scheduled_for` describe that run. `may_be_done` is true if it may have
+        done its work anyway, as after a timeout, a crash or a result that Belfry could not store."""
         failure = self._spec.get("failure")
         return Failure(failure) if failure else None
 
