@@ -39,6 +39,8 @@ type AuditPage struct {
 	// Names are the names of the records that the events are about, and of the functions and automations
 	// that they name, by id. Deleted records have their last name.
 	Names map[string]string `json:"names,omitzero"`
+	// Titles come with Names. They are those of the items and runs whose title differs from their name.
+	Titles map[string]string `json:"titles,omitzero"`
 	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }

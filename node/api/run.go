@@ -162,6 +162,8 @@ type RunList struct {
 	Approver string `json:"approver,omitzero"`
 	// TopLevel leaves out the runs that steps have started. Their callers count them in the field called.
 	TopLevel bool `json:"top_level,omitzero"`
+	// WithoutBuiltIn leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed.
+	WithoutBuiltIn bool `json:"without_built_in,omitzero"`
 	// Untriggered selects the runs of items and calls.
 	Untriggered bool   `json:"untriggered,omitzero"`
 	InStats     bool   `json:"in_stats,omitzero"` // selects the runs that run.stats counts
@@ -262,7 +264,7 @@ func runKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityRun, About: "executions, with their attempts", Record: Run{},
 		Columns: []Column{
-			{"ID", []string{"id"}}, {"STATUS", []string{"status"}}, {"ATTEMPT", []string{"attempt"}}, {"NAME", []string{"name"}}, {"FUNCTION", []string{"function", "automation"}},
+			{"ID", []string{"id"}}, {"STATUS", []string{"status"}}, {"ATTEMPT", []string{"attempt"}}, {"NAME", []string{"title", "name"}}, {"FUNCTION", []string{"function", "automation"}},
 			{"SCHEDULED", []string{"scheduled_for"}}, {"LATE", []string{"lateness_ms"}}, {"FINISHED", []string{"finished_date"}}, {"ERROR", []string{"error"}},
 		},
 		Fields: append([]Field{

@@ -4,12 +4,16 @@ package api
 type RunSearch struct {
 	RunList
 	Text string `json:"text,omitzero"` // the text to find, in upper or lower case
+	// Argument finds only those with an argument that equals Text, as a whole string or number.
+	Argument bool `json:"argument,omitzero"`
 }
 
 // ItemSearch finds a text among the items that the filters of a list select, and in their runs.
 type ItemSearch struct {
 	ItemList
 	Text string `json:"text,omitzero"` // the text to find, in upper or lower case
+	// Argument finds only those with an argument that equals Text, as a whole string or number.
+	Argument bool `json:"argument,omitzero"`
 }
 
 // TextMatch says where a search has found its text. If the text occurs several times, it names one place.

@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"maps"
 	"math"
 
 	"github.com/go-json-experiment/json"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -44,7 +46,7 @@ func (rd *Reader) Events(ctx context.Context, by Caller, in api.AuditEvents) (an
 		s.answer.LastSeq = known
 	}
 	if in.Names {
-		s.answer.Names, err = rd.namesIn(ctx, by, s.answer.Events)
+		s.answer.Names, s.answer.Titles, err = rd.namesIn(ctx, by, s.answer.Events)
 	}
 	return s.answer, err
 }
@@ -75,9 +77,12 @@ func (rd *Reader) newEventSearch(in api.AuditEvents) (*eventSearch, error) {
 	return s, nil
 }
 
-// namesIn returns the names of the records in events, by id.
-func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Value) (map[string]string, error) {
-	names, ids := map[string]string{}, map[string]eventlog.Entity{}
+// namesIn returns the names of the records in events, and the titles that differ from them, by id.
+func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Value) (names, titles map[string]string, _ error) {
+	names = map[string]string{}
+	titles = map[string]string{}
+
+	ids := map[string]eventlog.Entity{}
 	for _, event := range events {
 		var e struct {
 			Entity  eventlog.Entity `json:"entity"`
@@ -88,7 +93,7 @@ func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Valu
 			} `json:"data"`
 		}
 		if err := json.Unmarshal(event, &e); err != nil {
-			return nil, LogError(err)
+			return nil, nil, LogError(err)
 		}
 		if eventlog.PartitionOf(e.Entity, e.Subject) != eventlog.NoPartition {
 			ids[e.Subject] = e.Entity
@@ -100,6 +105,7 @@ func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Valu
 		for id, entity := range ids {
 			if job := st.Job(id); job != nil {
 				names[id] = job.Name
+				titles[id] = title.Of(job, st)
 			} else if found := st.Find(entity, id); found != nil {
 				names[id] = found.Header().Name
 			} else if deleted := st.Deletion(entity, id); deleted.Seq != 0 {
@@ -107,5 +113,7 @@ func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Valu
 			}
 		}
 	})
-	return names, err
+
+	maps.DeleteFunc(titles, func(id, text string) bool { return text == names[id] })
+	return names, titles, err
 }

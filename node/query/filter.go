@@ -226,6 +226,9 @@ func (rd *Reader) withOrigin(ctx context.Context, by Caller, s selection, in api
 			return (!in.TopLevel || e.Caller == "") && (!in.Untriggered || e.Trigger == "")
 		})
 	}
+	if in.WithoutBuiltIn {
+		return rd.withoutBuiltIn(ctx, by, s)
+	}
 	return s, nil
 }
 

@@ -113,7 +113,7 @@ func (s *search) begin(ctx context.Context, v *snapshot, e *projection.Entry, at
 	}
 
 	pending.match = s.text.inStore(v, job)
-	if pending.match == nil && needsStreams(job) {
+	if pending.match == nil && s.text.argument == "" && needsStreams(job) {
 		pending.attempts = s.text.startInAttempts(ctx, job)
 	}
 	return pending, pending.match != nil || pending.attempts != nil

@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/textmatch"
+	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -20,7 +21,7 @@ const matchPathMax = 100
 
 // SearchRuns answers run.search.
 func (rd *Reader) SearchRuns(ctx context.Context, by Caller, in api.RunSearch) (Page, error) {
-	text, err := rd.newTextSearch(in.Text)
+	text, err := rd.newTextSearch(in.Text, in.Argument)
 	if err != nil {
 		return Page{}, err
 	}
@@ -29,7 +30,7 @@ func (rd *Reader) SearchRuns(ctx context.Context, by Caller, in api.RunSearch) (
 
 // SearchItems answers item.search.
 func (rd *Reader) SearchItems(ctx context.Context, by Caller, in api.ItemSearch) (Page, error) {
-	text, err := rd.newTextSearch(in.Text)
+	text, err := rd.newTextSearch(in.Text, in.Argument)
 	if err != nil {
 		return Page{}, err
 	}
@@ -42,11 +43,13 @@ type textSearch struct {
 	pattern *textmatch.Pattern
 	// A text such as customer.id=5 also matches as the filter where does. path is "" for other texts.
 	path, value string
+	// argument is the text if only a whole argument matches; else "".
+	argument string
 	// incomplete names the first run that could not be searched completely.
 	incomplete string
 }
 
-func (rd *Reader) newTextSearch(text string) (*textSearch, error) {
+func (rd *Reader) newTextSearch(text string, isArgument bool) (*textSearch, error) {
 	text = strings.TrimSpace(text)
 	if text == "" {
 		return nil, api.Errorf(api.Invalid, "text", "text is empty: give the text to find, such as ann@example.com")
@@ -56,6 +59,9 @@ func (rd *Reader) newTextSearch(text string) (*textSearch, error) {
 	}
 
 	t := &textSearch{reader: rd, pattern: textmatch.New(text)}
+	if isArgument {
+		t.argument = text
+	}
 	if path, value, ok := strings.Cut(text, "="); ok {
 		t.path = path
 		t.value = value
@@ -65,6 +71,10 @@ func (rd *Reader) newTextSearch(text string) (*textSearch, error) {
 
 // inStore searches the row of a job, and its steps. The job has only the fields of Snapshot.Contents.
 func (t *textSearch) inStore(v *snapshot, job *projection.Job) *api.TextMatch {
+	if t.argument != "" {
+		return t.inArguments(job.Live.Data)
+	}
+
 	if match := t.inRow(job); match != nil {
 		return match
 	}
@@ -77,6 +87,18 @@ func (t *textSearch) inStore(v *snapshot, job *projection.Job) *api.TextMatch {
 	}
 
 	return nil
+}
+
+func (t *textSearch) inArguments(data jsontext.Value) *api.TextMatch {
+	if t.inJSON("data", data) == nil { // this rules out most jobs, and is faster
+		return nil
+	}
+
+	path, found := title.FindArgument(data, t.argument)
+	if !found {
+		return nil
+	}
+	return &api.TextMatch{Field: "data", Path: api.Cut(path, matchPathMax), Excerpt: t.argument}
 }
 
 func (t *textSearch) inRow(job *projection.Job) *api.TextMatch {

@@ -30,7 +30,7 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		execute := signature.Of(&r.FunctionSpec)
 		f := &api.Function{
 			Meta: r.Meta, FunctionSpec: r.FunctionSpec, Parameters: execute.Named(), DataFields: execute.Fields,
-			Paused: (*api.FunctionPaused)(r.Paused),
+			Paused: (*api.FunctionPaused)(r.Paused), BuiltIn: title.IsBuiltIn(r),
 		}
 		if r.OnFailure != nil {
 			f.OnFailure = new(present(names, *r.OnFailure))

@@ -16,6 +16,8 @@ const (
 	ofSync        = `{"name":"Sync","trigger":{"id":"sts_1"},"time":"2026-01-05T06:00:00.000Z","link":"http://belfry/runs/1","failures_in_a_row":1,`
 	syncFailed    = ofSync + `"type":"belfry.run.failed","error":{"type":"OSError","message":"[a](b)"}}`
 	syncRecovered = ofSync + `"type":"belfry.run.completed","recovered":true}`
+
+	payFailed = `{"run":"run_1","function":"pay","title":"pay(id=7)","attempts":1,"first_scheduled_for":"2026-01-05T06:00:00.000Z","error":{"type":"OSError","message":""}}`
 )
 
 // installWithReceiver returns a template whose requests go to a server of the test, and the body of the last one.
@@ -46,6 +48,8 @@ func TestWhatAnAlertSends(t *testing.T) {
 		"slack": {
 			{merged, syncFailed, `/runs/1\nAffected: schedule Sync, function mail (and 3 more from others)"`},
 			{merged, `{"text":"Look"}`, `"Look (and 8 more for this rule)\nAffected: schedule Sync, function mail`},
+			{data: `{"title":"pay(id=7)",` + syncFailed[1:], want: `"pay(id=7) failed\nOSError`},
+			{wire.RunSpec{Failure: []byte(payFailed)}, `{"id":7}`, `"pay(id=7) failed with OSError\nid: 7"`},
 			{wire.RunSpec{Origins: []string{"schedule Sync"}}, syncFailed, `/runs/1"`},
 			{wire.RunSpec{Origins: []string{"function mail"}}, syncFailed, `\nAffected: function mail"`},
 		},

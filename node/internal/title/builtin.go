@@ -1,8 +1,10 @@
 package title
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -10,7 +12,23 @@ import (
 const (
 	abortHandler = "belfry.aborted"
 	standIn      = "belfry.unsent."
+	beatSender   = "belfry.beat."
 )
+
+// IsBuiltIn says whether Celery or Belfry has added a task to an application. Lists for people fold these away. It goes by
+// the name, since a function that a message has created has no module yet. f may be nil.
+func IsBuiltIn(f *projection.Function) bool {
+	return f != nil && hasPrefix(f.Task, "celery.", abortHandler, standIn, beatSender)
+}
+
+// IsBuiltInSchedule says whether a schedule of f is built in. That of a sender stands for an entry of the application.
+func IsBuiltInSchedule(f *projection.Function) bool {
+	return IsBuiltIn(f) && !hasPrefix(f.Task, beatSender)
+}
+
+func hasPrefix(task eventlog.Task, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(task.Name, prefix) })
+}
 
 // ofHelper names a job of one of Belfry's own tasks by the task that it is about. It returns "" for other jobs.
 func ofHelper(job *projection.Job, to target, state *projection.State) string {

@@ -11,8 +11,6 @@ import (
 // each row while it holds the state, so they skip values without decoding, checking or copying them.
 type raw []byte
 
-const separators = " \t\r\n,:"
-
 func (r raw) kind() byte {
 	if len(r) == 0 {
 		return 0
@@ -57,35 +55,40 @@ func (r raw) text() string {
 	if r.kind() != '"' {
 		return ""
 	}
+	if len(r) > 1 && bytes.IndexByte(r, '\\') < 0 {
+		return string(r[1 : len(r)-1])
+	}
 
-	text, _ := jsontext.AppendUnquote(nil, []byte(r)) // it replaces invalid UTF-8
+	text, _ := jsontext.AppendUnquote(nil, []byte(r)) // stored JSON is valid
 	return string(text)
 }
 
 // cutValue returns the next value, and what follows it. The value is empty at the end of an object or an array.
 func cutValue(text raw) (value, rest raw) {
-	text = bytes.TrimLeft(text, separators)
+	for len(text) > 0 && isSeparator(text[0]) {
+		text = text[1:]
+	}
 
 	depth := 0
 	for n := 0; n < len(text); n++ {
-		switch text[n] {
-		case '"':
-			n = endOfString(text, n)
-		case '{', '[':
-			depth++
-		case '}', ']':
-			if depth == 0 {
-				return text[:n], text[n:]
-			}
+		c := text[n]
+		closes := c == '}' || c == ']'
+
+		switch {
+		case depth == 0 && (closes || isSeparator(c)):
+			return text[:n], text[n:]
+		case closes:
 			depth--
-		case ',', ':', ' ', '\t', '\r', '\n':
-			if depth == 0 {
-				return text[:n], text[n:]
-			}
+		case c == '{', c == '[':
+			depth++
+		case c == '"':
+			n = endOfString(text, n)
 		}
 	}
 	return text, nil
 }
+
+func isSeparator(c byte) bool { return c == ',' || c == ':' || c <= ' ' }
 
 // endOfString returns the position of the quotation mark that closes the one at start.
 func endOfString(text raw, start int) int {

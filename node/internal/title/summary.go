@@ -50,7 +50,7 @@ func (c call) summary(task eventlog.Task) string {
 			break
 		}
 	}
-	return list.String()
+	return api.Cut(list.String(), summaryLengthMax+len(", "+more)) // the first argument may be longer
 }
 
 // described repeats the sender's description of encoded arguments. That is free text, in which no single value can be masked.

@@ -18,13 +18,19 @@ def compose(data: dict[str, Any]) -> str:
         if data.get("text"):
             warn("the data is an event of Belfry, so this function ignores 'text': send the text without the event")
     else:
-        lines = [str(data.get("text") or "").strip() or run.rule or "A message from Belfry"]
+        lines = [str(data.get("text") or "").strip() or failure() or run.rule or "A message from Belfry"]
         lines.append(origins() if (run.count or 1) > 1 else "")
         lines += [f"{name}: {value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)}"[:500]
                   for name, value in data.items() if name != "text"]
     if (run.count or 1) > 1:
         lines[0] += f" (and {(run.count or 1) - 1} more for this rule)"
     return "\n".join(line for line in lines if line)
+
+
+def failure() -> str:
+    """The line about the run whose on_failure this function is, or ""."""
+    failed = getattr(valstorm.run, "failure", None)  # an executor of an earlier release lacks it
+    return f"{failed.title} failed with {failed.type}" if failed else ""
 
 
 def is_event(data: dict[str, Any]) -> bool:

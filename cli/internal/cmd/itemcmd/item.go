@@ -59,6 +59,7 @@ func searchFilter() crud.Filter {
 	filter := filterOf(&in.ItemList)
 	filter.Request = &in
 	filter.Text = &in.Text
+	filter.Flags = append(filter.Flags, crud.ArgumentFilter(&in.Argument))
 	return filter
 }
 

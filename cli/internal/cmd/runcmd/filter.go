@@ -40,6 +40,7 @@ func (o *filterOptions) flags() bind.Flags {
 		bind.String(&in.Approver, "approver", "only runs that wait for an approval from the user `ID`").NotEmpty(),
 		bind.OptionalString(&o.calledBy, "called-by", "only runs that steps of the run `NAME_OR_ID` have started").NotEmpty(),
 		bind.Bool(&in.Untriggered, "untriggered", "only runs of items and calls, not of schedules"),
+		bind.Bool(&in.WithoutBuiltIn, "without-built-in", "no runs of built-in tasks, such as celery.chord_unlock, unless they have failed"),
 		bind.Bool(&in.InStats, "in-stats", "only runs that run stats counts: no canceled runs, reruns or test runs"),
 		bind.String(&in.RetryOf, "retry-of", "only reruns of the run `ID`"),
 		bind.String(&in.Batch, "batch", "only the reruns of one retry-many: the `BATCH` that it printed"),
@@ -84,6 +85,7 @@ func searchFilter() crud.Filter {
 	filter.Request = &in
 	filter.Page = &in.List
 	filter.Text = &in.Text
+	filter.Flags = append(filter.Flags, crud.ArgumentFilter(&in.Argument))
 	filter.Brief = &in.Brief
 	filter.Resolve = func(ctx context.Context, s *cmdkit.Session) error {
 		err := opts.resolve(ctx, s)

@@ -22,6 +22,7 @@ class Source:
 class Failure:
     run: str
     function: str
+    title: str
     attempts: int
     key: str | None
     work_id: str

@@ -28,6 +28,17 @@ const useRecords = <R extends Meta>(entity?: Named) => useAnswer<Page<R>>(entity
 /** All records of a kind by their ids, sorted by name. */
 export const useNames = (entity?: Named, also?: Ref) => namesOf(useRecords(entity), also)
 
+/** The names that a choice of functions offers. The built-in tasks are apart. */
+export function useFunctionNames(wanted = true) {
+  const functions = useRecords<Func>(wanted ? "function" : undefined)
+  return { own: namesOf(functions?.filter(f => !f.built_in)), builtIn: namesOf(functions?.filter(f => f.built_in)) }
+}
+
+/** The last options of a choice of functions. */
+export function BuiltInOptions({ of, chosen }: { of: Record<string, string>; chosen?: string }) {
+  return Object.keys(of).length ? <optgroup label="Built-in tasks"><Options of={of} chosen={chosen} /></optgroup> : null
+}
+
 function namesOf(records: Meta[] = [], also?: Ref): Record<string, string> {
   const names: [string, string][] = records.map(record => [record.id, record.name])
   if (also?.id && !names.some(([id]) => id === also.id)) names.push([also.id, also.name ?? also.id])
@@ -46,10 +57,12 @@ const isAutomation = (id = "") => id.startsWith("aut_")
 /** The options of a select for what runs. stored is there even while the others load. */
 export function TargetOptions({ targets: { functions, automations }, chosen, stored }: { targets: Targets; chosen: string; stored?: Ref }) {
   const own = isAutomation(stored?.id), others = namesOf(automations, own ? stored : undefined)
+  const isFolded = (f: Func) => f.built_in && f.id !== stored?.id
   return <>
     {!stored && <option value="">{!functions ? "Loading…" : functions.length ? "Choose a function" : "There is no function yet"}</option>}
-    <Options of={namesOf(functions, own ? undefined : stored)} chosen={chosen} />
+    <Options of={namesOf(functions?.filter(f => !isFolded(f)), own ? undefined : stored)} chosen={chosen} />
     {Object.keys(others).length > 0 && <optgroup label="Automations"><Options of={others} chosen={chosen} /></optgroup>}
+    <BuiltInOptions of={namesOf(functions?.filter(isFolded))} chosen={chosen} />
   </>
 }
 

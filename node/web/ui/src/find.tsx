@@ -1,12 +1,15 @@
-// Ctrl K: find a page or a record by its name, its id, the beginning of its key, or any text, and search the manual.
+// Ctrl K: find a page or a record by its name, its id, the beginning of its key, an argument, or any text, and search the manual.
+import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import type { Item, Meta, Page, Run } from "./api"
+import { useArgumentHits } from "./find-arguments"
 import { useAnswer } from "./live"
 import { isInManual, useManualHits } from "./manual"
-import { addressOf, Dialog } from "./parts"
+import { addressOf, Dialog, StatusMark, statusOf, When } from "./parts"
 import { go } from "./route"
 import { may, seesContents } from "./session"
 import { envelopeOf } from "./task-message"
+import { hiddenName, titleOf } from "./title"
 
 const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
@@ -17,6 +20,21 @@ const places: [name: string, address: string, needs?: string][] = [
   ["Limits", "/limits"], ["Calendars", "/calendars"], ["Secrets", "/secrets", "secret.list"], ["Variables", "/secrets", "variable.list"],
 ]
 const each = 6 // results of one kind
+const itemsRead = 50 // many of their names are task ids, which may contain any digits
+
+type Result = [kind: ComponentChildren, name: string, address: string]
+
+const resultOf = (job: Item | Run, name = titleOf(job)): Result =>
+  [<><When at={"scheduled_for" in job ? job.scheduled_for : job.run_date_time} away={false} seconds={false} /> <StatusMark status={statusOf(job)} /></>, name, addressOf("run" in job && job.run || job.id)]
+
+/** What has the text as an argument, and the lists that may have more. */
+function argumentResults(text: string, { hits, moreRuns, moreItems }: ReturnType<typeof useArgumentHits>): Result[] {
+  const lists = [moreRuns && "runs", moreItems && "items"].filter(Boolean)
+  return [
+    ...hits.map(job => resultOf(job)),
+    ...lists.map((of): Result => ["Search", `All ${of} with the argument ${text}`, `/${of}?text=${encodeURIComponent(text)}&argument=true`]),
+  ]
+}
 
 export function Find({ close }: { close: () => void }) {
   const [text, setText] = useState("")
@@ -30,35 +48,39 @@ export function Find({ close }: { close: () => void }) {
     ["Rule", useAnswer<Page<Meta>>("rule.list", input)],
     ["Limit", useAnswer<Page<Meta>>("limit.list", input)],
     ["Calendar", useAnswer<Page<Meta>>("calendar.list", input)],
-    ["Item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due", brief: true })],
   ] as const
+  const named = useAnswer<Page<Item>>("item.list", input && { ...input, limit: itemsRead, order: "due", brief: true })
+  const withArgument = useArgumentHits(seesContents() ? words : "")
   const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
   const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed && { ...keyed, brief: true })
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
   const hits = useManualHits(words)
   const messages = items.value?.records.filter(item => item.name.startsWith(words) && envelopeOf(item.data)) ?? [] // by their task id
   const isOther = (r: Meta) => !messages.some(({ id }) => id === r.id)
-  const results: [string, string, string][] = [
-    ...(addressOf(words) ? [["Open", words, addressOf(words)] as [string, string, string]] : []),
-    ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): [string, string, string] => ["Page", name, to]),
-    ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).filter(isOther).map((r): [string, string, string] => [kind, r.name, addressOf(r.id)])),
-    ...messages.map((r): [string, string, string] => [r.status, `${r.name} · ${r.function?.name}`, addressOf(r.run ?? r.id)]),
-    ...withKey.filter(isOther).map((r): [string, string, string] => [r.status, `${r.key} · ${r.name}`, addressOf(r.id)]),
-    ...(items.value?.next ? [["Page", `All items with the key ${keyed!.key}`, "/items?key=" + encodeURIComponent(keyed!.key)] as [string, string, string]] : []),
+  const withName = named.value?.records.filter(item => isOther(item) && (!hiddenName(item) || item.name.startsWith(words))).slice(0, each) ?? []
+  const results: Result[] = [
+    ...(addressOf(words) ? [["Open", words, addressOf(words)] as Result] : []),
+    ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): Result => ["Page", name, to]),
+    ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map((r): Result => [kind, r.name, addressOf(r.id)])),
+    ...withName.map((r): Result => ["Item", titleOf(r), addressOf(r.id)]),
+    ...messages.map(r => resultOf(r, `${r.name} · ${titleOf(r)}`)),
+    ...withKey.filter(isOther).map((r): Result => [r.status, `${r.key} · ${titleOf(r)}`, addressOf(r.id)]),
+    ...(items.value?.next ? [["Page", `All items with the key ${keyed!.key}`, "/items?key=" + encodeURIComponent(keyed!.key)] as Result] : []),
   ]
-  const isSearchingRecords = [...found.map(([, answer]) => answer), ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
+  const isSearchingRecords = [...found.map(([, answer]) => answer), named, ...keyed ? [items, runs] : []].some(answer => !answer.value && !answer.error)
 
   // The manual responds first. If its hits were shown at once, Enter would open one in place of a record that is still on its way.
-  const isSearching = !!words && isSearchingRecords
-  const searches = (words && seesContents() ? ["Runs", "Items"] : [])
-    .map((of): [string, string, string] => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?text=${encodeURIComponent(words)}`])
   const looksLikeData = /[=@\d]/.test(words)
-  if (!isSearching && looksLikeData) results.push(...searches)
-  if (!isSearching) results.push(...(hits ?? []).map(({ title, section, url }): [string, string, string] => ["Manual", section ? `${title} › ${section}` : title, url]))
+  const isSearching = !!words && (isSearchingRecords || looksLikeData && withArgument.isPending)
+  const searches = (words && seesContents() ? ["Runs", "Items"] : [])
+    .map((of): Result => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?text=${encodeURIComponent(words)}`])
+  if (!isSearching && looksLikeData) results.push(...argumentResults(words, withArgument), ...searches)
+  if (!isSearching) results.push(...(hits ?? []).map(({ title, section, url }): Result => ["Manual", section ? `${title} › ${section}` : title, url]))
 
   const looking = isSearching || !hits
   const namesPage = results.some(([kind]) => kind === "Page")
   if (!looking && !looksLikeData && !namesPage) results.push(...searches)
+  if (!looking && !looksLikeData && withArgument.hits.length) results.push(...argumentResults(words, withArgument))
 
   const chosen = Math.min(at, results.length - 1)
   const open = (to?: string) => {

@@ -1,7 +1,8 @@
 // Lists whose rows do not move under the pointer: what is new waits behind a button.
+import type { ComponentChildren } from "preact"
 import { useEffect, useRef, useState } from "preact/hooks"
 import type { ApiError, Meta, Page } from "./api"
-import { useNames } from "./fields"
+import { BuiltInOptions, useFunctionNames, useNames } from "./fields"
 import { now, useAnswer, useLast } from "./live"
 import { place, setQuery, turnTo, useHere, withQuery } from "./route"
 import { type Searching, usePage } from "./search"
@@ -137,9 +138,10 @@ export function Pages({ list }: { list: { next: string; incomplete?: string } })
 }
 
 /** A filter that is kept in the address. */
-export function Choice({ name, label, options }: { name: string; label: string; options: Record<string, string> }) {
+export function Choice({ name, label, options, children }: { name: string; label: string; options: Record<string, string>; children?: ComponentChildren }) {
   return <select aria-label={label} value={place.value.query.get(name) ?? ""} onChange={event => setQuery({ [name]: event.currentTarget.value, cursor: "" })}>
     {Object.entries(options).map(([value, text]) => <option key={value} value={value}>{text}</option>)}
+    {children}
   </select>
 }
 
@@ -179,10 +181,12 @@ export function pastFilter(): Record<string, string> {
 /** A filter by function, by rule, or by the user that something runs as. A single user is no choice. */
 export function RefChoice({ of }: { of: "function" | "user" | "rule" }) {
   const rule = of === "rule" && place.value.query.get(of) // it may have been deleted
-  const names = useNames(of, rule ? { id: rule } : undefined)
-  Object.assign(names, useNames(of === "function" ? "automation" : undefined)) // the filter takes these, too
+  const functions = useFunctionNames(of === "function")
+  const names = { ...functions.own, ...useNames(of === "function" ? "automation" : of, rule ? { id: rule } : undefined) } // the filter takes automations, too
   if (Object.keys(names).length < { function: 0, rule: 1, user: 2 }[of]) return null
-  return <Choice name={of === "user" ? "running_user" : of} label={{ function: "Function", rule: "Rule", user: "User" }[of]} options={{ "": `Any ${of}`, ...names }} />
+  return <Choice name={of === "user" ? "running_user" : of} label={{ function: "Function", rule: "Rule", user: "User" }[of]} options={{ "": `Any ${of}`, ...names }}>
+    <BuiltInOptions of={functions.builtIn} chosen={place.value.query.get(of) ?? ""} />
+  </Choice>
 }
 
 export const statusOptions = { "": "Any status", Queued: "Queued", Processing: "Running", Completed: "Completed", Failed: "Failed", Canceled: "Canceled" }

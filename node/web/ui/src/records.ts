@@ -203,6 +203,7 @@ export interface Error {
   message: string
   traceback?: string
   class_path?: string
+  place?: string
 }
 
 export interface ExecStatus {
@@ -231,6 +232,7 @@ export interface Failure {
   id: string
   run: string
   name: string
+  title?: string
   function?: Ref
   automation?: Ref
   error: Error
@@ -334,6 +336,8 @@ export interface Function extends Meta {
   parameters?: Parameter[]
   /** the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs` */
   data_fields?: Parameter[]
+  /** `true` for a task that Celery or Belfry adds to each application, such as `celery.chord_unlock` */
+  built_in?: boolean
   /** suggests `keep_worker` or the isolation `shared` if cold starts dominate its time; only in `function.get` */
   advice?: string
   /** set while the function is paused */
@@ -617,6 +621,7 @@ export interface JobFailure {
   first_scheduled_for: string
   work_id?: string
   doubt?: string
+  title?: string
 }
 
 export interface LastRun {

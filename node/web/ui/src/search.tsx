@@ -5,6 +5,7 @@ import { type Answer, useAnswer } from "./live"
 import type { TextMatch } from "./records"
 import { place, setQuery } from "./route"
 import { seesContents } from "./session"
+import { replacesName, type Titled } from "./title"
 
 /** Bookmarks such as ?name=email=ann@example.com search the data, unless literal repeats the name. */
 const isFieldAndValue = (text: string) => /^[^\s=]+=/.test(text.trim())
@@ -19,6 +20,9 @@ export function searchFilter(): Record<string, string> {
   const onlyNames = name && (!isFieldAndValue(name) || query.get("literal") === name)
   return onlyNames || !seesContents() || !text.trim() ? { name: text } : { text }
 }
+
+/** Whether the text must be a whole argument. */
+const onlyArguments = () => !!searchFilter().text && place.value.query.has("argument")
 
 /** The properties of the search field. */
 export function searchField() {
@@ -36,7 +40,8 @@ interface Input { text?: string; cursor?: string; limit: number; [filter: string
  * Asks for a page of a list. With a text, one request searches only some records, so it asks until the page is full or the user
  * stops it. That may take long, so changes at the node do not restart it.
  */
-export function usePage<R extends Meta>(list: string, input: Input, watched: string[]): Answer<Page<R>> & Searching<R> {
+export function usePage<R extends Meta>(list: string, filters: Input, watched: string[]): Answer<Page<R>> & Searching<R> {
+  const input: Input = filters.text && onlyArguments() ? { ...filters, argument: true } : filters
   const key = JSON.stringify(input)
   const [progress, setProgress] = useState<{ key: string; sofar: Page<R>; stop: () => void }>()
 
@@ -95,6 +100,8 @@ export function unfinishedSearch({ value, sofar }: Searching<unknown>): string |
 /** Switches between all text and names. Changes of all that match take only a name. */
 export function SearchScope() {
   const { text, name } = searchFilter()
+  if (onlyArguments()) return <button type="button" class="link text" onClick={() => setQuery({ argument: "", cursor: "" })}>Search all text, not only arguments</button>
+
   if (text) {
     const onlyNames = () => setQuery({ text: "", name: text, literal: isFieldAndValue(text) ? text : "", cursor: "" })
     return <button type="button" class="link text" title="You can then change all that match" onClick={onlyNames}>Search only names</button>
@@ -104,8 +111,11 @@ export function SearchScope() {
   return <button type="button" class="link text" onClick={() => setQuery({ text: name, name: "", literal: "", cursor: "" })}>Search all text</button>
 }
 
-/** Under a name in a list: the beginning of the data, and where a search has found its text. */
-export function Contents({ of: { about, match } }: { of: { about?: string; match?: TextMatch } }) {
+/** Under a name in a list: the beginning of the data unless the title has it, and where a search has found its text. */
+export function Contents({ of }: { of: Titled & { about?: string; match?: TextMatch } }) {
+  const { match } = of
+  const about = !replacesName(of) && of.about
+
   return <>
     {about && <div class="contents soft" title={about}>{about}</div>}
     {match && <div class="match"><span class="soft">Found in {placeOf(match)}:</span> <Excerpt text={match.excerpt} /></div>}

@@ -11,9 +11,6 @@ export function envelopeOf(data?: Data): Data | undefined {
   return isObject(envelope) ? envelope : undefined
 }
 
-/** Whether the name of a run is the generated id of a message, which tells people nothing. */
-export const hasTaskID = ({ name, key }: { name: string; key?: string }) => /^[\da-f-]{36}$/.test(name) && !!key?.startsWith(name + "/")
-
 /** The data for a new run with the same arguments. With the whole envelope, it would replace the old result and continue the old workflow. */
 export function onlyArguments(data: Data = {}): Data {
   const envelope = envelopeOf(data)
@@ -50,3 +47,5 @@ function positionalNames(parameters: Parameter[], signature: string): string[] {
   const keywords = afterStar.split(",").map(part => part.split(/[:=]/)[0]!.trim())
   return parameters.map(({ name }) => name).filter(name => !keywords.includes(name))
 }
+
+export const hasTaskID = ({ name, key }: { name: string; key?: string }) => /^[\da-f-]{36}$/.test(name) && !!key?.startsWith(name + "/")

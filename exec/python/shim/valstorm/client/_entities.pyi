@@ -836,6 +836,7 @@ class ItemOperations:
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         text: _String,
+        argument: bool | None = ...,
         request_id: str | None = ...,
     ) -> ItemPage:
         """Finds items by a text in their name, key, data, result, error or output.
@@ -858,6 +859,7 @@ class ItemOperations:
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
+            argument: finds only those with an argument that equals `text`, as a whole string or number
         """
     def count(
         self, *,
@@ -2205,6 +2207,7 @@ class RunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -2246,6 +2249,7 @@ class RunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -2285,6 +2289,7 @@ class RunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -2298,6 +2303,7 @@ class RunOperations:
         data: bool | None = ...,
         brief: bool | None = ...,
         text: _String,
+        argument: bool | None = ...,
         request_id: str | None = ...,
     ) -> RunPage:
         """Finds runs by a text in their name, key, data, result, error or output, newest first.
@@ -2327,6 +2333,7 @@ class RunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -2340,6 +2347,7 @@ class RunOperations:
             data: adds the data of each run to the response
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
+            argument: finds only those with an argument that equals `text`, as a whole string or number
         """
     def count(
         self, *,
@@ -2367,6 +2375,7 @@ class RunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -2407,6 +2416,7 @@ class RunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -2606,6 +2616,7 @@ class RunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -2646,6 +2657,7 @@ class RunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -2737,6 +2749,7 @@ class RunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -2775,6 +2788,7 @@ class RunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -3156,6 +3170,7 @@ class Entities:
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         text: _String,
+        argument: bool | None = ...,
         request_id: str | None = ...,
     ) -> Iterator[Item]:
         """Yields the records of all pages of item.search."""
@@ -3246,6 +3261,7 @@ class Entities:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -3288,6 +3304,7 @@ class Entities:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -3301,6 +3318,7 @@ class Entities:
         data: bool | None = ...,
         brief: bool | None = ...,
         text: _String,
+        argument: bool | None = ...,
         request_id: str | None = ...,
     ) -> Iterator[Run]:
         """Yields the records of all pages of run.search."""
@@ -4184,6 +4202,7 @@ class AsyncItemOperations:
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         text: _String,
+        argument: bool | None = ...,
         request_id: str | None = ...,
     ) -> ItemPage:
         """Finds items by a text in their name, key, data, result, error or output.
@@ -4206,6 +4225,7 @@ class AsyncItemOperations:
             expired_since: selects the items that Belfry has canceled since this time for missing their start_within, unless they were rerun
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
+            argument: finds only those with an argument that equals `text`, as a whole string or number
         """
     async def count(
         self, *,
@@ -5553,6 +5573,7 @@ class AsyncRunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -5594,6 +5615,7 @@ class AsyncRunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -5633,6 +5655,7 @@ class AsyncRunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -5646,6 +5669,7 @@ class AsyncRunOperations:
         data: bool | None = ...,
         brief: bool | None = ...,
         text: _String,
+        argument: bool | None = ...,
         request_id: str | None = ...,
     ) -> RunPage:
         """Finds runs by a text in their name, key, data, result, error or output, newest first.
@@ -5675,6 +5699,7 @@ class AsyncRunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -5688,6 +5713,7 @@ class AsyncRunOperations:
             data: adds the data of each run to the response
             brief: leaves out contents above 1 KiB, so that a page has room for more records. Each record names them in omitted
             text: the text to find, in upper or lower case
+            argument: finds only those with an argument that equals `text`, as a whole string or number
         """
     async def count(
         self, *,
@@ -5715,6 +5741,7 @@ class AsyncRunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -5755,6 +5782,7 @@ class AsyncRunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -5954,6 +5982,7 @@ class AsyncRunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -5994,6 +6023,7 @@ class AsyncRunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -6085,6 +6115,7 @@ class AsyncRunOperations:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -6123,6 +6154,7 @@ class AsyncRunOperations:
             waiting: selects the runs that wait in a step
             approver: selects the runs that wait for a signal from the user with this id
             top_level: leaves out the runs that steps have started. Their callers count them in the field called
+            without_built_in: leaves out the runs of built-in tasks, such as celery.chord_unlock, unless they have failed
             untriggered: selects the runs of items and calls
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
@@ -6504,6 +6536,7 @@ class AsyncEntities:
         expired_since: _String | None = ...,
         brief: bool | None = ...,
         text: _String,
+        argument: bool | None = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Item]:
         """Yields the records of all pages of item.search."""
@@ -6594,6 +6627,7 @@ class AsyncEntities:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -6636,6 +6670,7 @@ class AsyncEntities:
         waiting: bool | None = ...,
         approver: _String | None = ...,
         top_level: bool | None = ...,
+        without_built_in: bool | None = ...,
         untriggered: bool | None = ...,
         in_stats: bool | None = ...,
         retry_of: _String | None = ...,
@@ -6649,6 +6684,7 @@ class AsyncEntities:
         data: bool | None = ...,
         brief: bool | None = ...,
         text: _String,
+        argument: bool | None = ...,
         request_id: str | None = ...,
     ) -> AsyncIterator[Run]:
         """Yields the records of all pages of run.search."""

@@ -109,6 +109,8 @@ class AuditPage(TypedDict):
     """the last commit that was searched. The last page in the order of the log has it, once the log has a retention boundary. A follower continues after it, so that pruning of events that it has skipped does not concern it"""
     names: NotRequired[dict[str, str]]
     """the names of the records that the events are about, and of the functions and automations that they name, by id. Deleted records have their last name"""
+    titles: NotRequired[dict[str, str]]
+    """come with `names`. They are those of the items and runs whose title differs from their name"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 
@@ -720,6 +722,8 @@ class Failure(TypedDict):
     """the id of the last run that failed"""
     name: str
     """the name of all these runs, or of the function if they have several"""
+    title: NotRequired[str]
+    """the title of `run`"""
     function: NotRequired[Ref]
     """the function of the runs"""
     automation: NotRequired[Ref]
@@ -880,6 +884,8 @@ class Function(TypedDict):
     """the parameters of `execute` or of the task, each with `name` and `required`; absent if it has none, or is decorated or imported"""
     data_fields: NotRequired[list[Parameter]]
     """the parameters of `execute`, also under a decorator, and the keys that it reads from `**kwargs`"""
+    built_in: NotRequired[bool]
+    """`true` for a task that Celery or Belfry adds to each application, such as `celery.chord_unlock`"""
     advice: NotRequired[str]
     """suggests `keep_worker` or the isolation `shared` if cold starts dominate its time; only in `function.get`"""
     paused: NotRequired[FunctionPaused]
@@ -1526,6 +1532,8 @@ class JobFailure(TypedDict):
     """its valstorm.run.work_id"""
     doubt: NotRequired[str]
     """why its work may have been done; absent after ordinary exceptions"""
+    title: NotRequired[str]
+    """its name for people"""
 
 class LastRun(TypedDict):
     """LastRun is a schedule's newest run."""
@@ -2761,6 +2769,8 @@ class RunError(TypedDict):
     """the Python traceback"""
     class_path: NotRequired[str]
     """the module and the qualified name of the class, joined by a dot. It is absent for Python's built-in exceptions, for Belfry's own types, and in the error of a step."""
+    place: NotRequired[str]
+    """the last frame of the application's own code, such as `shop/tasks.py, line 7, in charge`; only for tasks"""
 
 class RunFile(TypedDict):
     """RunFile is a file that a run has attached. It also works as a reference for valstorm.open."""

@@ -4,6 +4,7 @@ import { ask, askAll, type Page, type Run } from "../api"
 import { useAnswer, useLast } from "../live"
 import { When } from "../parts"
 import { session } from "../session"
+import { replacesName, titleOf } from "../title"
 
 const shownMax = 20
 
@@ -25,8 +26,8 @@ function Approval({ listed }: { listed: Run }) {
   const run = useAnswer<Run>("run.get", { id: listed.id }).value ?? listed
 
   return <div class="line">
-    <a class="text" href={"/runs/" + run.id} data-row>{run.name}</a>
+    <a class="text" href={"/runs/" + run.id} data-row>{titleOf(run)}</a>
     <small><When at={run.waiting?.since} away={false} seconds={false} /></small>
-    <small>{[run.waiting?.step, run.about ?? listed.about].filter(Boolean).join(" · ")}</small>
+    <small>{[run.waiting?.step, !replacesName(run) && (run.about ?? listed.about)].filter(Boolean).join(" · ")}</small>
   </div>
 }

@@ -4,6 +4,7 @@ import { ask, askAll, type Page, type Rule, type Trigger } from "../api"
 import { useSteady } from "../list"
 import { useAnswer, useReloading } from "../live"
 import { Action, count, Empty, Hidden, hides, say, When } from "../parts"
+import { titleOf } from "../title"
 import { usePause } from "./history"
 import { RunAgain } from "./run"
 import { askRunAgain } from "./runs-again"
@@ -78,25 +79,29 @@ function Cause({ of }: { of: Failure }) {
   </div>
 }
 
+/** One run has its title. Several have their common name, or that of their function. */
+const headingOf = (of: Failure) => of.count === 1 ? titleOf(of) : of.name
+
 /** A failure: what, when, why, and what to do. */
 function FailedLine({ of, again }: { of: Failure; again: () => void }) {
   const target = of.function ?? of.automation, error = errorOf(of)
   const done = async () => {
     await ask("run.resolve", { id: of.run })
-    say(`${of.name} is resolved, until this error occurs again`)
+    say(`${headingOf(of)} is resolved, until this error occurs again`)
   }
   const askAgain = () => askRunAgain({ failure: of.run }, undefined, <><b>{target?.name}</b> failed with <span class="bad mono">{error}</span>{of.messages && " and similar messages"}</>)
   return <div class="line failure">
-    <a href={"/runs/" + of.run} data-row>{of.name}</a><small><When at={of.last} away={false} seconds={false} /></small>
+    <a href={"/runs/" + of.run} data-row>{headingOf(of)}</a><small><When at={of.last} away={false} seconds={false} /></small>
     <Cause of={of} />
     <small>
       {of.count > 1 && <><a class="text" href={"/runs?failure=" + of.run}>{count(of.count, "run")}</a> since <When at={of.first} away={false} seconds={false} /></>}
       {of.resolved_by && <> again after {of.resolved_by} resolved it</>}
-      {target?.name && target.name !== of.name && <> {target.name}</>}
+      {of.count > 1 && of.title && of.title !== headingOf(of) && <>, last <span class="words">{of.title}</span></>}
+      {target?.name && !headingOf(of).startsWith(target.name) && <> {target.name}</>}
     </small>
     <span class="buttons">
-      <Action needs="run.retry" shortcut="r" label={`Rerun… ${of.name}`} act={() => of.count > 1 ? askAgain() : again()}>Rerun…</Action>
-      <Action needs="run.resolve" label={`Resolve: ${of.name}`} act={done}>Resolve</Action>
+      <Action needs="run.retry" shortcut="r" label={`Rerun… ${headingOf(of)}`} act={() => of.count > 1 ? askAgain() : again()}>Rerun…</Action>
+      <Action needs="run.resolve" label={`Resolve: ${headingOf(of)}`} act={done}>Resolve</Action>
     </span>
   </div>
 }
@@ -104,11 +109,11 @@ function FailedLine({ of, again }: { of: Failure; again: () => void }) {
 /** Stands in the place of a failure that needs no attention any more. A second click on "Done with it" does nothing. */
 function OverLine({ of, by }: { of: Failure; by?: string }) {
   return <div class="line failure over">
-    <a href={"/runs/" + of.run} data-row>{of.name}</a><small><When at={of.last} away={false} seconds={false} /></small>
+    <a href={"/runs/" + of.run} data-row>{headingOf(of)}</a><small><When at={of.last} away={false} seconds={false} /></small>
     <Cause of={of} />
     <small>{by ? `resolved by ${by}` : "resolved"}</small>
     <span class="buttons">
-      {by && <Action needs="run.reopen" label={`Undo: resolve ${of.name}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
+      {by && <Action needs="run.reopen" label={`Undo: resolve ${headingOf(of)}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
       <Action needs="run.resolve" disabled act={() => {}}>Resolve</Action>
     </span>
   </div>

@@ -14,7 +14,7 @@ export async function search(name: string, input: { limit?: number }, signal: Ab
   const begun = performance.now()
   for (let n = 0; n < searchesMax; n++) {
     const page = await ask<Events>(name, { ...input, limit: limit - found.events.length, ...(found.next && { after: found.next }) }, signal)
-    found = { events: [...found.events, ...page.events], next: page.next, names: { ...found.names, ...page.names } }
+    found = { events: [...found.events, ...page.events], next: page.next, names: { ...found.names, ...page.names, ...page.titles } }
     if (!page.next || found.events.length >= limit || found.events.length && performance.now() - begun > enoughAfter) break
   }
   return found
@@ -33,7 +33,7 @@ export async function searchRows(name: string, input: object, signal: AbortSigna
     const page = await ask<Events>(name, { ...input, limit: importPageSize, after: found.next }, signal)
     found.events.push(...page.events)
     found.next = page.next
-    Object.assign(found.names, page.names)
+    Object.assign(found.names, page.names, page.titles)
 
     const rows = inRows(found.events)
     if (rows.length > pageSize) {

@@ -5,6 +5,7 @@ import { useAnswer, useLast } from "../live"
 import { Action, count, Empty, ErrorNote, When } from "../parts"
 import { go, place, setQuery, useHere } from "../route"
 import { may } from "../session"
+import { BuiltInFold, showsBuiltIn } from "./built-in"
 import { HealthCells, measures, periods, useHealth } from "./function-health"
 import { useReferrers, Uses } from "./uses"
 
@@ -14,12 +15,14 @@ const orders = { "": "By name", runs: "Most runs first", failed: "Highest failur
 
 export function FunctionList() {
   const answer = useAnswer<Page<Func>>("function.list", filtersOf("name"), ["function"], askAll)
-  const functions = useLast(answer)?.records ?? []
+  const all = useLast(answer)?.records ?? []
   const referrers = useReferrers()
   const health = useHealth()
   const [rows, setRows] = useHere("rows", rowsAtOnce)
 
   const { query } = place.value
+  const foldable = query.get("name") ? [] : all.filter(f => f.built_in && !f.paused && !health.byFunction.get(f.id)?.current.failed)
+  const functions = showsBuiltIn() ? all : all.filter(f => !foldable.includes(f))
   const by = Object.keys(measures).find(name => name === query.get("sort")) ?? ""
   const rank = (f: Func) => {
     if (!by) return f.name.toLowerCase()
@@ -47,7 +50,7 @@ export function FunctionList() {
             <th>Used by</th><th>Changed</th>
           </tr></thead>
           <tbody>{sorted.list.slice(0, rows).map(f => <tr key={f.id}>
-            <td><a href={"/functions/" + f.id} data-row>{f.name}</a>{f.task && <> <small>task</small></>}{f.paused && <> <small class="differs">paused</small></>}{f.description && <div><small>{f.description}</small></div>}</td>
+            <td><a href={"/functions/" + f.id} data-row>{f.name}</a>{f.task && <> <small>{f.built_in && "built-in "}task</small></>}{f.paused && <> <small class="differs">paused</small></>}{f.description && <div><small>{f.description}</small></div>}</td>
             <HealthCells view={health.view} row={health.byFunction.get(f.id)} />
             <td data-label="used by"><Uses id={f.id} referrers={referrers} /></td>
             <td><When at={f.modified_date} /><div><small>by {f.modified_by}, version {f.version}</small></div></td>
@@ -58,6 +61,7 @@ export function FunctionList() {
           : <>A function is Python code that Belfry runs when it is due. {may("function.create") && <><a class="text" href="/functions?new=1">Write the first one</a>.</>}</>}</Empty>}
     </div>
     {rows < functions.length && <p><button type="button" onClick={() => setRows(rows + rowsAtOnce)}>Show more</button> <span class="soft">{rows} of {count(functions.length, "function")}</span></p>}
+    {foldable.length > 0 && <p><BuiltInFold what={count(foldable.length, "built-in task")} /></p>}
     {functions.length > 0 && health.view && <p><small>
       Runs that ended since <When at={health.view.since} away={false} />.{" "}
       {health.view.previous_since ? "“Before” is the preceding period of the same length." : "History is too short to compare them with the period before."}{" "}

@@ -27,7 +27,7 @@ export interface Event {
 }
 
 /** Events, the newest first, with the names of their records by id. */
-export interface Events { events: Event[]; next: string; names: Record<string, string>; history_since?: string }
+export interface Events { events: Event[]; next: string; names: Record<string, string>; titles?: Record<string, string>; history_since?: string }
 
 /** The actor of what Belfry does by itself. */
 export const itself = "belfry"

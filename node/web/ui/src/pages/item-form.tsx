@@ -9,6 +9,7 @@ import { goBack, place, replace, setQuery } from "../route"
 import { envelopeOf, onlyArguments } from "../task-message"
 import { fromInput, relative, stepOf, toInput, utc } from "../time"
 import { shownZone } from "../zones"
+import { titleOf } from "../title"
 
 const rare = ["again", "description", "priority", "start_within", "pool", "timeout", "retry", "running_user"]
 const hour = 3_600_000
@@ -34,7 +35,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
   const of = item ?? like
   const update = useUpdate("item", item)
   const planned = like && +new Date(like.run_date_time) > now.peek() ? like.run_date_time : undefined
-  const title = item ? `Change ${item.name}` : like ? `Copy ${like.name}` : "New item"
+  const title = item ? `Change ${titleOf(item)}` : like ? `Copy ${titleOf(like)}` : "New item"
   useHeading(title)
   const close = () => of ? setQuery({ edit: "", copy: "" }) : goBack("/items")
   const send = async (fields: Fields, before: Fields, sure: boolean) => {

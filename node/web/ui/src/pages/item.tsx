@@ -7,6 +7,7 @@ import { Action, askFirst, Change, count, Dialog, Empty, type Fields, Form, Hidd
 import { place, setQuery } from "../route"
 import { isEncoded } from "../task-message"
 import { fromInput, momentIn } from "../time"
+import { taskIDOf, titleOf } from "../title"
 import { useHeld, WhyHeld } from "./held"
 import { cancelReason, History, verbsOfSteps } from "./history"
 import { ItemForm, newZone, TimeField } from "./item-form"
@@ -30,7 +31,7 @@ export function ItemPage({ id }: { id: string }) {
   const run = useAnswer<Run>("run.get", item?.run ? { id: item.run } : undefined, [id, "run"]).value
   const pending = item?.status === "Queued" && !item.waiting && !run?.steps
   const changes = pending && place.value.query.has("edit"), copies = place.value.query.has("copy")
-  useHeading(changes || copies ? undefined : item?.name)
+  useHeading(changes || copies ? undefined : item && titleOf(item))
   useHeld(answer, item && [item])
   useProgress(answer)
   if (!item) return <Empty answer={answer} what="such item" />
@@ -38,7 +39,7 @@ export function ItemPage({ id }: { id: string }) {
   const close = () => setOpen("")
   return <>
     <div class="head">
-      <StatusMark status={statusOf(item)} /><h1>{item.name}</h1><span class="grow" />
+      <StatusMark status={statusOf(item)} /><h1>{titleOf(item)}</h1><span class="grow" />
       {pending && <>
         {!item.held && <Action needs="item.start" runsAs={item.running_user} shortcut="r" act={() => askRun(item)}>Run now…</Action>}
         <Action needs="item.update" runsAs={item.running_user} shortcut="m" act={() => setOpen("move")}>Move…</Action>
@@ -65,7 +66,7 @@ export function ItemPage({ id }: { id: string }) {
       </div>
     </div>
     {open === "move" && <Move item={item} close={close} />}
-    {open === "again" && <RunAgain id={item.run!} name={item.name} close={close} />}
+    {open === "again" && <RunAgain id={item.run!} name={titleOf(item)} close={close} />}
   </>
 }
 
@@ -79,7 +80,7 @@ function Move({ item, close }: { item: Item; close: () => void }) {
     say("It is moved")
     close()
   }
-  return <Dialog title={`Move ${item.name}`} close={close}>
+  return <Dialog title={`Move ${titleOf(item)}`} close={close}>
     <Form manual="scheduled-items#move-start-or-cancel-an-item" send={send} submit="Move" close={close}>{error => <TimeField at={at} zone={item.time_zone} error={error} autofocus />}</Form>
   </Dialog>
 }
@@ -89,7 +90,7 @@ function askRun(item: Item): void {
     await ask("item.start", { id: item.id })
     say(item.rule ? "It is due now" : "It runs now") // a paused rule holds it
   }
-  askFirst({ manual: "scheduled-items#move-start-or-cancel-an-item", title: `Run ${item.name} now?`, yes: "Run now", act: run, says: <>It is due <When at={item.run_date_time} />, and does not run again then.</> })
+  askFirst({ manual: "scheduled-items#move-start-or-cancel-an-item", title: `Run ${titleOf(item)} now?`, yes: "Run now", act: run, says: <>It is due <When at={item.run_date_time} />, and does not run again then.</> })
 }
 
 function askCancel(item: Item): void {
@@ -100,7 +101,7 @@ function askCancel(item: Item): void {
   }
   askFirst({
     manual: "scheduled-items#move-start-or-cancel-an-item",
-    title: `Cancel ${item.name}?`, yes: "Cancel the item", no: "Keep it", act: cancel, fields: reasonField,
+    title: `Cancel ${titleOf(item)}?`, yes: "Cancel the item", no: "Keep it", act: cancel, fields: reasonField,
     says: item.waiting ? cancelWords(item) : started ? "It runs at this moment, and is stopped." : "It will not run. You can create it again as a copy.",
   })
 }
@@ -110,6 +111,7 @@ function Settings({ item }: { item: Item }) {
     ["Due", <When at={item.run_date_time} seconds />],
     ["Time zone", item.time_zone && <>{item.time_zone.replaceAll("_", " ")} <small>due there {momentIn(item.time_zone, item.run_date_time, now.peek())}</small></>],
     [item.automation?.id ? "Automation" : "Function", <RefLink to={item.function ?? item.automation} />],
+    ["Task id", taskIDOf(item) && <span class="mono">{item.name}</span>],
     ["Key", hides(item, "key") ? <Hidden /> : item.key && <KeyLink to="items" name={item.key} />],
     ["Made by the rule", item.rule && <RefLink to={item.rule} />],
     ["Combines", item.count && count(item.count, "message")],

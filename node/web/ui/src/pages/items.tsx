@@ -8,12 +8,13 @@ import { go, place } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch, usePage } from "../search"
 import { actsFor, may, seesContents } from "../session"
 import { midnight } from "../time"
+import { titleOf } from "../title"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
 import { ImportItems } from "./import"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
-import { Origin, RowName } from "./origin"
+import { Origin } from "./origin"
 import { TaskIDHits } from "./task"
 import { WaitingFor } from "./waiting"
 import { HistoryBegins } from "./retention"
@@ -75,7 +76,7 @@ function ItemList() {
           <tbody>{rows.list.map(item => <tr key={item.id} aria-selected={selection.has(item)}>
             <td>{item.status === "Queued" && may("item.cancel_many") && <SelectBox of={selection} row={item} />}</td>
             <td><StatusMark status={statusOf(item)} /></td>
-            <td><a href={"/items/" + item.id} data-row><RowName of={item} /></a><Origin of={item} /><Contents of={item} /></td>
+            <td><a href={"/items/" + item.id} data-row>{titleOf(item)}</a><Origin of={item} /><Contents of={item} /></td>
             <td class="less"><RefLink to={item.function ?? item.automation} /></td>
             <td><When at={item.run_date_time} /></td>
             <td class="mono less says"><Says item={item} /></td>

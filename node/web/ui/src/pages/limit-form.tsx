@@ -1,7 +1,7 @@
 // The form for a new limit, or for one to change.
 import { useState } from "preact/hooks"
 import { ask, askAll, type ApiError, type Page } from "../api"
-import { changed, draftOf, More, NameField, useChosen, useNames, useUpdate } from "../fields"
+import { changed, draftOf, More, NameField, useChosen, useFunctionNames, useUpdate } from "../fields"
 import { useAnswer } from "../live"
 import { ErrorNote, Field, type Fields, Form, InputField, say, useHeading } from "../parts"
 import type { Limit } from "../records"
@@ -53,7 +53,7 @@ export function LimitForm({ limit: latest }: { limit?: Limit }) {
 
 function FunctionsField({ limit, first, error }: { limit?: Limit; first: string[]; error?: ApiError }) {
   const { box, field } = useChosen("functions", first)
-  const names = { ...Object.fromEntries(limit?.functions.map(f => [f.id, f.name]) ?? []), ...useNames("function") } as Record<string, string>
+  const names = { ...Object.fromEntries(limit?.functions.map(f => [f.id, f.name]) ?? []), ...useFunctionNames().own } as Record<string, string>
   const taken = new Map(useLimits()?.filter(other => other.id !== limit?.id).flatMap(other => other.functions.map(f => [f.id, other.name])))
   const ids = Object.keys(names).sort((a, b) => Number(first.includes(b)) - Number(first.includes(a)))
   return <fieldset class="field"><legend>Functions</legend>{field}

@@ -3,16 +3,14 @@ import type { Ref, Rule } from "../api"
 import { useAnswer } from "../live"
 import { count, RefLink } from "../parts"
 import type { CalledBy } from "../records"
-import { hasTaskID } from "../task-message"
-
-/** A name in a list. A task id takes one line, and leaves room for the error. */
-export function RowName({ of }: { of: { name: string; key?: string } }) {
-  return hasTaskID(of) ? <span class="task-id" title={of.name}>{of.name}</span> : <>{of.name}</>
-}
+import { keyOf, type Titled } from "../title"
 
 /** Under a name in a list. */
-export function Origin({ of: { name, key, rule, count: n = 1, called_by: caller } }: { of: { name: string; key?: string; rule?: Ref; count?: number; called_by?: CalledBy } }) {
-  if (!key && !rule && !caller || hasTaskID({ name, key })) return null
+export function Origin({ of }: { of: Titled & { key?: string; rule?: Ref; count?: number; called_by?: CalledBy } }) {
+  const { rule, count: n = 1, called_by: caller } = of
+  const key = keyOf(of)
+  if (!key && !rule && !caller) return null
+
   const own = key?.split("~")[0] === rule?.id // a rule without a key uses its id, which tells people nothing
   const parts = [key && !own && <code>{key}</code>, rule && <>rule <RefLink to={rule} /></>, n > 1 && count(n, "message"), caller && <a href={"/runs/" + caller.run}>{caller.step ? `step “${caller.step}”` : "its caller"}</a>].filter(Boolean)
   return <div class="soft">{parts.map((part, at) => <>{at > 0 && " · "}{part}</>)}</div>

@@ -5,6 +5,7 @@ import { exampleOf, type Happening } from "../happenings"
 import { now, useAnswer } from "../live"
 import { Action, count, json, readData, RefLink, When } from "../parts"
 import { moment } from "../time"
+import { titleOf } from "../title"
 import { search } from "./audit-search"
 import { Warnings } from "./doubts"
 import type { Events } from "./history"
@@ -21,7 +22,7 @@ function usePast({ kind }: Happening, subjects: string[]): Record<string, Past> 
   const runs = useAnswer<Page<Run>>("run.list", ofRuns ? { status, limit: pastMax, brief: true } : undefined).value?.records ?? []
   const skips = useAnswer<Events>("audit.events", kind === "skipped" ? { entity: "trigger", verbs: ["skipped"], newest: true, names: true, limit: pastMax } : undefined, [], search).value
   return Object.fromEntries([
-    ...runs.map(run => [run.id, { says: `${run.name}, ${run.status.toLowerCase()}, ${moment(run.scheduled_for, now.peek())}`, input: { run: run.id } }]),
+    ...runs.map(run => [run.id, { says: `${titleOf(run)}, ${run.status.toLowerCase()}, ${moment(run.scheduled_for, now.peek())}`, input: { run: run.id } }]),
     ...skips?.events.map(e => [e.id, { says: `${skips.names[e.subject] ?? e.subject}, skipped, ${moment(e.time, now.peek())}`, input: { place: e.place } }]) ?? [],
   ])
 }

@@ -4,6 +4,7 @@ import { Fact, Facts } from "../facts"
 import { useAnswer } from "../live"
 import { count, RefLink, sentenceOf, When } from "../parts"
 import { span } from "../time"
+import { taskIDOf, titleOf } from "../title"
 import { cancelReason } from "./history"
 import { KeyLink } from "./origin"
 import { Took } from "./runs"
@@ -25,6 +26,7 @@ export function RunFacts({ run }: { run: Run }) {
     <Fact label={hasSteps ? "Last executor" : "Executor"}>{run.executor && <span class="mono">{run.executor}</span>}</Fact>
     <Fact label="Pool">{run.pool && <span class="mono">{run.pool}</span>}</Fact>
     <Fact label="Runs as"><RefLink to={run.running_user} /></Fact>
+    <Fact label="Task id">{taskIDOf(run) && <span class="mono">{run.name}</span>}</Fact>
     <Fact label="Key">{run.key && <KeyLink to="runs" name={run.key} />}</Fact>
     <Fact label="Rerun of">{run.retry_of && <a href={"/runs/" + run.retry_of}>an earlier run</a>}</Fact>
     <Fact label="Continues the work of">{run.first_run && <a href={"/runs/" + run.first_run}>an earlier run</a>}</Fact>
@@ -64,7 +66,7 @@ function Schedule({ run }: { run: Run }) {
 function Caller({ id }: { id: string }) {
   const caller = useAnswer<Run>("run.get", { id }).value
 
-  return <a href={"/runs/" + id}>{caller?.name ?? "another run"}</a>
+  return <a href={"/runs/" + id}>{caller ? titleOf(caller) : "another run"}</a>
 }
 
 /** How many messages a rule has combined in the run's item, if there are several. */

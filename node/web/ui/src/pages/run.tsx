@@ -8,6 +8,7 @@ import { Action, askFirst, Dialog, Empty, Field, type Fields, Form, Hidden, json
 import { go } from "../route"
 import { actsForOthers, changesData, may, me } from "../session"
 import { age, dayAndTime, relative } from "../time"
+import { replacesName, titleOf } from "../title"
 import { Approvals } from "./approvals"
 import { runId, Warnings } from "./doubts"
 import { useHeld, WhyHeld } from "./held"
@@ -43,7 +44,7 @@ export function RunPage({ id }: { id: string }) {
   const open = run.status === "Queued" || run.status === "Processing"
   return <>
     <div class="head">
-      <StatusMark status={statusOf(run)} /><h1>{run.name}</h1>{run.about && <span class="soft words">{run.about}</span>}<span class="grow" />
+      <StatusMark status={statusOf(run)} /><h1>{titleOf(run)}</h1>{run.about && !replacesName(run) && <span class="soft words">{run.about}</span>}<span class="grow" />
       {open && <Action needs="run.cancel" shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
       {!open && !run.draft && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Rerun…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
@@ -53,14 +54,14 @@ export function RunPage({ id }: { id: string }) {
     <ProgressBar of={run} class="sheet pad" />
     <Waiting run={run} />
     {may("run.list") && <Details run={run} open={open} />}
-    {again && <RunAgain id={id} name={run.name} close={() => setAgain(false)} />}
+    {again && <RunAgain id={id} name={titleOf(run)} close={() => setAgain(false)} />}
   </>
 }
 
 /** For an approver whom the run does not name, or names no longer. run is what the page has shown before. */
 function NotYours({ run }: { run?: Run }) {
   return <>
-    <div class="head"><h1>{run?.name ?? "This run"} does not wait for you{run && " any more"}</h1></div>
+    <div class="head"><h1>{run ? titleOf(run) : "This run"} does not wait for you{run && " any more"}</h1></div>
     {run && sent.value?.run === run.id && <p class="ok">✓ Your answer “{sent.value.name}” is recorded.</p>}
     <p>Your role shows a run only while it waits for your answer.{!run && " Somebody may have answered already, or it is not your turn yet."}</p>
     <p><Action act={refresh}>Look again</Action></p>
@@ -98,17 +99,17 @@ function askCancel(run: Run): void {
     await ask("run.cancel", { id: run.id, reason })
     say("It is canceled")
   }
-  askFirst({ manual: "failures#cancel-a-run", title: `Cancel ${run.name}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: cancelWords(run) })
+  askFirst({ manual: "failures#cancel-a-run", title: `Cancel ${titleOf(run)}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: cancelWords(run) })
 }
 
 /** What tells a run from others in a narrow tab: how it ended, and when it was due. */
-const headingOf = (run: Run) => `${run.finished_date ? run.status === "Completed" ? "✓ " : "✕ " : ""}${dayAndTime(run.scheduled_for)} ${run.name}`
+const headingOf = (run: Run) => `${run.finished_date ? run.status === "Completed" ? "✓ " : "✕ " : ""}${dayAndTime(run.scheduled_for)} ${titleOf(run)}`
 
 /** A run that has handed its work on has completed, and its work has not. */
 function Successor({ id, outcome }: { id: string; outcome: Run["outcome"] }) {
   const item = useAnswer<Item>("item.get", { id }).value, mark = outcome && <StatusMark status={outcome.status} />
   return <p class="sheet pad note">
-    It has handed its work on to <a class="text" href={item?.run ? "/runs/" + item.run : "/items/" + id}>{item?.function?.name ?? "another task"}</a>.
+    It has handed its work on to <a class="text" href={item?.run ? "/runs/" + item.run : "/items/" + id}>{item ? titleOf(item) : "another task"}</a>.
     {mark && <> That work: {outcome.run ? <a href={"/runs/" + outcome.run}>{mark}</a> : mark}</>}
   </p>
 }

@@ -9,10 +9,12 @@ import { place, setQuery } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch } from "../search"
 import { may, seesContents } from "../session"
 import { age, span } from "../time"
+import { titleOf } from "../title"
+import { BuiltInFold, showsBuiltIn, useHasBuiltIn } from "./built-in"
 import { useCalled } from "./called"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
-import { Origin, RowName } from "./origin"
+import { Origin } from "./origin"
 import { HistoryBegins } from "./retention"
 import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
@@ -26,7 +28,8 @@ export function Runs() {
     ...(place.value.query.get("status") === "Waiting" && { status: "Queued", waiting: true }),
   }
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
-  const list = useList<Run>("run.list", { ...(folded ? { top_level: true } : filters), brief: true }, ["run", "item", "trigger"])
+  const list = useList<Run>("run.list", { ...(folded ? { top_level: true, without_built_in: !showsBuiltIn() || undefined } : filters), brief: true }, ["run", "item", "trigger"])
+  const hasBuiltIn = useHasBuiltIn(folded)
   const byText = !!filters.text // changes of all that match take no text
   useHeld(list.answer, byText ? [] : list.value)
   const status = filters.status ?? "Failed" // of the runs that can be run again here
@@ -56,6 +59,7 @@ export function Runs() {
     <TaskIDHits text={filters.text} />
     <NewRows list={list} noun="run" />
     <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={unfinishedSearch(list.answer) ?? (filters.text || filters.name || filters.key ? "No run matches." : undefined)} />
+    {hasBuiltIn && <p><BuiltInFold what="the runs of built-in tasks" /></p>}
     <Pages list={list} />
   </>
 }
@@ -89,7 +93,7 @@ function Only({ name, children }: { name: string; children: ComponentChildren })
 function Source({ of, name = of }: { of: "trigger" | "item" | "run"; name?: string }) {
   const id = place.value.query.get(name)
   const record = useAnswer<Meta>(of + ".get", id ? { id } : undefined).value
-  return <Only name={name}>Only runs {of === "run" ? "called by" : "of"} <span class="reason">{record?.name ?? id}</span></Only>
+  return <Only name={name}>Only runs {of === "run" ? "called by" : "of"} <span class="reason">{record ? titleOf(record) : id}</span></Only>
 }
 
 /** Runs as rows. Other pages show the runs of one schedule or function with it: of leaves out what all have in common. */
@@ -113,8 +117,8 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
       <td><StatusMark status={statusOf(run)} /></td>
       {!of && <>
         <td>
-          <a href={"/runs/" + run.id} data-row><RowName of={run} />{run.called_by && run.about && <span class="about"> {run.about}</span>}</a>{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
-          <Contents of={run.called_by ? { match: run.match } : run} />
+          <a href={"/runs/" + run.id} data-row>{titleOf(run)}</a>{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
+          <Contents of={run} />
           {run.called && <button type="button" class="link fold" aria-expanded={open} onClick={() => setOpen(!open)}>
             {count(run.called.runs, "called run")}{run.called.failed > 0 && <span class="bad">, {run.called.failed.toLocaleString("en")} failed</span>}
           </button>}

@@ -9,6 +9,7 @@ import { Action, askFirst, type Fields, InputField, RefLink, say, When } from ".
 import { me, session } from "../session"
 import { useShowMore } from "../show-more"
 import { moment } from "../time"
+import { titleOf } from "../title"
 import type { RunStep, Wait } from "../records"
 
 /** The result of a step that has taken a signal. */
@@ -83,7 +84,7 @@ function askSignal(run: Run, wait: Wait, name: string): void {
   }
   askFirst({
     manual: "approvals#answer-a-request",
-    title: `Send “${name}” to ${run.name}?`, yes: `Send “${name}”`, danger: no.test(name), act: send,
+    title: `Send “${name}” to ${titleOf(run)}?`, yes: `Send “${name}”`, danger: no.test(name), act: send,
     says: <div class="waiting"><p>You answer the step “{wait.step}”.</p><Subject run={run} /></div>,
     fields: error => <>
       <InputField label="Note" name="note" error={error} hint={session.value?.user ? `The answer is recorded under your name, ${me()}.` : "The answer is recorded under the web UI’s default user, not your name. Add your name here if it matters."} autocomplete="off" />

@@ -1,10 +1,11 @@
 // The tasks of an application: where they are defined, and their messages.
 import type { Func, Item, Page, Run } from "../api"
 import { useAnswer } from "../live"
-import { json, RefLink, StatusMark, statusOf, When } from "../parts"
+import { json, StatusMark, statusOf, When } from "../parts"
 import type { Task } from "../records"
 import { seesContents } from "../session"
 import { argumentsByName, describedArguments, envelopeOf, isEncoded } from "../task-message"
+import { titleOf } from "../title"
 
 /** In place of the editor. */
 export function TaskSource({ task }: { task: Task }) {
@@ -47,9 +48,9 @@ export function TaskIDHits({ text = "" }: { text?: string }) {
 
   return <div class="sheet pad before">
     <h2>With this {run ? "id" : "task id"}</h2>
-    {run && <p class="buttons"><StatusMark status={statusOf(run)} /><a class="text" href={"/runs/" + run.id}>{run.name}</a></p>}
+    {run && <p class="buttons"><StatusMark status={statusOf(run)} /><a class="text" href={"/runs/" + run.id}>{titleOf(run)}</a></p>}
     {items?.map(item => <p class="buttons" key={item.id}>
-      <StatusMark status={statusOf(item)} /><RefLink to={item.function} /><When at={item.run_date_time} />
+      <StatusMark status={statusOf(item)} /><span>{titleOf(item)}</span><When at={item.run_date_time} />
       <a class="text" href={item.run ? "/runs/" + item.run : "/items/" + item.id}>Open the {item.run ? "run" : "item"}</a>
     </p>)}
     {page?.next && <p><AllOfTask id={id} /></p>}

@@ -4,6 +4,7 @@ import { now } from "../live"
 import { Action, askFirst, count, say, When } from "../parts"
 import { changesData, may, me } from "../session"
 import { moment } from "../time"
+import { titleOf } from "../title"
 import { Answers, answersOf, endWait, hasName, SignalButtons, Subject } from "./signal"
 import type { Wait } from "../records"
 
@@ -68,7 +69,7 @@ function askSkip(run: Run, wait: Wait): void {
   }
   askFirst({
     manual: "steps#inspect-and-control-a-run",
-    title: `Skip the wait of ${run.name}?`, yes: "Skip the wait", no: "Let it wait", act: skip,
+    title: `Skip the wait of ${titleOf(run)}?`, yes: "Skip the wait", no: "Let it wait", act: skip,
     says: `The run continues now, as if the wait had timed out${wait.signals ? " and no signal had come" : ""}.`,
   })
 }

@@ -1,0 +1,52 @@
+package service
+
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/node/command"
+)
+
+func TestOnlyReadersOfContentsSeeArgumentsInATitle(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.addViewer()
+		r.tell(createMailTask)
+		r.tell(`rule.create {"name":"alert","subject":"belfry.event.item.*.failed","function":"hello","data":{"about":"{{ event.title }}"}}`)
+
+		item := r.must("a", "item.create", "", `{"name":"t1","function":"mail","after":"0s","data":{"order":4711,"_celery":{"id":"t1"}}}`)
+		r.testCluster.end(item, command.EndedFailed)
+
+		r.tell(`run.list {"function":"mail"} => {"records":[{"name":"t1","title":"mail(order=4711)"}]}`)
+		r.tell(`run.failures {} => {"failures":[{"name":"t1","title":"mail(order=4711)"}]}`)
+		r.tell(`item.list {"rule":"alert"} => {"records":[{"title":"alert","data":{"about":"mail(order=4711)"}}]}`)
+		r.tell(`vera:run.list {"function":"mail"} => {"records":[{"name":"t1","title":"mail"}]}`)
+		r.tell(`vera:item.get {"name":"t1"} => {"title":"mail"}`)
+		r.tell(`vera:run.failures {} => {"failures":[{"name":"mail","title":null}]}`)
+		r.tell(`item.create {"name":"lead/42","key":"lead/42","function":"mail","after":"1h"} => {"title":"lead/42"}`)
+		r.tell(`item.create {"name":"Renewal","function":"mail","after":"2h","data":{"order":1}} => {"title":"Renewal"}`)
+		r.tell(`vera:item.list {"function":"mail","status":"Queued","order":"due"} => {"records":[{"title":"mail"},{"title":"Renewal"}]}`)
+	})
+}
+
+func TestASearchForAnArgumentSkipsOtherText(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(`item.create {"name":"a-4711-b","function":"hello","after":"1h","data":{"order":14711}}`)
+		r.tell(`item.create {"name":"x","function":"hello","after":"1h","data":{"order":{"id":"4711"}}}`)
+		r.tell(`item.search {"text":"4711"} => {"records":[{},{}]}`)
+		r.tell(`item.search {"text":"4711","argument":true} => {"records":[{"name":"x","match":{"field":"data","path":"order.id"}}]}`)
+		r.tell(`run.search {"text":"4711","argument":true} => {"records":[]}`)
+	})
+}
+
+func TestAListLeavesOutBuiltInTasksUnlessTheyFail(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(`function.create {"name":"celery.accumulate","task":{"name":"celery.accumulate"}} => {"built_in":true}`)
+		r.tell(`function.create {"name":"celery.mine","code":"def execute(current_user): pass"} => {"built_in":null}`)
+
+		const send = `{"name":"t1","function":"celery.accumulate","after":"0s"}`
+		r.testCluster.end(r.must("a", "item.create", "", send), command.EndedCompleted)
+		r.testCluster.end(r.must("a", "item.create", "", send), command.EndedFailed)
+
+		r.tell(`run.count {"function":"celery.accumulate"} => {"count":2}`)
+		r.tell(`run.list {"function":"celery.accumulate","without_built_in":true} => {"records":[{"status":"Failed"}]}`)
+	})
+}

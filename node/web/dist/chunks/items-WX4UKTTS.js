@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-22E4REKZ.js";import"./chunk-7GKLBRUV.js";import"./chunk-F4Q3HOMC.js";import"./chunk-NZTBU5WH.js";import"./chunk-THO3F4QS.js";import"./chunk-LT6NJLKD.js";import"./chunk-B6VDD7ED.js";import"./chunk-GWXBOKFS.js";import"./chunk-4IQRJOK4.js";import"./chunk-I2T6QGTK.js";import"./chunk-TMQVY7AG.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-TMQVY7AG.js";

@@ -1,0 +1,1 @@
+import"./chunk-CBY73MRB.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-4JXI4EKF.js";import"./chunk-5N225VFV.js";import"./chunk-ERTZF25U.js";import"./chunk-VQ2Q6WZO.js";import"./chunk-GIB5WJ7J.js";import"./chunk-B6VDD7ED.js";import"./chunk-GWXBOKFS.js";import"./chunk-4IQRJOK4.js";import"./chunk-I2T6QGTK.js";import"./chunk-TMQVY7AG.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-V3SOM2NR.js";import"./chunk-NZTBU5WH.js";import"./chunk-THO3F4QS.js";import"./chunk-GIB5WJ7J.js";import"./chunk-4IQRJOK4.js";import"./chunk-I2T6QGTK.js";import"./chunk-TMQVY7AG.js";export{m as RunTable,r as Runs,p as Took};
