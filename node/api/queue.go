@@ -37,7 +37,7 @@ type Queues struct {
 	Now    eventlog.Time `json:"now"`    // the time of the counts
 	Queues []Queue       `json:"queues"` // sorted by pool; automations come last
 	Total  QueueCounts   `json:"total"`  // the sum of the queues
-	// Incomplete says that the node has just started, and is still loading due runs. It counts those as later or retrying.
+	// Incomplete says that the node is still loading due runs, as after its start. It counts those as later or retrying.
 	Incomplete bool `json:"incomplete,omitzero"`
 }
 

@@ -33,7 +33,7 @@ func BenchmarkTableOfQueues(b *testing.B) {
 			measureQueues(b, follower.Conn(), name+"-follower", want)
 		}
 
-		createFunction(b, nc, "stuck", "import time; time.sleep(3600)")
+		createFunction(b, nc, "stuck", `import time\ndef execute(current_user, **kwargs): time.sleep(3600)`)
 		mustAsk(b, nc, "function.update", `{"id":"stuck","timeout":"1h"}`, `"id"`)
 		mustAsk(b, nc, "function.pause", `{"id":"stuck"}`, `"id"`)
 

@@ -63,8 +63,7 @@ func (h *History) Record(state *projection.State, now eventlog.Time) {
 	}
 
 	h.state = state
-	if !state.HasAllDue(now) { // loaded jobs would count as arrivals
-		h.samples = nil
+	if !state.HasAllDue(now) { // the others would count as arrivals of the next sample
 		return
 	}
 
