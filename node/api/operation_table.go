@@ -308,6 +308,8 @@ var operations = []Operation{
 		requires("triggers"),
 	row[QueuesInput, Queues]("run.queues", viewer, read|scoped,
 		"Returns the due, blocked, running and retrying runs of each pool, with its slots and a forecast."),
+	row[QueueHistory, QueueHistoryView]("run.queue_history", viewer, scan,
+		"Returns the arrivals, completions, backlog and delay of a queue over time."),
 	row[Stats, StatsView]("run.stats", viewer, scan,
 		"Returns the counts and durations of the runs of a schedule or a function."),
 	row[Failures, FailuresView]("run.failures", viewer, scan,

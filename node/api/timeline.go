@@ -32,6 +32,11 @@ type TimelineView struct {
 	Running  int             `json:"running"`          // how many runs are in progress
 	Due      int             `json:"due"`              // how many starts are to come in the period
 	Busiest  *TimelineStarts `json:"busiest,omitzero"` // the interval with the most starts
+
+	Late          int `json:"late,omitzero"`           // how many runs and items are due or blocked, as run.queues counts them
+	DueLate       int `json:"due_late,omitzero"`       // how many of the starts in Due are late; the others are upcoming
+	UpcomingItems int `json:"upcoming_items,omitzero"` // how many queued items are first due after Now and before Until
+
 	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
 }
@@ -46,6 +51,8 @@ type TimelineRow struct {
 	Waiting    int               `json:"waiting,omitzero"`    // how many runs wait in a step; they are not among Future
 	Future     []TimelineStarts  `json:"future"`              // the starts to come, by interval
 	Next       eventlog.Time     `json:"next,omitzero"`       // the next start, which may be after the period
+	Late       int               `json:"late,omitzero"`       // how many runs and items are due or blocked; they are also among Future or Waiting
+	LateSince  eventlog.Time     `json:"late_since,omitzero"` // since when the oldest of these has been due
 }
 
 // TimelineRuns are the runs that failed in an interval, and the other ended runs that were created in it.
@@ -66,8 +73,9 @@ type TimelineRunning struct {
 
 // TimelineStarts are the starts that are due in an interval.
 type TimelineStarts struct {
-	From  eventlog.Time `json:"from"`  // the time of the first one
-	Count int           `json:"count"` // how many starts are due
+	From  eventlog.Time `json:"from"`          // the time of the first one
+	Count int           `json:"count"`         // how many starts are due
+	Late  int           `json:"late,omitzero"` // how many of them were due before now
 }
 
 // Recent asks for the newest runs of some schedules.

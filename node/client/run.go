@@ -36,6 +36,11 @@ func (c *Client) Queues(ctx context.Context, in api.QueuesInput) (api.Queues, er
 	return call[api.Queues](ctx, c, "run", "queues", in)
 }
 
+// QueueHistory returns the arrivals, completions, backlog and delay of a queue over time.
+func (c *Client) QueueHistory(ctx context.Context, in api.QueueHistory) (api.QueueHistoryView, error) {
+	return call[api.QueueHistoryView](ctx, c, "run", "queue_history", in)
+}
+
 // RunStats reads how often runs succeed, and how long they take.
 func (c *Client) RunStats(ctx context.Context, in api.Stats) (api.StatsView, error) {
 	return call[api.StatsView](ctx, c, "run", "stats", in)

@@ -149,13 +149,38 @@ func (t *timeline) due(row *timelineRow, at eventlog.Time, count int) {
 	}
 }
 
+// addQueued adds a queued job to its row.
+func (t *timeline) addQueued(row *timelineRow, e *projection.Entry) {
+	isLate := e.Due <= t.Now
+	if isLate {
+		t.Late++
+		row.Late++
+		row.LateSince = earlier(row.LateSince, e.Due)
+	}
+
+	if e.Waits { // it has started, and its wait may have no end
+		row.Waiting++
+		return
+	}
+
+	t.due(row, e.Due, 1)
+	if isLate && t.Since <= t.Now && t.Now < t.Until {
+		t.DueLate++
+		t.starts[0].Late++
+		row.starts[0].Late++
+	}
+}
+
 // addItems adds the queued items that do not wait in a step. Of those after the timeline, it needs only the first of each row.
 func (t *timeline) addItems(v *snapshot, queued selection) {
 	add := func(e *projection.Entry) {
 		if e.RunDateTime < t.Until {
 			t.DueItems++
 		}
-		t.due(t.row(e.Target), e.Due, 1)
+		if e.RunDateTime > t.Now && e.RunDateTime < t.Until {
+			t.UpcomingItems++
+		}
+		t.addQueued(t.row(e.Target), e)
 	}
 	queued = queued.that(func(e *projection.Entry) bool { return !e.Waits })
 	sizes := map[string]int{}
@@ -186,7 +211,7 @@ func (t *timeline) addItems(v *snapshot, queued selection) {
 		return
 	}
 	for e := range v.Scan(projection.Range{Order: projection.ItemsByDue, Statuses: queued.statuses, Ascending: true}) {
-		if e.RunDateTime >= t.Until {
+		if e.RunDateTime >= t.Until && e.RunDateTime > t.Now { // late items count also after a period in the past
 			budget--
 		}
 		if budget < 0 || v.isLate() {
@@ -228,10 +253,8 @@ func (t *timeline) addRuns(v *snapshot, runs selection) {
 				if row.urgent = true; len(row.Running) < api.TimelineRunningMax {
 					row.Running = append(row.Running, api.TimelineRunning{Run: e.RunID(), Name: e.Name, Started: v.Job(e.ID).Live.Run.Claimed})
 				}
-			case e.Waits: // it has started, and its wait may have no end
-				row.Waiting++
-			case e.Kind != projection.KindItem:
-				t.due(row, e.Due, 1)
+			case e.Waits, e.Kind != projection.KindItem:
+				t.addQueued(row, e)
 			}
 		}
 	}

@@ -121,6 +121,7 @@ var exampleRequests = []exampleRequest{
 	{"", "run.timeline", "", `{"function":"hello"}`},
 	{"", "run.recent", "", `{"triggers":["$t"]}`},
 	{"", "run.backlog", "", `{}`},
+	{"", "run.queue_history", "", `{}`},
 	{"", "run.stats", "", `{"function":"hello"}`},
 	{"", "run.failures", "", `{}`},
 	{"", "run.resolve", "", `{"id":"$r"}`},

@@ -83,7 +83,7 @@ func TestTheTimelineGroupsPastRunsAndFutureStarts(t *testing.T) {
 				`{"trigger":{"id":"sts_…sync","name":"sync"},"past":[],"running":[{"run":"run_SYNC…02","name":"Sync","started_date":"11:59:00.005Z"}],` +
 				`"future":[{"from":"12:30","count":1},{"from":"12:32","count":1},{"from":"12:34","count":1},{"from":"12:36","count":1},{"from":"12:38","count":1}],"next":"12:02"},` +
 				`{"function":{"id":"fun","name":"hello"},"past":[],"running":[],"future":[{"from":"12:31","count":1},{"from":"12:33","count":1}],"next":"12:31"}` +
-				`],"more":1,"runs":0,"due_items":2,"ended":0,"failed":0,"running":1,"due":7,"busiest":{"from":"12:30","count":1}}`,
+				`],"more":1,"runs":0,"due_items":2,"ended":0,"failed":0,"running":1,"due":7,"busiest":{"from":"12:30","count":1},"upcoming_items":2}`,
 		} {
 			if got := timeline(body); got != want {
 				t.Errorf("run.timeline %s answers\n%s\nwant\n%s", body, got, want)
@@ -156,5 +156,19 @@ func TestTheTimelineHasTheRunsAfterAPauseWithAnEnd(t *testing.T) {
 		c.must("a", "trigger.create", "", `{"name":"hourly","cron_schedule":"0 * * * *","function":"hello"}`)
 		c.must("a", "trigger.pause", "", `{"id":"hourly","until":"2000-01-01T03:00:00Z"}`)
 		c.wantPart("a", "run.timeline", `{"until":"2000-01-01T05:30:00Z"}`, `"due":3,"busiest":{"from":"2000-01-01T03:00:00.000Z"`)
+	})
+}
+
+func TestTheTimelineTellsLateWorkFromUpcomingWork(t *testing.T) {
+	tell(t, map[string]story{
+		"it agrees with the queues, and the released fields include late work": `function.pause {"id":"hello"}
+			item.create {"name":"late","function":"hello","after":"0s"}
+			item.create {"name":"soon","function":"hello","after":"1m"}
+			item.create {"name":"next year","function":"hello","after":"365d"}
+			wait 1s
+			function.run {"id":"hello"}
+			run.queues {} => {"total":{"due":0,"blocked":2}}
+			run.timeline {} => {"late":2,"due":3,"due_late":2,"due_items":2,"upcoming_items":1,"rows":[{"late":2,"late_since":"2000-01-01T00:00:00.000Z","future":[{"count":3,"late":2}]}]}
+			run.timeline {"since":"2000-01-01T00:00:30Z"} => {"late":2,"due":1,"due_late":null}`,
 	})
 }

@@ -20,9 +20,10 @@ func exportReasons() map[string]string {
 		"projection.Snapshot.Children": "run.family follows them",
 		"projection.Snapshot.InCanvas": "run.family finds the members of a group with it",
 
-		"eventlog/check.Facts.Moved":   "the verifier decodes cancels into it",
-		"node/command.CancelJob.Moved": "the service passes it on from run.cancel_many",
-		"node/query.Reader.Backlog":    "the service answers run.backlog with it",
+		"eventlog/check.Facts.Moved":     "the verifier decodes cancels into it",
+		"node/command.CancelJob.Moved":   "the service passes it on from run.cancel_many",
+		"node/query.Reader.QueueHistory": "the service answers run.queue_history with it",
+		"node/query.Reader.Backlog":      "the service answers run.backlog with it",
 
 		"exec/wire.OperationScheduleMany": "workers send it to the leader",
 		"node/access.CheckBatch":          "the listener and the service share one rule for the batches of a token",

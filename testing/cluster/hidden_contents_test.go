@@ -203,6 +203,7 @@ func markedReads() []markedRead {
 		{"run.timeline", `{}`, `"running":[{`, marked},
 		{"run.recent", `{"triggers":["$trigger"]}`, `"status":"Completed"`, plain},
 		{"run.backlog", `{}`, `"pools"`, plain},
+		{"run.queue_history", `{}`, `"delay_ms"`, plain},
 		{"run.stats", `{}`, `"slowest_run"`, plain},
 		{"function.health", `{}`, `"p95_ms"`, plain},
 		{"audit.events", `{}`, forbidden, marked},

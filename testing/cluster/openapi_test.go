@@ -150,6 +150,7 @@ func (c *schemaCaller) startRuns() {
 	})
 	c.call("trigger.settle", `{"id":"t","time":"2020-01-01","undo":true}`)
 	c.call("run.backlog", `{}`)
+	c.call("run.queue_history", `{}`)
 	c.call("run.recent", `{"triggers":[%q]}`, c.ids["trigger"])
 	c.call("item.create", `{"name":"now","run_date_time":"2020-01-01 10:00","function":"f","wait":"1m"}`)
 

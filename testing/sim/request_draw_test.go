@@ -296,7 +296,7 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"file": "fil_1_00000000000000000000000000000000"}
 	case verb == "run.recent":
 		in = body{"triggers": []any{d.id("trigger")}}
-	case verb == "function.health", verb == "run.queues":
+	case verb == "function.health", verb == "run.queues", verb == "run.queue_history":
 		in = body{}
 	case verb == "run.stats":
 		in = pick(d.random, []body{{}, {"function": "hello"}, {"trigger": d.id("trigger")}, {"since": time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)}})

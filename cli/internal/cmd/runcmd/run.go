@@ -25,6 +25,7 @@ func Command() cmdkit.Command {
 		n.Search(searchFilter(), func(r api.Run) *api.TextMatch { return r.Match }),
 		n.Count(listFilter()),
 		runTimeline(),
+		runQueueHistory(),
 		recentRuns(),
 		runStats(),
 		runQueues(),

@@ -16,7 +16,7 @@ import (
 func runTimeline() cmdkit.Command {
 	var in api.Timeline
 	return cmdkit.Command{
-		Name: "timeline", Usage: "show past, current and upcoming runs, by schedule and function",
+		Name: "timeline", Usage: "show past, current, late and upcoming runs, by schedule and function",
 		Example: "belfry run timeline\nbelfry run timeline --since 1d --until +1d --function hello",
 		Flags: bind.Flags{
 			bind.String(&in.Trigger, "trigger", "only runs of the schedule `NAME_OR_ID`"),
@@ -42,10 +42,16 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 		{Head: "ENDED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Count }) }},
 		{Head: "FAILED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Failed }) }},
 		{Head: "RUNNING", Cell: func(r api.TimelineRow) string { return strconv.Itoa(len(r.Running)) }},
-		{Head: "DUE", Cell: func(r api.TimelineRow) string {
-			return sum(r.Future, func(f api.TimelineStarts) int { return f.Count })
+		{Head: "LATE", Cell: func(r api.TimelineRow) string { return strconv.Itoa(r.Late) }},
+		{Head: "UPCOMING", Cell: func(r api.TimelineRow) string {
+			return sum(r.Future, func(f api.TimelineStarts) int { return f.Count - f.Late })
 		}},
-		{Head: "NEXT", Cell: func(r api.TimelineRow) string { return render.Time(r.Next) }},
+		{Head: "NEXT", Cell: func(r api.TimelineRow) string {
+			if r.Late > 0 {
+				return "late since " + render.Time(r.LateSince)
+			}
+			return render.Time(r.Next)
+		}},
 	}
 
 	defer s.Term.NoteHistory(view.HistorySince)
@@ -58,7 +64,7 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 		s.Term.Note("there are %d more rows: add --rows, --trigger or --function", view.More)
 	}
 
-	s.Term.Note("%d runs ended, %d of them failed; %d are running, %d are due", view.Ended, view.Failed, view.Running, view.Due)
+	s.Term.Note("%d runs ended, %d of them failed; %d are running, %d are late, %d are upcoming", view.Ended, view.Failed, view.Running, view.Late, view.Due-view.DueLate)
 	return err
 }
 

@@ -33,6 +33,8 @@ const ItemPage = onDemand(async () => (await import("./pages/item")).ItemPage)
 const Items = onDemand(async () => (await import("./pages/items")).Items)
 const LimitPage = onDemand(async () => (await import("./pages/limit")).LimitPage)
 const Limits = onDemand(async () => (await import("./pages/limits")).Limits)
+const QueuePage = onDemand(async () => (await import("./pages/queue")).QueuePage)
+const Queues = onDemand(async () => (await import("./pages/queues")).Queues)
 const RulePage = onDemand(async () => (await import("./pages/rule")).RulePage)
 const Rules = onDemand(async () => (await import("./pages/rules")).Rules)
 const RunPage = onDemand(async () => (await import("./pages/run")).RunPage)
@@ -63,6 +65,7 @@ interface Entry {
 /** The pages by the first part of their address. */
 const pages: Record<string, Entry> = {
   "": { title: "Timeline", group: "Monitor", list: Timeline, reads: "run.timeline" },
+  queues: { title: "Queues", group: "Monitor", list: Queues, record: QueuePage, reads: "run.queues" },
   runs: { title: "Runs", group: "Monitor", list: Runs, record: RunPage, reads: "run.list" },
   schedules: { title: "Schedules", group: "Start work", list: Schedules, record: SchedulePage, count: "trigger", reads: "trigger.list", writes: "trigger.create" },
   calendars: { title: "Calendars", list: Calendars, record: CalendarPage, under: "schedules", reads: "calendar.list", writes: "calendar.create" },
@@ -135,7 +138,7 @@ function Nodes({ status }: { status?: ClusterStatus }) {
   if (status.insecure) return <a class="bad" href="/cluster"><span aria-hidden="true">✕</span> insecure: authentication is off</a>
   const alive = status.nodes.filter(node => node.alive).length
   const well = alive === status.nodes.length && !status.problems?.length
-  return <a href="/cluster"><span class={well ? "ok" : "bad"} aria-hidden="true">{well ? "✓" : "✕"}</span> {status.nodes.length === 1 ? (well ? "the node is healthy" : "the node needs attention") : `${alive} of ${status.nodes.length} nodes`}</a>
+  return <a href="/cluster"><span class={well ? "ok" : "bad"} aria-hidden="true">{well ? "✓" : "✕"}</span> {status.nodes.length === 1 ? (well ? "the node is up" : "the node needs attention") : `${alive} of ${status.nodes.length} nodes`}</a>
 }
 
 /** Says that the connection is lost, once that lasts. */

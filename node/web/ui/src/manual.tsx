@@ -47,6 +47,7 @@ export type ManualPage =
   | "steps#inspect-and-control-a-run"
   | "variables"
   | "web-ui"
+  | "web-ui#see-whether-a-queue-is-backed-up"
   | "web-ui#try-the-examples"
   | "webhooks"
   | "webhooks#replace-a-leaked-or-lost-url"

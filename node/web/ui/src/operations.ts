@@ -55,6 +55,7 @@ export const reads: ReadonlySet<string> = new Set([
   "run.timeline",
   "run.recent",
   "run.queues",
+  "run.queue_history",
   "run.stats",
   "run.failures",
   "run.logs",

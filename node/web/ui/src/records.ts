@@ -894,6 +894,103 @@ export interface Progress {
   note?: string
 }
 
+export interface Queue {
+  id: string
+  pool?: string
+  tasks?: boolean
+  due: number
+  blocked: number
+  running: number
+  retrying: number
+  later: number
+  blocked_by?: Record<string, number>
+  oldest_due?: string
+  oldest_blocked?: string
+  oldest_id?: string
+  estimated?: boolean
+  forecast: QueueForecast
+  executor_count: number
+  slots: number
+  busy: number
+  shared?: boolean
+  functions?: QueueFunction[]
+  executors?: QueueExecutor[]
+}
+
+export interface QueueCounts {
+  due: number
+  blocked: number
+  running: number
+  retrying: number
+  later: number
+  blocked_by?: Record<string, number>
+  oldest_due?: string
+  oldest_blocked?: string
+  oldest_id?: string
+  estimated?: boolean
+  forecast: QueueForecast
+}
+
+export interface QueueExecutor {
+  name: string
+  app?: string
+  slots: number
+  busy: number
+  async_runs?: number
+  shared?: boolean
+  drained?: boolean
+}
+
+export interface QueueForecast {
+  trend: string
+  done_at?: string
+  arrivals_per_minute: number
+  completions_per_minute: number
+  window_ms: number
+}
+
+export interface QueueFunction {
+  function?: Ref
+  automation?: Ref
+  app?: string
+  due: number
+  blocked: number
+  running: number
+  retrying: number
+  later: number
+  blocked_by?: Record<string, number>
+  oldest_due?: string
+  oldest_blocked?: string
+  oldest_id?: string
+  estimated?: boolean
+  forecast: QueueForecast
+}
+
+export interface QueueHistoryView {
+  since: string
+  until: string
+  step_ms: number
+  steps: QueueStep[]
+  backed_up_since?: string
+  scanned: number
+  history_since?: string
+}
+
+export interface QueueStep {
+  from: string
+  arrived: number
+  ended: number
+  backlog: number
+  delay_ms: number
+}
+
+export interface Queues {
+  now: string
+  queues: Queue[]
+  total: QueueCounts
+  incomplete?: boolean
+}
+
 export interface Ref {
   id: string
   name?: string
@@ -1421,6 +1518,8 @@ export interface TimelineRow {
   waiting?: number
   future: TimelineStarts[]
   next?: string
+  late?: number
+  late_since?: string
 }
 
 export interface TimelineRunning {
@@ -1440,6 +1539,7 @@ export interface TimelineRuns {
 export interface TimelineStarts {
   from: string
   count: number
+  late?: number
 }
 
 export interface TimelineView {
@@ -1457,6 +1557,9 @@ export interface TimelineView {
   running: number
   due: number
   busiest?: TimelineStarts
+  late?: number
+  due_late?: number
+  upcoming_items?: number
   history_since?: string
 }
 

@@ -2475,6 +2475,20 @@ class RunOperations:
             strong: makes the read linearizable, even during a network partition
             pool: selects the queues of one pool, as in run.list, and adds their functions and executors
         """
+    def queue_history(
+        self, *,
+        pool: _String | None = ...,
+        since: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> QueueHistoryView:
+        """Returns the arrivals, completions, backlog and delay of a queue over time.
+
+        Args:
+            pool: selects the work of this pool; default: all work
+            since: the start of the period, at most `31d` ago; default: `1h` ago
+            strong: makes the read linearizable, even during a network partition
+        """
     def stats(
         self, *,
         trigger: _String | None = ...,
@@ -5840,6 +5854,20 @@ class AsyncRunOperations:
         Args:
             strong: makes the read linearizable, even during a network partition
             pool: selects the queues of one pool, as in run.list, and adds their functions and executors
+        """
+    async def queue_history(
+        self, *,
+        pool: _String | None = ...,
+        since: _String | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> QueueHistoryView:
+        """Returns the arrivals, completions, backlog and delay of a queue over time.
+
+        Args:
+            pool: selects the work of this pool; default: all work
+            since: the start of the period, at most `31d` ago; default: `1h` ago
+            strong: makes the read linearizable, even during a network partition
         """
     async def stats(
         self, *,

@@ -2205,6 +2205,36 @@ class QueueFunction(TypedDict):
     forecast: QueueForecast
     """what becomes of the backlog"""
 
+class QueueHistoryView(TypedDict):
+    """QueueHistoryView has the arrivals, the completions, the backlog and the delay of a queue over time."""
+    since: str
+    """the start of the period, rounded down to a multiple of `step_ms`"""
+    until: str
+    """when Belfry responded"""
+    step_ms: int
+    """the length of an interval, in milliseconds"""
+    steps: list[QueueStep]
+    """all intervals, the earliest first. The last one ends at `until`"""
+    backed_up_since: NotRequired[str]
+    """when the current backlog began. `since` then, each interval has ended with work that had waited for `5s` or longer. If it is before `since`, the backlog may be older still. It is absent if the queue keeps up"""
+    scanned: int
+    """how many index entries of all pools Belfry has read; poll less often if these are many"""
+    history_since: NotRequired[str]
+    """when history begins. It is set only if pruning may have shortened this response"""
+
+_QueueStepKeywords = TypedDict("_QueueStepKeywords", {"from": str})
+
+class QueueStep(_QueueStepKeywords):
+    """QueueStep is a queue in one interval."""
+    arrived: int
+    """how many runs and items became due for the first time"""
+    ended: int
+    """how many of those that had arrived completed, failed or were canceled"""
+    backlog: int
+    """how many were due and had not started when the interval ended, blocked ones too"""
+    delay_ms: int
+    """the longest time that work had been due when it started, or when the interval ended, in milliseconds"""
+
 class Queues(TypedDict):
     """Queues is the response of run.queues."""
     now: str
@@ -3265,6 +3295,10 @@ class TimelineRow(TypedDict):
     """the starts to come, by interval"""
     next: NotRequired[str]
     """the next start, which may be after the period"""
+    late: NotRequired[int]
+    """how many runs and items are due or blocked; they are also among `future` or `waiting`"""
+    late_since: NotRequired[str]
+    """since when the oldest of these has been due"""
 
 class TimelineRunning(TypedDict):
     """TimelineRunning is a run that is in progress."""
@@ -3294,6 +3328,8 @@ class TimelineStarts(_TimelineStartsKeywords):
     """TimelineStarts are the starts that are due in an interval."""
     count: int
     """how many starts are due"""
+    late: NotRequired[int]
+    """how many of them were due before now"""
 
 class TimelineView(TypedDict):
     """TimelineView has the runs of a period. Time is divided into intervals that begin at multiples of `step_ms`, and each interval is one entry."""
@@ -3325,6 +3361,12 @@ class TimelineView(TypedDict):
     """how many starts are to come in the period"""
     busiest: NotRequired[TimelineStarts]
     """the interval with the most starts"""
+    late: NotRequired[int]
+    """how many runs and items are due or blocked, as run.queues counts them"""
+    due_late: NotRequired[int]
+    """how many of the starts in `due` are late; the others are upcoming"""
+    upcoming_items: NotRequired[int]
+    """how many queued items are first due after `now` and before `until`"""
     history_since: NotRequired[str]
     """when history begins. It is set only if pruning may have shortened this response"""
 

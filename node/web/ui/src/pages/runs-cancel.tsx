@@ -6,9 +6,14 @@ import type { CanceledMany } from "../records"
 /** The ids of runs, or filters of run.list. */
 interface Which { ids?: string[]; [filter: string]: unknown }
 
+const itemPrefix = /^sci_/
+
+/** Whether the list has items that have not begun. It shows each with the item's id, and the request takes that of its run. */
+const listsItems = (which: Which) => which.ids ? which.ids.some(id => itemPrefix.test(id)) : !!(which.unstarted || which.state)
+
 /** Counts the runs and asks. Runs that are created while the question is open are spared. */
 export async function askCancelRuns(which: Which, done?: () => void): Promise<void> {
-  const request = { ...(which.ids ? which : await upToNewest(which)), runs_only: true }
+  const request = { ...(which.ids ? { ids: which.ids.map(id => id.replace(itemPrefix, "run_")) } : await upToNewest(which)), runs_only: !listsItems(which) }
   const { matched } = await ask<CanceledMany>("run.cancel_many", { ...request, dry_run: true })
   if (!matched) throw noneOpen()
 
@@ -25,7 +30,7 @@ export async function askCancelRuns(which: Which, done?: () => void): Promise<vo
     title: `Cancel ${count(matched, "unfinished run")}?`, yes: `Cancel ${count(matched, "run")}`, no: "Keep them", danger: true, act, fields: reasonField,
     says: <>
       <p>{source}</p>
-      <p>Running code is stopped, and the runs that they have called end too. Schedules continue, and items that have not begun stay queued.</p>
+      <p>Running code is stopped, and the runs that they have called end too. Schedules continue, {request.runs_only ? "and items that have not begun stay queued" : "but the listed items that have not begun are canceled too"}.</p>
     </>,
   })
 }

@@ -3,22 +3,13 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { now } from "../live"
 import { count } from "../parts"
 import { may } from "../session"
-import { age, moment, shownOffset, timeOfDay } from "../time"
+import { age, moment, timeOfDay } from "../time"
 import type { TimelineRow, TimelineView } from "../records"
+import { isLong } from "./queue-state"
+import { axis, axisLabel, left } from "./time-axis"
 
 /** Runs that are one mark. */
 interface Past { from: string; count: number; failed?: number; canceled?: number; run?: string }
-
-const hour = 3_600_000
-
-/** The round times of day that the axis names: every 10 minutes, 2 hours, 6 hours, or some days. */
-function axis(from: number, to: number): number[] {
-  const most = innerWidth < 760 ? 4 : to - from > 48 * hour ? 8 : 14 // a day takes more room than an hour
-  const step = [hour / 6, 2 * hour, 6 * hour].find(size => (to - from) / size <= most) ?? Math.ceil((to - from) / 24 / hour / most) * 24 * hour
-  const zoneOffset = -shownOffset(from)
-  const first = Math.ceil((from - zoneOffset) / step) * step + zoneOffset
-  return Array.from({ length: Math.floor((to - first) / step) + 1 }, (_, n) => first + n * step)
-}
 
 const markWidth = 7, markEvery = 9 // pixels: people must see and hit a mark
 
@@ -57,22 +48,24 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
   const slotEnd = (at: string) => new Date(((pastSlot(at) < lastPast ? pastSlot(at) : slotOf(now.value)) + 1) * slot).toISOString()
   return <div class="sheet tl">
     <div class="axis" ref={drawing} aria-hidden="true">
-      {axis(from, to).map(time => ({ time, at: x(time) })).filter(({ at }) => at > 20 && at < width - 20 && Math.abs(at - present) > 50).map(({ time, at }) =>
-        <span key={time} ref={left(at)}>{to - from > 48 * hour ? moment(time, now.peek(), false).replace(/,? \d\d:\d\d$/, "") : timeOfDay(time, false)}</span>)}
+      {axis(from, to, width).map(time => ({ time, at: x(time) })).filter(({ at }) => at > 20 && at < width - 20 && Math.abs(at - present) > 50).map(({ time, at }) =>
+        <span key={time} ref={left(at)}>{axisLabel(time, to - from)}</span>)}
       <span class="now-label" ref={left(Math.max(20, present))}>{timeOfDay(now.value, false)}</span>
     </div>
     {t.rows.map(row => {
       const of = row.trigger ?? row.function ?? row.automation!
       const runs = row.trigger ? "/runs?trigger=" + of.id : "/runs?untriggered=true&function=" + of.id
+      const lateSince = isLong(row.late_since, t.now) ? row.late_since : undefined
       return <div class="row" key={of.id}>
-        <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>{of.name || "deleted"}{row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting{!row.trigger && ","}</small>}{!row.trigger && <small> scheduled items, manual runs</small>}</a>
+        <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>{of.name || "deleted"}{lateSince && <small class="late whole"> {row.late!.toLocaleString("en")} late{(row.waiting || !row.trigger) && ","}</small>}{row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting{!row.trigger && ","}</small>}{!row.trigger && <small> scheduled items, manual runs</small>}</a>
         <svg role="group" aria-label={described(row)}>
+          {lateSince && <Late count={row.late!} since={lateSince} from={Math.min(x(lateSince), present - markWidth)} to={present} list={runs + "&status=Queued&state=late"} />}
           {joined(row.past, pastSlot).map(p => <Tick key={p.from} x={Math.min(inSlot(p.from), present - markWidth)} kind={p.count > (p.failed ?? 0) + (p.canceled ?? 0) ? "ok" : "mute"} failed={(p.failed ?? 0) / p.count}
             title={`${moment(p.from, now.peek())}: ${count(p.count, "run")}${p.failed ? `, ${p.failed} failed` : ""}`}
             to={p.run && (p.failed ?? 0) < 2 ? "/runs/" + p.run : `${runs}&range=between&since=${p.from}&until=${slotEnd(p.from)}${p.failed ? "&status=Failed" : "&by=created"}`} many={p.count > 1} />)}
           {row.running.map(r => <a key={r.run} href={"/runs/" + r.run}><title>{`running for ${age(now.peek() - +new Date(r.started_date))}`}</title>
             <rect class="live" x={x(r.started_date)} y="13" width={Math.max(markWidth, present - x(r.started_date))} height="12" rx="2" fill="var(--busy)" /></a>)}
-          {joined(row.future, at => Math.max(slotOf(at), firstDue)).filter(f => x(f.from) < width - markWidth).map(f => <Tick key={f.from} x={Math.max(inSlot(f.from), present + 2)} kind="" title={`${moment(f.from, now.peek())}: ${count(f.count, "run")} due`} many={f.count > 1} />)}
+          {joined(upcomingOf(row), at => Math.max(slotOf(at), firstDue)).filter(f => x(f.from) < width - markWidth).map(f => <Tick key={f.from} x={Math.max(inSlot(f.from), present + 2)} kind="" title={`${moment(f.from, now.peek())}: ${count(f.count, "upcoming run")}`} many={f.count > 1} />)}
           {!row.future.length && row.next && <text x="99%" y="23" text-anchor="end" font-size="12" fill="var(--soft)">{moment(row.next, now.peek())} →</text>}
         </svg>
       </div>
@@ -82,7 +75,17 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
   </div>
 }
 
-const left = (pixels: number) => (element: HTMLElement | null) => { element?.style.setProperty("left", pixels + "px") }
+/** The future starts of a row. The response puts its late runs among them, at now. */
+function upcomingOf(row: TimelineRow): Past[] {
+  return row.future.map(starts => ({ from: starts.from, count: starts.count - (starts.late ?? 0) })).filter(starts => starts.count > 0)
+}
+
+/** A dashed line below the marks, from the due time of the oldest late run until now. */
+function Late({ count: runs, since, from, to, list }: { count: number; since: string; from: number; to: number; list: string }) {
+  const title = `${count(runs, "late run")}, the oldest due since ${moment(since, now.peek(), false)}`
+
+  return <a href={list} aria-label={title}><title>{title}</title><path class="late" d={`M${to} 35H${from}`} /></a>
+}
 
 const failedHeightMin = 3 // pixels: one failure among thousands stays visible
 
@@ -99,5 +102,5 @@ function Tick({ x, kind, failed = 0, title, to, many }: { x: number; kind: strin
 function described(row: TimelineRow): string {
   const sum = (list: { count: number }[]) => list.reduce((n, entry) => n + entry.count, 0)
   const failed = row.past.reduce((n, entry) => n + (entry.failed ?? 0), 0)
-  return `${count(sum(row.past), "past run")}, ${failed} failed, ${row.running.length} running, ${row.waiting ?? 0} waiting, ${sum(row.future)} due`
+  return `${count(sum(row.past), "past run")}, ${failed} failed, ${row.running.length} running, ${row.waiting ?? 0} waiting, ${row.late ?? 0} late, ${sum(upcomingOf(row))} upcoming`
 }

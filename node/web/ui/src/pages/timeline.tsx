@@ -1,16 +1,16 @@
-// The first page: what needs attention and what runs now, then what ran and what is due.
+// The first page: four figures, what needs attention and what runs now, then what ran and what is due.
 import { useState } from "preact/hooks"
 import { overlay } from "../keys"
 import { now, useAnswer, usePace } from "../live"
-import { Action, count, Empty } from "../parts"
+import { Action, Empty } from "../parts"
 import { go, place, setQuery } from "../route"
-import { moment, timeOfDay } from "../time"
 import { Approvals } from "./approvals"
 import { Attention } from "./attention"
-import { cutAt, HistoryBegins } from "./retention"
+import { HistoryBegins } from "./retention"
 import { RunningNow } from "./running"
 import type { TimelineView } from "../records"
 import { Chart } from "./timeline-chart"
+import { Figures } from "./timeline-figures"
 import { Welcome } from "./welcome"
 
 const spans: Record<string, string> = { "1": "1 h", "6": "6 h", "24": "24 h", "168": "7 days" }
@@ -36,24 +36,11 @@ export function Timeline() {
       <Action needs="trigger.create" main shortcut="n" act={() => go("/schedules?new=1")}>New schedule</Action>
     </div>
     <Welcome timeline={shown}>
-      {shown && <Summary timeline={shown} hours={hours} />}
+      <Figures timeline={shown} range={spans[String(hours)] ?? `${hours} h`} />
       <HistoryBegins from={input.since} />
       <Approvals />
       <div class="two first"><Attention /><RunningNow /></div>
-      <div class="later">{shown ? <Chart timeline={shown} /> : <Empty answer={answer} what="runs" />}</div>
+      <div class="later" id="chart">{shown ? <Chart timeline={shown} /> : <Empty answer={answer} what="runs" />}</div>
     </Welcome>
   </>
-}
-
-function Summary({ timeline: t, hours }: { timeline: TimelineView; hours: number }) {
-  const range = spans[String(hours)] ?? `${hours} h`
-  const runs = `/runs?range=between&since=${t.since}&until=${t.until}`, all = <a class="text" href={runs + "&by=created"}>{count(t.runs, "run")}</a>
-  const failed = <a class="text" href={runs + "&status=Failed"}>{t.failed.toLocaleString("en")}</a>
-  const past = t.older ? <>{all} began and {failed} failed</> : !t.runs ? "Nothing ran" : t.failed ? <>{failed} of {all} failed</> : <>{all} and no failure</>
-  const items = t.due_items > 0 && <a class="text" href={`/items?status=Queued&due=between&due_before=${t.until}`}>{count(t.due_items, "scheduled item")}</a>
-  const due = !t.due ? "Nothing is due" : <>{items && t.due === t.due_items ? items : count(t.due, "run")} {t.due === 1 ? "is" : "are"} due</>
-  const begin = t.busiest ? Math.floor(+new Date(t.busiest.from) / t.step_ms) * t.step_ms : 0
-  const busiest = t.busiest && t.busiest.count > 1 ? `; the busiest time is ${moment(begin, now.peek())} to ${timeOfDay(begin + t.step_ms)}, with ${t.busiest.count.toLocaleString("en")}` : ""
-  const cut = cutAt.value > t.since
-  return <p class="soft">{past} {cut ? "since history begins" : "in the last " + range}. {due} in the next {range}{items && t.due > t.due_items && <>, {items} among them</>}{busiest}.</p>
 }

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-OGDNU4Y7.js";import"./chunk-HS7VRJFW.js";import"./chunk-6NFYBLHY.js";import"./chunk-YIJFP27D.js";import"./chunk-SJL5AQG5.js";import"./chunk-6UIPPNWD.js";import"./chunk-226PJSAJ.js";import"./chunk-GWXBOKFS.js";import"./chunk-RBYPSCSW.js";import"./chunk-DXKKBJWF.js";import"./chunk-CBY73MRB.js";export{r as Items,m as Says};

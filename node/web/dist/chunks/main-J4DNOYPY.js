@@ -1,0 +1,1 @@
+import"./chunk-PMGR4MW6.js";

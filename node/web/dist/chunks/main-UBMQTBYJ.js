@@ -1,1 +1,0 @@
-import"./chunk-CBY73MRB.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-5HBFZ355.js";import"./chunk-BOZWL6EN.js";import"./chunk-BFALGMVB.js";import"./chunk-URM2757E.js";import"./chunk-YNKBKPWH.js";import"./chunk-226PJSAJ.js";import"./chunk-GWXBOKFS.js";import"./chunk-RBYPSCSW.js";import"./chunk-DXKKBJWF.js";import"./chunk-CBY73MRB.js";export{r as Rules,m as counted};

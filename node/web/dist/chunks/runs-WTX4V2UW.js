@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-TTBUEEZ3.js";import"./chunk-2RQZFIJY.js";import"./chunk-YIJFP27D.js";import"./chunk-SJL5AQG5.js";import"./chunk-YNKBKPWH.js";import"./chunk-RBYPSCSW.js";import"./chunk-DXKKBJWF.js";import"./chunk-CBY73MRB.js";export{m as RunTable,r as Runs,p as Took};

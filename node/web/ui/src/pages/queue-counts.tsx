@@ -1,0 +1,59 @@
+// The counts of a queue or of one of its functions. Each links to the runs that it counts.
+import { addressOf } from "../parts"
+import type { Queue, QueueCounts, Queues } from "../records"
+import { age, moment } from "../time"
+import { forecastWords, isLong, oldestOf, queuePage, type RunScope, runsIn } from "./queue-state"
+
+export function CountHeads() {
+  return <><th class="num">Due now</th><th>Oldest</th><th class="num">Running</th><th class="num">Retrying</th><th class="num">Blocked</th></>
+}
+
+export function CountCells({ counts, scope, now }: { counts: QueueCounts; scope: RunScope; now: string }) {
+  return <>
+    <td class="num" data-label="Due now"><Count state="due" of={counts} scope={scope} /></td>
+    <td data-label="Oldest"><Oldest counts={counts} now={now} /></td>
+    <td class="num" data-label="Running"><Count state="running" of={counts} scope={scope} /></td>
+    <td class="num" data-label="Retrying"><Count state="retrying" of={counts} scope={scope} /></td>
+    <td class="num" data-label="Blocked"><Count state="blocked" of={counts} scope={scope} /></td>
+  </>
+}
+
+export function Count({ state, of, scope }: { state: "due" | "blocked" | "running" | "retrying" | "later"; of: QueueCounts; scope: RunScope }) {
+  if (!of[state]) return <span class="none">0</span>
+
+  const text = (of.estimated && (state === "due" || state === "blocked") ? "≈ " : "") + of[state].toLocaleString("en")
+  return <a class="text" href={runsIn(state, scope)} aria-label={`${text} ${state}`}>{text}</a>
+}
+
+export function Oldest({ counts, now }: { counts: QueueCounts; now: string }) {
+  const since = oldestOf(counts)
+  if (!since) return <span class="none">–</span>
+
+  return <>
+    <a class="text whole" href={addressOf(counts.oldest_id ?? "")}>{age(+new Date(now) - +new Date(since))}</a>
+    {isLong(since, now) && <> <small class="whole">due since {moment(since, +new Date(now), false)}</small></>}
+  </>
+}
+
+export function Slots({ queue }: { queue: Queue }) {
+  if (!queue.pool) return <span class="none">–</span>
+  if (!queue.executor_count) return <span class={queue.blocked ? "bad" : "none"}>no executor</span>
+
+  return <><a class="text" href={queuePage(queue)}>{queue.busy} of {queue.slots}</a>{queue.shared && <small> shared</small>}</>
+}
+
+/** Only a backlog that will not go by itself stands out. */
+export function Forecast({ counts, now }: { counts: QueueCounts; now: string }) {
+  const tones: Record<string, [icon: string, colour: string]> = { growing: ["↗", "late"], stalled: ["■", "bad"], draining: ["↘", ""], steady: ["→", ""] }
+  const [icon, colour] = isLong(oldestOf(counts), now) ? tones[counts.forecast.trend] ?? ["○", ""] : ["✓", "ok"]
+
+  return <span class={"st " + colour}><i aria-hidden="true">{icon}</i>{forecastWords(counts, now)}</span>
+}
+
+/** Says where the counts are not exact. */
+export function CountNotes({ of }: { of: Queues }) {
+  return <>
+    {of.incomplete && <p role="status">The node has just started and is still loading due work, so the backlog may be larger.</p>}
+    {of.total.estimated && <p class="soft">≈ A sample has divided this work into due and blocked. The sum of both is exact.</p>}
+  </>
+}

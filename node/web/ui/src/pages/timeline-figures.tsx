@@ -1,0 +1,66 @@
+// The four figures with which the Timeline opens. Each has two lines of details, so that nothing below them moves.
+import type { ComponentChildren } from "preact"
+import { count } from "../parts"
+import type { Queues, TimelineView } from "../records"
+import { age } from "../time"
+import { isLong, oldestOf, queueName, queuePage, runsIn, useQueues } from "./queue-state"
+import { cutAt } from "./retention"
+
+const number = (n: number) => n.toLocaleString("en")
+
+/** range is the time before and after now, such as "6 h". */
+export function Figures({ timeline, range }: { timeline?: TimelineView; range: string }) {
+  const { value: queues, error } = useQueues()
+
+  return <ul class="figures" aria-label="Summary">
+    {timeline ? <Failed timeline={timeline} range={range} /> : <Figure name="failed" to="/runs?status=Failed" />}
+    {queues ? <Late queues={queues} /> : <Figure name="late" to="/queues" first={error && "unknown at the moment"} />}
+    <Figure name="running" value={queues?.total.running ?? timeline?.running} to={runsIn("running")} first={<a class="text" href="/executors">on which executors</a>} />
+    {timeline ? <Upcoming timeline={timeline} range={range} retrying={queues?.total.retrying} /> : <Figure name="upcoming" to="#chart" />}
+  </ul>
+}
+
+interface FigureProps { name: string; value?: number; to: string; tone?: string; first?: ComponentChildren; second?: ComponentChildren }
+
+function Figure({ name, value, to, tone, first, second }: FigureProps) {
+  return <li class="sheet">
+    <a href={to} class={tone}><b>{value === undefined ? "…" : number(value)}</b> {name}</a>
+    <small>{first}</small>{" "}
+    <small>{second}</small>
+  </li>
+}
+
+function Failed({ timeline: t, range }: { timeline: TimelineView; range: string }) {
+  const runs = `/runs?range=between&since=${t.since}&until=${t.until}`
+  const all = <a class="text" href={runs + "&by=created"}>{count(t.runs, "run")}</a>
+
+  return <Figure name="failed" value={t.failed} to={runs + "&status=Failed"} tone={t.failed ? "bad" : ""}
+    first={cutAt.value > t.since ? "since history begins" : "in the last " + range} second={<>{all} began</>} />
+}
+
+function Late({ queues: { now, total, queues, incomplete } }: { queues: Queues }) {
+  const late = total.due + total.blocked
+  const oldest = oldestOf(total)
+  const worst = queues.find(queue => oldestOf(queue) === oldest)
+  if (incomplete) return <Figure name="late" value={late} to="/queues" first="or more: still counting" />
+
+  const blocked = total.blocked > 0 && <a class="text" href={runsIn("blocked")}>{number(total.blocked)} blocked</a>
+  if (!worst || !isLong(oldest, now)) return <Figure name="late" value={late} to="/queues" first={late ? "due for seconds only" : "the queues keep up"} second={blocked} />
+
+  return <Figure name="late" value={late} to="/queues" tone="late"
+    first={<>oldest {age(+new Date(now) - +new Date(oldest!))}{blocked && <span class="less">, {blocked}</span>}</>}
+    second={<>in {worst.pool && "pool "}<a class="text" href={queuePage(worst)}>{queueName(worst, queues)}</a></>} />
+}
+
+/** The due times of schedules are no records, so only the chart shows all upcoming starts. */
+function Upcoming({ timeline: t, range, retrying = 0 }: { timeline: TimelineView; range: string; retrying?: number }) {
+  const upcoming = t.due - (t.due_late ?? 0)
+  const items = t.upcoming_items ?? 0
+  const itemList = `/items?status=Queued&due=between&due_after=${new Date(+new Date(t.now) + 1).toISOString()}&due_before=${t.until}`
+
+  return <Figure name="upcoming" value={upcoming} to={upcoming === items ? itemList : "#chart"} first={"in the next " + range} second={<>
+    {items > 0 && <a class="text" href={itemList}>{count(items, "item")}</a>}
+    {items > 0 && retrying > 0 && ", "}
+    {retrying > 0 && <a class="text" href={runsIn("retrying")}>{number(retrying)} retrying</a>}
+  </>} />
+}
