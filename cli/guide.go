@@ -49,6 +49,7 @@ func guides() map[string]string {
 		"trigger backfill":    "missed-runs",
 		"trigger ledger":      "ledger",
 		"item move-to-broker": "celery",
+		"run queues":          "monitoring",
 		"run signal":          "steps",
 		"run skip":            "steps",
 		"user delete":         "roles",

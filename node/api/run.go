@@ -174,7 +174,8 @@ type RunList struct {
 	// only tasks, and code:POOL only stored code.
 	Pool     string `json:"pool,omitzero"`
 	Executor string `json:"executor,omitzero"` // selects the runs whose last attempt the executor of this name has or had
-	// State selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies Unstarted.
+	// State selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked,
+	// and a reason such as no_executor selects the runs that it blocks. It implies Unstarted.
 	State QueueState `json:"state,omitzero"`
 	// Unstarted adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item.
 	Unstarted bool   `json:"unstarted,omitzero"`

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -83,13 +82,7 @@ func (d *dispatcher) status() Status {
 	for status := projection.Queued; status <= projection.Canceled; status++ {
 		st.Items[api.Status(status.String())] = d.decider.state.CountItems(status)
 	}
-	for name := range d.decider.ready.Pools() {
-		st.countReady(d.decider.ready.Ready(name))
-	}
-	st.countReady(d.decider.ready.ParkedRuns)
-	for _, runs := range d.decider.ready.Parked() {
-		st.countReady(runs)
-	}
+	st.Ready, st.OldestDue = d.decider.ready.CountReady()
 	if d.decider.decides() && !d.decider.held() {
 		st.Limits = map[string]api.LimitUse{}
 		for _, l := range d.decider.state.Records(eventlog.EntityLimit) {
@@ -97,15 +90,6 @@ func (d *dispatcher) status() Status {
 		}
 	}
 	return st
-}
-
-func (st *Status) countReady(runs iter.Seq[*projection.Due]) {
-	for due := range runs {
-		st.Ready++
-		if st.OldestDue == 0 || due.At < st.OldestDue {
-			st.OldestDue = due.At
-		}
-	}
 }
 
 // poolStatus counts an application executor in each of its pools.

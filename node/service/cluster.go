@@ -130,6 +130,7 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 			notes = append(notes, calendarNotes(st)...)
 			notes = append(notes, h.scheduler.Live().ApplicationNotes()...)
 		})
+		notes = append(notes, h.reader.BacklogNotes()...)
 	}
 	size := 0
 	for n, e := range st.Executors { // executors choose their names, so the list may be long

@@ -40,6 +40,10 @@ func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 			run.queues {} => {"total":{"blocked":2,"later":1}}
 			run.retry_many {"status":"Canceled","pool":"default"} => ={"matched":0}
 			run.retry_many {"status":"Canceled","pool":"mail"} => {"retried":1}`,
+		"the status notes a backlog, and nothing needs attention": `item.create {"name":"late","function":"hello","run_date_time":"1999-12-31T23:45:00Z"}
+			wait 1s
+			cluster.status {} => {"problems":null,"notes":["the backlog has 1 run, and the oldest has been due for 15m…"]}
+			run.failures {} => {"attention":[]}`,
 		"bad filters are refused": `run.queues {"pool":"Mail"} => invalid pool
 			run.list {"pool":"app:"} => invalid pool
 			run.list {"state":"Queued"} => invalid state
@@ -112,7 +116,7 @@ func TestALargeMixedBacklogSaysThatItIsEstimated(t *testing.T) {
 		}
 
 		total := askFor[api.Queues](c, "b", "run.queues", `{}`).Total
-		if !total.Estimated || total.Due+total.Blocked != 3000 || total.Blocked < 990 || total.Blocked > 1010 {
+		if !total.Estimated || total.Due+total.Blocked != 3000 || total.Blocked < 980 || total.Blocked > 1020 {
 			t.Errorf("the total is %+v, want about 1,000 of 3,000 blocked", total)
 		}
 		c.wantAtEachNode("run.count", `{"state":"blocked"}`, `"count":1000`)

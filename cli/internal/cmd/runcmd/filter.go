@@ -50,7 +50,7 @@ func (o *filterOptions) flags() bind.Flags {
 }
 
 func (o *filterOptions) stateFlag() bind.Flag {
-	const usage = "only queued runs and items in this `STATE` of run queues: due, blocked, late (either), retrying or later"
+	const usage = "only queued runs and items in this `STATE` of run queues: due, blocked, late (either), retrying, later, or a reason such as no_executor"
 	return bind.String(&o.request.State, "state", usage).NotEmpty()
 }
 

@@ -19,7 +19,7 @@ import (
 
 func runQueues() cmdkit.Command {
 	return cmdkit.Command{
-		Name: "queues", Usage: "show the backlog of each pool, or the functions and executors of one", Argument: "[POOL]", Guide: "monitoring",
+		Name: "queues", Usage: "show the backlog of each pool, or the functions and executors of one", Argument: "[POOL]",
 		Example: `belfry run queues
 belfry run queues mail
 belfry run list --pool app:mail --state due --order oldest`,

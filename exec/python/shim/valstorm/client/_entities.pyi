@@ -2256,7 +2256,7 @@ class RunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
@@ -2340,7 +2340,7 @@ class RunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
@@ -2423,7 +2423,7 @@ class RunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
@@ -2678,7 +2678,7 @@ class RunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             ids: selects these runs; an empty list selects none
             runs_only: spares the items that have not begun, so the request cancels only what run.list shows
@@ -5636,7 +5636,7 @@ class AsyncRunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
@@ -5720,7 +5720,7 @@ class AsyncRunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
@@ -5803,7 +5803,7 @@ class AsyncRunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
@@ -6058,7 +6058,7 @@ class AsyncRunOperations:
             batch: selects the runs that one `run.retry_many` started, by the value in its response
             pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
             executor: selects the runs whose last attempt the executor of this name has or had
-            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked. It implies `unstarted`
+            state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
             ids: selects these runs; an empty list selects none
             runs_only: spares the items that have not begun, so the request cancels only what run.list shows

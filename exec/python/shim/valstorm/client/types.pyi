@@ -2244,7 +2244,7 @@ class Queues(TypedDict):
     total: QueueCounts
     """the sum of the queues"""
     incomplete: NotRequired[bool]
-    """true if the node has just started, and is still loading due runs. It counts those as later or retrying"""
+    """true if the node is still loading due runs, as after its start. It counts those as later or retrying"""
 
 class RecentRuns(TypedDict):
     """RecentRuns has the newest runs of some schedules."""
