@@ -120,7 +120,7 @@ var exampleRequests = []exampleRequest{
 	{"", "run.count", "", `{}`},
 	{"", "run.timeline", "", `{"function":"hello"}`},
 	{"", "run.recent", "", `{"triggers":["$t"]}`},
-	{"", "run.backlog", "", `{}`},
+	{"", "run.queues", "", `{}`},
 	{"", "run.queue_history", "", `{}`},
 	{"", "run.stats", "", `{"function":"hello"}`},
 	{"", "run.failures", "", `{}`},

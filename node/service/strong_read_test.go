@@ -31,7 +31,7 @@ func reads() map[string]string {
 		"trigger.get":    `"name":"daily"`, "trigger.list": `"function":"hello"`, "trigger.count": `"function":"hello"`, "trigger.preview": `"id":"sts_1234567890123456"`,
 		"item.search": `"text":"one"`, "run.search": `"text":"hello"`,
 		"item.get": `"name":"one"`, "item.list": `"function":"hello"`, "item.count": `"function":"hello"`,
-		"run.get": `"name":"hello"`, "run.list": `"function":"hello"`, "run.count": `"function":"hello"`, "run.timeline": ``, "run.backlog": ``, "run.recent": `"triggers":["sts_1234567890123456"]`, "run.stats": ``, "run.queue_history": ``, "run.failures": ``, "run.logs": `"name":"hello"`,
+		"run.get": `"name":"hello"`, "run.list": `"function":"hello"`, "run.count": `"function":"hello"`, "run.timeline": ``, "run.queues": ``, "run.recent": `"triggers":["sts_1234567890123456"]`, "run.stats": ``, "run.queue_history": ``, "run.failures": ``, "run.logs": `"name":"hello"`,
 		"cluster.status":   ``,
 		"cluster.settings": ``,
 		"run.files":        `"name":"hello"`,

@@ -202,7 +202,7 @@ func markedReads() []markedRead {
 		{"run.failures", `{}`, `"name":"marked"`, marked},
 		{"run.timeline", `{}`, `"running":[{`, marked},
 		{"run.recent", `{"triggers":["$trigger"]}`, `"status":"Completed"`, plain},
-		{"run.backlog", `{}`, `"pools"`, plain},
+		{"run.queues", `{"pool":"default"}`, `"queues"`, plain},
 		{"run.queue_history", `{}`, `"delay_ms"`, plain},
 		{"run.stats", `{}`, `"slowest_run"`, plain},
 		{"function.health", `{}`, `"p95_ms"`, plain},

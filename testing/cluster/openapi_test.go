@@ -149,7 +149,7 @@ func (c *schemaCaller) startRuns() {
 		return strings.Contains(fmt.Sprint(c.call("trigger.ledger", `{"id":"t","from":"2020-01-01","to":"2020-01-01"}`)["rows"]), "run_")
 	})
 	c.call("trigger.settle", `{"id":"t","time":"2020-01-01","undo":true}`)
-	c.call("run.backlog", `{}`)
+	c.call("run.queues", `{}`)
 	c.call("run.queue_history", `{}`)
 	c.call("run.recent", `{"triggers":[%q]}`, c.ids["trigger"])
 	c.call("item.create", `{"name":"now","run_date_time":"2020-01-01 10:00","function":"f","wait":"1m"}`)
