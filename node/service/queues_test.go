@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -44,6 +45,11 @@ func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 			wait 1s
 			cluster.status {} => {"problems":null,"notes":["the backlog has 1 run, and the oldest has been due for 15m…"]}
 			run.failures {} => {"attention":[]}`,
+		"a state combines with a search": `item.create {"name":"a","function":"hello","after":"1h","data":{"order":4711}} => {"id":"$a"}
+			item.create {"name":"b","function":"hello","after":"1h","data":{"order":4712}}
+			run.count {"state":"later","where":{"order":4711}} => {"count":1}
+			run.search {"state":"later","pool":"default","text":"4711"} => {"records":[{"id":"$a"}]}
+			run.search {"state":"due","text":"4711"} => {"records":[]}`,
 		"bad filters are refused": `run.queues {"pool":"Mail"} => invalid pool
 			run.list {"pool":"app:"} => invalid pool
 			run.list {"state":"Queued"} => invalid state
@@ -92,6 +98,18 @@ func TestAnEndedRunStaysInThePoolOfItsLastAttempt(t *testing.T) {
 			run.list {"pool":"gpu","unstarted":true} => {"records":[{"status":"Queued"}]}
 			run.list {"executor":"x"} => {"records":[{"status":"Completed"}]}
 			run.list {"executor":"x1"} => {"records":[]}`)
+	})
+}
+
+func TestARetryIsDueWhenItsTimeHasCome(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.finish(c.dueItem(), command.FinishAttempt{Ending: command.EndedFailed, Reported: command.Reported{Snooze: command.SnoozeRun, RetryAfterMS: 120_000}})
+		c.wantAtEachNode("run.count", `{"state":"retrying"}`, `"count":1`) // this saves the run, so it comes back from the store
+		c.wantAtEachNode("run.queues", `{}`, `"due":0,"blocked":0,"running":0,"retrying":1,"later":0`)
+
+		c.lines("wait 121s")
+		shortPause()
+		c.wantAtEachNode("run.queues", `{}`, `"due":1,"blocked":0,"running":0,"retrying":0,"later":0`)
 	})
 }
 

@@ -46,7 +46,8 @@ func (h *runs) cancelMany(ctx context.Context, r *request, in api.CancelRuns) (a
 	b := bulk{changer: h.changer, r: r, of: m, dryRun: in.DryRun}
 	matched, canceled, err := b.carryOut(ctx) // the queued ones first, or they would take the slots of the others
 	until, _ := ctx.Deadline()
-	if err == nil && !in.DryRun && canceled < matched && time.Until(until) > bulkRest {
+	mayRun := in.State == "" // a second look at a state would take the runs that these cancels have unblocked
+	if err == nil && mayRun && !in.DryRun && canceled < matched && time.Until(until) > bulkRest {
 		if err = m.stopRunning(ctx, b.until, until.Add(-bulkRest)); err == nil {
 			matched, canceled, err = b.carryOut(ctx) // also what they have scheduled meanwhile
 		}
