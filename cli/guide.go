@@ -57,6 +57,7 @@ func guides() map[string]string {
 		"user roles":          "roles",
 		"user identity":       "sso",
 		"cluster status":      "monitoring",
+		"cluster executors":   "executors",
 		"cluster key":         "authentication",
 		"cluster secrets":     "kubernetes",
 		"cluster drain":       "maintenance",

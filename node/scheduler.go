@@ -166,6 +166,7 @@ func (n *Node) startService(ctx context.Context) error {
 	}
 	n.onStop(n.service.Stop)
 	n.metrics.ObserveAttention(n.service.Attention)
+	n.metrics.ObservePools(n.service.PoolBacklogs)
 	defer n.logins.Open(n.scheduler) // last, so that a caller who gets in finds a service
 	if n.broker == nil {
 		return nil // an external NATS sends a request to any node

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -108,6 +109,8 @@ func (a *App) Tasks() *wire.App {
 		offer = wire.NewApp(g.offer.Module, g.offer.Pools, nil)
 	}
 
+	offer.Directory = strings.ToValidUTF8(g.release.dir, "\uFFFD") // JSON refuses other text
+	offer.Loaded = g.loaded
 	offer.OutboxProblems = g.outboxProblems()
 	return offer
 }

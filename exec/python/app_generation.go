@@ -23,6 +23,7 @@ type generation struct {
 	parent    *parent
 	dir       string // has the shim
 	release   release
+	loaded    time.Time // when the import ended
 	variables *variables
 	mask      mask
 	offer     *wire.App
@@ -92,6 +93,7 @@ func loadGeneration(ctx context.Context, rel release, cfg AppConfig, vars *varia
 		return nil, g.errorOf(hello.Failure, "cannot import the application "+cfg.Module, remedy)
 	}
 
+	g.loaded = time.Now()
 	g.relays = newRelays(g, log)
 	g.offer = hello.App.offer(cfg)
 	if err := g.offer.Check(); err != nil {

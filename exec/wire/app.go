@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 )
 
@@ -37,6 +38,10 @@ type App struct {
 	MoreDefinitions bool   `json:"more_definitions,omitzero"`
 	// Digest changes with the tasks and the code of the application. Each node then sends an Ask.
 	Digest string `json:"digest"`
+	// Directory is the real path from which the executor has imported the application, and Loaded is when. Both are for
+	// people, and executors of earlier releases leave them out.
+	Directory string    `json:"directory,omitzero"`
+	Loaded    time.Time `json:"loaded,omitzero"`
 
 	OutboxProblems []OutboxProblem `json:"outbox_problems,omitzero"`
 }

@@ -92,6 +92,9 @@ func (names Names) replaceNames(record any) {
 	case *api.Run:
 		r.Title = titleWithoutContents(r.Title, r.Name, r.Function, r.Automation)
 		replace(r.ID, &r.Name, &r.Title, &r.Hidden)
+	case *api.ExecutorRun:
+		r.Title = titleWithoutContents(r.Title, r.Name, r.Function, eventlog.Ref{})
+		replace(r.ID, &r.Name, &r.Title, &r.Hidden)
 	case *api.TimelineRunning:
 		replace(r.Run, &r.Name, new(string), new([]string))
 	case *api.Failure: // its id has a hash of the error

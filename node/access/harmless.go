@@ -138,17 +138,23 @@ func harmlessInLedger() map[reflect.Type]string {
 
 // harmlessInStatus is the part of harmless for cluster.status.
 func harmlessInStatus() map[reflect.Type]string {
+	const executor = "name pool slots busy alive python drained app tasks async_runs reload_failed stopping release "
 	return map[reflect.Type]string{
 		reflect.TypeFor[api.ClusterStatus](): `node partial problems problem_kinds notes leader nodes removed external_nats executors
 			more_executors stream history items limits hold drained last_backup closed insecure without_token`,
 		reflect.TypeFor[api.Tokenless]():     "node door host name last connected",
 		reflect.TypeFor[api.NodeStatus]():    "name role alive partitions nats raft http version tzdata clock_offset_ms fsync_ms disk_slow",
-		reflect.TypeFor[api.ExecStatus]():    "name pool slots busy alive python drained app tasks async_runs reload_failed",
+		reflect.TypeFor[api.ExecStatus]():    executor,
 		reflect.TypeFor[api.StreamStatus]():  "messages bytes last_seq replicas leader current_replicas meta_leader",
 		reflect.TypeFor[api.HistoryStatus](): "first_seq since bytes disk_bytes file_bytes file_bytes_max keep keep_bytes limited_by disk_full erasure",
 		reflect.TypeFor[api.Erasure]():       "seq cut_at done pending unchecked",
 		reflect.TypeFor[api.Hold]():          "since reason runs triggers waiting backfills",
 		reflect.TypeFor[api.OverdueWaits]():  "count runs",
+
+		reflect.TypeFor[api.AppRelease]():  "hash directory loaded tasks task",
+		reflect.TypeFor[api.Executors]():   "executors more",
+		reflect.TypeFor[api.Executor]():    executor + "silent_ms starting runs more_runs",
+		reflect.TypeFor[api.ExecutorRun](): "id name title function attempt since async may_hang slowest_ms progress",
 
 		reflect.TypeFor[api.OverdueBackfills](): "count triggers",
 		reflect.TypeFor[api.Limits](): `request_bytes data_bytes code_bytes result_bytes output_bytes create_many page_records

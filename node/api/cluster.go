@@ -177,6 +177,10 @@ type ExecStatus struct {
 	AsyncRuns int `json:"async_runs,omitzero"`
 	// ReloadFailed says that its last reload has failed, so it still has its earlier code and variables.
 	ReloadFailed bool `json:"reload_failed,omitzero"`
+	// Stopping says that it has been told to stop, and only finishes its runs.
+	Stopping bool `json:"stopping,omitzero"`
+	// Release is the code that an executor with an application has loaded. It is absent while its tasks are unknown.
+	Release *AppRelease `json:"release,omitzero"`
 }
 
 // StreamStatus is the status of the event stream.

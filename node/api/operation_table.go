@@ -367,6 +367,8 @@ var operations = []Operation{
 
 	row[ReadInput, ClusterStatus]("cluster.status", viewer, read|trait.Leaderless,
 		"Returns the nodes, executors, size limits and problems of the cluster."),
+	row[ExecutorsInput, Executors]("cluster.executors", viewer, scan,
+		"Returns the executors, each with the runs that it executes now, the longest first."),
 	row[ReadInput, ClusterSettings]("cluster.settings", superuser, read,
 		"Returns the flags of a member whose settings most members share, without secrets."),
 	row[ClusterRemove, Removal]("cluster.remove", superuser, 0,

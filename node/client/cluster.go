@@ -11,6 +11,11 @@ func (c *Client) ClusterStatus(ctx context.Context) (api.ClusterStatus, error) {
 	return call[api.ClusterStatus](ctx, c, "cluster", "status", struct{}{})
 }
 
+// Executors returns the executors with the runs that they execute now.
+func (c *Client) Executors(ctx context.Context, in api.ExecutorsInput) (api.Executors, error) {
+	return call[api.Executors](ctx, c, "cluster", "executors", in)
+}
+
 // RemoveNode removes a node from the cluster for good. It returns when the cluster has agreed, and the
 // removal then continues by itself. Repeat it to see the progress. The node is removed when ClusterStatus
 // no longer lists it.

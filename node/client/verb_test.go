@@ -200,6 +200,7 @@ func verbs() map[string]struct {
 			return errorOf(c.RetryRuns(x, api.RetryMany{RunList: api.RunList{Since: "12h"}, DryRun: true}))
 		}, `{"since":"12h","dry_run":true}`, true},
 
+		"cluster.executors":     {func(x ctx, c c) error { return errorOf(c.Executors(x, api.ExecutorsInput{})) }, `{}`, false},
 		"cluster.status":        {func(x ctx, c c) error { return errorOf(c.ClusterStatus(x)) }, `{}`, false},
 		"cluster.remove":        {func(x ctx, c c) error { return errorOf(c.RemoveNode(x, "n4")) }, `{"name":"n4"}`, true},
 		"cluster.record_backup": {func(x ctx, c c) error { return c.RecordBackup(x, api.RecordBackup{Seq: 7, Bytes: 9}) }, `{"seq":7,"bytes":9}`, true},

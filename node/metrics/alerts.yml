@@ -64,12 +64,17 @@ groups:
           summary: The pool {{ $labels.pool }} has no executor, so its runs wait.
           action: Start one with "belfry exec --pool {{ reReplaceAll "^app:(.*)" "$1 --app MODULE" $labels.pool }}".
       - alert: BelfryRunsWait
-        expr: max by (job, namespace) (belfry_oldest_ready_seconds and on (job, namespace, instance) (belfry_ready == 1)) > 60
+        # BelfryNoExecutor covers a pool without executors. The second part has no pool: it finds runs whose task no
+        # executor has, and serves nodes before 0.7.0.
+        expr: >
+          (max by (job, namespace, pool) (belfry_pool_oldest_seconds unless belfry_executors == 0) > 60)
+          or (max by (job, namespace) (belfry_oldest_ready_seconds and on (job, namespace, instance) (belfry_ready == 1)) > 60
+          unless on (job, namespace) belfry_pool_oldest_seconds > 60)
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: A run has been due for {{ $value | humanizeDuration }} and has not started.
-          action: Run "belfry cluster status". If all slots are busy, start another executor.
+          summary: A run{{ with $labels.pool }} of the pool {{ . }}{{ end }} has been due for {{ $value | humanizeDuration }} and has not started.
+          action: Run "belfry run queues" and "belfry cluster executors". If all slots are busy and no run hangs, start another executor.
       - alert: BelfryOnHold
         expr: max by (job, namespace) (belfry_held and on (job, namespace, instance) (belfry_ready == 1)) == 1
         for: 15m

@@ -287,6 +287,40 @@ tests:
           - {labels: '{alertname="BelfryNoExecutor",job="belfry-shop",pool="default",severity="page"}', value: 1}
           - {labels: '{alertname="BelfryRunsWait",job="belfry-shop",severity="page"}', value: 1}
 
+  - name: each pool whose runs wait has one alert
+    interval: 1m
+    input_series:
+      - {series: 'belfry_ready{job="belfry-shop",instance="a"}', values: 1x60}
+      - {series: 'belfry_ready{job="belfry-shop",instance="b"}', values: 1x60}
+      - {series: 'belfry_oldest_ready_seconds{job="belfry-shop",instance="a"}', values: 0+60x60}
+      - {series: 'belfry_executors{job="belfry-shop",instance="a",pool="app:busy"}', values: 2x60}
+      - {series: 'belfry_pool_oldest_seconds{job="belfry-shop",instance="a",pool="app:busy"}', values: 0+60x60}
+      - {series: 'belfry_pool_oldest_seconds{job="belfry-shop",instance="b",pool="app:busy"}', values: 0+60x60}
+      - {series: 'belfry_executors{job="belfry-shop",instance="a",pool="app:unserved"}', values: 0x60}
+      - {series: 'belfry_pool_oldest_seconds{job="belfry-shop",instance="a",pool="app:unserved"}', values: 0+60x60}
+      - {series: 'belfry_ready{job="belfry-mail",instance="a"}', values: 1x60}
+      - {series: 'belfry_pool_oldest_seconds{job="belfry-mail",instance="a",pool="app:busy"}', values: 30x60}
+      - {series: 'belfry_pool_blocked{job="belfry-mail",instance="a",pool="app:busy"}', values: 900x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="BelfryNoExecutor",job="belfry-shop",pool="app:unserved",severity="page"}', value: 1}
+          - {labels: '{alertname="BelfryRunsWait",job="belfry-shop",pool="app:busy",severity="page"}', value: 1}
+
+  - name: the executors of a pool are missing a task
+    interval: 1m
+    input_series:
+      - {series: 'belfry_ready{job="belfry-shop",instance="a"}', values: 1x60}
+      - {series: 'belfry_oldest_ready_seconds{job="belfry-shop",instance="a"}', values: 0+60x60}
+      - {series: 'belfry_pool_oldest_seconds{job="belfry-shop",instance="a",pool="app:default"}', values: 0x60}
+      - {series: 'belfry_ready{job="belfry-mail",instance="a"}', values: 1x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="BelfryRunsWait",job="belfry-shop",severity="page"}', value: 1}
+
   - name: a restore is not resumed
     interval: 1m
     input_series:

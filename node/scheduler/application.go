@@ -18,6 +18,9 @@ type application struct {
 	tasks   []string // sorted; nil while they are outdated
 	catalog catalog  // likewise
 
+	directory string    // see wire.App.Directory
+	loaded    time.Time // see wire.App.Loaded
+
 	changed  time.Time // when this node first heard the digest
 	outdated bool      // the executor has not sent the tasks of this digest yet
 	asking   bool
@@ -106,6 +109,8 @@ func (d *dispatcher) hearApp(e *executor, app *wire.App) {
 	}
 
 	e.app.module = app.Module
+	e.app.directory = app.Directory
+	e.app.loaded = app.Loaded
 	e.app.outboxProblems = app.OutboxProblems
 	if !slices.Equal(e.app.pools, app.Pools) {
 		e.app.pools = app.Pools

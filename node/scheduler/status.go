@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -61,24 +60,16 @@ func (d *dispatcher) status() Status {
 	st := Status{
 		Items: map[api.Status]int{}, Pools: d.poolStatus(), KnowsFiles: map[string]bool{}, HasUV: map[string]bool{},
 		CanReload: map[string]bool{}, Draining: map[string]bool{}, Platforms: map[string]string{}, Variables: map[string][]string{},
-		SandboxGaps: map[string]string{}, Silent: d.silences.notes(d.decider.state),
+		SandboxGaps: map[string]string{}, Silent: d.silences.notes(d.decider.state), Executors: Live{dispatcher: d}.executorStatuses(),
 	}
 	for _, e := range d.executors.byName {
-		alive := time.Since(e.seen) < d.cfg.lostAfter()
 		st.KnowsFiles[e.id.name], st.HasUV[e.id.name] = e.knows.files, e.packages
 		st.Platforms[e.id.name] = e.platform
 		st.Variables[e.id.name] = e.variables
 		st.SandboxGaps[e.id.name] = e.sandboxGaps
 		st.CanReload[e.id.name] = e.reloads
 		st.Draining[e.id.name] = e.draining
-		_, drained := e.drain(d.decider.state.Cluster().Drains)
-		st.Executors = append(st.Executors, api.ExecStatus{
-			Name: e.id.name, Pool: e.shownPool(), Slots: e.slots, Busy: e.busy, Python: e.python, Alive: alive,
-			Drained: drained, App: e.app.module, Tasks: len(e.app.tasks), AsyncRuns: e.async.reported.Running,
-			ReloadFailed: e.reloadFailed,
-		})
 	}
-	slices.SortFunc(st.Executors, func(a, b api.ExecStatus) int { return cmp.Compare(a.Name, b.Name) })
 	for status := projection.Queued; status <= projection.Canceled; status++ {
 		st.Items[api.Status(status.String())] = d.decider.state.CountItems(status)
 	}

@@ -22,6 +22,9 @@ func (s *Service) Attention(ctx context.Context) (entries []api.Attention, incom
 	return slices.Concat(entries, lost, s.cfg.backupAttention()), incomplete, err
 }
 
+// PoolBacklogs counts the runs of each pool, for metrics: see query.Reader.PoolBacklogs.
+func (s *Service) PoolBacklogs() ([]api.Queue, error) { return s.changer.reader.PoolBacklogs() }
+
 func (c *Config) backupAttention() []api.Attention {
 	if c.BackupAttention == nil {
 		return nil

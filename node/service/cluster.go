@@ -50,7 +50,7 @@ func newCluster(cfg Config, reader *query.Reader, peers *peers) *cluster {
 func (h *cluster) verbs() map[string]verb {
 	return map[string]verb{
 		"status": decoded(h.reader, h.status), "remove": decoded(h.reader, h.remove), "transfer": decoded(h.reader, h.transfer),
-		"settings": decoded(h.reader, h.showSettings),
+		"settings": decoded(h.reader, h.showSettings), "executors": queries(h.reader, h.reader.Executors),
 	}
 }
 
@@ -93,8 +93,6 @@ const (
 	streamTimeout = deadline / 2
 	// partTimeout bounds the wait for each part of the status.
 	partTimeout = deadline / 5
-	// execStatusBytes bounds the size of an executor in an answer, without its Python, its application and its pools.
-	execStatusBytes = 250
 )
 
 func (h *cluster) status(ctx context.Context, r *request, in api.ReadInput) (any, error) {
@@ -134,7 +132,7 @@ func (h *cluster) current(ctx context.Context) api.ClusterStatus {
 	}
 	size := 0
 	for n, e := range st.Executors { // executors choose their names, so the list may be long
-		size += execStatusBytes + 2*(len(e.Python)+len(e.App)+len(e.Pool))
+		size += query.ExecutorBytes(e)
 		if size > api.PageBytesMax {
 			answer.MoreExecutors = len(st.Executors) - n
 			break

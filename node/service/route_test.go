@@ -186,6 +186,7 @@ var exampleRequests = []exampleRequest{
 	{"", "user.list", "", `{}`},
 	{"", "user.count", "", `{}`},
 	{"", "cluster.status", "", `{}`},
+	{"", "cluster.executors", "", `{}`},
 	{"", "cluster.remove", "", `{"name":"c"}`},
 	{"", "cluster.remove", "", `{"node":"c"}`},
 	{"", "cluster.transfer", "", `{"to":"b"}`},

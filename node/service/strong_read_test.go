@@ -32,10 +32,11 @@ func reads() map[string]string {
 		"item.search": `"text":"one"`, "run.search": `"text":"hello"`,
 		"item.get": `"name":"one"`, "item.list": `"function":"hello"`, "item.count": `"function":"hello"`,
 		"run.get": `"name":"hello"`, "run.list": `"function":"hello"`, "run.count": `"function":"hello"`, "run.timeline": ``, "run.queues": ``, "run.recent": `"triggers":["sts_1234567890123456"]`, "run.stats": ``, "run.queue_history": ``, "run.failures": ``, "run.logs": `"name":"hello"`,
-		"cluster.status":   ``,
-		"cluster.settings": ``,
-		"run.files":        `"name":"hello"`,
-		"audit.events":     `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.verify": ``, "audit.seal": ``,
+		"cluster.status":    ``,
+		"cluster.executors": ``,
+		"cluster.settings":  ``,
+		"run.files":         `"name":"hello"`,
+		"audit.events":      `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.verify": ``, "audit.seal": ``,
 	}
 	for _, operation := range api.Operations() {
 		if _, listed := fields[operation.Name]; !listed && operation.Has(api.TraitRead) {

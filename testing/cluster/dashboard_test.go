@@ -72,9 +72,18 @@ func TestTheQueriesOfTheDashboard(t *testing.T) {
 			check("a variable", regexp.MustCompile(`^label_values\((.+), \w+\)$`).ReplaceAllString(variable.Query, "$1"), "")
 		}
 	}
+
+	scaling := regexp.MustCompile("(?s)query: >-\n(.+?)\n```").FindSubmatch(readFile(t, "../../node/manual/kubernetes.md"))[1]
+	for pool, want := range map[string]string{"app:mail": "2", "app:unused": "0"} {
+		series, err := server.query(strings.ReplaceAll(string(scaling), "app:mail", pool), at)
+		if len(series) != 1 || series[0].Value[1] != want {
+			t.Errorf("the manual's query for scaling %s gives %v, %v; want %s", pool, series, err, want)
+		}
+	}
 }
 
 // startNodeForDashboard starts a node that has a forecast, a backup and a problem, so that no panel is rightly empty.
+// Two tasks wait in the pool mail, which has no executor.
 func startNodeForDashboard(t *testing.T) *cluster.Process {
 	p := cluster.New(t)
 	p.Start()
@@ -88,7 +97,10 @@ func startNodeForDashboard(t *testing.T) *cluster.Process {
 	}
 
 	p.Start()
-	for _, args := range [][]string{{"backup", filepath.Join(t.TempDir(), "b.tar")}, {"cluster", "drain"}} {
+	for _, args := range [][]string{
+		{"backup", filepath.Join(t.TempDir(), "b.tar")}, {"cluster", "drain", "local"},
+		{"api", "function.create", `{"name":"mail","pool":"mail","task":{"name":"shop.mail"}}`}, {"function", "run", "mail"}, {"function", "run", "mail"},
+	} {
 		if _, notes, status := p.Belfry(args...); status != 0 {
 			t.Fatalf("belfry %v: %s", args, notes)
 		}
@@ -107,7 +119,7 @@ func startPrometheus(t *testing.T, target *cluster.Process) prometheusServer {
 		defer response.Body.Close()
 
 		page = must[[]byte](t)(io.ReadAll(response.Body))
-		return regexp.MustCompile(`(?s)belfry_attention\{.*\nbelfry_disk_full_in_seconds \d.*belfry_executors\{`).Match(page)
+		return regexp.MustCompile(`(?s)belfry_attention\{.*\nbelfry_disk_full_in_seconds \d.*belfry_executors\{.*belfry_pool_backlog\{`).Match(page)
 	})
 	copied := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write(page) }))
 	t.Cleanup(copied.Close)

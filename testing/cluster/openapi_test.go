@@ -264,6 +264,7 @@ func (c *schemaCaller) administer() {
 	c.call("cluster.record_backup", `{"seq":1,"bytes":1}`)
 	c.call("cluster.drain", `{"name":"local"}`)
 	c.call("cluster.drains", `{}`)
+	c.call("cluster.executors", `{}`)
 	c.call("cluster.drain", `{"name":"local","undo":true}`)
 
 	_, session := fetch(c.t, c.node, "/api/session")

@@ -52,6 +52,14 @@ func TestTheBarFollowsARunThroughAWaitToItsFailure(t *testing.T) {
 	u.sees("25% (500 of 2,000)")
 	u.screenshot("timeline")
 
+	u.click("local")
+	u.sees("Running now, the longest first", "March", "25% (500 of 2,000)")
+	u.click("All executors")
+	u.sees("1 run on 1 executor", "March")
+	u.screenshot("executors")
+	u.click("Timeline")
+	u.sees("25% (500 of 2,000)")
+
 	u.run(chromedp.Evaluate(`document.querySelector(".line a[data-row]").click()`, nil))
 	u.click("a scheduled item")
 	u.sees("Output and attempts", "25% (500 of 2,000)", "<b>orders.csv</b>")

@@ -54,6 +54,10 @@ func metricGroups(t *testing.T) []metricGroup {
 		before: "Every node knows all executors and members, so take the ´max´ of their metrics over the nodes, not the ´sum´. Readiness, the clock and the certificate are each node's own.",
 		after:  "The age of the last backup is ´time() - belfry_last_backup_timestamp_seconds´.",
 	}, {
+		title: "Pools", names: "pool_",
+		before: "Each ready node reports the same counts for the whole cluster, so take the ´max by (pool)´, not the ´sum´. They are those of ´belfry run queues´, except that runs count as backlog while their pool has no executor. The pools of tasks are named ´app:POOL´.",
+		after:  "A pool has series while a function or an executor names it, while it has unfinished runs, and for 15 minutes after its last run. [Scale executors](../kubernetes.md#scale-the-executors) by them.",
+	}, {
 		title: "Waiting and blocked work", names: "ready_items|oldest_ready_|limit_|waiting_|rule_|attention",
 		before: "Each node reports the due runs that wait in its own scheduler. The other values describe the whole cluster, so take the ´max´ over the nodes.",
 	}, {

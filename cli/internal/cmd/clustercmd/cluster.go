@@ -24,7 +24,7 @@ import (
 // Cluster is belfry cluster. key and initialize come from servercmd, since they work on a data directory.
 func Cluster(key, secrets, initialize cmdkit.Command) cmdkit.Command {
 	return cmdkit.Group("cluster", "show and manage nodes and executors",
-		statusCommand(), key, secrets, initialize, joinCommand(), removeCommand(), transferCommand(), drainCommand(), resumeCommand(), reloadCommand())
+		statusCommand(), executorsCommand(), key, secrets, initialize, joinCommand(), removeCommand(), transferCommand(), drainCommand(), resumeCommand(), reloadCommand())
 }
 
 type statusOptions struct {

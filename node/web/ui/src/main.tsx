@@ -25,6 +25,8 @@ const Automations = onDemand(async () => (await import("./pages/automations")).A
 const CalendarPage = onDemand(async () => (await import("./pages/calendar")).CalendarPage)
 const Calendars = onDemand(async () => (await import("./pages/calendars")).Calendars)
 const Cluster = onDemand(async () => (await import("./pages/cluster")).Cluster)
+const ExecutorPage = onDemand(async () => (await import("./pages/executor")).ExecutorPage)
+const Executors = onDemand(async () => (await import("./pages/executors")).Executors)
 const FunctionPage = onDemand(async () => (await import("./pages/function")).FunctionPage)
 const Functions = onDemand(async () => (await import("./pages/functions")).Functions)
 const HookPage = onDemand(async () => (await import("./pages/hook")).HookPage)
@@ -66,6 +68,7 @@ interface Entry {
 const pages: Record<string, Entry> = {
   "": { title: "Timeline", group: "Monitor", list: Timeline, reads: "run.timeline" },
   queues: { title: "Queues", group: "Monitor", list: Queues, record: QueuePage, reads: "run.queues" },
+  executors: { title: "Executors", group: "Monitor", list: Executors, record: ExecutorPage, reads: "cluster.executors" },
   runs: { title: "Runs", group: "Monitor", list: Runs, record: RunPage, reads: "run.list" },
   schedules: { title: "Schedules", group: "Start work", list: Schedules, record: SchedulePage, count: "trigger", reads: "trigger.list", writes: "trigger.create" },
   calendars: { title: "Calendars", list: Calendars, record: CalendarPage, under: "schedules", reads: "calendar.list", writes: "calendar.create" },

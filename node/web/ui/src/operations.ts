@@ -67,6 +67,7 @@ export const reads: ReadonlySet<string> = new Set([
   "audit.verify",
   "audit.seal",
   "cluster.status",
+  "cluster.executors",
   "cluster.settings",
   "cluster.drains",
   "cluster.backup",

@@ -2,6 +2,14 @@
 
 export type Status = "Queued" | "Processing" | "Completed" | "Failed" | "Canceled"
 
+export interface AppRelease {
+  hash: string
+  directory?: string
+  loaded?: string
+  tasks?: string
+  task?: string
+}
+
 export interface Applied {
   project: string
   file: string
@@ -218,6 +226,47 @@ export interface ExecStatus {
   tasks?: number
   async_runs?: number
   reload_failed?: boolean
+  stopping?: boolean
+  release?: AppRelease
+}
+
+export interface Executor {
+  name: string
+  pool: string
+  slots: number
+  busy: number
+  alive: boolean
+  python: string
+  drained?: boolean
+  app?: string
+  tasks?: number
+  async_runs?: number
+  reload_failed?: boolean
+  stopping?: boolean
+  release?: AppRelease
+  silent_ms?: number
+  starting?: number
+  runs: ExecutorRun[]
+  more_runs?: number
+}
+
+export interface ExecutorRun {
+  id: string
+  name: string
+  title: string
+  function: Ref
+  attempt: number
+  since: string
+  async?: boolean
+  may_hang?: boolean
+  slowest_ms?: number
+  progress?: Progress
+  hidden?: string[]
+}
+
+export interface Executors {
+  executors: Executor[]
+  more?: number
 }
 
 export interface FailedRule {

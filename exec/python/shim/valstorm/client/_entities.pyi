@@ -2980,6 +2980,22 @@ class ClusterOperations:
         Args:
             strong: makes the read linearizable, even during a network partition
         """
+    def executors(
+        self, *,
+        name: _String | None = ...,
+        limit: int | None = ...,
+        per_executor: int | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Executors:
+        """Returns the executors, each with the runs that it executes now, the longest first.
+
+        Args:
+            name: only the executor with this name
+            limit: the most runs in the response, up to 1,000; default: 1,000. The longest come first
+            per_executor: the most runs of each executor; default: no other bound than limit
+            strong: makes the read linearizable, even during a network partition
+        """
     def settings(
         self, *,
         strong: bool | None = ...,
@@ -6358,6 +6374,22 @@ class AsyncClusterOperations:
         """Returns the nodes, executors, size limits and problems of the cluster.
 
         Args:
+            strong: makes the read linearizable, even during a network partition
+        """
+    async def executors(
+        self, *,
+        name: _String | None = ...,
+        limit: int | None = ...,
+        per_executor: int | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> Executors:
+        """Returns the executors, each with the runs that it executes now, the longest first.
+
+        Args:
+            name: only the executor with this name
+            limit: the most runs in the response, up to 1,000; default: 1,000. The longest come first
+            per_executor: the most runs of each executor; default: no other bound than limit
             strong: makes the read linearizable, even during a network partition
         """
     async def settings(

@@ -6,6 +6,19 @@ from typing_extensions import NotRequired, TypedDict
 
 from valstorm.client._values import _Duration, _Object, _String, _Time
 
+class AppRelease(TypedDict):
+    """AppRelease is the code that an executor of an application has loaded."""
+    hash: str
+    """changes with the tasks and the modules of the application. Executors with the same hash have the same code"""
+    directory: NotRequired[str]
+    """the real path from which it was imported, such as that of a release"""
+    loaded: NotRequired[str]
+    """when it was imported, by the executor's clock"""
+    tasks: NotRequired[Literal["applied", "differ", "unapplied"]]
+    """compares its tasks with those of the last apply. It is absent if Belfry cannot tell"""
+    task: NotRequired[str]
+    """an example of a task that differs, or is not applied"""
+
 class Applied(TypedDict):
     """Applied says which file of a project owns a record, and what `belfry apply` last stored."""
     project: str
@@ -700,6 +713,79 @@ class ExecStatus(TypedDict):
     """how many runs with runs_per_worker it executes now. They use no slots"""
     reload_failed: NotRequired[bool]
     """true if its last reload has failed, so it still has its earlier code and variables"""
+    stopping: NotRequired[bool]
+    """true if it has been told to stop, and only finishes its runs"""
+    release: NotRequired[AppRelease]
+    """the code that an executor with an application has loaded. It is absent while its tasks are unknown"""
+
+class Executor(TypedDict):
+    """Executor is an executor with its runs. Of a silent one, the node may know only the name."""
+    name: str
+    """the name of the executor"""
+    pool: str
+    """the pool whose functions it runs; with an application, its pools, separated by commas"""
+    slots: int
+    """how many runs it executes at once"""
+    busy: int
+    """how many of its slots are in use"""
+    alive: bool
+    """true while it sends heartbeats"""
+    python: str
+    """the version of its `python`"""
+    drained: NotRequired[bool]
+    """true if it gets no new runs: see cluster.drain"""
+    app: NotRequired[str]
+    """the application whose tasks it runs, in place of stored code"""
+    tasks: NotRequired[int]
+    """how many tasks that application has"""
+    async_runs: NotRequired[int]
+    """how many runs with runs_per_worker it executes now. They use no slots"""
+    reload_failed: NotRequired[bool]
+    """true if its last reload has failed, so it still has its earlier code and variables"""
+    stopping: NotRequired[bool]
+    """true if it has been told to stop, and only finishes its runs"""
+    release: NotRequired[AppRelease]
+    """the code that an executor with an application has loaded. It is absent while its tasks are unknown"""
+    silent_ms: NotRequired[int]
+    """for how many milliseconds it has sent no heartbeat. It is absent while heartbeats arrive"""
+    starting: NotRequired[int]
+    """counts its claims whose code had not begun at its last heartbeat, such as prefetched ones"""
+    runs: list[ExecutorRun]
+    """those whose code it runs, the longest first. Of a silent executor, they are all its claims"""
+    more_runs: NotRequired[int]
+    """counts those that are left out"""
+
+_ExecutorRunKeywords = TypedDict("_ExecutorRunKeywords", {"async": NotRequired[bool]})
+
+class ExecutorRun(_ExecutorRunKeywords):
+    """ExecutorRun is a run in progress on an executor."""
+    id: str
+    """the id of the run"""
+    name: str
+    """its stored name"""
+    title: str
+    """its name for people"""
+    function: Ref
+    """what it runs"""
+    attempt: int
+    """the number of the attempt"""
+    since: str
+    """when the executor got this attempt. After a wait in a step, that is when the run continued"""
+    may_hang: NotRequired[bool]
+    """true if it has run for 5 minutes, and twice as long as slowest_ms. Without an earlier run and without a timeout, that takes an hour"""
+    slowest_ms: NotRequired[int]
+    """how long the slowest of the function's last 100 completed runs took. Only a run that may hang has it"""
+    progress: NotRequired[Progress]
+    """what its code has reported"""
+    hidden: NotRequired[list[str]]
+    """the fields that the role of the caller may not see"""
+
+class Executors(TypedDict):
+    """Executors is the response of cluster.executors."""
+    executors: list[Executor]
+    """those that send heartbeats, and the silent ones that still have runs, by name"""
+    more: NotRequired[int]
+    """counts the executors that are left out, as the response would be too long"""
 
 class FailedRule(TypedDict):
     """FailedRule is a rule that could not act on a message."""

@@ -4,8 +4,6 @@ import { Action, askFirst, count, Empty, ErrorNote, say, When } from "../parts"
 import type { Tokenless } from "../records"
 import { age } from "../time"
 import { useCluster } from "./cluster-status"
-import { DrainAction } from "./drain"
-import { ExecutorsHead } from "./reload"
 import { Retention, size } from "./retention"
 import { ChangeRetention } from "./retention-form"
 
@@ -38,6 +36,7 @@ export function Cluster() {
   const status = answer.value
   if (!status) return <><div class="head"><h1>Cluster</h1></div><Empty answer={answer} what="nodes" /></>
   const several = status.nodes.length > 1
+  const executors = status.executors.length + (status.more_executors ?? 0)
   return <>
     <div class="head"><h1>Cluster</h1>{!several && <span class="soft">a single node</span>}</div>
     <ErrorNote error={answer.error} />
@@ -63,19 +62,10 @@ export function Cluster() {
         </span></td>}
       </tr>)}</tbody>
     </table></div>
-    <ExecutorsHead><DrainAction drained={status.drained} /></ExecutorsHead>
-    <div class="sheet">{status.executors.length
-      ? <table>
-        <thead><tr><th>Name</th><th>State</th><th>Pool</th><th>Busy</th><th>Python</th><th><span class="unseen">Actions</span></th></tr></thead>
-        <tbody>{status.executors.map(e => <tr key={e.name}>
-          <td class="mono">{e.name}</td><td><Alive alive={e.alive} />{e.drained && (e.busy ? ", draining" : ", drained")}</td>
-          <td data-label="pool">{e.pool.replaceAll(",", ", ")}{e.app && <div><small>{count(e.tasks ?? 0, "task")} of <code>{e.app}</code></small></div>}</td>
-          <td><meter aria-label="Busy" min={0} max={e.slots} value={e.busy} /> {e.busy} of {e.slots}{e.async_runs ? `, and ${e.async_runs} async` : ""}</td><td data-label="Python">{e.python}</td>
-          <td>{!status.drained && <DrainAction name={e.name} drained={e.drained} />}</td>
-        </tr>)}</tbody>
-      </table>
-      : <p class="pad">No executor answers, so no run starts. If you have none, start one with <code>belfry exec</code>.</p>}</div>
-    {!!status.more_executors && <p class="soft">And {count(status.more_executors, "more executor")}.</p>}
+    <p>
+      {executors ? `${count(executors, "executor")} ${executors === 1 ? "is" : "are"} connected.` : "No executor answers, so no run starts."}
+      {" "}<a href="/executors">See, drain or reload the executors</a>
+    </p>
     {!!status.without_token?.length && <WithoutToken callers={status.without_token} />}
     {status.history && <Retention history={status.history}><ChangeRetention history={status.history} /></Retention>}
     <div class="two">

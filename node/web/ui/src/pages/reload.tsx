@@ -1,30 +1,31 @@
-// The reload of all executors and nodes.
-import type { ComponentChildren } from "preact"
+// The reload of executors and nodes.
 import { useState } from "preact/hooks"
 import { ask } from "../api"
 import { Action, askFirst } from "../parts"
 import type { Reloaded, ReloadResult } from "../records"
 
-/** The heading of the executors, with the button that reloads them and the outcome. The children are further buttons. */
-export function ExecutorsHead({ children }: { children: ComponentChildren }) {
-  const [outcome, setOutcome] = useState<Reloaded>()
+/** Returns the button that reloads one executor, and the outcome. Without a name, it reloads all executors and nodes. */
+export function useReload(name?: string) {
+  const [result, setResult] = useState<Reloaded>()
   const reload = async () => {
-    setOutcome(undefined)
-    setOutcome(await ask<Reloaded>("cluster.reload", { wait: "5m" }))
+    setResult(undefined)
+    setResult(await ask<Reloaded>("cluster.reload", { wait: "5m", executors: name }))
   }
+
+  const wording = name
+    ? { title: `Reload ${name}?`, yes: "Reload it", no: "Leave it", says: "It rereads its variables, its secrets and its application." }
+    : { title: "Reload all executors?", yes: "Reload them", no: "Leave them", says: "Executors and nodes reread their variables and secrets." }
   const askReload = () => askFirst({
-    manual: "workers#reload-workers",
-    title: "Reload all executors?", yes: "Reload them", no: "Leave them", act: reload,
-    says: "Executors and nodes reread their variables and secrets. The next runs start in new workers. No run is interrupted.",
+    ...wording, manual: "workers#reload-workers", act: reload,
+    says: wording.says + " The next runs start in new workers. No run is interrupted.",
   })
 
-  return <>
-    <div class="head later"><h2>Executors</h2><span class="grow" />{children}<Action needs="cluster.reload" act={askReload}>Reload…</Action></div>
-    {outcome && <div class={"sheet pad before" + (outcome.complete ? "" : " failed")} role="alert">
-      <h2>The reload is {outcome.complete ? "complete" : "incomplete"}</h2>
-      <ul><Results kind="Executor" of={outcome.executors} /><Results kind="Node" of={outcome.nodes} /></ul>
-    </div>}
-  </>
+  const button = <Action needs="cluster.reload" act={askReload}>Reload…</Action>
+  const outcome = result && <div class={"sheet pad before" + (result.complete ? "" : " failed")} role="alert">
+    <h2>The reload is {result.complete ? "complete" : "incomplete"}</h2>
+    <ul><Results kind="Executor" of={result.executors} /><Results kind="Node" of={result.nodes} /></ul>
+  </div>
+  return { button, outcome }
 }
 
 function Results({ kind, of }: { kind: string; of: ReloadResult[] }) {

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-J2YMVNTG.js";import"./chunk-JGKKCKDV.js";import"./chunk-LVRTQGQK.js";import"./chunk-SNT7CSXX.js";import"./chunk-UILGO6M7.js";import"./chunk-SV7AAN66.js";import"./chunk-OQBZHPYG.js";import"./chunk-GWXBOKFS.js";import"./chunk-ZKXO5DP7.js";import"./chunk-NCYBM3ZT.js";import"./chunk-PMGR4MW6.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-YRG2HVRM.js";

@@ -1,1 +1,0 @@
-import"./chunk-PMGR4MW6.js";

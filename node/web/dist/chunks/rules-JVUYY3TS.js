@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-5LE4VCV3.js";import"./chunk-REIGIINB.js";import"./chunk-QVFTNCIP.js";import"./chunk-24UIPZIO.js";import"./chunk-G5IBSX23.js";import"./chunk-OQBZHPYG.js";import"./chunk-GWXBOKFS.js";import"./chunk-ZKXO5DP7.js";import"./chunk-NCYBM3ZT.js";import"./chunk-PMGR4MW6.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-KNPOKOWF.js";import"./chunk-32A5TMBT.js";import"./chunk-SNT7CSXX.js";import"./chunk-UILGO6M7.js";import"./chunk-G5IBSX23.js";import"./chunk-ZKXO5DP7.js";import"./chunk-NCYBM3ZT.js";import"./chunk-PMGR4MW6.js";export{m as RunTable,r as Runs,p as Took};
