@@ -16,6 +16,8 @@ import (
 const (
 	// examinedMax is about how many runs of mixed classes one request examines. Each takes a few reads of the store.
 	examinedMax = 2000
+	// sampledMax is how many it examines of a class that has more than its share. They lie far apart, so no cache has them.
+	sampledMax = 200
 	// examinedPortion is how many of them it examines at once, while the scheduler waits.
 	examinedPortion = 100
 )
@@ -163,8 +165,11 @@ func (c *census) readBacklogs(p *present) {
 	// Small classes come first, and leave the rest of their share to the large ones.
 	slices.SortFunc(mixed, func(a, b projection.Backlog) int { return cmp.Compare(a.Count, b.Count) })
 	for n, b := range mixed {
-		share := (examinedMax - len(c.samples)) / (len(mixed) - n)
-		c.sample(b, min(max(share, 1), b.Count))
+		if share := (examinedMax - len(c.samples)) / (len(mixed) - n); b.Count <= share {
+			c.sample(b, b.Count)
+		} else {
+			c.sample(b, min(max(share, 1), sampledMax))
+		}
 	}
 }
 
