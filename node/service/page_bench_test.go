@@ -56,6 +56,8 @@ func BenchmarkPage(b *testing.B) {
 		{"run.count", "run.count", `{"name":"trig"}`},
 		{"stats", "run.stats", `{}`},
 		{"stats of a trigger", "run.stats", fmt.Sprintf(`{"trigger":%q}`, triggers[7])},
+		{"queue history", "run.queue_history", `{}`},
+		{"queue history of a day", "run.queue_history", fmt.Sprintf(`{"since":%q}`, now-24*3600_000)},
 		{"failures", "run.failures", `{}`},
 		{"runs of a failure", "run.count", fmt.Sprintf(`{"failure":%q}`, last)},
 		{"queued items", "item.count", `{"status":"Queued"}`},

@@ -81,7 +81,7 @@ func TestFailuresKeepTheirPlaces(t *testing.T) {
 		return text
 	}
 	u.run(emulation.SetDeviceMetricsOverride(390, screen, 1, true))
-	u.sees("runs failed in the last") // it stands above the rows
+	u.sees("5 failed") // it stands above the rows
 	for _, name := range []string{"export", "bills", "mail"} {
 		u.find("control", "Resolve: "+name)
 	}

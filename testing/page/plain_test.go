@@ -48,7 +48,7 @@ func TestAFirstFunctionOverPlainHTTP(t *testing.T) {
 	u.until("the form says that functions are loading", `document.querySelector("[name=function]")?.selectedOptions[0].text === "Loading…"`)
 	u.evaluate(`answerAgain()`, nil)
 	u.click("Timeline")
-	u.sees("1 run and no failure")
+	u.sees("0 failed", "1 run began")
 	u.until("the past takes less than a third of the timeline", `(axis => document.querySelector(".tl .now")?.offsetLeft < axis?.offsetLeft + axis?.offsetWidth / 3)(document.querySelector(".tl .axis"))`)
 	u.screenshot("timeline")
 	u.click("Audit log")

@@ -84,7 +84,7 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 	u.logIn("vera", token)
 	const hidden = "hidden for your role"
 	for _, page := range [][2]string{
-		{"/runs/" + waits, "Only admin can answer"}, {"/", "paused by admin"}, {"/runs", "Once"}, {"/runs/" + item.Run, hidden},
+		{"/runs/" + waits, "Only admin can answer"}, {"/", "paused by admin"}, {"/queues", "Backlog"}, {"/queues/default", "Why work is blocked"}, {"/runs", "Once"}, {"/runs/" + item.Run, hidden},
 		{"/schedules", "Yearly"}, {"/schedules/" + trigger, hidden}, {"/schedules?new=1", hidden},
 		{"/items", "Later"}, {"/items/" + item.ID, hidden}, {"/items/" + queued, hidden}, {"/rules", "Follow up"}, {"/rules/" + rule, hidden},
 		{"/hooks", "shop"}, {"/hooks/" + hook, hidden},

@@ -41,9 +41,9 @@ func TestPagesTellHowOftenRunsSucceed(t *testing.T) {
 		{function, "1 failed", "1 run"},
 		{function, "3 runs", "3 runs"},
 		{function, "1 schedule", "1 schedule, next runs in Berlin time"},
-		{"/", "3", "3 runs"},
+		{"/", "3 failed", "3 runs"},
 		{"/", "5 runs", "5 runs"},
-		{"/", "1 scheduled item", "1 item"},
+		{"/", "1 item", "1 item"},
 		{"/functions", "1 queued item", "1 item"},
 	} {
 		u.run(chromedp.Navigate("http://" + p.HTTP + number.path))

@@ -69,6 +69,7 @@ func addRecordOfEachKind(n closedNode) []shownPage {
 		{"/items", "Reminder"}, {"/items/" + item, "Reminder"},
 		{"/rules", "Follow up"}, {"/rules/" + rule, "Follow up"},
 		{"/hooks", "Bakery"}, {"/hooks/" + hook, "Bakery"},
+		{"/queues", "default"}, {"/queues/default", "Executors"},
 		{"/runs", "Drip"}, {"/runs?status=Failed", "declined"}, {"/runs/" + failed, "declined"}, {"/runs/" + waits, "replied"},
 		{"/functions", "pay"}, {"/functions/" + function, "Test run"},
 		{"/limits", "Gateway"}, {"/limits/" + limit, "Gateway"},

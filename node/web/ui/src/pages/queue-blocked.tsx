@@ -4,36 +4,33 @@ import { addressOf, RefLink } from "../parts"
 import type { Queue, QueueFunction } from "../records"
 import { useShowMore } from "../show-more"
 import { heldWords } from "./held"
-import { runsIn } from "./queue-state"
+import { runsIn, targetOf } from "./queue-state"
 
 const shownMax = 5
 
 export function BlockedWork({ queues }: { queues: Queue[] }) {
-  const all = queues.flatMap(queue => (queue.functions ?? []).filter(counts => counts.blocked > 0).map(counts => ({ queue, counts })))
+  const all = queues.flatMap(queue => (queue.functions ?? []).flatMap(counts => Object.keys(counts.blocked_by ?? {}).sort().map(reason => ({ queue, counts, reason }))))
   const { shown, more } = useShowMore(all, shownMax)
   if (!all.length) return null
 
   return <div class="sheet pad later"><h2>Why work is blocked</h2>
-    {shown.map(({ queue, counts }) => <Blocked key={(counts.function ?? counts.automation)?.id} queue={queue} counts={counts} />)}
+    {shown.map(one => <Blocked key={targetOf(one.counts).id + one.reason} {...one} />)}
     {more}
   </div>
 }
 
-function Blocked({ queue, counts }: { queue: Queue; counts: QueueFunction }) {
-  const target = (counts.function ?? counts.automation)!
-  const reasons = Object.entries(counts.blocked_by ?? {})
+function Blocked({ queue, counts, reason }: { queue: Queue; counts: QueueFunction; reason: string }) {
+  const runs = counts.blocked_by![reason]!.toLocaleString("en")
 
   return <div class="line">
-    <RefLink to={target} />
-    <a class="text" href={runsIn("blocked", { pool: queue.id, function: target.id })}>{counts.estimated && "≈ "}{counts.blocked.toLocaleString("en")} blocked</a>
-    {reasons.map(([reason, runs]) => <div class="cause" key={reason}>
-      <b>{reasons.length > 1 && `${runs.toLocaleString("en")} × `}{heldWords({ reason })}.</b> {remedyOf(reason, queue, counts)}
-    </div>)}
+    <span class="words"><RefLink to={targetOf(counts)} />: <b>{heldWords({ reason })}</b></span>
+    <a class="text" href={runsIn(reason, { pool: queue.id, function: targetOf(counts).id })}>{counts.estimated && "≈ "}{runs} blocked</a>
+    <div class="cause">{remedyOf(reason, queue, counts)}</div>
   </div>
 }
 
 function remedyOf(reason: string, queue: Queue, counts: QueueFunction): ComponentChildren {
-  const itsPage = <a class="text" href={addressOf((counts.function ?? counts.automation)!.id)}>its page</a>
+  const itsPage = <a class="text" href={addressOf(targetOf(counts).id)}>its page</a>
   const limit = <a class="text" href="/limits">limit</a>
   const executors = <a class="text" href="/executors">executors</a>
 
@@ -44,7 +41,7 @@ function remedyOf(reason: string, queue: Queue, counts: QueueFunction): Componen
     case "concurrency": case "group_concurrency": case "rate": case "group_rate": return <>The runs take turns. To start more, raise the {limit}.</>
     case "one_at_a_time": return <>A blocked run names the run that it waits for. Let that one end, or cancel it.</>
     case "no_executor": return <>Start an executor for the pool {queue.pool}{counts.app && <> with the application {counts.app}</>}. If one runs, a blocked run says what it is missing.</>
-    case "drained": return <>End the drain of the {executors} or the cluster with <code>belfry cluster drain --undo</code>, after the maintenance.</>
+    case "drained": return <>After the maintenance, end the drain on the page <a class="text" href="/cluster">Cluster</a>.</>
     case "old_executor": return <>Upgrade the {executors} of this pool.</>
     case "preparing": return <>The work starts when they are ready. A blocked run shows the error if that fails.</>
     case "secrets_key": return <>Set the <a class="text" href="/secrets">secret</a> again, or restore secrets.key.</>

@@ -1,8 +1,8 @@
 // The state of the queues, which the Timeline, Queues and Runs share.
 import { useAnswer, useReloading } from "../live"
-import type { Queue, QueueCounts, Queues } from "../records"
+import type { Queue, QueueCounts, QueueFunction, Queues } from "../records"
 
-const askAgain = 2000 // ms
+export const askAgain = 2000 // ms
 
 /** Work that has been due for fewer ms is on its way to a slot. It is api.BackedUpAfter. */
 const backedUpAfter = 5000
@@ -20,6 +20,8 @@ export const isLong = (since: string | undefined, now: string | number) => !!sin
 /** Since when the oldest due or blocked work has been due. */
 export const oldestOf = (counts: QueueCounts) => [counts.oldest_due, counts.oldest_blocked].filter(Boolean).sort()[0]
 
+export const targetOf = (counts: QueueFunction) => (counts.function ?? counts.automation)!
+
 export const queuePage = (queue: Queue) => "/queues/" + queue.id
 
 /** The name of a pool. If its tasks and its stored code both have a queue, it says which one this is. */
@@ -33,8 +35,8 @@ export function queueName(queue: Queue, all: Queue[]): string {
 /** Filters of the page Runs. */
 export interface RunScope { pool?: string; function?: string }
 
-/** The address of the runs that one of the counts has. */
-export function runsIn(state: "due" | "blocked" | "late" | "retrying" | "later" | "running", scope: RunScope = {}): string {
+/** The address of the runs that a count has. state is "running", or that of run.list. */
+export function runsIn(state: string, scope: RunScope = {}): string {
   return "/runs?" + new URLSearchParams({ ...state === "running" ? { status: "Processing" } : { status: "Queued", state }, ...scope }).toString()
 }
 
@@ -48,7 +50,7 @@ export function forecastWords(counts: QueueCounts, now: string): string {
     case "growing": return `grows by ${rateWords(arrivals - completions)}`
     case "steady": return "stays at this size"
     case "stalled": return counts.due ? "stalled: no run ends" : "stalled: all blocked"
-    default: return "measuring the rate…"
+    default: return "too early to tell"
   }
 }
 

@@ -7,7 +7,7 @@ import type { Queue, QueueExecutor, Queues } from "../records"
 import { BlockedWork } from "./queue-blocked"
 import { Count, CountCells, CountHeads, CountNotes, Forecast, Oldest } from "./queue-counts"
 import { QueueHistory } from "./queue-history"
-import { rateWords, useQueues } from "./queue-state"
+import { rateWords, targetOf, useQueues } from "./queue-state"
 
 const kinds: Record<string, string> = { app: "tasks", code: "stored code" }
 
@@ -54,14 +54,14 @@ function Totals({ of: { total, now }, pool }: { of: Queues; pool: string }) {
 }
 
 function Functions({ of: { queues, now } }: { of: Queues }) {
-  const rows = queues.flatMap(queue => (queue.functions ?? []).map(counts => ({ counts, pool: queue.id, target: (counts.function ?? counts.automation)! })))
-  const order = useOrder(rows.map(row => ({ ...row, id: row.target.id, name: row.target.name ?? "" })), row => -row.counts.due - row.counts.blocked, "")
+  const rows = queues.flatMap(queue => (queue.functions ?? []).map(counts => ({ id: targetOf(counts).id, name: targetOf(counts).name ?? "", counts, pool: queue.id })))
+  const order = useOrder(rows, row => -row.counts.due - row.counts.blocked, "")
 
   return <div class="sheet later"><h2 class="pad bare">Functions</h2>
     <table class="queues" {...order.hold}>
       <thead><tr><th>Name</th><CountHeads /><th>At this rate</th></tr></thead>
-      <tbody>{order.list.map(({ id, counts, pool, target }) => <tr key={id}>
-        <td><RefLink to={target} /></td>
+      <tbody>{order.list.map(({ id, counts, pool }) => <tr key={id}>
+        <td><RefLink to={targetOf(counts)} /></td>
         <CountCells counts={counts} scope={{ pool, function: id }} now={now} />
         <td data-label="At this rate"><Forecast counts={counts} now={now} /></td>
       </tr>)}</tbody>

@@ -1,11 +1,22 @@
 // The filters of Runs by pool, by executor, and by the reason for which a queued run has not started.
-import { Choice } from "../list"
-import { useAnswer } from "../live"
+import { Choice, filtersOf } from "../list"
+import { type Answer, useAnswer, useReloading } from "../live"
 import type { ClusterStatus, Queues } from "../records"
 import { place } from "../route"
-import { queueName } from "./queue-state"
+import { heldWords } from "./held"
+import { askAgain, queueName } from "./queue-state"
 
 const states = { "": "All queued", late: "Late: due or blocked", due: "Due now", blocked: "Blocked", retrying: "Retrying", later: "Due later" }
+
+/** The filters of the address, as run.list takes them. Most queued work is items that have not begun. */
+export function queueFilter(): Record<string, string | boolean> {
+  return { ...filtersOf("pool", "executor", "state"), ...place.value.query.get("status") === "Queued" && { unstarted: true } }
+}
+
+/** Keeps a response up to date if it is filtered by state, since work changes its state without an event. */
+export function useStateChanges(answer: Answer<unknown>, isWanted = true): void {
+  useReloading(answer, isWanted && place.value.query.has("state") ? askAgain : 0)
+}
 
 /** A choice of what exists. The address may name something else, such as an executor that has stopped. */
 function Existing({ name, label, options }: { name: string; label: string; options: [value: string, text: string][] }) {
@@ -18,12 +29,16 @@ function Existing({ name, label, options }: { name: string; label: string; optio
 
 export function StateChoice() {
   const { query } = place.value
-  return query.get("status") === "Queued" || query.has("state") ? <Choice name="state" label="State in the queue" options={states} /> : null
+  const state = query.get("state")
+  if (!state && query.get("status") !== "Queued") return null
+
+  const reason = state && !(state in states) && { [state]: "Blocked: " + heldWords({ reason: state }) }
+  return <Choice name="state" label="State in the queue" options={{ ...states, ...reason }} />
 }
 
 export function PoolChoice() {
   const queues = useAnswer<Queues>("run.queues", {}, ["function"]).value?.queues ?? []
-  return <Existing name="pool" label="Pool" options={queues.map(queue => [queue.id, "Pool " + queueName(queue, queues)])} />
+  return <Existing name="pool" label="Pool" options={queues.map(queue => [queue.id, queueName(queue, queues)])} />
 }
 
 export function ExecutorChoice() {

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-CVT3CLUT.js";import"./chunk-ZDTSXA5Q.js";import"./chunk-DRWI5Y4F.js";import"./chunk-2MEU5BJY.js";import"./chunk-TWFXXBIY.js";import"./chunk-5JGBEULR.js";import"./chunk-YSZFWO2Z.js";import"./chunk-GWXBOKFS.js";import"./chunk-NZ6IXEQG.js";import"./chunk-AYVAPSH4.js";import"./chunk-YRG2HVRM.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-YRG2HVRM.js";

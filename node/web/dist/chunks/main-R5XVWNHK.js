@@ -1,0 +1,1 @@
+import"./chunk-5FFU3KS5.js";

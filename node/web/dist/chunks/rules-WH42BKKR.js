@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-BQP5FSU7.js";import"./chunk-VFAQV6LQ.js";import"./chunk-M3JGYX3X.js";import"./chunk-R44YPETL.js";import"./chunk-IFU2PA5X.js";import"./chunk-YSZFWO2Z.js";import"./chunk-GWXBOKFS.js";import"./chunk-NZ6IXEQG.js";import"./chunk-AYVAPSH4.js";import"./chunk-YRG2HVRM.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-P4PZDD57.js";import"./chunk-3BUMVWYF.js";import"./chunk-2MEU5BJY.js";import"./chunk-TWFXXBIY.js";import"./chunk-IFU2PA5X.js";import"./chunk-NZ6IXEQG.js";import"./chunk-AYVAPSH4.js";import"./chunk-YRG2HVRM.js";export{m as RunTable,r as Runs,p as Took};
