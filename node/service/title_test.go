@@ -10,7 +10,7 @@ func TestOnlyReadersOfContentsSeeArgumentsInATitle(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.addViewer()
 		r.tell(createMailTask)
-		r.tell(`rule.create {"name":"alert","subject":"belfry.event.item.*.failed","function":"hello","data":{"about":"{{ event.title }}"}}`)
+		r.tell(`rule.create {"name":"alert","subject":"belfry.feed.item.*.failed","function":"hello","data":{"about":"{{ event.title }}"}}`)
 
 		item := r.must("a", "item.create", "", `{"name":"t1","function":"mail","after":"0s","data":{"order":4711,"_celery":{"id":"t1"}}}`)
 		r.testCluster.end(item, command.EndedFailed)

@@ -69,8 +69,10 @@ func ofStandIn(data raw, state *projection.State) string {
 // ofChordBody leaves out positional arguments. Celery puts the results before them, so their names are unknown.
 func ofChordBody(signature raw) string {
 	var body call
-	if signature.field("subtask_type").text() == "" { // the kwargs of a chain or a group are its members
+	if signature.field("subtask_type").text() == "" {
 		body.arguments = named(signature.field("kwargs"))
+	} else if members := positional(signature.field("kwargs").field("tasks")); len(members) > 0 { // of a chain or a group
+		signature = members[0].value
 	}
 	return body.of(target{name: signature.field("task").text()})
 }

@@ -73,6 +73,7 @@ func TestTheTitleOfACeleryMessage(t *testing.T) {
 		{"an abort report", "belfry.aborted.shop", `{"task":"login","data":{"_celery":{"args":["ann","x"]}}}`, `Abort report of login(user="ann", password=***)`},
 		{"an unsent task", "belfry.unsent.shop", `{"successor":{"task":"charge","args":[7],"kwargs":null}}`, `Unsent task charge(order_id=7)`},
 		{"a failed chord", "belfry.unsent.shop", `{"chord":{"body":{"task":"login","args":["x"],"kwargs":{"a":1}}}}`, `Unsent chord body login(a=1)`},
+		{"a chain as the body", "belfry.unsent.shop", `{"chord":{"body":{"task":"celery.chain","subtask_type":"chain","kwargs":{"tasks":[{"task":"login"}]}}}}`, `Unsent chord body login`},
 	} {
 		if got := title.Of(item(c.function, "id", c.data), state); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
