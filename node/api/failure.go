@@ -49,7 +49,7 @@ type Failure struct {
 	Run string `json:"run"` // the id of the last run that failed
 	// Name is the name of all these runs, or of the function if they have several.
 	Name string `json:"name"`
-	// Title is the title of Run.
+	// Title is the title of Run, or the name of the function if several runs of it have no name in common.
 	Title      string       `json:"title,omitzero"`
 	Function   eventlog.Ref `json:"function,omitzero"`   // the function of the runs
 	Automation eventlog.Ref `json:"automation,omitzero"` // the automation of the runs, in place of Function

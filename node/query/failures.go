@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/internal/traceback"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/samework"
+	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -118,13 +119,18 @@ func (f *failure) show(st *projection.State) api.Failure {
 	run := record.Run(&f.last.Job, st)
 	one := api.Failure{
 		ID: failureKey{f.last.Target, f.last.FailureGroup}.String(), Run: run.ID, Name: cmp.Or(f.name, run.Function.Name+run.Automation.Name), Function: run.Function, Automation: run.Automation, Count: f.count, First: f.first, Last: run.Finished,
-		Title: run.Title,
 		HasSteps: run.HasSteps || samework.HasProgress(&f.last.Job) || st.UsesSteps(f.last.Target), Triggers: []eventlog.Ref{}, ResolvedBy: f.resolved.By, ResolvedDate: f.resolved.Date,
 	}
 	if run.Error != nil {
 		one.Error = eventlog.Error{Type: run.Error.Type, Message: run.Error.Message}
 		one.Place = shortenError(traceback.PlaceOf(run.Error.Type, run.Error.Traceback, run.Error.Place).String())
 	}
+
+	one.Title = run.Title
+	if f.count > 1 && one.Name == run.Function.Name+run.Automation.Name && !title.IsBuiltIn(st.FunctionOf(&f.last.Job)) {
+		one.Title = one.Name // the arguments of one run would mislead
+	}
+
 	one.Messages = f.messages.list
 	one.OtherRuns = f.messages.otherRuns
 

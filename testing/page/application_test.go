@@ -25,7 +25,7 @@ func TestThePageShowsATaskAndItsMessages(t *testing.T) {
 	u.sees("With this task id")
 	u.screenshot("search")
 	u.click("Open the item")
-	u.sees(`"order": 42`, `"loud": true`, `"*args"`, "High", "It is blocked because")
+	u.sees(`shop.mail(order=42, "ann", loud=True)`, "Task id", `"order": 42`, `"loud": true`, `"*args"`, "High", "It is blocked because")
 	u.screenshot("item")
 	if text := u.text(); strings.Contains(text, "callback") || strings.Contains(text, "runs fail") {
 		t.Errorf("the page shows the envelope, or misses an argument: %s", text)
@@ -59,6 +59,21 @@ func TestThePageShowsATaskAndItsMessages(t *testing.T) {
 	u.screenshot("task")
 	u.click("Open the run")
 	u.sees(`"order": 7`)
+
+	u.press("Ctrl k")
+	u.write("42")
+	u.sees(`shop.mail(order=42, "ann", loud=True)`, "Queued")
+	u.press("Escape")
+
+	unlock := eventlog.Task{Name: "celery.chord_unlock"}
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: &unlock.Name, Task: &unlock}))(t)
+	u.click("Functions")
+	u.sees("Show 1 built-in task")
+	if u.shows("text", unlock.Name) {
+		t.Error("the list of functions shows a built-in task")
+	}
+	u.click("Show 1 built-in task")
+	u.sees(unlock.Name)
 
 	u.press("Ctrl k")
 	u.write(taskID)

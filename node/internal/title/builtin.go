@@ -15,6 +15,9 @@ const (
 	beatSender   = "belfry.beat."
 )
 
+// chordUnlock waits for the members of a chord, if the result backend cannot count them.
+const chordUnlock = "celery.chord_unlock"
+
 // IsBuiltIn says whether Celery or Belfry has added a task to an application. Lists for people fold these away. It goes by
 // the name, since a function that a message has created has no module yet. f may be nil.
 func IsBuiltIn(f *projection.Function) bool {
@@ -30,13 +33,15 @@ func hasPrefix(task eventlog.Task, prefixes ...string) bool {
 	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(task.Name, prefix) })
 }
 
-// ofHelper names a job of one of Belfry's own tasks by the task that it is about. It returns "" for other jobs.
+// ofHelper names a job of a built-in task by the task that it is about. It returns "" for other jobs.
 func ofHelper(job *projection.Job, to target, state *projection.State) string {
 	switch name := to.task().Name; {
 	case strings.HasPrefix(name, abortHandler):
 		return ofAbortReport(raw(job.Live.Data), state)
 	case strings.HasPrefix(name, standIn):
 		return ofStandIn(raw(job.Live.Data), state)
+	case name == chordUnlock:
+		return ofChordUnlock(raw(job.Live.Data))
 	}
 	return ""
 }
@@ -64,6 +69,16 @@ func ofStandIn(data raw, state *projection.State) string {
 		return "Sender of chord body " + ofChordBody(body)
 	}
 	return "Unsent part of a chain or a chord" // the message is encoded
+}
+
+func ofChordUnlock(data raw) string {
+	const callback = 1 // the position of the chord's body
+	arguments := readCall(data).arguments
+
+	if len(arguments) <= callback || arguments[callback].value.field("task").text() == "" {
+		return ""
+	}
+	return chordUnlock + " for " + ofChordBody(arguments[callback].value)
 }
 
 // ofChordBody leaves out positional arguments. Celery puts the results before them, so their names are unknown.

@@ -79,29 +79,25 @@ function Cause({ of }: { of: Failure }) {
   </div>
 }
 
-/** One run has its title. Several have their common name, or that of their function. */
-const headingOf = (of: Failure) => of.count === 1 ? titleOf(of) : of.name
-
 /** A failure: what, when, why, and what to do. */
 function FailedLine({ of, again }: { of: Failure; again: () => void }) {
   const target = of.function ?? of.automation, error = errorOf(of)
   const done = async () => {
     await ask("run.resolve", { id: of.run })
-    say(`${headingOf(of)} is resolved, until this error occurs again`)
+    say(`${titleOf(of)} is resolved, until this error occurs again`)
   }
   const askAgain = () => askRunAgain({ failure: of.run }, undefined, <><b>{target?.name}</b> failed with <span class="bad mono">{error}</span>{of.messages && " and similar messages"}</>)
   return <div class="line failure">
-    <a href={"/runs/" + of.run} data-row>{headingOf(of)}</a><small><When at={of.last} away={false} seconds={false} /></small>
+    <a href={"/runs/" + of.run} data-row>{titleOf(of)}</a><small><When at={of.last} away={false} seconds={false} /></small>
     <Cause of={of} />
     <small>
       {of.count > 1 && <><a class="text" href={"/runs?failure=" + of.run}>{count(of.count, "run")}</a> since <When at={of.first} away={false} seconds={false} /></>}
       {of.resolved_by && <> again after {of.resolved_by} resolved it</>}
-      {of.count > 1 && of.title && of.title !== headingOf(of) && <>, last <span class="words">{of.title}</span></>}
-      {target?.name && !headingOf(of).startsWith(target.name) && <> {target.name}</>}
+      {target?.name && !titleOf(of).startsWith(target.name) && <> {target.name}</>}
     </small>
     <span class="buttons">
-      <Action needs="run.retry" shortcut="r" label={`Rerun… ${headingOf(of)}`} act={() => of.count > 1 ? askAgain() : again()}>Rerun…</Action>
-      <Action needs="run.resolve" label={`Resolve: ${headingOf(of)}`} act={done}>Resolve</Action>
+      <Action needs="run.retry" shortcut="r" label={`Rerun… ${titleOf(of)}`} act={() => of.count > 1 ? askAgain() : again()}>Rerun…</Action>
+      <Action needs="run.resolve" label={`Resolve: ${titleOf(of)}`} act={done}>Resolve</Action>
     </span>
   </div>
 }
@@ -109,11 +105,11 @@ function FailedLine({ of, again }: { of: Failure; again: () => void }) {
 /** Stands in the place of a failure that needs no attention any more. A second click on "Done with it" does nothing. */
 function OverLine({ of, by }: { of: Failure; by?: string }) {
   return <div class="line failure over">
-    <a href={"/runs/" + of.run} data-row>{headingOf(of)}</a><small><When at={of.last} away={false} seconds={false} /></small>
+    <a href={"/runs/" + of.run} data-row>{titleOf(of)}</a><small><When at={of.last} away={false} seconds={false} /></small>
     <Cause of={of} />
     <small>{by ? `resolved by ${by}` : "resolved"}</small>
     <span class="buttons">
-      {by && <Action needs="run.reopen" label={`Undo: resolve ${headingOf(of)}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
+      {by && <Action needs="run.reopen" label={`Undo: resolve ${titleOf(of)}`} act={() => ask("run.reopen", { id: of.run })}>Undo</Action>}
       <Action needs="run.resolve" disabled act={() => {}}>Resolve</Action>
     </span>
   </div>

@@ -9,7 +9,7 @@ export const showsBuiltIn = () => place.value.query.has("built_in")
 /** Whether the node has any built-in task. */
 export const useHasBuiltIn = (wanted: boolean) => useAnswer<Page<Func>>("function.list", wanted ? {} : undefined, ["function"], askAll).value?.records.some(f => f.built_in)
 
-/** Under a list that leaves built-in tasks out. what is such as "3 built-in tasks". */
+/** Beside a list that leaves built-in tasks out. what is such as "3 built-in tasks". */
 export function BuiltInFold({ what }: { what: string }) {
   const shows = showsBuiltIn()
   return <button type="button" class="link fold" aria-expanded={shows} onClick={() => setQuery({ built_in: shows ? "" : "true", cursor: "" })}>{shows ? "Hide" : "Show"} {what}</button>

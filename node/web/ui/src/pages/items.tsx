@@ -3,7 +3,7 @@ import type { Item } from "../api"
 import { resultText } from "../file-reference"
 import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected, statusOptions, useOrder, useSelection } from "../list"
 import { now, useAnswer, useLast } from "../live"
-import { Action, count, Empty, Hidden, hides, RefLink, StatusMark, statusOf, When } from "../parts"
+import { Action, count, Empty, Hidden, hides, StatusMark, statusOf, When } from "../parts"
 import { go, place } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch, usePage } from "../search"
 import { actsFor, may, seesContents } from "../session"
@@ -14,7 +14,7 @@ import { cancelReason } from "./history"
 import { ImportItems } from "./import"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
-import { Origin } from "./origin"
+import { Origin, Target } from "./origin"
 import { TaskIDHits } from "./task"
 import { WaitingFor } from "./waiting"
 import { HistoryBegins } from "./retention"
@@ -72,12 +72,11 @@ function ItemList() {
     <div class="sheet">
       {rows.list.length
         ? <table {...rows.hold}>
-          <thead><tr><th>{may("item.cancel_many") && <SelectBox of={selection} />}</th><th>Status</th><th>Name</th><th class="less">Function</th><th>Due</th><th class="less says">Result or error</th></tr></thead>
+          <thead><tr><th>{may("item.cancel_many") && <SelectBox of={selection} />}</th><th>Status</th><th>Name</th><th>Due</th><th class="less says">Result or error</th></tr></thead>
           <tbody>{rows.list.map(item => <tr key={item.id} aria-selected={selection.has(item)}>
             <td>{item.status === "Queued" && may("item.cancel_many") && <SelectBox of={selection} row={item} />}</td>
             <td><StatusMark status={statusOf(item)} /></td>
-            <td><a href={"/items/" + item.id} data-row>{titleOf(item)}</a><Origin of={item} /><Contents of={item} /></td>
-            <td class="less"><RefLink to={item.function ?? item.automation} /></td>
+            <td><a href={"/items/" + item.id} data-row>{titleOf(item)}</a><Target of={item} /><Origin of={item} /><Contents of={item} /></td>
             <td><When at={item.run_date_time} /></td>
             <td class="mono less says"><Says item={item} /></td>
           </tr>)}</tbody>

@@ -3,7 +3,13 @@ import type { Ref, Rule } from "../api"
 import { useAnswer } from "../live"
 import { count, RefLink } from "../parts"
 import type { CalledBy } from "../records"
-import { keyOf, type Titled } from "../title"
+import { keyOf, titleOf, type Titled } from "../title"
+
+/** Beside a title in a list: the function, unless the title names it. */
+export function Target({ of }: { of: Titled }) {
+  const target = of.function ?? of.automation
+  return target?.name && titleOf(of).split("(")[0] === target.name ? null : <> <small><RefLink to={target} /></small></>
+}
 
 /** Under a name in a list. */
 export function Origin({ of }: { of: Titled & { key?: string; rule?: Ref; count?: number; called_by?: CalledBy } }) {

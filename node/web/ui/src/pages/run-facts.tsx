@@ -4,7 +4,7 @@ import { Fact, Facts } from "../facts"
 import { useAnswer } from "../live"
 import { count, RefLink, sentenceOf, When } from "../parts"
 import { span } from "../time"
-import { taskIDOf, titleOf } from "../title"
+import { keyOf, taskIDOf, titleOf } from "../title"
 import { cancelReason } from "./history"
 import { KeyLink } from "./origin"
 import { Took } from "./runs"
@@ -27,7 +27,7 @@ export function RunFacts({ run }: { run: Run }) {
     <Fact label="Pool">{run.pool && <span class="mono">{run.pool}</span>}</Fact>
     <Fact label="Runs as"><RefLink to={run.running_user} /></Fact>
     <Fact label="Task id">{taskIDOf(run) && <span class="mono">{run.name}</span>}</Fact>
-    <Fact label="Key">{run.key && <KeyLink to="runs" name={run.key} />}</Fact>
+    <Fact label="Key">{keyOf(run) && <KeyLink to="runs" name={run.key!} />}</Fact>
     <Fact label="Rerun of">{run.retry_of && <a href={"/runs/" + run.retry_of}>an earlier run</a>}</Fact>
     <Fact label="Continues the work of">{run.first_run && <a href={"/runs/" + run.first_run}>an earlier run</a>}</Fact>
     <Fact label="Trace">{traceID(run)}</Fact>

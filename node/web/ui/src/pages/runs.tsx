@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
-import { Action, count, Hidden, hides, StatusMark, statusOf, When, RefLink, Empty } from "../parts"
+import { Action, count, Hidden, hides, StatusMark, statusOf, When, Empty } from "../parts"
 import { Choice, filtersOf, NewRows, Pages, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { resultText } from "../file-reference"
@@ -14,7 +14,7 @@ import { BuiltInFold, showsBuiltIn, useHasBuiltIn } from "./built-in"
 import { useCalled } from "./called"
 import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
-import { Origin } from "./origin"
+import { Origin, Target } from "./origin"
 import { HistoryBegins } from "./retention"
 import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
@@ -53,13 +53,13 @@ export function Runs() {
       <RefChoice of="rule" />
       <RefChoice of="user" />
       <TimeChoice />
+      {hasBuiltIn && <BuiltInFold what="built-in tasks" />}
       <Source of="trigger" /><Source of="item" /><Source of="run" name="called_by" /><Only name="untriggered">Scheduled items, manual runs</Only><Only name="in_stats">Without canceled runs, reruns and test runs</Only><Only name="failure">With the same error</Only><Only name="batch">Reruns of one batch</Only>
     </div>
     <HistoryBegins />
     <TaskIDHits text={filters.text} />
     <NewRows list={list} noun="run" />
     <RunTable list={list} time={otherTime()} selection={may("run.retry_many") ? selection : undefined} none={unfinishedSearch(list.answer) ?? (filters.text || filters.name || filters.key ? "No run matches." : undefined)} />
-    {hasBuiltIn && <p><BuiltInFold what="the runs of built-in tasks" /></p>}
     <Pages list={list} />
   </>
 }
@@ -101,7 +101,7 @@ export function RunTable({ list, of, none, selection, time }: { time?: OtherTime
   return <div class="sheet">
     {list.value?.length
       ? <table>
-        <thead><tr>{selection && <th><SelectBox of={selection} /></th>}<th>Status</th>{!of && <><th>Name</th><th>Function</th></>}<th>{time?.title ?? "Due"}</th><th class="num">Took</th><th class="less says">Result or error</th></tr></thead>
+        <thead><tr>{selection && <th><SelectBox of={selection} /></th>}<th>Status</th>{!of && <th>Name</th>}<th>{time?.title ?? "Due"}</th><th class="num">Took</th><th class="less says">Result or error</th></tr></thead>
         <tbody>{list.value.map(run => <Row key={run.id} run={run} of={of} time={time} selection={selection} />)}</tbody>
       </table>
       : <Empty answer={list} what="runs">{none || undefined}</Empty>}
@@ -115,16 +115,14 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
     <tr class={nested ? "called" : ""} aria-selected={selection?.has(run)}>
       {selection && <td>{selection.rows.includes(run) && <SelectBox of={selection} row={run} />}</td>}
       <td><StatusMark status={statusOf(run)} /></td>
-      {!of && <>
+      {!of &&
         <td>
-          <a href={"/runs/" + run.id} data-row>{titleOf(run)}</a>{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
+          <a href={"/runs/" + run.id} data-row>{titleOf(run)}</a><Target of={run} />{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
           <Contents of={run} />
           {run.called && <button type="button" class="link fold" aria-expanded={open} onClick={() => setOpen(!open)}>
             {count(run.called.runs, "called run")}{run.called.failed > 0 && <span class="bad">, {run.called.failed.toLocaleString("en")} failed</span>}
           </button>}
-        </td>
-        <td class="less"><RefLink to={run.function ?? run.automation} /></td>
-      </>}
+        </td>}
       <td>{of ? <a href={"/runs/" + run.id} data-row><When at={run.scheduled_for} /></a> : <When at={time ? time.of(run) : run.scheduled_for} />}{of && run.manual && <small> {run.backfill ? "backfill" : "manual"}</small>}</td>
       <td class="num" data-label={run.status === "Processing" || run.waiting ? "for" : "took"}><Took run={run} /></td>
       <td class="mono less says"><Says run={run} /></td>
