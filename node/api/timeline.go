@@ -51,6 +51,7 @@ type TimelineRow struct {
 	Waiting    int               `json:"waiting,omitzero"`    // how many runs wait in a step; they are not among Future
 	Future     []TimelineStarts  `json:"future"`              // the starts to come, by interval
 	Next       eventlog.Time     `json:"next,omitzero"`       // the next start, which may be after the period
+	BuiltIn    bool              `json:"built_in,omitzero"`   // the row is that of a built-in task, or of its schedule
 	Late       int               `json:"late,omitzero"`       // how many runs and items are due or blocked; they are also among Future or Waiting
 	LateSince  eventlog.Time     `json:"late_since,omitzero"` // since when the oldest of these has been due
 }
@@ -66,9 +67,10 @@ type TimelineRuns struct {
 
 // TimelineRunning is a run that is in progress.
 type TimelineRunning struct {
-	Run     string        `json:"run"`          // the id of the run
-	Name    string        `json:"name"`         // the name of the run
-	Started eventlog.Time `json:"started_date"` // when it started
+	Run     string        `json:"run"`            // the id of the run
+	Name    string        `json:"name"`           // the name of the run
+	Title   string        `json:"title,omitzero"` // its name for people
+	Started eventlog.Time `json:"started_date"`   // when it started
 }
 
 // TimelineStarts are the starts that are due in an interval.

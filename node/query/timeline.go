@@ -11,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -331,7 +332,7 @@ func (t *timeline) choose(limit int) {
 	}
 }
 
-// name adds the names that the records have now.
+// name adds the names that the records have now, and marks the built-in ones.
 func (t *timeline) name(st *projection.State) {
 	for n := range t.Rows {
 		row := &t.Rows[n]
@@ -340,6 +341,17 @@ func (t *timeline) name(st *projection.State) {
 		} {
 			if found := st.Find(entity, ref.ID); ref.ID != "" && found != nil {
 				ref.Name = found.Header().Name
+			}
+		}
+
+		row.BuiltIn = title.IsBuiltIn(st.FunctionByRef(row.Function.ID, true))
+		if schedule := st.Trigger(row.Trigger.ID); schedule != nil {
+			row.BuiltIn = title.IsBuiltInSchedule(st.FunctionByRef(schedule.Target(), true))
+		}
+
+		for n := range row.Running {
+			if job := st.Run(row.Running[n].Run); job != nil {
+				row.Running[n].Title = title.Of(job, st)
 			}
 		}
 	}

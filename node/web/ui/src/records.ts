@@ -1567,6 +1567,7 @@ export interface TimelineRow {
   waiting?: number
   future: TimelineStarts[]
   next?: string
+  built_in?: boolean
   late?: number
   late_since?: string
 }
@@ -1574,6 +1575,7 @@ export interface TimelineRow {
 export interface TimelineRunning {
   run: string
   name: string
+  title?: string
   started_date: string
 }
 

@@ -809,7 +809,7 @@ class Failure(TypedDict):
     name: str
     """the name of all these runs, or of the function if they have several"""
     title: NotRequired[str]
-    """the title of `run`"""
+    """the title of `run`, or the name of the function if several runs of it have no name in common"""
     function: NotRequired[Ref]
     """the function of the runs"""
     automation: NotRequired[Ref]
@@ -3381,6 +3381,8 @@ class TimelineRow(TypedDict):
     """the starts to come, by interval"""
     next: NotRequired[str]
     """the next start, which may be after the period"""
+    built_in: NotRequired[bool]
+    """the row is that of a built-in task, or of its schedule"""
     late: NotRequired[int]
     """how many runs and items are due or blocked; they are also among `future` or `waiting`"""
     late_since: NotRequired[str]
@@ -3392,6 +3394,8 @@ class TimelineRunning(TypedDict):
     """the id of the run"""
     name: str
     """the name of the run"""
+    title: NotRequired[str]
+    """its name for people"""
     started_date: str
     """when it started"""
 

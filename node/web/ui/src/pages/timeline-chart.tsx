@@ -5,6 +5,7 @@ import { count } from "../parts"
 import { may } from "../session"
 import { age, moment, timeOfDay } from "../time"
 import type { TimelineRow, TimelineView } from "../records"
+import { BuiltInFold, showsBuiltIn } from "./built-in"
 import { isLong } from "./queue-state"
 import { axis, axisLabel, left } from "./time-axis"
 
@@ -33,6 +34,9 @@ function begin(t: TimelineView): number {
   return Math.max(since, Math.min(first, (since + until) / 2 - (until - since) / 12))
 }
 
+/** The row of a built-in task shows only if something is wrong with it. */
+const isFoldable = (row: TimelineRow) => row.built_in && !row.late && !row.past.some(p => p.failed)
+
 export function Chart({ timeline: t }: { timeline: TimelineView }) {
   const drawing = useRef<HTMLDivElement>(null), [width, setWidth] = useState(600)
   useLayoutEffect(() => { if (drawing.current) setWidth(drawing.current.clientWidth) }) // it follows the window each second
@@ -52,7 +56,7 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
         <span key={time} ref={left(at)}>{axisLabel(time, to - from)}</span>)}
       <span class="now-label" ref={left(Math.max(20, present))}>{timeOfDay(now.value, false)}</span>
     </div>
-    {t.rows.map(row => {
+    {t.rows.filter(row => showsBuiltIn() || !isFoldable(row)).map(row => {
       const of = row.trigger ?? row.function ?? row.automation!
       const runs = row.trigger ? "/runs?trigger=" + of.id : "/runs?untriggered=true&function=" + of.id
       const lateSince = isLong(row.late_since, t.now) ? row.late_since : undefined
@@ -63,7 +67,7 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
           {joined(row.past, pastSlot).map(p => <Tick key={p.from} x={Math.min(inSlot(p.from), present - markWidth)} kind={p.count > (p.failed ?? 0) + (p.canceled ?? 0) ? "ok" : "mute"} failed={(p.failed ?? 0) / p.count}
             title={`${moment(p.from, now.peek())}: ${count(p.count, "run")}${p.failed ? `, ${p.failed} failed` : ""}`}
             to={p.run && (p.failed ?? 0) < 2 ? "/runs/" + p.run : `${runs}&range=between&since=${p.from}&until=${slotEnd(p.from)}${p.failed ? "&status=Failed" : "&by=created"}`} many={p.count > 1} />)}
-          {row.running.map(r => <a key={r.run} href={"/runs/" + r.run}><title>{`running for ${age(now.peek() - +new Date(r.started_date))}`}</title>
+          {row.running.map(r => <a key={r.run} href={"/runs/" + r.run}><title>{`${r.title ? r.title + ": " : ""}running for ${age(now.peek() - +new Date(r.started_date))}`}</title>
             <rect class="live" x={x(r.started_date)} y="13" width={Math.max(markWidth, present - x(r.started_date))} height="12" rx="2" fill="var(--busy)" /></a>)}
           {joined(upcomingOf(row), at => Math.max(slotOf(at), firstDue)).filter(f => x(f.from) < width - markWidth).map(f => <Tick key={f.from} x={Math.max(inSlot(f.from), present + 2)} kind="" title={`${moment(f.from, now.peek())}: ${count(f.count, "upcoming run")}`} many={f.count > 1} />)}
           {!row.future.length && row.next && <text x="99%" y="23" text-anchor="end" font-size="12" fill="var(--soft)">{moment(row.next, now.peek())} →</text>}
@@ -71,6 +75,7 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
       </div>
     })}
     <div class="now" ref={left(present)} />
+    {t.rows.some(isFoldable) && <p class="pad"><BuiltInFold what={count(t.rows.filter(isFoldable).length, "built-in task")} /></p>}
     {t.more > 0 && <p class="soft pad">{t.more} more {t.more === 1 ? "line has" : "lines have"} runs in this time. <a class="text" href="/schedules">All schedules</a></p>}
   </div>
 }
