@@ -16,12 +16,12 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Trigger": "data pause_reason", "Rule": "when key data signal pause_reason last_error", "CancelOn": "when key", "Effect": "key error warning",
 		"Item": "description data key about match result result_excerpt error cancel_reason note", "Wait": "step signals", "CalledBy": "step", "Trace": "tracestate",
 		"Run":     "data key about match signals steps choices result result_excerpt error cancel_reason logs logs_truncated note",
-		"Failure": "id name error place messages other_runs", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
+		"Failure": "id name title error place messages other_runs", "ResolvedFailure": "id error", "FailedRule": "error", "Attention": "group detail remedy",
 		"User": "email organization_id organization_name permissions",
 		"Hook": "subject subject_from id_from signature secret each vendor headers body_fields url note secret_note",
 		"Held": "group error", "Progress": "note", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
 		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason", "FunctionPaused": "reason", "Task": "signature",
-		"JobFailure": "key error work_id doubt",
+		"JobFailure": "title key error work_id doubt", "TimelineRunning": "title",
 	}
 	for of, declared := range harmless() {
 		var all []string

@@ -47,5 +47,3 @@ function positionalNames(parameters: Parameter[], signature: string): string[] {
   const keywords = afterStar.split(",").map(part => part.split(/[:=]/)[0]!.trim())
   return parameters.map(({ name }) => name).filter(name => !keywords.includes(name))
 }
-
-export const hasTaskID = ({ name, key }: { name: string; key?: string }) => /^[\da-f-]{36}$/.test(name) && !!key?.startsWith(name + "/")

@@ -2,6 +2,7 @@
 import type { Item, Run } from "../api"
 import { type Answer, useReloading } from "../live"
 import { Hidden, hides } from "../parts"
+import { titleOf } from "../title"
 
 const heartbeat = 1000 // ms; progress changes no faster
 
@@ -11,7 +12,7 @@ export function useProgress(answer: Answer<Run | Item>): void {
 }
 
 /** It is no live region, since a screen reader would speak each second. */
-export function ProgressBar({ of, class: frame = "" }: { of: Run | Item; class?: string }) {
+export function ProgressBar({ of, class: frame = "" }: { of: Pick<Run, "name" | "title" | "status" | "progress" | "hidden">; class?: string }) {
   if (!of.progress) return null
 
   const { done, total, note } = of.progress
@@ -19,7 +20,7 @@ export function ProgressBar({ of, class: frame = "" }: { of: Run | Item; class?:
   const words = total ? `${percent}% (${done.toLocaleString("en")} of ${total.toLocaleString("en")})` : `${done.toLocaleString("en")} done`
 
   return <div class={"progress " + frame} data-status={of.status}>
-    {!!total && <progress aria-label={`Progress of ${of.name}`} aria-valuetext={words} max={total} value={done} />}
+    {!!total && <progress aria-label={`Progress of ${titleOf(of)}`} aria-valuetext={words} max={total} value={done} />}
     <b>{words}</b>
     {hides(of, "progress.note") ? <span>The note is <Hidden />.</span> : note && <bdi class="words">{note}</bdi>}
   </div>

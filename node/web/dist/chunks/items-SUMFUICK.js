@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-RWDJLXRS.js";import"./chunk-53CT7EP2.js";import"./chunk-BGFKPPZY.js";import"./chunk-RWLN7REU.js";import"./chunk-ETHZ76SK.js";import"./chunk-HVHKG4JU.js";import"./chunk-3G6C7J7S.js";import"./chunk-GWXBOKFS.js";import"./chunk-B33QWH73.js";import"./chunk-HIN2RQWY.js";import"./chunk-5FFU3KS5.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-LGMJLG5H.js";

@@ -1,1 +1,0 @@
-import"./chunk-5FFU3KS5.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-KRPBFEDC.js";import"./chunk-MKLZJYOG.js";import"./chunk-RLUCUEPX.js";import"./chunk-3LXNM2QS.js";import"./chunk-T7UFPNXQ.js";import"./chunk-3G6C7J7S.js";import"./chunk-GWXBOKFS.js";import"./chunk-B33QWH73.js";import"./chunk-HIN2RQWY.js";import"./chunk-5FFU3KS5.js";export{r as Rules,m as counted};

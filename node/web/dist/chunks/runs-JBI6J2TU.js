@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-HFQTITHS.js";import"./chunk-F6FWP4MQ.js";import"./chunk-RWLN7REU.js";import"./chunk-ETHZ76SK.js";import"./chunk-T7UFPNXQ.js";import"./chunk-B33QWH73.js";import"./chunk-HIN2RQWY.js";import"./chunk-5FFU3KS5.js";export{m as RunTable,r as Runs,p as Took};
