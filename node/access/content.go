@@ -95,6 +95,9 @@ func (names Names) replaceNames(record any) {
 	case *api.ExecutorRun:
 		r.Title = titleWithoutContents(r.Title, r.Name, r.Function, eventlog.Ref{})
 		replace(r.ID, &r.Name, &r.Title, &r.Hidden)
+	case *api.LineageRow:
+		r.Title = titleWithoutContents(r.Title, r.Name, r.Function, r.Automation)
+		replace(r.ID, &r.Name, &r.Title, new([]string))
 	case *api.TimelineRunning:
 		replace(r.Run, &r.Name, new(string), new([]string))
 	case *api.Failure: // its id has a hash of the error

@@ -82,6 +82,7 @@ func harmless() map[reflect.Type]string {
 	maps.Copy(fields, harmlessInFailures())
 	maps.Copy(fields, harmlessInStatistics())
 	maps.Copy(fields, harmlessInLedger())
+	maps.Copy(fields, harmlessInLineage())
 	maps.Copy(fields, harmlessInStatus())
 	return fields
 }
@@ -119,6 +120,17 @@ func harmlessInStatistics() map[reflect.Type]string {
 		reflect.TypeFor[api.TimelineRuns]():    "from count failed canceled run",
 		reflect.TypeFor[api.TimelineRunning](): "run name started_date",
 		reflect.TypeFor[api.TimelineStarts]():  "from count",
+	}
+}
+
+// harmlessInLineage is the part of harmless for run.family. The subject of a message and the name of a step may have data.
+func harmlessInLineage() map[reflect.Type]string {
+	return map[reflect.Type]string{
+		reflect.TypeFor[api.LineageView]():   "origin rows counts gaps note history_since",
+		reflect.TypeFor[api.LineageOrigin](): "trigger rule hook user",
+		reflect.TypeFor[api.LineageCounts](): "failed canceled processing queued completed to_come will_not_run",
+		reflect.TypeFor[api.LineageRow](): `kind id depth follows relation parent asked title name function automation rule status waiting
+			fate replaced created_date scheduled_for started_date finished_date size counts page pages`,
 	}
 }
 

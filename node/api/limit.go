@@ -80,6 +80,18 @@ const (
 	JitterMax = eventlog.Duration(24 * time.Hour)
 )
 
+// The family of a run.
+const (
+	// LineageJobsMax bounds the runs and items that one request reads, and so its time and memory.
+	LineageJobsMax = 150_000
+	// LineageDistanceMax is how many generations a family reaches from the run. A task may enqueue itself for ever.
+	LineageDistanceMax = 1000
+	// LineagePageSize is how many entries a page of a folded row has.
+	LineagePageSize = 50
+	// LineagePagesMax is how many folded rows a request may open.
+	LineagePagesMax = 8
+)
+
 // The timeline and the recent runs, which the web UI shows.
 const (
 	// TimelineDefault is how far a timeline reaches by default, on both sides of now.

@@ -301,6 +301,9 @@ var operations = []Operation{
 	row[RunList, Counted]("run.count", viewer, scan|scoped,
 		"Counts the runs that run.list would return.").
 		without("brief"),
+	row[Lineage, LineageView]("run.family", viewer, scan|scoped,
+		"Returns the relatives of a run as a tree: what has started it, and what it has called or enqueued.").
+		requires("id"),
 	row[Timeline, TimelineView]("run.timeline", viewer, scan,
 		"Returns past runs and future starts, grouped for a chart."),
 	row[Recent, RecentRuns]("run.recent", viewer, scan,

@@ -41,6 +41,11 @@ func (c *Client) QueueHistory(ctx context.Context, in api.QueueHistory) (api.Que
 	return call[api.QueueHistoryView](ctx, c, "run", "queue_history", in)
 }
 
+// RunFamily reads what has started a run, and what it has called or enqueued.
+func (c *Client) RunFamily(ctx context.Context, in api.Lineage) (api.LineageView, error) {
+	return call[api.LineageView](ctx, c, "run", "family", in)
+}
+
 // RunStats reads how often runs succeed, and how long they take.
 func (c *Client) RunStats(ctx context.Context, in api.Stats) (api.StatsView, error) {
 	return call[api.StatsView](ctx, c, "run", "stats", in)

@@ -182,6 +182,7 @@ func verbs() map[string]struct {
 		"run.recent":        {func(x ctx, c c) error { return errorOf(c.RecentRuns(x, api.Recent{Triggers: []string{"sts_1"}})) }, `{"triggers":["sts_1"]}`, false},
 		"run.queues":        {func(x ctx, c c) error { return errorOf(c.Queues(x, api.QueuesInput{Pool: "mail"})) }, `{"pool":"mail"}`, false},
 		"run.queue_history": {func(x ctx, c c) error { return errorOf(c.QueueHistory(x, api.QueueHistory{Pool: "mail"})) }, `{"pool":"mail"}`, false},
+		"run.family":        {func(x ctx, c c) error { return errorOf(c.RunFamily(x, api.Lineage{ID: "run_1"})) }, `{"id":"run_1"}`, false},
 		"run.stats":         {func(x ctx, c c) error { return errorOf(c.RunStats(x, api.Stats{Trigger: "sts_1"})) }, `{"trigger":"sts_1"}`, false},
 		"run.failures":      {func(x ctx, c c) error { return errorOf(c.Failures(x, api.Failures{Since: "2026-11-24T10:00:00Z"})) }, `{"since":"2026-11-24T10:00:00Z"}`, false},
 		"run.resolve":       {func(x ctx, c c) error { return errorOf(c.ResolveFailure(x, "run_1")) }, `{"id":"run_1"}`, true},

@@ -113,6 +113,7 @@ var exampleRequests = []exampleRequest{
 	{"", "run.cancel_many", "cm", `{"key":"none/*"}`},
 	{"", "run.cancel", "", `{"id":"run_00000000000000000000000009"}`},
 	{"", "run.logs", "", `{"id":"$r"}`},
+	{"", "run.family", "", `{"id":"$r"}`},
 	{"", "run.files", "", `{"id":"$r"}`},
 	{"", "run.read_file", "", `{"file":"fil_1"}`},
 	{"", "run.list", "", `{}`},

@@ -25,7 +25,7 @@ type runs struct {
 func (h *runs) verbs() map[string]verb {
 	rd := h.reader
 	return map[string]verb{
-		"search": queries(rd, rd.SearchRuns), "queues": queries(rd, rd.Queues), "queue_history": queries(rd, rd.QueueHistory),
+		"search": queries(rd, rd.SearchRuns), "family": queries(rd, rd.Lineage), "queues": queries(rd, rd.Queues), "queue_history": queries(rd, rd.QueueHistory),
 		"get": queries(rd, rd.GetRun), "list": queries(rd, rd.ListRuns), "count": queries(rd, rd.CountRuns), "logs": decoded(rd, h.logs),
 		"recent": queries(rd, rd.Recent), "stats": queries(rd, rd.Stats), "timeline": queries(rd, rd.Timeline),
 		"failures": queries(rd, h.failures), "resolve": h.resolves(true), "reopen": h.resolves(false),

@@ -35,6 +35,7 @@ func reads() map[string]string {
 		"cluster.status":    ``,
 		"cluster.executors": ``,
 		"cluster.settings":  ``,
+		"run.family":        `"id":"sci_1234567890123456"`,
 		"run.files":         `"name":"hello"`,
 		"audit.events":      `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.verify": ``, "audit.seal": ``,
 	}

@@ -69,6 +69,7 @@ func TestATokenForFunctionsReachesNoOtherWork(t *testing.T) {
 		"run.count":        {`{}`: `"count":0`},
 		"run.queues":       {`{}`: `"queues":[]`},
 		"run.logs":         {`{"id":"$ended"}`: refused},
+		"run.family":       {`{"id":"$ended"}`: refused},
 		"run.files":        {`{"id":"$ended"}`: refused},
 		"run.read_file":    {`{"file":"$file"}`: refused},
 		"run.cancel":       {`{"id":"$run"}`: refused, `{"id":"$ended"}`: refused},

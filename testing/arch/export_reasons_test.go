@@ -13,6 +13,7 @@ func exportReasons() map[string]string {
 		"projection.FileUse.Open":   "the sweep of files reads it",
 		"projection.State.FileUses": "the sweep of files keeps those to which data refers",
 
+		"node/query.Reader.Lineage":    "the service answers run.family with it",
 		"projection.Job.CreatedIn":     "run.family reads the message of a rule from that commit",
 		"projection.Job.Parent":        "run.family follows it",
 		"projection.LiveJob.Canvas":    "it is a field of a row",

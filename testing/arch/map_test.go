@@ -55,6 +55,7 @@ func packages() []entry {
 		{path: "node/zone", sentence: "loads time zones"},
 		// A package of its own, since it embeds Python files.
 		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
+		{path: "node/internal/lineage", imports: "internal/canvas internal/work eventlog projection node/api node/record", sentence: "finds the family of a run, and lays it out as rows"},
 		{path: "node/internal/title", imports: "internal/signature node/internal/keyshape projection eventlog node/api", pure: true, sentence: "names items and runs for people"},
 		{path: "node/internal/coldstart", imports: "exec/wire", pure: true, sentence: "explains the reasons of cold starts"},
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
@@ -125,7 +126,7 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "node/internal/trait exec/ansi node/internal/textmatch internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
+			path: "node/query", imports: "node/internal/lineage node/internal/trait exec/ansi node/internal/textmatch internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{

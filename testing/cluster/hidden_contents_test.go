@@ -200,6 +200,7 @@ func markedReads() []markedRead {
 		{"run.files", `{"id":"$failed"}`, forbidden, plain},
 		{"run.read_file", `{"file":"fil_1_00000000000000000000000000000000"}`, forbidden, plain},
 		{"run.failures", `{}`, `"name":"marked"`, marked},
+		{"run.family", `{"id":"$failed"}`, `"asked":true`, marked},
 		{"run.timeline", `{}`, `"running":[{`, marked},
 		{"run.recent", `{"triggers":["$trigger"]}`, `"status":"Completed"`, plain},
 		{"run.queues", `{"pool":"default"}`, `"queues"`, plain},

@@ -151,6 +151,7 @@ func (c *schemaCaller) startRuns() {
 	c.call("trigger.settle", `{"id":"t","time":"2020-01-01","undo":true}`)
 	c.call("run.queues", `{}`)
 	c.call("run.queue_history", `{}`)
+	c.call("run.family", `{"id":%q}`, c.ids["run"])
 	c.call("run.recent", `{"triggers":[%q]}`, c.ids["trigger"])
 	c.call("item.create", `{"name":"now","run_date_time":"2020-01-01 10:00","function":"f","wait":"1m"}`)
 

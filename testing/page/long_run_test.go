@@ -43,11 +43,10 @@ func TestALongRunShowsWhatHasFailed(t *testing.T) {
 	u.sees("1 run", "greets name: bad")
 
 	u.click("step “greet all”")
-	u.sees("7 more steps", "part 12", "ZeroDivisionError", "14 more steps", "greets name: bad")
-	u.until("the page says how many of the called runs it shows", `/Runs that it called\s+1[01] of 12/.test(document.body.innerText)`)
+	u.sees("7 more steps", "part 12", "ZeroDivisionError", "14 more steps", "12 calls · 1 failed, 11 completed")
 	u.until("each step has a bar, and those after the wait lie further right", `(([failed, calls], later) => later && calls &&
-		document.querySelectorAll(".track i").length === 31 && failed.offsetLeft < later.offsetLeft && later.offsetLeft <= calls.offsetLeft
-		)(document.querySelectorAll(".track i.bad"), document.querySelectorAll(".track i")[6])`)
+		document.querySelectorAll(".steps .track i").length === 31 && failed.offsetLeft < later.offsetLeft && later.offsetLeft <= calls.offsetLeft
+		)(document.querySelectorAll(".steps .track i.bad"), document.querySelectorAll(".steps .track i")[6])`)
 	u.screenshot("run")
 	u.phone()
 	u.screenshot("run on a phone")

@@ -55,6 +55,7 @@ func TestEveryPageIsAccessible(t *testing.T) {
 	send(t, c, "crm.lead.created", `{}`)
 	drip := createAutomation(t, c, `{"name": "Drip", "steps": [{"name": "hello", "function": "greets", "each": "data.missing", "continue_on_error": true}, {"name": "reply", "wait": {"signal": ["replied"]}}]}`)
 	waits := must(c.RunAutomation(patient(t), api.Call{ID: drip.ID}))(t)
+	sendChord(t, c, 13)
 	checker, err := os.ReadFile(axe)
 	if err != nil {
 		cluster.Missing(t, err)
@@ -65,7 +66,7 @@ func TestEveryPageIsAccessible(t *testing.T) {
 		"/items": "Fails", "/items/" + item.ID: "this name is taken", "/items?new=1": "What runs", "/items?import=1": "CSV file", "/runs": "Completed", "/runs/" + item.Run: "hello bad", "/runs/" + colours.ID: "more lines",
 		"/functions": "greets", "/functions/" + item.Function.ID: "Test run", "/functions?new=1": "Create", "/audit?entity=item": "Fails", "/cluster": "local", "/users": "superuser",
 		"/rules": "Last error", "/rules/" + rule.ID: "lead/42", "/rules?new=failures": "Slack…",
-		"/runs/" + waits.ID: "Skip the wait…", "/automations/" + drip.ID + "?edit=1": "For each of",
+		"/runs/" + waits.ID: "Skip the wait…", "/runs/" + chordID: "10 more", "/automations/" + drip.ID + "?edit=1": "For each of",
 	} {
 		for _, scheme := range []string{"light", "dark", "phone"} {
 			width := int64(1280)

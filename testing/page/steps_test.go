@@ -102,7 +102,7 @@ func TestMakeAnAutomationAndRunIt(t *testing.T) {
 	u.click("More")
 	u.fill("Data", `"Ann"`)
 	u.press("Enter")
-	u.sees(`"greeted": "Ann"`, "Runs that it called")
+	u.sees(`"greeted": "Ann"`, "step “hello”")
 	u.screenshot("run")
 	u.click("hello")
 	u.sees("the step “hello” of Welcome", "hello Ann")

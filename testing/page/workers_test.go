@@ -91,5 +91,5 @@ func TestAFailedRunAndItsHandlerLinkToEachOther(t *testing.T) {
 	u.sees("may have done its work")
 	u.sees("no response")
 	u.click("a failed run of charge")
-	u.sees("Its failure handler")
+	u.sees("failure handler")
 }

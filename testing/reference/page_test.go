@@ -31,7 +31,7 @@ func typeScript() string {
 		w.name(reflect.TypeOf(kind.Record))
 	}
 	for _, response := range []any{
-		api.Ledger{}, api.Queues{}, api.QueueHistoryView{},
+		api.Ledger{}, api.LineageView{}, api.Queues{}, api.QueueHistoryView{},
 		api.FunctionVersions{}, api.Previewed{}, api.RunLogs{}, api.RunFiles{}, api.TimelineView{}, api.StatsView{}, api.HealthView{}, api.FailuresView{}, api.RetriedMany{}, api.UserDeleted{},
 		api.FunctionCallers{}, api.HistoryLimits{}, api.Secrets{}, api.RekeyProgress{}, api.Variables{}, api.StoredVariables{},
 		api.CanceledMany{}, api.UpdatedMany{}, api.ClusterStatus{}, api.Executors{}, api.AuditVerdict{}, api.RuleTested{}, api.RuleMessages{}, api.Sent{}, api.Unmatched{}, api.HookDeliveries{}, api.FunctionTemplate{},

@@ -298,6 +298,8 @@ func (d *drawer) draw() (verb string, in body) {
 		in = body{"triggers": []any{d.id("trigger")}}
 	case verb == "function.health", verb == "run.queues", verb == "run.queue_history":
 		in = body{}
+	case verb == "run.family":
+		in = body{"id": d.id("run")}
 	case verb == "run.stats":
 		in = pick(d.random, []body{{}, {"function": "hello"}, {"trigger": d.id("trigger")}, {"since": time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)}})
 	case action == "list" && entity != "secret" && entity != "variable", verb == "run.failures", verb == "audit.events":

@@ -35,6 +35,8 @@ type Entity[R any] struct {
 	InWords func(R) map[string]string
 	// AfterChange prints more about a record that a command has changed. Optional.
 	AfterChange func(context.Context, *cmdkit.Session, R)
+	// AfterGet prints more below the record that get shows, except with -o json. Optional.
+	AfterGet func(context.Context, *cmdkit.Session, R) error
 	// AfterRow prints what the columns of a list do not say about a record. Optional.
 	AfterRow func(*terminal.Terminal, R)
 	// Hint says where to find the part of a record that get does not show; "" if get shows
@@ -106,12 +108,12 @@ func (n Entity[R]) Get() cmdkit.Command {
 		if s.Arg() == "" {
 			in = api.Get{Key: which.Key}
 		}
-		return cmdkit.AskAndPrint(ctx, s, n.Name, "get", in, func(raw jsontext.Value) error { return n.printRecord(s, raw) })
+		return cmdkit.AskAndPrint(ctx, s, n.Name, "get", in, func(raw jsontext.Value) error { return n.printRecord(ctx, s, raw) })
 	}
 	return n.orKey(cmd, &which)
 }
 
-func (n Entity[R]) printRecord(s *cmdkit.Session, raw jsontext.Value) error {
+func (n Entity[R]) printRecord(ctx context.Context, s *cmdkit.Session, raw jsontext.Value) error {
 	record, unreadable := lenient.Decode[R](raw) // a later version may have other types: then it shows their JSON
 	var inWords map[string]string
 	if n.InWords != nil && unreadable == nil {
@@ -125,7 +127,10 @@ func (n Entity[R]) printRecord(s *cmdkit.Session, raw jsontext.Value) error {
 	for hint := range strings.Lines(n.Hint(record)) {
 		s.Term.Note("%s", strings.TrimSuffix(hint, "\n"))
 	}
-	return unreadable
+	if unreadable != nil || n.AfterGet == nil {
+		return unreadable
+	}
+	return n.AfterGet(ctx, s, record)
 }
 
 // printRow prints a changed record as a table with one row.

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The cases are in checks.py and statuses.py of testdata/celery_ends.
+// The cases are in checks.py, families.py and statuses.py of testdata/celery_ends.
 func TestEachEndOfATaskReachesItsCaller(t *testing.T) {
 	forEachCelery(t, func(t *testing.T, python string) {
 		t.Run("Redis", func(t *testing.T) {

@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import type { Item, Meta, Page, Run } from "./api"
 import { useArgumentHits } from "./find-arguments"
+import { useCanvasHit } from "./canvas-hit"
 import { useAnswer } from "./live"
 import { isInManual, useManualHits } from "./manual"
 import { addressOf, Dialog, StatusMark, statusOf, When } from "./parts"
@@ -54,12 +55,14 @@ export function Find({ close }: { close: () => void }) {
   const keyed = words && seesContents() ? { key: words.replace(/\*$/, "") + "*", limit: each } : undefined
   const items = useAnswer<Page<Item>>("item.list", keyed), runs = useAnswer<Page<Run>>("run.list", keyed && { ...keyed, brief: true })
   const withKey = [...items.value?.records ?? [], ...runs.value?.records.filter(run => run.source.kind !== "item") ?? []]
+  const canvas = useCanvasHit(words)
   const hits = useManualHits(words)
   const messages = items.value?.records.filter(item => item.name.startsWith(words) && envelopeOf(item.data)) ?? [] // by their task id
   const isOther = (r: Meta) => !messages.some(({ id }) => id === r.id)
   const withName = named.value?.records.filter(item => isOther(item) && (!hiddenName(item) || item.name.startsWith(words))).slice(0, each) ?? []
   const results: Result[] = [
     ...(addressOf(words) ? [["Open", words, addressOf(words)] as Result] : []),
+    ...(canvas.name ? [["Open", canvas.name, canvas.address] as Result] : []),
     ...places.filter(([name, , needs]) => (!needs || may(needs)) && name.toLowerCase().includes(words.toLowerCase())).map(([name, to]): Result => ["Page", name, to]),
     ...found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map((r): Result => [kind, r.name, addressOf(r.id)])),
     ...withName.map((r): Result => ["Item", titleOf(r), addressOf(r.id)]),
@@ -71,7 +74,7 @@ export function Find({ close }: { close: () => void }) {
 
   // The manual responds first. If its hits were shown at once, Enter would open one in place of a record that is still on its way.
   const looksLikeData = /[=@\d]/.test(words)
-  const isSearching = !!words && (isSearchingRecords || looksLikeData && withArgument.isPending)
+  const isSearching = !!words && (isSearchingRecords || canvas.isSearching || looksLikeData && withArgument.isPending)
   const searches = (words && seesContents() ? ["Runs", "Items"] : [])
     .map((of): Result => ["Search", `${of} with ${words}`, `/${of.toLowerCase()}?text=${encodeURIComponent(words)}`])
   if (!isSearching && looksLikeData) results.push(...argumentResults(words, withArgument), ...searches)

@@ -52,6 +52,7 @@ export const reads: ReadonlySet<string> = new Set([
   "run.list",
   "run.search",
   "run.count",
+  "run.family",
   "run.timeline",
   "run.recent",
   "run.queues",

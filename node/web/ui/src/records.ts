@@ -842,6 +842,63 @@ export interface Limits {
   trigger_open_runs: number
 }
 
+export interface LineageCounts {
+  failed?: number
+  canceled?: number
+  processing?: number
+  queued?: number
+  completed?: number
+  to_come?: number
+  will_not_run?: number
+}
+
+export interface LineageOrigin {
+  trigger?: Ref
+  rule?: Ref
+  subject?: string
+  hook?: Ref
+  user?: Ref
+}
+
+export interface LineageRow {
+  kind: string
+  id?: string
+  depth: number
+  follows?: boolean
+  relation?: string
+  parent?: string
+  asked?: boolean
+  title?: string
+  name?: string
+  function?: Ref
+  automation?: Ref
+  rule?: Ref
+  step?: string
+  status?: Status
+  waiting?: boolean
+  fate?: string
+  replaced?: boolean
+  error?: string
+  created_date?: string
+  scheduled_for?: string
+  started_date?: string
+  finished_date?: string
+  size?: number
+  counts?: LineageCounts
+  page?: number
+  pages?: number
+}
+
+export interface LineageView {
+  origin?: LineageOrigin
+  rows: LineageRow[]
+  counts: LineageCounts
+  gaps?: string[]
+  note?: string
+  history_since?: string
+  hidden?: string[]
+}
+
 export interface Link {
   url: string
   expires: string

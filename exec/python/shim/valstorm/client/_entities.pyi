@@ -2429,6 +2429,19 @@ class RunOperations:
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
         """
+    def family(
+        self, id: _String, *,
+        pages: _Object | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> LineageView:
+        """Returns the relatives of a run as a tree: what has started it, and what it has called or enqueued.
+
+        Args:
+            id: that of a run or an item, a task id, or the id of a Celery group or of the result of a chain or a chord
+            pages: opens folded rows. It has the number of a page, from 1, by the id of the row
+            strong: makes the read linearizable, even during a network partition
+        """
     def timeline(
         self, *,
         since: _String | None = ...,
@@ -5824,6 +5837,19 @@ class AsyncRunOperations:
             order: oldest lists the oldest first; defaults to the newest first
             where: selects by values in the data; only for list and count
             data: adds the data of each run to the response
+        """
+    async def family(
+        self, id: _String, *,
+        pages: _Object | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> LineageView:
+        """Returns the relatives of a run as a tree: what has started it, and what it has called or enqueued.
+
+        Args:
+            id: that of a run or an item, a task id, or the id of a Celery group or of the result of a chain or a chord
+            pages: opens folded rows. It has the number of a page, from 1, by the id of the row
+            strong: makes the read linearizable, even during a network partition
         """
     async def timeline(
         self, *,

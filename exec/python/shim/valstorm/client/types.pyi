@@ -1987,6 +1987,108 @@ class Limits(TypedDict):
     trigger_open_runs: int
     """the most unfinished runs of one schedule"""
 
+class LineageCounts(TypedDict):
+    """LineageCounts counts runs and items by their status. It leaves out those that a later run has replaced."""
+    failed: NotRequired[int]
+    """how many have failed"""
+    canceled: NotRequired[int]
+    """how many were canceled"""
+    processing: NotRequired[int]
+    """how many run"""
+    queued: NotRequired[int]
+    """how many are queued, or wait in a step"""
+    completed: NotRequired[int]
+    """how many have completed"""
+    to_come: NotRequired[int]
+    """counts the calls of a step that have no run yet, and the unsent links in a folded part of a chain"""
+    will_not_run: NotRequired[int]
+    """how many such links will not run"""
+
+class LineageOrigin(TypedDict):
+    """LineageOrigin is a schedule, a rule or a user."""
+    trigger: NotRequired[Ref]
+    """the schedule"""
+    rule: NotRequired[Ref]
+    """the rule"""
+    subject: NotRequired[str]
+    """that of the rule's message or event"""
+    hook: NotRequired[Ref]
+    """the webhook at which the message has arrived"""
+    user: NotRequired[Ref]
+    """the user who has sent the request or the message"""
+
+class LineageRow(TypedDict):
+    """LineageRow is a member of a family, or stands for several."""
+    kind: str
+    """run, item (it has not begun), unsent (a task that a message names), group, chord, step (its calls) or folded"""
+    id: NotRequired[str]
+    """that of the run or the item, or Celery's id. A step and a folded row have one that only `pages` knows"""
+    depth: int
+    """from 0. A row belongs to the nearest one above it with a lower depth"""
+    follows: NotRequired[bool]
+    """true if it continues the rows above it with the same depth, as the links of a chain do"""
+    relation: NotRequired[str]
+    """says how it came about: call, enqueue, rule, handler, report (of an abort), rerun, successor, link (of a chain), body (of a chord), callback, errback, member or poll (of a group). The first row has none"""
+    parent: NotRequired[str]
+    """the id of the run that has led to it"""
+    asked: NotRequired[bool]
+    """the request names it"""
+    title: NotRequired[str]
+    """as that of a run; for an unsent task, its name"""
+    name: NotRequired[str]
+    """of the run or the item"""
+    function: NotRequired[Ref]
+    """what it runs"""
+    automation: NotRequired[Ref]
+    """in place of `function`"""
+    rule: NotRequired[Ref]
+    """the rule that has made it"""
+    step: NotRequired[str]
+    """the step that has called it"""
+    status: NotRequired[Literal["Queued", "Processing", "Completed", "Failed", "Canceled"]]
+    """of a run or an item"""
+    waiting: NotRequired[bool]
+    """a queued run waits in a step"""
+    fate: NotRequired[str]
+    """to_come or will_not_run for a task or a group that has not been sent. A rerun of the failed run can change it"""
+    replaced: NotRequired[bool]
+    """it has failed or was canceled, and a later run does its work"""
+    error: NotRequired[str]
+    """the first line of the error of a failed run"""
+    created_date: NotRequired[str]
+    """when it was created. The times of a group, a step or a folded row span all that it contains"""
+    scheduled_for: NotRequired[str]
+    """when a queued run or item is due"""
+    started_date: NotRequired[str]
+    """when its first attempt began"""
+    finished_date: NotRequired[str]
+    """when it ended"""
+    size: NotRequired[int]
+    """how many members, calls or folded entries it has; a chain is one member"""
+    counts: NotRequired[LineageCounts]
+    """of all that a group, a step or a folded row contains"""
+    page: NotRequired[int]
+    """the page of a folded row that follows it"""
+    pages: NotRequired[int]
+    """how many pages a folded row has"""
+
+class LineageView(TypedDict):
+    """LineageView is a family as a tree, in the order in which it is read."""
+    origin: NotRequired[LineageOrigin]
+    """what has started the first row; absent if that is unknown"""
+    rows: list[LineageRow]
+    """a run without relatives has one"""
+    counts: LineageCounts
+    """of all its runs and items"""
+    gaps: NotRequired[list[str]]
+    """say why relatives may be missing: pruned, token (for other functions), encoded (the body of a message), distance or size"""
+    note: NotRequired[str]
+    """the gaps in words, one to a line"""
+    history_since: NotRequired[str]
+    """when history begins. It is set with the gap pruned"""
+    hidden: NotRequired[list[str]]
+    """the fields that the role of the caller may not see"""
+
 class Link(TypedDict):
     """Link is the response to user.link."""
     url: str

@@ -8,6 +8,7 @@ import { place, setQuery } from "../route"
 import { isEncoded } from "../task-message"
 import { fromInput, momentIn } from "../time"
 import { taskIDOf, titleOf } from "../title"
+import { FamilyAround } from "./family"
 import { useHeld, WhyHeld } from "./held"
 import { cancelReason, History, verbsOfSteps } from "./history"
 import { ItemForm, newZone, TimeField } from "./item-form"
@@ -55,7 +56,7 @@ export function ItemPage({ id }: { id: string }) {
     {item.description && <p>{item.description}</p>}
     <ProgressBar of={item} class="sheet pad" />
     {run && <Waiting run={run} />}
-    <Failed of={item} />
+    <FamilyAround key={item.id} id={item.id}><Failed of={item} /></FamilyAround>
     {run && <RunFiles run={run} />}
     {run && <Steps run={run} />}
     <div class="two">

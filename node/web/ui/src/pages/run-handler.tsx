@@ -1,16 +1,7 @@
-// The links between a failed run and its failure handler.
-import type { Item, Run } from "../api"
-import { useAnswer } from "../live"
-import { addressOf, Hidden, hides, StatusMark } from "../parts"
+// The failure for which a failure handler runs.
+import type { Run } from "../api"
+import { addressOf, Hidden, hides } from "../parts"
 import { ErrorInFull } from "./run-error"
-
-/** id is that of the handler's run, or of its item until that begins. */
-export function HandledBy({ id }: { id: string }) {
-  const handler = useAnswer<Run | Item>(id.startsWith("run_") ? "run.get" : "item.get", { id }, ["item"]).value
-  return <p class="sheet pad note">
-    <a class="text" href={addressOf(id)}>Its failure handler</a>{handler && <>: {handler.function?.name} <StatusMark status={handler.status} /></>}
-  </p>
-}
 
 export function HandledFailure({ run }: { run: Run }) {
   const failure = run.handles

@@ -1,16 +1,17 @@
 import { signal } from "@preact/signals"
 import { useState } from "preact/hooks"
-import { type ApiError, ask, failure, type Item, type Page, Question, type Run } from "../api"
+import { type ApiError, ask, failure, Question, type Run } from "../api"
 import { DataField } from "../data-form"
 import { copy } from "../copy"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
-import { Action, askFirst, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, say, sentenceOf, StatusMark, statusOf, tryRead, useHeading, When } from "../parts"
+import { Action, askFirst, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, say, sentenceOf, StatusMark, statusOf, tryRead, useHeading } from "../parts"
 import { go } from "../route"
 import { actsForOthers, changesData, may, me } from "../session"
 import { age, dayAndTime, relative } from "../time"
 import { replacesName, titleOf } from "../title"
 import { Approvals } from "./approvals"
 import { runId, Warnings } from "./doubts"
+import { FamilyAround, FamilyPage } from "./family"
 import { useHeld, WhyHeld } from "./held"
 import { History, verbsOfSteps } from "./history"
 import { WhomToAsk } from "./no-access"
@@ -20,7 +21,7 @@ import { ProgressBar, useProgress } from "./progress"
 import { DraftCode } from "./run-draft"
 import { RunFacts } from "./run-facts"
 import { RunFiles } from "./run-files"
-import { HandledBy, HandledFailure } from "./run-handler"
+import { HandledFailure } from "./run-handler"
 import { sent } from "./signal"
 import { Steps, stepsOf } from "./steps"
 import { Waiting } from "./waiting"
@@ -40,6 +41,7 @@ export function RunPage({ id }: { id: string }) {
   useHeld(answer, run && isLive() ? [run] : [])
   useProgress(answer)
   if (refused) return <NotYours run={run} />
+  if (!run && answer.error?.code === "not_found") return <FamilyPage key={id} id={id}><Empty answer={answer} what="such run" /></FamilyPage>
   if (!run) return <Empty answer={answer} what="such run" />
   const open = run.status === "Queued" || run.status === "Processing"
   return <>
@@ -53,7 +55,7 @@ export function RunPage({ id }: { id: string }) {
     <WhyHeld of={run} />
     <ProgressBar of={run} class="sheet pad" />
     <Waiting run={run} />
-    {may("run.list") && <Details run={run} open={open} />}
+    {may("run.list") && <Details run={run} />}
     {again && <RunAgain id={id} name={titleOf(run)} close={() => setAgain(false)} />}
   </>
 }
@@ -70,14 +72,10 @@ function NotYours({ run }: { run?: Run }) {
   </>
 }
 
-function Details({ run, open }: { run: Run; open: boolean }) {
+function Details({ run }: { run: Run }) {
   return <>
     <RunFacts run={run} />
-    {!open && <Repetitions run={run} />}
-    {run.successor && <Successor id={run.successor} outcome={run.outcome} />}
-    <Failed of={run} />
-    {run.handled_by && <HandledBy id={run.handled_by} />}
-    <HandledFailure run={run} />
+    <FamilyAround key={run.id} id={run.id}><Failed of={run} /><HandledFailure run={run} /></FamilyAround>
     <RunFiles run={run} />
     <Steps run={run} />
     {run.automation && may("run.logs") && <div class="sheet later"><Output key={run.id} run={run} /></div>}
@@ -104,21 +102,6 @@ function askCancel(run: Run): void {
 
 /** What tells a run from others in a narrow tab: how it ended, and when it was due. */
 const headingOf = (run: Run) => `${run.finished_date ? run.status === "Completed" ? "✓ " : "✕ " : ""}${dayAndTime(run.scheduled_for)} ${titleOf(run)}`
-
-/** A run that has handed its work on has completed, and its work has not. */
-function Successor({ id, outcome }: { id: string; outcome: Run["outcome"] }) {
-  const item = useAnswer<Item>("item.get", { id }).value, mark = outcome && <StatusMark status={outcome.status} />
-  return <p class="sheet pad note">
-    It has handed its work on to <a class="text" href={item?.run ? "/runs/" + item.run : "/items/" + id}>{item ? titleOf(item) : "another task"}</a>.
-    {mark && <> That work: {outcome.run ? <a href={"/runs/" + outcome.run}>{mark}</a> : mark}</>}
-  </p>
-}
-
-/** Links to the runs that repeat this one. */
-function Repetitions({ run }: { run: Run }) {
-  const runs = useAnswer<Page<Run>>("run.list", { retry_of: run.id, since: run.created_date, limit: 5, brief: true }).value?.records
-  return runs?.length ? <p class="sheet pad note">Reruns of this run: {runs.map((next, n) => <>{n > 0 && ", "}<a href={"/runs/" + next.id}><StatusMark status={statusOf(next)} /></a> <When at={next.scheduled_for} /></>)}.</p> : null
-}
 
 /** Says why once has refused a rerun. The refusal has the id of the run that does the same work, if there is one. */
 async function refusalWords(id: string, refused: ApiError): Promise<string> {

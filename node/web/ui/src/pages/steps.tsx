@@ -1,4 +1,4 @@
-// The steps of a run, and the runs that they have called.
+// The steps of a run.
 import { useState } from "preact/hooks"
 import { plain } from "../ansi"
 import type { Page, Run } from "../api"
@@ -7,9 +7,7 @@ import { now, useAnswer } from "../live"
 import { count, Hidden, hides, json, StatusMark } from "../parts"
 import { useShowMore } from "../show-more"
 import { age, moment, span, utc } from "../time"
-import { useCalled } from "./called"
 import { ErrorInFull } from "./run-error"
-import { RunTable } from "./runs"
 import { Sender } from "./signal"
 import { WaitingFor } from "./waiting"
 import type { RunStep } from "../records"
@@ -27,9 +25,8 @@ export const stepsOf = (run: Run) => run.steps?.every(step => step.name.startsWi
 
 export function Steps({ run }: { run: Run }) {
   const [first, setFirst] = useState(firstShown), [query, setQuery] = useState("")
-  const steps = stepsOf(run), shownCalls = useCalled(steps.some(calls) ? run.id : undefined)
+  const steps = stepsOf(run)
   const linked = useAnswer<Page<Run>>("run.list", steps.some(step => step.kind === "call") ? { called_by: run.id, limit: callsLinked, brief: true } : undefined, ["run"]).value?.records
-  const allCalls = useAnswer<{ count: number }>("run.count", steps.some(calls) ? { called_by: run.id } : undefined, ["run"]).value?.count ?? 0
   if (hides(run, "steps")) return <p>Its steps are <Hidden />.</p>
   const lost = run.finished_date && run.history_since && run.has_steps && <p class="bad later">Retention has pruned its earliest steps, which {run.status === "Canceled" ? "may be" : "are"} missing here.</p>
   if (!steps.length) return lost || null
@@ -60,13 +57,6 @@ export function Steps({ run }: { run: Run }) {
         </table>
         : <p class="soft pad">No step matches.</p>}
     </div>
-    {!!shownCalls?.length && <>
-      <div class="head later">
-        <h2>Runs that it called</h2>{allCalls > shownCalls.length && <span class="soft">{shownCalls.length} of {allCalls.toLocaleString("en")}</span>}
-        <a class="text" href={"/runs?called_by=" + run.id}>All called runs</a>
-      </div>
-      <RunTable list={{ value: shownCalls }} />
-    </>}
   </>
 }
 

@@ -1,5 +1,6 @@
 // The tasks of an application: where they are defined, and their messages.
 import type { Func, Item, Page, Run } from "../api"
+import { useCanvasHit } from "../canvas-hit"
 import { useAnswer } from "../live"
 import { json, StatusMark, statusOf, When } from "../parts"
 import type { Task } from "../records"
@@ -44,10 +45,12 @@ export function TaskIDHits({ text = "" }: { text?: string }) {
   const page = useAnswer<Page<Item>>("item.list", id && seesContents() ? { key: id + "/*", limit: hitsMax } : undefined, ["item"]).value
   const items = page?.records.filter(item => item.name === id && envelopeOf(item.data))
   const run = useAnswer<Run>("run.get", id.startsWith("run_") ? { id } : undefined).value // without a message, its id is the task id
-  if (!items?.length && !run) return null
+  const canvas = useCanvasHit(id)
+  if (!items?.length && !run && !canvas.name) return null
 
   return <div class="sheet pad before">
-    <h2>With this {run ? "id" : "task id"}</h2>
+    <h2>With this {run || canvas.name ? "id" : "task id"}</h2>
+    {canvas.name && <p><a href={canvas.address}>{canvas.name}</a></p>}
     {run && <p class="buttons"><StatusMark status={statusOf(run)} /><a class="text" href={"/runs/" + run.id}>{titleOf(run)}</a></p>}
     {items?.map(item => <p class="buttons" key={item.id}>
       <StatusMark status={statusOf(item)} /><span>{titleOf(item)}</span><When at={item.run_date_time} />

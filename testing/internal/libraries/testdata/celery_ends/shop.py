@@ -67,6 +67,18 @@ def end(how):
 
 
 @app.task
+def fails_once(name):
+    if not Path(name).exists():
+        Path(name).touch()
+        raise ValueError(name)
+
+
+@app.task(bind=True)
+def replaces(self, value):
+    raise self.replace(echo.s(value))
+
+
+@app.task
 def charge(how, day):
     end(how)
 

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-YFP5NGZJ.js";import"./chunk-2LCXTGSO.js";import"./chunk-ERDY5BKT.js";import"./chunk-GMJ5OVFS.js";import"./chunk-X6TMRMGH.js";import"./chunk-HGFR6UYJ.js";import"./chunk-FZ6NAI3A.js";import"./chunk-GWXBOKFS.js";import"./chunk-5TIC2DED.js";import"./chunk-OEWGWXM2.js";import"./chunk-LGMJLG5H.js";export{r as Items,m as Says};

@@ -1,0 +1,1 @@
+import"./chunk-USAU7NEN.js";

@@ -1,1 +1,0 @@
-import"./chunk-LGMJLG5H.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-EF7KKHCN.js";import"./chunk-GXCG6WNS.js";import"./chunk-ZO7LP5KY.js";import"./chunk-RUBJOCBK.js";import"./chunk-H3NOG5W3.js";import"./chunk-FZ6NAI3A.js";import"./chunk-GWXBOKFS.js";import"./chunk-5TIC2DED.js";import"./chunk-OEWGWXM2.js";import"./chunk-LGMJLG5H.js";export{r as Rules,m as counted};

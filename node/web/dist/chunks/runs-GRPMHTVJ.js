@@ -1,1 +1,0 @@
-import{c as r,d as m,e as p}from"./chunk-N46AKXA4.js";import"./chunk-WYIKW4X2.js";import"./chunk-GMJ5OVFS.js";import"./chunk-X6TMRMGH.js";import"./chunk-H3NOG5W3.js";import"./chunk-5TIC2DED.js";import"./chunk-OEWGWXM2.js";import"./chunk-LGMJLG5H.js";export{m as RunTable,r as Runs,p as Took};
