@@ -182,7 +182,7 @@ func TestOpenSeveralRunsOfTheTimeline(t *testing.T) {
 		must(c.Items().Create(patient(t), api.ItemInput{Name: new(fmt.Sprint("Greeting ", n)), Function: &api.RefInput{IDOrName: "greets"}, RunDateTime: new("2020-01-01T00:00:00Z"), Wait: longest}))(t)
 	}
 	u := visit(t, p, "/")
-	u.sees("5 runs and no failure")
+	u.sees("0 failed", "5 runs began")
 	u.clickOn("mark", " runs")
 	u.sees("Greeting")
 	u.find("field", "from")

@@ -4,6 +4,7 @@ import { useOrder } from "../list"
 import { Help } from "../manual"
 import { Empty, ErrorNote, RefLink, useHeading } from "../parts"
 import type { Queue, QueueExecutor, Queues } from "../records"
+import { ExecutorLink } from "./executor-parts"
 import { BlockedWork } from "./queue-blocked"
 import { Count, CountCells, CountHeads, CountNotes, Forecast, Oldest } from "./queue-counts"
 import { QueueHistory } from "./queue-history"
@@ -86,7 +87,7 @@ function ExecutorRow({ of }: { of: QueueExecutor }) {
   const notes = [of.drained && "drained, so it gets no new runs", of.shared && "also serves other pools", of.async_runs && `${of.async_runs} async runs without a slot`]
 
   return <tr>
-    <td><a class="text" href={"/executors/" + encodeURIComponent(of.name)} data-row>{of.name}</a></td>
+    <td><ExecutorLink name={of.name} /></td>
     <td>{of.app ? "tasks of " + of.app : "stored code"}</td>
     <td class="num" data-label="Busy slots">{of.busy} of {of.slots}</td>
     <td class="soft">{notes.filter(Boolean).join("; ")}</td>
