@@ -15,6 +15,7 @@ import { ImportItems } from "./import"
 import { ItemForm } from "./item-form"
 import { CancelMany, MoveMany } from "./items-many"
 import { Origin, Target } from "./origin"
+import { isLong } from "./queue-state"
 import { TaskIDHits } from "./task"
 import { WaitingFor } from "./waiting"
 import { HistoryBegins } from "./retention"
@@ -77,7 +78,7 @@ function ItemList() {
             <td>{item.status === "Queued" && may("item.cancel_many") && <SelectBox of={selection} row={item} />}</td>
             <td><StatusMark status={statusOf(item)} /></td>
             <td><a href={"/items/" + item.id} data-row>{titleOf(item)}</a><Target of={item} /><Origin of={item} /><Contents of={item} /></td>
-            <td><When at={item.run_date_time} /></td>
+            <td><When at={item.run_date_time} />{isLate(item) && <small class="late"> late</small>}</td>
             <td class="mono less says"><Says item={item} /></td>
           </tr>)}</tbody>
         </table>
@@ -88,6 +89,8 @@ function ItemList() {
     {many === "move" && <MoveMany filters={filters} chosen={chosen} close={() => setMany("")} done={selection.clear} />}
   </>
 }
+
+const isLate = (item: Item) => item.status === "Queued" && !item.run && isLong(item.run_date_time, now.value)
 
 /** "130 items, 125 queued": the menu counts the queued ones alone. */
 function Count({ filters }: { filters: Record<string, string> }) {

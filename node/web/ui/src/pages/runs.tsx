@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
-import { Action, count, Hidden, hides, StatusMark, statusOf, When, Empty } from "../parts"
+import { Action, addressOf, count, Hidden, hides, StatusMark, statusOf, When, Empty } from "../parts"
 import { Choice, filtersOf, NewRows, Pages, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { resultText } from "../file-reference"
@@ -16,6 +16,7 @@ import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
 import { Origin, Target } from "./origin"
 import { HistoryBegins } from "./retention"
+import { ExecutorChoice, PoolChoice, queueFilter, StateChoice, useStateChanges } from "./run-queue-filters"
 import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
 import { askCancelRuns } from "./runs-cancel"
@@ -24,7 +25,7 @@ import { WaitingFor } from "./waiting"
 
 export function Runs() {
   const filters: { text?: string; status?: string; [filter: string]: unknown } = {
-    ...searchFilter(), ...filtersOf("key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...timeFilter(), ...flag("untriggered"), ...flag("in_stats"),
+    ...searchFilter(), ...filtersOf("key", "rule", "status", "function", "running_user", "trigger", "item", "failure", "batch", "called_by"), ...queueFilter(), ...timeFilter(), ...flag("untriggered"), ...flag("in_stats"),
     ...(place.value.query.get("status") === "Waiting" && { status: "Queued", waiting: true }),
   }
   const folded = !Object.keys(filters).length // a filter may select a called run without its caller
@@ -32,7 +33,8 @@ export function Runs() {
   const hasBuiltIn = useHasBuiltIn(folded)
   const byText = !!filters.text // changes of all that match take no text
   useHeld(list.answer, byText ? [] : list.value)
-  const status = filters.status ?? "Failed" // of the runs that can be run again here
+  useStateChanges(list.answer, !byText)
+  const status = filters.status ?? (filters.state ? "Queued" : "Failed") // of the runs that can be run again here
   const selection = useSelection(list.value ?? [], run => isOpen(run) || run.status === status, true), { chosen } = selection
   const toCancel = chosen.filter(isOpen).map(run => run.id)
   const toRerun = chosen.filter(run => !isOpen(run)).map(run => run.id)
@@ -49,6 +51,9 @@ export function Runs() {
       <Search {...searchField()} />
       {seesContents() && <Search label="Key, or lead/42/*" name="key" />}
       <Choice name="status" label="Status" options={runStatusOptions} />
+      <StateChoice />
+      <PoolChoice />
+      <ExecutorChoice />
       <RefChoice of="function" />
       <RefChoice of="rule" />
       <RefChoice of="user" />
@@ -76,8 +81,9 @@ const flag = (name: string) => place.value.query.has(name) && { [name]: true }
 /** "1,208 runs", counted on the server. */
 function Count({ filters }: { filters: object }) {
   const answer = useAnswer<{ count: number }>("run.count", filters, ["run", "item", "trigger"])
-  const hasPeriod = Object.keys(timeFilter()).length > 0 // the node keeps no count for a period, so it reads the runs
-  usePace(hasPeriod ? answer.value?.count : 0)
+  const readsRuns = Object.keys({ ...timeFilter(), ...filtersOf("pool", "executor", "state") }).length > 0 // the node keeps no count for these
+  usePace(readsRuns ? answer.value?.count : 0)
+  useStateChanges(answer)
   return <span class="soft">{answer.value && count(answer.value.count, "run")}</span>
 }
 
@@ -117,7 +123,7 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
       <td><StatusMark status={statusOf(run)} /></td>
       {!of &&
         <td>
-          <a href={"/runs/" + run.id} data-row>{titleOf(run)}</a><Target of={run} />{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
+          <a href={addressOf(run.id)} data-row>{titleOf(run)}</a><Target of={run} />{run.try && <small> {run.draft ? "draft" : "tried"}</small>}<Origin of={run} />
           <Contents of={run} />
           {run.called && <button type="button" class="link fold" aria-expanded={open} onClick={() => setOpen(!open)}>
             {count(run.called.runs, "called run")}{run.called.failed > 0 && <span class="bad">, {run.called.failed.toLocaleString("en")} failed</span>}

@@ -1,1 +1,0 @@
-import{a as r,b as m}from"./chunk-LF7AMZ6E.js";import"./chunk-7FDLVCNB.js";import"./chunk-NVYSJ3LT.js";import"./chunk-BXVPCH3X.js";import"./chunk-NEFYLLAS.js";import"./chunk-4IXDTW3F.js";import"./chunk-S2EOIZLT.js";import"./chunk-GWXBOKFS.js";import"./chunk-LV6MA7L6.js";import"./chunk-R4VNOXW7.js";import"./chunk-USAU7NEN.js";export{r as Items,m as Says};

@@ -1,1 +1,0 @@
-import"./chunk-USAU7NEN.js";

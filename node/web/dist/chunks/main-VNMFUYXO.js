@@ -1,0 +1,1 @@
+import"./chunk-QOLO3CS4.js";

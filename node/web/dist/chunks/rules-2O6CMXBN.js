@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-NLETGOPS.js";import"./chunk-MENTQ63A.js";import"./chunk-JRTPRJBX.js";import"./chunk-MG6UWVKL.js";import"./chunk-KKSQZFK3.js";import"./chunk-S2EOIZLT.js";import"./chunk-GWXBOKFS.js";import"./chunk-LV6MA7L6.js";import"./chunk-R4VNOXW7.js";import"./chunk-USAU7NEN.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{b as r,c as m,d as p}from"./chunk-QIODZWIE.js";import"./chunk-YZDYHI7P.js";import"./chunk-BXVPCH3X.js";import"./chunk-NEFYLLAS.js";import"./chunk-KKSQZFK3.js";import"./chunk-LV6MA7L6.js";import"./chunk-R4VNOXW7.js";import"./chunk-USAU7NEN.js";export{m as RunTable,r as Runs,p as Took};
