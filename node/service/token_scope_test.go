@@ -67,7 +67,7 @@ func TestATokenForFunctionsReachesNoOtherWork(t *testing.T) {
 		"run.get":          {`{"id":"$ended"}`: refused},
 		"run.list":         {`{"data":true}`: `"records":[]`, `{"unresolved":true}`: `"records":[]`, `{"failure":"$ended"}`: refused},
 		"run.count":        {`{}`: `"count":0`},
-		"run.queues":       {`{}`: `"queues":[]`},
+		"run.queues":       {`{}`: `"total":{"due":0,"blocked":0,"running":0,"retrying":0,"later":0,`, `{"pool":"default"}`: `"functions":[]}`},
 		"run.logs":         {`{"id":"$ended"}`: refused},
 		"run.family":       {`{"id":"$ended"}`: refused},
 		"run.files":        {`{"id":"$ended"}`: refused},

@@ -89,6 +89,7 @@ func packages() []entry {
 		{path: "node/internal/timers", imports: "exec/wire", pure: true, sentence: "the timers with which a cluster notices failures"},
 		{path: "node/internal/diskprobe", imports: "exec/logging node/internal/timers node/retry", sentence: "measures how long an fsync takes"},
 		{path: "node/internal/progress", sentence: "estimates the time that long work has left"},
+		{path: "node/internal/trend", imports: "projection eventlog node/api", pure: true, sentence: "forecasts a backlog from its recent sizes and rates"},
 		{path: "node/internal/replay", imports: "eventlog node/store projection", sentence: "folds many messages of the log into a store"},
 		{path: "node/internal/prepared", imports: "node/internal/progress node/internal/replay eventlog eventlog/blocks node/disk node/retry node/store projection", sentence: "builds the store of a new release while the old one serves"},
 		{path: "node/retry", sentence: "repeats an action until it succeeds"},
@@ -108,7 +109,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "internal/fileref node/internal/progress node/internal/replay node/internal/timers node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/internal/trend internal/fileref node/internal/progress node/internal/replay node/internal/timers node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
@@ -126,7 +127,7 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "node/internal/lineage node/internal/trait exec/ansi node/internal/textmatch internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
+			path: "node/query", imports: "node/internal/trend node/internal/lineage node/internal/trait exec/ansi node/internal/textmatch internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
