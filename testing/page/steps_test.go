@@ -38,7 +38,7 @@ func TestApproveARunThatWaits(t *testing.T) {
 	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("Refund"), Code: new(approvalCode)}))(t)
 	must(c.RunFunction(patient(t), api.Call{ID: "Refund"}))(t)
 	u := visit(t, p, "/")
-	u.sees("waiting for “approved” or “declined” until", "1 waiting", "Nothing is due")
+	u.sees("waiting for “approved” or “declined” until", "1 waiting", "0 upcoming")
 	u.screenshot("timeline")
 	u.click("Runs")
 	u.choose("Status", "Waiting")

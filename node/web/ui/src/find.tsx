@@ -16,7 +16,7 @@ const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
   ["New rule", "/rules?new=1", "rule.create"], ["New automation", "/automations?new=1", "automation.create"],
   ["New limit", "/limits?new=1", "limit.create"], ["New calendar", "/calendars?new=1", "calendar.create"],
-  ["Timeline", "/"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Webhooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
+  ["Timeline", "/"], ["Queues", "/queues"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Webhooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
   ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit log", "/audit", "audit.events"], ["Cluster", "/cluster"], ["Users", "/users"],
   ["Limits", "/limits"], ["Calendars", "/calendars"], ["Secrets", "/secrets", "secret.list"], ["Variables", "/secrets", "variable.list"],
 ]

@@ -1,0 +1,1 @@
+import"./chunk-IKM7RKI4.js";

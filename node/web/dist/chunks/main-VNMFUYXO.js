@@ -1,1 +1,0 @@
-import"./chunk-QOLO3CS4.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-DO5HZOAQ.js";import"./chunk-6QVPXNHI.js";import"./chunk-5H2NKCZS.js";import"./chunk-XZM354U6.js";import"./chunk-R4EVR5ZP.js";import"./chunk-XS4UWA5I.js";import"./chunk-GWXBOKFS.js";import"./chunk-EQFMJVOB.js";import"./chunk-5YSQUBZU.js";import"./chunk-QOLO3CS4.js";export{r as Rules,m as counted};

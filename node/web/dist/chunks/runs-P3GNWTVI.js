@@ -1,1 +1,0 @@
-import{b as r,c as m,d as p}from"./chunk-J76SWVOZ.js";import"./chunk-NLNVLCD4.js";import"./chunk-FDLFARF4.js";import"./chunk-AFYFV3ZU.js";import"./chunk-P7GGAUOT.js";import"./chunk-R4EVR5ZP.js";import"./chunk-EQFMJVOB.js";import"./chunk-5YSQUBZU.js";import"./chunk-QOLO3CS4.js";export{m as RunTable,r as Runs,p as Took};
