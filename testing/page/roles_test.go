@@ -90,7 +90,7 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 		{"/hooks", "shop"}, {"/hooks/" + hook, hidden},
 		{"/limits/" + limit, hidden}, {"/items/" + held, "the limit Shops is paused"}, {"/calendars/" + calendar, "Closed on Sundays"},
 		{"/functions", "fails"}, {"/functions/" + function, hidden}, {"/automations", "Drip"}, {"/automations/" + automation, hidden},
-		{"/audit", hidden}, {"/users", "superuser"}, {"/users/admin", hidden}, {"/cluster", "Executors"},
+		{"/audit", hidden}, {"/users", "superuser"}, {"/users/admin", hidden}, {"/cluster", "Event log"}, {"/executors", "Stored functions"}, {"/executors/local", "Recent runs"},
 	} {
 		u.run(chromedp.Navigate("http://" + n.HTTP + page[0]))
 		u.sees(page[1])

@@ -64,6 +64,7 @@ func addRecordOfEachKind(n closedNode) []shownPage {
 
 	return []shownPage{
 		{"/", "declined"}, {"/secrets", "MODE"}, {"/audit", "Payroll"}, {"/cluster", "local"},
+		{"/executors", "Stored functions"}, {"/executors/local", "Python"},
 		{"/schedules", "Payroll"}, {"/schedules/" + trigger, "Payroll"},
 		{"/calendars", "Bank"}, {"/calendars/" + calendar, "Bank"},
 		{"/items", "Reminder"}, {"/items/" + item, "Reminder"},

@@ -32,11 +32,16 @@ func TestThePageExplainsColdStartsAndReloads(t *testing.T) {
 	os.WriteFile(missing, nil, 0o600)
 	p.Executor("x1", "--secrets-file", missing).Start()
 	os.Remove(missing)
-	u.click("Cluster")
+	u.click("Executors")
 	u.click("Reload…")
 	u.click("Reload them")
 	u.sees("The reload is incomplete", "Executor x1: --secrets-file", ": reloaded")
-	u.screenshot("cluster")
+	u.screenshot("executors")
+
+	u.click("local")
+	u.click("Reload…")
+	u.click("Reload it")
+	u.sees("The reload is complete", "Executor local: reloaded")
 }
 
 func TestTheSettingsTurnKeepWorkerOn(t *testing.T) {

@@ -74,7 +74,7 @@ function RunLine({ run, on, showsOutput }: { run: ExecutorRun; on: Executor; sho
     <span><a href={"/runs/" + run.id} data-row>{titleOf(run)}</a> <small>{notes.join(", ")}</small></span><Duration run={run} on={on} />
     <Doubt run={run} on={on} />
     {showsOutput && <LastLine id={run.id} />}
-    <ProgressBar of={{ ...run, status: "Processing" } as unknown as Run} />
+    <ProgressBar of={{ ...run, status: "Processing" }} />
   </div>
 }
 
