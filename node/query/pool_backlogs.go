@@ -9,7 +9,7 @@ import (
 // PoolBacklogs returns the queues as an autoscaler needs them: the field Due has all runs that another executor would start.
 // The pool of each function has a queue, also while it is idle. While the node loads its backlog, there are none.
 func (rd *Reader) PoolBacklogs() ([]api.Queue, error) {
-	counted, err := rd.AllQueues()
+	counted, err := rd.countQueues(queueID{}, nil)
 	if err != nil || counted.Incomplete {
 		return nil, err
 	}

@@ -39,9 +39,6 @@ func (rd *Reader) Queues(ctx context.Context, by Caller, in api.QueuesInput) (ap
 	return rd.countQueues(wanted, allowed)
 }
 
-// AllQueues is Queues without a caller and a pool, as far as this node knows. It does not wait for the event stream.
-func (rd *Reader) AllQueues() (api.Queues, error) { return rd.countQueues(queueID{}, nil) }
-
 func (rd *Reader) countQueues(wanted queueID, allowed map[string]bool) (api.Queues, error) {
 	c := &census{wanted: wanted, allowed: allowed, queues: map[queueID]*countedQueue{}}
 	err := rd.scheduler.Look(func(st *projection.State) { c.read(rd.present(st)) })

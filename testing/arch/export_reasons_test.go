@@ -26,7 +26,6 @@ func exportReasons() map[string]string {
 		"node/query.Reader.QueueHistory": "the service answers run.queue_history with it",
 
 		"node/query.Reader.Queues":             "the service answers run.queues with it",
-		"node/query.Reader.AllQueues":          "the metrics read it",
 		"node/query.Reader.BacklogNotes":       "the service adds them to cluster.status",
 		"node/scheduler/fair.Queue.CountReady": "the scheduler's status counts with it",
 		"node/scheduler.Live.NamedPools":       "node/query counts the queues with it",

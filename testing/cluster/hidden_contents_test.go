@@ -212,7 +212,7 @@ func markedReads() []markedRead {
 		{"audit.seal", `{}`, forbidden, plain},
 		{"audit.verify", `{}`, forbidden, plain},
 		{"cluster.status", `{}`, `"alive":true`, plain},
-		{"cluster.executors", `{}`, `"alive":true`, plain},
+		{"cluster.executors", `{}`, `"runs":[{`, marked},
 		{"cluster.backup", `{}`, forbidden, plain},
 		{"message.send", `{"subject":"lead","data":{"id":2,"a":1}}`, `"other.error"]`, marked},
 		{"message.send_many", `{"messages":[{"subject":"gone","data":{"id":2,"a":1}},{}]}`, `"code":"invalid"`, marked},

@@ -1,1 +1,0 @@
-import"./chunk-IKM7RKI4.js";

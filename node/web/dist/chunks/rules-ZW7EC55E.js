@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-U2GX5ZMD.js";import"./chunk-Z7INAN3I.js";import"./chunk-FKY7A74W.js";import"./chunk-6GNAYFHX.js";import"./chunk-GXLFCHXB.js";import"./chunk-XYJGBA34.js";import"./chunk-GWXBOKFS.js";import"./chunk-SWMCYHM4.js";import"./chunk-7M36XCV7.js";import"./chunk-IKM7RKI4.js";export{r as Rules,m as counted};

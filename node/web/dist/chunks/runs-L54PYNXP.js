@@ -1,1 +1,0 @@
-import{b as r,c as m,d as p}from"./chunk-3B3KYLGO.js";import"./chunk-BNZJ463L.js";import"./chunk-XRA4ZOOK.js";import"./chunk-7OX4X6YD.js";import"./chunk-J237LJ3L.js";import"./chunk-GXLFCHXB.js";import"./chunk-SWMCYHM4.js";import"./chunk-7M36XCV7.js";import"./chunk-IKM7RKI4.js";export{m as RunTable,r as Runs,p as Took};
