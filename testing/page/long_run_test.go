@@ -30,17 +30,17 @@ func TestALongRunShowsWhatHasFailed(t *testing.T) {
 	must(c.RunFunction(patient(t), api.Call{ID: "Campaign", Wait: longest}))(t)
 	u := visit(t, p, "/runs")
 	u.sees("12 called runs, 1 failed")
-	if u.shows("text", "name: K") {
+	if u.shows("text", `name="K`) {
 		t.Error("the list shows called runs before they are unfolded")
 	}
 	u.click("12 called runs")
-	u.sees("greets name: bad", "All called runs")
+	u.sees(`greets(name="bad")`, "All called runs")
 	u.screenshot("list")
 	u.phone()
 	u.screenshot("list on a phone")
 	u.desktop()
 	u.choose("Status", "Failed")
-	u.sees("1 run", "greets name: bad")
+	u.sees("1 run", `greets(name="bad")`)
 
 	u.click("step “greet all”")
 	u.sees("7 more steps", "part 12", "ZeroDivisionError", "14 more steps", "12 calls · 1 failed, 11 completed")
