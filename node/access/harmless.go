@@ -118,7 +118,7 @@ func harmlessInStatistics() map[reflect.Type]string {
 		reflect.TypeFor[api.HealthRow]():        "function current previous",
 		reflect.TypeFor[api.HealthSum]():        "runs failed median_ms p95_ms",
 		reflect.TypeFor[api.TimelineView]():     "now since until step_ms rows more runs due_items ended failed older running due busiest late due_late upcoming_items history_since",
-		reflect.TypeFor[api.TimelineRow]():      "trigger function automation past running waiting future next late late_since",
+		reflect.TypeFor[api.TimelineRow]():      "trigger function automation past running waiting future next built_in late late_since",
 		reflect.TypeFor[api.TimelineRuns]():     "from count failed canceled run",
 		reflect.TypeFor[api.TimelineRunning]():  "run name started_date",
 		reflect.TypeFor[api.TimelineStarts]():   "from count late",

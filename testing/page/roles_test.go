@@ -29,7 +29,7 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 	u.logIn("ada", token)
 	u.sees("Send “approved”…") // the link has survived the login
 	u.click("Belfry")
-	u.sees("Your approvals", "Waiting for your answer", "team lead · customer: Ann", "ask a superuser: admin")
+	u.sees("Your approvals", "Waiting for your answer", `Refund(customer="Ann", amount=249.5)`, "team lead", "ask a superuser: admin")
 	u.screenshot("no role")
 
 	u.run(chromedp.Navigate(chat))
