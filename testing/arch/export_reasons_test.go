@@ -64,6 +64,7 @@ func exportReasons() map[string]string {
 		"exec/process.Config.HealthAddr":      "belfry exec sets it",
 		"exec/wire.App.Directory":             "executors send it to the nodes as JSON",
 		"exec/wire.App.Loaded":                "executors send it to the nodes as JSON",
+		"exec/wire.Error.Place":               "executors send it to the nodes as JSON",
 		"node/metrics.Metrics.ObservePools":   "the node connects its service to the metrics",
 		"node/query.Reader.PoolBacklogs":      "the service passes it on to the metrics",
 		"node/service.Service.PoolBacklogs":   "the node connects its service to the metrics",
