@@ -66,6 +66,7 @@ func TestEveryPageIsAccessible(t *testing.T) {
 		"/items": "Fails", "/items/" + item.ID: "this name is taken", "/items?new=1": "What runs", "/items?import=1": "CSV file", "/runs": "Completed", "/runs/" + item.Run: "hello bad", "/runs/" + colours.ID: "more lines",
 		"/functions": "greets", "/functions/" + item.Function.ID: "Test run", "/functions?new=1": "Create", "/audit?entity=item": "Fails", "/cluster": "local", "/users": "superuser",
 		"/executors": "Stored functions", "/executors/local": "hello while others wait",
+		"/queues": "Backlog", "/queues/default": "Backlog",
 		"/rules": "Last error", "/rules/" + rule.ID: "lead/42", "/rules?new=failures": "Slack…",
 		"/runs/" + waits.ID: "Skip the wait…", "/runs/" + chordID: "10 more", "/automations/" + drip.ID + "?edit=1": "For each of",
 	} {

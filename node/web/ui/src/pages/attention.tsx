@@ -3,14 +3,16 @@ import { useState } from "preact/hooks"
 import { ask, askAll, type Page, type Rule, type Trigger } from "../api"
 import { useSteady } from "../list"
 import { useAnswer, useReloading } from "../live"
+import { onDemand } from "../on-demand"
 import { Action, count, Empty, Hidden, hides, say, When } from "../parts"
 import { titleOf } from "../title"
 import { usePause } from "./history"
-import { RunAgain } from "./run"
 import { askRunAgain } from "./runs-again"
 import { askResume } from "./schedule-actions"
 import { Undone } from "./undone"
 import type { Failure, FailuresView, ResolvedFailure } from "../records"
+
+const RunAgain = onDemand(async () => (await import("./run")).RunAgain) // its module has the whole page of a run
 
 const shownMax = 8
 export const askAgain = 15_000 // ms; work becomes overdue without an event

@@ -5,6 +5,7 @@ import type { Problem } from "../editor"
 import { useKept } from "../kept"
 import { useAnswer } from "../live"
 import { Help } from "../manual"
+import { onDemand } from "../on-demand"
 import { Owner } from "../owner"
 import { Action, Empty, ErrorNote, Hidden, say, useHeading } from "../parts"
 import { place, setQuery } from "../route"
@@ -22,7 +23,8 @@ import { LoadTemplate, SendTest, useTemplates } from "./templates"
 import { Try } from "./try"
 import { UsedBy, useReferrers } from "./uses"
 import { ProblemsOf } from "./variables"
-import { Versions } from "./versions"
+
+const Versions = onDemand(async () => (await import("./versions")).Versions)
 
 export function FunctionPage({ id }: { id: string }) {
   const answer = useAnswer<Func>("function.get", { id }, [id])

@@ -47,10 +47,9 @@ function Totals({ of: { total, now }, pool }: { of: Queues; pool: string }) {
     <Fact label="Retrying"><Count state="retrying" of={total} scope={scope} /></Fact>
     <Fact label="Blocked"><Count state="blocked" of={total} scope={scope} /></Fact>
     <Fact label="Due later"><Count state="later" of={total} scope={scope} /></Fact>
-    <Fact label="At this rate">
-      <Forecast counts={total} now={now} />
-      {period > 0 && <> <small>{rateWords(arrivals)} arrive, {rateWords(completions)} end</small></>}
-    </Fact>
+    <Fact label="Arrivals">{period > 0 && rateWords(arrivals)}</Fact>
+    <Fact label="Completions">{period > 0 && rateWords(completions)}</Fact>
+    <Fact label="At this rate"><Forecast counts={total} now={now} /></Fact>
   </Facts>
 }
 

@@ -48,7 +48,7 @@ function Late({ queues: { now, total, queues, incomplete } }: { queues: Queues }
   if (!worst || !isLong(oldest, now)) return <Figure name="late" value={late} to="/queues" first={late ? "due for seconds only" : "the queues keep up"} second={blocked} />
 
   return <Figure name="late" value={late} to="/queues" tone="late"
-    first={<>oldest {age(+new Date(now) - +new Date(oldest!))}{blocked && <span class="less">, {blocked}</span>}</>}
+    first={<>{blocked && <span class="less">{blocked}; </span>}oldest {age(+new Date(now) - +new Date(oldest!))}</>}
     second={<>in {worst.pool && "pool "}<a class="text" href={queuePage(worst)}>{queueName(worst, queues)}</a></>} />
 }
 

@@ -1,0 +1,1 @@
+import"./chunk-HTM6HIOH.js";

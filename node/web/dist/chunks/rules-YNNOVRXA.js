@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-MF6K2QQ2.js";import"./chunk-ZM4AEO2F.js";import"./chunk-KN6NJYAD.js";import"./chunk-KTDXYI55.js";import"./chunk-EAZP4WEX.js";import"./chunk-AYPNXJPD.js";import"./chunk-GWXBOKFS.js";import"./chunk-UDZKY3KJ.js";import"./chunk-5VADUGSJ.js";import"./chunk-JRBGMBPP.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{b as r,c as m,d as p}from"./chunk-QJWJNGXB.js";import"./chunk-SAAHNVUR.js";import"./chunk-PB5OQ7QY.js";import"./chunk-YFQQZQPT.js";import"./chunk-5DWLCJ3P.js";import"./chunk-EAZP4WEX.js";import"./chunk-UDZKY3KJ.js";import"./chunk-5VADUGSJ.js";import"./chunk-JRBGMBPP.js";export{m as RunTable,r as Runs,p as Took};
