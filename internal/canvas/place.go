@@ -20,6 +20,9 @@ const (
 type Place struct {
 	// Groups are the ids of the groups and chords that wait for the task or for its chain, the innermost first.
 	Groups []string `json:"groups,omitzero" cbor:"1,keyasint,omitempty"`
+	// Unnumbered are those of Groups in which it has no index. Celery 5.2 numbers only the members of chords. Later versions
+	// number all members, but give the body of a chord the group of its header. So only the other members tell which it is.
+	Unnumbered []string `json:"unnumbered,omitzero" cbor:"4,keyasint,omitempty"`
 	// End is the id of the task or the group that ends the canvas, which is that of the sender's result. It is "" if the
 	// task itself does.
 	End string `json:"end,omitzero" cbor:"2,keyasint,omitempty"`
@@ -50,19 +53,17 @@ func PlaceOf(data []byte) *Place {
 
 	p.Polls = idOf(outer.Group) != "" && objectOf(outer.Callback)["options"] != nil
 	if p.Polls {
-		p.enter(outer.Group)
+		p.enter(outer.Group, true)
 		p.follow(outer.Callback)
 	}
 
-	if headers["group_index"] != nil { // the body of a chord has the group of its header, but no index
-		p.enter(headers["group"])
-	}
+	p.enter(headers["group"], headers["group_index"] != nil)
 	for _, link := range slices.Backward(listOf(canvas["chain"])) {
 		p.follow(link)
 	}
 	p.follow(canvas["chord"])
 
-	if p.Groups == nil && p.End == "" {
+	if len(p.Groups) == 0 && p.End == "" {
 		return nil
 	}
 	return &p
@@ -71,7 +72,7 @@ func PlaceOf(data []byte) *Place {
 // mayHavePlace spares nearly all data the decoding.
 func mayHavePlace(data []byte) bool {
 	has := func(name string) bool { return bytes.Contains(data, []byte(name)) }
-	return has(`"_celery"`) && (has(`"group_index"`) || has(`"task_id"`))
+	return has(`"_celery"`) && (has(`"group"`) || has(`"task_id"`))
 }
 
 // IDs returns those by which a user may look for the canvas.
@@ -85,9 +86,22 @@ func (p *Place) IDs() []string {
 	return append(slices.Clip(p.Groups), p.End)
 }
 
-func (p *Place) enter(group any) {
-	if id := idOf(group); id != "" && len(p.Groups) < groupsMax && !slices.Contains(p.Groups, id) {
-		p.Groups = append(p.Groups, id)
+func (p *Place) enter(group any, isNumbered bool) {
+	id := idOf(group)
+	if id == "" || len(p.Groups) >= groupsMax || slices.Contains(p.Groups, id) {
+		return
+	}
+
+	p.Groups = append(p.Groups, id)
+	if !isNumbered {
+		p.Unnumbered = append(p.Unnumbered, id)
+	}
+}
+
+// Leave removes the unnumbered groups for which isChord is true. It leaves the copies of the place unchanged.
+func (p *Place) Leave(isChord func(group string) bool) {
+	if len(p.Unnumbered) > 0 {
+		p.Groups = slices.DeleteFunc(slices.Clone(p.Groups), func(id string) bool { return slices.Contains(p.Unnumbered, id) && isChord(id) })
 	}
 }
 
@@ -106,13 +120,12 @@ func (p *Place) follow(value any) {
 		}
 	case "chord":
 		p.follow(parts["body"])
+		p.Leave(func(group string) bool { return group == options["task_id"] })
 	default:
 		p.End = cmp.Or(idOf(options["task_id"]), p.End)
 	}
 
-	if options["group_index"] != nil {
-		p.enter(options["group_id"])
-	}
+	p.enter(options["group_id"], options["group_index"] != nil)
 	p.follow(options["chord"])
 }
 

@@ -193,6 +193,13 @@ func celeryShapes() map[string]shape {
 			},
 			"a1 a2 g b1", "chord(2) | . member a1 Completed | . member a2 Completed | body b1 Queued",
 		},
+		"Celery 5.2 gives the members of a group no index": {
+			func(k *kin) {
+				k.send("", "a1", `"headers":{"group":"g"}`)
+				k.send("", "a2", `"headers":{"group":"g"}`)
+			},
+			"a1 a2 g", "group(2) | . member a1 Queued | . member a2 Queued",
+		},
 		"a chain in a group is one member": {
 			func(k *kin) {
 				k.send("", "a1", `"canvas":{"chain":[`+signatureOf("b1", `"group_id":"g","group_index":0`)+`]}`)

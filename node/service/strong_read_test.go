@@ -63,7 +63,7 @@ func newReadCluster(t *testing.T, ofB memlog.Faults) *testCluster {
 	c.must("a", "hook.create", "", `{"id":"hok_1234567890123456","name":"shop","subject":"shop"}`)
 	c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"concurrency":5}`)
 	c.must("a", "calendar.create", "", `{"name":"bank","closed":["sun"]}`)
-	c.must("a", "item.create", "", `{"name":"one",`+inAnHour+`}`)
+	c.must("a", "item.create", "", `{"id":"sci_1234567890123456","name":"one",`+inAnHour+`}`)
 	c.must("a", "function.run", "", `{"id":"hello"}`)
 	return c
 }

@@ -44,7 +44,7 @@ func TestAChordIsFoundByItsIDAndEachMemberCanBeReached(t *testing.T) {
 	u.sees("Page 2 of 2", "shop.part(row=59)")
 	u.fitsAPhone("chord")
 
-	must(c.Items().Cancel(patient(t), api.Cancel{Key: "part-30/1"}))(t)
+	must(c.CancelItem(patient(t), api.Cancel{Key: "part-30/1"}))(t)
 	u.sees("1 canceled, 59 queued", "Will not run")
 
 	u.click("shop.part(row=59)")

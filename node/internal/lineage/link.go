@@ -12,6 +12,7 @@ import (
 func (t *tree) link() *member {
 	top := &member{id: "top"}
 	slices.SortFunc(t.loaded, (*member).compare)
+	t.takeBodiesOutOfHeaders()
 
 	isLinked := make(map[*member]bool, len(t.loaded))
 	var link func(m *member)
@@ -35,6 +36,20 @@ func (t *tree) link() *member {
 		link(m)
 	}
 	return top
+}
+
+// takeBodiesOutOfHeaders corrects the place of each message that has no index in a group whose members have one.
+func (t *tree) takeBodiesOutOfHeaders() {
+	isNumbered := map[string]bool{}
+	for _, m := range t.loaded {
+		for _, group := range m.place.Groups {
+			isNumbered[group] = isNumbered[group] || !slices.Contains(m.place.Unnumbered, group)
+		}
+	}
+
+	for _, m := range t.loaded {
+		m.place.Leave(func(group string) bool { return isNumbered[group] })
+	}
 }
 
 func (t *tree) hang(m, parent *member) {

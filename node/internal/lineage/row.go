@@ -27,6 +27,9 @@ func (f *folder) write(row api.LineageRow, job *projection.Job) bool {
 // rowOf returns the row of a member without its place in the tree, and its job if it has one.
 func (f *folder) rowOf(m *member) (api.LineageRow, *projection.Job) {
 	row := api.LineageRow{Kind: m.kind, ID: m.id, Relation: m.relation, Parent: m.parentID, Step: m.step, Fate: m.fate}
+	if m.relation == byEnqueue {
+		row.Relation = f.relationOfEnqueued(m)
+	}
 
 	switch {
 	case m.kind == kindUnsent:
@@ -41,9 +44,6 @@ func (f *folder) rowOf(m *member) (api.LineageRow, *projection.Job) {
 	job := f.Job(m.id)
 	if m.kind == kindRun {
 		row.ID = job.RunID()
-	}
-	if m.relation == byEnqueue {
-		row.Relation = f.relationOfEnqueued(m)
 	}
 
 	row.Name = job.Name
@@ -72,6 +72,10 @@ func (m *member) countPolls() (polls int) {
 
 // relationOfEnqueued tells the callbacks and errbacks that the message of the sender names from other tasks.
 func (f *folder) relationOfEnqueued(m *member) string {
+	for m.isGroup() { // Celery sends them as a group
+		m = m.below[0]
+	}
+
 	sender := f.jobs[m.parentID]
 	if sender != nil && sender.relation == byReport {
 		sender = f.jobs[sender.parentID]

@@ -32,7 +32,7 @@ func playEnds(t *testing.T, python, backend string) *celeryApp {
 	a.start("--slots", "3")
 	a.apply()
 
-	a.types("python3 -m unittest --failfast statuses checks.Ends checks.Control checks.BeforeKill")
+	a.types("python3 -m unittest --failfast statuses checks.Ends checks.Control families checks.BeforeKill")
 	a.kill()
 	a.start("--slots", "3")
 	a.types("python3 -m unittest --failfast checks.AfterKill")

@@ -70,4 +70,7 @@ class Families(unittest.TestCase):
 
     def test_the_errback_of_a_crash(self):
         result = end.apply_async(["exit"], link=echo.s(), link_error=echo.si())
-        self.expect(result.id, "end:Failed .report:aborted.shop:Completed ..errback:echo:Completed .callback:echo:will_not_run")
+        self.expect(
+            result.id,
+            "end:Failed .report:aborted.shop:Completed ..errback:group ...member:echo:Completed .callback:echo:will_not_run",
+        )
