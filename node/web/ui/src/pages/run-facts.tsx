@@ -7,7 +7,7 @@ import { span } from "../time"
 import { keyOf, taskIDOf, titleOf } from "../title"
 import { cancelReason } from "./history"
 import { KeyLink } from "./origin"
-import { Took } from "./runs"
+import { Took } from "./took"
 import { stepsOf } from "./steps"
 import { traceID } from "./trace"
 

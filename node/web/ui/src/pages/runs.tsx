@@ -4,11 +4,10 @@ import { Action, addressOf, count, Hidden, hides, StatusMark, statusOf, When, Em
 import { Choice, filtersOf, NewRows, Pages, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { resultText } from "../file-reference"
-import { now, useAnswer, usePace } from "../live"
+import { useAnswer, usePace } from "../live"
 import { place, setQuery } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch } from "../search"
 import { may, seesContents } from "../session"
-import { age, span } from "../time"
 import { titleOf } from "../title"
 import { BuiltInFold, showsBuiltIn, useHasBuiltIn } from "./built-in"
 import { useCalled } from "./called"
@@ -21,6 +20,7 @@ import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
 import { askCancelRuns } from "./runs-cancel"
 import { TaskIDHits } from "./task"
+import { Took } from "./took"
 import { WaitingFor } from "./waiting"
 
 export function Runs() {
@@ -136,13 +136,6 @@ function Row({ run, of, selection, nested, time }: { run: Run; time?: OtherTime;
     {called?.map(call => <Row key={call.id} run={call} time={time} selection={selection} nested />)}
     {called && called.length < (run.called?.runs ?? 0) && <tr class="called"><td /><td colSpan={6}><a class="text" href={"/runs?called_by=" + run.id}>All called runs</a></td></tr>}
   </>
-}
-
-export function Took({ run }: { run: { status: string; started_date?: string; finished_date?: string; waiting?: object } }) {
-  if (!run.started_date) return <span class="soft">–</span>
-  const running = run.status === "Processing" || !!run.waiting
-  const end = running ? now.value : +new Date(run.finished_date ?? run.started_date)
-  return <span class={running ? "busy" : ""}>{(running ? age : span)(end - +new Date(run.started_date))}</span>
 }
 
 /** The error of a run, or its result, in one line. */

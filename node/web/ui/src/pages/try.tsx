@@ -15,7 +15,7 @@ import { Output } from "./output"
 import { ProgressBar, useProgress } from "./progress"
 import { Result } from "./result"
 import { ErrorInFull } from "./run-error"
-import { Took } from "./runs"
+import { Took } from "./took"
 import { startTest } from "./test-run"
 import { WaitingFor } from "./waiting"
 

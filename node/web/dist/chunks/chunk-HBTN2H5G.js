@@ -1,0 +1,1 @@
+function t(n){let e=n;return typeof e?.belfry_file=="string"&&typeof e.name=="string"}function f(n){return typeof n=="object"&&n!==null&&("belfry_file"in n||Object.values(n).some(f))}var i=({name:n})=>`the file \u201C${n}\u201D`;function k(n,e){return t(n)?i(n):JSON.stringify(n,(s,r)=>t(r)?i(r):r,e)}export{t as a,f as b,i as c,k as d};

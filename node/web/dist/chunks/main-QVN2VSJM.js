@@ -1,0 +1,1 @@
+import"./chunk-FW2DZ2SF.js";

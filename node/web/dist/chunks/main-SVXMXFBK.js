@@ -1,1 +1,0 @@
-import"./chunk-HTM6HIOH.js";

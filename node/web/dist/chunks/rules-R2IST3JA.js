@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-4QX4EVJO.js";import"./chunk-KGIE6LZR.js";import"./chunk-PGENEVMA.js";import"./chunk-TMKHZKWD.js";import"./chunk-US3N7IX6.js";import"./chunk-K5YMIFXQ.js";import"./chunk-GWXBOKFS.js";import"./chunk-OXT6ADSN.js";import"./chunk-YH4CUAG4.js";import"./chunk-HTM6HIOH.js";export{r as Rules,m as counted};

@@ -1,1 +1,0 @@
-import{a as r,b as m,c as p}from"./chunk-OPZMGXUV.js";import"./chunk-BCEFDV74.js";import"./chunk-YKIWBFDB.js";import"./chunk-4EEYBG5R.js";import"./chunk-VYTJLP46.js";import"./chunk-O2YPL34L.js";import"./chunk-ONWIZ7BP.js";import"./chunk-US3N7IX6.js";import"./chunk-OXT6ADSN.js";import"./chunk-YH4CUAG4.js";import"./chunk-HTM6HIOH.js";export{m as RunTable,r as Runs,p as Took};
