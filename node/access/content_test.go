@@ -22,6 +22,7 @@ func TestEachFieldIsHarmlessOrContent(t *testing.T) {
 		"Held": "group error", "Progress": "note", "GroupUse": "group", "LimitPaused": "group reason", "Backfill": "reason", "Applied": "sent stored",
 		"Ledger": "changes seal", "LedgerRow": "note doubt", "Settlement": "reason", "FunctionPaused": "reason", "Task": "signature",
 		"JobFailure": "title key error work_id doubt", "TimelineRunning": "title",
+		"LineageRow": "step error", "LineageOrigin": "subject",
 	}
 	for of, declared := range harmless() {
 		var all []string

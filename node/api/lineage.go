@@ -5,7 +5,7 @@ import "github.com/belfryhq/belfry/eventlog"
 // Lineage asks for the family of a run: what has started it, and what it has called or enqueued.
 type Lineage struct {
 	// ID is that of a run or an item, a task id, or the id of a Celery group or of the result of a chain or a chord.
-	ID string `json:"id"`
+	ID string `json:"id,omitzero"`
 	// Pages opens folded rows. It has the number of a page, from 1, by the id of the row.
 	Pages  map[string]int `json:"pages,omitzero"`
 	Strong bool           `json:"strong,omitzero"`
