@@ -7,9 +7,10 @@ import (
 )
 
 const (
-	// QueueHistoryDefault and QueueHistoryMax bound how far run.queue_history reaches back.
+	// QueueHistoryDefault is how far run.queue_history reaches back by default.
 	QueueHistoryDefault = time.Hour
-	QueueHistoryMax     = 31 * 24 * time.Hour
+	// QueueHistoryMax is how far it reaches back at most.
+	QueueHistoryMax = 31 * 24 * time.Hour
 	// QueueHistoryStepsMax is into how many whole intervals it divides that period at most.
 	QueueHistoryStepsMax = 120
 	// BackedUpAfter is how long the oldest work of a queue has waited when the queue counts as backed up.

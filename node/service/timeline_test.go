@@ -66,7 +66,7 @@ func TestTheTimelineGroupsPastRunsAndFutureStarts(t *testing.T) {
 			return strings.NewReplacer("2000-01-01T", "", "2000-01-02T", "+", ":00.000Z", "", "00000000000000000000", "…", "000000000000", "…", function, "fun").Replace(string(answer))
 		}
 		const failing = `{"trigger":{"id":"sts_…sync","name":"sync"},"past":[{"from":"11:02","count":3,"failed":1,"canceled":0,"run":"run_SYNC…58"},` +
-			`{"from":"11:31","count":1,"failed":0,"canceled":1,"run":"run_SYNC…30"}],"running":[{"run":"run_SYNC…02","name":"Sync","started_date":"11:59:00.005Z"}],` +
+			`{"from":"11:31","count":1,"failed":0,"canceled":1,"run":"run_SYNC…30"}],"running":[{"run":"run_SYNC…02","name":"Sync","title":"Sync","started_date":"11:59:00.005Z"}],` +
 			`"future":[{"from":"12:02","count":2},{"from":"12:06","count":2}],"next":"12:02"}`
 		const bounds = `{"now":"12:01","since":"06:01","until":"12:10","step_ms":300000,`
 		for body, want := range map[string]string{
@@ -80,7 +80,7 @@ func TestTheTimelineGroupsPastRunsAndFutureStarts(t *testing.T) {
 				`"more":0,"runs":0,"due_items":0,"ended":0,"failed":0,"running":0,"due":0}`,
 			// The future begins after now, and items that are due in the same step are one entry.
 			`{"since":"2000-01-01T12:30:00Z","until":"2000-01-01T12:40:00Z","rows":2}`: `{"now":"12:01","since":"12:30","until":"12:40","step_ms":5000,"rows":[` +
-				`{"trigger":{"id":"sts_…sync","name":"sync"},"past":[],"running":[{"run":"run_SYNC…02","name":"Sync","started_date":"11:59:00.005Z"}],` +
+				`{"trigger":{"id":"sts_…sync","name":"sync"},"past":[],"running":[{"run":"run_SYNC…02","name":"Sync","title":"Sync","started_date":"11:59:00.005Z"}],` +
 				`"future":[{"from":"12:30","count":1},{"from":"12:32","count":1},{"from":"12:34","count":1},{"from":"12:36","count":1},{"from":"12:38","count":1}],"next":"12:02"},` +
 				`{"function":{"id":"fun","name":"hello"},"past":[],"running":[],"future":[{"from":"12:31","count":1},{"from":"12:33","count":1}],"next":"12:31"}` +
 				`],"more":1,"runs":0,"due_items":2,"ended":0,"failed":0,"running":1,"due":7,"busiest":{"from":"12:30","count":1},"upcoming_items":2}`,
