@@ -194,7 +194,7 @@ func (d *drawer) byKey(verb string, in body) body {
 	case entity != "item" && entity != "run", !d.random.oneIn(3):
 	case slices.Contains([]string{"list", "count", "cancel_many", "update_many", "retry_many"}, action):
 		in["key"] = pick(d.random, []string{drawKey(d.random), "lead/*"})
-	case in["id"] != nil && action != "create":
+	case in["id"] != nil && action != "create" && action != "family":
 		delete(in, "id")
 		in["key"] = drawKey(d.random)
 	}
