@@ -283,6 +283,12 @@ func (c *census) answer(withDetails bool) api.Queues {
 		row.QueueCounts = c.sum(functions...)
 		all = append(all, functions...)
 
+		// Users have not chosen the pool of the built-in tasks, so it shows only while it has work.
+		isIdle := row.Due+row.Blocked+row.Running+row.Retrying+row.Later == 0
+		if isIdle && row.Tasks && id.pool == wire.AbortPool && !withDetails {
+			continue
+		}
+
 		if withDetails {
 			row.Functions = c.rowsOf(functions)
 		}

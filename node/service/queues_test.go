@@ -45,6 +45,13 @@ func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 			wait 1s
 			cluster.status {} => {"problems":null,"notes":["the backlog has 1 run, and the oldest has been due for 15m…"]}
 			run.failures {} => {"attention":[]}`,
+		"the pool of the built-in tasks shows only while it has work": `function.create {"name":"belfry.aborted","pool":"belfry","task":{"name":"belfry.aborted"}}
+			wait 30s
+			item.create {"name":"report","function":"belfry.aborted","after":"0s"} => {"id":"$report"}
+			wait 30s
+			run.queues {} => {"queues":[{"id":"app:belfry"}]}
+			item.cancel {"id":"$report"}
+			run.queues {} => {"queues":[]}`,
 		"a state combines with a search": `item.create {"name":"a","function":"hello","after":"1h","data":{"order":4711}} => {"id":"$a"}
 			item.create {"name":"b","function":"hello","after":"1h","data":{"order":4712}}
 			run.count {"state":"later","where":{"order":4711}} => {"count":1}

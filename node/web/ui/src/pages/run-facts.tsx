@@ -5,10 +5,12 @@ import { useAnswer } from "../live"
 import { count, RefLink, sentenceOf, When } from "../parts"
 import { span } from "../time"
 import { keyOf, taskIDOf, titleOf } from "../title"
+import { ExecutorLink } from "./executor-parts"
 import { cancelReason } from "./history"
 import { KeyLink } from "./origin"
-import { Took } from "./took"
+import { PoolLink } from "./pool-link"
 import { stepsOf } from "./steps"
+import { Took } from "./took"
 import { traceID } from "./trace"
 
 export function RunFacts({ run }: { run: Run }) {
@@ -23,8 +25,8 @@ export function RunFacts({ run }: { run: Run }) {
     <Fact label={durationLabel(run)}>{run.started_date && <Took run={run} />}</Fact>
     <Fact label="Attempt">{!hasSteps && run.attempt}</Fact>
     <Fact label="Next attempt">{isRetrying && <When at={run.retry_at} seconds />}</Fact>
-    <Fact label={hasSteps ? "Last executor" : "Executor"}>{run.executor && <span class="mono">{run.executor}</span>}</Fact>
-    <Fact label="Pool">{run.pool && <span class="mono">{run.pool}</span>}</Fact>
+    <Fact label={hasSteps ? "Last executor" : "Executor"}>{run.executor && <ExecutorLink name={run.executor} />}</Fact>
+    <Fact label="Pool">{run.pool && <PoolLink name={run.pool} />}</Fact>
     <Fact label="Runs as"><RefLink to={run.running_user} /></Fact>
     <Fact label="Task id">{taskIDOf(run) && <span class="mono">{run.name}</span>}</Fact>
     <Fact label="Key">{keyOf(run) && <KeyLink to="runs" name={run.key!} />}</Fact>

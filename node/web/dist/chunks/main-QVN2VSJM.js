@@ -1,1 +1,0 @@
-import"./chunk-FW2DZ2SF.js";

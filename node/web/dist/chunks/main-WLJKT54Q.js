@@ -1,0 +1,1 @@
+import"./chunk-CQBIY2R4.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-T6AZBTEV.js";import"./chunk-ZMDQ6LKG.js";import"./chunk-26QE2EK2.js";import"./chunk-3YSMCS6C.js";import"./chunk-WIL7KBEG.js";import"./chunk-SQ4ZGWHF.js";import"./chunk-GWXBOKFS.js";import"./chunk-6OXIWXB4.js";import"./chunk-BOLYUXIS.js";import"./chunk-FW2DZ2SF.js";export{r as Rules,m as counted};
