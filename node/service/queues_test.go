@@ -49,9 +49,10 @@ func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 			wait 30s
 			item.create {"name":"report","function":"belfry.aborted","after":"0s"} => {"id":"$report"}
 			wait 30s
-			run.queues {} => {"queues":[{"id":"app:belfry"}]}
+			wait 1s
+			run.queues {} => {"queues":[{"id":"app:belfry"},{"id":"code:default"}]}
 			item.cancel {"id":"$report"}
-			run.queues {} => {"queues":[]}`,
+			run.queues {} => {"queues":[{"id":"code:default"}]}`,
 		"a state combines with a search": `item.create {"name":"a","function":"hello","after":"1h","data":{"order":4711}} => {"id":"$a"}
 			item.create {"name":"b","function":"hello","after":"1h","data":{"order":4712}}
 			run.count {"state":"later","where":{"order":4711}} => {"count":1}

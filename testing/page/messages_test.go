@@ -29,7 +29,7 @@ func TestWhyACustomerGotNoMail(t *testing.T) {
 	}
 
 	u.press("Ctrl k")
-	u.fill("A name, a key, an id, a page or a topic", "lead/41")
+	u.fill("A name, a key, an id", "lead/41")
 	u.sees("lead/41/mail · follow up")
 	u.press("Enter")
 	u.sees("Queued", "lead/41/mail")

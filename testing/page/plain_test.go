@@ -38,7 +38,7 @@ func TestAFirstFunctionOverPlainHTTP(t *testing.T) {
 	u.hears("The link is copied")
 	u.evaluate(`window.fetch = (fetch => { window.answerAgain = () => { window.fetch = fetch }; return (url, init) => url.includes("/api/") ? new Promise(() => {}) : fetch(url, init) })(fetch)`, nil)
 	u.press("Ctrl k")
-	u.find("field", "A name, a key, an id, a page or a topic")
+	u.find("field", "A name, a key, an id")
 	u.run(input.DispatchKeyEvent(input.KeyDown).WithKey("v").WithModifiers(input.ModifierCtrl).WithCommands([]string{"paste"}))
 	u.until("the link is pasted", `document.querySelector("dialog input").value === location.href`)
 	u.sees("Looking…")

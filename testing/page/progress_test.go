@@ -55,7 +55,7 @@ func TestTheBarFollowsARunThroughAWaitToItsFailure(t *testing.T) {
 	u.click("local")
 	u.sees("Running now, the longest first", "March", "25% (500 of 2,000)")
 	u.click("All executors")
-	u.sees("1 run on 1 executor", "March")
+	u.sees("busy, on 1 executor", "March")
 	u.screenshot("executors")
 	u.click("Timeline")
 	u.sees("25% (500 of 2,000)")

@@ -16,7 +16,7 @@ const places: [name: string, address: string, needs?: string][] = [
   ["New schedule", "/schedules?new=1", "trigger.create"], ["New function", "/functions?new=1", "function.create"], ["New scheduled item", "/items?new=1", "item.create"],
   ["New rule", "/rules?new=1", "rule.create"], ["New automation", "/automations?new=1", "automation.create"],
   ["New limit", "/limits?new=1", "limit.create"], ["New calendar", "/calendars?new=1", "calendar.create"],
-  ["Timeline", "/"], ["Queues", "/queues"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Webhooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
+  ["Timeline", "/"], ["Queues", "/queues"], ["Executors", "/executors", "cluster.executors"], ["Schedules", "/schedules"], ["Scheduled items", "/items"], ["Rules", "/rules"], ["Webhooks", "/hooks", "hook.list"], ["Runs", "/runs"], ["Failed runs", "/runs?status=Failed"],
   ["Waiting runs", "/runs?status=Waiting"], ["Functions", "/functions"], ["Automations", "/automations"], ["Audit log", "/audit", "audit.events"], ["Cluster", "/cluster"], ["Users", "/users"],
   ["Limits", "/limits"], ["Calendars", "/calendars"], ["Secrets", "/secrets", "secret.list"], ["Variables", "/secrets", "variable.list"],
 ]
@@ -101,8 +101,8 @@ export function Find({ close }: { close: () => void }) {
     event.preventDefault()
   }
   return <Dialog title="Search" close={close}>
-    <input type="text" autofocus data-safe role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, a key, an id, a page or a topic"
-      placeholder="A name, a key, an id, a page or a topic" value={text} onInput={event => { setText(event.currentTarget.value); setAt(0) }} onKeyDown={onKeyDown} />
+    <input type="text" autofocus data-safe role="combobox" aria-expanded="true" aria-controls="found" aria-activedescendant={`found-${chosen}`} aria-label="A name, a key, an id, an argument, a page or a topic"
+      placeholder="A name, a key, an id, an argument, a page or a topic" value={text} onInput={event => { setText(event.currentTarget.value); setAt(0) }} onKeyDown={onKeyDown} />
     <ul id="found" role="listbox" aria-label="Results" class="found">
       {results.map(([kind, name, to], n) =>
         <li key={to + name} id={`found-${n}`} role="option" aria-selected={n === chosen} onClick={() => open(to)}><span>{name}</span><small>{kind}</small></li>)}

@@ -11,6 +11,9 @@ const height = 64 // pixels
 const number = (n: number) => n.toLocaleString("en")
 const sum = (values: number[]) => values.reduce((all, value) => all + value, 0)
 
+/** The last interval has only begun, so its counts would look like a drop. */
+const whole = (counts: number[]) => counts.slice(0, -1).some(n => n > 0) ? counts.slice(0, -1) : counts
+
 export function QueueChart({ history }: { history: QueueHistoryView }) {
   const drawing = useRef<HTMLDivElement>(null)
   const [width, setWidth] = useState(600)
@@ -35,7 +38,7 @@ export function QueueChart({ history }: { history: QueueHistoryView }) {
   </>
 
   return <div class="queue-chart">
-    <Panel width={width} title="Backlog" says={`${number(backlog.at(-1)!)} now`} top={number(Math.max(...backlog))}>
+    <Panel width={width} title="Backlog" says="due work that has not started" top={number(Math.max(...backlog))}>
       <path class="area" d={stairs(edges, backlog) + `V${height}H0Z`} /><path class="solid" d={stairs(edges, backlog)} />{overlay}
     </Panel>
     <Panel width={width} title="Delay" says="the longest wait for a start" top={span(Math.max(...delay))}>
@@ -43,7 +46,7 @@ export function QueueChart({ history }: { history: QueueHistoryView }) {
     </Panel>
     <Panel width={width} title="Arrivals and completions" top={`${number(busiest)} in ${age(length)}`}
       says={<><span class="whole"><i class="dashed" /> {number(sum(arrived))} became due</span> <span class="whole"><i class="solid" /> {number(sum(ended))} ended</span></>}>
-      <path class="solid" d={stairs(edges, ended, busiest)} /><path class="dashed" d={stairs(edges, arrived, busiest)} />{overlay}
+      <path class="solid" d={stairs(edges, whole(ended), busiest)} /><path class="dashed" d={stairs(edges, whole(arrived), busiest)} />{overlay}
     </Panel>
     <div class="axis" ref={drawing} aria-hidden="true">
       {axis(from, to, width).filter(time => x(time) > 20 && x(time) < width - 55).map(time => <span key={time} ref={left(x(time))}>{axisLabel(time, to - from)}</span>)}

@@ -29,10 +29,7 @@ export function Oldest({ counts, now }: { counts: QueueCounts; now: string }) {
   const since = oldestOf(counts)
   if (!since) return <span class="none">–</span>
 
-  return <>
-    <a class="text whole" href={addressOf(counts.oldest_id ?? "")}>{age(+new Date(now) - +new Date(since))}</a>
-    {isLong(since, now) && <> <small class="whole">due since {moment(since, +new Date(now), false)}</small></>}
-  </>
+  return <a class="text whole" href={addressOf(counts.oldest_id ?? "")} title={"Due at " + moment(since, +new Date(now))}>{age(+new Date(now) - +new Date(since))}</a>
 }
 
 export function Slots({ queue }: { queue: Queue }) {
@@ -46,8 +43,9 @@ export function Slots({ queue }: { queue: Queue }) {
 export function Forecast({ counts, now }: { counts: QueueCounts; now: string }) {
   const tones: Record<string, [icon: string, colour: string]> = { growing: ["↗", "late"], stalled: ["■", "bad"], draining: ["↘", ""], steady: ["→", ""] }
   const [icon, colour] = isLong(oldestOf(counts), now) ? tones[counts.forecast.trend] ?? ["○", ""] : ["✓", "ok"]
+  const basis = counts.forecast.window_ms ? `By the last ${age(counts.forecast.window_ms)}` : undefined
 
-  return <span class={"st " + colour}><i aria-hidden="true">{icon}</i>{forecastWords(counts, now)}</span>
+  return <span class={"st " + colour} title={basis}><i aria-hidden="true">{icon}</i>{forecastWords(counts, now)}</span>
 }
 
 /** Says where the counts are not exact. */

@@ -4,7 +4,7 @@ import { Empty, ErrorNote } from "../parts"
 import type { Queue } from "../records"
 import { CountCells, CountHeads, CountNotes, Forecast, Slots } from "./queue-counts"
 import { QueueHistory } from "./queue-history"
-import { queuePage, useQueues } from "./queue-state"
+import { isLong, oldestOf, queuePage, useQueues } from "./queue-state"
 
 export function Queues() {
   const answer = useQueues()
@@ -17,13 +17,19 @@ export function Queues() {
       {all?.queues.length
         ? <table class="queues">
           <thead><tr><th>Pool</th><CountHeads /><th class="num">Busy slots</th><th>At this rate</th></tr></thead>
-          <tbody>{all.queues.map(queue => <Row key={queue.id} queue={queue} now={all.now} />)}</tbody>
+          <tbody>{backedUpFirst(all.queues, all.now).map(queue => <Row key={queue.id} queue={queue} now={all.now} />)}</tbody>
         </table>
         : <Empty answer={answer} what="queues">No pool has an executor or unfinished work.</Empty>}
     </div>
     {all && <CountNotes of={all} />}
     <QueueHistory title="All queues over time" />
   </>
+}
+
+function backedUpFirst(queues: Queue[], now: string): Queue[] {
+  const rank = (queue: Queue) => isLong(oldestOf(queue), now) ? 0 : 1
+
+  return queues.toSorted((a, b) => rank(a) - rank(b))
 }
 
 function Row({ queue, now }: { queue: Queue; now: string }) {

@@ -22,7 +22,7 @@ export function RunningNow() {
     .filter(({ since }) => now.value - since > shortRun)
     .sort((a, b) => a.since - b.since)
 
-  return <div class="sheet pad"><h2>Running now</h2>
+  return <div class="sheet pad"><h2>Running now <small>for more than a second</small></h2>
     {long.map(({ run, on }) => <div class="line running" key={run.id}>
       <span><a href={"/runs/" + run.id} data-row>{titleOf(run)}</a> <small class="whole">on <ExecutorLink name={on.name} /></small></span><Duration run={run} on={on} />
       <Doubt run={run} on={on} />

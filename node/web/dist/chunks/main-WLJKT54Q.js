@@ -1,1 +1,0 @@
-import"./chunk-CQBIY2R4.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-3DSQFLIC.js";import"./chunk-3WN27SLY.js";import"./chunk-4EJTZRYB.js";import"./chunk-RO6AEUWM.js";import"./chunk-PJPRLY7B.js";import"./chunk-MWAILULD.js";import"./chunk-GWXBOKFS.js";import"./chunk-HXCBBMIE.js";import"./chunk-PDWQTCEK.js";import"./chunk-CQBIY2R4.js";export{r as Rules,m as counted};
