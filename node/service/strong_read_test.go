@@ -71,7 +71,7 @@ func newReadCluster(t *testing.T, ofB memlog.Faults) *testCluster {
 // withoutTimes removes the times and the ids of verifications from an answer, so that it can be compared with one of
 // another moment.
 func withoutTimes(answer jsontext.Value) string {
-	return regexp.MustCompile(`"(1999|2000)-[^"]+"|"ver_[^"]+"|"took_ms":[0-9]+`).ReplaceAllString(string(answer), "")
+	return regexp.MustCompile(`"(1999|2000)-[^"]+"|"ver_[^"]+"|"(took|delay)_ms":[0-9]+`).ReplaceAllString(string(answer), "")
 }
 
 // A standby lags behind the log. All the same, each verb that reads answers there as at the leader, with everything that

@@ -118,13 +118,16 @@ func sameEntries(entries iter.Seq[*projection.Entry], jobs []*projection.Job) er
 		got = append(got, *e)
 	}
 	for _, job := range jobs {
-		e := projection.Entry{Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned()}
+		e := *job.Entry() // for its unexported fields
+		e.Job = *job
+		e.Due = job.Live.Due
+		e.Modified = job.End().Time
+		e.Waits = job.Waiting() != nil
+		e.Pinned = job.Pinned()
+		e.Pool = poolOf(job)
+		e.DueTime = 0
 		if job.Trigger != "" && (job.Backfill || !job.Live.Manual) {
 			e.DueTime = cmp.Or(job.Live.FirstDue, job.RunDateTime)
-		}
-		if job.Status == projection.Failed {
-			e.FailureGroup = job.Entry().FailureGroup
-			e.MessageHash = job.Entry().MessageHash
 		}
 		e.Live, e.Counts = nil, nil
 		e.Arrival = 0
@@ -135,6 +138,14 @@ func sameEntries(entries iter.Seq[*projection.Entry], jobs []*projection.Job) er
 		return fmt.Errorf("the index has %+v, want %+v", got, want)
 	}
 	return nil
+}
+
+// poolOf is the pool of a job's last claim, or else the one that it has chosen.
+func poolOf(job *projection.Job) string {
+	if run := job.Live.Run; run != nil && run.Pool != "" && job.Status != projection.Queued {
+		return run.Pool
+	}
+	return job.Live.Pool
 }
 
 // checkKeys searches for each beginning of each key.
@@ -160,9 +171,14 @@ func checkCounts(v *projection.Snapshot, jobs []*projection.Job) error {
 	want := map[projection.Group]int{}
 	for _, job := range jobs {
 		item := job.Kind == projection.KindItem
-		want[projection.Group{
+		group := projection.Group{
 			Status: job.Status, Item: item, Run: !item || job.FirstClaimed != 0, Waits: job.Waiting() != nil, Target: job.Target, Runner: job.Runner, Rule: job.Rule,
-		}]++
+			Retries: job.WaitsForRetry(),
+		}
+		if !job.Status.Final() {
+			group.Pool = poolOf(job)
+		}
+		want[group]++
 	}
 	if got := maps.Collect(v.Counts()); !maps.Equal(got, want) {
 		return fmt.Errorf("the counts are %v, want %v", got, want)
