@@ -31,11 +31,12 @@ type Own struct {
 	OriginsLeftOut    int            `json:"origins_left_out,omitzero"`
 	Trace             Trace          `json:"trace,omitzero"`
 	WorkID            string         `json:"work_id,omitzero"`
+	EventTitle        string         `json:"event_title,omitzero"`
 }
 
 // Own returns what the attempt has of its own.
 func (s *RunSpec) Own() Own {
-	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.KeepsCalls, s.Changes, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace, s.WorkID}
+	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.KeepsCalls, s.Changes, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace, s.WorkID, s.EventTitle}
 }
 
 // With returns an attempt that is like s, with these own fields and without code, files and lock.
@@ -50,6 +51,7 @@ func (s RunSpec) With(o Own) RunSpec {
 	s.OriginsLeftOut = o.OriginsLeftOut
 	s.Trace = o.Trace
 	s.WorkID = o.WorkID
+	s.EventTitle = o.EventTitle
 	s.Code, s.Files, s.Lock = "", "", ""
 	return s
 }

@@ -21,7 +21,7 @@ type Place struct {
 // stored resolutions of these errors depend.
 func PlaceOf(errorType, traceback, recorded string) Place {
 	switch errorType {
-	case "Timeout", "CPULimitExceeded", "MemoryLimitExceeded", "WorkerCrashed": // these stop the code at any line
+	case "Timeout", "CPULimitExceeded", "MemoryLimitExceeded", "WorkerCrashed", "SoftTimeLimitExceeded": // these stop the code at any line
 		return Place{}
 	}
 

@@ -36,6 +36,7 @@ func TestThePlaceOfATaskIsTheFrameThatItsWorkerHasRecorded(t *testing.T) {
 		{"a library with the same file", "KeyError", own + "  File \"/lib/webshop/utils.py\", line 7, in load\n    x\n", recorded, recorded, "get(url)"},
 		{"a frame that was cut", "KeyError", "", recorded, recorded, ""},
 		{"a timeout", "Timeout", own, recorded, "", ""},
+		{"Celery's soft time limit", "SoftTimeLimitExceeded", own, recorded, "", ""},
 		{"a worker of 0.6.0", "KeyError", own, "", "", ""},
 		{"a forged place", "KeyError", own + "KeyError\n    x\n", "anything", "", ""},
 	} {

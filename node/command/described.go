@@ -19,7 +19,7 @@ type described struct {
 	Type           eventlog.Type   `json:"type"`
 	ID             string          `json:"id"` // of the record
 	Name           string          `json:"name"`
-	Title          string          `json:"title"` // of an item or a run; else Name
+	Title          string          `json:"-"` // of an item or a run; see title
 	Time           eventlog.Time   `json:"time"`
 	Actor          string          `json:"actor"`
 	Trigger        *eventlog.Ref   `json:"trigger"`
@@ -99,10 +99,12 @@ func describeFailure(state *projection.State, e *eventlog.Event, failure *eventl
 
 func (b *Rulebook) encode(d described) jsontext.Value {
 	d.Link = b.Site + d.Link
-	d.Title = cmp.Or(d.Title, d.Name)
 	data, _ := json.Marshal(d, jsontext.AllowInvalidUTF8(true)) // the event has the same values, and was written
 	return data
 }
+
+// title is the value of event.title. It is missing in the JSON, whose fields become the arguments of stored functions.
+func (d *described) title() string { return cmp.Or(d.Title, d.Name) }
 
 func (d *described) job(state *projection.State, job *projection.Job) {
 	d.Name, d.Key, d.Source, d.ScheduledFor = job.Name, job.Key, new(record.SourceOf(job)), new(job.RunDateTime)

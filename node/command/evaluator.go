@@ -30,6 +30,7 @@ type evaluator struct {
 	subject  string
 	data     jsontext.Value
 	masks    eventlog.Masks // see message
+	title    string         // of an event of Belfry
 
 	delivery    Delivery
 	hasDelivery bool // SetDelivery was called, perhaps with an empty one
@@ -58,6 +59,7 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 		if e.scope == nil {
 			e.scope, e.known = expression.NewScope(e.subject, e.data), map[source]outcome{}
 			e.scope.Delivery = e.delivery.value
+			e.scope.Title = e.title
 			e.scope.Withhold("", e.masks)
 			e.spent += len(e.data) / bytesPerStep
 		}

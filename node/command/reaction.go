@@ -162,8 +162,10 @@ func (m *ruleMatch) read(subject string, seen described, spent int) {
 	m.subject = subject
 	m.data = m.book.encode(seen)
 	m.origin = seen.origin()
+	m.title = seen.title()
 
 	m.values = m.book.evaluator(m.subject, m.data)
+	m.values.title = m.title
 	m.values.spent = spent
 }
 

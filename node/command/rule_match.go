@@ -40,6 +40,7 @@ type message struct {
 	ledBy       []string        // the rules that led to it
 	masks       eventlog.Masks  // of the result in an event of Belfry
 	origin      eventlog.Merged // of an event of Belfry
+	title       string          // likewise
 
 	original   *projection.MissedMessage // of a resend or a replay
 	provenance eventlog.Provenance       // of its items

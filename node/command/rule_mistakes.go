@@ -29,6 +29,9 @@ func languageFor(subjects eventlog.Subjects) expression.Language {
 			var names []string
 			for field := range t.Fields() {
 				name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+				if name == "-" { // only expressions read it
+					name = strings.ToLower(field.Name)
+				}
 				names = append(names, name)
 			}
 			at := slices.Index(names, path[n])
@@ -76,5 +79,6 @@ func KnownData(r *eventlog.RuleSpec) jsontext.Value {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		fields[name] = true
 	}
+	delete(fields, "-")
 	return api.JSON(fields)
 }

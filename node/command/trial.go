@@ -61,6 +61,7 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 		return api.RuleTested{}, err
 	}
 	m.values = m.book.evaluator(m.subject, m.data)
+	m.values.title = m.title
 	m.values.delivery = NewDelivery(t.delivery(), 1)
 	if t.Past != nil && m.values.delivery.omitted && expression.ReadsDelivery(&rule.RuleSpec) {
 		return api.RuleTested{}, api.Errorf(api.Invalid, "place", "the headers and body fields of this message were too large for the log: give event and delivery instead")
@@ -141,5 +142,7 @@ func (t Trial) message(state *projection.State, book *Rulebook, rule *projection
 	if ofATry(state, t.Past) {
 		return message{}, api.Errorf(api.Invalid, "run", "rules do not see test runs: name another run")
 	}
-	return message{subject: subjectOf(t.Past), data: book.encode(describeEvent(state, t.Past)), own: true, ledBy: t.LedBy, masks: masksOf(t.Past)}, nil
+
+	seen := describeEvent(state, t.Past)
+	return message{subject: subjectOf(t.Past), data: book.encode(seen), title: seen.title(), own: true, ledBy: t.LedBy, masks: masksOf(t.Past)}, nil
 }

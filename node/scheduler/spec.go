@@ -32,6 +32,7 @@ func specOf(state *projection.State, job *projection.Job, f *projection.Function
 	}
 	spec.Task = f.Task.Name
 	spec.WorkID = state.WorkID(job)
+	spec.EventTitle = command.EventTitle(state, job)
 	spec.RetryOn = f.RetryOn
 	spec.NoRetryOn = f.NoRetryOn
 	spec.MayRedeliver = f.IsTask() && command.MayRedeliver(state, job)

@@ -17,7 +17,7 @@ const (
 	syncFailed    = ofSync + `"type":"belfry.run.failed","error":{"type":"OSError","message":"[a](b)"}}`
 	syncRecovered = ofSync + `"type":"belfry.run.completed","recovered":true}`
 
-	payFailed = `{"run":"run_1","function":"pay","title":"pay(id=7)","attempts":1,"first_scheduled_for":"2026-01-05T06:00:00.000Z","error":{"type":"OSError","message":""}}`
+	payFailed = `{"run":"run_1","function":"pay","title":"pay(id=7)","attempts":1,"first_scheduled_for":"2026-01-05T06:00:00.000Z","error":{"type":"OSError","message":"down"}}`
 )
 
 // installWithReceiver returns a template whose requests go to a server of the test, and the body of the last one.
@@ -40,6 +40,9 @@ func installWithReceiver(t *testing.T, name string) (f ready, body *atomic.Value
 func TestWhatAnAlertSends(t *testing.T) {
 	t.Parallel()
 	merged := wire.RunSpec{Count: 9, Origins: []string{"schedule Sync", "function mail"}, OriginsLeftOut: 3}
+	ofPay := wire.RunSpec{EventTitle: "pay(id=7)", Origins: []string{"function pay"}}
+	paySilent := wire.RunSpec{EventTitle: "pay(id=7)", Key: "pay", AfterMS: 3000}
+	handler := wire.RunSpec{Failure: []byte(payFailed)}
 
 	for name, cases := range map[string][]struct {
 		run        wire.RunSpec
@@ -48,11 +51,14 @@ func TestWhatAnAlertSends(t *testing.T) {
 		"slack": {
 			{merged, syncFailed, `/runs/1\nAffected: schedule Sync, function mail (and 3 more from others)"`},
 			{merged, `{"text":"Look"}`, `"Look (and 8 more for this rule)\nAffected: schedule Sync, function mail`},
-			{data: `{"title":"pay(id=7)",` + syncFailed[1:], want: `"pay(id=7) failed\nOSError`},
-			{wire.RunSpec{Failure: []byte(payFailed)}, `{"id":7}`, `"pay(id=7) failed with OSError\nid: 7"`},
+			{ofPay, syncFailed, `"pay(id=7) failed\nOSError`},
+			{ofPay, syncFailed, `/runs/1"`},
+			{paySilent, `{"function":{"name":"pay"},` + syncRecovered[1:], `"pay has not succeeded for 3s`},
+			{handler, `{"text":"Hi","password":"x"}`, `"pay(id=7) failed with OSError: down"`},
 			{wire.RunSpec{Origins: []string{"schedule Sync"}}, syncFailed, `/runs/1"`},
 			{wire.RunSpec{Origins: []string{"function mail"}}, syncFailed, `\nAffected: function mail"`},
 		},
+		"webhook": {{handler, `{"password":"x"}`, `"data": {}`}},
 		"teams": {
 			{data: syncFailed, want: `{"type": "message", "attachments": [{"contentType": "application/vnd.microsoft.card.adaptive", "contentUrl": null, ` +
 				`"content": {"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2", "body": [`},

@@ -10,7 +10,7 @@ from typing import Any, Optional
 import valstorm
 from valstorm.models import User
 
-from .shared.compose import compose
+from .shared.compose import compose, failure
 from .shared.ignored import data_is_message, has_file, options_in, warn_ignored
 from .shared.mail import copies_of, new_mail, set_body, warn_not_from_rule
 from .shared.smtp import deliver
@@ -21,7 +21,9 @@ def execute(current_user: User, text: str = "", subject: str = "", cc: str = "",
     warn_ignored(options_in(data), "it only lists such a field in the text")
 
     options: dict[str, Any] = {"subject": subject, "cc": cc, "html": html, "attachments": attachments}
-    if data_is_message():
+    if failure():  # these are arguments of the failed run
+        options.clear()
+    elif data_is_message():
         move_to_fields(options, data)
 
     text = compose({**data, "text": text})

@@ -24,6 +24,8 @@ type Scope struct {
 	Subject string `expr:"subject"`
 	// Delivery is nil unless a webhook names headers or body fields. Scopes may share it. See bindDelivery for its name.
 	Delivery any `expr:"$delivery"`
+	// Title is event.title for an event of Belfry, and else "". See bindTitle.
+	Title string `expr:"$title"`
 	// Steps of automations have these.
 	Data  any            `expr:"data"`
 	Steps map[string]any `expr:"steps"`
@@ -69,6 +71,7 @@ const (
 	callSpend       = "$spend"
 	callSpendUnread = "$unread"
 	callField       = "$field"
+	callTitled      = "$titled"
 	callNeed        = "$need"
 	callEqual       = "$equal"
 	callIn          = "$in"
@@ -99,6 +102,7 @@ func newConfig() *conf.Config {
 		expr.Function(callSpend, use), expr.Function(callField, field), expr.Function("replace", replace), expr.Function("join", join),
 		expr.Function(callNeed, need), expr.Function(callEqual, equal), expr.Function(callIn, in), expr.Function(callSlice, slice),
 		expr.Function(callSum, sum), expr.Function(callCalculate, calculate), expr.Function(callSpendUnread, spend),
+		expr.Function(callTitled, titled),
 	} {
 		option(config)
 	}
@@ -120,6 +124,7 @@ func (l Language) compileNode(node ast.Node) (program, error) {
 		return program{}, l.explain(r.refused)
 	}
 	l.bindDelivery(node)
+	bindTitle(node)
 	if l.onRewritten != nil {
 		l.onRewritten(node)
 	}

@@ -80,6 +80,7 @@ func Fields(spec *wire.RunSpec) map[string]any {
 		"count":               max(spec.Count, 1),
 		"origins":             append([]string{}, spec.Origins...),
 		"origins_left_out":    spec.OriginsLeftOut,
+		"event_title":         nilIfEmpty(spec.EventTitle),
 		"function":            spec.FunctionName,
 		"function_id":         spec.Function,
 		"function_version":    spec.Version,

@@ -30,7 +30,7 @@ func TestExpressionsSeeTheSameRunAsPython(t *testing.T) {
 	due := time.Date(2025, 6, 1, 3, 0, 0, 250e6, time.UTC)
 
 	for kind, spec := range map[string]wire.RunSpec{
-		"call":    {StartedBy: "ann", Trace: wire.Trace{Parent: "00-1-2-01", State: "a=b"}},
+		"call":    {EventTitle: "pay(id=7)", StartedBy: "ann", Trace: wire.Trace{Parent: "00-1-2-01", State: "a=b"}},
 		"trigger": {FirstScheduledFor: due.AddDate(0, 0, -1), TimeZone: "Europe/Berlin"},
 		"item":    {Key: "lead/7", Rule: "follow up", DataFrom: "rule", AfterMS: 1500, Count: 5, UnstartedClaims: 1, Origins: []string{"schedule a"}, OriginsLeftOut: 2},
 	} {

@@ -13,12 +13,15 @@ from .ignored import warn
 def compose(data: dict[str, Any]) -> str:
     """The text of the message. Its first line is the title."""
     run = valstorm.run
+    if failure():  # the data is that of the failed run, and may have passwords
+        return failure()
+
     if is_event(data):
-        lines = [*describe(data), origins(data.get("name"))]
+        lines = [*describe(data), origins(title_of(data))]
         if data.get("text"):
             warn("the data is an event of Belfry, so this function ignores 'text': send the text without the event")
     else:
-        lines = [str(data.get("text") or "").strip() or failure() or run.rule or "A message from Belfry"]
+        lines = [str(data.get("text") or "").strip() or run.rule or "A message from Belfry"]
         lines.append(origins() if (run.count or 1) > 1 else "")
         lines += [f"{name}: {value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)}"[:500]
                   for name, value in data.items() if name != "text"]
@@ -30,17 +33,22 @@ def compose(data: dict[str, Any]) -> str:
 def failure() -> str:
     """The line about the run whose on_failure this function is, or ""."""
     failed = getattr(valstorm.run, "failure", None)  # an executor of an earlier release lacks it
-    return f"{failed.title} failed with {failed.type}" if failed else ""
+    return f"{failed.title} failed with {failed.type}: {failed.message[:1000]}".removesuffix(": ") if failed else ""
 
 
 def is_event(data: dict[str, Any]) -> bool:
     return str(data.get("type")).startswith("belfry.") and data.keys() >= {"time", "link", "failures_in_a_row"}
 
 
-def origins(in_title: object = None) -> str:
+def title_of(event: dict[str, Any]) -> str:
+    title = getattr(valstorm.run, "event_title", None)  # an executor of an earlier release lacks it
+    return str(title or event.get("name") or event.get("id"))
+
+
+def origins(in_title: str = "") -> str:
     """The line that names the schedules and functions of all merged events, unless the title says as much."""
     names = getattr(valstorm.run, "origins", None) or []  # an executor of an earlier release lacks it
-    if not names or len(names) == 1 and names[0].partition(" ")[2] == in_title:
+    if not names or len(names) == 1 and f"{in_title}(".startswith(names[0].partition(" ")[2] + "("):
         return ""
 
     left_out = valstorm.run.origins_left_out
@@ -69,7 +77,7 @@ def link_of(data: dict[str, Any]) -> str:
 def describe(event: dict[str, Any]) -> list[str]:
     """The lines about an event of Belfry."""
     run = valstorm.run
-    name = event.get("title") or event.get("name") or event.get("id")  # events of earlier releases have no title
+    name = title_of(event)
     verb = event["type"].split(".")[-1].replace("_", " ")
     time = datetime.fromisoformat(event["time"].replace("Z", "+00:00"))
     minutes, seconds = divmod(int(run.after or 0), 60)
@@ -77,6 +85,8 @@ def describe(event: dict[str, Any]) -> list[str]:
     # An item with a key that its rule delays is an alarm: no newer event has replaced it.
     if verb in ("completed", "created") and run.key and run.count == 1 and run.after:
         span = f"{minutes // 60}h {minutes % 60}m" if minutes else f"{seconds}s"
+        if name != event.get("name"):  # its arguments are those of the run that did succeed
+            name = (event.get("function") or event.get("automation") or {}).get("name") or name
         title = f"{name} has not succeeded for {span.removesuffix(' 0m').removeprefix('0h ')}"
         when = f"Last success: {when}" if verb == "completed" else f"Watched since: {when}"
     if event.get("status") == "Failed" and event.get("failures_in_a_row", 0) > 1:

@@ -174,6 +174,12 @@ class Run:
         return self._spec.get("origins_left_out", 0) if self._spec else None
 
     @property
+    def event_title(self) -> "str | None":
+        """The title of the item or run whose event the rule has passed on, such as `shop.charge(order_id=4711)`.
+        `None` for other data, for the runs of a schedule, and in automations."""
+        return self._spec.get("event_title")
+
+    @property
     def deadline(self):
         """When the run times out, as an aware datetime in UTC, or `None`."""
         spec = self._spec
