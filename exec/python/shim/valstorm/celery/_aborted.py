@@ -19,6 +19,7 @@ from valstorm import _sentry_support
 from valstorm._attempt import CRASHES
 from valstorm._retry import Fail
 from valstorm._run import run
+from valstorm.celery._chords import with_id
 from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, name_of, request_of
 from valstorm.celery._request import call_timeout_handlers, stores_errors
@@ -79,7 +80,7 @@ def _handle(app: Any, report: Record) -> Record:
     speak_for(task.name, None if report.get("unstarted") else report["run"])
 
     if task.name == "celery.chord_unlock":
-        return _fail_chord(app, app.signature(context.args[1]), error)
+        return _fail_chord(app, with_id(app.signature(context.args[1])), error)
 
     state = _recorded_state(task.backend, context.id, error)
     if state:

@@ -162,14 +162,29 @@ def _listing(body: Any) -> Iterator[None]:
 
 def _fail(fail: Callable[..., Any], backend: Any, callback: Any, exc: Any = None) -> Any:
     """Celery's own code comes first, since it tells the callers."""
-    has_body_run = callback.id and _state_of(backend, callback.id) == states.SUCCESS  # then a member was rerun later
+    body = with_id(callback)
+    has_body_run = _state_of(backend, body.id) == states.SUCCESS  # then a member was rerun later
     try:
-        return fail(backend, callback, exc)
-    finally:  # Celery 5.2 raises for a body that is a chain
+        return fail(backend, body, exc)
+    finally:
         with _listing(callback):
             group_id, members = _members_of_caller(backend)
             if group_id and not has_body_run:
                 _record(backend, group_id, callback, members)
+
+
+def with_id(body: Any) -> Any:
+    """Celery 5.2 gives a chain no id. It would raise in place of storing the failure, and so fail the running task."""
+    return body if body.id else body.clone().set(task_id=body.clone().freeze().id)
+
+
+def is_late_poll(backend: Any, request: Record) -> bool:
+    """Whether this is a rerun of the task that has polled a failed chord. It would send the body a second time."""
+    if request["task"] != _successors.UNLOCK or not is_rerun():
+        return False
+
+    listed = _read_marker(backend, request["args"][0], "", "listed")
+    return bool(listed and listed["can_finish"])
 
 
 def _members_of_caller(backend: Any) -> tuple[str | None, list[Any] | None]:
@@ -226,7 +241,7 @@ def _record(backend: Any, group_id: str, body: Any, members: list[Any] | None = 
     except BelfryError as error:
         if error.code != "conflict":  # another member has just used the request id
             raise
-    backend.store_result(listed, None, _MARKED)
+    backend.store_result(listed, {"can_finish": members is not None}, _MARKED)
 
 
 def handle_failed(app: Any, chord: Record) -> Record:

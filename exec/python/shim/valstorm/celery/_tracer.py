@@ -32,6 +32,7 @@ from valstorm.client._request import Record
 _TEXT_LENGTH_MAX = 4096  # of a reason, or of a repr in place of a result
 
 _ABANDONED = "the task has raised Ignore, so its chord cannot finish: return or raise instead, and rerun it"
+_LATE_POLL = "the chord has failed, so the last rerun of its members sends the body"
 
 _RESULT = _json.Value("result", _json.RESULT.bytes_max, ValueError, ValueError, "")
 _RESULT.warn = lambda _: None  # the result backend has the exact value
@@ -104,6 +105,8 @@ class Tracer:
             return discard(task, request, "expired")
         if (is_retry or not is_rerun()) and is_revoked(self._app.backend, request):
             return discard(task, request, "revoked")
+        if _chords.is_late_poll(self._app.backend, request):
+            return _state(states.IGNORED, _LATE_POLL)
 
         seconds = data.get(ENVELOPE, {}).get("expires_after")  # of a schedule, whose start_within enforces it
         if seconds:

@@ -147,12 +147,26 @@ class Chords(unittest.TestCase):
 
     def test_a_body_that_is_a_chain(self):
         name = vendor()
-        joined = chord([fetch.s(name)], join.s() | echo.s())()
-        self.stand_in_of(joined.parent.id)
+        slow = shop.gate.s()
+        first = fetch.s(name)
+        body = join.s()
+        opened, failing, begins = [task.freeze() for task in (slow, first, body)]
+        joined = chord([first, slow], body | echo.s())()
+
+        failed = ended(failing)
+        Path(opened.id).touch()
+        stand_in = self.stand_in_of(failed["data"]["_celery"]["headers"]["group"])
+        self.assertEqual(ended(opened)["status"], "Completed")  # on Redis, it has failed the chord
+        self.assertRaises(ChordError, get, app.AsyncResult(joined.id))
 
         repair(name)
-        rerun(ended(joined.parent.results[0]))
-        self.assertEqual(succeeds(joined), ["ok"])
+        rerun(failed)
+        self.assertEqual(succeeds(joined), ["ok", "open"])
+
+        if not has_redis:
+            poll = belfry.run.get(belfry.item.get("sci_" + stand_in["id"].partition("_")[2])["scheduled_by"])
+            self.assertEqual(rerun(belfry.wait(poll, PATIENCE))["result"]["state"], "IGNORED")
+        self.assertEqual(notes(begins), ["began"])
 
     def test_a_member_without_a_run_is_not_offered_for_a_rerun(self):
         joined = chord([shop.gate.s(), echo.s().set(countdown=DAY)], join.s())()
