@@ -223,7 +223,7 @@ func itemKind() Kind {
 		Record: Item{}, Input: ItemInput{},
 		Create: `{"name":"x","run_date_time":"2099-01-01T00:00:00Z","function":"x"}`, CreateHelp: "schedule one run",
 		Columns: []Column{
-			{"ID", []string{"id"}}, {"NAME", []string{"title", "name"}}, {"STATUS", []string{"status"}}, {"DUE", []string{"run_date_time"}},
+			{"ID", []string{"id"}}, {"NAME", []string{"name"}}, {"STATUS", []string{"status"}}, {"DUE", []string{"run_date_time"}},
 			{"FUNCTION", []string{"function", "automation"}}, {"PRIORITY", []string{"priority"}}, {"FINISHED", []string{"finished_date"}}, {"ERROR", []string{"error"}},
 		},
 		Fields: append(fields, endFields()...),

@@ -265,7 +265,7 @@ func runKind() Kind {
 	return Kind{
 		Entity: eventlog.EntityRun, About: "executions, with their attempts", Record: Run{},
 		Columns: []Column{
-			{"ID", []string{"id"}}, {"STATUS", []string{"status"}}, {"ATTEMPT", []string{"attempt"}}, {"NAME", []string{"title", "name"}}, {"FUNCTION", []string{"function", "automation"}},
+			{"ID", []string{"id"}}, {"STATUS", []string{"status"}}, {"ATTEMPT", []string{"attempt"}}, {"NAME", []string{"name"}}, {"FUNCTION", []string{"function", "automation"}},
 			{"SCHEDULED", []string{"scheduled_for"}}, {"LATE", []string{"lateness_ms"}}, {"FINISHED", []string{"finished_date"}}, {"ERROR", []string{"error"}},
 		},
 		Fields: append([]Field{

@@ -18,7 +18,7 @@ type ItemSearch struct {
 
 // TextMatch says where a search has found its text. If the text occurs several times, it names one place.
 type TextMatch struct {
-	Field   string `json:"field"`            // name, key, description, data, result, error, cancel_reason, file_name or output
+	Field   string `json:"field"`            // name, function, title, key, description, data, result, error, cancel_reason, file_name or output
 	Path    string `json:"path,omitzero"`    // the place within data or a result, such as customer.email
 	Step    string `json:"step,omitzero"`    // the name of the step, if the field belongs to one
 	Attempt int    `json:"attempt,omitzero"` // the attempt, if the text is in output or an error that the run's record does not contain

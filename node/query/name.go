@@ -52,12 +52,21 @@ func (rd *Reader) IDByName(ctx context.Context, by Caller, field string, entity 
 	switch {
 	case err != nil:
 		return "", err
+	case len(found) == 0 && mayBeTitle(entity, name):
+		const format = "there is no %s named %q%s: see %[4]s.list, and give the id in place of a title"
+		return "", api.Errorf(api.NotFound, field, format, entity.Noun(), name, rd.beginning().orEnded(entity), entity)
 	case len(found) == 0:
 		return "", api.Errorf(api.NotFound, field, "there is no %s named %q%s: see %s.list", entity.Noun(), name, rd.beginning().orEnded(entity), entity)
 	case len(found) == 1:
 		return found[0], nil
 	}
 	return "", api.Errorf(api.Ambiguous, field, "several %ss are named %q, such as %s and %s: give an id", entity.Noun(), name, found[0], found[1])
+}
+
+// mayBeTitle says whether a name looks like the title of a task, such as shop.charge(id=1). It only chooses the advice in an error.
+func mayBeTitle(entity eventlog.Entity, name string) bool {
+	isJob := entity == eventlog.EntityItem || entity == eventlog.EntityRun
+	return isJob && strings.ContainsAny(name, ".(")
 }
 
 // jobsNamed finds two items or runs with a name. Names are often reused, so open ones win over those that have ended.

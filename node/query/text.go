@@ -21,7 +21,7 @@ const matchPathMax = 100
 
 // SearchRuns answers run.search.
 func (rd *Reader) SearchRuns(ctx context.Context, by Caller, in api.RunSearch) (Page, error) {
-	text, err := rd.newTextSearch(in.Text, in.Argument)
+	text, err := rd.newTextSearch(ctx, by, in.Text, in.Argument)
 	if err != nil {
 		return Page{}, err
 	}
@@ -30,7 +30,7 @@ func (rd *Reader) SearchRuns(ctx context.Context, by Caller, in api.RunSearch) (
 
 // SearchItems answers item.search.
 func (rd *Reader) SearchItems(ctx context.Context, by Caller, in api.ItemSearch) (Page, error) {
-	text, err := rd.newTextSearch(in.Text, in.Argument)
+	text, err := rd.newTextSearch(ctx, by, in.Text, in.Argument)
 	if err != nil {
 		return Page{}, err
 	}
@@ -45,11 +45,12 @@ type textSearch struct {
 	path, value string
 	// argument is the text if only a whole argument matches; else "".
 	argument string
+	titles   *titleSearch
 	// incomplete names the first run that could not be searched completely.
 	incomplete string
 }
 
-func (rd *Reader) newTextSearch(text string, isArgument bool) (*textSearch, error) {
+func (rd *Reader) newTextSearch(ctx context.Context, by Caller, text string, isArgument bool) (*textSearch, error) {
 	text = strings.TrimSpace(text)
 	if text == "" {
 		return nil, api.Errorf(api.Invalid, "text", "text is empty: give the text to find, such as ann@example.com")
@@ -58,7 +59,7 @@ func (rd *Reader) newTextSearch(text string, isArgument bool) (*textSearch, erro
 		return nil, api.Errorf(api.Invalid, "text", "text has %d characters: give at most %d", length, api.SearchTextMax)
 	}
 
-	t := &textSearch{reader: rd, pattern: textmatch.New(text)}
+	t := &textSearch{reader: rd, pattern: textmatch.New(text), titles: rd.newTitleSearch(ctx, by, text)}
 	if isArgument {
 		t.argument = text
 	}
@@ -72,7 +73,7 @@ func (rd *Reader) newTextSearch(text string, isArgument bool) (*textSearch, erro
 // inStore searches the row of a job, and its steps. The job has only the fields of Snapshot.Contents.
 func (t *textSearch) inStore(v *snapshot, job *projection.Job) *api.TextMatch {
 	if t.argument != "" {
-		return t.inArguments(job.Live.Data)
+		return t.inArguments(job)
 	}
 
 	if match := t.inRow(job); match != nil {
@@ -86,19 +87,26 @@ func (t *textSearch) inStore(v *snapshot, job *projection.Job) *api.TextMatch {
 		}
 	}
 
-	return nil
+	return t.titles.inCall(job)
 }
 
-func (t *textSearch) inArguments(data jsontext.Value) *api.TextMatch {
-	if t.inJSON("data", data) == nil { // this rules out most jobs, and is faster
-		return nil
-	}
+func (t *textSearch) inArguments(job *projection.Job) *api.TextMatch {
+	data := job.Live.Data
 
-	path, found := title.FindArgument(data, t.argument)
+	if t.inJSON("data", data) != nil { // this rules out most jobs, and is faster
+		if match := asArgument(data, t.argument); match != nil {
+			return match
+		}
+	}
+	return cmp.Or(t.atPath(data), t.titles.asArguments(job))
+}
+
+func asArgument(data jsontext.Value, text string) *api.TextMatch {
+	path, found := title.FindArgument(data, text)
 	if !found {
 		return nil
 	}
-	return &api.TextMatch{Field: "data", Path: api.Cut(path, matchPathMax), Excerpt: t.argument}
+	return &api.TextMatch{Field: "data", Path: api.Cut(path, matchPathMax), Excerpt: text}
 }
 
 func (t *textSearch) inRow(job *projection.Job) *api.TextMatch {

@@ -1,8 +1,10 @@
 package service
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -90,6 +92,32 @@ func TestAFunctionAsksItsRunForTheTitleOfTheEvent(t *testing.T) {
 		})
 		if err != nil {
 			t.Fatal(err)
+		}
+	})
+}
+
+func TestASearchFindsWhatAListShows(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(createMailTask)
+		const data = `{"order":4711,"ref":{"__type__":"uuid","__value__":{"hex":"7c9e6679742540de944be07fc1f90ae7"}},"_celery":{"id":"t1"}}`
+		r.testCluster.end(r.must("a", "item.create", "", `{"name":"t1","function":"mail","after":"0s","data":`+data+`}`), command.EndedFailed)
+
+		r.tellAll(`
+			run.search {"text":"MAIL"} => {"records":[{"name":"t1","match":{"field":"function","excerpt":"mail"}}]}
+			run.search {"text":"mail(order=4711, ref=7c9e6679-7425-40de-944b-e07fc1f90ae7)"} => {"records":[{"match":{"field":"title"}}]}
+			run.search {"text":"mail(order=4711, ref=7c9e6679-7425-40de-944b-e07fc1f90ae7)","argument":true} => {"records":[{}]}
+			run.search {"text":"mail(order=47…"} => {"records":[{}]}
+			run.search {"text":"mail(order=1)"} => {"records":[]}
+			run.search {"text":"order=4711","argument":true} => {"records":[{}]}
+			run.search {"text":"order=471","argument":true} => {"records":[]}
+			run.search {"text":"mail","argument":true} => {"records":[]}
+			run.search {"text":"7c9e6679-7425-40de-944b-e07fc1f90ae7"} => {"records":[{"match":{"field":"data","path":"ref"}}]}
+			run.search {"text":"7c9e6679-7425-40de-944b-e07fc1f90ae7","argument":true} => {"records":[{}]}
+			run.list {"name":"mail"} => {"records":[]}`)
+
+		_, _, err := r.nodes["a"].Ask(r.t.Context(), "run.get", api.Admin, "", []byte(`{"name":"mail(order=4711)"}`))
+		if err == nil || !strings.Contains(err.Error(), "the id in place of a title") {
+			t.Errorf("a title is refused with %v", err)
 		}
 	})
 }

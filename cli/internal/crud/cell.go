@@ -9,12 +9,13 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/eventlog"
 )
 
 // ColumnsFor returns the columns of a table of records. It has KEY if one of them has a key, and says what they wait for
-// if one of them waits.
-func (n Entity[R]) ColumnsFor(records []R) []render.Column[R] {
+// if one of them waits. A terminal gets TITLE in place of NAME, while a script gets the name that other commands accept.
+func (n Entity[R]) ColumnsFor(term *terminal.Terminal, records []R) []render.Column[R] {
 	columns := slices.Clone(n.Columns)
 	after := func(head string, more ...render.Column[R]) {
 		columns = slices.Insert(columns, 1+slices.IndexFunc(columns, func(c render.Column[R]) bool { return c.Head == head }), more...)
@@ -30,6 +31,12 @@ func (n Entity[R]) ColumnsFor(records []R) []render.Column[R] {
 	}
 	if n.HeldOf != nil && slices.ContainsFunc(records, func(r R) bool { return n.HeldOf(r) != nil }) {
 		after("STATUS", render.Column[R]{Head: "HELD", Cell: func(r R) string { return describe.HeldInShort(n.HeldOf(r)) }})
+	}
+
+	hasTitles := n.Kind.Entity == eventlog.EntityItem || n.Kind.Entity == eventlog.EntityRun
+	if hasTitles && term.IsTerminal(term.Out) {
+		at := slices.IndexFunc(columns, func(c render.Column[R]) bool { return c.Head == "NAME" })
+		columns[at] = render.Column[R]{Head: "TITLE", Cell: cellOf[R]([]string{"title", "name"})}
 	}
 	return columns
 }

@@ -137,7 +137,7 @@ func (n Entity[R]) printRecord(ctx context.Context, s *cmdkit.Session, raw jsont
 func (n Entity[R]) printRow(ctx context.Context, s *cmdkit.Session, raw jsontext.Value) error {
 	return cmdkit.PrintResponse(s, raw, func(record R) error {
 		rows := []R{record}
-		if err := s.Term.Print(render.Table(n.ColumnsFor(rows), rows, true)); err != nil {
+		if err := s.Term.Print(render.Table(n.ColumnsFor(s.Term, rows), rows, true)); err != nil {
 			return err
 		}
 

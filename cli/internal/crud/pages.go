@@ -75,7 +75,7 @@ func (p *pagePrinter[R]) printRows(raws []jsontext.Value) (err error) {
 
 	first := p.shown == 0
 	if first {
-		p.columns = p.of.ColumnsFor(records)
+		p.columns = p.of.ColumnsFor(p.term, records)
 	}
 	p.shown += len(records)
 	if err := p.term.Print(render.Table(p.columns, records, first)); err != nil {

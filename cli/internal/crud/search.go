@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
@@ -17,13 +16,13 @@ func (n Entity[R]) Search(filter Filter, matchOf func(R) *api.TextMatch) cmdkit.
 	n.Columns = slices.DeleteFunc(slices.Clone(n.Columns), func(c render.Column[R]) bool {
 		return !slices.Contains([]string{"ID", "NAME", "STATUS", "DUE", "SCHEDULED"}, c.Head) // the match needs the room
 	})
-	n.Columns = append(withoutArguments(n.Columns), dataColumn[R](), render.Column[R]{Head: "MATCH", Cell: func(r R) string { return matchInWords(matchOf(r)) }})
+	n.Columns = append(n.Columns, dataColumn[R](), render.Column[R]{Head: "MATCH", Cell: func(r R) string { return matchInWords(matchOf(r)) }})
 	filter.ShowsData = nil
 
 	cmd := n.List(filter)
 	cmd.Name = "search"
 	cmd.Argument = "TEXT"
-	cmd.Usage = "find " + n.noun() + "s by a text in their name, key, data, result, error or output"
+	cmd.Usage = "find " + n.noun() + "s by a text in their name, title, key, data, result, error or output"
 	cmd.Example = n.Example("search")
 
 	list := cmd.Run
@@ -37,22 +36,6 @@ func (n Entity[R]) Search(filter Filter, matchOf func(R) *api.TextMatch) cmdkit.
 // ArgumentFilter is the flag that narrows a search to whole arguments.
 func ArgumentFilter(field *bool) bind.Flag {
 	return bind.Bool(field, "argument", "only if an argument is exactly the text, such as an order's id")
-}
-
-// withoutArguments makes the column NAME for a table that has the column DATA, and so need not repeat the arguments.
-func withoutArguments[R any](columns []render.Column[R]) []render.Column[R] {
-	columns = slices.Clone(columns)
-	at := slices.IndexFunc(columns, func(c render.Column[R]) bool { return c.Head == "NAME" })
-
-	title := columns[at].Cell
-	target := cellOf[R]([]string{"function", "automation"})
-	columns[at].Cell = func(r R) string {
-		if strings.HasPrefix(title(r), target(r)+"(") && dataColumn[R]().Cell(r) != "" {
-			return target(r)
-		}
-		return title(r)
-	}
-	return columns
 }
 
 // dataColumn shows the summary of the data of an item or a run.

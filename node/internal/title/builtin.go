@@ -21,7 +21,15 @@ const chordUnlock = "celery.chord_unlock"
 // IsBuiltIn says whether Celery or Belfry has added a task to an application. Lists for people fold these away. It goes by
 // the name, since a function that a message has created has no module yet. f may be nil.
 func IsBuiltIn(f *projection.Function) bool {
-	return f != nil && hasPrefix(f.Task, "celery.", abortHandler, standIn, beatSender)
+	if f == nil {
+		return false
+	}
+
+	ofCelery := []string{
+		"celery.accumulate", "celery.backend_cleanup", "celery.chain", "celery.chord", chordUnlock, "celery.chunks",
+		"celery.group", "celery.map", "celery.ping", "celery.starmap",
+	}
+	return slices.Contains(ofCelery, f.Task.Name) || hasPrefix(f.Task, abortHandler, standIn, beatSender)
 }
 
 // IsBuiltInSchedule says whether a schedule of f is built in. That of a sender stands for an entry of the application.
@@ -34,12 +42,12 @@ func hasPrefix(task eventlog.Task, prefixes ...string) bool {
 }
 
 // ofHelper names a job of a built-in task by the task that it is about. It returns "" for other jobs.
-func ofHelper(job *projection.Job, to target, state *projection.State) string {
+func ofHelper(job *projection.Job, to target, find targetFinder) string {
 	switch name := to.task().Name; {
 	case strings.HasPrefix(name, abortHandler):
-		return ofAbortReport(raw(job.Live.Data), state)
+		return ofAbortReport(raw(job.Live.Data), find)
 	case strings.HasPrefix(name, standIn):
-		return ofStandIn(raw(job.Live.Data), state)
+		return ofStandIn(raw(job.Live.Data), find)
 	case name == chordUnlock:
 		return ofChordUnlock(raw(job.Live.Data))
 	}
@@ -47,19 +55,19 @@ func ofHelper(job *projection.Job, to target, state *projection.State) string {
 }
 
 // ofAbortReport reads the data that node/command/abort.go writes.
-func ofAbortReport(report raw, state *projection.State) string {
+func ofAbortReport(report raw, find targetFinder) string {
 	task := report.field("task").text()
 	if task == "" {
 		return ""
 	}
-	return "Abort report of " + readCall(report.field("data")).of(targetNamed(task, state))
+	return "Abort report of " + readCall(report.field("data")).of(find(task))
 }
 
 // ofStandIn reads the data that valstorm/celery/_stand_in.py writes. It has one argument, whose name says what is unsent.
-func ofStandIn(data raw, state *projection.State) string {
+func ofStandIn(data raw, find targetFinder) string {
 	if next := data.field("successor"); next.field("task").text() != "" {
 		unsent := call{arguments: append(positional(next.field("args")), named(next.field("kwargs"))...)}
-		return "Unsent task " + unsent.of(targetNamed(next.field("task").text(), state))
+		return "Unsent task " + unsent.of(find(next.field("task").text()))
 	}
 
 	if body := data.field("chord").field("body"); body.field("task").text() != "" {

@@ -1,7 +1,6 @@
 package title
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -22,8 +21,7 @@ func FindArgument(data jsontext.Value, text string) (path string, found bool) {
 		}
 	}
 
-	values := strings.FieldsFunc(c.argsRepr+" "+c.kwargsRepr, func(r rune) bool { return strings.ContainsRune(` ,()[]{}'"`, r) })
-	return "", slices.ContainsFunc(values, func(value string) bool { return strings.EqualFold(value, text) })
+	return "", reprHas(c.argsRepr, text) || reprHas(c.kwargsRepr, text)
 }
 
 // findDepthMax bounds the passes over one value, since each level reads its members again.
@@ -48,6 +46,10 @@ func findIn(value raw, text string, depth int) (path string, found bool) {
 			name = strconv.Itoa(position)
 		}
 		position++
+
+		if name == typedField && strings.EqualFold(typedText(member), text) {
+			return "", true
+		}
 
 		if rest, found := findIn(member, text, depth+1); found {
 			return "." + name + rest, true

@@ -3,6 +3,7 @@ package title
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 )
@@ -20,7 +21,7 @@ const (
 
 // isSensitive says whether a name, or a text with names, speaks of a credential.
 func isSensitive(name string) bool {
-	name = strings.ToLower(name)
+	name = strings.ToLower(splitCamelCase(name))
 
 	words := strings.FieldsFunc(name, func(r rune) bool { return r < 'a' || r > 'z' })
 	if slices.ContainsFunc(words, isSensitiveWord) {
@@ -37,19 +38,57 @@ func isSensitive(name string) bool {
 
 // isSensitiveWord has the words that are also parts of harmless ones, as auth is of author.
 func isSensitiveWord(word string) bool {
-	return slices.Contains([]string{"auth", "pass", "pwd", "pw", "pin", "otp", "totp", "jwt", "cvv", "cvc", "ssn", "dsn"}, word)
+	return slices.Contains([]string{"auth", "key", "signature", "pass", "pwd", "pw", "pin", "otp", "totp", "jwt", "cvv", "cvc", "ssn", "dsn"}, word)
 }
 
-// hasCredential says whether a text has the key of a well-known vendor, or an address with a user or a sensitive parameter.
-func hasCredential(text string) bool {
-	text = text[:min(len(text), credentialBytesMax)]
+// splitCamelCase writes userPin as "user Pin".
+func splitCamelCase(name string) string {
+	var split strings.Builder
+	var previous rune
 
-	if _, address, isURL := strings.Cut(text, "://"); isURL {
-		host, _, _ := strings.Cut(address, "/")
-		_, query, _ := strings.Cut(address, "?")
-		if strings.Contains(host, "@") || isSensitive(query) {
+	for _, r := range name {
+		if unicode.IsUpper(r) && unicode.IsLower(previous) {
+			split.WriteByte(' ')
+		}
+		split.WriteRune(r)
+		previous = r
+	}
+	return split.String()
+}
+
+// withoutQuery cuts the query and the fragment from an address.
+func withoutQuery(text string) string {
+	at := strings.IndexAny(text, "?#")
+	if at < 0 || !strings.Contains(text[:at], "/") {
+		return text
+	}
+	return text[:at+1] + more
+}
+
+// hasPair says whether a text has a name with a value, as JSON, a header or a connection string has. Only the colons of
+// times and addresses are harmless: 10:00, https://db:5432.
+func hasPair(text string) bool {
+	for at := 1; at < len(text)-1; at++ {
+		isTime := isDigit(text[at-1]) && isDigit(text[at+1])
+		isPort := isDigit(text[at+1]) && strings.Contains(text[:at], "://")
+
+		if text[at] == '=' || text[at] == ':' && !isTime && !isPort && !strings.HasPrefix(text[at:], "://") {
 			return true
 		}
+	}
+	return false
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+
+// mayHaveCredential says whether a text has pairs, an address with a user, or the key of a well-known vendor.
+func mayHaveCredential(text string) bool {
+	text = text[:min(len(text), credentialBytesMax)]
+
+	_, address, _ := strings.Cut(text, "://")
+	host, _, _ := strings.Cut(address, "/")
+	if strings.Contains(host, "@") || hasPair(text) {
+		return true
 	}
 	return len(text) >= credentialBytesMin && keyshape.Line(text) > 0
 }

@@ -1,6 +1,7 @@
 package title
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"unicode"
@@ -17,8 +18,8 @@ const (
 	valueLengthMax   = 40 // of a name or a value; a UUID fits
 )
 
-// depthMax is how many objects or lists a summary opens within each other.
-const depthMax = 2
+// depthMax is how many objects or lists a summary opens within each other. Deeper values may be pairs, such as headers.
+const depthMax = 1
 
 // Objects with these fields stand for other values.
 const (
@@ -46,14 +47,14 @@ func (c call) summary(task eventlog.Task) string {
 			a.name = parameters[position]
 		}
 
-		if !list.add(labeled(a.name, "=", a.value, 0)) {
+		if !list.add(labeled(a.name, "=", a.value, false, 0)) {
 			break
 		}
 	}
 	return api.Cut(list.String(), summaryLengthMax+len(", "+more)) // the first argument may be longer
 }
 
-// described repeats the sender's description of encoded arguments. That is free text, in which no single value can be masked.
+// described repeats the sender's description of encoded arguments. That is free text, so one sensitive name hides all of it.
 func (c call) described(task eventlog.Task) string {
 	args := c.argsRepr
 	if strings.HasPrefix(args, "(") || strings.HasPrefix(args, "[") {
@@ -69,10 +70,10 @@ func (c call) described(task eventlog.Task) string {
 	isUnknown := c.argsRepr == "" && c.kwargsRepr == ""
 	hidesMore := strings.Contains(text, "argsrepr") // an argument is a signature that hides its own arguments
 
-	if isUnknown || hidesMore || text != "" && (isSensitive(task.Signature) || isSensitive(text) || hasCredential(text)) {
+	if isUnknown || hidesMore || text != "" && (isSensitive(task.Signature) || isSensitive(text)) {
 		return more
 	}
-	return api.Cut(harmless(text), summaryLengthMax)
+	return api.Cut(harmless(showRepr(text)), summaryLengthMax)
 }
 
 // trimEnds removes the brackets around a text.
@@ -104,14 +105,16 @@ func (l *list) add(part string) bool {
 
 func (l *list) String() string { return strings.Join(l.parts, ", ") }
 
-func labeled(name, separator string, value raw, depth int) string {
-	switch {
-	case name == "":
-		return show(value, depth)
-	case isSensitive(name):
-		return short(name) + separator + masked
+func labeled(name, separator string, value raw, isMasked bool, depth int) string {
+	label := ""
+	if name != "" {
+		label = short(name) + separator
 	}
-	return short(name) + separator + show(value, depth)
+
+	if isMasked || isSensitive(name) {
+		return label + masked
+	}
+	return label + show(value, depth)
 }
 
 func show(value raw, depth int) string {
@@ -133,7 +136,8 @@ func show(value raw, depth int) string {
 }
 
 func showText(text, quote string) string {
-	if hasCredential(text) {
+	text = withoutQuery(text)
+	if mayHaveCredential(text) {
 		return masked
 	}
 	return quote + short(text) + quote
@@ -150,11 +154,8 @@ func showObject(object raw, depth int) string {
 				return "<" + strings.TrimSpace("file "+short(object.field("name").text())) + ">"
 			}
 		case typedField:
-			if hex := value.field("hex"); hex != nil {
-				value = hex
-			}
-			if value.kind() == '"' {
-				return showText(value.text(), "")
+			if text := typedText(value); text != "" {
+				return showText(text, "")
 			}
 			object = value
 		}
@@ -166,16 +167,30 @@ func showObject(object raw, depth int) string {
 	return "{" + showMembers(object, depth) + "}"
 }
 
+// typedText returns the usual text of one of kombu's typed values, or "".
+func typedText(value raw) string {
+	const uuidDigits = 32
+
+	hex := value.field("hex").text()
+	if len(hex) != uuidDigits {
+		return cmp.Or(hex, value.text())
+	}
+	return strings.Join([]string{hex[:8], hex[8:12], hex[12:16], hex[16:20], hex[20:]}, "-")
+}
+
 func showMembers(container raw, depth int) string {
 	list := list{room: valueLengthMax}
+	var previous string // in ["--password", "x"], it names the next value
 
 	for name, value := range container.members() {
 		if depth == depthMax {
 			return more
 		}
-		if !list.add(labeled(name, ": ", value, depth+1)) {
+
+		if !list.add(labeled(name, ": ", value, isSensitive(previous), depth+1)) {
 			break
 		}
+		previous = api.Cut(value.text(), valueLengthMax)
 	}
 	return list.String()
 }

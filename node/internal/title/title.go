@@ -20,20 +20,21 @@ const taskLengthMax = 100
 // Of returns the title of a job, which must be whole. A name that a person, a schedule or a rule has given is the title.
 // The task and its arguments replace a generated name. Of does not wait, and its cost is that of one pass over the data.
 func Of(job *projection.Job, state *projection.State) string {
-	target := targetOf(job, state)
-	if target.name == "" || job.Kind == projection.KindTrigger || job.Live.FirstTrigger != "" {
+	to := targetOf(job, state)
+	if to.name == "" || job.Kind == projection.KindTrigger || job.Live.FirstTrigger != "" {
 		return harmless(job.Name)
 	}
 
-	if text := ofHelper(job, target, state); text != "" {
+	find := func(name string) target { return targetNamed(name, state) }
+	if text := ofHelper(job, to, find); text != "" {
 		return text
 	}
 
 	call := readCall(raw(job.Live.Data))
-	if !hasGeneratedName(job, target, call.taskID, state) {
+	if !hasGeneratedName(job, to, call.taskID, state) {
 		return harmless(job.Name)
 	}
-	return call.of(target)
+	return call.of(to)
 }
 
 // target is what a job runs.
@@ -52,6 +53,9 @@ func targetOf(job *projection.Job, state *projection.State) target {
 	automation := state.Deletion(eventlog.EntityAutomation, job.Target)
 	return target{name: cmp.Or(function.Name, automation.Name)}
 }
+
+// targetFinder finds a task by its name.
+type targetFinder func(name string) target
 
 func targetNamed(name string, state *projection.State) target {
 	return target{name: name, function: state.FunctionByRef(name, false)}
@@ -83,6 +87,9 @@ func hasGeneratedName(job *projection.Job, to target, taskID string, state *proj
 	}
 
 	names := []string{to.name, job.Target, to.task().Name}
+	if to.function != nil {
+		names = append(names, projection.FormerNames(to.function)...)
+	}
 	return slices.Contains(names, job.Name) || slices.Contains(state.TaskAliases(to.function), job.Name)
 }
 

@@ -37,15 +37,19 @@ func TestTheTitleSummarizesTheArguments(t *testing.T) {
 	for data, want := range map[string]string{
 		`{}`: `typed`,
 		`{"order_id":4711,"to":"Zo\u00eb","ok":true,"no":null}`:      `typed(order_id=4711, to="Zoë", ok=True, no=None)`,
-		`{ "order" : { "id" : 5, "lines" : [[1]] } , "a\"" : "\\" }`: `typed(order={id: 5, lines: [[…]]}, a"="\")`,
+		`{ "order" : { "id" : 5, "lines" : [[1]] } , "a\"" : "\\" }`: `typed(order={id: 5, lines: […]}, a"="\")`,
 		`{"a":1,"_django_1":2,"_django_args":["a","_django_1"]}`:     `typed(a=1, 2)`,
 
 		`{"at":{"__type__":"date","__value__":"2027-01-04"},"id":{"__type__":"uuid","__value__":{"hex":"7c9e"}}}`:           `typed(at=2027-01-04, id=7c9e)`,
 		`{"pdf":{"belfry_file":"fil_1","belfry_value":"1.3 MB: {\"password\""},"f":{"belfry_file":"fil_2","name":"a.csv"}}`: `typed(pdf=<1.3 MB>, f=<file a.csv>)`,
 
-		`{"apiKey":"k","user":{"pass":"p"},"author":"Ann"}`:               `typed(apiKey=***, user={pass: ***}, author="Ann")`,
-		`{"a":"redis://:p@db","b":"https://x/?token=t","c":"https://x/"}`: `typed(a=***, b=***, c="https://x/")`,
-		`{"a":"sk_live_` + strings.Repeat("x", 24) + `"}`:                 `typed(a=***)`,
+		`{"apiKey":"k","user":{"pass":"p"},"author":"Ann"}`:                      `typed(apiKey=***, user={pass: ***}, author="Ann")`,
+		`{"a":"redis://:p@db","b":"https://x/?token=t","c":"https://x/"}`:        `typed(a=***, b="https://x/?…", c="https://x/")`,
+		`{"userPin":"1","otpCode":"2","client_key":"3","APIKey":"4"}`:            `typed(userPin=***, otpCode=***, client_key=***, APIKey=***)`,
+		`{"a":"{\"x\" : 1}","b":"x=1","c":"X-Id: 1","d":"2027-01-04T10:00:00Z"}`: `typed(a=***, b=***, c=***, d="2027-01-04T10:00:00Z")`,
+		`{"a":[["X-Id","1"]],"b":["--password","x"],"c":{"n":"Cookie","v":"x"}}`: `typed(a=[[…]], b=["--password", ***], c={n: "Cookie", v: ***})`,
+		`{"a":{"__value__":{"hex":"7c9e6679742540de944be07fc1f90ae7"}}}`:         `typed(a=7c9e6679-7425-40de-944b-e07fc1f90ae7)`,
+		`{"a":"sk_live_` + strings.Repeat("x", 24) + `"}`:                        `typed(a=***)`,
 
 		`{"a\u202e":"1\n\u001b[2\u2028\u0085"}`:                                               `typed(a\u202e="1\n\x1b[2\u2028\u0085")`,
 		`{"a":"` + strings.Repeat("é", 50) + `","b":"` + strings.Repeat("x", 40) + `","c":1}`: `typed(a="` + strings.Repeat("é", 40) + `…", …)`,
@@ -66,6 +70,7 @@ func TestTheTitleOfACeleryMessage(t *testing.T) {
 		{"a shadow", "charge", `{"a":1,"_celery":{"id":"id","headers":{"shadow":"pay"}}}`, `pay(a=1)`},
 		{"hidden arguments", "charge", `{"_celery":{"id":"id","body":"W10=","headers":{"argsrepr":"(<card>,)","kwargsrepr":"{}"}}}`, `charge(<card>)`},
 		{"a pickle", "charge", `{"_celery":{"id":"id","body":"gA==","headers":{"argsrepr":"(1, 2)","kwargsrepr":"{'a': 3}"}}}`, `charge(1, 2, {'a': 3})`},
+		{"a long text", "charge", `{"_celery":{"id":"id","body":"gA==","headers":{"argsrepr":"('` + strings.Repeat("y", 200) + `...', 'a=1', 5)"}}}`, `charge('` + strings.Repeat("y", 40) + `…', ***, 5)`},
 		{"a pickle with a password", "login", `{"_celery":{"id":"id","body":"gA==","headers":{"argsrepr":"('ann', 'hunter2')"}}}`, `login(…)`},
 		{"a signature that hides", "charge", `{"_celery":{"id":"id","body":"gA==","headers":{"argsrepr":"({'args': [1], 'argsrepr': ''},)"}}}`, `charge(…)`},
 		{"an undescribed body", "charge", `{"_celery":{"id":"id","body":"gA=="}}`, `charge(…)`},
@@ -114,7 +119,9 @@ func TestOnlyAWholeArgumentIsFound(t *testing.T) {
 		`{"id":4711}`:                   "id",
 		`{"a":{"ids":["1","4711"]}}`:    "a.ids.1",
 		`{"_celery":{"args":[1,4711]}}`: "1",
-		`{"_celery":{"body":"gA==","headers":{"kwargsrepr":"{'id': 4711}"}}}`: "",
+		`{"_celery":{"body":"gA==","headers":{"kwargsrepr":"{'id': 4711}"}}}`:       "",
+		`{"_celery":{"body":"gA==","headers":{"argsrepr":"('a', '4711')"}}}`:        "",
+		`{"_celery":{"body":"gA==","headers":{"kwargsrepr":"{'4711': 'a 4711'}"}}}`: "none",
 
 		`{"id":47110,"4711":1,"at":"10:00:00.4711","_celery":{"id":"4711"}}`: "none",
 	} {
@@ -124,6 +131,17 @@ func TestOnlyAWholeArgumentIsFound(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("%s: got %q, want %q", data, got, want)
+		}
+	}
+}
+
+func TestATaskOfTheApplicationIsNotBuiltIn(t *testing.T) {
+	for name, want := range map[string]bool{"celery.chord_unlock": true, "celery.my_report": false} {
+		f := new(projection.Function)
+		f.Task.Name = name
+
+		if got := title.IsBuiltIn(f); got != want {
+			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }

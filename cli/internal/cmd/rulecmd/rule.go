@@ -187,7 +187,7 @@ func printLatestItems(ctx context.Context, s *cmdkit.Session, rule string) error
 	return cmdkit.PrintResponse(s, raw, func(made api.Page[api.Item]) error {
 		defer s.Term.NoteHistory(made.HistorySince)
 
-		err := s.Term.Print("\n", render.Table(itemcmd.Entity().ColumnsFor(made.Records), made.Records, true))
+		err := s.Term.Print("\n", render.Table(itemcmd.Entity().ColumnsFor(s.Term, made.Records), made.Records, true))
 		if made.Next != "" {
 			s.Term.Note("the rule has more items: see belfry item list --rule %s", rule)
 		}

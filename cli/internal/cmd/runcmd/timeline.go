@@ -42,17 +42,8 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 		{Head: "ENDED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Count }) }},
 		{Head: "FAILED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Failed }) }},
 		{Head: "RUNNING", Cell: func(r api.TimelineRow) string { return strconv.Itoa(len(r.Running)) }},
-		{Head: "LATE", Cell: func(r api.TimelineRow) string { return strconv.Itoa(r.Late) }},
-		{Head: "UPCOMING", Cell: func(r api.TimelineRow) string {
-			return sum(r.Future, func(f api.TimelineStarts) int { return f.Count - f.Late })
-		}},
-		{Head: "NEXT", Cell: func(r api.TimelineRow) string {
-			if r.Late > 0 {
-				return "late since " + render.Time(r.LateSince)
-			}
-			return render.Time(r.Next)
-		}},
 	}
+	columns = append(columns, futureColumns(s.Term.IsTerminal(s.Term.Out))...)
 
 	defer s.Term.NoteHistory(view.HistorySince)
 	var err error
@@ -103,5 +94,30 @@ func recentRuns() cmdkit.Command {
 				}, response.Recent[id], true))
 			})
 		},
+	}
+}
+
+// futureColumns tells late from upcoming work for people. A script gets the columns of 0.6.0.
+func futureColumns(forPeople bool) []render.Column[api.TimelineRow] {
+	if !forPeople {
+		return []render.Column[api.TimelineRow]{
+			{Head: "DUE", Cell: func(r api.TimelineRow) string {
+				return sum(r.Future, func(f api.TimelineStarts) int { return f.Count })
+			}},
+			{Head: "NEXT", Cell: func(r api.TimelineRow) string { return render.Time(r.Next) }},
+		}
+	}
+
+	return []render.Column[api.TimelineRow]{
+		{Head: "LATE", Cell: func(r api.TimelineRow) string { return strconv.Itoa(r.Late) }},
+		{Head: "UPCOMING", Cell: func(r api.TimelineRow) string {
+			return sum(r.Future, func(f api.TimelineStarts) int { return f.Count - f.Late })
+		}},
+		{Head: "NEXT", Cell: func(r api.TimelineRow) string {
+			if r.Late > 0 {
+				return "late since " + render.Time(r.LateSince)
+			}
+			return render.Time(r.Next)
+		}},
 	}
 }
