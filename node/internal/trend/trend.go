@@ -1,10 +1,11 @@
 // Package trend forecasts a backlog from its recent sizes and rates.
 //
-// The window of the rates is the last minute. It begins no earlier than the backlog, so the burst that has caused a backlog
-// does not count as its rate. For slow runs, the window reaches further back.
+// The window of the rates is the last minute, and up to five while the earlier minutes had about the same rates. It begins
+// after the burst that has caused the backlog, so that burst does not count as a rate. For slow runs, it reaches further back.
 package trend
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -19,7 +20,13 @@ const (
 	// windowUsual contains one burst of a schedule that fires each minute.
 	windowUsual eventlog.Time = 60_000
 	windowMin   eventlog.Time = 15_000
+	windowCalm  eventlog.Time = 5 * 60_000 // it evens out chance, and still follows a slow change
 	windowMax   eventlog.Time = 15 * 60_000
+
+	// burstFactor is how many times more runs arrive in each sample of a burst than in any sample after it.
+	burstFactor = 4
+	// chanceMax is by how many standard deviations two counts of the same rate may differ.
+	chanceMax = 3
 
 	// gapsSeen is how many gaps between ends show how slow the runs are. The window has room for as many of the longest.
 	gapsSeen = 3
@@ -139,12 +146,12 @@ func (h History) Forecast(s Series, backlog int, now eventlog.Time) api.QueueFor
 
 	first, known := h.window(s)
 	last := len(s) - 1
-	sum := s.flowAfter(first)
+	sum := s.flow(first, last)
 	window := h.samples[last].at - h.samples[first].at
 	minutes := float64(window) / float64(time.Minute.Milliseconds())
 
 	forecast.WindowMS = int64(window)
-	forecast.Arrivals = float64(max(0, s[last].backlog-s[first].backlog+sum.Left)) / minutes
+	forecast.Arrivals = float64(s.arrivals(first, last)) / minutes
 	forecast.Completions = float64(sum.Ended) / minutes
 
 	shrinks := forecast.Completions - forecast.Arrivals
@@ -154,7 +161,7 @@ func (h History) Forecast(s Series, backlog int, now eventlog.Time) api.QueueFor
 		forecast.Trend = api.TrendStalled
 	case shrinks > margin:
 		forecast.Trend = api.TrendDraining
-		forecast.DoneAt = now + eventlog.Time(min(float64(backlog)/shrinks, forecastMax.Minutes())*float64(time.Minute.Milliseconds()))
+		forecast.DoneAt = now + eventlog.Time(math.Round(min(float64(backlog)/shrinks, forecastMax.Minutes())*float64(time.Minute.Milliseconds())))
 	case shrinks < -margin:
 		forecast.Trend = api.TrendGrowing
 	default:
@@ -168,25 +175,75 @@ func (h History) window(s Series) (first int, known bool) {
 	last := len(s) - 1
 	between := func(from, to int) eventlog.Time { return h.samples[to].at - h.samples[from].at }
 
-	first = last
-	for first > 0 && between(first, last) < windowUsual {
-		first--
-	}
+	first = h.minuteBefore(last)
 
 	began := last
 	for began > 0 && s[began].backlog > 0 && s[began-1].backlog > 0 {
 		began--
 	}
-	if between(began, last) < windowMin {
+	calm := h.endOfBurst(s, began)
+	if between(calm, last) < windowMin {
 		return first, false
 	}
 
-	first = max(first, began)
+	first = h.extend(s, max(first, calm), calm)
 	wanted := gapsSeen * h.longestGap(s, began)
 	for between(first, last) < wanted && first > began && between(began, first-1) >= windowUsual { // a burst may have filled the first minute
 		first--
 	}
 	return first, true
+}
+
+// minuteBefore returns the sample that is windowUsual before another one, or else the oldest.
+func (h History) minuteBefore(end int) int {
+	first := end
+	for first > 0 && h.samples[end].at-h.samples[first].at < windowUsual {
+		first--
+	}
+	return first
+}
+
+// endOfBurst returns the last sample of the burst with which a backlog began. Without such a burst, it returns began.
+func (h History) endOfBurst(s Series, began int) int {
+	end := began
+	least := math.MaxInt
+	for n := began + 1; n < len(s)-1 && h.samples[n].at-h.samples[began].at <= windowUsual; n++ {
+		least = min(least, s.arrivals(n-1, n))
+
+		most := 0
+		for later := n + 1; later < len(s) && h.samples[later].at-h.samples[n].at < windowUsual; later++ {
+			most = max(most, s.arrivals(later-1, later))
+		}
+		if least > burstFactor*most {
+			end = n
+		}
+	}
+	return end
+}
+
+// extend moves the start of a window back by whole minutes, while their rates differ from its own only by chance.
+func (h History) extend(s Series, first, earliest int) int {
+	last := len(s) - 1
+	for {
+		from := h.minuteBefore(first)
+		window := h.samples[last].at - h.samples[first].at
+		added := h.samples[first].at - h.samples[from].at
+		if from < earliest || added < windowUsual || window >= windowCalm {
+			return first
+		}
+
+		share := float64(added) / float64(window+added)
+		if !isChance(s.arrivals(from, first), s.arrivals(from, last), share) || !isChance(s.flow(from, first).Ended, s.flow(from, last).Ended, share) {
+			return first
+		}
+		first = from
+	}
+}
+
+// isChance says that a constant rate explains why part of all events fell into this share of their period.
+func isChance(part, all int, share float64) bool {
+	expected := float64(all) * share
+	return math.Abs(float64(part)-expected) <= chanceMax*math.Sqrt(expected*(1-share))
 }
 
 // longestGap is the longest of the last times that have passed until an attempt ended. It leaves out the time since the last
@@ -205,8 +262,14 @@ func (h History) longestGap(s Series, began int) (longest eventlog.Time) {
 	return longest
 }
 
-func (s Series) flowAfter(first int) (sum projection.Flow) {
-	for _, p := range s[first+1:] {
+// arrivals counts the runs that became due between two samples.
+func (s Series) arrivals(from, to int) int {
+	return max(0, s[to].backlog-s[from].backlog+s.flow(from, to).Left)
+}
+
+// flow is what has happened between two samples.
+func (s Series) flow(from, to int) (sum projection.Flow) {
+	for _, p := range s[from+1 : to+1] {
 		sum.Left += p.Left
 		sum.Ended += p.Ended
 	}

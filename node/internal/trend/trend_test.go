@@ -65,7 +65,9 @@ func TestTheTrendFollowsTheLoad(t *testing.T) {
 		{"a burst is too young at first", during(100, 100, 5000), every(1, 10), 100, 114, api.TrendUnknown},
 		{"then it drains", during(100, 100, 5000), every(1, 10), 115, 500, api.TrendDraining},
 		{"and is gone", during(100, 100, 5000), every(1, 10), 600, 700, api.TrendEmpty},
-		{"a long burst drains a minute after its end", during(100, 130, 200), every(1, 10), 190, 500, api.TrendDraining},
+		{"a long burst drains soon after its end", during(100, 130, 200), every(1, 10), 145, 500, api.TrendDraining},
+		{"also if a trickle follows", func(s int) int { return 1 + during(100, 130, 200)(s) }, every(1, 10), 145, 500, api.TrendDraining},
+		{"an overload drains a minute after its end", during(0, 400, 30), every(1, 10), 460, 1000, api.TrendDraining},
 		{"a burst of slow runs drains between their ends", during(10, 30, 10), every(150, 1), 150, 1500, api.TrendDraining},
 		{"a steady overload grows", every(1, 12), every(1, 10), 20, 1000, api.TrendGrowing},
 		{"an overload by a burst each minute grows", every(60, 700), every(1, 10), 60, 1000, api.TrendGrowing},
@@ -81,6 +83,26 @@ func TestTheTrendFollowsTheLoad(t *testing.T) {
 				t.Errorf("after %d s, the forecast is %+v, want %s", test.from+n, forecasts[n], test.want)
 			}
 		})
+	}
+}
+
+func TestABurstThatHasEndedIsNoRate(t *testing.T) {
+	forecasts := simulate(119, during(4, 7, 30), every(1, 1))
+
+	for second := 25; second < len(forecasts); second++ {
+		if got := forecasts[second]; got.Arrivals != 0 || got.DoneAt != 123_000 {
+			t.Fatalf("after %d s, the forecast is %+v, want an end after 123 s", second, got)
+		}
+	}
+}
+
+func TestTheRatesOfAnUnevenOverloadAreCalm(t *testing.T) {
+	uneven := func(second int) int { return every(2+second/60%2*2, 1)(second) } // 30 and 15 a minute, in turns
+
+	for second, got := range simulate(1200, uneven, every(10, 1))[400:] {
+		if got.Arrivals < 20 || got.Arrivals > 25 {
+			t.Fatalf("after %d s, the forecast is %+v, want about 22 arrivals", 400+second, got)
+		}
 	}
 }
 
