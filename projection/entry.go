@@ -28,6 +28,9 @@ type Entry struct {
 	Pool string
 	// Executor has the last attempt, or has had it. It is "" before the first one.
 	Executor string
+	// Attempts counts the claims that were not handed back, and Claimed is the time of the last one. Both are 0 before the first.
+	Attempts int
+	Claimed  eventlog.Time
 
 	retries, irregular bool // see QueueClass
 }
@@ -47,24 +50,36 @@ func (job *Job) executor() string {
 	return job.Live.Run.Executor
 }
 
+// lastAttempt is Entry.Attempts and Entry.Claimed.
+func (job *Job) lastAttempt() (attempts int, claimed eventlog.Time) {
+	if job.FirstClaimed == 0 || job.Live.Run == nil {
+		return 0, job.FirstClaimed
+	}
+	return job.Live.Run.Attempts(), job.Live.Run.Claimed
+}
+
 // Entry returns the job as an index has it, together with its Live.
 func (job *Job) Entry() *Entry {
 	group, message := job.failureHashes()
+	attempts, claimed := job.lastAttempt()
 	return &Entry{
 		Job: *job, Due: job.Live.Due, Modified: job.End().Time, Waits: job.Waiting() != nil, Pinned: job.Pinned(), Expired: job.Expired(),
 		DueTime: job.dueTime(), FailureGroup: group, MessageHash: message, FailedFor: job.failedFor(),
 		Pool: job.pool(), Executor: job.executor(), retries: job.WaitsForRetry(), irregular: job.isIrregular(),
+		Attempts: attempts, Claimed: claimed,
 	}
 }
 
 // encodeEntry writes the fields one after the other. Decoding them as CBOR would make a scan ten times slower.
 func encodeEntry(job *Job) string {
+	attempts, claimed := job.lastAttempt()
+
 	var room [256]byte
 	b := append(room[:0], byte(job.Status), byte(job.Kind), bits(job.Scheduled, job.Try, job.Repeated, job.NamedByKey, job.Waiting() != nil, job.Backfill, job.CatchUpAll, job.Expired()))
 	for _, n := range [...]int64{
 		int64(job.Created), int64(job.RunDateTime), int64(job.FirstClaimed), int64(job.Live.Due - job.RunDateTime), int64(job.Seq), int64(job.Fired),
 		int64(job.Batch), int64(job.Revision), int64(job.Failure), int64(job.Took), int64(job.Pinned()), int64(job.dueTime()),
-		int64(bits(job.WaitsForRetry(), job.isIrregular())),
+		int64(bits(job.WaitsForRetry(), job.isIrregular())), int64(attempts), int64(claimed - job.FirstClaimed),
 	} {
 		b = binary.AppendVarint(b, n)
 	}
@@ -114,6 +129,8 @@ func (e *Entry) decode(b []byte) {
 	flags = byte(number())
 	e.retries = bit(flags, 0)
 	e.irregular = bit(flags, 1)
+	e.Attempts = int(number())
+	e.Claimed = e.FirstClaimed + eventlog.Time(number())
 	e.Modified = 0
 	if e.Status.Final() {
 		e.Modified = e.RunSince() + eventlog.Time(number())

@@ -45,6 +45,9 @@ type QueueStep struct {
 	Arrived int           `json:"arrived"` // how many runs and items became due for the first time
 	Ended   int           `json:"ended"`   // how many of those that had arrived completed, failed or were canceled
 	Backlog int           `json:"backlog"` // how many were due and had not started when the interval ended, blocked ones too
-	// DelayMS is the longest time that work had been due when it started, or when the interval ended, in milliseconds.
+	// DelayMS is the longest time that work had been in the backlog when it started, or when the interval ended, in milliseconds.
 	DelayMS int64 `json:"delay_ms"`
+	// UnknownWaits counts the runs that were between their first and their last wait, of which Belfry keeps no times. If there
+	// are any, the backlog and the delay may have been higher.
+	UnknownWaits int `json:"unknown_waits,omitzero"`
 }

@@ -108,7 +108,7 @@ func (h *queueHistory) addUnstartedItems(v *snapshot, s selection) {
 	}
 }
 
-// add adds a job with its first wait, and with the wait that lasts until now. An index row tells nothing of other waits.
+// add adds a job with its first wait and its last one.
 func (h *queueHistory) add(e *projection.Entry) {
 	due := e.Due
 	isDueAgain := e.FirstClaimed != 0 && e.Due > e.FirstClaimed
@@ -131,12 +131,37 @@ func (h *queueHistory) add(e *projection.Entry) {
 	}
 	h.addWait(due, arrival, left)
 
-	if e.Status == projection.Queued && e.FirstClaimed != 0 && e.Due <= h.Until {
-		h.addWait(e.Due, max(e.Due, e.FirstClaimed), stillWaits)
+	if e.FirstClaimed != 0 {
+		h.addLaterWaits(e)
 	}
 }
 
-// addWait adds a job that has been in the backlog from its arrival until it left. Its delay counts from its due time.
+// addLaterWaits adds the waits for retries and after steps. An index row has the times of only the last one.
+func (h *queueHistory) addLaterWaits(e *projection.Entry) {
+	unknownUntil := e.Claimed
+
+	switch {
+	case e.Status == projection.Queued || e.Due > e.Claimed: // no attempt has followed the wait
+		left := cmp.Or(e.End().Time, stillWaits)
+		if e.Status != projection.Processing && e.Due <= min(left, h.Until) {
+			h.addWait(e.Due, max(e.Due, e.Claimed), left)
+		}
+	case e.Attempts > 1 && e.Due >= e.FirstClaimed:
+		h.addWait(e.Due, e.Due, e.Claimed)
+		if e.Attempts == 2 {
+			return
+		}
+		unknownUntil = e.Due
+	}
+
+	if e.Attempts > 1 && unknownUntil >= h.Since {
+		for n := h.index(e.FirstClaimed); n <= h.index(unknownUntil); n++ {
+			h.Steps[n].UnknownWaits++
+		}
+	}
+}
+
+// addWait adds a job that has been in the backlog from its arrival until it left. It may have been due before it arrived.
 func (h *queueHistory) addWait(due, arrival, left eventlog.Time) {
 	if left < h.Since {
 		return
@@ -146,15 +171,14 @@ func (h *queueHistory) addWait(due, arrival, left eventlog.Time) {
 	for n := h.index(arrival); n <= last; n++ {
 		step := &h.Steps[n]
 		end := min(step.From+h.step, h.Until)
-		delay := min(left, end) - due
-		step.DelayMS = max(step.DelayMS, int64(delay))
+		step.DelayMS = max(step.DelayMS, int64(min(left, end)-arrival))
 
 		if n == last && left != stillWaits {
 			return
 		}
 
 		step.Backlog++
-		if int64(delay) >= api.BackedUpAfter.Milliseconds() {
+		if int64(end-due) >= api.BackedUpAfter.Milliseconds() {
 			h.lateFrom[n] = earlier(h.lateFrom[n], arrival)
 		}
 	}

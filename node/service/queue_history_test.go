@@ -10,6 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 func TestTheQueueHistoryCountsItemsThatHaveNotBegun(t *testing.T) {
@@ -27,7 +28,7 @@ func TestTheQueueHistoryCountsItemsThatHaveNotBegun(t *testing.T) {
 		"an item that is created late arrives at its creation": paused + `item.create {"name":"a","function":"hello","run_date_time":"2000-01-01T00:00:01Z"}
 			wait 1s
 			item.cancel {"id":"a"}
-			run.queue_history {"since":"2000-01-01T00:00:09Z"} => {"steps":[{"backlog":0,"delay_ms":0},{"arrived":1,"backlog":1,"delay_ms":10000},{"ended":1,"backlog":0}]}`,
+			run.queue_history {"since":"2000-01-01T00:00:09Z"} => {"steps":[{"backlog":0,"delay_ms":0},{"arrived":1,"backlog":1,"delay_ms":1000},{"ended":1,"backlog":0}]}`,
 		"a canceled item counts only if it was due": paused + `item.create {"name":"a","function":"hello","after":"0s"}
 			item.create {"name":"b","function":"hello","after":"2s"}
 			wait 1s
@@ -44,6 +45,41 @@ func TestTheQueueHistoryCountsItemsThatHaveNotBegun(t *testing.T) {
 		"bad requests are refused": `run.queue_history {"pool":"Mail"} => invalid pool
 			run.queue_history {"since":"2000-01-02T00:00:00Z"} => invalid_time since
 			run.queue_history {"since":"1999-11-01T00:00:00Z"} => invalid_time since`,
+	})
+}
+
+func TestTheQueueHistoryKeepsTheWaitOfARetryOrSaysThatItIsUnknown(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		snooze := command.FinishAttempt{Ending: command.EndedFailed, Reported: command.Reported{Snooze: command.SnoozeRun, RetryAfterMS: 1000}}
+		since := eventlog.TimeOf(time.Now())
+		item := c.dueItem()
+		c.finish(item, snooze)
+		time.Sleep(4 * time.Second)
+
+		third := func() api.QueueStep {
+			return askFor[api.QueueHistoryView](c, "a", "run.queue_history", fmt.Sprintf(`{"since":"%s"}`, since)).Steps[2]
+		}
+		waiting := third()
+		if waiting.Backlog != 1 || waiting.UnknownWaits != 0 {
+			t.Fatalf("while the retry waits, the interval is %+v", waiting)
+		}
+
+		by := func() command.By { return command.BySystem(eventlog.TimeOf(time.Now())) }
+		e := c.busyExecutor("w1")
+		e.decide(command.ClaimJob{By: by(), ID: item, Executor: "w1", Incarnation: "i1"})
+		if got := third(); got != waiting {
+			t.Errorf("after the retry has started, the interval is %+v, want %+v", got, waiting)
+		}
+
+		snooze.By = by()
+		snooze.ID = item
+		snooze.Attempt = 2
+		snooze.Executor = "w1"
+		snooze.Incarnation = "i1"
+		e.decide(snooze)
+		if got := third(); got.UnknownWaits != 1 {
+			t.Errorf("after a further wait has begun, the interval is %+v, want an unknown wait", got)
+		}
 	})
 }
 

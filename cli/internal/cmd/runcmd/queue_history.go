@@ -27,12 +27,19 @@ func runQueueHistory() cmdkit.Command {
 	}
 }
 
+func orMore(step api.QueueStep) string {
+	if step.UnknownWaits > 0 {
+		return "+"
+	}
+	return ""
+}
+
 func printQueueHistory(s *cmdkit.Session, view api.QueueHistoryView) error {
 	columns := []render.Column[api.QueueStep]{
 		{Head: "FROM", Cell: func(step api.QueueStep) string { return render.Time(step.From) }},
 		{Head: "ARRIVED", Cell: func(step api.QueueStep) string { return strconv.Itoa(step.Arrived) }},
 		{Head: "ENDED", Cell: func(step api.QueueStep) string { return strconv.Itoa(step.Ended) }},
-		{Head: "BACKLOG", Cell: func(step api.QueueStep) string { return strconv.Itoa(step.Backlog) }},
+		{Head: "BACKLOG", Cell: func(step api.QueueStep) string { return strconv.Itoa(step.Backlog) + orMore(step) }},
 		{Head: "DELAY", Cell: func(step api.QueueStep) string { return formatTook(step.DelayMS) }},
 	}
 	defer s.Term.NoteHistory(view.HistorySince)
@@ -44,6 +51,10 @@ func printQueueHistory(s *cmdkit.Session, view api.QueueHistoryView) error {
 	}
 
 	err := s.Term.Print(render.Table(columns, active, true))
+	if slices.ContainsFunc(active, func(step api.QueueStep) bool { return step.UnknownWaits > 0 }) {
+		s.Term.Note("+ means that the backlog and the delay may have been higher: Belfry keeps only a run's first and last wait")
+	}
+
 	switch {
 	case view.BackedUpSince == 0:
 		s.Term.Note("the queue keeps up")

@@ -31,6 +31,9 @@ export function QueueChart({ history }: { history: QueueHistoryView }) {
   const ended = steps.map(step => step.ended)
   const busiest = Math.max(...arrived, ...ended)
 
+  const shaded = steps.map((step, n) => step.unknown_waits ? `M${edges[n]!} 0H${edges[n + 1]!}V${height}H${edges[n]!}Z` : "").join("")
+  const unknown = shaded && <path class="unknown" d={shaded} />
+
   const began = history.backed_up_since && +new Date(history.backed_up_since)
   const overlay = <>
     {!!began && began > from && <line class="began" x1={x(began)} x2={x(began)} y1="0" y2={height} />}
@@ -39,19 +42,20 @@ export function QueueChart({ history }: { history: QueueHistoryView }) {
 
   return <div class="queue-chart">
     <Panel width={width} title="Backlog" says="due work that has not started" top={number(Math.max(...backlog))}>
-      <path class="area" d={stairs(edges, backlog) + `V${height}H0Z`} /><path class="solid" d={stairs(edges, backlog)} />{overlay}
+      {unknown}<path class="area" d={stairs(edges, backlog) + `V${height}H0Z`} /><path class="solid" d={stairs(edges, backlog)} />{overlay}
     </Panel>
     <Panel width={width} title="Delay" says="the longest wait for a start" top={span(Math.max(...delay))}>
-      <path class="solid" d={stairs(edges, delay)} />{overlay}
+      {unknown}<path class="solid" d={stairs(edges, delay)} />{overlay}
     </Panel>
     <Panel width={width} title="Arrivals and completions" top={`${number(busiest)} in ${age(length)}`}
-      says={<><span class="whole"><i class="dashed" /> {number(sum(arrived))} became due</span> <span class="whole"><i class="solid" /> {number(sum(ended))} ended</span></>}>
+      says={<><span class="whole"><i class="dashed" /> {number(sum(arrived))} became due</span> <span class="whole"><i class="solid" /> {number(sum(ended))} ended for good</span></>}>
       <path class="solid" d={stairs(edges, whole(ended), busiest)} /><path class="dashed" d={stairs(edges, whole(arrived), busiest)} />{overlay}
     </Panel>
     <div class="axis" ref={drawing} aria-hidden="true">
       {axis(from, to, width).filter(time => x(time) > 20 && x(time) < width - 55).map(time => <span key={time} ref={left(x(time))}>{axisLabel(time, to - from)}</span>)}
       <b>now</b>
     </div>
+    {shaded && <p><small>In the grey periods, the backlog and the delay may have been higher. Belfry keeps only the first and the last wait of a run with retries or steps.</small></p>}
     <Numbers steps={steps} />
   </div>
 }
@@ -71,14 +75,16 @@ function Panel({ width, title, says, top, children }: { width: number; title: st
   </figure>
 }
 
+const backlogOf = (step: QueueStep) => number(step.backlog) + (step.unknown_waits ? " or more" : "")
+
 function described(step: QueueStep): string {
-  return `${moment(step.from, now.peek())}: backlog ${number(step.backlog)}, delay ${span(step.delay_ms)}, ${number(step.arrived)} became due, ${number(step.ended)} ended`
+  return `${moment(step.from, now.peek())}: backlog ${backlogOf(step)}, delay ${span(step.delay_ms)}, ${number(step.arrived)} became due, ${number(step.ended)} ended`
 }
 
 /** The chart as text. It leaves out the intervals in which the queue was idle. */
 function Numbers({ steps }: { steps: QueueStep[] }) {
   const [isOpen, setOpen] = useState(false)
-  const active = steps.filter(step => step.arrived || step.ended || step.backlog || step.delay_ms).toReversed()
+  const active = steps.filter(step => step.arrived || step.ended || step.backlog || step.delay_ms || step.unknown_waits).toReversed()
 
   return <details onToggle={event => setOpen(event.currentTarget.open)}>
     <summary>Show as a table</summary>
@@ -86,7 +92,7 @@ function Numbers({ steps }: { steps: QueueStep[] }) {
       <thead><tr><th>From</th><th class="num">Backlog</th><th class="num">Delay</th><th class="num">Arrived</th><th class="num">Ended</th></tr></thead>
       <tbody>{active.map(step => <tr key={step.from}>
         <td>{moment(step.from, now.peek())}</td>
-        <td class="num">{number(step.backlog)}</td>
+        <td class="num">{backlogOf(step)}</td>
         <td class="num">{span(step.delay_ms)}</td>
         <td class="num">{number(step.arrived)}</td>
         <td class="num">{number(step.ended)}</td>
