@@ -107,10 +107,10 @@ func harmlessInStatistics() map[reflect.Type]string {
 		reflect.TypeFor[api.Queue]():            counts + "id pool tasks executor_count slots busy shared functions executors",
 		reflect.TypeFor[api.QueueCounts]():      counts,
 		reflect.TypeFor[api.QueueFunction]():    counts + "function automation app",
-		reflect.TypeFor[api.QueueForecast]():    "trend done_at arrivals_per_minute completions_per_minute window_ms",
+		reflect.TypeFor[api.QueueForecast]():    "trend done_at arrivals_per_minute completions_per_minute window_ms stopped",
 		reflect.TypeFor[api.QueueExecutor]():    "name app slots busy async_runs shared drained",
 		reflect.TypeFor[api.QueueHistoryView](): "since until step_ms steps backed_up_since scanned history_since",
-		reflect.TypeFor[api.QueueStep]():        "from arrived ended backlog delay_ms",
+		reflect.TypeFor[api.QueueStep]():        "from arrived ended backlog delay_ms unknown_waits",
 		reflect.TypeFor[api.RecentRuns]():       "recent history_since",
 		reflect.TypeFor[api.StatsView]():        sum + "since until slowest_run step_ms steps history_since",
 		reflect.TypeFor[api.StatsStep]():        sum + "from",
@@ -168,7 +168,7 @@ func harmlessInStatus() map[reflect.Type]string {
 		reflect.TypeFor[api.AppRelease]():  "hash directory loaded tasks task",
 		reflect.TypeFor[api.Executors]():   "executors more",
 		reflect.TypeFor[api.Executor]():    executor + "silent_ms starting runs more_runs",
-		reflect.TypeFor[api.ExecutorRun](): "id name title function attempt since async may_hang slowest_ms progress",
+		reflect.TypeFor[api.ExecutorRun](): "id name title function attempt since async before_reload may_hang slowest_ms progress",
 
 		reflect.TypeFor[api.OverdueBackfills](): "count triggers",
 		reflect.TypeFor[api.Limits](): `request_bytes data_bytes code_bytes result_bytes output_bytes create_many page_records

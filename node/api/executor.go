@@ -67,6 +67,9 @@ type ExecutorRun struct {
 	// Since is when the executor got this attempt. After a wait in a step, that is when the run continued.
 	Since eventlog.Time `json:"since"`
 	Async bool          `json:"async,omitzero"` // it shares a worker, and uses no slot
+	// BeforeReload says that it began before the executor loaded its present release, so it still runs the earlier code.
+	// The two times come from the clocks of the leader and of the executor.
+	BeforeReload bool `json:"before_reload,omitzero"`
 	// MayHang says that it has run for 5 minutes, and twice as long as slowest_ms. Without an earlier run and without a
 	// timeout, that takes an hour.
 	MayHang bool `json:"may_hang,omitzero"`

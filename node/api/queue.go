@@ -79,13 +79,14 @@ type QueueCounts struct {
 }
 
 // QueueForecast says what becomes of a backlog at the recent rates. The backlog has the due runs, and those that wait for their
-// turn in a limit or a key. It leaves out a function whose runs are all stopped, as by a pause or a missing executor.
+// turn in a limit or a key. It leaves out the runs that are stopped, as by a pause or a missing executor.
 type QueueForecast struct {
 	Trend       QueueTrend    `json:"trend"`                  // empty, draining, steady, growing, stalled or unknown
 	DoneAt      eventlog.Time `json:"done_at,omitzero"`       // when a draining backlog will be gone
 	Arrivals    float64       `json:"arrivals_per_minute"`    // runs that became due, also for a further attempt
 	Completions float64       `json:"completions_per_minute"` // attempts that ended, with any outcome
 	WindowMS    int64         `json:"window_ms"`              // the period of both rates; 0 while they are unknown
+	Stopped     int           `json:"stopped,omitzero"`       // how many blocked runs the forecast leaves out
 }
 
 // QueueTrend is the direction of a backlog.
@@ -97,8 +98,8 @@ const (
 	TrendDraining QueueTrend = "draining" // completions exceed arrivals
 	TrendSteady   QueueTrend = "steady"   // both are about equal
 	TrendGrowing  QueueTrend = "growing"  // arrivals exceed completions
-	TrendStalled  QueueTrend = "stalled"  // all runs are stopped, or no attempt has ended in the window
-	TrendUnknown  QueueTrend = "unknown"  // the backlog or the node is only seconds old
+	TrendStalled  QueueTrend = "stalled"  // all runs are stopped, or none has ended in the window and those in progress may hang
+	TrendUnknown  QueueTrend = "unknown"  // the backlog or the node is only seconds old, or no run has ended yet
 )
 
 // QueueFunction has the runs of one function or automation in a queue.

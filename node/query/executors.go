@@ -19,7 +19,7 @@ import (
 const (
 	executorBytes    = 250
 	releaseBytes     = 150
-	executorRunBytes = 350
+	executorRunBytes = 375
 )
 
 // ExecutorBytes bounds the size of an executor in a response. Executors choose their texts, and JSON may escape them.
@@ -159,18 +159,24 @@ func (f *fleet) chooseRuns(in api.ExecutorsInput) (chosen []claim) {
 	return chosen
 }
 
-// describeRuns adds runs to their executors, until the response is full.
-func (rd *Reader) describeRuns(ctx context.Context, f *fleet, chosen []claim) error {
+// surveyClaims returns a survey that can tell which of these claims run too long.
+func (rd *Reader) surveyClaims(ctx context.Context, claims []claim) (*survey, error) {
 	now := rd.scheduler.Live().Now()
 	s := &survey{reader: rd, now: now, overdue: eventlog.TimeOf(now.Std().Add(-api.OverdueAfterDefault)), usual: map[string]durations{}}
 
 	var targets []string
-	for _, c := range chosen {
+	for _, c := range claims {
 		if c.claimed <= s.overdue {
 			targets = append(targets, c.target)
 		}
 	}
-	if err := s.readDurations(ctx, targets); err != nil {
+	return s, s.readDurations(ctx, targets)
+}
+
+// describeRuns adds runs to their executors, until the response is full.
+func (rd *Reader) describeRuns(ctx context.Context, f *fleet, chosen []claim) error {
+	s, err := rd.surveyClaims(ctx, chosen)
+	if err != nil {
 		return err
 	}
 
@@ -183,6 +189,7 @@ func (rd *Reader) describeRuns(ctx context.Context, f *fleet, chosen []claim) er
 		}
 
 		run := executorRun(p, job)
+		run.BeforeReload = e.Release != nil && run.Since < e.Release.Loaded
 		if s.runsTooLong(c.openAttempt) {
 			run.MayHang = true
 			run.SlowestMS = s.usual[c.target].codeMS

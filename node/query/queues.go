@@ -36,7 +36,14 @@ func (rd *Reader) Queues(ctx context.Context, by Caller, in api.QueuesInput) (ap
 	if err := rd.CatchUp(ctx, by); err != nil {
 		return api.Queues{}, err
 	}
-	return rd.countQueues(wanted, allowed)
+
+	answer, err := rd.countQueues(wanted, allowed)
+	if err != nil {
+		return api.Queues{}, err
+	}
+
+	err = rd.confirmStalls(ctx, &answer)
+	return answer, err
 }
 
 func (rd *Reader) countQueues(wanted queueID, allowed map[string]bool) (api.Queues, error) {
@@ -344,20 +351,22 @@ func (c *census) sum(functions ...*countedFunction) (sum api.QueueCounts) {
 		}
 
 		moving = moving.Plus(f.series)
-		backlog += f.Due + f.Blocked
+		backlog += movingBacklog(f.QueueCounts)
 	}
 
 	if backlog == 0 && sum.Blocked > 0 {
 		sum.Forecast = c.history.Forecast(moving.Plus(stopped), 0, c.now)
 		sum.Forecast.Trend = api.TrendStalled
+		sum.Forecast.Stopped = sum.Blocked
 		return sum
 	}
 
 	sum.Forecast = c.history.Forecast(moving, backlog, c.now)
+	sum.Forecast.Stopped = sum.Due + sum.Blocked - backlog
 	return sum
 }
 
 // isStopped says that the function has a backlog, and that the ends of other runs will start none of it.
 func (f *countedFunction) isStopped() bool {
-	return f.Due == 0 && f.Blocked > 0 && !slices.ContainsFunc(reasonsOfTurns(), func(reason api.HeldReason) bool { return f.BlockedBy[reason] > 0 })
+	return f.Blocked > 0 && movingBacklog(f.QueueCounts) == 0
 }

@@ -127,6 +127,23 @@ func TestARunMayHangOnlyInComparisonWithEarlierOnes(t *testing.T) {
 	})
 }
 
+func TestARunThatBeganBeforeAReloadIsMarked(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "function.create", "", functionWork)
+		e := c.busyExecutor("w1")
+		e.claim("old", wire.AttemptRunning)
+
+		app := &wire.App{Module: "shop", Pools: []string{"default"}, Loaded: time.Now()}
+		app.Define([]wire.Task{{Name: "shop.add"}}, "")
+		e.heartbeat.Pool = wire.AppPool
+		e.heartbeat.App = app.Page(new(0))
+		c.answers.Store(wire.DefaultPrefix.ExecSubject("w1", wire.VerbAsk), e.heartbeat)
+		e.claim("new", wire.AttemptRunning)
+
+		c.lines(`cluster.executors {"name":"w1"} => {"executors":[{"runs":[{"name":"old","before_reload":true},{"name":"new","before_reload":null}]}]}`)
+	})
+}
+
 func TestTheReleaseOfAnExecutorIsComparedWithTheLastApply(t *testing.T) {
 	add := wire.Task{Name: "shop.add", Hash: "a1"}
 	mail := wire.Task{Name: "shop.mail", Hash: "m1"}

@@ -68,7 +68,9 @@ func TestThePersonOnCallFindsABacklog(t *testing.T) {
 	u.click("Cancel all unfinished…")
 	u.click("Cancel 6 runs")
 	u.lists(0)
-	u.choose("State in the queue", "All queued")
+	u.choose("Status", "Canceled") // it drops the state
+	u.lists(7)
+	u.choose("Status", "Queued")
 	u.lists(2)
 
 	u.click("Runs")

@@ -17,7 +17,11 @@ func Forecast(f api.QueueForecast, now eventlog.Time) string {
 	case api.TrendEmpty:
 		return ""
 	case api.TrendDraining:
-		return "gone in " + render.Span(max(time.Second, f.DoneAt.Std().Sub(now.Std()).Round(time.Second))) + rates
+		gone := "gone in " + render.Span(max(time.Second, f.DoneAt.Std().Sub(now.Std()).Round(time.Second)))
+		if f.Stopped > 0 {
+			gone += fmt.Sprintf(", except %d blocked", f.Stopped)
+		}
+		return gone + rates
 	case api.TrendSteady, api.TrendGrowing:
 		return string(f.Trend) + rates
 	case api.TrendUnknown:

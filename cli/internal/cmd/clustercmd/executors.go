@@ -150,6 +150,9 @@ func noteOf(run placedRun) string {
 		notes = append(notes, "may hang")
 	}
 
+	if run.BeforeReload {
+		notes = append(notes, "code from before the reload")
+	}
 	if p := run.Progress; p != nil && p.Total > 0 {
 		notes = append(notes, fmt.Sprintf("%.10g of %.10g", p.Done, p.Total))
 	}

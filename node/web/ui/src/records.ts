@@ -258,6 +258,7 @@ export interface ExecutorRun {
   attempt: number
   since: string
   async?: boolean
+  before_reload?: boolean
   may_hang?: boolean
   slowest_ms?: number
   progress?: Progress
@@ -1053,6 +1054,7 @@ export interface QueueForecast {
   arrivals_per_minute: number
   completions_per_minute: number
   window_ms: number
+  stopped?: number
 }
 
 export interface QueueFunction {
@@ -1088,6 +1090,7 @@ export interface QueueStep {
   ended: number
   backlog: number
   delay_ms: number
+  unknown_waits?: number
 }
 
 export interface Queues {

@@ -771,6 +771,8 @@ class ExecutorRun(_ExecutorRunKeywords):
     """the number of the attempt"""
     since: str
     """when the executor got this attempt. After a wait in a step, that is when the run continued"""
+    before_reload: NotRequired[bool]
+    """true if it began before the executor loaded its present release, so it still runs the earlier code. The two times come from the clocks of the leader and of the executor"""
     may_hang: NotRequired[bool]
     """true if it has run for 5 minutes, and twice as long as slowest_ms. Without an earlier run and without a timeout, that takes an hour"""
     slowest_ms: NotRequired[int]
@@ -2350,7 +2352,7 @@ class QueueExecutor(TypedDict):
     """true if it gets no new runs, so that its queue does not count its slots"""
 
 class QueueForecast(TypedDict):
-    """QueueForecast says what becomes of a backlog at the recent rates. The backlog has the due runs, and those that wait for their turn in a limit or a key. It leaves out a function whose runs are all stopped, as by a pause or a missing executor."""
+    """QueueForecast says what becomes of a backlog at the recent rates. The backlog has the due runs, and those that wait for their turn in a limit or a key. It leaves out the runs that are stopped, as by a pause or a missing executor."""
     trend: Literal["empty", "draining", "steady", "growing", "stalled", "unknown"]
     """empty, draining, steady, growing, stalled or unknown"""
     done_at: NotRequired[str]
@@ -2361,6 +2363,8 @@ class QueueForecast(TypedDict):
     """attempts that ended, with any outcome"""
     window_ms: int
     """the period of both rates; 0 while they are unknown"""
+    stopped: NotRequired[int]
+    """how many blocked runs the forecast leaves out"""
 
 class QueueFunction(TypedDict):
     """QueueFunction has the runs of one function or automation in a queue."""
@@ -2421,7 +2425,9 @@ class QueueStep(_QueueStepKeywords):
     backlog: int
     """how many were due and had not started when the interval ended, blocked ones too"""
     delay_ms: int
-    """the longest time that work had been due when it started, or when the interval ended, in milliseconds"""
+    """the longest time that work had been in the backlog when it started, or when the interval ended, in milliseconds"""
+    unknown_waits: NotRequired[int]
+    """counts the runs that were between their first and their last wait, of which Belfry keeps no times. If there are any, the backlog and the delay may have been higher"""
 
 class Queues(TypedDict):
     """Queues is the response of run.queues."""

@@ -52,6 +52,11 @@ export function Duration({ run, on }: { run: ExecutorRun; on: Executor }) {
   return <span class={"mono whole " + colour}>{age(now.value - Date.parse(run.since))}</span>
 }
 
+/** The version beside a run is that of its executor, which may have reloaded since the run began. */
+export function EarlierCode({ run }: { run: ExecutorRun }) {
+  return run.before_reload ? <> <small class="differs">runs the code from before the last reload</small></> : null
+}
+
 /** Why a run may be stuck, if Belfry knows a reason. */
 export function Doubt({ run, on }: { run: ExecutorRun; on: Executor }) {
   if (isSilent(on)) return <small class="bad doubt">Its executor is silent, so its state is unknown.</small>

@@ -10,7 +10,7 @@ import { useShowMore } from "../show-more"
 import { titleOf } from "../title"
 import { useCluster } from "./cluster-status"
 import { DrainAction } from "./drain"
-import { Doubt, Duration, isSilent, Slots, State, TasksMark, useExecutors } from "./executor-parts"
+import { Doubt, Duration, EarlierCode, isSilent, Slots, State, TasksMark, useExecutors } from "./executor-parts"
 import { LastLine } from "./last-line"
 import { ProgressBar } from "./progress"
 import { useReload } from "./reload"
@@ -63,15 +63,13 @@ function Running({ of: e }: { of: Executor }) {
 }
 
 function RunLine({ run, on, showsOutput }: { run: ExecutorRun; on: Executor; showsOutput: boolean }) {
-  const loaded = on.release?.loaded
   const notes = [
     run.attempt > 1 && `attempt ${run.attempt}`,
     run.async && "async",
-    loaded && Date.parse(run.since) < Date.parse(loaded) && "began before the last reload",
   ].filter(Boolean)
 
   return <div class="line running">
-    <span><a href={"/runs/" + run.id} data-row>{titleOf(run)}</a> <small>{notes.join(", ")}</small></span><Duration run={run} on={on} />
+    <span><a href={"/runs/" + run.id} data-row>{titleOf(run)}</a> <small>{notes.join(", ")}</small><EarlierCode run={run} /></span><Duration run={run} on={on} />
     <Doubt run={run} on={on} />
     {showsOutput && <LastLine id={run.id} />}
     <ProgressBar of={{ ...run, status: "Processing" }} />

@@ -9,7 +9,7 @@ import { useShowMore } from "../show-more"
 import { titleOf } from "../title"
 import { useCluster } from "./cluster-status"
 import { DrainAction } from "./drain"
-import { Doubt, Duration, isSilent, runCount, Slots, State, stateOf, TasksMark, useExecutors } from "./executor-parts"
+import { Doubt, Duration, EarlierCode, isSilent, runCount, Slots, State, stateOf, TasksMark, useExecutors } from "./executor-parts"
 import { LastLine } from "./last-line"
 import { useReload } from "./reload"
 
@@ -72,7 +72,7 @@ function Row({ of: e, mayDrain, withOutput }: { of: Executor; mayDrain: boolean;
     <td class="now">
       {e.runs.map((run, n) => <div class="timed" key={run.id}>
         <Duration run={run} on={e} />
-        <span><a href={"/runs/" + run.id}>{titleOf(run)}</a>{run.attempt > 1 && <small class="whole"> attempt {run.attempt}</small>}</span>
+        <span><a href={"/runs/" + run.id}>{titleOf(run)}</a>{run.attempt > 1 && <small class="whole"> attempt {run.attempt}</small>}<EarlierCode run={run} /></span>
         <Doubt run={run} on={e} />
         {withOutput && n === 0 && now.value - Date.parse(run.since) > longRun && <LastLine id={run.id} />}
       </div>)}

@@ -42,14 +42,14 @@ export function runsIn(state: string, scope: RunScope = {}): string {
 
 /** What becomes of a backlog, such as "gone in about 12 min". */
 export function forecastWords(counts: QueueCounts, now: string): string {
-  const { trend, done_at: done, arrivals_per_minute: arrivals, completions_per_minute: completions } = counts.forecast
+  const { trend, stopped, done_at: done, arrivals_per_minute: arrivals, completions_per_minute: completions } = counts.forecast
   if (!isLong(oldestOf(counts), now)) return "keeps up"
 
   switch (trend) {
-    case "draining": return "gone in " + roughly(+new Date(done!) - +new Date(now))
+    case "draining": return "gone in " + roughly(+new Date(done!) - +new Date(now)) + (stopped ? `, except ${stopped.toLocaleString("en")} blocked` : "")
     case "growing": return `grows by ${rateWords(arrivals - completions)}`
     case "steady": return "stays at this size"
-    case "stalled": return counts.due ? "stalled: no run ends" : "stalled: all blocked"
+    case "stalled": return counts.due + counts.blocked > (stopped ?? 0) ? "stalled: no run ends" : "stalled: all blocked"
     default: return "too early to tell"
   }
 }

@@ -1,8 +1,8 @@
 // The filters of Runs by pool, by executor, and by the reason for which a queued run has not started.
-import { Choice, filtersOf } from "../list"
+import { Choice, filtersOf, runStatusOptions } from "../list"
 import { type Answer, useAnswer, useReloading } from "../live"
 import type { ClusterStatus, Queues } from "../records"
-import { place } from "../route"
+import { place, setQuery } from "../route"
 import { heldWords } from "./held"
 import { askAgain, queueName } from "./queue-state"
 
@@ -25,6 +25,13 @@ function Existing({ name, label, options }: { name: string; label: string; optio
 
   const others = chosen && !options.some(([value]) => value === chosen) ? [[chosen, chosen]] : []
   return <Choice name={name} label={label} options={{ "": "Any " + name, ...Object.fromEntries([...options, ...others]) as Record<string, string> }} />
+}
+
+/** Only queued runs have a state, so another status drops that filter. */
+export function StatusChoice() {
+  return <select aria-label="Status" value={place.value.query.get("status") ?? ""} onChange={event => setQuery({ status: event.currentTarget.value, state: "", cursor: "" })}>
+    {Object.entries(runStatusOptions).map(([value, text]) => <option key={value} value={value}>{text}</option>)}
+  </select>
 }
 
 export function StateChoice() {

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import { Action, addressOf, count, Hidden, hides, StatusMark, statusOf, When, Empty } from "../parts"
-import { Choice, filtersOf, NewRows, Pages, RefChoice, runStatusOptions, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
+import { filtersOf, NewRows, Pages, RefChoice, Search, SelectBox, Selected, type Selection, useList, useSelection } from "../list"
 import type { ApiError, Meta, Run } from "../api"
 import { resultText } from "../file-reference"
 import { useAnswer, usePace } from "../live"
@@ -15,7 +15,7 @@ import { HeldBriefly, useHeld } from "./held"
 import { cancelReason } from "./history"
 import { Origin, Target } from "./origin"
 import { HistoryBegins } from "./retention"
-import { ExecutorChoice, PoolChoice, queueFilter, StateChoice, useStateChanges } from "./run-queue-filters"
+import { ExecutorChoice, PoolChoice, queueFilter, StateChoice, StatusChoice, useStateChanges } from "./run-queue-filters"
 import { type OtherTime, otherTime, TimeChoice, timeFilter } from "./run-times"
 import { askRunAgain } from "./runs-again"
 import { askCancelRuns } from "./runs-cancel"
@@ -50,7 +50,7 @@ export function Runs() {
     <div class="head">
       <Search {...searchField()} />
       {seesContents() && <Search label="Key, or lead/42/*" name="key" />}
-      <Choice name="status" label="Status" options={runStatusOptions} />
+      <StatusChoice />
       <StateChoice />
       <PoolChoice />
       <ExecutorChoice />

@@ -75,9 +75,21 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
       </div>
     })}
     <div class="now" ref={left(present)} />
+    <Legend />
     {t.rows.some(isFoldable) && <p class="pad"><BuiltInFold what={count(t.rows.filter(isFoldable).length, "built-in task")} /></p>}
     {t.more > 0 && <p class="soft pad">{t.more} more {t.more === 1 ? "line has" : "lines have"} runs in this time. <a class="text" href="/schedules">All schedules</a></p>}
   </div>
+}
+
+const colours = { completed: "ok", failed: "bad", canceled: "mute", running: "busy" }
+
+/** Screen readers get the same from the label of each row. */
+function Legend() {
+  return <p class="legend" aria-hidden="true">
+    {Object.entries(colours).map(([word, colour]) => <span key={word}><svg><rect x="3" width={markWidth} height="12" rx="1.5" fill={`var(--${colour})`} /></svg>{word}</span>)}
+    <span><svg><path class="late" d="M0 7H12" /></svg>late</span>
+    <span><svg><rect x="3" y="1" width="6" height="10" rx="1.5" fill="none" stroke="var(--mute)" stroke-width="1.5" /></svg>upcoming</span>
+  </p>
 }
 
 /** The future starts of a row. The response puts its late runs among them, at now. */

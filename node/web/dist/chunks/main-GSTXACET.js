@@ -1,0 +1,1 @@
+import"./chunk-QXMFK3Z5.js";

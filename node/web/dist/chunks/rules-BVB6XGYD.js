@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-THSFCYGC.js";import"./chunk-W5CBK6QQ.js";import"./chunk-A3I5SGJN.js";import"./chunk-NQ66WIKW.js";import"./chunk-MML2DLX2.js";import"./chunk-GN4WRCIO.js";import"./chunk-GWXBOKFS.js";import"./chunk-DN2U6I7X.js";import"./chunk-C73Q7SVC.js";import"./chunk-JDAUZHSH.js";export{r as Rules,m as counted};
