@@ -58,10 +58,7 @@ func PlaceOf(data []byte) *Place {
 	}
 
 	p.enter(headers["group"], headers["group_index"] != nil)
-	for _, link := range slices.Backward(listOf(canvas["chain"])) {
-		p.follow(link)
-	}
-	p.follow(canvas["chord"])
+	p.followRest(canvas)
 
 	if len(p.Groups) == 0 && p.End == "" {
 		return nil
@@ -126,7 +123,22 @@ func (p *Place) follow(value any) {
 	}
 
 	p.enter(options["group_id"], options["group_index"] != nil)
-	p.follow(options["chord"])
+	p.followRest(options)
+}
+
+func (p *Place) followRest(fields object) {
+	for _, link := range restOf(fields) {
+		p.follow(link)
+	}
+	p.follow(fields["chord"])
+}
+
+// restOf returns the later links of a chain, in the order in which they run. They are in the canvas of a message, or in the
+// options of a signature, as in the body of a chord on Celery 5.2.
+func restOf(fields object) []any {
+	links := slices.Clone(listOf(fields["chain"]))
+	slices.Reverse(links)
+	return links
 }
 
 func objectOf(value any) object {

@@ -11,6 +11,8 @@ type Link struct {
 	ID      string  // "" if Celery chooses it later
 	Members []Chain // of a group
 	IsChord bool    // the links after this group are its body
+
+	Callbacks []Chain // of a task
 }
 
 // Chain has links in the order in which they run.
@@ -36,7 +38,7 @@ func PlanOf(data []byte) (plan Plan, isReadable bool) {
 	}
 
 	plan = Plan{Callbacks: chainsOf(m.Canvas["callbacks"]), Errbacks: chainsOf(m.Canvas["errbacks"]), Bodies: map[string]Chain{}}
-	for _, link := range slices.Backward(listOf(m.Canvas["chain"])) {
+	for _, link := range restOf(m.Canvas) {
 		plan.Next = append(plan.Next, chainOf(link)...)
 		plan.findBodies(link)
 	}
@@ -68,6 +70,10 @@ func (p *Plan) findBodies(value any) {
 	case "chord":
 		p.findBodies(parts["body"])
 	}
+
+	for _, link := range restOf(options) {
+		p.findBodies(link)
+	}
 	p.addBody(options["group_id"], options["chord"])
 }
 
@@ -88,8 +94,23 @@ func chainsOf(value any) (chains []Chain) {
 	return chains
 }
 
-func chainOf(value any) (chain Chain) {
+// chainOf reads a signature, with the callbacks and the later links in its options.
+func chainOf(value any) Chain {
 	signature := objectOf(value)
+	options := objectOf(signature["options"])
+
+	chain := linksOf(signature)
+	if last := len(chain) - 1; last >= 0 && chain[last].Task != "" {
+		chain[last].Callbacks = append(chain[last].Callbacks, chainsOf(options["link"])...)
+	}
+
+	for _, link := range restOf(options) {
+		chain = append(chain, chainOf(link)...)
+	}
+	return chain
+}
+
+func linksOf(signature object) (chain Chain) {
 	parts := objectOf(signature["kwargs"])
 	id := idOf(objectOf(signature["options"])["task_id"])
 

@@ -38,7 +38,8 @@ type LineageOrigin struct {
 type LineageRow struct {
 	// Kind is run, item (it has not begun), unsent (a task that a message names), group, chord, step (its calls) or folded.
 	Kind string `json:"kind"`
-	// ID is that of the run or the item, or Celery's id. A step and a folded row have one that only Pages knows.
+	// ID is that of the run or the item, or Celery's id. A step and a folded row have one that only Pages knows. A task or a
+	// group that was not sent has one only if run.family finds it.
 	ID    string `json:"id,omitzero"`
 	Depth int    `json:"depth"` // from 0. A row belongs to the nearest one above it with a lower depth
 	// Follows says that it continues the rows above it with the same depth, as the links of a chain do.
@@ -60,7 +61,7 @@ type LineageRow struct {
 	Waiting bool   `json:"waiting,omitzero"` // a queued run waits in a step
 	// Fate is to_come or will_not_run for a task or a group that has not been sent. A rerun of the failed run can change it.
 	Fate     string `json:"fate,omitzero"`
-	Replaced bool   `json:"replaced,omitzero"` // it has failed or was canceled, and a later run does its work
+	Replaced bool   `json:"replaced,omitzero"` // it has failed or was canceled, and a later run does its work or that of its caller
 	Error    string `json:"error,omitzero"`    // the first line of the error of a failed run
 
 	// Created is when it was created. The times of a group, a step or a folded row span all that it contains.
@@ -75,7 +76,8 @@ type LineageRow struct {
 	Pages  int           `json:"pages,omitzero"`  // how many pages a folded row has
 }
 
-// LineageCounts counts runs and items by their status. It leaves out those that a later run has replaced.
+// LineageCounts counts runs and items by their status. It leaves out those that a later run has replaced. The polls of a
+// chord, abort reports and the runs that stand for an unsent task count only if they fail.
 type LineageCounts struct {
 	Failed     int `json:"failed,omitzero"`     // how many have failed
 	Canceled   int `json:"canceled,omitzero"`   // how many were canceled

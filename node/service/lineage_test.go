@@ -125,6 +125,16 @@ func (k *kin) view(node, id, fields string) (view api.LineageView) {
 	return view
 }
 
+// checkIDsOpen asks for the id of each task and group that was not sent.
+func (k *kin) checkIDsOpen(view api.LineageView) {
+	k.t.Helper()
+	for _, row := range view.Rows {
+		if row.Fate != "" && row.ID != "" {
+			k.view("b", row.ID, "")
+		}
+	}
+}
+
 // outline has a line for each row, with a dot for each level, and ends with the gaps.
 func outline(view api.LineageView) string {
 	var lines []string
@@ -287,7 +297,7 @@ func otherShapes() map[string]shape {
 }
 
 func TestEachMemberShowsTheSameFamily(t *testing.T) {
-	for _, shapes := range []map[string]shape{celeryShapes(), otherShapes()} {
+	for _, shapes := range []map[string]shape{celeryShapes(), fateShapes(), otherShapes()} {
 		for name, shape := range shapes {
 			t.Run(name, func(t *testing.T) {
 				withKin(t, func(k *kin) {
@@ -302,6 +312,7 @@ func TestEachMemberShowsTheSameFamily(t *testing.T) {
 						if !slices.ContainsFunc(view.Rows, func(row api.LineageRow) bool { return row.Asked }) {
 							t.Errorf("no row is marked as that of %s", name)
 						}
+						k.checkIDsOpen(view)
 					}
 				})
 			})

@@ -75,6 +75,9 @@ func memberName(row api.LineageRow) string {
 	case "step":
 		return render.Count(row.Size, "call")
 	case "folded":
+		if row.Relation == "poll" {
+			return render.Count(row.Size, "run")
+		}
 		return fmt.Sprintf("%d more", row.Size)
 	}
 	return cmp.Or(row.Title, "a task")

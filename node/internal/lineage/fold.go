@@ -32,16 +32,36 @@ type folder struct {
 
 // lines writes the lines below a member.
 func (f *folder) lines(of *member, depth, room int) {
-	all := slices.Concat(of.lines, f.unsentCallbacks(of))
-	shown, folded := chooseLines(all, room)
+	var all []*line
+	var polls []*member
+	for _, l := range slices.Concat(of.lines, f.unsentCallbacks(of)) {
+		if f.onlyPolls(l) {
+			polls = append(polls, l.members...)
+		} else {
+			all = append(all, l)
+		}
+	}
 
+	shown, folded := chooseLines(all, room)
 	for _, l := range shown {
 		f.line(l, depth, room/len(shown))
 	}
-	if len(folded) == 0 {
-		return
-	}
 
+	if len(folded) > 0 {
+		f.foldLines(folded, of, depth)
+	}
+	if len(polls) > 0 {
+		f.stretch(polls, api.LineageRow{ID: of.id + "/polls", Depth: depth, Relation: byPoll})
+	}
+}
+
+// onlyPolls says that a line has polls, and nothing that counts or that the request names.
+func (f *folder) onlyPolls(l *line) bool {
+	return l.members[0].relation == byPoll && l.sum.counts == api.LineageCounts{} && !slices.Contains(l.members, f.asked)
+}
+
+// foldLines writes the folded lines below a member.
+func (f *folder) foldLines(folded []*line, of *member, depth int) {
 	var sum summary
 	for _, l := range folded {
 		sum.add(l.sum)
@@ -102,7 +122,7 @@ func (f *folder) line(l *line, depth, room int) {
 		}
 
 		size := slices.Index(keeps[n:], true)
-		f.stretch(members[n:n+size], members[n-1], depth)
+		f.stretch(members[n:n+size], api.LineageRow{ID: members[n-1].id + "/after", Depth: depth, Follows: true})
 		n += size - 1
 	}
 }
@@ -116,7 +136,7 @@ func (f *folder) chooseMembers(members []*member, room int) []bool {
 
 	failed := 0
 	for n, m := range members {
-		isUrgent := m.sum.counts.Failed+m.sum.counts.Canceled+m.sum.open() > 0 && failed < min(failedMax, room/3)
+		isUrgent := m.sum.counts.Failed+m.sum.counts.Canceled+m.sum.open > 0 && failed < min(failedMax, room/3)
 		if isUrgent {
 			failed++
 		}
@@ -136,15 +156,16 @@ func (f *folder) chooseMembers(members []*member, room int) []bool {
 }
 
 // stretch writes a folded part of a line.
-func (f *folder) stretch(members []*member, after *member, depth int) {
+func (f *folder) stretch(members []*member, row api.LineageRow) {
 	var sum summary
 	for _, m := range members {
 		sum.add(m.sum)
 	}
 
-	from, to := f.fold(api.LineageRow{ID: after.id + "/after", Depth: depth, Follows: true, Size: len(members)}, sum)
+	row.Size = len(members)
+	from, to := f.fold(row, sum)
 	for _, m := range members[from:to] {
-		f.member(m, depth, true, roomOfPage/(to-from))
+		f.member(m, row.Depth, true, roomOfPage/(to-from))
 	}
 }
 

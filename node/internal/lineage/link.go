@@ -63,6 +63,7 @@ func (t *tree) hang(m, parent *member) {
 		m.inherit(parent)
 		m.hangBelow(parent)
 	case m.relation == byCall:
+		m.isReplaced = m.isReplaced || parent.isReplaced && m.hasFailed() // the rerun of the caller calls again
 		m.hangBelow(t.stepOf(m, parent))
 	case m.relation != byEnqueue:
 		m.hangBelow(parent)

@@ -122,6 +122,11 @@ func (m *member) hasFailed() bool {
 	return m.isJob() && m.status.Final() && m.status != projection.Completed && !m.isReplaced
 }
 
+// isHelper says that it only moves a canvas along: it is a poll, an abort report or a stand-in.
+func (m *member) isHelper() bool {
+	return m.place.Polls || m.relation == byReport || canvas.IsStandIn(m.task)
+}
+
 // end is the id of the result that its canvas leads to.
 func (m *member) end() string { return cmp.Or(m.place.End, m.taskID) }
 
@@ -136,7 +141,8 @@ func (m *member) compare(other *member) int {
 
 // summary sums up members.
 type summary struct {
-	counts api.LineageCounts
+	counts api.LineageCounts // helpers count only if they fail
+	open   int               // unfinished jobs, with the helpers
 	span   span
 }
 
@@ -145,13 +151,16 @@ func (m *member) own() (s summary) {
 	if m.isJob() {
 		s.span = m.span
 	}
+	if m.isOpen() {
+		s.open = 1
+	}
 
 	switch {
 	case m.kind == kindUnsent && m.fate == toCome:
 		s.counts.ToCome = 1
 	case m.kind == kindUnsent:
 		s.counts.WillNotRun = 1
-	case !m.isJob(), m.isReplaced:
+	case !m.isJob(), m.isReplaced, m.isHelper() && !m.hasFailed():
 	case m.status == projection.Queued:
 		s.counts.Queued = 1
 	case m.status == projection.Processing:
@@ -174,13 +183,12 @@ func (s *summary) add(other summary) {
 	s.counts.Completed += other.counts.Completed
 	s.counts.ToCome += other.counts.ToCome
 	s.counts.WillNotRun += other.counts.WillNotRun
+	s.open += other.open
 
 	s.span.created = earliest(s.span.created, other.span.created)
 	s.span.started = earliest(s.span.started, other.span.started)
 	s.span.ended = max(s.span.ended, other.span.ended)
 }
-
-func (s summary) open() int { return s.counts.Queued + s.counts.Processing }
 
 func earliest(a, b eventlog.Time) eventlog.Time {
 	if a == 0 || b == 0 {

@@ -30,6 +30,9 @@ func (f *folder) rowOf(m *member) (api.LineageRow, *projection.Job) {
 	if m.relation == byEnqueue {
 		row.Relation = f.relationOfEnqueued(m)
 	}
+	if m.fate != "" && !f.isIndexed(m.id) {
+		row.ID = ""
+	}
 
 	switch {
 	case m.kind == kindUnsent:
@@ -59,6 +62,14 @@ func (f *folder) rowOf(m *member) (api.LineageRow, *projection.Job) {
 		row.ScheduledFor = job.Live.Due
 	}
 	return row, job
+}
+
+// isIndexed reports whether the id of a task or a group that was not sent finds its family.
+func (f *folder) isIndexed(id string) bool {
+	for range f.InCanvas(id) {
+		return true
+	}
+	return false
 }
 
 func (m *member) countPolls() (polls int) {
@@ -111,7 +122,7 @@ func (s summary) describe(row *api.LineageRow) {
 	row.Counts = s.counts
 	row.Created = s.span.created
 	row.Started = s.span.started
-	if s.open() == 0 {
+	if s.open == 0 {
 		row.Finished = s.span.ended
 	}
 }

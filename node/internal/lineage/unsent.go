@@ -39,7 +39,7 @@ func (t *tree) unsentLinks(m *member) []*member {
 	}
 
 	plan := t.planOfDeciding(m)
-	if t.isSent(plan.Next) {
+	if t.isSent(plan.Next, m) {
 		return nil
 	}
 	return unsent(plan.Next, byLink, m.fateOfNext())
@@ -110,15 +110,31 @@ func (t *tree) unsentBody(group *member) []*member {
 	if len(body) > 0 {
 		group.kind = kindChord
 	}
-	if t.isSent(body) {
+	if t.isSent(body, first) {
 		return nil
 	}
 
-	hasStalled := group.sum.open() == 0 && slices.ContainsFunc(group.next, (*member).hasFailed)
-	if group.blocks() || hasStalled {
+	isIdle := group.sum.open == 0 && !slices.ContainsFunc(group.next, (*member).isOpen)
+	switch {
+	case group.blocks(), isIdle && t.hasStalled(group):
 		return unsent(body, byBody, willNotRun)
+	case isIdle && t.gaps[gapToken]: // the hidden members decide
+		return nil
 	}
 	return unsent(body, byBody, toCome)
+}
+
+// hasStalled says why an idle chord has not sent its body: a job has failed, or a member has ended its chain early. Without
+// such a reason, the sender may still be sending the members.
+func (t *tree) hasStalled(group *member) bool {
+	if group.sum.counts.Failed+group.sum.counts.Canceled > 0 || slices.ContainsFunc(group.next, (*member).hasFailed) {
+		return true
+	}
+
+	return slices.ContainsFunc(group.lines, func(l *line) bool {
+		last := l.members[len(l.members)-1]
+		return last.isGroup() && t.hasStalled(last) || last.isJob() && len(t.unsentLinks(last)) > 0
+	})
 }
 
 // blocks says that a task which a group waits for has failed. The failure of other work that a member has enqueued does not.
@@ -140,16 +156,26 @@ func (m *member) lineBlocks() bool {
 }
 
 // isSent reports whether the first link of a chain has an item. It also finds those that the caller may not see.
-func (t *tree) isSent(chain canvas.Chain) bool {
+func (t *tree) isSent(chain canvas.Chain, sender *member) bool {
 	if len(chain) == 0 {
 		return false
 	}
 
 	first := chain[0]
 	if first.Task == "" {
-		return len(first.Members) > 0 && t.isSent(first.Members[0]) || len(first.Members) == 0 && t.isSent(chain[1:])
+		return len(first.Members) > 0 && t.isSent(first.Members[0], sender) || len(first.Members) == 0 && t.isSent(chain[1:], sender)
 	}
-	return first.ID != "" && t.MessageWith(first.ID) != ""
+	if first.ID == "" {
+		return false
+	}
+
+	for sender.relation == byRerun && sender.anchor.isJob() { // an earlier run may have sent it
+		sender = sender.anchor
+	}
+
+	// An older item is another task: the last task of a replacement has the id of the replaced one.
+	item := t.Job(t.MessageWith(first.ID))
+	return item != nil && (item.Arrival == 0 || item.Arrival > sender.order)
 }
 
 // MessageWith returns the id of the newest item that a message with a task id has made, or "".
@@ -188,10 +214,15 @@ func unsent(chain canvas.Chain, relation, fate string) (members []*member) {
 
 		m.sum = m.own()
 		for _, inner := range link.Members {
-			l := unsentLine(inner, byMember, fate)
-			m.lines = append(m.lines, l)
+			m.lines = append(m.lines, unsentLine(inner, byMember, fate))
+		}
+		for _, callback := range link.Callbacks {
+			m.lines = append(m.lines, unsentLine(callback, byCallback, fate))
+		}
+		for _, l := range m.lines {
 			m.sum.add(l.sum)
 		}
+
 		members = append(members, m)
 	}
 	return members

@@ -40,7 +40,7 @@ func runFamily() cmdkit.Command {
 }
 
 // getRun is run get. It also takes the id of a group, or of a task that was not sent. These have no record, so -o json fails
-// for them as it always has.
+// for them as it always has. It also fails for a task that has not begun, since scripts wait for its run, but prints its family.
 func getRun(n crud.Entity[api.Run]) cmdkit.Command {
 	n.AfterGet = printRelatives
 
@@ -53,11 +53,15 @@ func getRun(n crud.Entity[api.Run]) cmdkit.Command {
 		}
 
 		view, unknown := askFamily(ctx, s, s.Arg())
-		isRecord := func(row api.LineageRow) bool { return row.Asked && row.Status != "" }
-		if unknown != nil || slices.ContainsFunc(view.Rows, isRecord) {
+		if unknown != nil || len(view.Rows) < 2 {
 			return err
 		}
-		return printFamily(s, s.Arg(), view)
+
+		unprinted := printFamily(s, s.Arg(), view)
+		if slices.ContainsFunc(view.Rows, func(row api.LineageRow) bool { return row.Asked && row.Status != "" }) {
+			return err
+		}
+		return unprinted
 	}
 	return cmd
 }

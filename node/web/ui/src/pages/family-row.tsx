@@ -43,7 +43,7 @@ export function nameOf(row: LineageRow): string {
   if (row.kind === "group") return `Group of ${size}`
   if (row.kind === "chord") return `Chord of ${size}`
   if (row.kind === "step") return count(row.size ?? 0, "call")
-  if (row.kind === "folded") return `${size} more`
+  if (row.kind === "folded") return row.relation === "poll" ? count(row.size ?? 0, "poll") : `${size} more`
   return row.title || "A task"
 }
 

@@ -44,6 +44,14 @@ class Families(unittest.TestCase):
         rerun_failed(result.id)
         self.expect(result.id, "echo:Completed link:fails_once:Failed rerun:fails_once:Completed link:echo:Completed")
 
+    def test_run_get_fails_for_a_task_that_has_not_begun_and_prints_its_family(self):
+        first = (echo.s().set(countdown=3600) | echo.s())().parent
+        self.addCleanup(belfry.item.cancel, id=belfry.run.family(id=first.id)["rows"][0]["id"])
+
+        got = subprocess.run(["belfry", "run", "get", first.id], text=True, capture_output=True, check=False)
+        self.assertNotEqual(got.returncode, 0)
+        self.assertRegex(got.stdout, r"shop.echo.* Queued .*\n +then shop.echo +to come")
+
     def test_a_chord_before_and_after_the_rerun_of_its_failed_member(self):
         result = chord([echo.s(), fails_once.s(uuid4().hex)], echo.s())()
         self.expect(
@@ -63,6 +71,11 @@ class Families(unittest.TestCase):
             ".successor:echo:Completed body:echo:Completed",
         )
         get(result)
+
+    def test_a_chord_after_a_chord(self):
+        result = (group(echo.s(), echo.s()) | echo.s() | group(echo.s(), echo.s()) | echo.s())()
+        members = ".member:echo:Completed .member:echo:Completed body:echo:Completed"
+        self.expect(result.id, f"chord {members} link:chord {members}")
 
     def test_a_group_of_chains(self):
         result = group(echo.s("no") | end.s() | echo.s(), echo.s())()

@@ -1,0 +1,155 @@
+package service
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
+)
+
+// secondChord is the rest of a chain as Celery 5.2 keeps it in the options of a body: the chord h of a3, with the body c1.
+func secondChord() string {
+	return `"chain":[{"subtask_type":"chord","options":{"task_id":"h"},"kwargs":{"header":[` + signatureOf("a3") + `],"body":` + signatureOf("c1") + `}}]`
+}
+
+// fateShapes are about the tasks that were not sent.
+func fateShapes() map[string]shape {
+	nested := `"headers":{"group":"g","group_index":0},"canvas":{"chord":` + signatureOf("b1", secondChord()) + `}`
+
+	return map[string]shape{
+		"a link with the id of an older task was not sent": {
+			func(k *kin) {
+				k.send("", "a1", chainOf("c1"))
+				k.complete("a1", "b1", chainOf("a1", "c1"))
+				k.fail("b1")
+			},
+			"a1 b1 c1", "a1 Completed | link b1 Failed | link a will_not_run | link c will_not_run",
+		},
+		"the rerun of a link does not name the next link again": {
+			func(k *kin) {
+				k.send("", "a1", chainOf("b1"))
+				k.complete("a1", "b1", "")
+				k.fail(k.rerun("a1"))
+			},
+			"a1 b1", "a1 Completed | link b1 Queued | rerun a1 Failed",
+		},
+		"the body of a chord will not run after it was refused": {
+			func(k *kin) {
+				k.must("a", "function.create", "", `{"name":"s","task":{"name":"belfry.unsent.shop","module":"shop"}}`)
+				k.send("", "a1", inGroup(0, "b1"))
+				k.complete("a1", "s1", "")
+				k.fail("s1")
+			},
+			"a1 b1", "chord(1) | . member a1 Completed | .. enqueue s1 Failed | body b will_not_run",
+		},
+		"the body of a chord will not run after a member has ended its chain": {
+			func(k *kin) {
+				k.send("", "a1", `"canvas":{"chain":[`+signatureOf("b1", `"group_id":"g","group_index":0,"chord":`+signatureOf("c1"))+`]}`)
+				k.complete("a1", "", "")
+			},
+			"a1 c1", "chord(1) | . member a1 Completed | . link b will_not_run | body c will_not_run",
+		},
+		"the body of a chord is to come while its client sends the members": {
+			func(k *kin) {
+				k.send("", "a1", inGroup(0, "b1"))
+				k.complete("a1", "", "")
+			},
+			"a1 b1", "chord(1) | . member a1 Completed | body b to_come",
+		},
+		"Celery 5.2 names the rest of a chain in the body of a chord": {
+			func(k *kin) {
+				k.send("", "a1", nested)
+				k.fail("a1")
+			},
+			"a1 c1", "chord(1) | . member a1 Failed | body b will_not_run | link chord(1) will_not_run | . member a will_not_run | body c will_not_run",
+		},
+		"such a body follows its chord": {
+			func(k *kin) {
+				k.send("", "a1", nested)
+				k.complete("a1", "b1", `"canvas":{`+secondChord()+`}`)
+			},
+			"a1 b1 c1", "chord(1) | . member a1 Completed | body b1 Queued | link chord(1) to_come | . member a to_come | body c to_come",
+		},
+		"the callback of a chain shares the fate of its last link": {
+			func(k *kin) {
+				k.send("", "a1", `"canvas":{"chain":[`+signatureOf("b1", `"link":[{"task":"c"}]`)+`]}`)
+				k.fail("a1")
+			},
+			"a1 b1", "a1 Failed | link b will_not_run | . callback c will_not_run",
+		},
+	}
+}
+
+func TestTheFailedCallsOfARunDoNotCountAfterItsRerun(t *testing.T) {
+	withKin(t, func(k *kin) {
+		k.claim()
+		k.call("hello", 1, "{}")
+		k.testCluster.end(k.called()[0].id, command.EndedFailed)
+		k.claim()
+		k.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "E"}})
+
+		if counts := k.view("a", k.id, "").Counts; counts != (api.LineageCounts{Failed: 2}) {
+			t.Errorf("before the rerun, the counts are %+v", counts)
+		}
+
+		k.rerun("hello")
+		if counts := k.view("a", k.id, "").Counts; counts != (api.LineageCounts{Queued: 1}) {
+			t.Errorf("after the rerun, the counts are %+v", counts)
+		}
+	})
+}
+
+func TestPollsAreOneRowAndCountOnlyIfTheyFail(t *testing.T) {
+	withKin(t, func(k *kin) {
+		k.must("a", "function.create", "", `{"name":"p","task":{"name":"celery.chord_unlock","module":"shop"}}`)
+
+		// The arguments of a poll are beside the envelope.
+		poll := `"headers":{}},"group_id":"g","callback":{"task":"b","options":{"task_id":"b1"}`
+		k.send("", "p1", poll)
+		k.send("", "a1", inGroup(0, "b1"))
+		k.complete("p1", "p2", poll)
+
+		view := k.view("a", "b1", "")
+		const want = "chord(1) | . member a1 Queued | . poll folded(2) | body b to_come"
+		if got := outline(view); got != want || view.Counts != (api.LineageCounts{Queued: 1}) {
+			t.Fatalf("the family is\n%s with %+v, want\n%s", got, view.Counts, want)
+		}
+
+		const opened = "chord(1) | . member a1 Queued | . poll folded(2) | . poll p1 Completed | . link p2 Queued | body b to_come"
+		if got := outline(k.view("a", "b1", fmt.Sprintf(`,"pages":{%q:1}`, view.Rows[2].ID))); got != opened {
+			t.Errorf("with its polls, the family is\n%s, want\n%s", got, opened)
+		}
+
+		k.complete("a1", "", "")
+		k.fail("p2")
+
+		view = k.view("a", "b1", "")
+		const failed = "chord(1) | . poll p1 Completed | . link p2 Failed | . member a1 Completed | body b will_not_run"
+		if got := outline(view); got != failed || view.Counts != (api.LineageCounts{Failed: 1, Completed: 1}) {
+			t.Errorf("after a failed poll, the family is\n%s with %+v, want\n%s", got, view.Counts, failed)
+		}
+	})
+}
+
+func TestATokenGetsNoFateThatDependsOnHiddenMembers(t *testing.T) {
+	withKin(t, func(k *kin) {
+		k.send("", "a1", inGroup(0, "c1"))
+		k.send("", "b1", inGroup(1, "c1"))
+		k.complete("a1", "", "")
+		k.fail("b1")
+
+		k.must("a", "user.create", "", `{"id":"vic"}`)
+		token := k.must("a", "user.token_create", "", `{"id":"vic","only":["run.family"],"functions":["a"]}`)
+		answer, _, err := k.nodes["a"].Ask(httpwire.WithToken(k.t.Context(), token), "run.family", "vic", "", []byte(`{"id":"a1"}`))
+
+		var view api.LineageView
+		if err != nil || json.Unmarshal(answer, &view) != nil || outline(view) != "chord(1) | . member a1 Completed | token" {
+			t.Errorf("the family is %s: %v", outline(view), err)
+		}
+	})
+}

@@ -1,1 +1,0 @@
-import"./chunk-QXMFK3Z5.js";

@@ -1,0 +1,1 @@
+import"./chunk-2SP4D3Z5.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-VF45D4AT.js";import"./chunk-UGKJDGFA.js";import"./chunk-PJLIQLI5.js";import"./chunk-HZF524KO.js";import"./chunk-PO63MB5F.js";import"./chunk-VYRX7EVV.js";import"./chunk-GWXBOKFS.js";import"./chunk-5PCQ6SJR.js";import"./chunk-6FJCKPUS.js";import"./chunk-QXMFK3Z5.js";export{r as Rules,m as counted};
