@@ -108,6 +108,11 @@ func TestAViewerSeesEveryPageWithoutErrorsOrForbiddenButtons(t *testing.T) {
 			t.Errorf("%s shows %q", page[0], failures)
 		}
 	}
+
+	u.run(chromedp.Navigate("http://" + n.HTTP + "/runs?text=fails(a=1)"))
+	u.click("Show all of the function fails")
+	u.sees("Once")
+
 	for _, x := range seen.answered("/api/") {
 		if x.status >= http.StatusBadRequest {
 			t.Errorf("%s: got status %d", x.url, x.status)

@@ -107,8 +107,20 @@ export function SearchScope() {
     return <button type="button" class="link text" title="You can then change all that match" onClick={onlyNames}>Search only names</button>
   }
 
-  if (!name?.trim() || !seesContents()) return null
+  if (!name?.trim()) return null
+  if (!seesContents()) return <FunctionOfTitle title={name} />
   return <button type="button" class="link text" onClick={() => setQuery({ text: name, name: "", literal: "", cursor: "" })}>Search all text</button>
+}
+
+/** A viewer searches only stored names, such as task ids, while the list shows the names of their functions. */
+function FunctionOfTitle({ title }: { title: string }) {
+  const name = title.replace(/\(.*/s, "").trim()
+  const functions = useAnswer<Page<Meta>>("function.list", name ? { name, limit: 100 } : undefined).value?.records ?? []
+  const meant = functions.length === 1 ? functions[0] : functions.find(f => f.name === name)
+  if (!meant) return null
+
+  const select = () => setQuery({ text: "", name: "", literal: "", cursor: "", function: meant.id })
+  return <button type="button" class="link text" onClick={select}>Show all of the function {meant.name}</button>
 }
 
 /** Under a name in a list: the beginning of the data unless the title has it, and where a search has found its text. */

@@ -3461,7 +3461,7 @@ class TestedSignal(TypedDict):
 class TextMatch(TypedDict):
     """TextMatch says where a search has found its text. If the text occurs several times, it names one place."""
     field: str
-    """name, key, description, data, result, error, cancel_reason, file_name or output"""
+    """name, function, title, key, description, data, result, error, cancel_reason, file_name or output"""
     path: NotRequired[str]
     """the place within data or a result, such as customer.email"""
     step: NotRequired[str]

@@ -1,1 +1,0 @@
-import"./chunk-2SP4D3Z5.js";

@@ -1,0 +1,1 @@
+import"./chunk-ZSYK7Y4F.js";

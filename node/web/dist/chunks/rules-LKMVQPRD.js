@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-OJGJ7FXD.js";import"./chunk-QRKHIN7R.js";import"./chunk-WQDAVTM4.js";import"./chunk-DNMOEBBJ.js";import"./chunk-DM7NBREQ.js";import"./chunk-SZLNMGE6.js";import"./chunk-GWXBOKFS.js";import"./chunk-HSPIDXLF.js";import"./chunk-WJMJUQOY.js";import"./chunk-2SP4D3Z5.js";export{r as Rules,m as counted};
