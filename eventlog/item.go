@@ -47,6 +47,8 @@ type ItemCreated struct {
 	Timeout Duration `json:"timeout,omitzero"`
 	// ScheduledIn is the step of the run ScheduledBy that created the item; "" outside of steps.
 	ScheduledIn string `json:"scheduled_in,omitzero"`
+	// WrittenBy is the run that a row of an outbox names as its writer. Only run.family reads it, since a row proves nothing.
+	WrittenBy string `json:"written_by,omitzero"`
 	// TimeZone is the zone that the request has named; "" is UTC.
 	TimeZone string `json:"time_zone,omitzero"`
 	// DataFrom is "rule" if the item's rule had data, and "message" if it passed on its message. Earlier releases leave it out.

@@ -17,3 +17,8 @@ func provenanceSamples() []payloadOf {
 		{eventlog.EntityRun, &eventlog.Suspended{Calls: &eventlog.Calls{List: []eventlog.Call{{}}, Trace: trace}}},
 	}
 }
+
+func writerSample() payloadOf {
+	spec := eventlog.ItemSpec{Data: jsontext.Value(`{}`)}
+	return payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "row", ItemSpec: spec, WrittenBy: "run_01"}}
+}

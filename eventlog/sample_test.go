@@ -236,6 +236,7 @@ func samples() []eventlog.Event {
 		payloads = append(payloads, payloadOf{entity, &eventlog.Canceled{RunAttempt: head, Moved: true}})
 	}
 	payloads = append(payloads, successorSamples(head)...)
+	payloads = append(payloads, writerSample())
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -129,6 +129,8 @@ type LiveJob struct {
 	ReactsTo string `json:"reacts_to,omitzero" cbor:"71,keyasint,omitempty"`
 	// Canvas follows from the data of an item. It is nil unless that is a message in a Celery canvas.
 	Canvas *canvas.Place `json:"canvas,omitzero" cbor:"72,keyasint,omitempty"`
+	// WrittenBy is that of the eventlog.ItemCreated. Rows that an earlier release has restated lack it.
+	WrittenBy string `json:"written_by,omitzero" cbor:"73,keyasint,omitempty"`
 	// Draft is the unsaved code that the run tests, or nil.
 	Draft *eventlog.Draft `json:"draft,omitzero" cbor:"draft,omitempty"`
 	// Stopping is the reason of a CancelRequested; "" if there was none.
@@ -309,6 +311,7 @@ func (job *Job) created(e *eventlog.Event, d *eventlog.ItemCreated) {
 	job.Live.Provenance = d.Provenance
 	job.Live.DataFrom = d.DataFrom
 	job.Live.Handles = d.Handles
+	job.Live.WrittenBy = d.WrittenBy
 	job.Live.InheritedUser = d.InheritedUser
 	if d.AbortOf != "" {
 		job.Live.ReactsTo = eventlog.RunOfItem(d.AbortOf)

@@ -24,7 +24,7 @@ func (job *Job) parentOfItem() string {
 	case l.Handles != nil:
 		return l.Handles.Run
 	}
-	return cmp.Or(l.ScheduledBy, l.ReactsTo)
+	return cmp.Or(l.ScheduledBy, l.WrittenBy, l.ReactsTo)
 }
 
 // CreatedIn is the sequence of the commit that has created an item. It is 0 where Arrival is unknown.

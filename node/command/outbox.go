@@ -3,6 +3,8 @@ package command
 import (
 	"cmp"
 
+	"github.com/go-json-experiment/json"
+
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
@@ -15,6 +17,7 @@ type outboxItem struct {
 	By
 	id         string
 	replacedBy string
+	writtenBy  string // see writerOf
 	create     Create
 	invalid    error // of the row
 }
@@ -22,7 +25,10 @@ type outboxItem struct {
 // NewOutboxItem reads a row. The command succeeds without an event if the id is known, whatever has happened to its item or its
 // function since. A replaced row becomes a canceled item, so that its caller learns the outcome.
 func NewOutboxItem(by By, row wire.OutboxRow) Command {
-	create, err := NewCreate(by, eventlog.EntityItem, []byte(row.Item), row.ID)
+	body := ReadBody([]byte(row.Item))
+	writtenBy := writerOf(body)
+
+	create, err := NewCreateOf(by, eventlog.EntityItem, body, row.ID)
 	if row.ReplacedBy != "" {
 		create.Item().Key = "" // the later row has it
 	}
@@ -34,7 +40,18 @@ func NewOutboxItem(by By, row wire.OutboxRow) Command {
 		err,
 		must(create.ID == row.ID, api.Invalid, "id", "the item has another id than its row: leave it out"),
 	)
-	return outboxItem{By: by, id: row.ID, replacedBy: row.ReplacedBy, create: create, invalid: invalid}
+	return outboxItem{By: by, id: row.ID, replacedBy: row.ReplacedBy, writtenBy: writtenBy, create: create, invalid: invalid}
+}
+
+// writerOf returns the run that a row names as its writer, or "". It is within trace, since earlier leaders refuse a row with
+// an unknown field anywhere else.
+func writerOf(item Body) string {
+	var trace struct {
+		Run string `json:"run"`
+	}
+
+	_ = json.Unmarshal(item.fields["trace"], &trace) // an invalid one refuses nothing
+	return trace.Run
 }
 
 // Target implements Command.
@@ -57,10 +74,15 @@ func (c outboxItem) decide(state *projection.State) ([]eventlog.Event, error) {
 	}
 	c.create.User = user
 
+	if c.writtenBy != "" && state.Run(c.writtenBy) == nil { // it is pruned, or of another Belfry
+		c.writtenBy = ""
+	}
+
 	events, err := Decide(state, c.create)
 	for _, e := range events {
 		if created, ok := e.Data.(*eventlog.ItemCreated); ok {
 			created.DataFrom = dataFromCode(state, created.Function.ID) // so that write access to the table cannot send a pickle
+			created.WrittenBy = c.writtenBy
 		}
 	}
 

@@ -53,6 +53,41 @@ func TestAnOutboxEnqueuesTasksWithTheRightsOfTheirCreator(t *testing.T) {
 	})
 }
 
+func TestARowJoinsTheFamilyOfItsWriterAndGainsNothingElse(t *testing.T) {
+	withKin(t, func(k *kin) {
+		k.tellAll(`user.create {"id":"bob"}
+			bob:function.create ` + taskAdd)
+		k.send("", "a1", chainOf("row"))
+		k.fail("a1")
+
+		writer := eventlog.RunOfItem(k.ids["a1"])
+		before, _ := k.ask("a", "run.get", "", `{"id":"`+writer+`"}`)
+
+		// It has the id of the writer's next link, as if it continued that chain.
+		k.relays("1", `"function":"add","key":"row/1","trace":{"run":"`+writer+`"}`, "")
+		k.tell(`item.get {"id":"sci_0000000000000001"} => {"created_by":"bob","scheduled_by":null,"trace":null}`)
+
+		if got := outline(k.view("b", "sci_0000000000000001", "")); !strings.HasPrefix(got, "a1 Failed | . enqueue row Queued") {
+			t.Errorf("the family is %s, want the row below its writer", got)
+		}
+		if after, _ := k.ask("a", "run.get", "", `{"id":"`+writer+`"}`); string(after) != string(before) {
+			t.Errorf("the writer has changed from %s to %s", before, after)
+		}
+	})
+}
+
+func TestARowThatNamesNoKnownRunIsAlone(t *testing.T) {
+	for _, run := range []string{`"run_0000000000000001"`, `"run_0000000000004711"`, `""`, `7`} {
+		withKin(t, func(k *kin) {
+			k.relays("1", `"function":"a","trace":{"run":`+run+`}`, "")
+
+			if got := outline(k.view("b", "sci_0000000000000001", "")); got != "row Queued" {
+				t.Errorf("with the run %s, the family is %s", run, got)
+			}
+		})
+	}
+}
+
 func TestRowsStayInTheOutboxInRecoveryMode(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.tell(`function.create ` + taskAdd)

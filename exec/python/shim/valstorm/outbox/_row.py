@@ -7,6 +7,7 @@ from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
 from valstorm._json import compact
+from valstorm._run import run
 from valstorm._times import parse_duration, parse_time
 from valstorm._trace import current_context
 from valstorm.client._error import BelfryError
@@ -34,7 +35,7 @@ def make(fields: Record) -> Row:
     _check_key(fields.get("key", ""), fields.get("again"))
 
     fields = _with_due_time(fields)
-    trace = current_context()
+    trace = _trace()
     item = compact({**fields, "trace": trace} if trace else fields)
 
     size = len(item.encode())
@@ -43,6 +44,12 @@ def make(fields: Record) -> Row:
 
     replaces = fields.get("again") == "replace"
     return Row(fields.get("id") or new_item_id(), fields["function"], fields.get("key") or None, replaces, item)
+
+
+def _trace() -> dict[str, str]:
+    """It also names the run that writes the row. Earlier leaders refuse a row with an unknown field anywhere else."""
+    context = current_context()
+    return {**context, "run": run.id} if run.id else context
 
 
 def _with_due_time(fields: Record) -> Record:

@@ -9,7 +9,7 @@ import asyncpg
 import psycopg
 import psycopg2
 from django.db import connection, migrations, transaction
-from shop import asyncpg_engine, echo, engine, psycopg_engine, url
+from shop import asyncpg_engine, echo, engine, enqueue_echo, psycopg_engine, url
 from sqlalchemy import text
 from sqlalchemy.ext.asyncio import AsyncSession
 from sqlalchemy.orm import Session
@@ -176,6 +176,15 @@ def a_merged_handle_follows_its_item():
     assert merged.result(PATIENCE) == "first"
 
 
+def a_job_is_in_the_family_of_the_run_that_wrote_it() -> None:
+    written = enqueue_echo.enqueue().result(PATIENCE)
+    echo.handle(written).result(PATIENCE)
+
+    rows = belfry.run.family(id=written)["rows"]
+    found = [(row.get("relation"), row["function"]["name"]) for row in rows]
+    assert found == [(None, "shop.enqueue_echo"), ("enqueue", "shop.echo")], rows
+
+
 def large_jobs_take_several_requests():
     with db.transaction():
         jobs = [echo.using(transaction=db).enqueue('"' * 99_000) for _ in range(6)]
@@ -189,6 +198,7 @@ refused_rows_stay_and_block_no_other()
 a_refused_row_never_replaces_a_later_job()
 duplicates_are_one_job()
 a_merged_handle_follows_its_item()
+a_job_is_in_the_family_of_the_run_that_wrote_it()
 large_jobs_take_several_requests()
 await_attention()
 times_count_from_the_enqueue()  # last, since an expired item needs attention

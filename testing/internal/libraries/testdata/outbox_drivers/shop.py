@@ -33,3 +33,9 @@ for database in (connection, engine, asyncpg_engine, psycopg_engine, url("pooled
 @valstorm.task
 def echo(text: str) -> str:
     return text
+
+
+@valstorm.task
+def enqueue_echo() -> str:
+    with engine.begin() as transaction:
+        return echo.using(transaction=transaction).enqueue("").id
