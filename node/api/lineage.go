@@ -59,6 +59,8 @@ type LineageRow struct {
 
 	Status  Status `json:"status,omitzero"`  // of a run or an item
 	Waiting bool   `json:"waiting,omitzero"` // a queued run waits in a step
+	// Discarded is revoked or expired if a run has completed without starting its Celery task. It counts as canceled.
+	Discarded string `json:"discarded,omitzero"`
 	// Fate is to_come or will_not_run for a task or a group that has not been sent. A rerun of the failed run can change it.
 	Fate     string `json:"fate,omitzero"`
 	Replaced bool   `json:"replaced,omitzero"` // it has failed or was canceled, and a later run does its work or that of its caller

@@ -107,10 +107,11 @@ func relationWords(row api.LineageRow) string {
 }
 
 func statusCell(row api.LineageRow) string {
+	status := cmp.Or(row.Discarded, string(row.Status))
 	if row.Replaced {
-		return string(row.Status) + ", rerun"
+		return status + ", rerun"
 	}
-	return cmp.Or(string(row.Status), strings.ReplaceAll(row.Fate, "_", " "))
+	return cmp.Or(status, strings.ReplaceAll(row.Fate, "_", " "))
 }
 
 func idCell(row api.LineageRow) string {

@@ -65,7 +65,7 @@ func (t *tree) hang(m, parent *member) {
 	case m.relation == byCall:
 		m.isReplaced = m.isReplaced || parent.isReplaced && m.hasFailed() // the rerun of the caller calls again
 		m.hangBelow(t.stepOf(m, parent))
-	case m.relation != byEnqueue:
+	case m.relation != byEnqueue, m.isFromOutbox:
 		m.hangBelow(parent)
 	case canvas.IsStandIn(m.task):
 		t.hangStandIn(m, parent)

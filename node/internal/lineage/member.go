@@ -41,7 +41,10 @@ type facts struct {
 	continues bool   // the work of an earlier run
 	place     canvas.Place
 
-	status     projection.Status
+	isFromOutbox bool // so only its own row says who its parent is
+
+	status     projection.Status // Canceled if its task was discarded
+	discarded  string            // see discardOf
 	isReplaced bool
 	span       span
 	order      uint64 // among the jobs of one millisecond
@@ -59,8 +62,13 @@ func memberOf(job *projection.Job, task string) *member {
 	m := &member{kind: kindRun, id: job.ID, relation: relationOf(job), facts: facts{
 		parentID: job.Parent(), target: job.Target, task: task, name: job.Name, continues: l.Continues != "",
 		status: job.Status, order: job.Arrival, span: span{job.Created, startOf(job), job.End().Time},
-		isReplaced: job.Repeated && (job.Status == projection.Failed || job.Status == projection.Canceled),
+		discarded: discardOf(job, task), isFromOutbox: l.WrittenBy != "",
 	}}
+
+	if m.discarded != "" {
+		m.status = projection.Canceled // as if the task had been revoked in the queue
+	}
+	m.isReplaced = job.Repeated && (m.status == projection.Failed || m.status == projection.Canceled)
 
 	if job.RunSince() == 0 {
 		m.kind = kindItem
@@ -95,7 +103,7 @@ func relationOf(job *projection.Job) string {
 		return byCall
 	case l.Handles != nil:
 		return byHandler
-	case l.ScheduledBy != "":
+	case l.ScheduledBy != "", l.WrittenBy != "":
 		return byEnqueue
 	case l.ReactsTo == "": // a backfill that continues a run
 		return byRerun

@@ -51,6 +51,7 @@ func (f *folder) rowOf(m *member) (api.LineageRow, *projection.Job) {
 
 	row.Name = job.Name
 	row.Status = api.Status(job.Status.String())
+	row.Discarded = m.discarded
 	row.Replaced = m.isReplaced
 	row.Error = errorOf(job)
 

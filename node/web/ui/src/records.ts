@@ -877,6 +877,7 @@ export interface LineageRow {
   step?: string
   status?: Status
   waiting?: boolean
+  discarded?: string
   fate?: string
   replaced?: boolean
   error?: string

@@ -1990,7 +1990,7 @@ class Limits(TypedDict):
     """the most unfinished runs of one schedule"""
 
 class LineageCounts(TypedDict):
-    """LineageCounts counts runs and items by their status. It leaves out those that a later run has replaced."""
+    """LineageCounts counts runs and items by their status. It leaves out those that a later run has replaced. The polls of a chord, abort reports and the runs that stand for an unsent task count only if they fail."""
     failed: NotRequired[int]
     """how many have failed"""
     canceled: NotRequired[int]
@@ -2024,7 +2024,7 @@ class LineageRow(TypedDict):
     kind: str
     """run, item (it has not begun), unsent (a task that a message names), group, chord, step (its calls) or folded"""
     id: NotRequired[str]
-    """that of the run or the item, or Celery's id. A step and a folded row have one that only `pages` knows"""
+    """that of the run or the item, or Celery's id. A step and a folded row have one that only `pages` knows. A task or a group that was not sent has one only if run.family finds it"""
     depth: int
     """from 0. A row belongs to the nearest one above it with a lower depth"""
     follows: NotRequired[bool]
@@ -2051,10 +2051,12 @@ class LineageRow(TypedDict):
     """of a run or an item"""
     waiting: NotRequired[bool]
     """a queued run waits in a step"""
+    discarded: NotRequired[str]
+    """revoked or expired if a run has completed without starting its Celery task. It counts as canceled"""
     fate: NotRequired[str]
     """to_come or will_not_run for a task or a group that has not been sent. A rerun of the failed run can change it"""
     replaced: NotRequired[bool]
-    """it has failed or was canceled, and a later run does its work"""
+    """it has failed or was canceled, and a later run does its work or that of its caller"""
     error: NotRequired[str]
     """the first line of the error of a failed run"""
     created_date: NotRequired[str]

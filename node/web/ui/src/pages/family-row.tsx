@@ -65,6 +65,7 @@ export function FamilyRow({ row, axis, turn }: Props) {
       {row.counts && !row.fate && <><span class="soft" aria-hidden="true">· </span><Counts counts={row.counts} />{" "}</>}
       {row.kind === "step" && <a class="text soft" href={"/runs?called_by=" + row.parent}>All called runs</a>}
       {row.status === "Queued" && row.scheduled_for && <small>due {moment(row.scheduled_for, now.peek(), true)}</small>}
+      {row.discarded && <small>never ran </small>}
       {row.replaced && <small>has a rerun</small>}
       {row.error && !row.replaced && <div class="bad mono contents">{row.error}</div>}
     </div></td>
@@ -74,6 +75,7 @@ export function FamilyRow({ row, axis, turn }: Props) {
 }
 
 export function State({ row }: { row: LineageRow }) {
+  if (row.discarded) return <span class="st"><i aria-hidden="true">⊘</i>{row.discarded === "expired" ? "Expired" : "Revoked"}</span>
   if (row.fate === "will_not_run") return <span class="st"><i aria-hidden="true">⊘</i>Will not run</span>
   if (row.fate) return <span class="st soft"><i aria-hidden="true">◌</i>To come</span>
 
@@ -82,7 +84,8 @@ export function State({ row }: { row: LineageRow }) {
 }
 
 /** Several members have the status that needs the most attention. */
-function statusOfRow({ status, counts = {} }: LineageRow): LineageRow["status"] {
+function statusOfRow({ status, discarded, counts = {} }: LineageRow): LineageRow["status"] {
+  if (discarded) return "Canceled"
   if (status) return status
   if (counts.failed) return "Failed"
   if (counts.processing) return "Processing"

@@ -3,11 +3,12 @@
 import subprocess
 import time
 import unittest
+from pathlib import Path
 from uuid import uuid4
 
 from celery import chord, group
 from checks import PATIENCE, belfry, get
-from shop import echo, end, fails_once, replaces
+from shop import echo, end, fails_once, gate, replaces
 
 
 def outline(task_id):
@@ -17,7 +18,7 @@ def outline(task_id):
     for row in rows:
         name = row.get("function", {}).get("name", row["kind"]).replace("shop.", "").replace("belfry.", "")
         if not name.startswith("celery.chord_unlock") and name != "folded":
-            state = row.get("status") or row.get("fate")
+            state = row.get("discarded") or row.get("status") or row.get("fate")
             words.append("." * row["depth"] + ":".join(filter(None, [row.get("relation"), name, state])))
     return " ".join(words)
 
@@ -63,6 +64,24 @@ class Families(unittest.TestCase):
             result.id, "chord .member:echo:Completed .member:fails_once:Failed .rerun:fails_once:Completed "
             "body:unsent.shop:Failed body:unsent.shop:Completed link:echo:Completed",
         )
+
+    def test_a_revoked_link_and_a_revoked_body_have_not_completed(self) -> None:
+        chained = (gate.s() | echo.s() | echo.s())()
+        joined = chord([gate.s()], echo.s())()
+
+        for revoked, first in ((chained.parent, chained.parent.parent), (joined, joined.parent.results[0])):
+            revoked.revoke()
+            Path(first.id).touch()
+
+        self.expect(chained.id, "gate:Completed link:echo:revoked link:echo:will_not_run")
+        self.expect(joined.id, "chord .member:gate:Completed body:echo:revoked")
+
+        family = belfry.run.family(id=chained.id)
+        self.assertEqual(family["counts"], {"canceled": 1, "completed": 1})
+        self.assertEqual(belfry.run.get(family["rows"][1]["id"])["status"], "Completed")
+
+        printed = subprocess.check_output(["belfry", "run", "family", chained.id], text=True)
+        self.assertRegex(printed, r"then shop.echo.* revoked ")
 
     def test_nested_canvases(self):
         result = (echo.s() | group(echo.s(), echo.s() | replaces.s()) | echo.s())()

@@ -1,0 +1,1 @@
+import"./chunk-CVGOAYF4.js";

@@ -1,1 +1,0 @@
-import"./chunk-ZSYK7Y4F.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-EP66RD6Z.js";import"./chunk-A5UPKYVO.js";import"./chunk-P6WENRJ3.js";import"./chunk-OWSRKBUL.js";import"./chunk-6R2WKILK.js";import"./chunk-MXA5WWSR.js";import"./chunk-GWXBOKFS.js";import"./chunk-RUJR7TQP.js";import"./chunk-CB4T4FEW.js";import"./chunk-ZSYK7Y4F.js";export{r as Rules,m as counted};
