@@ -68,8 +68,8 @@ func TestThePersonOnCallFindsABacklog(t *testing.T) {
 	u.click("Cancel all unfinished…")
 	u.click("Cancel 6 runs")
 	u.lists(0)
-	u.choose("Status", "Canceled") // it drops the state
-	u.lists(7)
+	u.choose("Status", "Completed") // it drops the state
+	u.lists(1)
 	u.choose("Status", "Queued")
 	u.lists(2)
 

@@ -75,9 +75,9 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
       </div>
     })}
     <div class="now" ref={left(present)} />
-    <Legend />
     {t.rows.some(isFoldable) && <p class="pad"><BuiltInFold what={count(t.rows.filter(isFoldable).length, "built-in task")} /></p>}
     {t.more > 0 && <p class="soft pad">{t.more} more {t.more === 1 ? "line has" : "lines have"} runs in this time. <a class="text" href="/schedules">All schedules</a></p>}
+    <Legend />
   </div>
 }
 

@@ -1,1 +1,0 @@
-import"./chunk-CVGOAYF4.js";

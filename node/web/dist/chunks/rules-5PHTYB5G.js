@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-TQ4D77GB.js";import"./chunk-UL3MZEV4.js";import"./chunk-HOOGIJBH.js";import"./chunk-KIEMPWUV.js";import"./chunk-FKQR6FSV.js";import"./chunk-KQLSLIDZ.js";import"./chunk-GWXBOKFS.js";import"./chunk-EYSKUGIW.js";import"./chunk-PMFGKFNR.js";import"./chunk-CVGOAYF4.js";export{r as Rules,m as counted};
