@@ -27,6 +27,9 @@ const AllPools = "*"
 // AbortPool has the items that tell an application of its aborted tasks. Every application executor serves it.
 const AbortPool = "belfry"
 
+// CeleryQueue is the name that Celery has for the pool "default".
+const CeleryQueue = "celery"
+
 // App is the installed application whose tasks an executor runs.
 type App struct {
 	Module string   `json:"module"` // as in --app, for people

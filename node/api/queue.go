@@ -29,6 +29,7 @@ const OrderOldest = "oldest"
 type QueuesInput struct {
 	ReadInput
 	// Pool selects the queues of one pool, as in run.list, and adds their functions and executors.
+	// The pool belfry, in which applications hear of their aborted tasks, counts only if it is named.
 	Pool string `json:"pool,omitzero"`
 }
 
@@ -48,7 +49,7 @@ type Queue struct {
 	Pool  string `json:"pool,omitzero"`  // the name of the pool; absent for automations, which need no executor
 	Tasks bool   `json:"tasks,omitzero"` // true if it has the tasks of applications
 	QueueCounts
-	ExecutorCount int `json:"executor_count"` // how many live executors take its runs
+	ExecutorCount int `json:"executor_count"` // how many live executors take its runs; while some are due, only those that can start one
 	Slots         int `json:"slots"`          // the slots of those executors
 	Busy          int `json:"busy"`           // how many of these slots are in use, by any pool
 	// Shared says that one of those executors also serves other pools, whose queues count the same slots.

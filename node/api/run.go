@@ -171,7 +171,7 @@ type RunList struct {
 	// Batch selects the runs that one RetryMany started, by the value in its response.
 	Batch string `json:"batch,omitzero"`
 	// Pool selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects
-	// only tasks, and code:POOL only stored code.
+	// only tasks, and code:POOL only stored code. It implies Unstarted.
 	Pool     string `json:"pool,omitzero"`
 	Executor string `json:"executor,omitzero"` // selects the runs whose last attempt the executor of this name has or had
 	// State selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked,

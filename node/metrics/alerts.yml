@@ -65,11 +65,11 @@ groups:
           action: Start one with "belfry exec --pool {{ reReplaceAll "^app:(.*)" "$1 --app MODULE" $labels.pool }}".
       - alert: BelfryRunsWait
         # BelfryNoExecutor covers a pool without executors. The second part has no pool: it finds runs whose task no
-        # executor has, and serves nodes before 0.7.0.
+        # executor has, and serves nodes before 0.7.0. It cannot tell these from a pool without executors, so it then fires, too.
         expr: >
           (max by (job, namespace, pool) (belfry_pool_oldest_seconds unless belfry_executors == 0) > 60)
           or (max by (job, namespace) (belfry_oldest_ready_seconds and on (job, namespace, instance) (belfry_ready == 1)) > 60
-          unless on (job, namespace) belfry_pool_oldest_seconds > 60)
+          unless on (job, namespace) (belfry_pool_oldest_seconds unless belfry_executors == 0) > 60)
         for: 1m
         labels: {severity: page}
         annotations:

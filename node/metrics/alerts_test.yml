@@ -321,6 +321,22 @@ tests:
         exp_samples:
           - {labels: '{alertname="BelfryRunsWait",job="belfry-shop",severity="page"}', value: 1}
 
+  - name: a pool without executors does not hide a missing task in another
+    interval: 1m
+    input_series:
+      - {series: 'belfry_ready{job="belfry-shop",instance="a"}', values: 1x60}
+      - {series: 'belfry_oldest_ready_seconds{job="belfry-shop",instance="a"}', values: 0+60x60}
+      - {series: 'belfry_executors{job="belfry-shop",instance="a",pool="app:typo"}', values: 0x60}
+      - {series: 'belfry_pool_oldest_seconds{job="belfry-shop",instance="a",pool="app:typo"}', values: 0+60x60}
+      - {series: 'belfry_executors{job="belfry-shop",instance="a",pool="app:default"}', values: 1x60}
+      - {series: 'belfry_pool_oldest_seconds{job="belfry-shop",instance="a",pool="app:default"}', values: 0x60}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="BelfryNoExecutor",job="belfry-shop",pool="app:typo",severity="page"}', value: 1}
+          - {labels: '{alertname="BelfryRunsWait",job="belfry-shop",severity="page"}', value: 1}
+
   - name: a restore is not resumed
     interval: 1m
     input_series:

@@ -147,7 +147,8 @@ func (rd *Reader) OpenRuns(ctx context.Context, by Caller, in api.CancelRuns, co
 	if err == nil && in.IDs != nil {
 		f.all, err = f.all.withIDs(*in.IDs, eventlog.PrefixRun)
 	}
-	if err == nil {
+	pool, _ := parsePool(in.Pool) // selectRuns has checked it
+	if err == nil && !pool.hasReports() {
 		f.all, err = rd.withoutAbortReports(ctx, by, f.all)
 	}
 	if err != nil {

@@ -1,7 +1,8 @@
 package query
 
 import (
-	"github.com/belfryhq/belfry/exec/wire"
+	"slices"
+
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -9,71 +10,51 @@ import (
 // PoolBacklogs returns the queues as an autoscaler needs them: the field Due has all runs that another executor would start.
 // The pool of each function has a queue, also while it is idle. While the node loads its backlog, there are none.
 func (rd *Reader) PoolBacklogs() ([]api.Queue, error) {
-	counted, err := rd.countQueues(queueID{}, nil)
-	if err != nil || counted.Incomplete {
+	c, err := rd.takeCensus(queueID{}, nil)
+	if err != nil || !c.complete {
 		return nil, err
 	}
 
-	idle := map[queueID]bool{}
-	err = rd.scheduler.Look(func(st *projection.State) {
-		for _, id := range readDefaultQueues(st) {
-			idle[id] = id.pool != wire.AbortPool || id.kind == api.QueueOfCode
-		}
-	})
+	err = rd.scheduler.Look(func(st *projection.State) { c.countUnservedAsDue(rd.present(st)) })
 	if err != nil {
 		return nil, err
 	}
 
-	var queues []api.Queue
-	for _, q := range counted.Queues {
-		if q.Pool == "" { // automations need no executor
-			continue
-		}
-		if err := rd.countUnservedAsDue(&q); err != nil {
-			return nil, err
-		}
-
-		queues = append(queues, q)
-		delete(idle, idOfQueue(q))
-	}
-
-	for id, isShown := range idle {
-		if isShown {
-			queues = append(queues, api.Queue{ID: id.String(), Pool: id.pool, Tasks: id.kind == api.QueueOfTasks})
+	for _, queue := range c.defaults {
+		if !queue.hasReports() {
+			c.queue(queue.queueID)
 		}
 	}
-	return queues, nil
+
+	needsNoExecutor := func(q api.Queue) bool { return q.ID == api.QueueOfAutomations }
+	return slices.DeleteFunc(c.answer(false).Queues, needsNoExecutor), nil
 }
 
-func idOfQueue(q api.Queue) queueID {
-	if q.Tasks {
-		return queueID{kind: api.QueueOfTasks, pool: q.Pool}
-	}
-	return queueID{kind: api.QueueOfCode, pool: q.Pool}
-}
-
-// countUnservedAsDue changes a queue that has no executor. If it has some that are missing a task, copies of them would not help.
-func (rd *Reader) countUnservedAsDue(q *api.Queue) error {
-	unserved := q.BlockedBy[api.HeldNoExecutor]
-	if q.ExecutorCount > 0 || unserved == 0 {
-		return nil
-	}
-
-	q.Due += unserved
-	q.Blocked -= unserved
-	if q.Blocked == 0 {
-		q.OldestDue = earlier(q.OldestDue, q.OldestBlocked)
-		return nil
-	}
-
-	// The oldest blocked run may be that of a paused function.
-	details, err := rd.countQueues(idOfQueue(*q), nil)
-	for _, queue := range details.Queues {
-		for _, f := range queue.Functions {
-			if f.BlockedBy[api.HeldNoExecutor] > 0 {
-				q.OldestDue = earlier(q.OldestDue, f.OldestBlocked)
+// countUnservedAsDue changes the counts of the functions that wait for the first executor of their application in a pool.
+// If it has some that are missing a task, copies of them would not help.
+func (c *census) countUnservedAsDue(p *present) {
+	for id, q := range c.queues {
+		for target, f := range q.functions {
+			unserved := f.BlockedBy[api.HeldNoExecutor]
+			function := p.state.FunctionByRef(target, true)
+			if unserved == 0 || function == nil || p.live.For(function).HasApplication(id.pool) || p.isSuspended(target) {
+				continue
 			}
+
+			f.Due += unserved
+			f.Blocked -= unserved
+			f.OldestDue = earlier(f.OldestDue, f.OldestBlocked)
 		}
 	}
-	return err
+}
+
+// isSuspended says that a pause of its limit or a snooze stops all runs of a function. heldDue names a missing executor first.
+func (p *present) isSuspended(target string) bool {
+	owner := target
+	if l := p.state.LimitOf(target); l != nil {
+		owner = l.ID
+	}
+
+	gate := p.state.Gate(owner, nil, p.now)
+	return gate.Paused != 0 || gate.Snoozed != 0
 }

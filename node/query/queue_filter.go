@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"iter"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -21,27 +21,40 @@ type queueID struct {
 
 func (q queueID) String() string { return q.kind + q.pool }
 
-// selects takes the queue of a filter, in which an empty part selects all.
-func (q queueID) selects(other queueID) bool {
-	return (q.kind == "" || q.kind == other.kind) && (q.pool == "" || q.pool == other.pool)
-}
+// hasReports says that the queue, or a filter, names the pool in which applications hear of their aborted tasks.
+func (q queueID) hasReports() bool { return q.pool == wire.AbortPool && q.kind != api.QueueOfCode }
 
-var poolFilter = regexp.MustCompile(`^(` + api.QueueOfCode + `|` + api.QueueOfTasks + `)?([a-z0-9-]{1,32})$`)
+// selects takes the queue of a filter, in which an empty part selects all. It selects reports of aborts only by the name of
+// their pool: otherwise a cancel would replace each late task with a late report.
+func (q queueID) selects(other queueID) bool {
+	return (q.kind == "" || q.kind == other.kind) && (q.pool == other.pool || q.pool == "" && !other.hasReports())
+}
 
 func parsePool(text string) (queueID, error) {
 	if text == "" || text == api.QueueOfAutomations {
 		return queueID{kind: text}, nil
 	}
 
-	parts := poolFilter.FindStringSubmatch(text)
-	if parts == nil {
+	id := queueID{pool: text}
+	for _, kind := range []string{api.QueueOfCode, api.QueueOfTasks} {
+		if pool, found := strings.CutPrefix(text, kind); found {
+			id = queueID{kind: kind, pool: pool}
+		}
+	}
+
+	if !eventlog.IsTaskPool(id.pool) { // it also takes each pool of stored code
 		return queueID{}, api.Errorf(api.Invalid, "pool", "%.50q is not a pool: give a name such as mail, or the id of a queue such as app:mail; see run.queues", text)
 	}
-	return queueID{kind: parts[1], pool: parts[2]}, nil
+	return id, nil
 }
 
 // defaultQueues has the queue of each function, by its id.
-type defaultQueues map[string]queueID
+type defaultQueues map[string]defaultQueue
+
+type defaultQueue struct {
+	queueID
+	isOfCelery bool
+}
 
 func readDefaultQueues(st *projection.State) defaultQueues {
 	queues := defaultQueues{}
@@ -52,9 +65,16 @@ func readDefaultQueues(st *projection.State) defaultQueues {
 		if f.IsTask() {
 			queue.kind = api.QueueOfTasks
 		}
-		queues[f.ID] = queue
+		queues[f.ID] = defaultQueue{queueID: queue, isOfCelery: f.Task.OnAbort != ""}
 	}
 	return queues
+}
+
+// selects says that a filter selects a job. The name celery also selects the tasks that Celery has sent to that queue.
+func (d defaultQueues) selects(wanted queueID, target, pool string) bool {
+	queue := d.of(target, pool)
+	isAlias := wanted == queueID{pool: wire.CeleryQueue} && queue.pool == api.DefaultPool && d[target].isOfCelery
+	return isAlias || wanted.selects(queue)
 }
 
 // of returns the queue of a job. pool is as in projection.Entry.
@@ -63,20 +83,21 @@ func (d defaultQueues) of(target, pool string) queueID {
 		return queueID{kind: api.QueueOfAutomations}
 	}
 
-	queue := d[target]
+	queue := d[target].queueID
 	queue.pool = cmp.Or(pool, queue.pool)
 	return queue
 }
 
 // withQueue adds the filters pool, executor, state and unstarted.
 func (rd *Reader) withQueue(ctx context.Context, by Caller, s selection, in api.RunList) (selection, error) {
-	s.unstarted = in.Unstarted || in.State != ""
+	s.unstarted = in.Unstarted || in.State != "" || in.Pool != ""
 	if in.Executor != "" {
 		s = s.that(func(e *projection.Entry) bool { return e.Executor == in.Executor })
 	}
 
 	s, err := rd.inState(ctx, by, s, in.State)
-	if err != nil || in.Pool == "" {
+	hidesReports := in.State != "" && s.target == ""
+	if err != nil || in.Pool == "" && !hidesReports {
 		return s, err
 	}
 
@@ -88,9 +109,9 @@ func (rd *Reader) withQueue(ctx context.Context, by Caller, s selection, in api.
 	var queues defaultQueues
 	err = rd.Read(ctx, by, func(st *projection.State) { queues = readDefaultQueues(st) })
 
-	s = s.inGroups(func(g projection.Group) bool { return g.Status.Final() || wanted.selects(queues.of(g.Target, g.Pool)) })
+	s = s.inGroups(func(g projection.Group) bool { return g.Status.Final() || queues.selects(wanted, g.Target, g.Pool) })
 	if s.hasEnded() { // only the groups of open jobs have a pool
-		s = s.that(func(e *projection.Entry) bool { return wanted.selects(queues.of(e.Target, e.Pool)) })
+		s = s.that(func(e *projection.Entry) bool { return queues.selects(wanted, e.Target, e.Pool) })
 	}
 	return s, err
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/trend"
 	"github.com/belfryhq/belfry/node/record"
@@ -37,20 +36,21 @@ func (rd *Reader) Queues(ctx context.Context, by Caller, in api.QueuesInput) (ap
 		return api.Queues{}, err
 	}
 
-	answer, err := rd.countQueues(wanted, allowed)
+	c, err := rd.takeCensus(wanted, allowed)
 	if err != nil {
 		return api.Queues{}, err
 	}
 
+	answer := c.answer(wanted != queueID{})
 	err = rd.confirmStalls(ctx, &answer)
 	return answer, err
 }
 
-func (rd *Reader) countQueues(wanted queueID, allowed map[string]bool) (api.Queues, error) {
+func (rd *Reader) takeCensus(wanted queueID, allowed map[string]bool) (*census, error) {
 	c := &census{wanted: wanted, allowed: allowed, queues: map[queueID]*countedQueue{}}
 	err := rd.scheduler.Look(func(st *projection.State) { c.read(rd.present(st)) })
 	if err != nil {
-		return api.Queues{}, err
+		return nil, err
 	}
 
 	for portion := range slices.Chunk(c.samples, examinedPortion) {
@@ -61,13 +61,13 @@ func (rd *Reader) countQueues(wanted queueID, allowed map[string]bool) (api.Queu
 			}
 		})
 		if err != nil {
-			return api.Queues{}, err
+			return nil, err
 		}
 	}
 
 	c.addSeries()
 	err = rd.scheduler.Look(func(st *projection.State) { c.describe(rd.present(st)) })
-	return c.answer(wanted != queueID{}), err
+	return c, err
 }
 
 // census counts the open jobs for one request.
@@ -86,6 +86,7 @@ type census struct {
 type countedQueue struct {
 	functions map[string]*countedFunction // by id
 	executors []api.QueueExecutor
+	takers    map[string]bool // the names of the executors that may start a due run; empty if none is due
 }
 
 // countedFunction has the jobs of a function or an automation in one queue.
@@ -104,7 +105,7 @@ type lateSample struct {
 
 func (c *census) queue(id queueID) *countedQueue {
 	if c.queues[id] == nil {
-		c.queues[id] = &countedQueue{functions: map[string]*countedFunction{}}
+		c.queues[id] = &countedQueue{functions: map[string]*countedFunction{}, takers: map[string]bool{}}
 	}
 	return c.queues[id]
 }
@@ -112,7 +113,7 @@ func (c *census) queue(id queueID) *countedQueue {
 // function returns nil if the request does not cover these jobs.
 func (c *census) function(target, pool string) *countedFunction {
 	id := c.defaults.of(target, pool)
-	if id.kind == "" || !c.wanted.selects(id) || c.allowed != nil && !c.allowed[target] {
+	if id.kind == "" || !c.defaults.selects(c.wanted, target, pool) || c.allowed != nil && !c.allowed[target] {
 		return nil
 	}
 
@@ -240,16 +241,19 @@ func (c *census) addSeries() {
 // describe adds the idle queues that have executors, and all names.
 func (c *census) describe(p *present) {
 	idle := map[queueID]bool{}
-	for target, id := range c.defaults {
-		idle[id] = idle[id] || id.pool != wire.AbortPool && (c.allowed == nil || c.allowed[target])
+	for target, queue := range c.defaults {
+		if c.defaults.selects(c.wanted, target, "") && (c.allowed == nil || c.allowed[target]) {
+			idle[queue.queueID] = true
+		}
 	}
 	if c.allowed == nil {
+		addNamed := func(id queueID) { idle[id] = idle[id] || c.wanted.selects(id) }
 		ofCode, ofTasks := p.live.NamedPools()
 		for _, pool := range ofCode {
-			idle[queueID{api.QueueOfCode, pool}] = true
+			addNamed(queueID{api.QueueOfCode, pool})
 		}
 		for _, pool := range ofTasks {
-			idle[queueID{api.QueueOfTasks, pool}] = true
+			addNamed(queueID{api.QueueOfTasks, pool})
 		}
 	}
 
@@ -257,7 +261,7 @@ func (c *census) describe(p *present) {
 		return p.live.QueueExecutors(id.pool, id.kind == api.QueueOfTasks)
 	}
 	for id, shown := range idle {
-		if shown && c.wanted.selects(id) && len(executors(id)) > 0 {
+		if shown && len(executors(id)) > 0 {
 			c.queue(id)
 		}
 	}
@@ -268,8 +272,16 @@ func (c *census) describe(p *present) {
 		}
 		for target, f := range q.functions {
 			f.Function, f.Automation = record.Target(p.state, target)
-			if function := p.state.FunctionByRef(target, true); function != nil {
-				f.App = function.Task.App
+			function := p.state.FunctionByRef(target, true)
+			if function == nil {
+				continue
+			}
+
+			f.App = function.Task.App
+			if f.Due > 0 {
+				for _, name := range p.live.For(function).Executors(id.pool) {
+					q.takers[name] = true
+				}
 			}
 		}
 	}
@@ -281,7 +293,7 @@ func (c *census) answer(withDetails bool) api.Queues {
 	var all []*countedFunction
 	for id, q := range c.queues {
 		row := api.Queue{ID: id.String(), Pool: id.pool, Tasks: id.kind == api.QueueOfTasks}
-		countSlots(&row, q.executors)
+		q.countSlots(&row)
 
 		var functions []*countedFunction
 		for _, f := range q.functions {
@@ -289,12 +301,6 @@ func (c *census) answer(withDetails bool) api.Queues {
 		}
 		row.QueueCounts = c.sum(functions...)
 		all = append(all, functions...)
-
-		// Users have not chosen the pool of the built-in tasks, so it shows only while it has work.
-		isIdle := row.Due+row.Blocked+row.Running+row.Retrying+row.Later == 0
-		if isIdle && row.Tasks && id.pool == wire.AbortPool && !withDetails {
-			continue
-		}
 
 		if withDetails {
 			row.Functions = c.rowsOf(functions)
@@ -313,9 +319,10 @@ func (c *census) answer(withDetails bool) api.Queues {
 	return answer
 }
 
-func countSlots(row *api.Queue, executors []api.QueueExecutor) {
-	for _, e := range executors {
-		if e.Drained {
+// countSlots leaves out the executors that can start none of the due runs, such as those of another application.
+func (q *countedQueue) countSlots(row *api.Queue) {
+	for _, e := range q.executors {
+		if e.Drained || len(q.takers) > 0 && !q.takers[e.Name] {
 			continue
 		}
 

@@ -21,6 +21,7 @@ type timeline struct {
 	step   eventlog.Time // its length
 	rows   map[string]*timelineRow
 	starts []api.TimelineStarts // of all rows, by step
+	queues defaultQueues        // nil if the request names a function, so that Late counts even reports of aborts
 }
 
 // timelineRow is a trigger, a function or an automation.
@@ -51,6 +52,12 @@ func (rd *Reader) Timeline(ctx context.Context, by Caller, in api.Timeline) (any
 	if err != nil {
 		return nil, err
 	}
+	if runs.target == "" {
+		err = rd.Read(ctx, by, func(st *projection.State) { t.queues = readDefaultQueues(st) })
+	}
+	if err != nil {
+		return nil, err
+	}
 	for _, of := range active { // without the state's lock
 		row := t.row(of.ID)
 		row.Next = command.NextOccurrence(&of, rd.scheduler.Zone)
@@ -77,6 +84,7 @@ func newTimeline(in api.Timeline, now eventlog.Time) (*timeline, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.Late = new(0)
 	reach := eventlog.Time(api.TimelineDefault.Milliseconds())
 	t.Now, t.Since, t.Until = now, cmp.Or(since, now-reach), cmp.Or(until, now+reach)
 	span := time.Duration(t.Until-t.Since) * time.Millisecond
@@ -153,8 +161,10 @@ func (t *timeline) due(row *timelineRow, at eventlog.Time, count int) {
 // addQueued adds a queued job to its row.
 func (t *timeline) addQueued(row *timelineRow, e *projection.Entry) {
 	isLate := e.Due <= t.Now
+	if isLate && !t.queues[e.Target].hasReports() {
+		*t.Late++
+	}
 	if isLate {
-		t.Late++
 		row.Late++
 		row.LateSince = earlier(row.LateSince, e.Due)
 	}

@@ -56,3 +56,27 @@ func TestTheBacklogOfAPoolHasTheRunsThatAnotherExecutorWouldStart(t *testing.T) 
 		c.wantBacklogs("app:default 1/1 22m", "code:default 0/0 0m")
 	})
 }
+
+func TestEachApplicationOfAPoolNeedsItsOwnExecutor(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "function.create", "", taskAdd)
+		c.must("a", "item.create", "", `{"name":"due","function":"add","after":"0s"}`)
+		time.Sleep(2 * time.Minute)
+
+		c.announceApp("c1", "crm", "default", "crm.call")
+		c.wantBacklogs("app:default 1/0 2m", "code:default 0/0 0m")
+	})
+}
+
+func TestAPausedLimitNeedsNoExecutor(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "function.create", "", taskAdd)
+		c.must("a", "limit.create", "", `{"name":"sums","functions":["add"],"concurrency":1}`)
+		c.must("a", "limit.pause", "", `{"id":"sums"}`)
+		c.must("a", "item.create", "", `{"name":"due","function":"add","after":"0s"}`)
+		c.wantBacklogs("app:default 0/1 0m", "code:default 0/0 0m")
+
+		c.must("a", "limit.resume", "", `{"id":"sums"}`)
+		c.wantBacklogs("app:default 1/0 0m", "code:default 0/0 0m")
+	})
+}

@@ -42,7 +42,7 @@ func TestTheQueueHistoryCountsItemsThatHaveNotBegun(t *testing.T) {
 			run.queue_history {"since":"2000-01-01T00:00:09Z"} => {"steps":[{},{"backlog":2}]}
 			run.queue_history {"since":"2000-01-01T00:00:09Z","pool":"mail"} => {"steps":[{},{"backlog":1}]}
 			run.queue_history {"since":"2000-01-01T00:00:09Z","pool":"code:mail"} => {"steps":[{},{"backlog":0}]}`,
-		"bad requests are refused": `run.queue_history {"pool":"Mail"} => invalid pool
+		"bad requests are refused": `run.queue_history {"pool":"my mail"} => invalid pool
 			run.queue_history {"since":"2000-01-02T00:00:00Z"} => invalid_time since
 			run.queue_history {"since":"1999-11-01T00:00:00Z"} => invalid_time since`,
 	})

@@ -27,10 +27,12 @@ func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 		"tasks and stored code queue apart": tasks + `run.queues {} => {"total":{"blocked":4,"later":1,"oldest_id":"$code"},"queues":[{"id":"app:default","blocked":1},{"id":"code:default","blocked_by":{"function_paused":1}},{"id":"app:mail","blocked_by":{"no_executor":2},"later":1,"oldest_id":"$due","forecast":{"trend":"stalled"},"functions":null}]}
 			run.queues {"pool":"default"} => {"queues":[{"functions":[{"function":{"name":"mail"}}]},{"functions":[{"function":{"name":"hello"}}]}]}
 			run.queues {"pool":"nowhere"} => {"queues":[],"total":{"forecast":{"trend":"empty"}}}
-			run.count {"pool":"default","unstarted":true} => {"count":2}
-			run.count {"pool":"code:default","unstarted":true} => {"count":1}`,
-		"a list has unstarted items only on request": tasks + `run.list {"status":"Queued"} => {"records":[{"id":"$call"}]}
-			run.list {"pool":"mail"} => {"records":[{"id":"$call"}]}
+			run.count {"pool":"default"} => {"count":2}
+			run.count {"pool":"code:default"} => {"count":1}`,
+		"a list has unstarted items only with a filter of the queues": tasks + `run.list {"status":"Queued"} => {"records":[{"id":"$call"}]}
+			run.count {"pool":"mail","status":"Queued"} => {"count":3}
+			run.cancel_many {"pool":"mail","status":"Queued","dry_run":true} => {"matched":3}
+			run.cancel_many {"pool":"mail","runs_only":true,"dry_run":true} => {"matched":1}
 			run.list {"pool":"mail","state":"late"} => {"records":[{"id":"$call"},{"id":"$due","attempt":0,"held":{"reason":"no_executor"}}]}
 			run.list {"state":"blocked","order":"oldest","limit":1} => {"records":[{"id":"$code"}]}
 			run.count {"status":"Queued","unstarted":true} => {"count":5}
@@ -45,20 +47,42 @@ func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 			wait 1s
 			cluster.status {} => {"problems":null,"notes":["the backlog has 1 run, and the oldest has been due for 15m…"]}
 			run.failures {} => {"attention":[]}`,
-		"the pool of the built-in tasks shows only while it has work": `function.create {"name":"belfry.aborted","pool":"belfry","task":{"name":"belfry.aborted"}}
-			wait 30s
-			item.create {"name":"report","function":"belfry.aborted","after":"0s"} => {"id":"$report"}
-			wait 30s
+		"reports of aborts count only if the request names their pool or function": `function.create {"name":"aborted","pool":"belfry","task":{"name":"aborted"}}
+			function.create {"name":"mail","task":{"name":"shop.mail","on_abort":"aborted"}}
+			item.create {"name":"canceled","function":"mail","after":"0s"}
+			item.create {"name":"left","function":"mail","after":"0s"}
+			item.cancel {"id":"canceled"}
 			wait 1s
-			run.queues {} => {"queues":[{"id":"app:belfry"},{"id":"code:default"}]}
-			item.cancel {"id":"$report"}
-			run.queues {} => {"queues":[{"id":"code:default"}]}`,
+			run.queues {} => {"total":{"blocked":1},"queues":[{"id":"app:default"},{"id":"code:default"}]}
+			run.timeline {} => {"late":1}
+			run.count {"state":"late"} => {"count":1}
+			run.cancel_many {"state":"late","dry_run":true} => {"matched":1}
+			run.timeline {"function":"aborted"} => {"late":1}
+			run.count {"state":"late","function":"aborted"} => {"count":1}
+			run.queues {"pool":"belfry"} => {"total":{"blocked":1}}
+			run.count {"pool":"app:belfry"} => {"count":1}
+			run.cancel_many {"pool":"app:belfry"} => {"canceled":1}`,
+		"a filter takes each name that the pool of a task may have": `function.create {"name":"mail","pool":"High_priority.eu","task":{"name":"shop.mail"}}
+			item.create {"name":"a","function":"mail","after":"1h"}
+			item.create {"name":"b","function":"mail","after":"1h","pool":"code:{a}/b"}
+			run.queues {"pool":"High_priority.eu"} => {"queues":[{"id":"app:High_priority.eu","later":1}]}
+			run.count {"pool":"app:High_priority.eu"} => {"count":1}
+			run.count {"pool":"app:code:{a}/b"} => {"count":1}`,
+		"celery also selects the Celery tasks of the pool default": `function.create {"name":"aborted","pool":"belfry","task":{"name":"aborted"}}
+			function.create {"name":"mail","task":{"name":"shop.mail","on_abort":"aborted"}}
+			function.create {"name":"typed","task":{"name":"shop.typed"}}
+			item.create {"name":"of celery","function":"mail","after":"1h"}
+			item.create {"name":"in default","function":"typed","after":"1h"}
+			item.create {"name":"in celery","function":"typed","after":"1h","pool":"celery"}
+			run.queues {"pool":"celery"} => {"queues":[{"id":"app:celery","later":1},{"id":"app:default","later":1}]}
+			run.list {"pool":"celery"} => {"records":[{"name":"in celery"},{"name":"of celery"}]}
+			run.list {"pool":"app:celery"} => {"records":[{"name":"in celery"}]}`,
 		"a state combines with a search": `item.create {"name":"a","function":"hello","after":"1h","data":{"order":4711}} => {"id":"$a"}
 			item.create {"name":"b","function":"hello","after":"1h","data":{"order":4712}}
 			run.count {"state":"later","where":{"order":4711}} => {"count":1}
 			run.search {"state":"later","pool":"default","text":"4711"} => {"records":[{"id":"$a"}]}
 			run.search {"state":"due","text":"4711"} => {"records":[]}`,
-		"bad filters are refused": `run.queues {"pool":"Mail"} => invalid pool
+		"bad filters are refused": `run.queues {"pool":"my mail"} => invalid pool
 			run.list {"pool":"app:"} => invalid pool
 			run.list {"state":"Queued"} => invalid state
 			run.list {"order":"due"} => invalid order
@@ -102,8 +126,8 @@ func TestAnEndedRunStaysInThePoolOfItsLastAttempt(t *testing.T) {
 		c.dueItem()
 		c.must("a", "function.update", "", `{"id":"hello","pool":"gpu"}`)
 
-		c.lines(`run.list {"pool":"default","unstarted":true} => {"records":[{"status":"Completed"}]}
-			run.list {"pool":"gpu","unstarted":true} => {"records":[{"status":"Queued"}]}
+		c.lines(`run.list {"pool":"default"} => {"records":[{"status":"Completed"}]}
+			run.list {"pool":"gpu"} => {"records":[{"status":"Queued"}]}
 			run.list {"executor":"x"} => {"records":[{"status":"Completed"}]}
 			run.list {"executor":"x1"} => {"records":[]}`)
 	})
@@ -128,6 +152,23 @@ func TestEachQueueOfAnExecutorCountsItsSlots(t *testing.T) {
 		c.lines(`run.queues {} => {"queues":[{"id":"app:bulk","slots":1,"shared":true},{"id":"code:default","slots":1,"shared":null},{"id":"app:mail","slots":2,"executor_count":2}]}
 			cluster.drain {"name":"w1"}
 			run.queues {"pool":"mail"} => {"queues":[{"slots":1,"shared":null,"executors":[{"name":"w1","drained":true},{"name":"w2","app":"crm"}]}]}`)
+	})
+}
+
+func TestTheDefaultQueueOfCeleryHasOneRow(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.announceApp("w1", "shop", "celery default", "shop.mail", "belfry.aborted.shop")
+		c.lines(`run.queues {} => {"queues":[{"id":"app:default","slots":1,"shared":null},{"id":"code:default"}]}`)
+	})
+}
+
+func TestAQueueCountsOnlyTheSlotsThatItsDueRunsCanUse(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "function.create", "", `{"name":"mail","pool":"mail","task":{"name":"shop.mail","app":"shop"}}`)
+		c.announceApp("w1", "shop", "mail", "shop.mail")
+		c.announceApp("w2", "crm", "mail", "crm.mail")
+		c.lines(`item.create {"name":"due","function":"mail","after":"0s"}
+			run.queues {"pool":"mail"} => {"queues":[{"due":1,"slots":1,"executor_count":1,"executors":[{"name":"w1"},{"name":"w2"}]}]}`)
 	})
 }
 

@@ -74,16 +74,16 @@ func TestTheTimelineGroupsPastRunsAndFutureStarts(t *testing.T) {
 				`,{"function":{"id":"fun","name":"hello"},"past":[],"running":[],"future":[],"next":"12:31"}` +
 				`,{"trigger":{"id":"sts_…dail","name":"dail"},"past":[],"running":[],"future":[],"next":"+09:00"}` +
 				`,{"trigger":{"id":"sts_…paus","name":"paus"},"past":[{"from":"10:31","count":1,"failed":0,"canceled":0,"run":"run_PAUS…90"}],"running":[],"future":[]}` +
-				`],"more":0,"runs":6,"due_items":0,"ended":5,"failed":1,"running":1,"due":4,"busiest":{"from":"12:02","count":2}}`,
-			`{"until":"2000-01-01T12:10:00Z","rows":1}`: bounds + `"rows":[` + failing + `],"more":3,"runs":6,"due_items":0,"ended":5,"failed":1,"running":1,"due":4,"busiest":{"from":"12:02","count":2}}`,
+				`],"more":0,"runs":6,"due_items":0,"ended":5,"failed":1,"running":1,"due":4,"busiest":{"from":"12:02","count":2},"late":0}`,
+			`{"until":"2000-01-01T12:10:00Z","rows":1}`: bounds + `"rows":[` + failing + `],"more":3,"runs":6,"due_items":0,"ended":5,"failed":1,"running":1,"due":4,"busiest":{"from":"12:02","count":2},"late":0}`,
 			`{"until":"2000-01-01T12:10:00Z","trigger":"dail"}`: bounds + `"rows":[{"trigger":{"id":"sts_…dail","name":"dail"},"past":[],"running":[],"future":[],"next":"+09:00"}],` +
-				`"more":0,"runs":0,"due_items":0,"ended":0,"failed":0,"running":0,"due":0}`,
+				`"more":0,"runs":0,"due_items":0,"ended":0,"failed":0,"running":0,"due":0,"late":0}`,
 			// The future begins after now, and items that are due in the same step are one entry.
 			`{"since":"2000-01-01T12:30:00Z","until":"2000-01-01T12:40:00Z","rows":2}`: `{"now":"12:01","since":"12:30","until":"12:40","step_ms":5000,"rows":[` +
 				`{"trigger":{"id":"sts_…sync","name":"sync"},"past":[],"running":[{"run":"run_SYNC…02","name":"Sync","title":"Sync","started_date":"11:59:00.005Z"}],` +
 				`"future":[{"from":"12:30","count":1},{"from":"12:32","count":1},{"from":"12:34","count":1},{"from":"12:36","count":1},{"from":"12:38","count":1}],"next":"12:02"},` +
 				`{"function":{"id":"fun","name":"hello"},"past":[],"running":[],"future":[{"from":"12:31","count":1},{"from":"12:33","count":1}],"next":"12:31"}` +
-				`],"more":1,"runs":0,"due_items":2,"ended":0,"failed":0,"running":1,"due":7,"busiest":{"from":"12:30","count":1},"upcoming_items":2}`,
+				`],"more":1,"runs":0,"due_items":2,"ended":0,"failed":0,"running":1,"due":7,"busiest":{"from":"12:30","count":1},"late":0,"upcoming_items":2}`,
 		} {
 			if got := timeline(body); got != want {
 				t.Errorf("run.timeline %s answers\n%s\nwant\n%s", body, got, want)

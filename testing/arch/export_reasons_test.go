@@ -29,6 +29,7 @@ func exportReasons() map[string]string {
 		"node/query.Reader.BacklogNotes":       "the service adds them to cluster.status",
 		"node/scheduler/fair.Queue.CountReady": "the scheduler's status counts with it",
 		"node/scheduler.Live.NamedPools":       "node/query counts the queues with it",
+		"node/scheduler.Live.HasApplication":   "node/query counts the backlogs of the pools with it",
 		"node/scheduler.Live.QueueExecutors":   "node/query counts the queues with it",
 		"node/scheduler.Live.Trend":            "node/query counts the queues with it",
 		"projection.Backlog":                   "node/query counts the queues with it",

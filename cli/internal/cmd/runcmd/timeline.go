@@ -2,6 +2,7 @@ package runcmd
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
@@ -43,7 +44,7 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 		{Head: "FAILED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Failed }) }},
 		{Head: "RUNNING", Cell: func(r api.TimelineRow) string { return strconv.Itoa(len(r.Running)) }},
 	}
-	columns = append(columns, futureColumns(s.Term.IsTerminal(s.Term.Out))...)
+	columns = append(columns, futureColumns(s.Term.IsTerminal(s.Term.Out) && view.Late != nil)...)
 
 	defer s.Term.NoteHistory(view.HistorySince)
 	var err error
@@ -55,7 +56,12 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 		s.Term.Note("there are %d more rows: add --rows, --trigger or --function", view.More)
 	}
 
-	s.Term.Note("%d runs ended, %d of them failed; %d are running, %d are late, %d are upcoming", view.Ended, view.Failed, view.Running, view.Late, view.Due-view.DueLate)
+	queued := fmt.Sprintf("%d are due", view.Due) // a node before 0.7.0 does not say which are late
+	if view.Late != nil {
+		queued = fmt.Sprintf("%d are late, %d are upcoming", *view.Late, view.Due-view.DueLate)
+	}
+
+	s.Term.Note("%d runs ended, %d of them failed; %d are running, %s", view.Ended, view.Failed, view.Running, queued)
 	return err
 }
 

@@ -2254,7 +2254,7 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
@@ -2338,7 +2338,7 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
@@ -2421,7 +2421,7 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
@@ -2486,7 +2486,7 @@ class RunOperations:
 
         Args:
             strong: makes the read linearizable, even during a network partition
-            pool: selects the queues of one pool, as in run.list, and adds their functions and executors
+            pool: selects the queues of one pool, as in run.list, and adds their functions and executors. The pool belfry, in which applications hear of their aborted tasks, counts only if it is named
         """
     def queue_history(
         self, *,
@@ -2689,7 +2689,7 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
@@ -2820,7 +2820,7 @@ class RunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
@@ -5663,7 +5663,7 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
@@ -5747,7 +5747,7 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
@@ -5830,7 +5830,7 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
@@ -5895,7 +5895,7 @@ class AsyncRunOperations:
 
         Args:
             strong: makes the read linearizable, even during a network partition
-            pool: selects the queues of one pool, as in run.list, and adds their functions and executors
+            pool: selects the queues of one pool, as in run.list, and adds their functions and executors. The pool belfry, in which applications hear of their aborted tasks, counts only if it is named
         """
     async def queue_history(
         self, *,
@@ -6098,7 +6098,7 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             state: selects the queued runs that run.queues counts as due, blocked, retrying or later. late is due or blocked, and a reason such as no_executor selects the runs that it blocks. It implies `unstarted`
             unstarted: adds the queued items that have not begun. Each appears as a run with the id and the created_date of its item
@@ -6229,7 +6229,7 @@ class AsyncRunOperations:
             in_stats: selects the runs that run.stats counts
             retry_of: selects the reruns of the run with this id
             batch: selects the runs that one `run.retry_many` started, by the value in its response
-            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code
+            pool: selects by pool: the one in which a queued run would start now, or else that of the last attempt. app:POOL selects only tasks, and code:POOL only stored code. It implies `unstarted`
             executor: selects the runs whose last attempt the executor of this name has or had
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do

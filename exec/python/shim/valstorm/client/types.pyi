@@ -2299,7 +2299,7 @@ class Queue(TypedDict):
     forecast: QueueForecast
     """what becomes of the backlog"""
     executor_count: int
-    """how many live executors take its runs"""
+    """how many live executors take its runs; while some are due, only those that can start one"""
     slots: int
     """the slots of those executors"""
     busy: int
@@ -3562,7 +3562,7 @@ class TimelineView(TypedDict):
     busiest: NotRequired[TimelineStarts]
     """the interval with the most starts"""
     late: NotRequired[int]
-    """how many runs and items are due or blocked, as run.queues counts them"""
+    """how many runs and items are due or blocked, as run.queues counts them. Nodes before 0.7.0 leave it out"""
     due_late: NotRequired[int]
     """how many of the starts in `due` are late; the others are upcoming"""
     upcoming_items: NotRequired[int]

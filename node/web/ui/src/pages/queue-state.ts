@@ -22,7 +22,7 @@ export const oldestOf = (counts: QueueCounts) => [counts.oldest_due, counts.olde
 
 export const targetOf = (counts: QueueFunction) => (counts.function ?? counts.automation)!
 
-export const queuePage = (queue: Queue) => "/queues/" + queue.id
+export const queuePage = (queue: Queue) => "/queues/" + queue.id.replaceAll("/", "%2F")
 
 /** The name of a pool. If its tasks and its stored code both have a queue, it says which one this is. */
 export function queueName(queue: Queue, all: Queue[]): string {

@@ -17,7 +17,7 @@ export function QueuePage({ id }: { id: string }) {
   const answer = useQueues(id)
   const all = answer.value
 
-  const [kind = "", pool = ""] = id.includes(":") ? id.split(":") : ["", id]
+  const [kind = "", pool = ""] = /^(app|code|automations):(.*)/.exec(id)?.slice(1) ?? ["", id] // the name of a pool may have colons
   const title = pool ? "Pool " + pool : "Automations"
   useHeading(title)
 

@@ -9,7 +9,7 @@ interface Which { ids?: string[]; [filter: string]: unknown }
 const itemPrefix = /^sci_/
 
 /** Whether the list has items that have not begun. It shows each with the item's id, and the request takes that of its run. */
-const listsItems = (which: Which) => which.ids ? which.ids.some(id => itemPrefix.test(id)) : !!(which.unstarted || which.state)
+const listsItems = (which: Which) => which.ids ? which.ids.some(id => itemPrefix.test(id)) : !!(which.unstarted || which.state || which.pool)
 
 /** Counts the runs and asks. Runs that are created while the question is open are spared. */
 export async function askCancelRuns(which: Which, done?: () => void): Promise<void> {

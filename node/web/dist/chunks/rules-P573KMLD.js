@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-Q4TBNAPP.js";import"./chunk-6J6VBHON.js";import"./chunk-YJAXNPHV.js";import"./chunk-FY63SPH5.js";import"./chunk-YSBU2PKF.js";import"./chunk-WKVL6PF7.js";import"./chunk-GWXBOKFS.js";import"./chunk-GUMEWMWJ.js";import"./chunk-R7U7M4X3.js";import"./chunk-H7NKJQBE.js";export{r as Rules,m as counted};
