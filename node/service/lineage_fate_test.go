@@ -2,6 +2,7 @@ package service
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/go-json-experiment/json"
@@ -11,6 +12,13 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
 )
+
+const pollTask = `{"name":"p","task":{"name":"celery.chord_unlock","module":"shop"}}`
+
+// pollFor is the envelope of a poll for the group g. It ends early, since the arguments are beside the envelope.
+func pollFor(body string) string {
+	return `"headers":{}},"group_id":"g","callback":` + strings.TrimSuffix(signatureOf(body), "}")
+}
 
 // secondChord is the rest of a chain as Celery 5.2 keeps it in the options of a body: the chord h of a3, with the body c1.
 func secondChord() string {
@@ -47,12 +55,14 @@ func fateShapes() map[string]shape {
 			},
 			"a1 b1", "chord(1) | . member a1 Completed | .. enqueue s1 Failed | body b will_not_run",
 		},
-		"the body of a chord will not run after a member has ended its chain": {
+		"the body of a chord will not run after a member has ended its chain, although its poll continues": {
 			func(k *kin) {
+				k.must("a", "function.create", "", pollTask)
+				k.send("", "p1", pollFor("c1"))
 				k.send("", "a1", `"canvas":{"chain":[`+signatureOf("b1", `"group_id":"g","group_index":0,"chord":`+signatureOf("c1"))+`]}`)
 				k.complete("a1", "", "")
 			},
-			"a1 c1", "chord(1) | . member a1 Completed | . link b will_not_run | body c will_not_run",
+			"a1 c1", "chord(1) | . member a1 Completed | . link b will_not_run | . poll folded(1) | body c will_not_run",
 		},
 		"the body of a chord is to come while its client sends the members": {
 			func(k *kin) {
@@ -106,10 +116,9 @@ func TestTheFailedCallsOfARunDoNotCountAfterItsRerun(t *testing.T) {
 
 func TestPollsAreOneRowAndCountOnlyIfTheyFail(t *testing.T) {
 	withKin(t, func(k *kin) {
-		k.must("a", "function.create", "", `{"name":"p","task":{"name":"celery.chord_unlock","module":"shop"}}`)
+		k.must("a", "function.create", "", pollTask)
 
-		// The arguments of a poll are beside the envelope.
-		poll := `"headers":{}},"group_id":"g","callback":{"task":"b","options":{"task_id":"b1"}`
+		poll := pollFor("b1")
 		k.send("", "p1", poll)
 		k.send("", "a1", inGroup(0, "b1"))
 		k.complete("p1", "p2", poll)

@@ -114,9 +114,12 @@ func (t *tree) unsentBody(group *member) []*member {
 		return nil
 	}
 
+	// An idle chord without a failure is not stalled: its sender may still be sending the members.
 	isIdle := group.sum.open == 0 && !slices.ContainsFunc(group.next, (*member).isOpen)
+	hasFailure := group.sum.counts.Failed+group.sum.counts.Canceled > 0 || slices.ContainsFunc(group.next, (*member).hasFailed)
+
 	switch {
-	case group.blocks(), isIdle && t.hasStalled(group):
+	case group.blocks(), isIdle && hasFailure, t.hasBrokenChain(group):
 		return unsent(body, byBody, willNotRun)
 	case isIdle && t.gaps[gapToken]: // the hidden members decide
 		return nil
@@ -124,16 +127,19 @@ func (t *tree) unsentBody(group *member) []*member {
 	return unsent(body, byBody, toCome)
 }
 
-// hasStalled says why an idle chord has not sent its body: a job has failed, or a member has ended its chain early. Without
-// such a reason, the sender may still be sending the members.
-func (t *tree) hasStalled(group *member) bool {
-	if group.sum.counts.Failed+group.sum.counts.Canceled > 0 || slices.ContainsFunc(group.next, (*member).hasFailed) {
-		return true
+// hasBrokenChain says that a member of a group has completed without sending its next link. It decodes each member, so it
+// waits until all have ended.
+func (t *tree) hasBrokenChain(group *member) bool {
+	if group.sum.counts.Queued+group.sum.counts.Processing > 0 {
+		return false
 	}
 
 	return slices.ContainsFunc(group.lines, func(l *line) bool {
 		last := l.members[len(l.members)-1]
-		return last.isGroup() && t.hasStalled(last) || last.isJob() && len(t.unsentLinks(last)) > 0
+		if last.isGroup() {
+			return t.hasBrokenChain(last)
+		}
+		return last.status == projection.Completed && !last.isHelper() && len(t.unsentLinks(last)) > 0
 	})
 }
 
