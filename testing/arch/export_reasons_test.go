@@ -78,6 +78,11 @@ func exportReasons() map[string]string {
 		"node/scheduler.Workload.States":      "node/query joins the heartbeats with the claims",
 		"testing/cluster.Process.AppExecutor": "the tests of the cluster and of the web UI share it",
 
+		"exec/wire.Own.EventTitle":            "the leader sends it to executors as JSON",
+		"exec/wire.RunSpec.EventTitle":        "the leader sends it to executors as JSON",
+		"node/command.EventTitle":             "the scheduler gives it to an attempt",
+		"node/command/expression.Scope.Title": "the library of expressions reads only exported fields",
+
 		"exec/wire.OperationScheduleMany": "workers send it to the leader",
 		"node/access.CheckBatch":          "the listener and the service share one rule for the batches of a token",
 		"node/scheduler.Answer.Known":     "node/service continues a batch with it",
