@@ -52,6 +52,8 @@ func exportReasons() map[string]string {
 		"projection.State.HasAllDue":           "node/query counts the queues with it",
 		"projection.State.HasKeyQueues":        "node/query counts the queues with it",
 		"projection.State.OpenGroups":          "node/query counts the queues with it",
+		"projection.Entry.Attempts":            "the history of a queue reads it",
+		"projection.Entry.Claimed":             "the history of a queue reads it",
 		"projection.Entry.Executor":            "the filters of runs read it",
 		"projection.Entry.Group":               "the filters of runs read it",
 		"projection.Entry.Pool":                "the filters of runs read it",
