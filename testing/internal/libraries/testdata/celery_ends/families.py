@@ -56,7 +56,8 @@ class Families(unittest.TestCase):
     def test_a_chord_before_and_after_the_rerun_of_its_failed_member(self):
         result = chord([echo.s(), fails_once.s(uuid4().hex)], echo.s())()
         self.expect(
-            result.parent.id, "chord .member:fails_once:Failed .member:echo:Completed body:unsent.shop:Failed body:echo:will_not_run",
+            result.parent.id,
+            "chord .member:fails_once:Failed .member:echo:Completed body:unsent.shop:Failed body:echo:will_not_run",
         )
 
         rerun_failed(result.id)
@@ -86,7 +87,8 @@ class Families(unittest.TestCase):
     def test_nested_canvases(self):
         result = (echo.s() | group(echo.s(), echo.s() | replaces.s()) | echo.s())()
         self.expect(
-            result.id, "echo:Completed link:chord .member:echo:Completed .member:echo:Completed .link:replaces:Completed "
+            result.id,
+            "echo:Completed link:chord .member:echo:Completed .member:echo:Completed .link:replaces:Completed "
             ".successor:echo:Completed body:echo:Completed",
         )
         get(result)
@@ -98,11 +100,14 @@ class Families(unittest.TestCase):
 
     def test_a_group_of_chains(self):
         result = group(echo.s("no") | end.s() | echo.s(), echo.s())()
-        self.expect(result.id, "group .member:echo:Completed .link:end:Failed .link:echo:will_not_run .member:echo:Completed")
+        self.expect(
+            result.id, "group .member:echo:Completed .link:end:Failed .link:echo:will_not_run .member:echo:Completed",
+        )
 
     def test_the_errback_of_a_crash(self):
         result = end.apply_async(["exit"], link=echo.s(), link_error=echo.si())
         self.expect(
             result.id,
-            "end:Failed .report:aborted.shop:Completed ..errback:group ...member:echo:Completed .callback:echo:will_not_run",
+            "end:Failed .report:aborted.shop:Completed ..errback:group ...member:echo:Completed "
+            ".callback:echo:will_not_run",
         )
