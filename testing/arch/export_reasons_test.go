@@ -18,6 +18,7 @@ func exportReasons() map[string]string {
 		"projection.Job.Parent":        "run.family follows it",
 		"projection.LiveJob.Canvas":    "it is a field of a row",
 		"projection.LiveJob.ReactsTo":  "it is a field of a row",
+		"projection.LiveJob.WrittenBy": "it is a field of a row",
 		"projection.Snapshot.Children": "run.family follows them",
 		"projection.Snapshot.InCanvas": "run.family finds the members of a group with it",
 
