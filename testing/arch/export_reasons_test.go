@@ -31,6 +31,7 @@ func exportReasons() map[string]string {
 		"node/scheduler/fair.Queue.CountReady": "the scheduler's status counts with it",
 		"node/scheduler.Live.NamedPools":       "node/query counts the queues with it",
 		"node/scheduler.Live.HasApplication":   "node/query counts the backlogs of the pools with it",
+		"exec/wire.CeleryQueue":                "the scheduler and node/query both read this name as the pool default",
 		"node/scheduler.Live.QueueExecutors":   "node/query counts the queues with it",
 		"node/scheduler.Live.Trend":            "node/query counts the queues with it",
 		"projection.Backlog":                   "node/query counts the queues with it",
