@@ -14,7 +14,7 @@ func TestOnlyATerminalGetsTheNewColumns(t *testing.T) {
 	b := startBelfry(t)
 	b.onRequest = func(string, []byte) string {
 		return `{"records":[{"id":"run_1","name":"t1","key":"k","title":"pay(id=7)","status":"Failed","function":{"name":"pay"}}],
-			"rows":[{"function":{"name":"pay"},"late":2,"future":[{"count":3,"late":2}]}]}`
+			"late":2,"rows":[{"function":{"name":"pay"},"late":2,"future":[{"count":3,"late":2}]}]}`
 	}
 
 	for _, c := range []struct{ line, piped, shown string }{

@@ -60,8 +60,14 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
       const of = row.trigger ?? row.function ?? row.automation!
       const runs = row.trigger ? "/runs?trigger=" + of.id : "/runs?untriggered=true&function=" + of.id
       const lateSince = isLong(row.late_since, t.now) ? row.late_since : undefined
+      const hasNamesake = !row.trigger && t.rows.some(other => other.trigger?.name === of.name) // a schedule may have the name of its task
       return <div class="row" key={of.id}>
-        <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>{of.name || "deleted"}{lateSince && <small class="late whole"> {row.late!.toLocaleString("en")} late{(row.waiting || !row.trigger) && ","}</small>}{row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting{!row.trigger && ","}</small>}{!row.trigger && <small> scheduled items, manual runs</small>}</a>
+        <a href={row.trigger ? "/schedules/" + of.id : "/items?function=" + of.id} data-row>
+          {of.name || "deleted"}
+          {hasNamesake && <small> items, manual runs</small>}
+          {lateSince && <small class="late whole"> {row.late!.toLocaleString("en")} late</small>}
+          {row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting</small>}
+        </a>
         <svg role="group" aria-label={described(row)}>
           {lateSince && <Late count={row.late!} since={lateSince} from={Math.min(x(lateSince), present - markWidth)} to={present} list={runs + "&status=Queued&state=late"} />}
           {joined(row.past, pastSlot).map(p => <Tick key={p.from} x={Math.min(inSlot(p.from), present - markWidth)} kind={p.count > (p.failed ?? 0) + (p.canceled ?? 0) ? "ok" : "mute"} failed={(p.failed ?? 0) / p.count}

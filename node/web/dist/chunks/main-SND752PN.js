@@ -1,0 +1,1 @@
+import"./chunk-72A7O6VA.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-MUQVHEI4.js";import"./chunk-72QD5DW4.js";import"./chunk-RV2QQEXY.js";import"./chunk-3OMVGM4R.js";import"./chunk-RB24JDWT.js";import"./chunk-CSIQSL4D.js";import"./chunk-GWXBOKFS.js";import"./chunk-57LOUIZQ.js";import"./chunk-4QQB55MT.js";import"./chunk-RIOMAAHJ.js";export{r as Rules,m as counted};
