@@ -46,7 +46,12 @@ func (h *runs) cancel(ctx context.Context, r *request, in api.Cancel) (any, erro
 		return nil, err
 	}
 	*r.stored = true // the end of the run
-	return h.steered(ctx, r, in.ID)
+
+	run, err := h.steered(ctx, r, in.ID)
+	if api.Is(err, api.UnknownUser) { // a refusal would say that nothing is stored
+		return nil, api.Errorf(api.Timeout, "", "the run is canceled, but your user was deleted before the response: ask as another user for the run")
+	}
+	return run, err
 }
 
 // retry repeats a run that has ended, as a run of its own.
