@@ -54,7 +54,8 @@ func TestWhatAnAlertSends(t *testing.T) {
 			{ofPay, syncFailed, `"pay(id=7) failed\nOSError`},
 			{ofPay, syncFailed, `/runs/1"`},
 			{paySilent, `{"function":{"name":"pay"},` + syncRecovered[1:], `"pay has not succeeded for 3s`},
-			{handler, `{"text":"Hi","password":"x"}`, `"pay(id=7) failed with OSError: down"`},
+			{handler, `{"text":"Hi","password":"x"}`, `"pay(id=7) failed with OSError: down\nRun: run_1"`},
+			{handler, syncFailed, `\nRun: run_1\nSync failed\nOSError`},
 			{wire.RunSpec{Origins: []string{"schedule Sync"}}, syncFailed, `/runs/1"`},
 			{wire.RunSpec{Origins: []string{"function mail"}}, syncFailed, `\nAffected: function mail"`},
 		},
@@ -65,6 +66,7 @@ func TestWhatAnAlertSends(t *testing.T) {
 			{data: syncFailed, want: `{"type": "RichTextBlock", "inlines": [{"type": "TextRun", "text": "OSError: [a](b)"}]}`},
 		},
 		"pagerduty": {
+			{handler, `{"event_action":"resolve","dedup_key":"k"}`, `"event_action": "trigger"`},
 			{data: syncFailed, want: `{"routing_key": "routing-key", "event_action": "trigger", "dedup_key": "sts_1", "payload": {"summary": "Sync failed", "source": "Belfry", "severity": "error"`},
 			{data: syncRecovered, want: `{"routing_key": "routing-key", "event_action": "resolve", "dedup_key": "sts_1"}`},
 			{wire.RunSpec{AfterMS: 1000}, syncRecovered, `"trigger", "dedup_key": "sts_1"`},

@@ -10,7 +10,7 @@ from typing import Any, Literal, Optional
 import valstorm
 from valstorm.models import User
 
-from .shared.compose import compose, is_event, link_of, shorten
+from .shared.compose import compose, failure, is_event, link_of, shorten
 from .shared.ignored import data_is_message, options_in, warn, warn_ignored
 from .shared.post import post
 
@@ -20,6 +20,11 @@ RESULTS = {"trigger": "triggered", "acknowledge": "acknowledged", "resolve": "re
 
 def execute(current_user: User, text: str = "", severity: Literal["critical", "error", "warning", "info"] = "error",
             belfry_test: bool = False, event_action: str = "", dedup_key: str = "", **data: Any) -> str:
+    if failure():  # these are arguments of the failed run, which must not lower or resolve its own alert
+        severity = "error"
+        event_action = ""
+        dedup_key = ""
+
     warn_ignored(options_in(data), "it only lists such a field in the text")
     if severity not in ("critical", "error", "warning", "info"):  # PagerDuty would refuse the alert
         warn_ignored([severity], "the severity is error, unless you give critical, warning or info")
@@ -30,7 +35,8 @@ def execute(current_user: User, text: str = "", severity: Literal["critical", "e
     if options and data_is_message():
         move_to_fields(options, data)
 
-    event = data if is_event(data) and valstorm.run.count == 1 else {}  # merged events may be of different schedules
+    is_own_event = is_event(data) and not failure()
+    event = data if is_own_event and valstorm.run.count == 1 else {}  # merged events may be of different schedules
     action = action_of(options.get("event_action"), event)
     body: dict[str, Any] = {
         "routing_key": os.environ["PAGERDUTY_ROUTING_KEY"],

@@ -65,21 +65,11 @@ func withoutQuery(text string) string {
 	return text[:at+1] + more
 }
 
-// hasPair says whether a text has a name with a value, as JSON, a header or a connection string has. Only the colons of
-// times and addresses are harmless: 10:00, https://db:5432.
+// hasPair says whether a text may give a credential by its name, as JSON, a header or a connection string does. A colon
+// alone is too common, as in order:4711.
 func hasPair(text string) bool {
-	for at := 1; at < len(text)-1; at++ {
-		isTime := isDigit(text[at-1]) && isDigit(text[at+1])
-		isPort := isDigit(text[at+1]) && strings.Contains(text[:at], "://")
-
-		if text[at] == '=' || text[at] == ':' && !isTime && !isPort && !strings.HasPrefix(text[at:], "://") {
-			return true
-		}
-	}
-	return false
+	return strings.Contains(strings.Trim(text, "="), "=") || strings.Contains(text, ":") && isSensitive(text)
 }
-
-func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
 // mayHaveCredential says whether a text has pairs, an address with a user, or the key of a well-known vendor.
 func mayHaveCredential(text string) bool {

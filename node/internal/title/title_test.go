@@ -46,7 +46,7 @@ func TestTheTitleSummarizesTheArguments(t *testing.T) {
 		`{"apiKey":"k","user":{"pass":"p"},"author":"Ann"}`:                      `typed(apiKey=***, user={pass: ***}, author="Ann")`,
 		`{"a":"redis://:p@db","b":"https://x/?token=t","c":"https://x/"}`:        `typed(a=***, b="https://x/?…", c="https://x/")`,
 		`{"userPin":"1","otpCode":"2","client_key":"3","APIKey":"4"}`:            `typed(userPin=***, otpCode=***, client_key=***, APIKey=***)`,
-		`{"a":"{\"x\" : 1}","b":"x=1","c":"X-Id: 1","d":"2027-01-04T10:00:00Z"}`: `typed(a=***, b=***, c=***, d="2027-01-04T10:00:00Z")`,
+		`{"a":"{\"pw\" : 1}","b":"x=1","c":"X-Key: 1","d":"order:4711"}`:         `typed(a=***, b=***, c=***, d="order:4711")`,
 		`{"a":[["X-Id","1"]],"b":["--password","x"],"c":{"n":"Cookie","v":"x"}}`: `typed(a=[[…]], b=["--password", ***], c={n: "Cookie", v: ***})`,
 		`{"a":{"__value__":{"hex":"7c9e6679742540de944be07fc1f90ae7"}}}`:         `typed(a=7c9e6679-7425-40de-944b-e07fc1f90ae7)`,
 		`{"a":"sk_live_` + strings.Repeat("x", 24) + `"}`:                        `typed(a=***)`,

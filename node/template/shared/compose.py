@@ -14,7 +14,8 @@ def compose(data: dict[str, Any]) -> str:
     """The text of the message. Its first line is the title."""
     run = valstorm.run
     if failure():  # the data is that of the failed run, and may have passwords
-        return failure()
+        lost = describe(data) if is_event(data) else []  # the failed run was an alert, which must still arrive
+        return "\n".join(line for line in [failure(), *lost] if line)
 
     if is_event(data):
         lines = [*describe(data), origins(title_of(data))]
@@ -31,9 +32,13 @@ def compose(data: dict[str, Any]) -> str:
 
 
 def failure() -> str:
-    """The line about the run whose on_failure this function is, or ""."""
+    """The lines about the run whose on_failure this function is, or ""."""
     failed = getattr(valstorm.run, "failure", None)  # an executor of an earlier release lacks it
-    return f"{failed.title} failed with {failed.type}: {failed.message[:1000]}".removesuffix(": ") if failed else ""
+    if not failed:
+        return ""
+
+    line = f"{failed.title} failed with {failed.type}: {failed.message[:1000]}".removesuffix(": ")
+    return f"{line}\nRun: {failed.run}"
 
 
 def is_event(data: dict[str, Any]) -> bool:
