@@ -349,13 +349,14 @@ func TestARepeatedRunHasTheTriggerOfTheFirst(t *testing.T) {
 	})
 }
 
+// The default arguments omit title, which only an expression reads.
 func TestAnEventHasAllFieldsOfTheManual(t *testing.T) {
 	withRules(t, false, func(h *harness, e *executor) {
 		h.do(h.newRule("r", `"subject":"belfry.feed.user.*.created"`), h.newUser("ada"))
 		time.Sleep(time.Second)
 		var event map[string]any
 		_ = json.Unmarshal(e.told()[0].Data, &event)
-		for field := range strings.FieldsSeq("type time actor id name title key trigger function automation source run attempt scheduled_for status result error reason failures_in_a_row recovered called_by link") {
+		for field := range strings.FieldsSeq("type time actor id name key trigger function automation source run attempt scheduled_for status result error reason failures_in_a_row recovered called_by link") {
 			if _, there := event[field]; !there {
 				t.Errorf("the event has no %s", field)
 			}

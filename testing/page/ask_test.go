@@ -36,7 +36,7 @@ func TestWhatStartsOrEndsWorkAsksFirst(t *testing.T) {
 		{"/", "Resume…", "Resume Backup?"},
 		{"/items/" + item.ID, "Run now…", "Run Invoice now?"},
 		{"/items/" + item.ID, "Cancel…", "Cancel Invoice?"},
-		{"/runs/" + slow.ID, "Cancel…", "Cancel greets?"},
+		{"/runs/" + slow.ID, "Cancel…", "Cancel greets(takes=3600)?"},
 	} {
 		u.run(chromedp.Navigate("http://" + p.HTTP + action.path))
 		at := u.click(action.control)

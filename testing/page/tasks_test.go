@@ -121,7 +121,7 @@ func TestFindOutWhyARunFailedAndRunItAgain(t *testing.T) {
 	u.sees("this name is taken", "Reruns of this run")
 	u.screenshot("repeated run")
 	u.click("Timeline")
-	u.sees("1 of 2 runs failed", "Nothing needs attention.")
+	u.sees("1 failed", "2 runs began", "Nothing needs attention.")
 }
 
 // A try gets the data of a real run only when the user takes it. If the try fails, it needs no attention.
@@ -140,7 +140,7 @@ func TestAFailedTryNeedsNoAttention(t *testing.T) {
 	u.click("Run Ctrl")
 	u.sees("this name is taken")
 	u.click("Timeline")
-	u.sees("1 of 2 runs failed", "Nothing needs attention.")
+	u.sees("1 failed", "2 runs began", "Nothing needs attention.")
 }
 
 // A user cancels the 500 items of a name and a day at once. The other items stay queued.

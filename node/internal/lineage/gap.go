@@ -29,7 +29,7 @@ func (g gaps) explain(view *api.LineageView, begins projection.Mark) {
 		}
 	}
 
-	explain(gapPruned, "relatives that ended before history begins are pruned, and missing here")
+	explain(gapPruned, "relatives that ended before history begins are pruned, so some may be missing")
 	explain(gapToken, "this token is for other functions than some relatives, so they and their own relatives are missing")
 	explain(gapEncoded, "a message has an encoded body, so any tasks that were to follow it are missing")
 	explain(gapDistance, fmt.Sprintf("relatives more than %d generations away are missing: open the first or the last run", api.LineageDistanceMax))

@@ -10,6 +10,7 @@ import { Help } from "../manual"
 import { Action, json, readData, StatusMark, statusOf, When } from "../parts"
 import type { Parameter } from "../records"
 import { isEncoded, onlyArguments } from "../task-message"
+import { titleOf } from "../title"
 import { HeldBriefly, useHeld } from "./held"
 import { Output } from "./output"
 import { ProgressBar, useProgress } from "./progress"
@@ -85,7 +86,7 @@ export function Try({ f, draft, failed }: TryProps) {
       </p>
       {draft !== undefined && <p class="soft">This does not save the draft. Schedules and items keep version {f.version}.</p>}
       {offered && <p class={data === offered ? "bad" : "soft"}>
-        {data === offered ? "This is the data of a real run" : "The last run"}: <a class="text" href={"/runs/" + last.id}>{last.name}</a>, <When at={last.scheduled_for} away={false} seconds={false} />.
+        {data === offered ? "This is the data of a real run" : "The last run"}: <a class="text" href={"/runs/" + last.id}>{titleOf(last)}</a>, <When at={last.scheduled_for} away={false} seconds={false} />.
       </p>}
     </div>
     {tried && <Tried key={tried.id} id={tried.id} failed={problem => failed?.(problem, tried.code)} />}

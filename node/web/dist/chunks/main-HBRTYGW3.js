@@ -1,0 +1,1 @@
+import"./chunk-UWOUAKJQ.js";

@@ -1,1 +1,0 @@
-import"./chunk-72A7O6VA.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-26H6YDON.js";import"./chunk-FVSQ6ECI.js";import"./chunk-YD42QU7Y.js";import"./chunk-X3PLUZIX.js";import"./chunk-EHTXLAFR.js";import"./chunk-22RYM7TE.js";import"./chunk-GWXBOKFS.js";import"./chunk-FTBYHVBQ.js";import"./chunk-CUUU3H7P.js";import"./chunk-72A7O6VA.js";export{r as Rules,m as counted};
