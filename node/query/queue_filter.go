@@ -70,10 +70,11 @@ func readDefaultQueues(st *projection.State) defaultQueues {
 	return queues
 }
 
-// selects says that a filter selects a job. The name celery also selects the tasks that Celery has sent to that queue.
+// selects says that a filter selects a job. celery and app:celery also select the Celery tasks of the pool default.
 func (d defaultQueues) selects(wanted queueID, target, pool string) bool {
 	queue := d.of(target, pool)
-	isAlias := wanted == queueID{pool: wire.CeleryQueue} && queue.pool == api.DefaultPool && d[target].isOfCelery
+	namesCelery := wanted.pool == wire.CeleryQueue && wanted.kind != api.QueueOfCode
+	isAlias := namesCelery && queue.pool == api.DefaultPool && d[target].isOfCelery
 	return isAlias || wanted.selects(queue)
 }
 
@@ -100,8 +101,12 @@ func (rd *Reader) withQueue(ctx context.Context, by Caller, s selection, in api.
 	if err != nil || in.Pool == "" && !hidesReports {
 		return s, err
 	}
+	return rd.inPool(ctx, by, s, in.Pool)
+}
 
-	wanted, err := parsePool(in.Pool)
+// inPool selects the jobs of a pool. For "", it selects all but the reports of aborts.
+func (rd *Reader) inPool(ctx context.Context, by Caller, s selection, pool string) (selection, error) {
+	wanted, err := parsePool(pool)
 	if err != nil {
 		return s, err
 	}

@@ -163,8 +163,6 @@ func (t *timeline) addQueued(row *timelineRow, e *projection.Entry) {
 	isLate := e.Due <= t.Now
 	if isLate && !t.queues[e.Target].hasReports() {
 		*t.Late++
-	}
-	if isLate {
 		row.Late++
 		row.LateSince = earlier(row.LateSince, e.Due)
 	}

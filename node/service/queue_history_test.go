@@ -141,3 +141,27 @@ func TestTheQueueHistoryShowsSinceWhenRunsWait(t *testing.T) {
 		c.wantPart("a", "run.queue_history", `{"since":"2000-01-01T00:01:00Z"}`, `"arrived":0,"ended":0,"backlog":1,"delay_ms":52000`)
 	})
 }
+
+func TestOnlyTheirOwnPoolShowsABacklogOfAbortReports(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.lines(`function.create {"name":"aborted","pool":"belfry","task":{"name":"aborted"}}
+			function.create {"name":"mail","task":{"name":"shop.mail","on_abort":"aborted"}}
+			item.create {"name":"canceled","function":"mail","after":"0s"}
+			item.cancel {"id":"canceled"}
+			wait 2m
+			cluster.status {} => {"notes":["the pool belfry has 1 run, and the oldest has been due for…"]}`)
+
+		for input, want := range map[string]int{`{}`: 0, `{"pool":"belfry"}`: 1} {
+			steps := askFor[api.QueueHistoryView](c, "a", "run.queue_history", input).Steps
+			if got := steps[len(steps)-1].Backlog; got != want {
+				t.Errorf("the history of %s ends with a backlog of %d, want %d", input, got, want)
+			}
+		}
+
+		for _, row := range askFor[api.TimelineView](c, "a", "run.timeline", `{}`).Rows {
+			if row.Late != 0 {
+				t.Errorf("the timeline has the late row %+v", row)
+			}
+		}
+	})
+}

@@ -78,4 +78,9 @@ func TestThePersonOnCallFindsABacklog(t *testing.T) {
 	u.lists(1)
 	u.choose("Pool", "mail")
 	u.lists(0)
+
+	createCopies(t, c, 1, `{"name": "Offer", "function": "send", "run_date_time": "2020-01-01T00:00:00Z"}`)
+	createCopies(t, c, 2, `{"name": "Offer", "function": "send", "pool": "gpu", "after": "0s"}`)
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/"))
+	u.sees("3 blocked in 2 queues", "in pool mail")
 }

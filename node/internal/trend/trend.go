@@ -1,7 +1,8 @@
 // Package trend forecasts a backlog from its recent sizes and rates.
 //
 // The window of the rates is the last minute, and up to five while the earlier minutes had about the same rates. It begins
-// after the burst that has caused the backlog, so that burst does not count as a rate. For slow runs, it reaches further back.
+// after the burst that has caused the backlog, so that burst does not count as a rate. It also begins after a pause.
+// For slow runs, it reaches further back.
 package trend
 
 import (
@@ -25,6 +26,9 @@ const (
 
 	// burstFactor is how many times more runs arrive in each sample of a burst than in any sample after it.
 	burstFactor = 4
+	// A later burst has at least burstMin runs in one sample, and lasts for at most burstSamples.
+	burstMin     = 10
+	burstSamples = 3
 	// chanceMax is by how many standard deviations two counts of the same rate may differ.
 	chanceMax = 3
 
@@ -159,6 +163,7 @@ func (h History) Forecast(s Series, backlog int, now eventlog.Time) api.QueueFor
 	case backlog == 0, !known, sum.Ended == 0 && window < windowUsual:
 	case sum.Ended == 0:
 		forecast.Trend = api.TrendStalled
+	case s.hasLoneBurst(first), shrinks > margin && h.hasGoneSilent(s):
 	case shrinks > margin:
 		forecast.Trend = api.TrendDraining
 		forecast.DoneAt = now + eventlog.Time(math.Round(min(float64(backlog)/shrinks, forecastMax.Minutes())*float64(time.Minute.Milliseconds())))
@@ -177,10 +182,7 @@ func (h History) window(s Series) (first int, known bool) {
 
 	first = h.minuteBefore(last)
 
-	began := last
-	for began > 0 && s[began].backlog > 0 && s[began-1].backlog > 0 {
-		began--
-	}
+	began := h.afterPause(s, s.began())
 	calm := h.endOfBurst(s, began)
 	if between(calm, last) < windowMin {
 		return first, false
@@ -192,6 +194,82 @@ func (h History) window(s Series) (first int, known bool) {
 		first--
 	}
 	return first, true
+}
+
+// began returns the first sample of the present backlog.
+func (s Series) began() int {
+	n := len(s) - 1
+	for n > 0 && s[n].backlog > 0 && s[n-1].backlog > 0 {
+		n--
+	}
+	return n
+}
+
+// afterPause returns the sample in which a backlog has moved again after a pause, or else began. Unlike the gaps between slow
+// runs, a pause leaves slots free. Silences that recur, as under a rate limit, are part of the rate.
+func (h History) afterPause(s Series, began int) int {
+	last := len(s) - 1
+	isSilent := func(n int) bool { return s[n].Left == 0 && s[n].Ended == 0 }
+
+	silentTo := last
+	for silentTo > began && !isSilent(silentTo) {
+		silentTo--
+	}
+	silentFrom := silentTo
+	for silentFrom > began && isSilent(silentFrom) {
+		silentFrom--
+	}
+
+	since := s.flow(silentTo, last)
+	isLong := h.samples[silentTo].at-h.samples[silentFrom].at >= windowMin
+	if longest, _ := h.gaps(s, began, silentFrom); isLong && longest <= windowMin && since.Left > since.Ended {
+		return silentTo + 1
+	}
+	return began
+}
+
+// hasGoneSilent says that no attempt has ended for much longer than ever before in this backlog, so its runs may hang.
+func (h History) hasGoneSilent(s Series) bool {
+	longest, open := h.gaps(s, s.began(), len(s)-1)
+	return open > max(windowMin, gapsSeen*longest)
+}
+
+// gaps returns the longest time that has passed until an attempt ended, and the time since the last end, between two samples.
+func (h History) gaps(s Series, from, to int) (longest, open eventlog.Time) {
+	for n := from + 1; n <= to; n++ {
+		open += h.samples[n].at - h.samples[n-1].at
+		if s[n].Ended > 0 {
+			longest = max(longest, open)
+			open = 0
+		}
+	}
+	return longest, open
+}
+
+// hasLoneBurst says that the window has the only burst since the start of the backlog, and that it would distort the forecast.
+// Only a further burst shows whether it recurs.
+func (s Series) hasLoneBurst(first int) bool {
+	last := len(s) - 1
+	peak := 0
+	for n := first + 1; n <= last; n++ {
+		peak = max(peak, s.arrivals(n-1, n))
+	}
+	if peak < burstMin || peak*burstFactor < s.flow(first, last).Ended {
+		return false
+	}
+
+	isLarge := func(n int) bool { return s.arrivals(n-1, n)*burstFactor >= peak }
+	bursts := 0
+	largeInWindow := 0
+	for n := s.began() + 2; n <= last; n++ {
+		if isLarge(n) && !isLarge(n-1) {
+			bursts++
+		}
+		if isLarge(n) && n > first {
+			largeInWindow++
+		}
+	}
+	return bursts == 1 && largeInWindow <= burstSamples
 }
 
 // minuteBefore returns the sample that is windowUsual before another one, or else the oldest.

@@ -56,6 +56,8 @@ func simulate(seconds int, arrivals, capacity load) []api.QueueForecast {
 }
 
 func TestTheTrendFollowsTheLoad(t *testing.T) {
+	twoBursts := func(s int) int { return during(0, 0, 100)(s) + during(40, 40, 60)(s) }
+
 	for _, test := range []struct {
 		name               string
 		arrivals, capacity load
@@ -70,7 +72,11 @@ func TestTheTrendFollowsTheLoad(t *testing.T) {
 		{"an overload drains a minute after its end", during(0, 400, 30), every(1, 10), 460, 1000, api.TrendDraining},
 		{"a burst of slow runs drains between their ends", during(10, 30, 10), every(150, 1), 150, 1500, api.TrendDraining},
 		{"a steady overload grows", every(1, 12), every(1, 10), 20, 1000, api.TrendGrowing},
-		{"an overload by a burst each minute grows", every(60, 700), every(1, 10), 60, 1000, api.TrendGrowing},
+		{"an overload by a burst each minute grows", every(60, 700), every(1, 10), 120, 1000, api.TrendGrowing},
+		{"a second burst is no rate yet", twoBursts, every(1, 1), 40, 99, api.TrendUnknown},
+		{"a minute later the backlog drains", twoBursts, every(1, 1), 100, 155, api.TrendDraining},
+		{"it promises no end once its runs hang", during(0, 0, 130), during(0, 10, 3), 30, 69, api.TrendUnknown},
+		{"runs that end in batches drain", during(0, 0, 5000), func(s int) int { return during(0, 20, 5)(s % 60) }, 65, 1000, api.TrendDraining},
 		{"an overload of slow runs grows", every(70, 1), every(200, 1), 300, 2000, api.TrendGrowing},
 		{"equal rates are steady", func(s int) int { return 10 + during(5, 5, 100)(s) }, every(1, 10), 20, 200, api.TrendSteady},
 		{"without any end it is stalled", every(1, 1), every(1, 0), 60, 1000, api.TrendStalled},
@@ -112,5 +118,26 @@ func TestTheEndOfABacklogAllowsForArrivals(t *testing.T) {
 	want := api.QueueForecast{Trend: api.TrendDraining, DoneAt: 1_000_000, Arrivals: 240, Completions: 600, WindowMS: 60_000}
 	if got != want {
 		t.Errorf("the forecast is %+v, want %+v", got, want)
+	}
+}
+
+func TestAPauseIsNoRate(t *testing.T) {
+	working := projection.Flow{Left: 5, Ended: 5}
+	flows := slices.Concat(
+		slices.Repeat([]projection.Flow{working}, 4), []projection.Flow{{Ended: 1}},
+		make([]projection.Flow, 8), // the pause
+		[]projection.Flow{{Left: 3, Ended: 2}}, slices.Repeat([]projection.Flow{working}, 3),
+	)
+
+	var h History
+	var line projection.Line
+	backlog := 200
+	for n, flow := range flows {
+		backlog -= flow.Left
+		h.add(eventlog.Time(n)*sampleEvery, map[projection.Line]point{line: {backlog, flow}})
+	}
+
+	if got := h.Forecast(h.ByLine()[line], backlog, 0); got.Trend != api.TrendDraining || got.Completions != 60 {
+		t.Errorf("the forecast is %+v, want 60 completions a minute", got)
 	}
 }

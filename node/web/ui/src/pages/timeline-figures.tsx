@@ -47,8 +47,12 @@ function Late({ queues: { now, total, queues, incomplete } }: { queues: Queues }
   const blocked = total.blocked > 0 && <a class="text" href={runsIn("blocked")}>{number(total.blocked)} blocked</a>
   if (!worst || !isLong(oldest, now)) return <Figure name="late" value={late} to="/queues" first={late ? "due for seconds only" : "the queues keep up"} second={blocked} />
 
+  // The second line names the pool of the oldest run, which need not have the blocked ones.
+  const blocking = queues.filter(queue => queue.blocked > 0)
+  const where = blocking.length > 1 ? ` in ${blocking.length} queues` : blocking.map(queue => queue === worst ? "" : " in " + queueName(queue, queues))
+
   return <Figure name="late" value={late} to="/queues" tone="late"
-    first={<>{blocked && <span class="less">{blocked}; </span>}oldest {age(+new Date(now) - +new Date(oldest!))}</>}
+    first={<>{blocked && <span class="less">{blocked}{where}; </span>}oldest {age(+new Date(now) - +new Date(oldest!))}</>}
     second={<>in {worst.pool && "pool "}<a class="text" href={queuePage(worst)}>{queueName(worst, queues)}</a></>} />
 }
 

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-ZDEL747I.js";import"./chunk-WLXEBSCP.js";import"./chunk-N7MQMMFE.js";import"./chunk-GFRFE7C2.js";import"./chunk-HWOWEEMP.js";import"./chunk-NVHID3RT.js";import"./chunk-GWXBOKFS.js";import"./chunk-KJRLGVVZ.js";import"./chunk-DXD6MWVW.js";import"./chunk-UWOUAKJQ.js";export{r as Rules,m as counted};
