@@ -108,8 +108,12 @@ func (r *request) mayShowLater(err error) bool {
 	return api.OutcomeOf(err) != api.Rejected && *r.stored && r.once()
 }
 
-// callerError is the error for the caller: if something is stored, it is never unavailable.
+// callerError is the error for the caller: if something is stored, it is never unavailable, nor a refusal of a caller who
+// was deleted meanwhile.
 func (r *request) callerError(err error) error {
+	if *r.stored && api.Is(err, api.UnknownUser) && api.FieldOf(err) == "" {
+		return api.Errorf(api.Timeout, "", "the request was carried out, but your user was deleted before its result could be read: ask as another user")
+	}
 	if err == nil || api.OutcomeOf(err) != api.NotStored || !*r.stored {
 		return err
 	}

@@ -46,12 +46,7 @@ func (h *runs) cancel(ctx context.Context, r *request, in api.Cancel) (any, erro
 		return nil, err
 	}
 	*r.stored = true // the end of the run
-
-	run, err := h.steered(ctx, r, in.ID)
-	if api.Is(err, api.UnknownUser) { // a refusal would say that nothing is stored
-		return nil, api.Errorf(api.Timeout, "", "the run is canceled, but your user was deleted before the response: ask as another user for the run")
-	}
-	return run, err
+	return h.steered(ctx, r, in.ID)
 }
 
 // retry repeats a run that has ended, as a run of its own.
