@@ -81,6 +81,15 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 	return value, o.err
 }
 
+// setTitle forgets the outcomes that another title has given.
+func (e *evaluator) setTitle(title string) {
+	if title != e.title {
+		e.title = title
+		e.scope = nil
+		e.known = nil
+	}
+}
+
 func (e *evaluator) condition(text string) (bool, error) {
 	if text == "" {
 		return true, nil

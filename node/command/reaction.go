@@ -165,7 +165,6 @@ func (m *ruleMatch) read(subject string, seen described, spent int) {
 	m.title = seen.title()
 
 	m.values = m.book.evaluator(m.subject, m.data)
-	m.values.title = m.title
 	m.values.spent = spent
 }
 

@@ -103,6 +103,17 @@ func (m *ruleMatch) apply(rules []*projection.Rule) {
 	m.sendSignals(matched)
 }
 
+// valuesFor returns the evaluator for a rule's expressions. If the rule also takes other messages, event.title is a field
+// of those, and stays nil for an event of Belfry.
+func (m *ruleMatch) valuesFor(r *projection.Rule) *evaluator {
+	if areOwn(r.Subject) {
+		m.values.setTitle(m.title)
+	} else {
+		m.values.setTitle("")
+	}
+	return m.values
+}
+
 // decided returns the event of the message and those of its items; none if no rule has acted.
 func (m *ruleMatch) decided(by By, sent *eventlog.MessageSent) []eventlog.Event {
 	if len(m.effects) == 0 {
@@ -124,7 +135,7 @@ func (m *ruleMatch) fail(r *projection.Rule, err error) {
 
 // holds evaluates a condition. One that lacks a field is false. With another error it is false, too, and the rule fails.
 func (m *ruleMatch) holds(r *projection.Rule, field, text string) bool {
-	holds, err := m.values.condition(text)
+	holds, err := m.valuesFor(r).condition(text)
 	if missing, ok := errors.AsType[*expression.MissingError](err); ok {
 		m.why = field + " is false: " + missing.Error()
 	} else if err != nil {
@@ -135,8 +146,8 @@ func (m *ruleMatch) holds(r *projection.Rule, field, text string) bool {
 	return holds
 }
 
-func (m *ruleMatch) key(text string) (string, error) {
-	key, err := m.values.key(text)
+func (m *ruleMatch) key(r *projection.Rule, text string) (string, error) {
+	key, err := m.valuesFor(r).key(text)
 	if err != nil {
 		return "", fmt.Errorf("key: %w", err)
 	}
@@ -150,7 +161,7 @@ func (m *ruleMatch) cancels(r *projection.Rule) (matches bool) {
 			continue
 		}
 		matches = true
-		key, err := m.key(cmp.Or(c.Key, r.Key))
+		key, err := m.key(r, cmp.Or(c.Key, r.Key))
 		switch {
 		case err != nil:
 			m.fail(r, err)
@@ -243,7 +254,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.Merged = m.origin
 	item.Provenance = m.provenance
 	item.DataFrom = dataFrom(r)
-	item.Warning = m.values.warningOf(r)
+	item.Warning = m.valuesFor(r).warningOf(r)
 	if replacesItems(r) {
 		for _, job := range open {
 			if r.AtMostEvery > 0 && (waits(job) || m.state.Job(job.ID).WaitsForRetry()) { // a limit drops nothing
@@ -266,7 +277,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 func (m *ruleMatch) keyOf(r *projection.Rule) (key string, err error) {
 	switch {
 	case r.Key != "":
-		key, err = m.key(r.Key)
+		key, err = m.key(r, r.Key)
 	case r.AtMostEvery > 0 || r.OneAtATime || r.Again == eventlog.AgainKeep:
 		key = r.ID
 	}
@@ -288,7 +299,7 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 	if r.Data == nil {
 		return parseData(asArguments(m.data))
 	}
-	data, err := m.values.fill(*r.Data)
+	data, err := m.valuesFor(r).fill(*r.Data)
 	if err != nil {
 		return nil, fmt.Errorf("data: %w", err)
 	}

@@ -16,10 +16,15 @@ import (
 
 // These checks refuse rules that are valid, but can never do what their author wants. Such a rule would stay silent.
 
+// areOwn says whether all subjects are those of Belfry's own events.
+func areOwn(subjects eventlog.Subjects) bool {
+	return !slices.ContainsFunc(subjects, func(s string) bool { return !strings.HasPrefix(s, eventlog.OwnPrefix) })
+}
+
 // languageFor returns the language for messages with these subjects. If all are Belfry's own, it knows the fields.
 func languageFor(subjects eventlog.Subjects) expression.Language {
 	l := expression.Language{Variables: []string{"event", "subject"}}
-	if slices.ContainsFunc(subjects, func(s string) bool { return !strings.HasPrefix(s, eventlog.OwnPrefix) }) {
+	if !areOwn(subjects) {
 		l.Variables = append(l.Variables, "delivery")
 		return l
 	}

@@ -61,7 +61,6 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 		return api.RuleTested{}, err
 	}
 	m.values = m.book.evaluator(m.subject, m.data)
-	m.values.title = m.title
 	m.values.delivery = NewDelivery(t.delivery(), 1)
 	if t.Past != nil && m.values.delivery.omitted && expression.ReadsDelivery(&rule.RuleSpec) {
 		return api.RuleTested{}, api.Errorf(api.Invalid, "place", "the headers and body fields of this message were too large for the log: give event and delivery instead")

@@ -60,11 +60,13 @@ func TestOnlyARuleThatAsksPassesTheTitle(t *testing.T) {
 		r.tell(createMailTask)
 		r.tell(`rule.create {"name":"plain","subject":"belfry.feed.item.*.failed","function":"hello"}`)
 		r.tell(`rule.create {"name":"whole","subject":"belfry.feed.item.*.failed","function":"hello","data":{"e":"{{ event }}","t":"{{ event['title'] }}"}}`)
+		r.tell(`rule.create {"name":"mixed","subject":["news","belfry.feed.item.*.failed"],"function":"hello","data":{"t":"{{ event.title ?? 'none' }}"}}`)
 		r.tell(`rule.test {"subject":"news","function":"hello","data":{"t":"{{ event.title }}"},"event":{"title":"Hi"}} => {"item":{"data":{"t":"Hi"}}}`)
 
 		item := r.must("a", "item.create", "", `{"name":"t1","function":"mail","after":"0s","data":{"order":4711,"_celery":{"id":"t1"}}}`)
 		r.testCluster.end(item, command.EndedFailed)
 
+		r.tell(`item.list {"rule":"mixed"} => {"records":[{"data":{"t":"none"}}]}`)
 		r.tell(`item.list {"rule":"plain"} => {"records":[{"data":{"name":"t1","title":null}}]}`)
 		r.tell(`item.list {"rule":"whole"} => {"records":[{"data":{"e":{"name":"t1","title":null},"t":"mail(order=4711)"}}]}`)
 	})
