@@ -49,7 +49,8 @@ func PlaceOf(data []byte) *Place {
 	}
 
 	var p Place
-	headers, canvas := outer.Envelope.Headers, outer.Envelope.Canvas
+	headers := outer.Envelope.Headers
+	canvas := outer.Envelope.Canvas
 
 	p.Polls = idOf(outer.Group) != "" && objectOf(outer.Callback)["options"] != nil
 	if p.Polls {
@@ -109,7 +110,8 @@ func (p *Place) follow(value any) {
 		return
 	}
 
-	options, parts := objectOf(signature["options"]), objectOf(signature["kwargs"])
+	options := objectOf(signature["options"])
+	parts := objectOf(signature["kwargs"])
 	switch signature["subtask_type"] {
 	case "chain":
 		for _, link := range listOf(parts["tasks"]) {

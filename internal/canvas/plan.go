@@ -61,7 +61,8 @@ func (p *Plan) findBodies(value any) {
 		return
 	}
 
-	options, parts := objectOf(signature["options"]), objectOf(signature["kwargs"])
+	options := objectOf(signature["options"])
+	parts := objectOf(signature["kwargs"])
 	switch signature["subtask_type"] {
 	case "chain":
 		for _, link := range listOf(parts["tasks"]) {

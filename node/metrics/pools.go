@@ -15,7 +15,7 @@ func (m *Metrics) ObservePools(list func() ([]api.Queue, error)) {
 			return
 		}
 
-		queues, _ := list() // after an error there are none, and zeros would stop executors
+		queues, _ := list() // an error exports no series, since zeros would make an autoscaler stop executors
 		for _, q := range queues {
 			collectPool(q, to)
 		}

@@ -8,7 +8,7 @@ import (
 )
 
 // PoolBacklogs returns the queues as an autoscaler needs them: the field Due has all runs that another executor would start.
-// The pool of each function has a queue, also while it is idle. While the node loads its backlog, there are none.
+// The pool of each function has a queue, also while it is idle. The list is empty while the node loads its backlog.
 func (rd *Reader) PoolBacklogs() ([]api.Queue, error) {
 	c, err := rd.takeCensus(queueID{}, nil)
 	if err != nil || !c.complete {
