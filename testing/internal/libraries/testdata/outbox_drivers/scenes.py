@@ -178,7 +178,7 @@ def a_merged_handle_follows_its_item():
 
 def a_job_is_in_the_family_of_the_run_that_wrote_it() -> None:
     written = enqueue_echo.enqueue().result(PATIENCE)
-    echo.handle(written).result(PATIENCE)
+    echo.handle(written, pending=True).result(PATIENCE)
 
     rows = belfry.run.family(id=written)["rows"]
     found = [(row.get("relation"), row["function"]["name"]) for row in rows]
