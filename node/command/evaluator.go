@@ -30,7 +30,7 @@ type evaluator struct {
 	subject  string
 	data     jsontext.Value
 	masks    eventlog.Masks // see message
-	title    string         // of an event of Belfry
+	title    string         // that the next expression reads: see ruleMatch.valuesFor
 
 	delivery    Delivery
 	hasDelivery bool // SetDelivery was called, perhaps with an empty one
@@ -44,8 +44,8 @@ type evaluator struct {
 	refusal        error // of the last decision: see SendMessage.Refusal
 }
 
-// source is the text of a condition, a key or data.
-type source struct{ kind, text string }
+// source is the text of a condition, a key or data, with the title that it reads.
+type source struct{ kind, text, title string }
 
 type outcome struct {
 	value   any
@@ -59,10 +59,10 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 		if e.scope == nil {
 			e.scope, e.known = expression.NewScope(e.subject, e.data), map[source]outcome{}
 			e.scope.Delivery = e.delivery.value
-			e.scope.Title = e.title
 			e.scope.Withhold("", e.masks)
 			e.spent += len(e.data) / bytesPerStep
 		}
+		e.scope.Title = of.title
 		spare := e.spent >= sharedSteps
 		if spare {
 			e.scope.Limit(spareSteps)
@@ -81,28 +81,19 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 	return value, o.err
 }
 
-// setTitle forgets the outcomes that another title has given.
-func (e *evaluator) setTitle(title string) {
-	if title != e.title {
-		e.title = title
-		e.scope = nil
-		e.known = nil
-	}
-}
-
 func (e *evaluator) condition(text string) (bool, error) {
 	if text == "" {
 		return true, nil
 	}
-	return evaluate(e, source{"when", text}, e.compiled.Condition, (*expression.Condition).Holds)
+	return evaluate(e, source{"when", text, e.title}, e.compiled.Condition, (*expression.Condition).Holds)
 }
 
 func (e *evaluator) key(text string) (string, error) {
-	return evaluate(e, source{"key", text}, e.compiled.Template, (*expression.Template).Key)
+	return evaluate(e, source{"key", text, e.title}, e.compiled.Template, (*expression.Template).Key)
 }
 
 func (e *evaluator) fill(data jsontext.Value) (jsontext.Value, error) {
-	return evaluate(e, source{"data", string(data)}, e.compiled.Data, (*expression.Data).Fill)
+	return evaluate(e, source{"data", string(data), e.title}, e.compiled.Data, (*expression.Data).Fill)
 }
 
 // warningOf names the masked fields that a rule passes on, or returns "".
@@ -117,7 +108,7 @@ func (e *evaluator) warningOf(r *projection.Rule) string {
 	}
 	_, _ = e.fill(data) // the caller has the data
 
-	warning := cmp.Or(e.known[source{"data", string(data)}].warning, e.known[source{"key", r.Key}].warning)
+	warning := cmp.Or(e.known[source{"data", string(data), e.title}].warning, e.known[source{"key", r.Key, e.title}].warning)
 	if warning == "" {
 		return ""
 	}

@@ -87,7 +87,7 @@ func (m *ruleMatch) apply(rules []*projection.Rule) {
 			m.why = "the subject does not match"
 		case !r.MakesItems():
 			m.values.paused = append(m.values.paused, r)
-		case m.holds(r, "when", r.When):
+		case m.holds(r, r.Subject, "when", r.When):
 			matched = append(matched, r)
 		}
 	}
@@ -103,13 +103,12 @@ func (m *ruleMatch) apply(rules []*projection.Rule) {
 	m.sendSignals(matched)
 }
 
-// valuesFor returns the evaluator for a rule's expressions. If the rule also takes other messages, event.title is a field
-// of those, and stays nil for an event of Belfry.
-func (m *ruleMatch) valuesFor(r *projection.Rule) *evaluator {
-	if areOwn(r.Subject) {
-		m.values.setTitle(m.title)
-	} else {
-		m.values.setTitle("")
+// valuesFor returns the evaluator for the expressions of a rule or a cancel_on with these subjects. If they include other
+// messages, event.title is a field of those, and stays nil for an event of Belfry.
+func (m *ruleMatch) valuesFor(subjects eventlog.Subjects) *evaluator {
+	m.values.title = ""
+	if areOwn(subjects) {
+		m.values.title = m.title
 	}
 	return m.values
 }
@@ -134,8 +133,8 @@ func (m *ruleMatch) fail(r *projection.Rule, err error) {
 }
 
 // holds evaluates a condition. One that lacks a field is false. With another error it is false, too, and the rule fails.
-func (m *ruleMatch) holds(r *projection.Rule, field, text string) bool {
-	holds, err := m.valuesFor(r).condition(text)
+func (m *ruleMatch) holds(r *projection.Rule, subjects eventlog.Subjects, field, text string) bool {
+	holds, err := m.valuesFor(subjects).condition(text)
 	if missing, ok := errors.AsType[*expression.MissingError](err); ok {
 		m.why = field + " is false: " + missing.Error()
 	} else if err != nil {
@@ -146,22 +145,29 @@ func (m *ruleMatch) holds(r *projection.Rule, field, text string) bool {
 	return holds
 }
 
-func (m *ruleMatch) key(r *projection.Rule, text string) (string, error) {
-	key, err := m.valuesFor(r).key(text)
+func (m *ruleMatch) key(subjects eventlog.Subjects, text string) (string, error) {
+	key, err := m.valuesFor(subjects).key(text)
 	if err != nil {
 		return "", fmt.Errorf("key: %w", err)
 	}
 	return key, checkKey(key)
 }
 
+func (m *ruleMatch) keyToCancel(r *projection.Rule, c eventlog.CancelOn) (string, error) {
+	if c.Key == "" {
+		return m.key(r.Subject, r.Key)
+	}
+	return m.key(c.Subject, c.Key)
+}
+
 // cancels carries out the rule's cancel_on, and says whether the message matches it.
 func (m *ruleMatch) cancels(r *projection.Rule) (matches bool) {
 	for _, c := range r.CancelOn {
-		if !c.Subject.Match(m.subject) || !m.holds(r, "when of cancel_on", c.When) {
+		if !c.Subject.Match(m.subject) || !m.holds(r, c.Subject, "when of cancel_on", c.When) {
 			continue
 		}
 		matches = true
-		key, err := m.key(r, cmp.Or(c.Key, r.Key))
+		key, err := m.keyToCancel(r, c)
 		switch {
 		case err != nil:
 			m.fail(r, err)
@@ -254,7 +260,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.Merged = m.origin
 	item.Provenance = m.provenance
 	item.DataFrom = dataFrom(r)
-	item.Warning = m.valuesFor(r).warningOf(r)
+	item.Warning = m.valuesFor(r.Subject).warningOf(r)
 	if replacesItems(r) {
 		for _, job := range open {
 			if r.AtMostEvery > 0 && (waits(job) || m.state.Job(job.ID).WaitsForRetry()) { // a limit drops nothing
@@ -277,7 +283,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 func (m *ruleMatch) keyOf(r *projection.Rule) (key string, err error) {
 	switch {
 	case r.Key != "":
-		key, err = m.key(r, r.Key)
+		key, err = m.key(r.Subject, r.Key)
 	case r.AtMostEvery > 0 || r.OneAtATime || r.Again == eventlog.AgainKeep:
 		key = r.ID
 	}
@@ -299,7 +305,7 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 	if r.Data == nil {
 		return parseData(asArguments(m.data))
 	}
-	data, err := m.valuesFor(r).fill(*r.Data)
+	data, err := m.valuesFor(r.Subject).fill(*r.Data)
 	if err != nil {
 		return nil, fmt.Errorf("data: %w", err)
 	}

@@ -77,7 +77,7 @@ func (m *ruleMatch) sendSignals(matched []*projection.Rule) {
 //
 // The sender is Belfry itself, which no wait can name in by. With the user of the rule or of the message, a webhook could approve.
 func (m *ruleMatch) sendSignal(r *projection.Rule, receivers map[string]*steps) error {
-	key, err := m.key(r, r.Key)
+	key, err := m.key(r.Subject, r.Key)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (m *ruleMatch) sendSignal(r *projection.Rule, receivers map[string]*steps) 
 	}
 
 	m.events = append(m.events, s.events[before:]...)
-	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidSignal, Key: job.Key, Item: job.ID, Warning: m.valuesFor(r).warningOf(r)})
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidSignal, Key: job.Key, Item: job.ID, Warning: m.valuesFor(r.Subject).warningOf(r)})
 	return nil
 }
 

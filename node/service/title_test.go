@@ -30,6 +30,26 @@ func TestOnlyReadersOfContentsSeeArgumentsInATitle(t *testing.T) {
 	})
 }
 
+func TestTheSubjectsOfACancelOnDecideWhetherItReadsTheTitle(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		const failed = `"belfry.feed.item.*.failed"`
+		r.tell(createMailTask)
+		r.tell(`item.create {"name":"kept","key":"kept","function":"hello","after":"1h"}`)
+		r.tell(`item.create {"name":"gone","key":"gone","function":"hello","after":"1h"}`)
+
+		r.tell(`rule.create {"name":"own","subject":"belfry.feed.trigger.*.deleted","function":"hello","key":"kept",` +
+			`"cancel_on":[{"subject":["news",` + failed + `],"when":"event.title != nil"}]}`)
+		r.tell(`rule.create {"name":"other","subject":"news","function":"hello","key":"gone",` +
+			`"cancel_on":[{"subject":` + failed + `,"when":"event.title != nil"}]}`)
+
+		item := r.must("a", "item.create", "", `{"name":"t1","function":"mail","after":"0s","data":{"order":4711}}`)
+		r.testCluster.end(item, command.EndedFailed)
+
+		r.tell(`item.get {"name":"kept"} => {"status":"Queued"}`)
+		r.tell(`item.get {"name":"gone"} => {"status":"Canceled"}`)
+	})
+}
+
 func TestASearchForAnArgumentSkipsOtherText(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.tell(`item.create {"name":"a-4711-b","function":"hello","after":"1h","data":{"order":14711}}`)
