@@ -55,6 +55,16 @@ func fateShapes() map[string]shape {
 			},
 			"a1 b1", "chord(1) | . member a1 Completed | .. enqueue s1 Failed | body b will_not_run",
 		},
+		"the body of a chord will not run after the rerun of its sender has failed too": {
+			func(k *kin) {
+				k.must("a", "function.create", "", `{"name":"g","task":{"name":"belfry.unsent.shop","module":"shop"}}`)
+				k.send("", "a1", inGroup(0, "b1"))
+				k.complete("a1", "g", "")
+				k.fail("g")
+				k.fail(k.rerun("g"))
+			},
+			"a1 b1", "chord(1) | . member a1 Completed | body g Failed | rerun g Failed | body b will_not_run",
+		},
 		"the body of a chord will not run after a member has ended its chain, although its poll continues": {
 			func(k *kin) {
 				k.must("a", "function.create", "", pollTask)

@@ -115,8 +115,9 @@ func (t *tree) unsentBody(group *member) []*member {
 	}
 
 	// An idle chord without a failure is not stalled: its sender may still be sending the members.
-	isIdle := group.sum.open == 0 && !slices.ContainsFunc(group.next, (*member).isOpen)
-	hasFailure := group.sum.counts.Failed+group.sum.counts.Canceled > 0 || slices.ContainsFunc(group.next, (*member).hasFailed)
+	senders := withReruns(group.next)
+	isIdle := group.sum.open == 0 && !slices.ContainsFunc(senders, (*member).isOpen)
+	hasFailure := group.sum.counts.Failed+group.sum.counts.Canceled > 0 || slices.ContainsFunc(senders, (*member).hasFailed)
 
 	switch {
 	case group.blocks(), isIdle && hasFailure, t.hasBrokenChain(group):
@@ -125,6 +126,19 @@ func (t *tree) unsentBody(group *member) []*member {
 		return nil
 	}
 	return unsent(body, byBody, toCome)
+}
+
+// withReruns adds the reruns of members, and those of the reruns.
+func withReruns(members []*member) []*member {
+	all := slices.Clone(members)
+	for n := 0; n < len(all); n++ {
+		for _, next := range all[n].next {
+			if next.relation == byRerun {
+				all = append(all, next)
+			}
+		}
+	}
+	return all
 }
 
 // hasBrokenChain says that a member of a group has completed without sending its next link. It decodes each member, so it
