@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+from contextlib import suppress
 from typing import Any
 
 from celery import states
@@ -62,7 +63,8 @@ def has_marker(backend: Any, task_id: str) -> bool:
 
 def forget_markers(backend: Any, task_ids: list[str]) -> None:
     for task_id in task_ids:
-        backend.forget(_MARKER % task_id)
+        with suppress(FileNotFoundError):  # the file backend raises it for a missing key
+            backend.forget(_MARKER % task_id)
 
 
 def _runs(client: Client, task_id: str) -> dict[str, str]:

@@ -2,13 +2,16 @@
 
 import unittest
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from uuid import uuid4
 
 import shop
 from celery import chord, group
+from celery.backends.filesystem import FilesystemBackend
 from celery.exceptions import ChordError, TaskError
 from checks import DAY, PATIENCE, belfry, get, has_redis, item_of, notes, settle, until
 from shop import app, echo, fetch, join
+from valstorm.celery._revoke import forget_markers, has_marker
 
 STAND_IN = "belfry.unsent.shop"
 
@@ -167,6 +170,16 @@ class Chords(unittest.TestCase):
             poll = belfry.run.get(belfry.item.get("sci_" + stand_in["id"].partition("_")[2])["scheduled_by"])
             self.assertEqual(rerun(belfry.wait(poll, PATIENCE))["result"]["state"], "IGNORED")
         self.assertEqual(notes(begins), ["began"])
+
+    def test_a_body_that_is_a_group_was_perhaps_never_revoked(self):
+        """Only some versions of Celery revoke it, and only the file backend raises when it forgets a missing key."""
+        with TemporaryDirectory() as directory:
+            files = FilesystemBackend(app=app, url="file://" + directory)
+            files.mark_as_revoked("revoked-second")
+            self.assertTrue(has_marker(files, "second"))
+
+            forget_markers(files, ["first", "second"])
+            self.assertFalse(has_marker(files, "second"))
 
     def test_a_member_without_a_run_is_not_offered_for_a_rerun(self):
         joined = chord([shop.gate.s(), echo.s().set(countdown=DAY)], join.s())()
