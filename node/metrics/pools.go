@@ -15,7 +15,11 @@ func (m *Metrics) ObservePools(list func() ([]api.Queue, error)) {
 			return
 		}
 
-		queues, _ := list() // an error exports no series, since zeros would make an autoscaler stop executors
+		queues, err := list()
+		if err != nil {
+			return // zeros would make an autoscaler stop executors; the scheduler logs a defect or a failed store
+		}
+
 		for _, q := range queues {
 			collectPool(q, to)
 		}
