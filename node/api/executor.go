@@ -62,7 +62,7 @@ type ExecutorRun struct {
 	ID       string       `json:"id"`       // the id of the run
 	Name     string       `json:"name"`     // its stored name
 	Title    string       `json:"title"`    // its name for people
-	Function eventlog.Ref `json:"function"` // what it runs
+	Function eventlog.Ref `json:"function"` // the function that it runs
 	Attempt  int          `json:"attempt"`  // the number of the attempt
 	// Since is when the executor got this attempt. After a wait in a step, that is when the run continued.
 	Since eventlog.Time `json:"since"`
@@ -75,7 +75,7 @@ type ExecutorRun struct {
 	MayHang bool `json:"may_hang,omitzero"`
 	// SlowestMS is how long the slowest of the function's last 100 completed runs took. Only a run that may hang has it.
 	SlowestMS int64              `json:"slowest_ms,omitzero"`
-	Progress  *eventlog.Progress `json:"progress,omitzero"` // what its code has reported
+	Progress  *eventlog.Progress `json:"progress,omitzero"` // the last progress that its code has reported
 
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }

@@ -13,7 +13,7 @@ type Lineage struct {
 
 // LineageView is a family as a tree, in the order in which it is read.
 type LineageView struct {
-	Origin LineageOrigin `json:"origin,omitzero"` // what has started the first row; absent if that is unknown
+	Origin LineageOrigin `json:"origin,omitzero"` // the cause of the first row; absent if that is unknown
 	Rows   []LineageRow  `json:"rows"`            // a run without relatives has one
 	Counts LineageCounts `json:"counts"`          // of all its runs and items
 	// Gaps say why relatives may be missing: pruned, token (for other functions), encoded (the body of a message), distance
@@ -52,7 +52,7 @@ type LineageRow struct {
 
 	Title      string       `json:"title,omitzero"`      // as that of a run; for an unsent task, its name
 	Name       string       `json:"name,omitzero"`       // of the run or the item
-	Function   eventlog.Ref `json:"function,omitzero"`   // what it runs
+	Function   eventlog.Ref `json:"function,omitzero"`   // the function that it runs
 	Automation eventlog.Ref `json:"automation,omitzero"` // in place of Function
 	Rule       eventlog.Ref `json:"rule,omitzero"`       // the rule that has made it
 	Step       string       `json:"step,omitzero"`       // the step that has called it

@@ -76,13 +76,13 @@ type QueueCounts struct {
 	// Estimated says that a sample has divided thousands of runs into due and blocked. The sum of both is still exact.
 	Estimated bool `json:"estimated,omitzero"`
 
-	Forecast QueueForecast `json:"forecast"` // what becomes of the backlog
+	Forecast QueueForecast `json:"forecast"` // the backlog's trend at the recent rates
 }
 
 // QueueForecast says what becomes of a backlog at the recent rates. The backlog has the due runs, and those that wait for their
 // turn in a limit or a key. It leaves out the runs that are stopped, as by a pause or a missing executor.
 type QueueForecast struct {
-	Trend       QueueTrend    `json:"trend"`                  // empty, draining, steady, growing, stalled or unknown
+	Trend       QueueTrend    `json:"trend"`                  // empty, draining, steady, growing, waiting, stalled or unknown
 	DoneAt      eventlog.Time `json:"done_at,omitzero"`       // when a draining backlog will be gone
 	Arrivals    float64       `json:"arrivals_per_minute"`    // runs that became due, also for a further attempt
 	Completions float64       `json:"completions_per_minute"` // attempts that ended, with any outcome
@@ -99,8 +99,9 @@ const (
 	TrendDraining QueueTrend = "draining" // completions exceed arrivals
 	TrendSteady   QueueTrend = "steady"   // both are about equal
 	TrendGrowing  QueueTrend = "growing"  // arrivals exceed completions
+	TrendWaiting  QueueTrend = "waiting"  // no run has ended in the window, but those in progress do not yet seem to hang
 	TrendStalled  QueueTrend = "stalled"  // all runs are stopped, or none has ended in the window and those in progress may hang
-	TrendUnknown  QueueTrend = "unknown"  // the backlog or the node is only seconds old, or no run has ended yet
+	TrendUnknown  QueueTrend = "unknown"  // the backlog or the node is only seconds old, or its rates have just changed
 )
 
 // QueueFunction has the runs of one function or automation in a queue.

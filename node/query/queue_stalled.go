@@ -14,7 +14,7 @@ type atWork struct {
 	targets   map[string]bool // by id
 }
 
-// confirmStalls takes back the trend "stalled" of backlogs that only wait behind long runs. The samples cannot tell those
+// confirmStalls changes the trend "stalled" to "waiting" for backlogs behind long runs. The samples cannot tell those
 // from hung runs. It reads the store only while no attempt of some backlog ends.
 func (rd *Reader) confirmStalls(ctx context.Context, answer *api.Queues) error {
 	hasSuspect := func(q api.Queue) bool {
@@ -37,7 +37,7 @@ func (rd *Reader) confirmStalls(ctx context.Context, answer *api.Queues) error {
 	})
 
 	if seemsStalled(answer.Total) && !slices.ContainsFunc(answer.Queues, func(q api.Queue) bool { return seemsStalled(q.QueueCounts) }) {
-		answer.Total.Forecast.Trend = api.TrendUnknown
+		answer.Total.Forecast.Trend = api.TrendWaiting
 	}
 	return err
 }
@@ -91,6 +91,6 @@ func (w atWork) confirm(q *api.Queue, executors []api.QueueExecutor) {
 func confirmStall(counts *api.QueueCounts, works bool) {
 	waitsElsewhere := counts.Due == 0 && counts.Running == 0 // for a rate, or for the runs of another queue
 	if seemsStalled(*counts) && (works || waitsElsewhere) {
-		counts.Forecast.Trend = api.TrendUnknown
+		counts.Forecast.Trend = api.TrendWaiting
 	}
 }

@@ -23,9 +23,9 @@ func TestABacklogBehindALongRunIsStalledOnlyIfTheRunMayHang(t *testing.T) {
 		c.must("a", "function.run", "", `{"id":"work"}`)
 		c.dueItem()
 
-		const each = `{"forecast":{"trend":"unknown"}}`
+		const each = `{"forecast":{"trend":"waiting"}}`
 		e.beatFor(2 * time.Minute)
-		c.lines(`run.queues {"pool":"default"} => {"total":` + each + `,"queues":[{"forecast":{"trend":"unknown"},"functions":[` + each + `,` + each + `]}]}`)
+		c.lines(`run.queues {"pool":"default"} => {"total":` + each + `,"queues":[{"forecast":{"trend":"waiting"},"functions":[` + each + `,` + each + `]}]}`)
 
 		e.beatFor(4 * time.Minute)
 		c.lines(`run.queues {} => {"total":{"forecast":{"trend":"stalled"}},"queues":[{"forecast":{"trend":"stalled"}}]}`)

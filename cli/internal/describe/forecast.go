@@ -26,6 +26,8 @@ func Forecast(f api.QueueForecast, now eventlog.Time) string {
 		return string(f.Trend) + rates
 	case api.TrendUnknown:
 		return "too early to tell"
+	case api.TrendWaiting:
+		return "no run has ended lately"
 	case api.TrendStalled:
 		return "stalled"
 	}

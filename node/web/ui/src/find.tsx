@@ -28,7 +28,7 @@ type Result = [kind: ComponentChildren, name: string, address: string]
 const resultOf = (job: Item | Run, name = titleOf(job)): Result =>
   [<><When at={"scheduled_for" in job ? job.scheduled_for : job.run_date_time} away={false} seconds={false} /> <StatusMark status={statusOf(job)} /></>, name, addressOf("run" in job && job.run || job.id)]
 
-/** What has the text as an argument, and the lists that may have more. */
+/** The records that have the text as an argument, and the lists that may have more. */
 function argumentResults(text: string, { hits, moreRuns, moreItems }: ReturnType<typeof useArgumentHits>): Result[] {
   const lists = [moreRuns && "runs", moreItems && "items"].filter(Boolean)
   return [

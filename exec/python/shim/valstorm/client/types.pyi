@@ -766,7 +766,7 @@ class ExecutorRun(_ExecutorRunKeywords):
     title: str
     """its name for people"""
     function: Ref
-    """what it runs"""
+    """the function that it runs"""
     attempt: int
     """the number of the attempt"""
     since: str
@@ -778,7 +778,7 @@ class ExecutorRun(_ExecutorRunKeywords):
     slowest_ms: NotRequired[int]
     """how long the slowest of the function's last 100 completed runs took. Only a run that may hang has it"""
     progress: NotRequired[Progress]
-    """what its code has reported"""
+    """the last progress that its code has reported"""
     hidden: NotRequired[list[str]]
     """the fields that the role of the caller may not see"""
 
@@ -2040,7 +2040,7 @@ class LineageRow(TypedDict):
     name: NotRequired[str]
     """of the run or the item"""
     function: NotRequired[Ref]
-    """what it runs"""
+    """the function that it runs"""
     automation: NotRequired[Ref]
     """in place of `function`"""
     rule: NotRequired[Ref]
@@ -2079,7 +2079,7 @@ class LineageRow(TypedDict):
 class LineageView(TypedDict):
     """LineageView is a family as a tree, in the order in which it is read."""
     origin: NotRequired[LineageOrigin]
-    """what has started the first row; absent if that is unknown"""
+    """the cause of the first row; absent if that is unknown"""
     rows: list[LineageRow]
     """a run without relatives has one"""
     counts: LineageCounts
@@ -2297,7 +2297,7 @@ class Queue(TypedDict):
     estimated: NotRequired[bool]
     """true if a sample has divided thousands of runs into due and blocked. The sum of both is still exact"""
     forecast: QueueForecast
-    """what becomes of the backlog"""
+    """the backlog's trend at the recent rates"""
     executor_count: int
     """how many live executors take its runs; while some are due, only those that can start one"""
     slots: int
@@ -2334,7 +2334,7 @@ class QueueCounts(TypedDict):
     estimated: NotRequired[bool]
     """true if a sample has divided thousands of runs into due and blocked. The sum of both is still exact"""
     forecast: QueueForecast
-    """what becomes of the backlog"""
+    """the backlog's trend at the recent rates"""
 
 class QueueExecutor(TypedDict):
     """QueueExecutor is a live executor of a queue."""
@@ -2355,8 +2355,8 @@ class QueueExecutor(TypedDict):
 
 class QueueForecast(TypedDict):
     """QueueForecast says what becomes of a backlog at the recent rates. The backlog has the due runs, and those that wait for their turn in a limit or a key. It leaves out the runs that are stopped, as by a pause or a missing executor."""
-    trend: Literal["empty", "draining", "steady", "growing", "stalled", "unknown"]
-    """empty, draining, steady, growing, stalled or unknown"""
+    trend: Literal["empty", "draining", "steady", "growing", "waiting", "stalled", "unknown"]
+    """empty, draining, steady, growing, waiting, stalled or unknown"""
     done_at: NotRequired[str]
     """when a draining backlog will be gone"""
     arrivals_per_minute: float
@@ -2397,7 +2397,7 @@ class QueueFunction(TypedDict):
     estimated: NotRequired[bool]
     """true if a sample has divided thousands of runs into due and blocked. The sum of both is still exact"""
     forecast: QueueForecast
-    """what becomes of the backlog"""
+    """the backlog's trend at the recent rates"""
 
 class QueueHistoryView(TypedDict):
     """QueueHistoryView has the arrivals, the completions, the backlog and the delay of a queue over time."""

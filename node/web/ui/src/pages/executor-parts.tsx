@@ -1,4 +1,4 @@
-// What the list of executors, the page of one and the Timeline say of an executor.
+// The facts of an executor, which its page, the list of executors and the Timeline share.
 import { now, useAnswer, useReloading } from "../live"
 import type { AppRelease, Executor, ExecutorRun, Executors } from "../records"
 import { age, span } from "../time"

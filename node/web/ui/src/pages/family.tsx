@@ -84,7 +84,7 @@ function Origin({ origin }: { origin?: LineageOrigin }) {
   </p>
 }
 
-/** What came of a failure, above its traceback, which may push the tree off the screen. */
+/** The consequences of a failure, above its traceback, which may push the tree off the screen. */
 function Verdict({ rows }: { rows: LineageRow[] }) {
   const asked = rows.find(row => row.asked)
   if (asked?.status !== "Failed") return null

@@ -40,7 +40,7 @@ export function runsIn(state: string, scope: RunScope = {}): string {
   return "/runs?" + new URLSearchParams({ ...state === "running" ? { status: "Processing" } : { status: "Queued", state }, ...scope }).toString()
 }
 
-/** What becomes of a backlog, such as "gone in about 12 min". */
+/** The forecast of a backlog, such as "gone in about 12 min". */
 export function forecastWords(counts: QueueCounts, now: string): string {
   const { trend, stopped, done_at: done, arrivals_per_minute: arrivals, completions_per_minute: completions } = counts.forecast
   if (!isLong(oldestOf(counts), now)) return "keeps up"
@@ -49,6 +49,7 @@ export function forecastWords(counts: QueueCounts, now: string): string {
     case "draining": return "gone in " + roughly(+new Date(done!) - +new Date(now)) + (stopped ? `, except ${stopped.toLocaleString("en")} blocked` : "")
     case "growing": return `grows by ${rateWords(arrivals - completions)}`
     case "steady": return "stays at this size"
+    case "waiting": return "no run has ended lately"
     case "stalled": return counts.due + counts.blocked > (stopped ?? 0) ? "stalled: no run ends" : "stalled: all blocked"
     default: return "too early to tell"
   }

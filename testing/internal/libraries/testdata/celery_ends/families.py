@@ -1,4 +1,4 @@
-"""What run.family says of Celery's canvases. Redis counts the members of a chord, and a database polls them."""
+"""The families of Celery's canvases. Redis counts the members of a chord, and a database polls them."""
 
 import subprocess
 import time

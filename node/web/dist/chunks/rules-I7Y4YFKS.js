@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-4HKS3MF4.js";import"./chunk-DVPOII27.js";import"./chunk-CUX2PVUX.js";import"./chunk-NKNEBUJH.js";import"./chunk-LZZA5HHY.js";import"./chunk-BHLEYPSG.js";import"./chunk-GWXBOKFS.js";import"./chunk-FGRJBQBW.js";import"./chunk-6XC7S4ST.js";import"./chunk-Q6XGTATC.js";export{r as Rules,m as counted};
