@@ -65,10 +65,32 @@ func withoutQuery(text string) string {
 	return text[:at+1] + more
 }
 
-// hasPair says whether a text may give a credential by its name, as JSON, a header or a connection string does. A colon
-// alone is too common, as in order:4711.
+// hasPair says whether a text may have a name with a credential, as JSON, a header, a login or a connection string has.
 func hasPair(text string) bool {
-	return strings.Contains(strings.Trim(text, "="), "=") || strings.Contains(text, ":") && isSensitive(text)
+	if strings.Contains(strings.Trim(text, "="), "=") {
+		return true
+	}
+
+	parts := strings.Split(strings.ReplaceAll(text, "://", " "), ":")
+	for n := 1; n < len(parts); n++ {
+		if !isHarmlessColon(parts[n-1], parts[n]) {
+			return true
+		}
+	}
+	return false
+}
+
+// isHarmlessColon takes the text on both sides of a colon. It accepts 10:00, order:4711, db:5432/shop and "Re: hello".
+func isHarmlessColon(before, after string) bool {
+	if isSensitive(before) || strings.ContainsAny(before, `"'`) {
+		return false
+	}
+
+	rest := strings.TrimLeftFunc(after, unicode.IsDigit)
+	hasNumber := rest != after
+	isTime := hasNumber && strings.TrimRightFunc(before, unicode.IsDigit) != before && len(after)-len(rest) == len("00")
+
+	return isTime || rest == "" || rest[0] == ' ' || hasNumber && rest[0] == '/'
 }
 
 // mayHaveCredential says whether a text has pairs, an address with a user, or the key of a well-known vendor.
