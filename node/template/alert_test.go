@@ -55,11 +55,15 @@ func TestWhatAnAlertSends(t *testing.T) {
 			{ofPay, syncFailed, `/runs/1"`},
 			{paySilent, `{"function":{"name":"pay"},` + syncRecovered[1:], `"pay has not succeeded for 3s`},
 			{handler, `{"text":"Hi","password":"x"}`, `"pay(id=7) failed with OSError: down\nRun: run_1"`},
-			{handler, syncFailed, `\nRun: run_1\nSync failed\nOSError`},
+			{handler, syncFailed, `\nRun: run_1\nIt ran for an event of Sync\nOSError`},
+			{handler, `{"function":{"name":"pay"},` + syncRecovered[1:], `\nIt ran for an event of pay\nhttp`},
 			{wire.RunSpec{Origins: []string{"schedule Sync"}}, syncFailed, `/runs/1"`},
 			{wire.RunSpec{Origins: []string{"function mail"}}, syncFailed, `\nAffected: function mail"`},
 		},
-		"webhook": {{handler, `{"password":"x"}`, `"data": {}`}},
+		"webhook": {
+			{handler, `{"password":"x"}`, `"data": {}`},
+			{handler, syncFailed, `It ran for an event of Sync\nOSError`},
+		},
 		"teams": {
 			{data: syncFailed, want: `{"type": "message", "attachments": [{"contentType": "application/vnd.microsoft.card.adaptive", "contentUrl": null, ` +
 				`"content": {"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2", "body": [`},

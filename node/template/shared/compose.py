@@ -14,7 +14,7 @@ def compose(data: dict[str, Any]) -> str:
     """The text of the message. Its first line is the title."""
     run = valstorm.run
     if failure():  # the data is that of the failed run, and may have passwords
-        lost = describe(data) if is_event(data) else []  # the failed run was an alert, which must still arrive
+        lost = mention(data) if is_event(data) else []  # the failed run may be an alert, which must still arrive
         return "\n".join(line for line in [failure(), *lost] if line)
 
     if is_event(data):
@@ -79,6 +79,20 @@ def link_of(data: dict[str, Any]) -> str:
     return link if link.startswith(("http://", "https://")) and len(json.dumps(link)) <= 1000 else ""
 
 
+def mention(event: dict[str, Any]) -> list[str]:
+    """The lines about the event of another run. They omit its verb: for a rule that delays, "completed" is an alarm."""
+    return [f"It ran for an event of {target_of(event)}", cause_of(event), event.get("link") or event.get("id", "")]
+
+
+def target_of(event: dict[str, Any]) -> str:
+    return str((event.get("function") or event.get("automation") or {}).get("name") or title_of(event))
+
+
+def cause_of(event: dict[str, Any]) -> str:
+    error = event.get("error")
+    return f"{error['type']}: {error['message']}"[:1000] if error else event.get("reason", "")
+
+
 def describe(event: dict[str, Any]) -> list[str]:
     """The lines about an event of Belfry."""
     run = valstorm.run
@@ -91,11 +105,9 @@ def describe(event: dict[str, Any]) -> list[str]:
     if verb in ("completed", "created") and run.key and run.count == 1 and run.after:
         span = f"{minutes // 60}h {minutes % 60}m" if minutes else f"{seconds}s"
         if name != event.get("name"):  # its arguments are those of the run that did succeed
-            name = (event.get("function") or event.get("automation") or {}).get("name") or name
+            name = target_of(event)
         title = f"{name} has not succeeded for {span.removesuffix(' 0m').removeprefix('0h ')}"
         when = f"Last success: {when}" if verb == "completed" else f"Watched since: {when}"
     if event.get("status") == "Failed" and event.get("failures_in_a_row", 0) > 1:
         title += f", {event['failures_in_a_row']} times in a row"
-    error = event.get("error")
-    why = f"{error['type']}: {error['message']}"[:1000] if error else event.get("reason", "")
-    return [f"{run.rule}: {title}" if run.rule else title, why, when, event.get("link", "")]
+    return [f"{run.rule}: {title}" if run.rule else title, cause_of(event), when, event.get("link", "")]
