@@ -70,10 +70,11 @@ func readDefaultQueues(st *projection.State) defaultQueues {
 	return queues
 }
 
-// selects says that a filter selects a job. celery and app:celery also select the Celery tasks of the pool default.
+// selects says that a filter selects a job. The name celery also selects the Celery tasks of the pool default. The id
+// of a queue is exact, since its row links to it.
 func (d defaultQueues) selects(wanted queueID, target, pool string) bool {
 	queue := d.of(target, pool)
-	namesCelery := wanted.pool == wire.CeleryQueue && wanted.kind != api.QueueOfCode
+	namesCelery := wanted == queueID{pool: wire.CeleryQueue}
 	isAlias := namesCelery && queue.pool == api.DefaultPool && d[target].isOfCelery
 	return isAlias || wanted.selects(queue)
 }

@@ -76,8 +76,8 @@ func TestTheQueuesCountTheRunsOfEachPool(t *testing.T) {
 			item.create {"name":"in celery","function":"typed","after":"1h","pool":"celery"}
 			run.queues {"pool":"celery"} => {"queues":[{"id":"app:celery","later":1},{"id":"app:default","later":1}]}
 			run.list {"pool":"celery"} => {"records":[{"name":"in celery"},{"name":"of celery"}]}
-			run.list {"pool":"app:celery"} => {"records":[{"name":"in celery"},{"name":"of celery"}]}
-			run.queues {"pool":"app:celery"} => {"total":{"later":2}}
+			run.list {"pool":"app:celery"} => {"records":[{"name":"in celery"}]}
+			run.cancel_many {"pool":"app:celery","dry_run":true} => {"matched":1}
 			run.count {"pool":"code:celery"} => {"count":0}`,
 		"a state combines with a search": `item.create {"name":"a","function":"hello","after":"1h","data":{"order":4711}} => {"id":"$a"}
 			item.create {"name":"b","function":"hello","after":"1h","data":{"order":4712}}

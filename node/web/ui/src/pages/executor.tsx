@@ -38,10 +38,16 @@ export function ExecutorPage({ id: name }: { id: string }) {
   </>
 }
 
+/** Only the bare name celery also finds the Celery tasks of the pool default, which such an executor runs. */
+function pageOfPool(e: Executor, pool: string): string {
+  if (e.app && pool === "celery") return "/queues/celery"
+  return `/queues/${e.app ? "app" : "code"}:${encodeURIComponent(pool)}`
+}
+
 function ExecutorFacts({ of: e }: { of: Executor }) {
   const { release } = e
   return <Facts>
-    <Fact label="Pools">{e.pool && e.pool.split(",").map((pool, n) => <Fragment key={pool}>{n > 0 && ", "}{pool === "*" ? "all" : <a href={`/queues/${e.app ? "app" : "code"}:${encodeURIComponent(pool)}`}>{pool}</a>}</Fragment>)}</Fact>
+    <Fact label="Pools">{e.pool && e.pool.split(",").map((pool, n) => <Fragment key={pool}>{n > 0 && ", "}{pool === "*" ? "all" : <a href={pageOfPool(e, pool)}>{pool}</a>}</Fragment>)}</Fact>
     <Fact label="Slots"><Slots of={e} /></Fact>
     <Fact label="Python">{e.python}</Fact>
     <Fact label="Application">{e.app && <><code>{e.app}</code>, {count(e.tasks ?? 0, "task")}</>}</Fact>
