@@ -73,6 +73,9 @@ func (s *Scheduler) cancelRun(ctx context.Context, by command.By, run, reason st
 		if failed != nil {
 			return Answer{}, failed
 		}
+		if !first && api.Is(result.Err, api.UnknownUser) { // a refusal would say that nothing is stored
+			return Answer{}, api.Errorf(api.Timeout, "", "the run was told to stop, and your user was deleted meanwhile: see run.get as another user")
+		}
 		if over == nil {
 			return answer, result.Err
 		}

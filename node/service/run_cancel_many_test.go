@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -58,6 +59,27 @@ func TestCancelingManyRunsStopsThoseThatAreProcessing(t *testing.T) {
 		}()
 		r.tell(`run.cancel_many {"key":"k","reason":"gone"} => {"matched":2,"canceled":2}`)
 		r.tell(`run.get {"id":"$r"} => {"status":"Canceled","canceled_by":"admin","cancel_reason":"gone"}`)
+	})
+}
+
+func TestACancelThatHasStoppedItsRunIsNotRefusedForADeletedCaller(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.must("a", "user.create", "", `{"id":"olga","name":"Olga"}`)
+		r.must("a", "user.set_role", "", `{"id":"olga","role":"operator"}`)
+		r.claim()
+		r.elect("b") // it takes the attempt over
+		time.Sleep(wire.LostAfter - time.Second)
+
+		go func() {
+			time.Sleep(time.Second / 2)
+			r.must("b", "user.delete", "", `{"id":"olga"}`)
+		}()
+
+		_, _, err := r.nodes["a"].Ask(r.t.Context(), "run.cancel", "olga", "", []byte(`{"id":"`+r.id+`"}`))
+		if !api.Is(err, api.Timeout) {
+			r.t.Errorf("the error is %v, want timeout", err)
+		}
+		r.tell(`run.get {"id":"$r"} => {"status":"Canceled"}`)
 	})
 }
 
