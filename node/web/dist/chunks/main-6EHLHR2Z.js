@@ -1,0 +1,1 @@
+import"./chunk-P2GF3CJ7.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-HQNNLBGQ.js";import"./chunk-VJXVDN7T.js";import"./chunk-FB7GC6QN.js";import"./chunk-3DXBZSLS.js";import"./chunk-MKV7EAGO.js";import"./chunk-GX46TDIO.js";import"./chunk-GWXBOKFS.js";import"./chunk-QO66ADI4.js";import"./chunk-VJPVVDDV.js";import"./chunk-SFYAOFJT.js";export{r as Rules,m as counted};
