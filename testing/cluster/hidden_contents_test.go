@@ -107,6 +107,7 @@ func (n *markedNode) addRuns() {
 	waiting := n.must("function.run", `{"id":"marked","key":"xyzzy/waits","data":{"do":"wait"}}`)
 	n.until("run.get", `{"key":"xyzzy/waits"}`, `"signals":["xyzzy signal"]`)
 	n.until("run.get", `{"key":"xyzzy/running"}`, `"status":"Processing"`)
+	n.until("cluster.executors", `{}`, `"runs":[{`) // it lists a run only after the executor's next heartbeat
 	n.must("run.signal", `{"key":"xyzzy/waits","name":"xyzzy kept","data":"xyzzy"}`)
 	n.must("message.send", `{"subject":"lead","data":{"id":1,"a":1,"b":"xyzzy"}}`)
 	n.must("message.send", `{"subject":"xyzzy"}`)
