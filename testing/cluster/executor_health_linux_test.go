@@ -3,7 +3,6 @@ package cluster_test
 import (
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -63,19 +62,19 @@ func TestAnExecutorIsAliveThroughoutAndReadyWhileItCanTakeRuns(t *testing.T) {
 	env := tempFile(t, "env", "PYTHONPATH="+filepath.Dir(module))
 	p := nodeWithoutExecutor(t)
 
+	// The node's port is the taken one. A listener of this process would outlive its Close while a parallel test forks.
+	refused := p.AppExecutor("refused", "shop", "--env-file", env, "--health-addr", p.HTTP)
+	if err := refused.Try(); err == nil || !strings.Contains(err.Error(), "--health-addr") {
+		t.Fatalf("got %v, want an exit because the port is taken", err)
+	}
+
 	addr := port.Free(t, 1)[0]
-	taken := must[net.Listener](t)(net.Listen("tcp", addr))
 	e := p.AppExecutor("probed", "shop", "--env-file", env, "--slots", "1", "--grace", "5m", "--health-addr", addr)
 	expect := func(status int, text string) {
 		t.Helper()
 		waitProbe(t, "http://"+addr+"/readyz", status, text)
 		waitProbe(t, "http://"+addr+"/healthz", http.StatusOK, "ok")
 	}
-
-	if err := e.Try(); err == nil || !strings.Contains(err.Error(), "--health-addr") {
-		t.Fatalf("got %v, want an exit because the port is taken", err)
-	}
-	taken.Close()
 
 	if err := e.Begin(); err != nil {
 		t.Fatal(err)
