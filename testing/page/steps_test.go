@@ -104,6 +104,7 @@ func TestMakeAnAutomationAndRunIt(t *testing.T) {
 	u.press("Enter")
 	u.sees(`"greeted": "Ann"`, "step “hello”")
 	u.screenshot("run")
+	u.until("the step links to its run", `document.querySelector('.steps a[href^="/runs/"]')`) // at first, it links to a list
 	u.click("hello")
 	u.sees("the step “hello” of Welcome", "hello Ann")
 
