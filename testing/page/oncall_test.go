@@ -3,6 +3,7 @@ package page_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
@@ -67,6 +68,18 @@ func TestThePersonOnCall(t *testing.T) {
 	}
 }
 
+// skipToNoonAfter sets the page's clock to noon of the day after a time. Adding 24 hours would miss that day just after
+// midnight, and around a change to or from summer time.
+func (u *user) skipToNoonAfter(at time.Time) {
+	u.t.Helper()
+	u.evaluate(fmt.Sprintf(`{
+		const at = new Date(%d)
+		const now = Date.now
+		const skipped = new Date(at.getFullYear(), at.getMonth(), at.getDate() + 1, 12) - now()
+		Date.now = () => now() + skipped
+	}`, at.UnixMilli()), nil)
+}
+
 // Each failure stays in its row while the page is open, also when a day ends. Otherwise a click on "Resolve" could hit
 // the next failure.
 func TestFailuresKeepTheirPlaces(t *testing.T) {
@@ -86,7 +99,7 @@ func TestFailuresKeepTheirPlaces(t *testing.T) {
 		u.find("control", "Resolve: "+name)
 	}
 	before := places()
-	u.evaluate(`{ const now = Date.now; Date.now = () => now() + 86400000 }`, nil)
+	u.skipToNoonAfter(must(c.Failures(patient(t), api.Failures{}))(t).Failures[0].First.Std())
 	u.sees("2 runs since yesterday")
 	if now := places(); now != before {
 		t.Errorf("after midnight, the rows are at %s, want %s", now, before)

@@ -16,7 +16,10 @@ import (
 func TestPagesTellHowOftenRunsSucceed(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
-	trigger := must(c.Triggers().Create(patient(t), api.TriggerInput{Name: new("Rarely"), CronSchedule: new("0 0 1 1 *"), Function: &api.RefInput{IDOrName: "greets"}}))(t)
+	trigger := must(c.Triggers().Create(patient(t), api.TriggerInput{
+		Name: new("Rarely"), CronSchedule: new("0 0 1 1 *"), Function: &api.RefInput{IDOrName: "greets"},
+		StartsAt: new("2100-01-01T00:00:00Z"), // else it adds a run at New Year
+	}))(t)
 	u := visit(t, p, "/schedules/"+trigger.ID)
 	u.sees("No run ended in this period.")
 	must(c.RunTrigger(patient(t), api.TriggerRun{ID: trigger.ID, Wait: longest}))(t)
