@@ -82,7 +82,7 @@ func hasPair(text string) bool {
 
 // isHarmlessColon takes the text on both sides of a colon. It accepts 10:00, order:4711, db:5432/shop and "Re: hello".
 func isHarmlessColon(before, after string) bool {
-	if isSensitive(before) || strings.ContainsAny(before, `"'`) {
+	if isSensitive(before) || strings.ContainsAny(before, `"'@`) {
 		return false
 	}
 
