@@ -81,7 +81,8 @@ def link_of(data: dict[str, Any]) -> str:
 
 def mention(event: dict[str, Any]) -> list[str]:
     """The lines about the event of another run. They omit its verb: for a rule that delays, "completed" is an alarm."""
-    return [f"It ran for an event of {target_of(event)}", cause_of(event), event.get("link") or event.get("id", "")]
+    reference = str(event.get("link") or event.get("id") or "")
+    return [f"It ran for an event of {target_of(event)}", cause_of(event), reference]
 
 
 def target_of(event: dict[str, Any]) -> str:
