@@ -66,16 +66,18 @@ type LineageRow struct {
 	Replaced bool   `json:"replaced,omitzero"` // it has failed or was canceled, and a later run does its work or that of its caller
 	Error    string `json:"error,omitzero"`    // the first line of the error of a failed run
 
-	// Created is when it was created. The times of a group, a step or a folded row span all that it contains.
+	// Created is when it was created. The times of a group, a step or a folded row span all that it counts.
 	Created      eventlog.Time `json:"created_date,omitzero"`
 	ScheduledFor eventlog.Time `json:"scheduled_for,omitzero"` // when a queued run or item is due
 	Started      eventlog.Time `json:"started_date,omitzero"`  // when its first attempt began
 	Finished     eventlog.Time `json:"finished_date,omitzero"` // when it ended
 
-	Size   int           `json:"size,omitzero"`   // how many members, calls or folded entries it has; a chain is one member
-	Counts LineageCounts `json:"counts,omitzero"` // of all that a group, a step or a folded row contains
-	Page   int           `json:"page,omitzero"`   // the page of a folded row that follows it
-	Pages  int           `json:"pages,omitzero"`  // how many pages a folded row has
+	Size int `json:"size,omitzero"` // how many members, calls or folded entries it has; a chain is one member
+	// Counts are of the members of a group with their links, of the calls of a step, or of the folded entries. They leave out
+	// other work that these have started, but a folded row counts its failures.
+	Counts LineageCounts `json:"counts,omitzero"`
+	Page   int           `json:"page,omitzero"`  // the page of a folded row that follows it
+	Pages  int           `json:"pages,omitzero"` // how many pages a folded row has
 }
 
 // LineageCounts counts runs and items by their status. It leaves out those that a later run has replaced. The polls of a

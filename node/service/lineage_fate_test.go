@@ -15,6 +15,8 @@ import (
 
 const pollTask = `{"name":"p","task":{"name":"celery.chord_unlock","module":"shop"}}`
 
+const alertRule = `rule.create {"name":"alert","subject":"belfry.feed.item.*.failed","function":"hello","after":"1h"}`
+
 // pollFor is the envelope of a poll for the group g. It ends early, since the arguments are beside the envelope.
 func pollFor(body string) string {
 	return `"headers":{}},"group_id":"g","callback":` + strings.TrimSuffix(signatureOf(body), "}")
@@ -95,6 +97,24 @@ func fateShapes() map[string]shape {
 			},
 			"a1 b1 c1", "chord(1) | . member a1 Completed | body b1 Queued | link chord(1) to_come | . member a to_come | body c to_come",
 		},
+		"an alert does not continue the chain of a failed link": {
+			func(k *kin) {
+				k.tell(alertRule)
+				k.send("", "a1", chainOf("b1"))
+				k.complete("a1", "b1", "")
+				k.fail("b1")
+			},
+			"a1 b1", "a1 Completed | link b1 Failed | . rule alert Queued",
+		},
+		"a task that a link enqueues does not follow the rest of its chain": {
+			func(k *kin) {
+				k.send("", "a1", chainOf("b1", "c1"))
+				k.complete("a1", "b1", chainOf("c1"))
+				k.start("b1")
+				k.send("b1", "a2", "")
+			},
+			"a1 a2", "a1 Completed | link b1 Processing | . enqueue a2 Queued | link c to_come",
+		},
 		"the callback of a chain shares the fate of its last link": {
 			func(k *kin) {
 				k.send("", "a1", `"canvas":{"chain":[`+signatureOf("b1", `"link":[{"task":"c"}]`)+`]}`)
@@ -120,6 +140,34 @@ func TestTheFailedCallsOfARunDoNotCountAfterItsRerun(t *testing.T) {
 		k.rerun("hello")
 		if counts := k.view("a", k.id, "").Counts; counts != (api.LineageCounts{Queued: 1}) {
 			t.Errorf("after the rerun, the counts are %+v", counts)
+		}
+	})
+}
+
+func TestAGroupCountsItsMembersAndNotWhatTheyStart(t *testing.T) {
+	withKin(t, func(k *kin) {
+		k.tell(alertRule)
+		for n := range 20 {
+			k.send("", fmt.Sprint("a", n), inGroup(n, ""))
+		}
+
+		k.fail("a0")
+		for n := 1; n < 20; n++ {
+			k.complete(fmt.Sprint("a", n), fmt.Sprint("b", n), "")
+		}
+		for n := 1; n < 10; n++ {
+			k.fail(fmt.Sprint("b", n))
+		}
+
+		view := k.view("a", "g", "")
+		if group := view.Rows[0]; group.Counts != (api.LineageCounts{Failed: 1, Completed: 19}) || group.Finished == 0 {
+			t.Errorf("the group is %+v", group)
+		}
+		if folded := view.Rows[len(view.Rows)-1]; folded.Counts != (api.LineageCounts{Failed: 2, Completed: 12}) {
+			t.Errorf("the folded row, which hides two failures, is %+v", folded)
+		}
+		if view.Counts != (api.LineageCounts{Failed: 10, Completed: 19, Queued: 20}) {
+			t.Errorf("the whole family has %+v", view.Counts)
 		}
 	})
 }

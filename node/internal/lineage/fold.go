@@ -64,7 +64,7 @@ func (f *folder) onlyPolls(l *line) bool {
 func (f *folder) foldLines(folded []*line, of *member, depth int) {
 	var sum summary
 	for _, l := range folded {
-		sum.add(l.sum)
+		sum.addFolded(l.work, l.sum)
 	}
 
 	from, to := f.fold(api.LineageRow{ID: of.id + "/below", Depth: depth, Size: len(folded)}, sum)
@@ -159,7 +159,7 @@ func (f *folder) chooseMembers(members []*member, room int) []bool {
 func (f *folder) stretch(members []*member, row api.LineageRow) {
 	var sum summary
 	for _, m := range members {
-		sum.add(m.sum)
+		sum.addFolded(m.work, m.sum)
 	}
 
 	row.Size = len(members)
@@ -167,6 +167,12 @@ func (f *folder) stretch(members []*member, row api.LineageRow) {
 	for _, m := range members[from:to] {
 		f.member(m, row.Depth, true, roomOfPage/(to-from))
 	}
+}
+
+// addFolded adds the work of a folded entry, and each failure that the entry hides.
+func (s *summary) addFolded(work, all summary) {
+	work.counts.Failed = all.counts.Failed
+	s.add(work)
 }
 
 // fold writes a folded row, and returns which of its entries the request wants to see.

@@ -9,6 +9,7 @@ import (
 type line struct {
 	members []*member
 	sum     summary
+	work    summary // see member.work; it ends before an heir
 }
 
 // arrange makes the lines below a member, the most urgent first, and returns the sum of it all.
@@ -17,14 +18,19 @@ func (m *member) arrange() summary {
 	m.promoteHeir()
 
 	m.sum = m.own()
+	if m.kind == kindStep {
+		m.sum.counts.ToCome = max(0, m.callsLeft-countOpen(m.below))
+	}
+	m.work = m.sum
+
 	for _, first := range m.below {
 		l := lineOf(first)
 		m.lines = append(m.lines, l)
 		m.sum.add(l.sum)
-	}
 
-	if m.kind == kindStep {
-		m.sum.counts.ToCome += max(0, m.callsLeft-countOpen(m.below))
+		if !m.isJob() || first.isHelper() {
+			m.work.add(l.work)
+		}
 	}
 
 	slices.SortStableFunc(m.lines, func(a, b *line) int { return cmp.Compare(a.urgency(), b.urgency()) })
@@ -39,8 +45,12 @@ func lineOf(first *member) *line {
 
 		l.members = append(l.members, m)
 		l.sum.add(m.arrange())
+		if !m.isInherited {
+			l.work.add(m.work)
+		}
 
 		for _, next := range slices.Backward(m.next) {
+			next.isInherited = m.isInherited || next.isEnqueued()
 			stack = append(stack, next)
 		}
 	}
@@ -69,15 +79,15 @@ func (m *member) dissolveSteps() {
 }
 
 // promoteHeir keeps a task that enqueues itself, or tasks that enqueue each other, from indenting each generation. Their
-// line continues with the only child of the same function, or with an only child.
+// line continues with the only child of the same function, or with an only child. That of an unfinished canvas does not.
 func (m *member) promoteHeir() {
-	if !m.isJob() || len(m.next) > 0 {
+	if !m.isJob() || len(m.next) > 0 || m.end() != m.taskID {
 		return
 	}
 
 	var heirs []int
 	for n, child := range m.below {
-		isOnlyChild := len(m.below) == 1 && (m.isEnqueued() || m.relation == byLink)
+		isOnlyChild := len(m.below) == 1 && !m.hasFailed() && (m.isEnqueued() || m.relation == byLink)
 		if child.isJob() && child.isEnqueued() && (child.target == m.target || isOnlyChild) {
 			heirs = append(heirs, n)
 		}

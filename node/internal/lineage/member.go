@@ -24,9 +24,11 @@ type member struct {
 	below  []*member // the first members of the lines that are indented below it
 	lines  []*line   // of below, once it is arranged
 	sum    summary   // of itself and its lines
+	work   summary   // of itself, its members and its helpers, but not of the other work that these have started
 
-	isPinned bool   // it leads to the member that the request names, so it is never folded
-	fate     string // if it was not sent
+	isInherited bool   // it is an heir in its line, or follows one: see promoteHeir
+	isPinned    bool   // it leads to the member that the request names, so it is never folded
+	fate        string // if it was not sent
 }
 
 // facts are the few fields of a job that the tree needs. Whole jobs would take several times the memory.

@@ -40,7 +40,7 @@ func (f *folder) rowOf(m *member) (api.LineageRow, *projection.Job) {
 		return row, nil
 	case !m.isJob():
 		row.Size = len(m.lines) - m.countPolls()
-		m.sum.describe(&row)
+		m.work.describe(&row)
 		return row, nil
 	}
 
@@ -118,7 +118,7 @@ func errorOf(job *projection.Job) string {
 	return api.Cut(text, errorLengthMax)
 }
 
-// describe gives a row the counts and the times of all that it contains.
+// describe gives a row its counts and its times.
 func (s summary) describe(row *api.LineageRow) {
 	row.Counts = s.counts
 	row.Created = s.span.created

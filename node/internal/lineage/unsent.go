@@ -242,6 +242,7 @@ func unsent(chain canvas.Chain, relation, fate string) (members []*member) {
 		for _, l := range m.lines {
 			m.sum.add(l.sum)
 		}
+		m.work = m.sum
 
 		members = append(members, m)
 	}
@@ -253,5 +254,7 @@ func unsentLine(chain canvas.Chain, relation, fate string) *line {
 	for _, m := range l.members {
 		l.sum.add(m.sum)
 	}
+
+	l.work = l.sum
 	return l
 }
