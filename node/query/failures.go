@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -127,8 +128,11 @@ func (f *failure) show(st *projection.State) api.Failure {
 	}
 
 	one.Title = run.Title
-	if f.count > 1 && one.Name == run.Function.Name+run.Automation.Name && !title.IsBuiltIn(st.FunctionOf(&f.last.Job)) {
-		one.Title = one.Name // the arguments of one run would mislead
+	if f.count > 1 && one.Name == run.Function.Name+run.Automation.Name { // the arguments of one run would mislead
+		one.Title = one.Name
+		if title.IsBuiltIn(st.FunctionOf(&f.last.Job)) { // only its title names the application's task
+			one.Title, _, _ = strings.Cut(run.Title, "(")
+		}
 	}
 
 	one.Messages = f.messages.list

@@ -30,6 +30,23 @@ func TestOnlyReadersOfContentsSeeArgumentsInATitle(t *testing.T) {
 	})
 }
 
+func TestAFailureOfSeveralRunsOmitsTheArgumentsOfOne(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.tell(`function.create {"name":"unsent","task":{"name":"belfry.unsent.shop","module":"shop"}}`)
+		fail := func(order string) {
+			item := r.must("a", "item.create", "", `{"name":"g`+order+`","function":"unsent","after":"0s",
+				"data":{"chord":{"body":{"task":"ship","kwargs":{"order":`+order+`}}}}}`)
+			r.testCluster.end(item, command.EndedFailed)
+		}
+
+		fail("1")
+		r.tell(`run.failures {} => {"failures":[{"title":"Unsent chord body ship(order=1)"}]}`)
+
+		fail("2")
+		r.tell(`run.failures {} => {"failures":[{"title":"Unsent chord body ship","count":2}]}`)
+	})
+}
+
 func TestTheSubjectsOfACancelOnDecideWhetherItReadsTheTitle(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		const failed = `"belfry.feed.item.*.failed"`

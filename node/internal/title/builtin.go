@@ -1,6 +1,7 @@
 package title
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,6 +19,12 @@ const (
 // chordUnlock waits for the members of a chord, if the result backend cannot count them.
 const chordUnlock = "celery.chord_unlock"
 
+// These call a task of the application for each of several values, as for a chunk. So they are not built in.
+const (
+	mapTask     = "celery.map"
+	starmapTask = "celery.starmap"
+)
+
 // IsBuiltIn says whether Celery or Belfry has added a task to an application. Lists for people fold these away. It goes by
 // the name, since a function that a message has created has no module yet. f may be nil.
 func IsBuiltIn(f *projection.Function) bool {
@@ -27,7 +34,7 @@ func IsBuiltIn(f *projection.Function) bool {
 
 	ofCelery := []string{
 		"celery.accumulate", "celery.backend_cleanup", "celery.chain", "celery.chord", chordUnlock, "celery.chunks",
-		"celery.group", "celery.map", "celery.ping", "celery.starmap",
+		"celery.group", "celery.ping",
 	}
 	return slices.Contains(ofCelery, f.Task.Name) || hasPrefix(f.Task, abortHandler, standIn, beatSender)
 }
@@ -41,7 +48,7 @@ func hasPrefix(task eventlog.Task, prefixes ...string) bool {
 	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(task.Name, prefix) })
 }
 
-// ofHelper names a job of a built-in task by the task that it is about. It returns "" for other jobs.
+// ofHelper names a job of a task of Celery or Belfry by the task that it is about. It returns "" for other jobs.
 func ofHelper(job *projection.Job, to target, find targetFinder) string {
 	switch name := to.task().Name; {
 	case strings.HasPrefix(name, abortHandler):
@@ -50,6 +57,8 @@ func ofHelper(job *projection.Job, to target, find targetFinder) string {
 		return ofStandIn(raw(job.Live.Data), find)
 	case name == chordUnlock:
 		return ofChordUnlock(raw(job.Live.Data))
+	case name == mapTask, name == starmapTask:
+		return ofMap(raw(job.Live.Data), name == starmapTask, find)
 	}
 	return ""
 }
@@ -87,6 +96,25 @@ func ofChordUnlock(data raw) string {
 		return ""
 	}
 	return chordUnlock + " for " + ofChordBody(arguments[callback].value)
+}
+
+// ofMap writes the first call of a map. In a starmap, each value is a list of arguments.
+func ofMap(data raw, isStar bool, find targetFinder) string {
+	task := data.field("task").field("task").text()
+	if task == "" { // the message is encoded
+		return ""
+	}
+
+	values := positional(data.field("it"))
+	first := call{arguments: values[:min(len(values), 1)]}
+	if isStar && len(values) > 0 {
+		first.arguments = positional(values[0].value)
+	}
+
+	if len(values) > 1 {
+		return fmt.Sprintf("%s and %d more", first.of(find(task)), len(values)-1)
+	}
+	return first.of(find(task))
 }
 
 // ofChordBody leaves out positional arguments. Celery puts the results before them, so their names are unknown.

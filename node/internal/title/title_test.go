@@ -20,6 +20,7 @@ func application() *projection.State {
 		{Name: "charge", Signature: "order_id, amount=(1, 2), *rest, notify=False", OnAbort: "belfry.aborted.shop"},
 		{Name: "login", Signature: "user, password", OnAbort: "belfry.aborted.shop"},
 		{Name: "typed"}, {Name: "belfry.aborted.shop"}, {Name: "belfry.unsent.shop"}, {Name: "celery.chord_unlock"},
+		{Name: "celery.map"}, {Name: "celery.starmap"},
 	} {
 		created := &eventlog.FunctionCreated{Name: task.Name, FunctionSpec: eventlog.FunctionSpec{Task: task}}
 		state.Evolve(&eventlog.Event{Entity: eventlog.EntityFunction, Subject: "fun_" + task.Name, Revision: 1, Data: created}, projection.At{Seq: uint64(n + 1)})
@@ -81,6 +82,9 @@ func TestTheTitleOfACeleryMessage(t *testing.T) {
 		{"an abort report", "belfry.aborted.shop", `{"task":"login","data":{"_celery":{"args":["ann","x"]}}}`, `Abort report of login(user="ann", password=***)`},
 		{"an unsent task", "belfry.unsent.shop", `{"successor":{"task":"charge","args":[7],"kwargs":null}}`, `Unsent task charge(order_id=7)`},
 		{"a chord that waits", "celery.chord_unlock", `{"_celery":{"id":"id","args":["group",{"task":"login"}]}}`, `celery.chord_unlock for login`},
+		{"a chunk", "celery.starmap", `{"task":{"task":"login"},"it":[["ann","x"],["bob","y"],["cy","z"]]}`, `login(user="ann", password=***) and 2 more`},
+		{"a map of one value", "celery.map", `{"task":{"task":"charge"},"it":[[1,2]]}`, `charge(order_id=[1, 2])`},
+		{"an empty map", "celery.map", `{"task":{"task":"charge"},"it":[]}`, `charge`},
 		{"a failed chord", "belfry.unsent.shop", `{"chord":{"body":{"task":"login","args":["x"],"kwargs":{"a":1}}}}`, `Unsent chord body login(a=1)`},
 		{"a chain as the body", "belfry.unsent.shop", `{"chord":{"body":{"task":"celery.chain","subtask_type":"chain","kwargs":{"tasks":[{"task":"login"}]}}}}`, `Unsent chord body login`},
 	} {
@@ -139,7 +143,7 @@ func TestOnlyAWholeArgumentIsFound(t *testing.T) {
 }
 
 func TestATaskOfTheApplicationIsNotBuiltIn(t *testing.T) {
-	for name, want := range map[string]bool{"celery.chord_unlock": true, "celery.my_report": false} {
+	for name, want := range map[string]bool{"celery.chord_unlock": true, "celery.my_report": false, "celery.starmap": false} {
 		f := new(projection.Function)
 		f.Task.Name = name
 
