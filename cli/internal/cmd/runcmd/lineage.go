@@ -53,17 +53,31 @@ func getRun(n crud.Entity[api.Run]) cmdkit.Command {
 		}
 
 		view, unknown := askFamily(ctx, s, s.Arg())
+		asked := askedRow(view)
+		if asked.Kind == "run" {
+			return api.Errorf(api.NotFound, "", "%q is not the id of a run: see belfry run get %s", s.Arg(), asked.ID)
+		}
 		if unknown != nil || len(view.Rows) < 2 {
 			return err
 		}
 
 		unprinted := printFamily(s, s.Arg(), view)
-		if slices.ContainsFunc(view.Rows, func(row api.LineageRow) bool { return row.Asked && row.Status != "" }) {
+		if asked.Kind == "item" {
 			return err
 		}
 		return unprinted
 	}
 	return cmd
+}
+
+// askedRow is empty if the id names none, as that of a chord's result may.
+func askedRow(view api.LineageView) api.LineageRow {
+	for _, row := range view.Rows {
+		if row.Asked {
+			return row
+		}
+	}
+	return api.LineageRow{}
 }
 
 // printRelatives never fails run get: an older node lacks the operation, and a narrowed token may lack it too.
