@@ -15,7 +15,11 @@ func (rd *Reader) PoolBacklogs() ([]api.Queue, error) {
 		return nil, err
 	}
 
-	err = rd.scheduler.Look(func(st *projection.State) { c.countUnservedAsDue(rd.present(st)) })
+	err = rd.scheduler.Look(func(st *projection.State) {
+		p := rd.present(st)
+		c.countUnservedAsDue(p)
+		c.countExcessAsBlocked(p)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -44,6 +48,31 @@ func (c *census) countUnservedAsDue(p *present) {
 			f.Due += unserved
 			f.Blocked -= unserved
 			f.OldestDue = earlier(f.OldestDue, f.OldestBlocked)
+		}
+	}
+}
+
+// countExcessAsBlocked keeps the due runs of each queue within the concurrency of their limits. A limit blocks runs only
+// once it is full, so an autoscaler would otherwise see the whole backlog and nothing in turns.
+func (c *census) countExcessAsBlocked(p *present) {
+	for _, q := range c.queues {
+		taken := map[*projection.Limit]int{}
+
+		for target, f := range q.functions {
+			l := p.state.LimitOf(target)
+			if l == nil || f.Due == 0 {
+				continue
+			}
+			concurrency := p.state.Gate(l.ID, nil, p.now).Concurrency
+			if concurrency == 0 {
+				continue
+			}
+
+			room := max(0, concurrency-sum(p.runningIn(l))-taken[l])
+			excess := max(0, f.Due-room)
+			f.Due -= excess
+			f.Blocked += excess
+			taken[l] += f.Due
 		}
 	}
 }

@@ -68,6 +68,23 @@ func TestEachApplicationOfAPoolNeedsItsOwnExecutor(t *testing.T) {
 	})
 }
 
+func TestTheBacklogOfAPoolEndsAtTheConcurrencyOfItsLimit(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "function.create", "", taskAdd)
+		c.must("a", "function.create", "", `{"name":"sub","task":{"name":"shop.sub","app":"shop.celery"}}`)
+		c.must("a", "limit.create", "", `{"name":"sums","functions":["add","sub"],"concurrency":3}`)
+		for range 5 {
+			c.must("a", "item.create", "", `{"name":"due","function":"add","after":"0s"}`)
+			c.must("a", "item.create", "", `{"name":"due","function":"sub","after":"0s"}`)
+		}
+		c.wantBacklogs("app:default 3/7 0m", "code:default 0/0 0m")
+
+		running := &byHand{testCluster: c, id: c.must("a", "item.create", "", `{"name":"running","function":"add","after":"0s"}`)}
+		running.claim()
+		c.wantBacklogs("app:default 2/8 0m", "code:default 0/0 0m")
+	})
+}
+
 func TestAPausedLimitNeedsNoExecutor(t *testing.T) {
 	withAStandby(t, func(c *testCluster) {
 		c.must("a", "function.create", "", taskAdd)
