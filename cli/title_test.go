@@ -14,7 +14,8 @@ func TestOnlyATerminalGetsTheNewColumns(t *testing.T) {
 	b := startBelfry(t)
 	b.onRequest = func(string, []byte) string {
 		return `{"records":[{"id":"run_1","name":"t1","key":"k","title":"pay(id=7)","status":"Failed","function":{"name":"pay"}}],
-			"late":2,"rows":[{"function":{"name":"pay"},"late":2,"future":[{"count":3,"late":2}]}]}`
+			"now":"2026-11-24T12:00:00Z","late":2,"rows":[{"function":{"name":"pay"},"late":2,"future":[{"count":3,"late":2}]},
+			{"trigger":{"id":"sts_1","name":"sync"},"next":"2026-11-24T11:00:00Z"}]}`
 	}
 
 	for _, c := range []struct{ line, piped, shown string }{
@@ -22,6 +23,7 @@ func TestOnlyATerminalGetsTheNewColumns(t *testing.T) {
 		{"run list", "Failed 0 t1 k pay", "Failed 0 pay(id=7) k pay"},
 		{"run search 7", "Failed t1 k", "Failed pay(id=7) k"},
 		{"run timeline", "RUNNING DUE NEXT pay 0 0 0 3 -", "RUNNING LATE UPCOMING NEXT pay 0 0 0 2 1 late since"},
+		{"run timeline", "sync 0 0 0 0 2026", "sync 0 0 0 0 0 behind since 2026"},
 	} {
 		for isTerminal, want := range map[bool]string{false: c.piped, true: c.shown} {
 			var out, errs bytes.Buffer

@@ -104,7 +104,7 @@ func harmlessInStatistics() map[reflect.Type]string {
 	const counts = "due blocked running retrying later blocked_by oldest_due oldest_blocked oldest_id estimated forecast "
 	return map[reflect.Type]string{
 		reflect.TypeFor[api.Queues]():           "now queues total incomplete",
-		reflect.TypeFor[api.Queue]():            counts + "id pool tasks executor_count slots busy shared functions executors",
+		reflect.TypeFor[api.Queue]():            counts + "id pool tasks executor_count slots busy async_runs shared functions executors",
 		reflect.TypeFor[api.QueueCounts]():      counts,
 		reflect.TypeFor[api.QueueFunction]():    counts + "function automation app",
 		reflect.TypeFor[api.QueueForecast]():    "trend done_at arrivals_per_minute completions_per_minute window_ms stopped",

@@ -52,6 +52,8 @@ type Queue struct {
 	ExecutorCount int `json:"executor_count"` // how many live executors take its runs; while some are due, only those that can start one
 	Slots         int `json:"slots"`          // the slots of those executors
 	Busy          int `json:"busy"`           // how many of these slots are in use, by any pool
+	// AsyncRuns counts the async runs of those executors, in any pool. They are not among Busy, and can still fill a pool.
+	AsyncRuns int `json:"async_runs,omitzero"`
 	// Shared says that one of those executors also serves other pools, whose queues count the same slots.
 	Shared bool `json:"shared,omitzero"`
 	// Functions are those with unfinished or recent runs, the longest backlog first. Only a request with a pool gets them.

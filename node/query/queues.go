@@ -329,6 +329,7 @@ func (q *countedQueue) countSlots(row *api.Queue) {
 		row.ExecutorCount++
 		row.Slots += e.Slots
 		row.Busy += e.Busy
+		row.AsyncRuns += e.AsyncRuns
 		row.Shared = row.Shared || e.Shared
 	}
 }

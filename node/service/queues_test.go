@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/testing/setting"
@@ -154,6 +155,19 @@ func TestEachQueueOfAnExecutorCountsItsSlots(t *testing.T) {
 		c.lines(`run.queues {} => {"queues":[{"id":"app:bulk","slots":1,"shared":true},{"id":"code:default","slots":1,"shared":null},{"id":"app:mail","slots":2,"executor_count":2}]}
 			cluster.drain {"name":"w1"}
 			run.queues {"pool":"mail"} => {"queues":[{"slots":1,"shared":null,"executors":[{"name":"w1","drained":true},{"name":"w2","app":"crm"}]}]}`)
+	})
+}
+
+func TestAQueueCountsTheAsyncRunsOfItsExecutors(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		for _, name := range []string{"w1", "w2"} {
+			c.announce(wire.Heartbeat{
+				Version: wire.Version, Name: name, Incarnation: "i1", Pool: "mail", Slots: 1, Async: wire.Async{Workers: 1, Running: 3},
+			})
+		}
+
+		shortPause()
+		c.lines(`run.queues {"pool":"mail"} => {"queues":[{"slots":2,"busy":0,"async_runs":6}]}`)
 	})
 }
 

@@ -3,6 +3,7 @@ package page_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/go-json-experiment/json/jsontext"
@@ -10,6 +11,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // createCopies creates some equal items.
@@ -83,4 +85,23 @@ func TestThePersonOnCallFindsABacklog(t *testing.T) {
 	createCopies(t, c, 2, `{"name": "Offer", "function": "send", "pool": "gpu", "after": "0s"}`)
 	u.run(chromedp.Navigate("http://" + p.HTTP + "/"))
 	u.sees("3 blocked in 2 queues", "in pool mail")
+}
+
+func TestTheFirstPageNamesAScheduleThatIsBehind(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	schedule := must(c.Triggers().Create(patient(t), api.TriggerInput{
+		Name: new("Sync"), CronSchedule: new("@every 1s"), Overlap: new("queue"), Function: &api.RefInput{IDOrName: "greets"},
+		Data: jsontext.Value(`{"takes": 3600}`),
+	}))(t)
+
+	wait.Until(t, "a due time has waited behind the first run", func() bool {
+		next := must(c.Triggers().Get(patient(t), schedule.ID))(t).NextRun
+		running := must(c.CountRuns(patient(t), api.RunList{Status: "Processing"}))(t)
+		return running.Count == 1 && next != schedule.NextRun && time.Since(next.Std()) > api.BackedUpAfter
+	})
+
+	u := visit(t, p, "/")
+	u.sees("1 schedule behind")
+	u.until("its row says so", `/Sync \d+.*behind/.test(document.querySelector(".tl [data-row]").textContent)`)
 }

@@ -140,10 +140,16 @@ func describeSlots(q api.Queue) string {
 		return ""
 	case q.ExecutorCount == 0:
 		return "no executor"
-	case q.Shared:
-		return fmt.Sprintf("%d/%d shared", q.Busy, q.Slots)
 	}
-	return fmt.Sprintf("%d/%d", q.Busy, q.Slots)
+
+	slots := fmt.Sprintf("%d/%d", q.Busy, q.Slots)
+	if q.AsyncRuns > 0 {
+		slots += fmt.Sprintf(" +%d async", q.AsyncRuns)
+	}
+	if q.Shared {
+		slots += " shared"
+	}
+	return slots
 }
 
 func describeExecutor(e api.QueueExecutor) string {

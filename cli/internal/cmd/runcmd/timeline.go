@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -44,7 +45,7 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 		{Head: "FAILED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Failed }) }},
 		{Head: "RUNNING", Cell: func(r api.TimelineRow) string { return strconv.Itoa(len(r.Running)) }},
 	}
-	columns = append(columns, futureColumns(s.Term.IsTerminal(s.Term.Out) && view.Late != nil)...)
+	columns = append(columns, futureColumns(s.Term.IsTerminal(s.Term.Out) && view.Late != nil, view.Now)...)
 
 	defer s.Term.NoteHistory(view.HistorySince)
 	var err error
@@ -104,7 +105,7 @@ func recentRuns() cmdkit.Command {
 }
 
 // futureColumns tells late from upcoming work for people. A script gets the columns of 0.6.0.
-func futureColumns(forPeople bool) []render.Column[api.TimelineRow] {
+func futureColumns(forPeople bool, now eventlog.Time) []render.Column[api.TimelineRow] {
 	if !forPeople {
 		return []render.Column[api.TimelineRow]{
 			{Head: "DUE", Cell: func(r api.TimelineRow) string {
@@ -120,8 +121,11 @@ func futureColumns(forPeople bool) []render.Column[api.TimelineRow] {
 			return sum(r.Future, func(f api.TimelineStarts) int { return f.Count - f.Late })
 		}},
 		{Head: "NEXT", Cell: func(r api.TimelineRow) string {
-			if r.Late > 0 {
+			switch {
+			case r.Late > 0:
 				return "late since " + render.Time(r.LateSince)
+			case r.Next != 0 && now.Std().Sub(r.Next.Std()) >= api.BackedUpAfter: // the due times of a schedule wait
+				return "behind since " + render.Time(r.Next)
 			}
 			return render.Time(r.Next)
 		}},

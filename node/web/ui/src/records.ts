@@ -1020,6 +1020,7 @@ export interface Queue {
   executor_count: number
   slots: number
   busy: number
+  async_runs?: number
   shared?: boolean
   functions?: QueueFunction[]
   executors?: QueueExecutor[]

@@ -2060,7 +2060,7 @@ class LineageRow(TypedDict):
     error: NotRequired[str]
     """the first line of the error of a failed run"""
     created_date: NotRequired[str]
-    """when it was created. The times of a group, a step or a folded row span all that it contains"""
+    """when it was created. The times of a group, a step or a folded row span all that it counts"""
     scheduled_for: NotRequired[str]
     """when a queued run or item is due"""
     started_date: NotRequired[str]
@@ -2070,7 +2070,7 @@ class LineageRow(TypedDict):
     size: NotRequired[int]
     """how many members, calls or folded entries it has; a chain is one member"""
     counts: NotRequired[LineageCounts]
-    """of all that a group, a step or a folded row contains"""
+    """of the members of a group with their links, of the calls of a step, or of the folded entries. They leave out other work that these have started, but a folded row counts its failures"""
     page: NotRequired[int]
     """the page of a folded row that follows it"""
     pages: NotRequired[int]
@@ -2304,6 +2304,8 @@ class Queue(TypedDict):
     """the slots of those executors"""
     busy: int
     """how many of these slots are in use, by any pool"""
+    async_runs: NotRequired[int]
+    """counts the async runs of those executors, in any pool. They are not among `busy`, and can still fill a pool"""
     shared: NotRequired[bool]
     """true if one of those executors also serves other pools, whose queues count the same slots"""
     functions: NotRequired[list[QueueFunction]]

@@ -36,7 +36,11 @@ export function Slots({ queue }: { queue: Queue }) {
   if (!queue.pool) return <span class="none">–</span>
   if (!queue.executor_count) return <span class={queue.blocked ? "bad" : "none"}>no executor</span>
 
-  return <><a class="text" href={queuePage(queue)}>{queue.busy} of {queue.slots}</a>{queue.shared && <small> shared</small>}</>
+  return <>
+    <a class="text" href={queuePage(queue)}>{queue.busy} of {queue.slots}</a>
+    {queue.async_runs && <span class="whole">, and {queue.async_runs.toLocaleString("en")} async</span>}
+    {queue.shared && <small> shared</small>}
+  </>
 }
 
 /** Only a backlog that will not go by itself stands out. */

@@ -1,6 +1,6 @@
 // The state of the queues, which the Timeline, Queues and Runs share.
 import { useAnswer, useReloading } from "../live"
-import type { Queue, QueueCounts, QueueFunction, Queues } from "../records"
+import type { Queue, QueueCounts, QueueFunction, Queues, TimelineRow } from "../records"
 
 export const askAgain = 2000 // ms
 
@@ -16,6 +16,9 @@ export function useQueues(pool?: string) {
 
 /** Whether work that is due since a time has waited long enough to be worth a look. */
 export const isLong = (since: string | undefined, now: string | number) => !!since && +new Date(now) - +new Date(since) >= backedUpAfter
+
+/** Whether the due times of a schedule wait for an earlier run. They are no runs yet, so no queue counts them. */
+export const isBehind = (row: TimelineRow, now: string) => !!row.trigger && isLong(row.next, now)
 
 /** Since when the oldest due or blocked work has been due. */
 export const oldestOf = (counts: QueueCounts) => [counts.oldest_due, counts.oldest_blocked].filter(Boolean).sort()[0]

@@ -6,7 +6,7 @@ import { may } from "../session"
 import { age, moment, timeOfDay } from "../time"
 import type { TimelineRow, TimelineView } from "../records"
 import { BuiltInFold, showsBuiltIn } from "./built-in"
-import { isLong } from "./queue-state"
+import { isBehind, isLong } from "./queue-state"
 import { axis, axisLabel, left } from "./time-axis"
 
 /** Runs that are one mark. */
@@ -66,6 +66,7 @@ export function Chart({ timeline: t }: { timeline: TimelineView }) {
           {of.name || "deleted"}
           {hasNamesake && <small> items, manual runs</small>}
           {lateSince && <small class="late whole"> {row.late!.toLocaleString("en")} late</small>}
+          {isBehind(row, t.now) && <small class="late whole"> {age(+new Date(t.now) - +new Date(row.next!))} behind</small>}
           {row.waiting && <small class="busy whole"> {row.waiting.toLocaleString("en")} waiting</small>}
         </a>
         <svg role="group" aria-label={described(row)}>

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact"
 import { count } from "../parts"
 import type { Queues, TimelineView } from "../records"
 import { age } from "../time"
-import { isLong, oldestOf, queueName, queuePage, runsIn, useQueues } from "./queue-state"
+import { isBehind, isLong, oldestOf, queueName, queuePage, runsIn, useQueues } from "./queue-state"
 import { cutAt } from "./retention"
 
 const number = (n: number) => n.toLocaleString("en")
@@ -11,10 +11,11 @@ const number = (n: number) => n.toLocaleString("en")
 /** range is the time before and after now, such as "6 h". */
 export function Figures({ timeline, range }: { timeline?: TimelineView; range: string }) {
   const { value: queues, error } = useQueues()
+  const behind = timeline?.rows.filter(row => isBehind(row, timeline.now)).length ?? 0
 
   return <ul class="figures" aria-label="Summary">
     {timeline ? <Failed timeline={timeline} range={range} /> : <Figure name="failed" to="/runs?status=Failed" />}
-    {queues ? <Late queues={queues} /> : <Figure name="late" to="/queues" first={error && "unknown at the moment"} />}
+    {queues ? <Late queues={queues} behind={behind} /> : <Figure name="late" to="/queues" first={error && "unknown at the moment"} />}
     <Figure name="running" value={queues?.total.running ?? timeline?.running} to={runsIn("running")} first={<a class="text" href="/executors">on which executors</a>} />
     {timeline ? <Upcoming timeline={timeline} range={range} retrying={queues?.total.retrying} /> : <Figure name="upcoming" to="#chart" />}
   </ul>
@@ -38,14 +39,19 @@ function Failed({ timeline: t, range }: { timeline: TimelineView; range: string 
     first={cutAt.value > t.since ? "since history begins" : "in the last " + range} second={<>{all} began</>} />
 }
 
-function Late({ queues: { now, total, queues, incomplete } }: { queues: Queues }) {
+/** behind counts the schedules whose due times wait. */
+function Late({ queues: { now, total, queues, incomplete }, behind }: { queues: Queues; behind: number }) {
   const late = total.due + total.blocked
   const oldest = oldestOf(total)
   const worst = queues.find(queue => oldestOf(queue) === oldest)
   if (incomplete) return <Figure name="late" value={late} to="/queues" first="or more: still counting" />
 
   const blocked = total.blocked > 0 && <a class="text" href={runsIn("blocked")}>{number(total.blocked)} blocked</a>
-  if (!worst || !isLong(oldest, now)) return <Figure name="late" value={late} to="/queues" first={late ? "due for seconds only" : "the queues keep up"} second={blocked} />
+  if (!worst || !isLong(oldest, now)) {
+    const calm = late ? "due for seconds only" : "the queues keep up"
+    const schedules = behind > 0 && <a class="text late" href="/schedules">{count(behind, "schedule")} behind</a>
+    return <Figure name="late" value={late} to="/queues" first={schedules || calm} second={blocked} />
+  }
 
   // The second line names the pool of the oldest run, which need not have the blocked ones.
   const blocking = queues.filter(queue => queue.blocked > 0)

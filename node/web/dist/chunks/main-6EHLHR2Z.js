@@ -1,1 +1,0 @@
-import"./chunk-P2GF3CJ7.js";

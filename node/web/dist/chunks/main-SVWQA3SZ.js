@@ -1,0 +1,1 @@
+import"./chunk-BVBO3SNP.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-ZRVPCTA7.js";import"./chunk-SVXJEJT5.js";import"./chunk-3W36ZQLI.js";import"./chunk-GNTE5LVX.js";import"./chunk-LNLSZEOB.js";import"./chunk-VKDO2XPL.js";import"./chunk-GWXBOKFS.js";import"./chunk-XQZV6FI3.js";import"./chunk-UQGX6YLJ.js";import"./chunk-P2GF3CJ7.js";export{r as Rules,m as counted};
