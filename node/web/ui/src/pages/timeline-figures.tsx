@@ -58,7 +58,7 @@ function Late({ queues: { now, total, queues, incomplete }, behind }: { queues: 
   const where = blocking.length > 1 ? ` in ${blocking.length} queues` : blocking.map(queue => queue === worst ? "" : " in " + queueName(queue, queues))
 
   return <Figure name="late" value={late} to="/queues" tone="late"
-    first={<>{blocked && <span class="less">{blocked}{where}; </span>}oldest {age(+new Date(now) - +new Date(oldest!))}</>}
+    first={<>oldest {age(+new Date(now) - +new Date(oldest!))}{blocked && <span class="less">; {blocked}{where}</span>}</>}
     second={<>in {worst.pool && "pool "}<a class="text" href={queuePage(worst)}>{queueName(worst, queues)}</a></>} />
 }
 

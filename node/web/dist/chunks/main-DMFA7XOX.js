@@ -1,0 +1,1 @@
+import"./chunk-P5RZ75TT.js";

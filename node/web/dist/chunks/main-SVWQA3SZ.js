@@ -1,1 +1,0 @@
-import"./chunk-BVBO3SNP.js";

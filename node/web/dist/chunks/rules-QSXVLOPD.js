@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-UAL2RZWZ.js";import"./chunk-O74BRY2R.js";import"./chunk-EGUP7DL5.js";import"./chunk-WINF3CYS.js";import"./chunk-6GZTMYPZ.js";import"./chunk-O56RK7AM.js";import"./chunk-GWXBOKFS.js";import"./chunk-KKY4PJMS.js";import"./chunk-QZMGPKQ3.js";import"./chunk-BVBO3SNP.js";export{r as Rules,m as counted};
