@@ -17,6 +17,7 @@ func (rd *Reader) PoolBacklogs() ([]api.Queue, error) {
 
 	err = rd.scheduler.Look(func(st *projection.State) {
 		p := rd.present(st)
+		c.countExcessOfGroups(p)
 		c.countUnservedAsDue(p)
 		c.countExcessAsBlocked(p)
 	})
@@ -73,6 +74,28 @@ func (c *census) countExcessAsBlocked(p *present) {
 			f.Due -= excess
 			f.Blocked += excess
 			taken[l] += f.Due
+		}
+	}
+}
+
+// countExcessOfGroups does the same for the concurrency of each group. It is an estimate where a sample stands for several runs.
+func (c *census) countExcessOfGroups(p *present) {
+	type group struct{ limit, name string }
+	taken := map[group]int{}
+
+	for _, s := range c.samples {
+		l := p.state.Limit(s.held.Limit.ID)
+		if s.held.Reason != api.HeldSlots || s.held.Group == nil || l == nil {
+			continue
+		}
+
+		g := group{l.ID, *s.held.Group}
+		taken[g]++
+
+		concurrency := p.state.Gate(l.ID, &g.name, p.now).Concurrency
+		if concurrency > 0 && p.runningIn(l)[g.name]+taken[g] > concurrency {
+			s.of.Due -= s.count
+			s.of.Blocked += s.count
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -38,15 +39,34 @@ func (p *present) reasonOfClass(c projection.QueueClass) api.HeldReason {
 	case c.Irregular, l != nil && l.GroupBy != "" && p.state.Gate(l.ID, nil, p.now).Paused == 0:
 		return ""
 	}
+
+	if p.opensSoon(held) && p.hasFullPool(like) {
+		return api.HeldSlots
+	}
 	return held.Reason
 }
 
-// reasonOfJob says why a due job waits. One that has started meanwhile had waited only for a slot.
-func (p *present) reasonOfJob(id string) api.HeldReason {
-	if held := p.held(id, api.Queued); held != nil {
-		return held.Reason
+// heldInQueue says why a due job waits. One that has started meanwhile had waited only for a slot.
+func (p *present) heldInQueue(id string) *api.Held {
+	held := cmp.Or(p.held(id, api.Queued), &api.Held{Reason: api.HeldSlots})
+	if p.opensSoon(held) && p.hasFullPool(p.state.JobOf(id)) {
+		held.Reason = api.HeldSlots
 	}
-	return api.HeldSlots
+	return held
+}
+
+// opensSoon says that a job waits in the short gap that a rate leaves after each start. If its pool is full, the slots
+// are the bound, and its backlog would otherwise be due and blocked in turns.
+func (p *present) opensSoon(held *api.Held) bool {
+	isRate := held.Reason == api.HeldRate || held.Reason == api.HeldGroupRate
+	return isRate && held.Until.Std().Sub(p.now.Std()) < api.BackedUpAfter
+}
+
+func (p *present) hasFullPool(job *projection.Job) bool {
+	f := p.state.FunctionOf(job)
+	hasRoom := func(e api.QueueExecutor) bool { return !e.Drained && e.Busy < e.Slots }
+
+	return f != nil && !slices.ContainsFunc(p.live.QueueExecutors(poolOf(job, f), f.IsTask()), hasRoom)
 }
 
 // reasonFilter selects due jobs by the reason for which they wait. It lasts for one request.
@@ -72,7 +92,7 @@ func (f *reasonFilter) has(e *projection.Entry) bool {
 		f.byClass[class] = reason
 	}
 	if reason == "" {
-		reason = f.ask(func(p *present) api.HeldReason { return p.reasonOfJob(e.ID) })
+		reason = f.ask(func(p *present) api.HeldReason { return p.heldInQueue(e.ID).Reason })
 	}
 	return slices.Contains(f.wanted, reason)
 }

@@ -56,8 +56,10 @@ func (rd *Reader) takeCensus(wanted queueID, allowed map[string]bool) (*census, 
 	for portion := range slices.Chunk(c.samples, examinedPortion) {
 		err := rd.scheduler.Look(func(st *projection.State) {
 			p := rd.present(st)
-			for _, s := range portion {
-				s.of.addLate(p.reasonOfJob(s.id), s.count, s.since, s.id)
+			for n := range portion {
+				s := &portion[n]
+				s.held = p.heldInQueue(s.id)
+				s.of.addLate(s.held.Reason, s.count, s.since, s.id)
 			}
 		})
 		if err != nil {
@@ -101,6 +103,7 @@ type lateSample struct {
 	id    string // of the first one
 	since eventlog.Time
 	count int
+	held  *api.Held // of the first one, once it is examined
 }
 
 func (c *census) queue(id queueID) *countedQueue {

@@ -85,6 +85,24 @@ func TestTheBacklogOfAPoolEndsAtTheConcurrencyOfItsLimit(t *testing.T) {
 	})
 }
 
+func TestTheBacklogOfAPoolEndsAtTheConcurrencyOfEachGroup(t *testing.T) {
+	withAStandby(t, func(c *testCluster) {
+		c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"group_by":"data.shop","group_concurrency":2}`)
+		create := func(shop string) string {
+			return c.must("a", "item.create", "", `{"name":"due","function":"hello","after":"0s","data":{"shop":"`+shop+`"}}`)
+		}
+
+		running := &byHand{testCluster: c, id: create("large")}
+		running.claim()
+		for range 5 {
+			create("large")
+		}
+		create("small")
+
+		c.wantBacklogs("code:default 2/4 0m")
+	})
+}
+
 func TestAPausedLimitNeedsNoExecutor(t *testing.T) {
 	withAStandby(t, func(c *testCluster) {
 		c.must("a", "function.create", "", taskAdd)

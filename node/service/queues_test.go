@@ -123,6 +123,28 @@ func TestTheQueuesSayWhyRunsAreBlocked(t *testing.T) {
 	}
 }
 
+func TestTheShortGapOfARateBlocksNothingWhileAllSlotsAreBusy(t *testing.T) {
+	for _, test := range []struct {
+		rate string
+		busy int
+		want string
+	}{{"1/3s", 1, "due"}, {"1/3s", 0, "blocked"}, {"1/1h", 1, "blocked"}} {
+		withAStandby(t, func(c *testCluster) {
+			c.must("a", "function.update", "", `{"id":"hello","pool":"mail"}`)
+			c.must("a", "limit.create", "", `{"name":"shops","functions":["hello"],"rate":"`+test.rate+`"}`)
+			running := &byHand{testCluster: c, id: c.dueItem()}
+			running.claim()
+
+			c.dueItem()
+			c.announce(wire.Heartbeat{Version: wire.Version, Name: "w1", Incarnation: "i1", Pool: "mail", Slots: 1, Busy: test.busy})
+			shortPause()
+
+			c.wantAtEachNode("run.queues", `{"pool":"mail"}`, `"`+test.want+`":1`)
+			c.wantAtEachNode("run.count", `{"state":"`+test.want+`"}`, `"count":1`)
+		})
+	}
+}
+
 func TestAnEndedRunStaysInThePoolOfItsLastAttempt(t *testing.T) {
 	withAStandby(t, func(c *testCluster) {
 		c.complete(c.dueItem())

@@ -55,7 +55,7 @@ func metricGroups(t *testing.T) []metricGroup {
 		after:  "The age of the last backup is ´time() - belfry_last_backup_timestamp_seconds´.",
 	}, {
 		title: "Pools", names: "pool_",
-		before: "Each ready node reports the same counts for the whole cluster, so take the ´max by (pool)´, not the ´sum´. They are those of ´belfry run queues´, except that runs count as backlog while their pool has no executor. The pools of tasks are named ´app:POOL´.",
+		before: "Each ready node reports the same counts for the whole cluster, so take the ´max by (pool)´, not the ´sum´. They are those of ´belfry run queues´, with two exceptions. Runs count as backlog while their pool has no executor, and as blocked beyond the room in a limit's concurrency. The pools of tasks are named ´app:POOL´.",
 		after:  "A pool has series while a function or an executor names it, while it has unfinished runs, and for 15 minutes after its last run. [Scale executors](../kubernetes.md#scale-the-executors) by them.",
 	}, {
 		title: "Waiting and blocked work", names: "ready_items|oldest_ready_|limit_|waiting_|rule_|attention",
