@@ -130,7 +130,7 @@ func (f *failure) show(st *projection.State) api.Failure {
 	one.Title = run.Title
 	if f.count > 1 && one.Name == run.Function.Name+run.Automation.Name { // the arguments of one run would mislead
 		one.Title = one.Name
-		if title.IsBuiltIn(st.FunctionOf(&f.last.Job)) { // only its title names the application's task
+		if title.IsHelper(st.FunctionOf(&f.last.Job)) {
 			one.Title, _, _ = strings.Cut(run.Title, "(")
 		}
 	}

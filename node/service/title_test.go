@@ -31,20 +31,20 @@ func TestOnlyReadersOfContentsSeeArgumentsInATitle(t *testing.T) {
 }
 
 func TestAFailureOfSeveralRunsOmitsTheArgumentsOfOne(t *testing.T) {
-	withRunByHand(t, func(r *byHand) {
-		r.tell(`function.create {"name":"unsent","task":{"name":"belfry.unsent.shop","module":"shop"}}`)
-		fail := func(order string) {
-			item := r.must("a", "item.create", "", `{"name":"g`+order+`","function":"unsent","after":"0s",
-				"data":{"chord":{"body":{"task":"ship","kwargs":{"order":`+order+`}}}}}`)
-			r.testCluster.end(item, command.EndedFailed)
-		}
+	for _, test := range []struct{ task, data, want string }{
+		{"belfry.unsent.shop", `{"chord":{"body":{"task":"ship","args":[],"kwargs":{"order":1}}}}`, "Unsent chord body ship"},
+		{"celery.map", `{"task":{"task":"ship"},"it":[1,2]}`, "ship"},
+	} {
+		withRunByHand(t, func(r *byHand) {
+			r.tell(`function.create {"name":"helper","task":{"name":"` + test.task + `","module":"shop"}}`)
+			for _, name := range []string{"t1", "t2"} {
+				item := r.must("a", "item.create", "", `{"name":"`+name+`","function":"helper","after":"0s","data":`+test.data+`}`)
+				r.testCluster.end(item, command.EndedFailed)
+			}
 
-		fail("1")
-		r.tell(`run.failures {} => {"failures":[{"title":"Unsent chord body ship(order=1)"}]}`)
-
-		fail("2")
-		r.tell(`run.failures {} => {"failures":[{"title":"Unsent chord body ship","count":2}]}`)
-	})
+			r.tell(`run.failures {} => {"failures":[{"title":"` + test.want + `","count":2}]}`)
+		})
+	}
 }
 
 func TestTheSubjectsOfACancelOnDecideWhetherItReadsTheTitle(t *testing.T) {

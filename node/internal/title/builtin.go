@@ -39,6 +39,11 @@ func IsBuiltIn(f *projection.Function) bool {
 	return slices.Contains(ofCelery, f.Task.Name) || hasPrefix(f.Task, abortHandler, standIn, beatSender)
 }
 
+// IsHelper says whether the jobs of f are about other tasks, which only their titles name.
+func IsHelper(f *projection.Function) bool {
+	return IsBuiltIn(f) || f != nil && (f.Task.Name == mapTask || f.Task.Name == starmapTask)
+}
+
 // IsBuiltInSchedule says whether a schedule of f is built in. That of a sender stands for an entry of the application.
 func IsBuiltInSchedule(f *projection.Function) bool {
 	return IsBuiltIn(f) && !hasPrefix(f.Task, beatSender)
