@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/chromedp/chromedp"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -53,4 +54,18 @@ func TestAChordIsFoundByItsIDAndEachMemberCanBeReached(t *testing.T) {
 	u.press("Ctrl k")
 	u.write(chordID)
 	u.sees("A chord of 60")
+}
+
+func TestTheIDOfAnEndedItemLeadsToItsRun(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	in := api.ItemInput{Name: new("Offer"), After: new("0s"), Function: &api.RefInput{IDOrName: "greets"}}
+	item := must(c.Items().Create(patient(t), in))(t)
+
+	u := visit(t, p, "/runs?status=Completed")
+	u.lists(1)
+
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/runs/" + item.ID))
+	u.click("Open its run")
+	u.sees("hello nobody")
 }

@@ -118,6 +118,7 @@ export function FamilyPage({ id, children }: { id: string; children: ComponentCh
   return <>
     <div class="head">{asked && <State row={asked} />}<h1>{name}</h1><span class="soft mono words">{id}</span></div>
     {asked?.kind === "item" && <p>It has not begun, so it has no run. <a href={addressOf(asked.id!)}>Open its item</a></p>}
+    {asked?.kind === "run" && <p><a href={addressOf(asked.id!)}>Open its run</a></p>}
     <FamilyTree family={family} />
   </>
 }

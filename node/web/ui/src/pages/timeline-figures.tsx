@@ -49,7 +49,7 @@ function Late({ queues: { now, total, queues, incomplete }, behind }: { queues: 
   const blocked = total.blocked > 0 && <a class="text" href={runsIn("blocked")}>{number(total.blocked)} blocked</a>
   if (!worst || !isLong(oldest, now)) {
     const calm = late ? "due for seconds only" : "the queues keep up"
-    const schedules = behind > 0 && <a class="text late" href="/schedules">{count(behind, "schedule")} behind</a>
+    const schedules = behind > 0 && <a class="text late" href="#chart">{count(behind, "schedule")} behind</a>
     return <Figure name="late" value={late} to="/queues" first={schedules || calm} second={blocked} />
   }
 

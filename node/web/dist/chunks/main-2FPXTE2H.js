@@ -1,0 +1,1 @@
+import"./chunk-H7UL46ZM.js";

@@ -1,1 +1,0 @@
-import"./chunk-P5RZ75TT.js";

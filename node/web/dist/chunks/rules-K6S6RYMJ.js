@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-QLQM273E.js";import"./chunk-4ZMN6LIL.js";import"./chunk-KVIYJCI6.js";import"./chunk-R4TOH5FO.js";import"./chunk-4YU4M62F.js";import"./chunk-7T44MJBN.js";import"./chunk-GWXBOKFS.js";import"./chunk-WUWJLH27.js";import"./chunk-YCLR7A3V.js";import"./chunk-P5RZ75TT.js";export{r as Rules,m as counted};
