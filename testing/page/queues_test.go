@@ -38,10 +38,14 @@ func TestThePersonOnCallFindsABacklog(t *testing.T) {
 	createGreets(t, c)
 	must(c.RunFunction(patient(t), api.Call{ID: "greets", Data: []byte(`{"name": "Ann"}`), Wait: longest}))(t)
 	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("send"), Pool: new("mail"), Task: &eventlog.Task{Name: "shop.send"}}))(t) // no executor has it
-	createCopies(t, c, 6, `{"name": "Offer", "function": "send", "run_date_time": "2020-01-01T00:00:00Z"}`)
 	createCopies(t, c, 2, `{"name": "Reminder", "function": "send", "after": "2h"}`)
 
-	u := visit(t, p, "/")
+	u := visit(t, p, "/queues")
+	u.until("a pool without an executor is not said to keep up",
+		`[...document.querySelectorAll(".queues tr")].some(row => row.textContent.includes("no executor") && !row.textContent.includes("keeps up"))`)
+
+	createCopies(t, c, 6, `{"name": "Offer", "function": "send", "run_date_time": "2020-01-01T00:00:00Z"}`)
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/"))
 	u.sees("6 late", "in pool mail", "2 upcoming")
 	u.until("the chart has the late items apart", `document.querySelector('.tl svg[aria-label$="6 late, 2 upcoming"]')`)
 	u.screenshot("timeline")

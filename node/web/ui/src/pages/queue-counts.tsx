@@ -43,10 +43,14 @@ export function Slots({ queue }: { queue: Queue }) {
   </>
 }
 
-/** Only a backlog that will not go by itself stands out. */
-export function Forecast({ counts, now }: { counts: QueueCounts; now: string }) {
+/** Only a backlog that will not go by itself stands out. The counts are those of the queues, or a part of them. */
+export function Forecast({ counts, queues, now }: { counts: QueueCounts; queues: Queue[]; now: string }) {
+  const isBackedUp = isLong(oldestOf(counts), now)
+  const isServed = queues.every(queue => !queue.pool || queue.executor_count)
+  if (!isBackedUp && !isServed) return <span class="none">–</span>
+
   const tones: Record<string, [icon: string, colour: string]> = { growing: ["↗", "late"], stalled: ["■", "bad"], draining: ["↘", ""], steady: ["→", ""] }
-  const [icon, colour] = isLong(oldestOf(counts), now) ? tones[counts.forecast.trend] ?? ["○", ""] : ["✓", "ok"]
+  const [icon, colour] = isBackedUp ? tones[counts.forecast.trend] ?? ["○", ""] : ["✓", "ok"]
   const basis = counts.forecast.window_ms ? `By the last ${age(counts.forecast.window_ms)}` : undefined
 
   return <span class={"st " + colour} title={basis}><i aria-hidden="true">{icon}</i>{forecastWords(counts, now)}</span>

@@ -36,7 +36,7 @@ export function QueuePage({ id }: { id: string }) {
   </>
 }
 
-function Totals({ of: { total, now }, pool }: { of: Queues; pool: string }) {
+function Totals({ of: { total, queues, now }, pool }: { of: Queues; pool: string }) {
   const { arrivals_per_minute: arrivals, completions_per_minute: completions, window_ms: period } = total.forecast
   const scope = { pool }
 
@@ -49,21 +49,21 @@ function Totals({ of: { total, now }, pool }: { of: Queues; pool: string }) {
     <Fact label="Due later"><Count state="later" of={total} scope={scope} /></Fact>
     <Fact label="Arrivals">{period > 0 && rateWords(arrivals)}</Fact>
     <Fact label="Completions">{period > 0 && rateWords(completions)}</Fact>
-    <Fact label="At this rate"><Forecast counts={total} now={now} /></Fact>
+    <Fact label="At this rate"><Forecast counts={total} queues={queues} now={now} /></Fact>
   </Facts>
 }
 
 function Functions({ of: { queues, now } }: { of: Queues }) {
-  const rows = queues.flatMap(queue => (queue.functions ?? []).map(counts => ({ id: targetOf(counts).id, name: targetOf(counts).name ?? "", counts, pool: queue.id })))
+  const rows = queues.flatMap(queue => (queue.functions ?? []).map(counts => ({ id: targetOf(counts).id, name: targetOf(counts).name ?? "", counts, queue })))
   const order = useOrder(rows, row => -row.counts.due - row.counts.blocked, "")
 
   return <div class="sheet later"><h2 class="pad bare">Functions</h2>
     <table class="queues" {...order.hold}>
       <thead><tr><th>Name</th><CountHeads /><th>At this rate</th></tr></thead>
-      <tbody>{order.list.map(({ id, counts, pool }) => <tr key={id}>
+      <tbody>{order.list.map(({ id, counts, queue }) => <tr key={id}>
         <td><RefLink to={targetOf(counts)} /></td>
-        <CountCells counts={counts} scope={{ pool, function: id }} now={now} />
-        <td data-label="At this rate"><Forecast counts={counts} now={now} /></td>
+        <CountCells counts={counts} scope={{ pool: queue.id, function: id }} now={now} />
+        <td data-label="At this rate"><Forecast counts={counts} queues={[queue]} now={now} /></td>
       </tr>)}</tbody>
     </table>
   </div>

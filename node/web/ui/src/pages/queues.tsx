@@ -40,6 +40,6 @@ function Row({ queue, now }: { queue: Queue; now: string }) {
     </td>
     <CountCells counts={queue} scope={{ pool: queue.id }} now={now} />
     <td class="num" data-label="Busy slots"><Slots queue={queue} /></td>
-    <td data-label="At this rate"><Forecast counts={queue} now={now} /></td>
+    <td data-label="At this rate"><Forecast counts={queue} queues={[queue]} now={now} /></td>
   </tr>
 }

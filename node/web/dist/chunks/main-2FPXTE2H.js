@@ -1,1 +1,0 @@
-import"./chunk-H7UL46ZM.js";

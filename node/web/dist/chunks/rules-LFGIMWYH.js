@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-J2PRU3X7.js";import"./chunk-G5QXFI2N.js";import"./chunk-IRVHQMRB.js";import"./chunk-FDEZBKOB.js";import"./chunk-EGHXCCLO.js";import"./chunk-5U24AXOE.js";import"./chunk-GWXBOKFS.js";import"./chunk-EPTSGJIC.js";import"./chunk-FD5IT3KD.js";import"./chunk-H7UL46ZM.js";export{r as Rules,m as counted};
