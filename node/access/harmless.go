@@ -130,7 +130,7 @@ func harmlessInLineage() map[reflect.Type]string {
 	return map[reflect.Type]string{
 		reflect.TypeFor[api.LineageView]():   "origin rows counts gaps note history_since",
 		reflect.TypeFor[api.LineageOrigin](): "trigger rule hook user",
-		reflect.TypeFor[api.LineageCounts](): "failed canceled processing queued completed to_come will_not_run",
+		reflect.TypeFor[api.LineageCounts](): "failed canceled processing queued completed to_come will_not_run failed_below",
 		reflect.TypeFor[api.LineageRow](): `kind id depth follows relation parent asked title name function automation rule status waiting
 			discarded fate replaced created_date scheduled_for started_date finished_date size counts page pages`,
 	}

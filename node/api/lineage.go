@@ -74,7 +74,7 @@ type LineageRow struct {
 
 	Size int `json:"size,omitzero"` // how many members, calls or folded entries it has; a chain is one member
 	// Counts are of the members of a group with their links, of the calls of a step, or of the folded entries. They leave out
-	// other work that these have started, but a folded row counts its failures.
+	// other work that these have started, except in FailedBelow.
 	Counts LineageCounts `json:"counts,omitzero"`
 	Page   int           `json:"page,omitzero"`  // the page of a folded row that follows it
 	Pages  int           `json:"pages,omitzero"` // how many pages a folded row has
@@ -91,4 +91,6 @@ type LineageCounts struct {
 	// ToCome counts the calls of a step that have no run yet, and the unsent links in a folded part of a chain.
 	ToCome     int `json:"to_come,omitzero"`
 	WillNotRun int `json:"will_not_run,omitzero"` // how many such links will not run
+	// FailedBelow counts the failures in other work that the entries of a folded row have started.
+	FailedBelow int `json:"failed_below,omitzero"`
 }

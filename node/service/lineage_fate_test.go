@@ -163,7 +163,7 @@ func TestAGroupCountsItsMembersAndNotWhatTheyStart(t *testing.T) {
 		if group := view.Rows[0]; group.Counts != (api.LineageCounts{Failed: 1, Completed: 19}) || group.Finished == 0 {
 			t.Errorf("the group is %+v", group)
 		}
-		if folded := view.Rows[len(view.Rows)-1]; folded.Counts != (api.LineageCounts{Failed: 2, Completed: 12}) {
+		if folded := view.Rows[len(view.Rows)-1]; folded.Counts != (api.LineageCounts{Completed: 12, FailedBelow: 2}) {
 			t.Errorf("the folded row, which hides two failures, is %+v", folded)
 		}
 		if view.Counts != (api.LineageCounts{Failed: 10, Completed: 19, Queued: 20}) {

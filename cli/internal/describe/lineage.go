@@ -148,5 +148,6 @@ func countsCell(counts api.LineageCounts) string {
 	add(counts.Completed, "completed")
 	add(counts.ToCome, "to come")
 	add(counts.WillNotRun, "will not run")
+	add(counts.FailedBelow, "failed below them")
 	return strings.Join(parts, ", ")
 }

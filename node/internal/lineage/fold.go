@@ -169,9 +169,9 @@ func (f *folder) stretch(members []*member, row api.LineageRow) {
 	}
 }
 
-// addFolded adds the work of a folded entry, and each failure that the entry hides.
+// addFolded adds the work of a folded entry. It counts the other failures that the entry hides apart from that work.
 func (s *summary) addFolded(work, all summary) {
-	work.counts.Failed = all.counts.Failed
+	work.counts.FailedBelow = all.counts.Failed - work.counts.Failed
 	s.add(work)
 }
 

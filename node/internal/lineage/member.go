@@ -193,6 +193,7 @@ func (s *summary) add(other summary) {
 	s.counts.Completed += other.counts.Completed
 	s.counts.ToCome += other.counts.ToCome
 	s.counts.WillNotRun += other.counts.WillNotRun
+	s.counts.FailedBelow += other.counts.FailedBelow
 	s.open += other.open
 
 	s.span.created = earliest(s.span.created, other.span.created)

@@ -851,6 +851,7 @@ export interface LineageCounts {
   completed?: number
   to_come?: number
   will_not_run?: number
+  failed_below?: number
 }
 
 export interface LineageOrigin {

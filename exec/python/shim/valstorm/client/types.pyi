@@ -2005,6 +2005,8 @@ class LineageCounts(TypedDict):
     """counts the calls of a step that have no run yet, and the unsent links in a folded part of a chain"""
     will_not_run: NotRequired[int]
     """how many such links will not run"""
+    failed_below: NotRequired[int]
+    """counts the failures in other work that the entries of a folded row have started"""
 
 class LineageOrigin(TypedDict):
     """LineageOrigin is a schedule, a rule or a user."""
@@ -2070,7 +2072,7 @@ class LineageRow(TypedDict):
     size: NotRequired[int]
     """how many members, calls or folded entries it has; a chain is one member"""
     counts: NotRequired[LineageCounts]
-    """of the members of a group with their links, of the calls of a step, or of the folded entries. They leave out other work that these have started, but a folded row counts its failures"""
+    """of the members of a group with their links, of the calls of a step, or of the folded entries. They leave out other work that these have started, except in `failed_below`"""
     page: NotRequired[int]
     """the page of a folded row that follows it"""
     pages: NotRequired[int]

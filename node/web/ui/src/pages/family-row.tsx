@@ -9,7 +9,7 @@ const indentMax = 8
 
 const words: [keyof LineageCounts, word: string, colour: string][] = [
   ["failed", "failed", "bad"], ["canceled", "canceled", ""], ["processing", "running", "busy"], ["queued", "queued", ""],
-  ["completed", "completed", ""], ["to_come", "to come", ""], ["will_not_run", "will not run", ""],
+  ["completed", "completed", ""], ["to_come", "to come", ""], ["will_not_run", "will not run", ""], ["failed_below", "failed below them", "bad"],
 ]
 
 const relations: Record<string, string> = {
@@ -87,7 +87,7 @@ export function State({ row }: { row: LineageRow }) {
 function statusOfRow({ status, discarded, counts = {} }: LineageRow): LineageRow["status"] {
   if (discarded) return "Canceled"
   if (status) return status
-  if (counts.failed) return "Failed"
+  if (counts.failed || counts.failed_below) return "Failed"
   if (counts.processing) return "Processing"
   if (counts.queued) return "Queued"
   if (counts.canceled) return "Canceled"

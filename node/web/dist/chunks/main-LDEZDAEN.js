@@ -1,0 +1,1 @@
+import"./chunk-RR432ZL4.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-Z6CIU3RQ.js";import"./chunk-Z7ITAI2K.js";import"./chunk-R47F3VBM.js";import"./chunk-Q432EBS2.js";import"./chunk-PO72KRAX.js";import"./chunk-KCNLYON5.js";import"./chunk-GWXBOKFS.js";import"./chunk-Z46CDU76.js";import"./chunk-472ESMYL.js";import"./chunk-2JIKSIXO.js";export{r as Rules,m as counted};
