@@ -57,7 +57,7 @@ func printQueueHistory(s *cmdkit.Session, view api.QueueHistoryView) error {
 
 	switch {
 	case view.BackedUpSince == 0:
-		s.Term.Note("the queue keeps up")
+		s.Term.Note("the queue is not backed up")
 	case view.BackedUpSince < view.Since:
 		s.Term.Note("the queue has been backed up since %s or earlier: add --since to see more", render.Time(view.BackedUpSince))
 	default:
