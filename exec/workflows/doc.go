@@ -1,3 +1,3 @@
 // Package workflows has examples of functions with steps, in Python. Its tests rehearse them.
-// node/manual/workflows.md describes each one.
+// node/manual/recipes.md describes each one.
 package workflows

@@ -122,8 +122,8 @@ func TestWorkflows(t *testing.T) {
 func TestEachWorkflowHasATestAndIsInTheManual(t *testing.T) {
 	files, _ := filepath.Glob("*.py")
 	for _, file := range files {
-		if !strings.Contains(read(t, "../../node/manual/workflows.md"), "#"+strings.Replace(file, ".", "", 1)+")") || !slices.ContainsFunc(examples(), func(e example) bool { return e.file+".py" == file }) {
-			t.Errorf("%s lacks a test, or a link in node/manual/workflows.md", file)
+		if !strings.Contains(read(t, "../../node/manual/recipes.md"), "#"+strings.Replace(file, ".", "", 1)+")") || !slices.ContainsFunc(examples(), func(e example) bool { return e.file+".py" == file }) {
+			t.Errorf("%s lacks a test, or a link in node/manual/recipes.md", file)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func TestTheCeleryGuide(t *testing.T) {
 	u := newUser(t)
 	must(t, os.CopyFS(u.dir, os.DirFS("testdata/celery_guide")))
 
-	text := strings.NewReplacer("127.0.0.1:8420", u.node.HTTP, "/var/lib/belfry", u.node.Dir).Replace(examples.Page(t, "migrate-from-celery.md"))
+	text := strings.NewReplacer("127.0.0.1:8420", u.node.HTTP, "/var/lib/belfry", u.node.Dir).Replace(examples.Page(t, "celery.md"))
 	g := &guide{user: u, blocks: examples.Blocks(text)}
 
 	// 1. Connect the application.
