@@ -5,7 +5,7 @@ import (
 
 	"github.com/go-json-experiment/json"
 
-	"github.com/belfryhq/belfry/internal/envlist"
+	"github.com/belfryhq/belfry/exec/envlist"
 )
 
 // envBeforeVariablesMax is how many names a leader from before variables accepts in the env of a function.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/internal/appexec"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/problem"
 )
@@ -25,7 +25,7 @@ func (c Config) validateApp() error {
 // executorNames returns the names of the executors that may run inside the node.
 func (c Config) executorNames() []string {
 	if c.hasApp() {
-		return []string{c.name(), appexec.Name(c.name())}
+		return []string{c.name(), wire.AppExecutorName(c.name())}
 	}
 	return []string{c.name()}
 }
@@ -40,7 +40,7 @@ func (n *Node) loadApp(ctx context.Context) (err error) {
 	app.Env = slices.Concat(n.addressVariables(), app.Env)
 
 	cfg := python.Config{Python: n.cfg.Python, Env: n.cfg.FunctionEnv, Secrets: n.cfg.FunctionSecrets, Logger: n.cfg.Logger}
-	n.app, err = python.LoadApp(ctx, cfg, app, appexec.Name(n.cfg.name()), n.cfg.Slots)
+	n.app, err = python.LoadApp(ctx, cfg, app, wire.AppExecutorName(n.cfg.name()), n.cfg.Slots)
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (n *Node) startApp(ctx context.Context) (err error) {
 	}
 
 	cfg := n.executorConfig()
-	cfg.Name = appexec.Name(cfg.Name)
+	cfg.Name = wire.AppExecutorName(cfg.Name)
 	cfg.Variables = n.appVariables
 	if err := n.startOwnExecutor(ctx, cfg, n.app); err != nil {
 		return err

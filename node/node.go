@@ -19,7 +19,7 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/exec/machine"
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/internal/appexec"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/clusterkey"
@@ -116,7 +116,7 @@ func New(cfg Config) (*Node, error) {
 	n.waits = waits{single: cfg.Cluster == nil, phase: n.phase, log: cfg.Logger}
 	n.metrics = n.newMetrics()
 	n.variables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger)
-	n.appVariables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger.With("executor", appexec.Name(cfg.name())))
+	n.appVariables = exec.NewVariables(cfg.FunctionEnv, cfg.FunctionSecrets, cfg.ReadVariables, cfg.Logger.With("executor", wire.AppExecutorName(cfg.name())))
 	n.appLoading.Store(cfg.hasApp())
 	n.secretsKey = cfg.newSecretsRing()
 	return n, given.Validate()

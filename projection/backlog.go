@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/fileref"
 )
 
 // Line names the jobs of a function or an automation that have chosen the same pool. Pool is "" if they have chosen none.
@@ -29,7 +28,7 @@ func (job *Job) isIrregular() bool {
 	if job.Status != Queued {
 		return false
 	}
-	return l.Progress != nil || l.Draft != nil || l.Handles != nil || l.Run != nil && l.Run.Declined != nil || len(fileref.UploadsIn(l.Data)) > 0
+	return l.Progress != nil || l.Draft != nil || l.Handles != nil || l.Run != nil && l.Run.Declined != nil || len(eventlog.UploadsIn(l.Data)) > 0
 }
 
 func (d *Due) class() QueueClass {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/appexec"
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 const (
@@ -54,7 +54,7 @@ func (s *State) drainsAt(executor string, job *Job) (names []string) {
 	}
 
 	for name := range s.cluster.Drains {
-		if name == "" || name == executor || appexec.Name(name) == executor && job != nil && isTask() {
+		if name == "" || name == executor || wire.AppExecutorName(name) == executor && job != nil && isTask() {
 			names = append(names, name)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"unique"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/fileref"
 )
 
 // Due is a queued job in the due index. It is small, since memory has one for each job of a backlog.
@@ -55,7 +54,7 @@ func dueOf(job *Job) *Due {
 		skippable: job.skippable(), names: dueNames(job), expiry: expiryOf(job.ID, job.Expires()),
 		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival, HandlesFailure: job.Live.Handles != nil,
 		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
-		HasUploads: len(fileref.UploadsIn(job.Live.Data)) > 0, retries: job.WaitsForRetry(), irregular: job.isIrregular(),
+		HasUploads: len(eventlog.UploadsIn(job.Live.Data)) > 0, retries: job.WaitsForRetry(), irregular: job.isIrregular(),
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/envlist"
 )
 
 // EffectiveFunction is FunctionOf as an executor gets it for an open job: with the job's draft, or with the version in which
@@ -29,7 +28,7 @@ func (s *State) EffectiveFunction(job *Job) *Function {
 	pinned.Files = old.Files
 	pinned.Lock = old.Lock
 	if f.HadOtherEnv {
-		pinned.Env = envlist.WithOptional(f.Env, old.Env) // the run may be past the step that needed a deleted value
+		pinned.Env = withOptionalEnv(f.Env, old.Env) // the run may be past the step that needed a deleted value
 	}
 	return &pinned
 }

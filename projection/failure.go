@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/traceback"
+	"github.com/belfryhq/belfry/projection/internal/traceback"
 )
 
 // failureWords is how many words of an error tell it from others. Long messages go on with data.
@@ -39,6 +39,12 @@ func (job *Job) failureHashes() (group, message uint32) {
 	e := job.Live.Run.Error
 	place := traceback.PlaceOf(e.Type, e.Traceback, e.Place)
 	return hashText(strconv.FormatUint(uint64(job.Failure), 10) + "\n" + place.Key()), hashText(e.Message)
+}
+
+// FailurePlace names the last frame of an error in the function's own code, such as "lib/crm.py, line 7, in fetch". It is ""
+// if the error has none.
+func FailurePlace(e *eventlog.Error) string {
+	return traceback.PlaceOf(e.Type, e.Traceback, e.Place).String()
 }
 
 func hashText(text string) uint32 {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // File is a file that a run has attached. It stays in the run's row after its bytes have expired.

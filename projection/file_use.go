@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/fileref"
 )
 
 // FileUse says which jobs refer to a file in their data. It is zero if none does.
@@ -26,7 +25,7 @@ const openFileUse eventlog.Time = math.MinInt64
 func fileUsePrefix(file string) string { return prefixFileUse + file + "\x00" }
 
 func appendFileUseRows(rows []indexRow, job *Job) []indexRow {
-	for _, file := range fileref.In(job.Live.Data) {
+	for _, file := range eventlog.FilesIn(job.Live.Data) {
 		rows = append(rows, indexRow{key: timeKey(fileUsePrefix(file), fileUseTime(job), job.ID)})
 	}
 	return rows
@@ -41,7 +40,7 @@ func (s *State) FileUses(files []string) map[string]FileUse {
 	}
 
 	for _, job := range s.jobs.inMemory() {
-		for _, file := range fileref.In(job.Live.Data) {
+		for _, file := range eventlog.FilesIn(job.Live.Data) {
 			if at, isAsked := first[file]; isAsked {
 				first[file] = min(at, fileUseTime(job))
 			}

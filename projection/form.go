@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // rowsVersion must grow when Evolve, a key or an index row changes, and the fields of the rows stay the same.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/canvas"
+	"github.com/belfryhq/belfry/projection/canvas"
 )
 
 // Kind is what a run came from.

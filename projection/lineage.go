@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/canvas"
+	"github.com/belfryhq/belfry/projection/canvas"
 )
 
 // Parent is the id of the run that has led to a job, or "". If an item has led to it, that run may never have begun.

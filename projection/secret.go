@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/envlist"
 )
 
 // Secret is the encrypted value of an environment variable.
@@ -46,7 +45,7 @@ func (s *State) SecretUsers() map[string]SecretUsers {
 
 	for _, r := range s.Records(eventlog.EntityFunction) {
 		f := r.(*Function)
-		for _, name := range s.EnvNames(envlist.WithOptional(f.Env, earlier[f.ID])) {
+		for _, name := range s.EnvNames(withOptionalEnv(f.Env, earlier[f.ID])) {
 			users := byName[name]
 			users.Functions = append(users.Functions, eventlog.Ref{ID: f.ID, Name: f.Name})
 			byName[name] = users

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // succeed makes a new item a part of the work of an earlier run.

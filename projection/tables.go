@@ -2,7 +2,7 @@ package projection
 
 import (
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // addTables makes all tables. A cut forgets their rows in this order: a job goes after its steps, since its id is free again.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/envlist"
+	"github.com/belfryhq/belfry/exec/envlist"
 )
 
 // Variable is the plain value of an environment variable. A Secret with the same name wins.
@@ -38,4 +38,19 @@ func (s *State) EnvNames(env []string) []string {
 	secrets := maps.Keys(s.definitions[eventlog.EntitySecret].byName)
 	variables := maps.Keys(s.definitions[eventlog.EntityVariable].byName)
 	return envlist.Expand(env, secrets, variables)
+}
+
+// withOptionalEnv returns a copy of an env with further entries, whose names become optional.
+func withOptionalEnv(entries, further []string) []string {
+	all := slices.Clone(entries)
+	for _, entry := range further {
+		if envlist.IsRequired(entry) {
+			entry += "?"
+		}
+
+		if !slices.Contains(all, entry) && !slices.Contains(all, strings.TrimSuffix(entry, "?")) {
+			all = append(all, entry)
+		}
+	}
+	return all
 }

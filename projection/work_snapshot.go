@@ -7,7 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // WorkRun returns what the row of its work keeps of a job. OtherUser and Data need Live.

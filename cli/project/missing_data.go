@@ -7,14 +7,13 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	noderecord "github.com/belfryhq/belfry/node/record"
 )
 
-// signatures returns those of the functions and tasks, by their names and former names.
-func (p *Project) signatures() map[string]signature.Signature {
-	signatures := map[string]signature.Signature{}
+// functionSpecs returns the code of the functions and the definitions of the tasks, by their names and former names.
+func (p *Project) functionSpecs() map[string]*eventlog.FunctionSpec {
+	specs := map[string]*eventlog.FunctionSpec{}
 	for _, e := range p.entries {
 		if e.entity != eventlog.EntityFunction {
 			continue
@@ -26,23 +25,28 @@ func (p *Project) signatures() map[string]signature.Signature {
 			spec.Code = e.function.Code
 		}
 
-		signatures[e.name] = signature.Of(&spec)
+		specs[e.name] = &spec
 		if e.was != "" {
-			signatures[e.was] = signatures[e.name]
+			specs[e.was] = specs[e.name]
 		}
 	}
-	return signatures
+	return specs
 }
 
 // missingData finds the triggers, rules and steps whose data is missing a required parameter of a function in the files.
 // The node cannot tell, since it sees new code before the new data.
-func (p *Project) missingData(signatures map[string]signature.Signature) (found []Fault) {
+func (p *Project) missingData(specs map[string]*eventlog.FunctionSpec) (found []Fault) {
+	parameters := map[string][]api.Parameter{}
+	for name, spec := range specs {
+		parameters[name] = noderecord.DataFieldsOf(spec)
+	}
+
 	check := func(e *entry, field, owner string, function, data jsontext.Value) {
 		var ref api.Fields
 		_ = json.Unmarshal(function, &ref) // most references are plain names
 		name := cmp.Or(textOf(function), textOf(ref["name"]))
 
-		if missing := noderecord.MissingData(name, signatures[name].Fields, data); missing != "" {
+		if missing := noderecord.MissingData(name, parameters[name], data); missing != "" {
 			found = append(found, e.fault(field, api.Invalid, "%s: add that to the data of %s, or its runs fail", missing, owner))
 		}
 	}

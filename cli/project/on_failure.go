@@ -3,8 +3,9 @@ package project
 import (
 	"slices"
 
-	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	noderecord "github.com/belfryhq/belfry/node/record"
 )
 
 const onFailureKey = "on_failure"
@@ -45,10 +46,14 @@ func (c *Change) droppedHandler() string {
 }
 
 // unfitHandlers finds the functions whose failure handler in the files may not take their data.
-func (p *Project) unfitHandlers(signatures map[string]signature.Signature) (found []Fault) {
+func (p *Project) unfitHandlers(specs map[string]*eventlog.FunctionSpec) (found []Fault) {
 	for _, e := range p.entries {
 		handler := textOf(e.fields[onFailureKey])
-		if warning := signature.HandlerWarning(e.name, signatures[e.name], handler, signatures[handler]); warning != "" {
+		if specs[e.name] == nil || specs[handler] == nil {
+			continue
+		}
+
+		if warning := noderecord.HandlerWarning(e.name, specs[e.name], handler, specs[handler]); warning != "" {
 			found = append(found, e.fault(onFailureKey, api.Invalid, "%s", warning))
 		}
 	}

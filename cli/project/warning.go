@@ -20,8 +20,8 @@ var hiddenCharacter = regexp.MustCompile(`[\x{a0}\x{ad}\x{2000}-\x{200b}\x{202f}
 // Warnings lists the places at which valid files likely say something else than their author sees, and the settings of
 // the application that Belfry does not support.
 func (p *Project) Warnings() (warnings []string) {
-	signatures := p.signatures()
-	found := slices.Concat(p.settings.doc.warnings, p.missingData(signatures), p.unfitHandlers(signatures))
+	specs := p.functionSpecs()
+	found := slices.Concat(p.settings.doc.warnings, p.missingData(specs), p.unfitHandlers(specs))
 	for _, e := range p.entries {
 		if e.function == nil {
 			continue

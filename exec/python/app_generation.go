@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/belfryhq/belfry/exec/internal/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // appLoadMax bounds the import of an application, its start, and that of the worker which a reload tries. Some load large models.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/exec/internal/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // inherit lets the worker mask the secrets in the results that a run gets from its steps. Its function may not name them, or

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/belfryhq/belfry/exec/internal/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // screen checks what a run stores for secrets, and warns in the output of that run.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/exec/envlist"
+	"github.com/belfryhq/belfry/exec/internal/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/internal/envlist"
-	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // storedBytesMax bounds the stored secrets of a function in JSON, since all its output is searched for them. The leader bounds

@@ -5,8 +5,8 @@ import (
 
 	"github.com/go-json-experiment/json"
 
+	"github.com/belfryhq/belfry/exec/internal/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/internal/secretmask"
 )
 
 // guardedBytesMin is the length of the shortest stored secret that is kept out of data. Shorter values, such as a port or

@@ -10,11 +10,12 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
+	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // checkCalls checks calls of a step, and finds their function or automation. offset is the index of the first one.
@@ -152,7 +153,7 @@ func workIDOfCall(state *projection.State, caller *projection.Job, index int, ca
 	}
 
 	target := have.Calls.Asked.Function.ID + have.Calls.Asked.Automation.ID
-	return work.UUID(work.CallID(state.WorkID(caller), have.Wait.Step, target, call.Mark(), have.Calls.Ranks[index]))
+	return work.UUID(samework.CallID(state.WorkID(caller), have.Wait.Step, target, call.Mark(), have.Calls.Ranks[index]))
 }
 
 // calledID follows from the caller, its step and the call's index. It falls into the caller's partition.

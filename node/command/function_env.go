@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/envlist"
+	"github.com/belfryhq/belfry/exec/envlist"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/projection"
@@ -36,7 +36,7 @@ func checkEnv(entries []string) error {
 			return api.Errorf(api.Invalid, "env", keyshape.InEnv, n+1)
 		case !isEntry:
 			return api.Errorf(api.Invalid, "env", "%s is not the name of a variable: use letters, digits and underscores, no digit first, at most %d; a final ? makes it optional, and a final * a pattern", show(entry), api.EnvNameMax)
-		case isPattern && !envlist.Matchable(name+"X"):
+		case isPattern && !envlist.Matches(entry, name+"X"):
 			return api.Errorf(api.Invalid, "env", "%s can match only variables of Python, the loader or Belfry itself, which patterns leave out: take it out", show(entry))
 		case !isPattern && envlist.Reserved(name):
 			return api.Errorf(api.Invalid, "env", "%s is set by the executor itself, or would change how Python starts: choose another name", show(name))

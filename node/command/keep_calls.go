@@ -9,10 +9,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // keptCallsOf returns what a run has kept of the calls of the run that it repeats. Earlier releases store that as a Partial.

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // CheckLatest refuses to keep the steps of a run if another rerun is open, or has come further. Its work would be done twice.

@@ -5,12 +5,12 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/signature"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // resolveOnFailure finds the function's failure handler. was is the function before an update.

@@ -2,10 +2,10 @@ package command
 
 import (
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // withSameDay adds other times of its schedule to the work of a due time: see eventlog.MissingTime.Also.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/envlist"
+	"github.com/belfryhq/belfry/exec/envlist"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/keyshape"

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // Snooze says which other runs wait with one that has snoozed.

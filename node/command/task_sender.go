@@ -8,8 +8,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/canvas"
 	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/node/internal/celery"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -85,7 +85,7 @@ func onlyFunctionApart(state *projection.State, task string) (only *projection.F
 
 // appOfCanvas returns the application of the tasks that a built-in task starts, such as the body of a chord, or "".
 func appOfCanvas(state *projection.State, builtin string, data jsontext.Value) string {
-	tasks, _ := canvas.Tasks(builtin, data) // it cannot read a pickle
+	tasks, _ := celery.Tasks(builtin, data) // it cannot read a pickle
 	for _, task := range tasks {
 		f := sentFunction(state, eventlog.Ref{Name: task})
 		if f != nil && f.Task.CeleryApp() != "" {

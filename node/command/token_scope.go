@@ -6,10 +6,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/canvas"
-	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/celery"
+	"github.com/belfryhq/belfry/node/internal/uploadid"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -66,7 +66,7 @@ func (by By) checkStart(state *projection.State, function eventlog.Ref, data jso
 		name = f.Task.Name
 	}
 
-	further, err := canvas.Tasks(name, data)
+	further, err := celery.Tasks(name, data)
 	if err != nil {
 		return api.Errorf(api.Forbidden, "data", "Belfry cannot tell which tasks this Celery message starts, because %v: change that, or use a token without functions", err)
 	}
@@ -91,8 +91,8 @@ func (by By) checkFiles(state *projection.State, function eventlog.Ref, data jso
 	_ = unescaped.Format() // the data is valid, or absent
 
 	name, _ := functionNames(state, function)
-	for _, id := range fileref.In(unescaped) {
-		isOwn := fileref.IsUploadOf(id, by.User, function.Name) || fileref.IsUploadOf(id, by.User, name)
+	for _, id := range eventlog.FilesIn(unescaped) {
+		isOwn := uploadid.IsOf(id, by.User, function.Name) || uploadid.IsOf(id, by.User, name)
 		if owner := state.Run(eventlog.RunOfFile(id)); owner != nil {
 			isOwn = access.CheckWork(state, by.Functions, owner) == nil
 		}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/traceback"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/node/internal/title"
@@ -124,7 +123,7 @@ func (f *failure) show(st *projection.State) api.Failure {
 	}
 	if run.Error != nil {
 		one.Error = eventlog.Error{Type: run.Error.Type, Message: run.Error.Message}
-		one.Place = shortenError(traceback.PlaceOf(run.Error.Type, run.Error.Traceback, run.Error.Place).String())
+		one.Place = shortenError(projection.FailurePlace(run.Error))
 	}
 
 	one.Title = run.Title

@@ -1,11 +1,11 @@
 package query
 
 import (
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // linkFailure links a failed run and its failure handler, unless the caller's token is not for the other function.

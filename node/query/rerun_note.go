@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // CompleteRerun gives the command of a rerun its SameDay. It returns warnings about the work that the rerun does again.

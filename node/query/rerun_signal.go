@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // lostSignals lists the runs of some work that have ended before they took a signal. Without its reply, the rerun

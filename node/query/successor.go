@@ -3,9 +3,9 @@ package query
 import (
 	"strings"
 
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // outcome is the status that a run has for its schedule. If it has handed its work on, its successors decide.

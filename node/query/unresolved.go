@@ -3,8 +3,8 @@ package query
 import (
 	"math"
 
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // unresolved finds the failed runs in the time of a filter that still need attention: see is called for each, the newest

@@ -3,6 +3,7 @@ package record
 import (
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -17,4 +18,12 @@ func DataFields(code string) []api.Parameter { return signature.Read(code).Field
 // MissingData names the required parameters that data is missing, as in `the function mail needs "to"`. It is "" if there are none.
 func MissingData(function string, parameters []api.Parameter, data jsontext.Value) string {
 	return signature.Missing("the function "+function, parameters, data)
+}
+
+// DataFieldsOf is DataFields for a task or for stored code.
+func DataFieldsOf(f *eventlog.FunctionSpec) []api.Parameter { return signature.Of(f).Fields }
+
+// HandlerWarning says why a failure handler may not take the data of a function's jobs, or is "".
+func HandlerWarning(function string, given *eventlog.FunctionSpec, handler string, taken *eventlog.FunctionSpec) string {
+	return signature.HandlerWarning(function, signature.Of(given), handler, signature.Of(taken))
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/appexec"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/internal/generation"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -33,11 +33,11 @@ func (e *executor) drain(drains projection.Drains) (name string, drained bool) {
 	}
 
 	for node := range drains {
-		if appexec.Name(node) == e.id.name { // also if that has shortened the name
+		if wire.AppExecutorName(node) == e.id.name { // also if that has shortened the name
 			return node, true
 		}
 	}
-	return drainOf(drains, strings.TrimSuffix(e.id.name, appexec.Suffix))
+	return drainOf(drains, strings.TrimSuffix(e.id.name, wire.AppExecutorSuffix))
 }
 
 // drainOf returns the name of a drain that covers an executor. A node that replaces a drained one is drained, too:

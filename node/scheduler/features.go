@@ -1,7 +1,7 @@
 package scheduler
 
 import (
-	"github.com/belfryhq/belfry/internal/envlist"
+	"github.com/belfryhq/belfry/exec/envlist"
 	"github.com/belfryhq/belfry/projection"
 )
 

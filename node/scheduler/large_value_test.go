@@ -4,14 +4,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/uploadid"
 )
 
 func TestAnOldExecutorGetsNoItemWithALargeValue(t *testing.T) {
 	withStore(t, func(t *testing.T, h *harness) {
 		large := func(in *api.ItemInput) {
-			in.Data = []byte(`{"a":{"belfry_value":"1 MB","belfry_file":"` + fileref.UploadID("admin", "hello", 1, "") + `"}}`)
+			in.Data = []byte(`{"a":{"belfry_value":"1 MB","belfry_file":"` + uploadid.New("admin", "hello", 1, "") + `"}}`)
 		}
 
 		old := h.serve(4, succeed(time.Second))

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -64,7 +63,7 @@ func (l Live) TooOld(pool string, job *projection.Job, state *projection.State) 
 	needs := needsOf(state, &projection.Due{
 		ID: job.ID, Target: job.Target, Draft: job.Live.Draft != nil, HandlesFailure: job.Live.Handles != nil,
 		NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
-		HasUploads: len(fileref.UploadsIn(job.Live.Data)) > 0,
+		HasUploads: len(eventlog.UploadsIn(job.Live.Data)) > 0,
 	})
 	for _, e := range l.dispatcher.executors.byName {
 		if l.counts(e, pool) && e.knows.cover(needs) {

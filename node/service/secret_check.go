@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/envlist"
+	"github.com/belfryhq/belfry/exec/envlist"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/node/query"

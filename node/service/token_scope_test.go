@@ -6,9 +6,9 @@ import (
 	"testing/synctest"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/trait"
+	"github.com/belfryhq/belfry/node/internal/uploadid"
 )
 
 const forShop = `"functions":["shop.*"]`
@@ -32,7 +32,7 @@ func TestATokenForFunctionsReachesNoOtherWork(t *testing.T) {
 		refused = "this token"
 		mail    = `{"name":"n","function":"shop.mail","after":"1h",`
 	)
-	upload := fileref.UploadID("shop", "pay", 1, "")
+	upload := uploadid.New("shop", "pay", 1, "")
 
 	// Each request has a part of its response, or of its error.
 	attempts := map[string]map[string]string{

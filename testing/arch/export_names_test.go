@@ -7,8 +7,9 @@ import (
 
 // declaration is the place where a name is declared.
 type declaration struct {
-	file file
-	name *ast.Ident
+	file    file
+	name    *ast.Ident
+	isField bool
 }
 
 // nameIndex has the declarations of importable files. The keys of its maps are types, such as "exec.Config".
@@ -72,7 +73,7 @@ func (x *nameIndex) addFile(f file) {
 			x.addType(f, node)
 		case *ast.ValueSpec:
 			for _, name := range node.Names {
-				x.topLevel = append(x.topLevel, declaration{f, name})
+				x.topLevel = append(x.topLevel, declaration{file: f, name: name})
 			}
 		}
 		return false
@@ -81,17 +82,17 @@ func (x *nameIndex) addFile(f file) {
 
 func (x *nameIndex) addFunction(f file, function *ast.FuncDecl) {
 	if function.Recv == nil {
-		x.topLevel = append(x.topLevel, declaration{f, function.Name})
+		x.topLevel = append(x.topLevel, declaration{file: f, name: function.Name})
 		return
 	}
 
 	owner := f.qualify(nameOfType(function.Recv.List[0].Type))
-	x.members[owner] = append(x.members[owner], declaration{f, function.Name})
+	x.members[owner] = append(x.members[owner], declaration{file: f, name: function.Name})
 }
 
 func (x *nameIndex) addType(f file, spec *ast.TypeSpec) {
 	owner := f.qualify(spec.Name)
-	x.topLevel = append(x.topLevel, declaration{f, spec.Name})
+	x.topLevel = append(x.topLevel, declaration{file: f, name: spec.Name})
 
 	var fields []*ast.Field
 	switch definition := spec.Type.(type) {
@@ -103,6 +104,7 @@ func (x *nameIndex) addType(f file, spec *ast.TypeSpec) {
 		x.addBase(f, owner, nameOfType(definition))
 	}
 
+	_, isStruct := spec.Type.(*ast.StructType)
 	for _, field := range fields {
 		names := field.Names
 		if len(names) == 0 {
@@ -112,7 +114,7 @@ func (x *nameIndex) addType(f file, spec *ast.TypeSpec) {
 		}
 
 		for _, name := range names {
-			x.members[owner] = append(x.members[owner], declaration{f, name})
+			x.members[owner] = append(x.members[owner], declaration{file: f, name: name, isField: isStruct})
 		}
 	}
 }

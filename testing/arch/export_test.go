@@ -37,13 +37,15 @@ func mayGrow(pkg string) bool {
 	return pkg == "node/api" || pkg == "eventlog" || pkg == "node/client"
 }
 
-// unexplainedExports finds new exported names without a reason, and reasons without such a name.
+// unexplainedExports finds new exported names without a reason, and reasons without such a name. The fields of a new type
+// share its reason.
 func unexplainedExports(source, released *tree, reasons map[string]string) (found []finding) {
 	old := exportedNames(released)
 	added := exportedNames(source)
 	maps.DeleteFunc(added, func(name string, d declaration) bool {
 		_, isOld := old[name]
-		return isOld || mayGrow(d.file.pkg())
+		_, isOfOld := old[strings.TrimSuffix(name, "."+d.name.Name)]
+		return isOld || d.isField && !isOfOld || mayGrow(d.file.pkg())
 	})
 
 	for _, name := range slices.Sorted(maps.Keys(added)) {
@@ -94,11 +96,31 @@ func TestUnexplainedExportsAreFound(t *testing.T) {
 	}
 
 	want := []string{
-		"eventlog/check.New", "p.Alias", "p.Alias.Field", "p.Constant", "p.Function", "p.I.Method",
+		"eventlog/check.New", "p.Alias", "p.Constant", "p.Function", "p.I.Method",
 		"p.T.Field", "p.T.Method", "p.T.Mutex", "p.T.Promoted", "p.Variable",
 		"p.Gone needs no reason", "p.Old needs no reason",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the findings are %q, want %q", got, want)
 	}
+}
+
+func TestOneReasonCoversANewTypeAndItsFields(t *testing.T) {
+	released := newTree(t, map[string]string{"p/p.go": "package p; type Old struct{}"})
+	source := newTree(t, map[string]string{
+		"p/p.go": `package p
+			type Old struct{ Field int }
+			type Explained struct{ A, B int }
+			func (Explained) Method() {}
+			type Unexplained struct{ A int }`,
+	})
+	reasons := map[string]string{"p.Old": "cli reads it", "p.Explained": "cli reads it", "p.Explained.B": "cli reads it"}
+
+	wantFindings(t, unexplainedExports(source, released, reasons), []string{
+		"p/p.go:4: p.Explained.Method is newly exported",
+		"p/p.go:2: p.Old.Field is newly exported",
+		"p/p.go:5: p.Unexplained is newly exported",
+		exportReasonsFile + ":1: p.Explained.B needs no reason",
+		exportReasonsFile + ":1: p.Old needs no reason",
+	})
 }

@@ -13,22 +13,20 @@ type entry struct {
 // packages returns the map. Comments give the reasons for unexpected packages and imports.
 func packages() []entry {
 	return append(cliPackages(), []entry{
-		// Above the top-level folders, since the events, the leader and executors all read that setting.
-		{path: "internal/envlist", pure: true, sentence: "the names, optional names and patterns in the env of a function"},
-		{path: "internal/secretmask", pure: true, sentence: "finds and masks secrets in a text"},
-		{path: "eventlog", imports: "internal/envlist", pure: true, sentence: "the types of events, and their encoding"},
+		// A package of its own, since the events, the leader and executors all read that setting.
+		{path: "exec/envlist", pure: true, sentence: "the names, optional names and patterns in the env of a function"},
+		{path: "exec/internal/secretmask", pure: true, sentence: "finds and masks secrets in a text"},
+		{path: "eventlog", imports: "exec/envlist", pure: true, sentence: "the types of events, and their encoding"},
 		{path: "eventlog/jetstream", imports: "eventlog", sentence: "the event log on JetStream"},
 		// A package of its own, since it reads files while no server runs, and knows no events.
 		{path: "eventlog/blocks", imports: "exec/atomicfile eventlog", sentence: "checks the files of a JetStream stream for damage"},
 		// The judge imports nothing of the product, so that it does not share its mistakes.
 		{path: "eventlog/check", imports: "eventlog/check/crontab", sentence: "the judge: checks an event log for broken promises"},
 		{path: "eventlog/check/crontab", sentence: "the judge's own evaluator of cron expressions"},
-		{path: "internal/work", imports: "eventlog", pure: true, sentence: "whether a piece of work is done"},
-		{path: "internal/canvas", pure: true, sentence: "finds the further tasks that a Celery message starts"},
-		{path: "internal/fileref", imports: "eventlog", pure: true, sentence: "finds the references to files in data, and makes the ids of uploads"},
-		{path: "internal/traceback", pure: true, sentence: "the place in the code at which a run has failed"},
-		{path: "internal/appexec", pure: true, sentence: "names the application executor of a node"},
-		{path: "projection", imports: "internal/canvas internal/fileref internal/appexec internal/traceback internal/work internal/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
+		{path: "projection/work", imports: "eventlog", pure: true, sentence: "whether a piece of work is done"},
+		{path: "projection/canvas", pure: true, sentence: "the place of a Celery message in its chain, group or chord"},
+		{path: "projection/internal/traceback", pure: true, sentence: "the place in the code at which a run has failed"},
+		{path: "projection", imports: "projection/canvas exec/wire projection/internal/traceback projection/work exec/envlist eventlog", pure: true, sentence: "the state that follows from the events: records, indexes and counts"},
 		// A package of its own, so that only one place knows pebble, and projection stays pure.
 		{path: "node/store", imports: "projection exec/logging node/retry", sentence: "keeps the rows of the state on disk"},
 
@@ -36,7 +34,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "node/internal/title internal/fileref internal/canvas node/internal/tracecontext internal/signature internal/work node/internal/rulekey internal/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/title node/internal/uploadid node/internal/celery node/internal/tracecontext internal/signature projection/work node/internal/rulekey exec/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -55,7 +53,9 @@ func packages() []entry {
 		{path: "node/zone", sentence: "loads time zones"},
 		// A package of its own, since it embeds Python files.
 		{path: "node/template", imports: "node/api", sentence: "the ready functions that send messages to people"},
-		{path: "node/internal/lineage", imports: "internal/canvas internal/work eventlog projection node/api node/record", sentence: "finds the family of a run, and lays it out as rows"},
+		{path: "node/internal/lineage", imports: "node/internal/celery projection/canvas projection/work eventlog projection node/api node/record", sentence: "finds the family of a run, and lays it out as rows"},
+		{path: "node/internal/celery", imports: "projection/canvas", pure: true, sentence: "finds the further tasks that a Celery message starts"},
+		{path: "node/internal/uploadid", imports: "eventlog", pure: true, sentence: "makes and recognizes the ids of uploads"},
 		{path: "node/internal/title", imports: "internal/signature node/internal/keyshape projection eventlog node/api", pure: true, sentence: "names items and runs for people"},
 		{path: "node/internal/coldstart", imports: "exec/wire", pure: true, sentence: "explains the reasons of cold starts"},
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
@@ -73,10 +73,10 @@ func packages() []entry {
 		{path: "node/internal/trait", pure: true, sentence: "the traits of operations that concern only nodes"},
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
-		{path: "node/internal/ledger", imports: "internal/work node/internal/samework node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
+		{path: "node/internal/ledger", imports: "projection/work node/internal/samework node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
 		{path: "internal/signature", imports: "eventlog node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
 		{path: "node/internal/textmatch", pure: true, sentence: "finds a text in strings and in JSON"},
-		{path: "node/internal/samework", imports: "internal/work exec/script node/api projection eventlog", pure: true, sentence: "which calls do the same work, and why work may have been done"},
+		{path: "node/internal/samework", imports: "projection/work exec/script node/api projection eventlog", pure: true, sentence: "which calls do the same work, and why work may have been done"},
 		{path: "node/internal/tracecontext", imports: "eventlog", pure: true, sentence: "reads and writes the headers of W3C trace context"},
 		{path: "node/internal/rulekey", imports: "eventlog", pure: true, sentence: "what a new key of a rule does to its items"},
 		{path: "node/internal/runcontext", imports: "node/record projection eventlog exec/wire", pure: true, sentence: "what a run knows about itself, and passes on"},
@@ -109,7 +109,7 @@ func packages() []entry {
 		},
 		{
 			// node/api: it has the errors. node/record: an executor gets the record of the user with a run.
-			path: "node/scheduler", imports: "node/internal/trend internal/fileref node/internal/progress node/internal/replay node/internal/timers node/access node/internal/tracecontext internal/appexec internal/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
+			path: "node/scheduler", imports: "node/internal/trend node/internal/progress node/internal/replay node/internal/timers node/access node/internal/tracecontext exec/envlist node/internal/secretkey node/internal/unmask node/internal/generation node/internal/oldsnapshot node/internal/runcontext node/scheduler/fair node/access node/command node/retry node/store node/zone node/api node/record projection eventlog exec/wire exec/logging exec/lifecycle",
 			sentence: "the loop that decides, stores and dispatches",
 		},
 		// A package of its own, since it needs no log, no executors and no clock. node/api: it has the use of a limit.
@@ -127,11 +127,11 @@ func packages() []entry {
 		},
 		{
 			// node/command: it reads times and zones as changes do, and tries rules.
-			path: "node/query", imports: "node/internal/title node/internal/trend node/internal/lineage node/internal/trait exec/ansi node/internal/textmatch internal/traceback internal/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
+			path: "node/query", imports: "node/internal/title node/internal/trend node/internal/lineage node/internal/trait exec/ansi node/internal/textmatch projection/work node/internal/identity node/internal/ledger node/internal/samework node/internal/coldstart node/access node/api node/command node/record node/scheduler projection eventlog exec/script exec/wire",
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "internal/fileref node/internal/timers node/internal/tracecontext internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey internal/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/uploadid node/internal/timers node/internal/tracecontext internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey exec/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -157,7 +157,7 @@ func packages() []entry {
 		{path: "node/disk", imports: "exec/lifecycle exec/logging node/retry", sentence: "the free space of the disk: when to warn, and when to refuse new work"},
 		{path: "node/output", imports: "eventlog exec/lifecycle exec/wire node/query node/retry", sentence: "the stream that keeps the output of functions"},
 		{path: "node/internal/filestream", imports: "eventlog exec/wire", sentence: "the stream that keeps the bytes of attached files"},
-		{path: "node/internal/runfiles", imports: "internal/fileref eventlog exec/wire projection node/api node/command node/internal/filestream node/retry node/scheduler", sentence: "stores, reads and expires the files that runs attach"},
+		{path: "node/internal/runfiles", imports: "node/internal/uploadid eventlog exec/wire projection node/api node/command node/internal/filestream node/retry node/scheduler", sentence: "stores, reads and expires the files that runs attach"},
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server, and the requests of local access"},
 		{path: "node/internal/budget", imports: "node/api", sentence: "bounds the memory of requests in flight"},
 		{path: "node/internal/newfield", imports: "node/api", sentence: "recognises that an earlier release has refused a new field"},
@@ -180,14 +180,14 @@ func packages() []entry {
 		{path: "node/web", imports: "node/internal/tracecontext internal/itemfile node/internal/resultcsv node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.
-			path: "node", imports: "internal/appexec node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",
+			path: "node", imports: "node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",
 			sentence: "builds a node from its parts and runs it",
 		},
 
 		{path: "exec/wire", sentence: "the messages of executors"},
 		{path: "exec", imports: "exec/internal/resources exec/lifecycle exec/wire", sentence: "an executor: receives runs, executes them and reports the results"},
 		// exec/wire: it has the types of results, errors and output.
-		{path: "exec/python", imports: "internal/envlist internal/secretmask exec exec/lifecycle exec/wire exec/python/shim exec/ansi exec/internal/resources exec/machine exec/packages", sentence: "runs functions in Python"},
+		{path: "exec/python", imports: "exec/envlist exec/internal/secretmask exec exec/lifecycle exec/wire exec/python/shim exec/ansi exec/internal/resources exec/machine exec/packages", sentence: "runs functions in Python"},
 		// A package of its own, since the command line writes the wheel on Windows, too.
 		{path: "exec/python/shim", sentence: "the Python files of workers, and the wheel valstorm"},
 		{path: "exec/packages", imports: "exec/lock exec/wire", sentence: "resolves and installs the packages of functions, with uv"},
@@ -218,7 +218,7 @@ func packages() []entry {
 		// node is for belfry up, exec/process for belfry exec, node/judge for the process that judges. eventlog: it reads and prints times and durations.
 		// node/command: only the defaults of records, which an export leaves out.
 		// node/command/cron: the zone in a schedule.
-		{path: "cli/project", imports: "cli/internal/application internal/signature eventlog exec/lock exec/script exec/wire node/api node/client node/command node/command/cron node/record", sentence: "makes a Belfry agree with a directory of files, and the files with a Belfry"},
+		{path: "cli/project", imports: "cli/internal/application eventlog exec/lock exec/script exec/wire node/api node/client node/command node/command/cron node/record", sentence: "makes a Belfry agree with a directory of files, and the files with a Belfry"},
 		{path: "cli/crontab", imports: "exec/script node/api node/command/cron", pure: true, sentence: "turns a crontab into the files of a project"},
 		{path: "cli/belfry", imports: "cli", sentence: "main"},
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/application"
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -142,7 +141,7 @@ func (m *Move) add(ctx context.Context, job queued) error {
 
 func (m *Move) download(ctx context.Context, job *queued) error {
 	job.Files = map[string][]byte{}
-	for _, id := range fileref.UploadsIn(job.Data) {
+	for _, id := range eventlog.UploadsIn(job.Data) {
 		var content bytes.Buffer
 		_, err := m.cfg.Belfry.DownloadFile(ctx, id, &content)
 		if api.Is(err, api.NotFound) {

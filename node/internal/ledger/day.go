@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/command/cron"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // day has the times of one date of a schedule that is due at most daily. Each time has that date in the zone that it had then.

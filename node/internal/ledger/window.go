@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/cron"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // A day with more than denseTimes is read in windows of denseWindow. Else each page would compute up to 86,400 slots.

@@ -10,10 +10,10 @@
 package lineage
 
 import (
-	"github.com/belfryhq/belfry/internal/canvas"
-	"github.com/belfryhq/belfry/internal/work"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/celery"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // The values of api.LineageRow.Kind.
@@ -77,7 +77,7 @@ type Family struct {
 // Of returns the family of a job that the caller may see. in.ID is the id by which the caller has found the job, which may
 // be that of its group, or of a later link of its chain.
 func Of(from Source, job *projection.Job, in api.Lineage) Family {
-	t := &tree{Source: from, jobs: map[string]*member{}, groups: map[string]*member{}, steps: map[string]*member{}, plans: map[*member]canvas.Plan{}, gaps: gaps{}}
+	t := &tree{Source: from, jobs: map[string]*member{}, groups: map[string]*member{}, steps: map[string]*member{}, plans: map[*member]celery.Plan{}, gaps: gaps{}}
 
 	start := t.load(job)
 	top := t.link()
@@ -100,7 +100,7 @@ type tree struct {
 	loaded []*member               // the same; link sorts them by age
 	groups map[string]*member      // by their ids
 	steps  map[string]*member      // by their runs and names
-	plans  map[*member]canvas.Plan // see planOf
+	plans  map[*member]celery.Plan // see planOf
 	gaps   gaps
 }
 

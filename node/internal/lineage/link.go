@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/canvas"
+	"github.com/belfryhq/belfry/node/internal/celery"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -67,7 +67,7 @@ func (t *tree) hang(m, parent *member) {
 		m.hangBelow(t.stepOf(m, parent))
 	case m.relation != byEnqueue, m.isFromOutbox:
 		m.hangBelow(parent)
-	case canvas.IsStandIn(m.task):
+	case celery.IsStandIn(m.task):
 		t.hangStandIn(m, parent)
 	default:
 		t.hangMessage(m, parent)
@@ -117,7 +117,7 @@ func (t *tree) hangStandIn(m, sender *member) {
 	chord.kind = kindChord
 
 	for _, earlier := range chord.next {
-		earlier.isReplaced = earlier.isReplaced || earlier.status == projection.Failed && canvas.IsStandIn(earlier.task)
+		earlier.isReplaced = earlier.isReplaced || earlier.status == projection.Failed && celery.IsStandIn(earlier.task)
 	}
 	m.hangAfter(chord)
 }

@@ -6,10 +6,11 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/canvas"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/celery"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/canvas"
 )
 
 // member is a job, a group, a step with several calls, or a task that was not sent.
@@ -75,7 +76,7 @@ func memberOf(job *projection.Job, task string) *member {
 	if job.RunSince() == 0 {
 		m.kind = kindItem
 	}
-	if task != "" && strings.HasPrefix(job.Key, job.Name+"/") && !canvas.IsStandIn(task) {
+	if task != "" && strings.HasPrefix(job.Key, job.Name+"/") && !celery.IsStandIn(task) {
 		m.taskID = job.Name
 	}
 	if l.Canvas != nil && task != "" {
@@ -134,7 +135,7 @@ func (m *member) hasFailed() bool {
 
 // isHelper says that it only moves a canvas along: it is a poll, an abort report or a stand-in.
 func (m *member) isHelper() bool {
-	return m.place.Polls || m.relation == byReport || canvas.IsStandIn(m.task)
+	return m.place.Polls || m.relation == byReport || celery.IsStandIn(m.task)
 }
 
 // end is the id of the result that its canvas leads to.

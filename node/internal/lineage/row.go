@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/internal/canvas"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/celery"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -97,7 +97,7 @@ func (f *folder) relationOfEnqueued(m *member) string {
 	}
 
 	plan := f.planOf(sender)
-	isNamed := func(chain canvas.Chain) bool { return chain.Starts(m.task) }
+	isNamed := func(chain celery.Chain) bool { return chain.Starts(m.task) }
 
 	switch {
 	case sender.status == projection.Completed && slices.ContainsFunc(plan.Callbacks, isNamed):

@@ -3,7 +3,7 @@ package lineage
 import (
 	"slices"
 
-	"github.com/belfryhq/belfry/internal/canvas"
+	"github.com/belfryhq/belfry/node/internal/celery"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -14,7 +14,7 @@ const messagesMax = 5000
 func (t *tree) withUnsent(l *line) (all []*member) {
 	var body []*member // of a chord, which comes after the runs that stand for it
 	for _, m := range l.members {
-		if !canvas.IsStandIn(m.task) {
+		if !celery.IsStandIn(m.task) {
 			all = append(all, body...)
 			body = nil
 		}
@@ -58,23 +58,23 @@ func (t *tree) unsentCallbacks(m *member) (lines []*line) {
 }
 
 // planOfDeciding returns the plan of a job, unless another run decides about its work. All runs of that have the same plan.
-func (t *tree) planOfDeciding(m *member) canvas.Plan {
+func (t *tree) planOfDeciding(m *member) celery.Plan {
 	job := t.Job(m.id)
 	if t.WorkOf(job.Entry()).Deciding().ID != job.RunID() || m.isReplaced || m.relation == byHandler {
-		return canvas.Plan{}
+		return celery.Plan{}
 	}
 
 	return t.planOf(m)
 }
 
 // planOf decodes the message of a job, once.
-func (t *tree) planOf(m *member) canvas.Plan {
+func (t *tree) planOf(m *member) celery.Plan {
 	if plan, isKnown := t.plans[m]; isKnown {
 		return plan
 	}
 
-	plan, isReadable := canvas.PlanOf(t.Job(m.id).Live.Data)
-	if !isReadable && (m.isOpen() || m.hasFailed()) && !canvas.IsStandIn(m.task) {
+	plan, isReadable := celery.PlanOf(t.Job(m.id).Live.Data)
+	if !isReadable && (m.isOpen() || m.hasFailed()) && !celery.IsStandIn(m.task) {
 		t.gaps[gapEncoded] = true
 	}
 
@@ -159,7 +159,7 @@ func (t *tree) hasBrokenChain(group *member) bool {
 
 // blocks says that a task which a group waits for has failed. The failure of other work that a member has enqueued does not.
 func (m *member) blocks() bool {
-	if m.hasFailed() && !m.mayGoOn() && !canvas.IsStandIn(m.task) {
+	if m.hasFailed() && !m.mayGoOn() && !celery.IsStandIn(m.task) {
 		return true
 	}
 
@@ -176,7 +176,7 @@ func (m *member) lineBlocks() bool {
 }
 
 // isSent reports whether the first link of a chain has an item. It also finds those that the caller may not see.
-func (t *tree) isSent(chain canvas.Chain, sender *member) bool {
+func (t *tree) isSent(chain celery.Chain, sender *member) bool {
 	if len(chain) == 0 {
 		return false
 	}
@@ -211,7 +211,7 @@ func (s Source) MessageWith(taskID string) (id string) {
 
 		task := s.Tasks[e.Target]
 		place := projection.ItemsByCreation.Place(&e.Job)
-		if e.Name == taskID && !canvas.IsStandIn(task) && place.Compare(newest) > 0 {
+		if e.Name == taskID && !celery.IsStandIn(task) && place.Compare(newest) > 0 {
 			newest = place
 		}
 	}
@@ -219,7 +219,7 @@ func (s Source) MessageWith(taskID string) (id string) {
 }
 
 // unsent makes the members for the links of a chain. relation is that of the first.
-func unsent(chain canvas.Chain, relation, fate string) (members []*member) {
+func unsent(chain celery.Chain, relation, fate string) (members []*member) {
 	for _, link := range chain {
 		m := &member{kind: kindUnsent, id: link.ID, relation: relation, fate: fate, facts: facts{task: link.Task}}
 		relation = byLink
@@ -249,7 +249,7 @@ func unsent(chain canvas.Chain, relation, fate string) (members []*member) {
 	return members
 }
 
-func unsentLine(chain canvas.Chain, relation, fate string) *line {
+func unsentLine(chain celery.Chain, relation, fate string) *line {
 	l := &line{members: unsent(chain, relation, fate)}
 	for _, m := range l.members {
 		l.sum.add(m.sum)

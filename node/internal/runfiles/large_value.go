@@ -9,9 +9,9 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/internal/fileref"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/filestream"
+	"github.com/belfryhq/belfry/node/internal/uploadid"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -30,7 +30,7 @@ func (k *Keeper) Upload(ctx context.Context, user string, in api.Upload) (api.Up
 		return api.Uploaded{}, err
 	}
 
-	file := eventlog.File{ID: fileref.UploadID(user, in.Function, in.Size, in.SHA256), Name: uploadName, Size: in.Size, SHA256: in.SHA256}
+	file := eventlog.File{ID: uploadid.New(user, in.Function, in.Size, in.SHA256), Name: uploadName, Size: in.Size, SHA256: in.SHA256}
 	u, err := k.uploads.await(ctx, file)
 	if err != nil {
 		return api.Uploaded{}, err
@@ -82,7 +82,7 @@ func (k *Keeper) uploaded(ctx context.Context, id string) (api.Uploaded, error) 
 
 // CheckUploads refuses a request for new work unless all uploads in its JSON are on disk, and stay until that work keeps them.
 func (k *Keeper) CheckUploads(ctx context.Context, request []byte) error {
-	for _, id := range fileref.UploadsIn(request) {
+	for _, id := range eventlog.UploadsIn(request) {
 		if err := k.cfg.Scheduler.CheckLeader(); err != nil {
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
-	"github.com/belfryhq/belfry/internal/secretmask"
+	"github.com/belfryhq/belfry/exec/python"
 )
 
 // appImporter imports the application of a project.
@@ -21,15 +21,18 @@ type appImporter struct {
 	variables envfile.Variables // only Python gets them, so a BELFRY_TOKEN among them leaves the login alone
 }
 
+// masker masks the secrets in a text.
+type masker func(text string) string
+
 // run returns the mask of the secrets, which the application's warnings may contain too.
-func (i appImporter) run(ctx context.Context, term *terminal.Terminal, p *project.Project) (mask secretmask.Mask, _ error) {
+func (i appImporter) run(ctx context.Context, term *terminal.Terminal, p *project.Project) (mask masker, _ error) {
 	if p.App() == "" && i.variables.Env.Path+i.variables.Secrets.Path != "" {
-		return mask, cmderr.Usagef("--env-file and --secrets-file apply only to the import of an application: give --app, or leave them out")
+		return nil, cmderr.Usagef("--env-file and --secrets-file apply only to the import of an application: give --app, or leave them out")
 	}
 
 	env, mask, err := i.environment(term)
 	if err != nil {
-		return mask, err
+		return nil, err
 	}
 
 	err = p.ImportApp(ctx, i.python, env)
@@ -37,10 +40,10 @@ func (i appImporter) run(ctx context.Context, term *terminal.Terminal, p *projec
 }
 
 // environment reads the files of variables.
-func (i appImporter) environment(term *terminal.Terminal) (env []string, mask secretmask.Mask, _ error) {
+func (i appImporter) environment(term *terminal.Terminal) (env []string, mask masker, _ error) {
 	plain, secrets, err := i.variables.Read(slog.New(slog.NewTextHandler(term.Errs, nil)))
 	if err != nil {
-		return nil, mask, err
+		return nil, nil, err
 	}
 
 	for _, variables := range []map[string]string{plain, secrets} {
@@ -48,12 +51,12 @@ func (i appImporter) environment(term *terminal.Terminal) (env []string, mask se
 			env = append(env, name+"="+value)
 		}
 	}
-	return env, secretmask.New(secrets), nil
+	return env, python.NewMasker(secrets), nil
 }
 
-func masked(err error, mask secretmask.Mask) error {
-	if err != nil && mask.Text(err.Error()) != err.Error() {
-		return errors.New(mask.Text(err.Error()))
+func masked(err error, mask masker) error {
+	if err != nil && mask(err.Error()) != err.Error() {
+		return errors.New(mask(err.Error()))
 	}
 	return err
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
-	"github.com/belfryhq/belfry/internal/secretmask"
 	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -75,7 +74,7 @@ func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer
 	if err == nil && name != "" {
 		err = p.SetName(name)
 	}
-	var mask secretmask.Mask
+	var mask masker
 	if err == nil {
 		mask, err = importer.run(ctx, s.Term, p)
 	}
@@ -84,7 +83,7 @@ func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer
 	}
 	warnOfIgnored(s.Term, p.IgnoredByGit(ctx))
 	for _, warning := range p.Warnings() {
-		s.Term.Note("warning: %s", render.Printable(mask.Text(warning)))
+		s.Term.Note("warning: %s", render.Printable(mask(warning)))
 	}
 
 	belfry, err := s.Conn.Client(ctx)

@@ -1,4 +1,4 @@
-"""Stands in for internal/work/doubt.go, since tests have no node. A test there compares both."""
+"""Stands in for projection/work/doubt.go, since tests have no node. A test there compares both."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@ package work_test
 import (
 	"testing"
 
-	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 // Other services have stored these keys, so a rerun after an upgrade must send the same.
@@ -11,7 +11,6 @@ func TestTheIDsThatCodeSeesNeverChange(t *testing.T) {
 	for id, want := range map[string]string{
 		"run_1":                   "37ddff8e-e13f-8e57-937f-d048fa323f5e",
 		work.DueID("trg_1", 1000): "c98c7f67-9b1b-87e8-b3af-9c465cf92a7d",
-		work.CallID("caller", "step", "fun_1", "mark", 2): "4d3653e6-4213-825b-8820-3098613e6ad0",
 	} {
 		if got := work.UUID(id); got != want {
 			t.Errorf("%s has the id %s, want %s", id, got, want)

@@ -1,3 +1,6 @@
+// Package canvas finds the place of a Celery message among the tasks of a chain, a group or a chord.
+//
+// valstorm/celery/_message.py defines the format.
 package canvas
 
 import (
@@ -8,6 +11,8 @@ import (
 
 	"github.com/go-json-experiment/json"
 )
+
+type object = map[string]any
 
 const (
 	// idBytesMax is the length of an item's name, which is the id of its task.
@@ -52,7 +57,7 @@ func PlaceOf(data []byte) *Place {
 	headers := outer.Envelope.Headers
 	canvas := outer.Envelope.Canvas
 
-	p.Polls = idOf(outer.Group) != "" && objectOf(outer.Callback)["options"] != nil
+	p.Polls = IDOf(outer.Group) != "" && objectOf(outer.Callback)["options"] != nil
 	if p.Polls {
 		p.enter(outer.Group, true)
 		p.follow(outer.Callback)
@@ -85,7 +90,7 @@ func (p *Place) IDs() []string {
 }
 
 func (p *Place) enter(group any, isNumbered bool) {
-	id := idOf(group)
+	id := IDOf(group)
 	if id == "" || len(p.Groups) >= groupsMax || slices.Contains(p.Groups, id) {
 		return
 	}
@@ -121,7 +126,7 @@ func (p *Place) follow(value any) {
 		p.follow(parts["body"])
 		p.Leave(func(group string) bool { return group == options["task_id"] })
 	default:
-		p.End = cmp.Or(idOf(options["task_id"]), p.End)
+		p.End = cmp.Or(IDOf(options["task_id"]), p.End)
 	}
 
 	p.enter(options["group_id"], options["group_index"] != nil)
@@ -129,15 +134,15 @@ func (p *Place) follow(value any) {
 }
 
 func (p *Place) followRest(fields object) {
-	for _, link := range restOf(fields) {
+	for _, link := range RestOf(fields) {
 		p.follow(link)
 	}
 	p.follow(fields["chord"])
 }
 
-// restOf returns the later links of a chain, in the order in which they run. They are in the canvas of a message, or in the
+// RestOf returns the later links of a chain, in the order in which they run. They are in the canvas of a message, or in the
 // options of a signature, as in the body of a chord on Celery 5.2.
-func restOf(fields object) []any {
+func RestOf(fields map[string]any) []any {
 	links := slices.Clone(listOf(fields["chain"]))
 	slices.Reverse(links)
 	return links
@@ -153,8 +158,8 @@ func listOf(value any) []any {
 	return elements
 }
 
-// idOf returns "" for a value that cannot be in the key of an index row.
-func idOf(value any) string {
+// IDOf reads an id or a name. It returns "" for a value that cannot be in the key of an index row.
+func IDOf(value any) string {
 	id, _ := value.(string)
 	if len(id) > idBytesMax || strings.Contains(id, "\x00") {
 		return ""

@@ -3,7 +3,7 @@ package traceback_test
 import (
 	"testing"
 
-	"github.com/belfryhq/belfry/internal/traceback"
+	"github.com/belfryhq/belfry/projection/internal/traceback"
 )
 
 func TestThePlaceIsTheLastFrameOfOwnCode(t *testing.T) {

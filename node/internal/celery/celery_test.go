@@ -1,4 +1,4 @@
-package canvas_test
+package celery_test
 
 import (
 	"bytes"
@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/internal/canvas"
+	"github.com/belfryhq/belfry/node/internal/celery"
 )
 
 // compressed returns a message with the task a, and an argument of a size.
@@ -60,7 +60,7 @@ func TestTheTasksOfAMessage(t *testing.T) {
 		"a map of a large task": {"celery.map", `{"task":` + large + `,"_celery":{"id":"1"}}`, unknown},
 		"another built-in task": {"celery.group", `{"_celery":{"id":"1"}}`, unknown},
 	} {
-		tasks, err := canvas.Tasks(c.function, []byte(c.data))
+		tasks, err := celery.Tasks(c.function, []byte(c.data))
 
 		got := strings.Join(tasks, " ")
 		if err != nil {

@@ -1,8 +1,10 @@
-package canvas
+package celery
 
 import (
 	"slices"
 	"strings"
+
+	"github.com/belfryhq/belfry/projection/canvas"
 )
 
 // Link is a task or a group that a message names.
@@ -23,7 +25,7 @@ type Plan struct {
 	Next      Chain            // the rest of its chain
 	Callbacks []Chain          // after a success
 	Errbacks  []Chain          // after a failure
-	Bodies    map[string]Chain // of the chords in Place.Groups, by the ids of their groups
+	Bodies    map[string]Chain // of the chords in canvas.Place.Groups, by the ids of their groups
 }
 
 // PlanOf returns the plan in the data of a task. isReadable is false if the body is encoded, or is in a file.
@@ -38,7 +40,7 @@ func PlanOf(data []byte) (plan Plan, isReadable bool) {
 	}
 
 	plan = Plan{Callbacks: chainsOf(m.Canvas["callbacks"]), Errbacks: chainsOf(m.Canvas["errbacks"]), Bodies: map[string]Chain{}}
-	for _, link := range restOf(m.Canvas) {
+	for _, link := range canvas.RestOf(m.Canvas) {
 		plan.Next = append(plan.Next, chainOf(link)...)
 		plan.findBodies(link)
 	}
@@ -48,8 +50,8 @@ func PlanOf(data []byte) (plan Plan, isReadable bool) {
 }
 
 func (p *Plan) addBody(group, body any) {
-	if objectOf(body) != nil && idOf(group) != "" {
-		p.Bodies[idOf(group)] = chainOf(body)
+	if objectOf(body) != nil && canvas.IDOf(group) != "" {
+		p.Bodies[canvas.IDOf(group)] = chainOf(body)
 	}
 	p.findBodies(body)
 }
@@ -72,7 +74,7 @@ func (p *Plan) findBodies(value any) {
 		p.findBodies(parts["body"])
 	}
 
-	for _, link := range restOf(options) {
+	for _, link := range canvas.RestOf(options) {
 		p.findBodies(link)
 	}
 	p.addBody(options["group_id"], options["chord"])
@@ -105,7 +107,7 @@ func chainOf(value any) Chain {
 		chain[last].Callbacks = append(chain[last].Callbacks, chainsOf(options["link"])...)
 	}
 
-	for _, link := range restOf(options) {
+	for _, link := range canvas.RestOf(options) {
 		chain = append(chain, chainOf(link)...)
 	}
 	return chain
@@ -113,7 +115,7 @@ func chainOf(value any) Chain {
 
 func linksOf(signature object) (chain Chain) {
 	parts := objectOf(signature["kwargs"])
-	id := idOf(objectOf(signature["options"])["task_id"])
+	id := canvas.IDOf(objectOf(signature["options"])["task_id"])
 
 	switch signature["subtask_type"] {
 	case "chain":
@@ -128,7 +130,7 @@ func linksOf(signature object) (chain Chain) {
 		return append(Chain{header}, chainOf(parts["body"])...)
 	}
 
-	if task := idOf(signature["task"]); task != "" {
+	if task := canvas.IDOf(signature["task"]); task != "" {
 		return Chain{{Task: task, ID: id}}
 	}
 	return nil
@@ -144,3 +146,13 @@ func (c Chain) Starts(task string) bool {
 
 // IsStandIn reports whether a function stands for a part of a canvas that was not sent: see valstorm/celery/_stand_in.py.
 func IsStandIn(function string) bool { return strings.HasPrefix(function, "belfry.unsent.") }
+
+func objectOf(value any) object {
+	fields, _ := value.(object)
+	return fields
+}
+
+func listOf(value any) []any {
+	elements, _ := value.([]any)
+	return elements
+}

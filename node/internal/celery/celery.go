@@ -1,8 +1,8 @@
-// Package canvas finds the further tasks that a Celery message starts, such as the rest of a chain, and its place among them.
+// Package celery finds the further tasks that a Celery message starts, such as the rest of a chain.
 //
 // The sender chooses them, but a worker sends or calls them, without the sender's token. So the leader checks them with the
 // first message. valstorm/celery/_message.py defines the format.
-package canvas
+package celery
 
 import (
 	"bytes"

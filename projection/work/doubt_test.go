@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/work"
+	"github.com/belfryhq/belfry/projection/work"
 )
 
 func TestTheCausesOfAnErrorCountForItsDoubt(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"strings"
 )
 
-// NameBytesMax bounds a name. It is api.EnvNameMax.
-const NameBytesMax = 128
+// nameBytesMax bounds a name. It is api.EnvNameMax.
+const nameBytesMax = 128
 
 // ownPrefix begins Belfry's own settings, such as BELFRY_TOKEN. A file may have them for the sake of another program.
 const ownPrefix = "BELFRY_"
@@ -38,21 +38,6 @@ func Name(entry string) string {
 	return entry[:len(entry)-1]
 }
 
-// WithOptional returns a copy of a list with further entries, whose names become optional.
-func WithOptional(entries, further []string) []string {
-	all := slices.Clone(entries)
-	for _, entry := range further {
-		if IsRequired(entry) {
-			entry += "?"
-		}
-
-		if !slices.Contains(all, entry) && !slices.Contains(all, strings.TrimSuffix(entry, "?")) {
-			all = append(all, entry)
-		}
-	}
-	return all
-}
-
 // Reserved reports whether the executor sets a variable itself, or whether it would change how Python starts.
 func Reserved(name string) bool {
 	switch name {
@@ -62,15 +47,15 @@ func Reserved(name string) bool {
 	return strings.HasPrefix(name, "PYTHON") || strings.HasPrefix(name, "LD_")
 }
 
-// Matchable reports whether any pattern can match a name. It is false if env could not have the name itself, and for
+// matchable reports whether any pattern can match a name. It is false if env could not have the name itself, and for
 // Belfry's own settings.
-func Matchable(name string) bool {
-	return len(name) <= NameBytesMax && !Reserved(name) && !strings.HasPrefix(name, ownPrefix)
+func matchable(name string) bool {
+	return len(name) <= nameBytesMax && !Reserved(name) && !strings.HasPrefix(name, ownPrefix)
 }
 
 // Matches reports whether an entry is a pattern that matches a name.
 func Matches(entry, name string) bool {
-	return IsPattern(entry) && strings.HasPrefix(name, Name(entry)) && Matchable(name)
+	return IsPattern(entry) && strings.HasPrefix(name, Name(entry)) && matchable(name)
 }
 
 // Expand returns the names in a list, and the available ones that its patterns match, each once. Required and optional names
@@ -124,5 +109,5 @@ func prefixesOf(entries []string) prefixes {
 
 func (p prefixes) match(name string) bool {
 	n, found := slices.BinarySearch(p, name)
-	return (found || n > 0 && strings.HasPrefix(name, p[n-1])) && Matchable(name)
+	return (found || n > 0 && strings.HasPrefix(name, p[n-1])) && matchable(name)
 }
