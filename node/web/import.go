@@ -6,9 +6,9 @@ import (
 
 	"github.com/go-json-experiment/json"
 
-	"github.com/belfryhq/belfry/internal/itemfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/itemfile"
 )
 
 // importBytesMax has room for the largest file in base64, and for the choices.

@@ -161,10 +161,10 @@ func packages() []entry {
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server, and the requests of local access"},
 		{path: "node/internal/budget", imports: "node/api", sentence: "bounds the memory of requests in flight"},
 		{path: "node/internal/newfield", imports: "node/api", sentence: "recognises that an earlier release has refused a new field"},
-		{path: "internal/usertext", sentence: "decodes the text that people write, and explains its faults"},
-		{path: "internal/batchfile", imports: "internal/usertext node/api", sentence: "reads a file of items or messages, and splits it into requests"},
+		{path: "node/usertext", sentence: "decodes the text that people write, and explains its faults"},
+		{path: "node/batchfile", imports: "node/usertext node/api", sentence: "reads a file of items or messages, and splits it into requests"},
 		// Above the top-level folders, since cli and the web server share this reader.
-		{path: "internal/itemfile", imports: "internal/batchfile internal/signature internal/usertext eventlog node/api node/client node/command node/command/expression node/zone", sentence: "reads scheduled items from CSV or JSON"},
+		{path: "node/itemfile", imports: "node/batchfile internal/signature node/usertext eventlog node/api node/client node/command node/command/expression node/zone", sentence: "reads scheduled items from CSV or JSON"},
 		{path: "node/internal/csvcell", sentence: "makes the cells of an export safe for spreadsheets"},
 		{path: "node/internal/resultcsv", imports: "node/internal/csvcell node/api", sentence: "writes a list of records as CSV"},
 		{path: "node/internal/ledgercsv", imports: "node/internal/csvcell eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},
@@ -177,7 +177,7 @@ func packages() []entry {
 		{path: "node/internal/docs", sentence: "reads, searches and renders the pages of the manual"},
 		{path: "node/internal/docsite", imports: "node/api node/internal/docs", sentence: "serves the manual at /docs"},
 		{path: "node/manual", imports: "node/internal/docs", sentence: "the manual, for the web server and for cli"},
-		{path: "node/web", imports: "node/internal/tracecontext internal/itemfile node/internal/resultcsv node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
+		{path: "node/web", imports: "node/internal/tracecontext node/itemfile node/internal/resultcsv node/internal/budget node/internal/docsite node/manual node/internal/identity node/internal/isolation node/internal/httpwire node/internal/hookvendor node/internal/losses projection node/access node/command node/login eventlog exec/lifecycle node/api node/client node/feed", sentence: "HTTP: health, metrics, the API, live events and the page"},
 		{
 			// eventlog/blocks: a node checks the stored stream before it starts.
 			path: "node", imports: "node/... exec/... projection eventlog eventlog/jetstream eventlog/blocks",

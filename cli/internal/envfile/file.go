@@ -14,7 +14,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
-	"github.com/belfryhq/belfry/internal/usertext"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // envFileBytesMax bounds a file of variables. Linux gives a process no more.

@@ -9,7 +9,7 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/belfryhq/belfry/internal/usertext"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // icsProperty matches the lines that say something about days. The others are not parsed, so their flaws do no harm.

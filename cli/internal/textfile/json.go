@@ -6,7 +6,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
-	"github.com/belfryhq/belfry/internal/usertext"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // ParseJSON returns JSON in its shortest form. An error names what it is, and gives an example.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // ValueFileMax bounds a file with one value, in bytes. Spaces and UTF-16 may make it larger than the value.

@@ -11,9 +11,9 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
 	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 type draftOptions struct {

@@ -14,10 +14,10 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/internal/batchfile"
-	"github.com/belfryhq/belfry/internal/itemfile"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/itemfile"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/internal/itemfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/itemfile"
 	"github.com/belfryhq/belfry/node/zone"
 )
 

@@ -8,10 +8,10 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/internal/batchfile"
-	"github.com/belfryhq/belfry/internal/itemfile"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/itemfile"
 )
 
 // readFile reads a file of items. Their ids depend on the user who sends them. It fails if an item was due too long ago.

@@ -8,9 +8,9 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/internal/batchfile"
-	"github.com/belfryhq/belfry/internal/itemfile"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/batchfile"
+	"github.com/belfryhq/belfry/node/itemfile"
 )
 
 // itemResults prints and counts what became of the items of a file.

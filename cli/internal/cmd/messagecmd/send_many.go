@@ -16,10 +16,10 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/batchfile"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 type sendManyOptions struct {

@@ -23,8 +23,8 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // faultsShownMax keeps one mistake that many files share from filling the screen.

@@ -8,7 +8,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/internal/usertext"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // Export is belfry export.

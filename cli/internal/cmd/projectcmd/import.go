@@ -19,9 +19,9 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/usertext"
 	"github.com/belfryhq/belfry/node/zone"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/script"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 type lockOptions struct {

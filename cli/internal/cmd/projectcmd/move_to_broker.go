@@ -16,8 +16,8 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/internal/wayback"
 	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // batchDefault is how many tasks a killed move may send twice. Each batch costs one commit.

@@ -13,8 +13,8 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // inputBytesMax bounds standard input. UTF-16 and CRLF make it larger than the value.

@@ -17,8 +17,8 @@ import (
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // devLoop keeps a node in agreement with the files of a project.

@@ -22,10 +22,10 @@ import (
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/rehearsal"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 type rehearseOptions struct {

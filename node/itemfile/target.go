@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/batchfile"
 	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/client"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/internal/batchfile"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/batchfile"
 )
 
 // Column is a column of a sheet, and what it sets.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/internal/batchfile"
+	"github.com/belfryhq/belfry/node/batchfile"
 )
 
 // sheet reads the rows of CSV in any form that spreadsheets write.

@@ -8,7 +8,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/internal/batchfile"
+	"github.com/belfryhq/belfry/node/batchfile"
 )
 
 // Columns of items: fields, of which data and retry hold JSON, and data.KEY for the argument KEY.

@@ -12,7 +12,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/batchfile"
+	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/command"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/internal/usertext"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // BytesMax bounds a file, in bytes. That is about two million items, for which the command needs some GB of memory.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/internal/usertext"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // itemsOf reads a file, and returns a line for each item: the line number in the file and the item as JSON.
