@@ -26,7 +26,7 @@ func TestTheManualOfSteps(t *testing.T) {
 	r.follows("automations.md")
 	r.follows("approvals.md")
 	r.types("belfry run logs --key campaign/ann --follow >/dev/null && belfry run get --key campaign/ann", `(?s)status +Completed.*\| hello to ann@example.com\n +wait for replied +Completed .* replied from admin\n$`)
-	r.types("belfry run logs --key drip/bob@example.com --follow && belfry run get --key drip/bob@example.com", `(?s)status +Completed.*reminder +Skipped`)
+	r.types("belfry run logs --key drip/dan@example.com --follow && belfry run get --key drip/dan@example.com", `(?s)status +Completed.*reminder +Skipped`)
 
 	// The commands of "Inspect and control a run", with the id of a run that waits for RUN.
 	id := `$(belfry run get --key campaign/eve | awk '$1 == "id" {print $2}')`
