@@ -49,10 +49,9 @@ func TestTheManualOfRules(t *testing.T) {
 	r.types("! "+twin+"lead/event.id", "between two braces")
 	r.types(twin+"'lead/{{ event.id }}'", `the rule "follow up" uses this key too`)
 
-	// The page leaves the functions of its debounce and its chain to the reader.
+	// The page leaves the functions of its chain to the reader.
 	r.save("extract.py", "def execute(current_user, **data):\n    return {'rows': 7}\n")
 	r.types("belfry function create --name extract --file extract.py && belfry function create --template webhook --name load", "")
-	r.types("belfry function create --name reindex --file extract.py", "")
 	for _, commands := range examples.InLanguage(examples.Page(t, "rules.md"), "sh") {
 		r.types(commands, "")
 	}
