@@ -19,7 +19,8 @@ func TestTheCeleryGuide(t *testing.T) {
 	u := newUser(t)
 	must(t, os.CopyFS(u.dir, os.DirFS("testdata/celery_guide")))
 
-	text := strings.NewReplacer("127.0.0.1:8420", u.node.HTTP, "/var/lib/belfry", u.node.Dir).Replace(examples.Page(t, "celery.md"))
+	migration := section(t, "celery.md", "Migrate from Celery")
+	text := strings.NewReplacer("127.0.0.1:8420", u.node.HTTP, "/var/lib/belfry", u.node.Dir).Replace(migration)
 	g := &guide{user: u, blocks: examples.Blocks(text)}
 
 	// 1. Connect the application.

@@ -41,6 +41,18 @@ func (g *guide) next(text string) string {
 	return strings.TrimSpace(commands)
 }
 
+// section returns the text of a page from a heading of the second level to the next one.
+func section(t *testing.T, page, heading string) string {
+	t.Helper()
+	_, rest, found := strings.Cut(examples.Page(t, page), "\n## "+heading+"\n")
+	if !found {
+		t.Fatalf("%s has no section %q", page, heading)
+	}
+
+	text, _, _ := strings.Cut(rest, "\n## ")
+	return text
+}
+
 // withAddresses replaces the addresses of a guide, which it finds by their patterns.
 func withAddresses(t *testing.T, text string, addresses map[string]string) string {
 	t.Helper()
@@ -66,7 +78,7 @@ func TestTheDjangoGuide(t *testing.T) {
 	mocks := startVendors(t)
 	site := port.Free(t, 1)[0]
 
-	text := withAddresses(t, examples.Page(t, "django.md"), map[string]string{
+	text := withAddresses(t, section(t, "django.md", "Django in stored functions"), map[string]string{
 		`PGHOST=.*`:      "PGHOST=" + db.host,
 		`PGPORT=.*`:      "PGPORT=" + db.port,
 		`SENTRY_DSN=.*`:  "SENTRY_DSN=" + mocks.variables()["SENTRY_DSN"],

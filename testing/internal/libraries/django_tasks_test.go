@@ -48,7 +48,7 @@ func TestTheBackendOfDjangoTasks(t *testing.T) {
 	// 1. Put the guide's fragments into their files.
 	g := &guide{user: u}
 	settings := read(t, u.path("shop/settings.py"))
-	for _, block := range examples.Blocks(examples.Page(t, "django.md")) {
+	for _, block := range examples.Blocks(section(t, "django.md", "Django's task framework")) {
 		switch {
 		case strings.HasPrefix(block.Text, "TASKS"):
 			settings += block.Text

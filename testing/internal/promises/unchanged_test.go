@@ -17,7 +17,7 @@ import (
 // costly is a slow part of a suite. While its inputs are unchanged, make check already runs it as a present test.
 type costly struct {
 	skip   []string // patterns for -test.skip
-	inputs []string // files and directories, from the root of the repository
+	inputs []string // files and directories of the last release, from the root of the repository
 }
 
 func costlyGuides(t *testing.T) (parts []costly) {
@@ -39,19 +39,20 @@ func costlyEffects(t *testing.T) []costly {
 func costlyLibraries(t *testing.T) (parts []costly) {
 	t.Helper()
 	const manual = "../../../node/manual/"
+	const guideHarness = "django_guide_test.go"
 	harness := []string{
-		"harness_test.go", "celery_harness_test.go", "django_guide_test.go", "servers_test.go", "user_test.go",
+		"harness_test.go", "celery_harness_test.go", "servers_test.go", "user_test.go",
 		"testdata/jobs", "testdata/vendors.py",
 	}
 
 	for file, inputs := range map[string][]string{
 		"celery_apply_test.go":   {"testdata/celery_apply", "testdata/celery_beat", "testdata/celery_describe"},
 		"celery_ends_test.go":    {"testdata/celery_ends"},
-		"celery_guide_test.go":   {"testdata/celery_guide", manual + "migrate-from-celery.md"},
+		"celery_guide_test.go":   {"testdata/celery_guide", guideHarness, manual + "migrate-from-celery.md"},
 		"celery_message_test.go": {"testdata/celery_messages"},
 		"database_test.go":       nil,
 		"django_guide_test.go":   {"testdata/django_app", manual + "django.md"},
-		"fastapi_guide_test.go":  {manual + "fastapi.md"},
+		"fastapi_guide_test.go":  {guideHarness, manual + "fastapi.md"},
 		"outbox_test.go":         {"testdata/outbox_drivers", "testdata/outbox_faults"},
 		"script_test.go":         {"testdata/as_script.py"},
 		"telemetry_test.go":      nil,
@@ -76,7 +77,12 @@ func costlyFile(t *testing.T, dir, file string, inputs ...string) (part costly) 
 		part.skip = append(part.skip, patternOf(string(found[1])))
 	}
 	for _, input := range append(inputs, file) {
-		part.inputs = append(part.inputs, filepath.Join(dir, input))
+		path := filepath.Join(dir, input)
+		if _, err := os.Stat(released(t, path)); err != nil {
+			t.Fatalf("the last release has no %s: give the input the name that it has there", path)
+		}
+
+		part.inputs = append(part.inputs, path)
 	}
 	return part
 }
