@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"slices"
+
 	"github.com/belfryhq/belfry/cli/internal/cmd/apicmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/auditcmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/automationcmd"
@@ -26,34 +28,64 @@ import (
 
 // commands lists the commands in the order of the help.
 func commands() []cmdkit.Command {
-	all := append(servercmd.Commands(),
-		functioncmd.Command(servercmd.Rehearse()),
-		triggercmd.Command(),
-		itemcmd.Command(projectcmd.MoveToBroker()),
-		rulecmd.Command(),
-		hookcmd.Command(),
-		secretcmd.Command(),
-		secretcmd.Variable(),
-		limitcmd.Command(),
-		calendarcmd.Command(),
-		messagecmd.Command(),
-		automationcmd.Command(),
-		runcmd.Command(),
-		projectcmd.Apply(),
-		projectcmd.Lock(),
-		projectcmd.Export(),
-		usercmd.Command(),
-		logincmd.Login(),
-		logincmd.Logout(),
-		clustercmd.Cluster(servercmd.ClusterKey(), servercmd.ClusterSecrets(), servercmd.ClusterInit()),
-		projectcmd.Import(),
-		backupcmd.Command(),
-		auditcmd.Command(),
-		clustercmd.History(),
-		apicmd.Command(),
-		projectcmd.SDK(),
-		docscmd.Command(),
-		cmdkit.Completion(),
+	all := slices.Concat(
+		category("Start",
+			servercmd.Up(),
+			servercmd.Dev(),
+			docscmd.Command(),
+		),
+		category("Store code and its settings",
+			functioncmd.Command(servercmd.Rehearse()),
+			automationcmd.Command(),
+			secretcmd.Command(),
+			secretcmd.Variable(),
+		),
+		category("Say when code runs",
+			triggercmd.Command(),
+			itemcmd.Command(projectcmd.MoveToBroker()),
+			rulecmd.Command(),
+			messagecmd.Command(),
+			hookcmd.Command(),
+			calendarcmd.Command(),
+			limitcmd.Command(),
+		),
+		category("See what happened",
+			runcmd.Command(),
+			auditcmd.Command(),
+		),
+		category("Deploy projects and the tasks of applications",
+			projectcmd.Apply(),
+			projectcmd.Lock(),
+			projectcmd.Export(),
+			projectcmd.Import(),
+			projectcmd.SDK(),
+		),
+		category("Manage access",
+			logincmd.Login(),
+			logincmd.Logout(),
+			usercmd.Command(),
+		),
+		category("Operate servers",
+			servercmd.Node(),
+			servercmd.Exec(),
+			clustercmd.Cluster(servercmd.ClusterKey(), servercmd.ClusterSecrets(), servercmd.ClusterInit()),
+			backupcmd.Command(),
+			servercmd.Restore(),
+			servercmd.Upgrade(),
+			clustercmd.History(),
+		),
+		category("Use Belfry from a shell",
+			apicmd.Command(),
+			cmdkit.Completion(),
+		),
 	)
 	return withGuides(all, "", "")
+}
+
+// category puts commands below one heading of the help.
+func category(heading string, commands ...cmdkit.Command) []cmdkit.Command {
+	for i := range commands {
+		commands[i].Category = heading
+	}
+	return commands
 }

@@ -48,7 +48,7 @@ func TestEachHelpEndsWithAPageOfTheManual(t *testing.T) {
 
 	slices.Sort(pages)
 	for _, page := range slices.Compact(pages) {
-		if status, out, errs := run(t, "docs", page); status != cmdkit.ExitDone || !strings.HasPrefix(out, "# ") {
+		if status, out, errs := run(t, "docs", page); status != cmdkit.ExitDone || !strings.HasPrefix(out, "#") {
 			t.Errorf("belfry docs %s: got status %d and standard error %q, want the page", page, status, errs)
 		}
 	}

@@ -70,8 +70,12 @@ func readDetails(t *testing.T) map[string]string {
 
 func overviewPage(t *testing.T) string {
 	var list strings.Builder
-	list.WriteString("| Command | What it does |\n|---|---|\n")
+	heading := ""
 	for _, cmd := range commands() {
+		if cmd.Category != heading {
+			heading = cmd.Category
+			fmt.Fprintf(&list, "\n### %s\n\n| Command | What it does |\n|---|---|\n", heading)
+		}
 		fmt.Fprintf(&list, "| [`belfry %s`](cli-%[1]s.md) | %s |\n", cmd.Name, cell(sentence(cmd.Usage)))
 	}
 
@@ -129,7 +133,7 @@ func introduction(cmd cmdkit.Command, parent, parentGuide string) string {
 	}
 
 	if cmd.Guide != parentGuide {
-		text += fmt.Sprintf(" See [the guide](../%s.md).", cmd.Guide)
+		text += fmt.Sprintf(" See [the guide](../%s).", cmd.Guide)
 	}
 	if parent == "belfry" {
 		text += " The [global flags](cli.md#global-flags) apply too."

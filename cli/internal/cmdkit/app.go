@@ -80,13 +80,28 @@ func Run(ctx context.Context, app *cli.App, args []string) error {
 }
 
 // The help of the program and of each command. Description holds the example.
+// The parser's own template for categories is not used, since it sorts them by name.
 const (
 	appHelp = `{{.Name}} - {{.Usage}}
 
 Usage:
    {{.Name}} [options] COMMAND [options]
 
-Commands:{{template "visibleCommandTemplate" .}}
+Commands:{{$category := ""}}{{$column := offsetCommands .VisibleCommands 5}}
+{{- range .VisibleCommands}}
+{{- if ne .Category $category}}{{$category = .Category}}
+
+ {{$category}}
+{{- end}}{{$names := join .Names ", "}}
+   {{$names}}{{indent (subtract $column (offset $names 3)) ""}}{{.Usage}}
+{{- end}}
+
+Kinds of code (to choose one, read belfry docs concepts.md#choose-a-kind-of-code):
+   stored function    a script that Belfry keeps: belfry function create
+   typed task         a function of your application with @valstorm.task: belfry dev --app MODULE
+   Celery task        a task of your Celery application, unchanged: belfry dev --app MODULE
+   Django task        a task of django.tasks: belfry dev --app MODULE
+   automation         steps without Python: belfry automation create
 
 Example:
    {{wrap .Description 3}}

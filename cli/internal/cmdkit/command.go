@@ -19,7 +19,8 @@ type Command struct {
 	Argument    string // its one argument, such as NAME_OR_ID; in brackets if it may be absent, "" for none
 	Example     string
 	Notes       string // further paragraphs of its help
-	Guide       string // the page of the manual that its help points to, such as "schedules"; "" for none
+	Category    string // its heading in belfry --help; "" for a subcommand
+	Guide       string // the page or section of the manual that its help points to, such as "schedules.md"; "" for none
 	Flags       bind.Flags
 	Run         func(context.Context, *Session) error // nil if a subcommand must follow
 	Subcommands []Command
@@ -42,6 +43,7 @@ func (cmd Command) build(p *program) *cli.Command {
 		Name:               cmd.Name,
 		Aliases:            cmd.Aliases,
 		Usage:              cmd.Usage,
+		Category:           cmd.Category,
 		ArgsUsage:          cmd.Argument,
 		Description:        cmd.Example,
 		UsageText:          cmd.Notes,
@@ -75,7 +77,7 @@ func (cmd Command) helpTemplate() string {
 		template = strings.Replace(template, " COMMAND", " [COMMAND]", 1)
 	}
 	if cmd.Guide != "" {
-		template += "\nManual: belfry docs " + cmd.Guide + ".md\n"
+		template += "\nManual: belfry docs " + cmd.Guide + "\n"
 	}
 	return template
 }

@@ -26,7 +26,8 @@ type devOptions struct {
 	server serverOptions
 }
 
-func devCommand() cmdkit.Command {
+// Dev is belfry dev.
+func Dev() cmdkit.Command {
 	var opts devOptions
 	server := &opts.server
 	return cmdkit.Command{

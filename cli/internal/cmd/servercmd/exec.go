@@ -34,8 +34,8 @@ type execOptions struct {
 	given      []bind.Given
 }
 
-// execCommand runs an executor, and has the subcommand check.
-func execCommand() cmdkit.Command {
+// Exec is belfry exec, which runs an executor and has the subcommand check.
+func Exec() cmdkit.Command {
 	var opts execOptions
 	return cmdkit.Command{
 		Name: "exec", Usage: "run a standalone executor for a node that is already running, until interrupted",

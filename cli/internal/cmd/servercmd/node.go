@@ -24,7 +24,8 @@ type nodeOptions struct {
 	replicasGiven bool
 }
 
-func nodeCommand() cmdkit.Command {
+// Node is belfry node.
+func Node() cmdkit.Command {
 	var opts nodeOptions
 	return cmdkit.Command{
 		Name: "node", Usage: "run a member of a cluster in this process, until interrupted",

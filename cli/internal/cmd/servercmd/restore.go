@@ -19,7 +19,8 @@ type restoreOptions struct {
 	log     logOptions
 }
 
-func restoreCommand() cmdkit.Command {
+// Restore is belfry restore.
+func Restore() cmdkit.Command {
 	var opts restoreOptions
 	return cmdkit.Command{
 		Name: "restore", Argument: "FILE", Usage: "create the data directory of a single node from a backup; - is standard input",

@@ -8,10 +8,23 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 )
 
-// Commands are the commands that run a node or an executor on other systems.
-func Commands() []cmdkit.Command {
-	return []cmdkit.Command{unsupported("up"), unsupported("dev"), unsupported("node"), unsupported("exec"), unsupported("restore"), unsupported("upgrade")}
-}
+// Up is belfry up.
+func Up() cmdkit.Command { return unsupported("up") }
+
+// Dev is belfry dev.
+func Dev() cmdkit.Command { return unsupported("dev") }
+
+// Node is belfry node.
+func Node() cmdkit.Command { return unsupported("node") }
+
+// Exec is belfry exec.
+func Exec() cmdkit.Command { return unsupported("exec") }
+
+// Restore is belfry restore.
+func Restore() cmdkit.Command { return unsupported("restore") }
+
+// Upgrade is belfry upgrade.
+func Upgrade() cmdkit.Command { return unsupported("upgrade") }
 
 // ClusterInit is belfry cluster init.
 func ClusterInit() cmdkit.Command { return unsupported("init") }

@@ -14,17 +14,13 @@ import (
 	"github.com/belfryhq/belfry/node"
 )
 
-// Commands are the commands that run a node or an executor.
-func Commands() []cmdkit.Command {
-	return []cmdkit.Command{upCommand(), devCommand(), nodeCommand(), execCommand(), restoreCommand(), upgradeCommand()}
-}
-
 type upOptions struct {
 	server serverOptions
 	hold   bool
 }
 
-func upCommand() cmdkit.Command {
+// Up is belfry up.
+func Up() cmdkit.Command {
 	var opts upOptions
 	return cmdkit.Command{
 		Name: "up", Usage: "run all of Belfry in this process, until interrupted",

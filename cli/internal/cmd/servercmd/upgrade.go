@@ -26,7 +26,8 @@ type upgradeOptions struct {
 	log     logOptions
 }
 
-func upgradeCommand() cmdkit.Command {
+// Upgrade is belfry upgrade.
+func Upgrade() cmdkit.Command {
 	return cmdkit.Group("upgrade", "prepare a data directory for this release, while the old one serves", prepareCommand(), discardCommand())
 }
 
