@@ -11,18 +11,16 @@ import os
 import re
 import sys
 from contextlib import nullcontext, suppress
-from importlib import import_module
 from pathlib import Path
 
 from valstorm.client import BelfryError
 
 import scripts
-import sources
 from cell import Cell, until
 from in_test import TestCell
 from on_node import NodeCell, deploy, executor
 from sentry_mock import Sentry
-from table import ROWS, Story, text_of
+from table import Story, load_rows, text_of
 from ways import GROUPS, WAYS, Way
 
 ADVICE = {
@@ -33,10 +31,7 @@ ADVICE = {
 
 
 def cells_of(way: Way, folder: Path, phase: str) -> list[Cell]:
-    for file in sorted(sources.HERE.glob("rows/*.py")):
-        import_module("rows." + file.stem)
-
-    rows = [row for row in ROWS if re.search(os.environ.get("JOBS_ROWS", ""), f"{row.topic}.{row.name}")]
+    rows = [row for row in load_rows() if re.search(os.environ.get("JOBS_ROWS", ""), f"{row.topic}.{row.name}")]
     assert rows, "JOBS_ROWS selects no row"
 
     kind = TestCell if way.name in GROUPS["TESTS"] else NodeCell

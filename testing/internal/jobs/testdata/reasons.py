@@ -1,30 +1,138 @@
-"""Why a way differs, in words for users. Rows refer to these with Differs."""
+"""What differs in a way and why, in words for users. Rows refer to these with Differs.
 
-from table import REFUSED, UNAVAILABLE, Differs, failed
+differences_page.py makes the manual's page from them, in this order. Run make generate after a change.
+"""
 
-NO_STEPS = "A worker with `runs_per_worker` has no durable steps, because it cannot suspend one of its runs."
-NO_NODE = "A test has no node. It applies no timeouts or limits, and cannot cancel, rerun or look up a run."
-NO_SIGNALS = "`inline` sends no signals. Pass the task to `play` instead."
-NO_HANDLER_IN_PLAY = "`play` runs one function. Test its failure handler with `play(handler, failure=…)`."
-IN_THE_TESTS_PROCESS = "A job runs in the process of your test, so a crash ends the test."
-PLAY_LOADS_AGAIN = "`play` loads a file again for each attempt, which reveals code that relies on a global."
-WORKER_REPLACED = "An exception ends the worker of stored code, so no half-done work reaches the next run."
-CLEAN_DIRECTORY = "Runs share their working directory, except for stored code without `keep_worker`."
-EXIT_FAILS = "`sys.exit` counts as a crash in a sync task, as in Celery, and in a task with `runs_per_worker`."
-HOOK_STAYS = "A hook that a task registers stays for all later runs of its worker. Register hooks at the top level."
-TYPED_RESULT = "A typed task converts its result to the annotated type, and fails with `InvalidResult` if it cannot."
-TYPED_ARGUMENTS = "A typed task checks its arguments before it starts, and is not retried if they do not fit."
-CELERY_RESULT = "Celery's result backend has the exact value. Belfry keeps its `repr` if it cannot store the value."
-CELERY_ERRORS = "If an attempt fails outside of its task, Celery's handlers and Sentry get an exception of Celery."
-EXCEPTHOOK = "Stored code passes each exception but `Snooze` to `sys.excepthook`, so Sentry also gets each `Retry`."
-CELERY_CONNECTIONS = "Celery itself closes Django's connections around each task, whatever `CONN_MAX_AGE` says."
-TASK_WAIT = "A wait ends a task's worker, which discards half-done work. Typed tasks can set `keep_worker=True`."
-ASYNC_WAIT = "A wait in async stored code ends the worker, unless the function has `keep_worker`."
-NO_STORED_SECRETS = "All tasks of a worker share one environment, so they get no stored secrets. Use `--secrets-file`."
-NO_SECRETS_IN_TESTS = "A test has its own environment variables. It reads no stored secrets, and masks nothing."
-NO_SENTRY_IN_TESTS = "A test gets the error itself, and reports nothing to Sentry."
-CANCELLED_ERROR = "A timeout or a cancel reaches code that awaits as `CancelledError`, as usual in asyncio."
-CONNECTIONS_OF_TESTS = "A test keeps Django's connections open, because its own transaction needs them."
+from table import REFUSED, UNAVAILABLE, Differs, Reason, failed
+
+WORKERS = "Workers and waits"
+ERRORS = "Errors and timeouts"
+VALUES = "Arguments, results and secrets"
+LIBRARIES = "Sentry and Django"
+TESTS = "Tests"
+
+WORKER_REPLACED = Reason(
+    WORKERS,
+    "An exception ends the [worker](../workers.md), so the next attempt finds no globals of the failed one.",
+    "No half-done work, such as an open transaction, reaches the next run.",
+)
+CLEAN_DIRECTORY = Reason(
+    WORKERS,
+    "Belfry removes the files that a run leaves in its working directory. Other code finds them in later runs.",
+    "A script may expect that a file or folder does not exist yet.",
+)
+HOOK_STAYS = Reason(
+    WORKERS,
+    "A hook that a task registers while it runs stays for all later runs of its worker. Register hooks at the top level.",
+    "All tasks of a worker share the application's modules, and so its hooks.",
+)
+TASK_WAIT = Reason(
+    WORKERS,
+    "A [durable wait](../steps.md) ends the worker. A typed task keeps it with `keep_worker=True`.",
+    "That discards what the task has left half done, such as a transaction or a lock.",
+)
+ASYNC_WAIT = Reason(
+    WORKERS,
+    "A durable wait ends the worker, unless the function has `keep_worker`.",
+    "That discards what the function has left half done.",
+)
+NO_STEPS = Reason(
+    WORKERS,
+    "There are no durable steps. Belfry refuses such a stored function, and a task fails with `StepsUnavailable`.",
+    "A worker with [many runs at once](../async.md) cannot suspend one of them.",
+)
+
+CANCELLED_ERROR = Reason(
+    ERRORS,
+    "A timeout or a cancel reaches code that awaits as `CancelledError`. Sync code gets `TimedOut` or `Canceled`.",
+    "That is how asyncio stops a task.",
+)
+EXIT_FAILS = Reason(
+    ERRORS,
+    "`sys.exit` fails the attempt with `WorkerCrashed`, even with the status 0. "
+    "Other code completes with 0, and otherwise fails with `SystemExit`.",
+    "An exit is a crash in Celery too. Return or raise instead.",
+)
+
+TYPED_ARGUMENTS = Reason(
+    VALUES,
+    "Arguments that do not fit fail the run with `InvalidArguments`, without a retry. "
+    "In other code, a missing argument raises `TypeError`.",
+    "A [typed task](../tasks.md) checks its arguments before it starts, and a retry would get the same ones.",
+)
+TYPED_RESULT = Reason(
+    VALUES,
+    "The result is converted to its annotated type. If it does not fit, the run fails with `InvalidResult`, without a retry.",
+    "The caller relies on that type, and a retry would repeat finished work.",
+)
+CELERY_RESULT = Reason(
+    VALUES,
+    "A result without a JSON form completes the run with its `repr`. Other code fails with `ResultNotJSON`.",
+    "Celery's result backend has the exact value.",
+)
+NO_STORED_SECRETS = Reason(
+    VALUES,
+    "The code gets no stored [secrets](../secrets.md). Give the executor a `--secrets-file`.",
+    "All tasks of a worker share one environment.",
+)
+
+EXCEPTHOOK = Reason(
+    LIBRARIES,
+    "Sentry gets each `Retry`. From a task, it gets only that of the last attempt.",
+    "A stored function passes each exception but `Snooze` to `sys.excepthook`, as a script does.",
+)
+CELERY_ERRORS = Reason(
+    LIBRARIES,
+    "After a timeout, an exceeded memory limit or an error in a hook, Sentry gets an exception of Celery, "
+    "such as `TimeLimitExceeded`.",
+    "These attempts fail outside of the task, and Celery's handlers expect its own exceptions.",
+)
+CELERY_CONNECTIONS = Reason(
+    LIBRARIES,
+    "Each task opens new connections to Django's databases, whatever `CONN_MAX_AGE` says.",
+    "Celery itself closes them around each task.",
+)
+
+NO_NODE = Reason(
+    TESTS,
+    "No timeouts or limits apply, and you cannot cancel, rerun or look up a run.",
+    "A [test](../testing.md) has no node.",
+)
+IN_THE_TESTS_PROCESS = Reason(
+    TESTS,
+    "A crash ends the test.",
+    "The code runs in the process of your test.",
+)
+NO_SECRETS_IN_TESTS = Reason(
+    TESTS,
+    "The code gets no stored secrets, and nothing is masked.",
+    "A test has its own environment variables.",
+)
+NO_SENTRY_IN_TESTS = Reason(
+    TESTS,
+    "Belfry reports nothing to Sentry.",
+    "The test gets the error itself.",
+)
+CONNECTIONS_OF_TESTS = Reason(
+    TESTS,
+    "Django's connections stay open, and so does the transaction of a failed attempt.",
+    "The test's own transaction needs them.",
+)
+PLAY_LOADS_AGAIN = Reason(
+    TESTS,
+    "The file is loaded again for each attempt, so its globals never last.",
+    "That reveals code that relies on a global.",
+)
+NO_HANDLER_IN_PLAY = Reason(
+    TESTS,
+    "The failure handler does not run. Test it with `play(handler, failure=…)`.",
+    "`play` runs one function.",
+)
+NO_SIGNALS = Reason(
+    TESTS,
+    "A task that waits for a signal without a timeout raises `PlayFailed`. Pass it to `play` instead.",
+    "`inline` sends no signals.",
+)
 
 # Differences that many rows have:
 NEEDS_STEPS = Differs("stored_loop", [REFUSED], NO_STEPS), Differs("typed_loop", [failed("StepsUnavailable")], NO_STEPS)

@@ -1,8 +1,12 @@
 """Rows, and what they expect. A story lists each run's notes and its end, and then the events that Sentry got."""
 
+from __future__ import annotations
+
 import inspect
 import json
 from dataclasses import dataclass
+from importlib import import_module
+from pathlib import Path
 from typing import Any, Callable
 
 from ways import WAYS, columns
@@ -33,10 +37,19 @@ def text_of(story: Story) -> str:
     return json.dumps(story, sort_keys=True)
 
 
+@dataclass(frozen=True)
+class Reason:
+    """An intended difference, for the manual. Its links are relative to node/manual/reference."""
+
+    topic: str  # its heading
+    what: str
+    why: str
+
+
 class Variant:
     """Another story for some columns, and its reason."""
 
-    def __init__(self, selection: str, story: Story, reason: str) -> None:
+    def __init__(self, selection: str, story: Story, reason: Reason | str) -> None:
         self.columns = columns(selection)
         self.story = story
         self.reason = reason
@@ -95,6 +108,12 @@ class Row:
 
 
 ROWS: list[Row] = []
+
+
+def load_rows() -> list[Row]:
+    for file in sorted(Path(__file__).parent.glob("rows/*.py")):
+        import_module("rows." + file.stem)
+    return ROWS
 
 
 def row(

@@ -14,14 +14,14 @@ class Way:
 
 
 WAYS = {way.name: way for way in [
-    Way("stored", "Stored code", "stored"),
-    Way("kept", "Stored code with `keep_worker`", "stored", settings={"keep_worker": True}),
-    Way("stored_loop", "Stored code with `runs_per_worker`", "stored", ("async",), {"runs_per_worker": 5}),
-    Way("typed", "Typed tasks", "typed"),
-    Way("installed", "Typed tasks in `site-packages`", "typed"),
-    Way("typed_loop", "Typed tasks with `runs_per_worker`", "typed", ("async",), {"runs_per_worker": 5}),
-    Way("django", "Django's tasks", "django"),
-    Way("celery", "Celery's tasks", "celery", ("sync",)),
+    Way("stored", "stored functions without `keep_worker`", "stored"),
+    Way("kept", "stored functions with `keep_worker`", "stored", settings={"keep_worker": True}),
+    Way("stored_loop", "stored functions with `runs_per_worker`", "stored", ("async",), {"runs_per_worker": 5}),
+    Way("typed", "typed tasks in a project", "typed"),
+    Way("installed", "typed tasks in `site-packages`", "typed"),
+    Way("typed_loop", "typed tasks with `runs_per_worker`", "typed", ("async",), {"runs_per_worker": 5}),
+    Way("django", "Django tasks", "django"),
+    Way("celery", "Celery tasks", "celery", ("sync",)),
     Way("play", "`play`", "stored"),
     Way("inline", "`inline`", "typed"),
 ]}
