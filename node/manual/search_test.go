@@ -128,3 +128,23 @@ func TestTheTitleOfAGuideFindsItFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestTheNameAndTitleOfAFormerPageFindItsTextFirst(t *testing.T) {
+	loaded := load(t)
+	for query, name := range map[string]string{
+		"migrate-from-celery":               "celery",
+		"Celery on Belfry":                  "celery",
+		"django-tasks":                      "django",
+		"Django's task framework":           "django",
+		"Django in stored functions":        "django",
+		"variables":                         "secrets",
+		"Secrets and environment variables": "secrets",
+		"workflows":                         "recipes",
+		"Workflow examples":                 "recipes",
+		"Scheduling recipes":                "recipes",
+	} {
+		if found := firstThree(t, loaded, query); slices.Index(found, name) != 0 {
+			t.Errorf("%q finds %q, want %s first", query, found, name)
+		}
+	}
+}

@@ -1,4 +1,4 @@
-// Adds a copy button to each block of code. The pages are complete without this script.
+// Adds a copy button to each block of code, and scrolls to the section of a former page. The pages are complete without this script.
 const noticeShown = 2000 // ms
 
 /** Of a console block, only the commands can be pasted. Without the last line break, a shell waits for Enter. */
@@ -36,3 +36,14 @@ for (const block of document.querySelectorAll(".code")) {
   })
   block.append(button)
 }
+
+/** The address of a former page redirects with its section as a parameter. A fragment that still has a heading wins. */
+function showSection(section) {
+  const hasHeading = document.getElementById(location.hash.slice(1)) !== null
+
+  history.replaceState(null, "", location.pathname + location.hash)
+  if (!hasHeading) location.replace("#" + section)
+}
+
+const section = new URLSearchParams(location.search).get("section")
+if (section) showSection(section)

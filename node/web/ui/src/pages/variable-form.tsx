@@ -29,7 +29,7 @@ async function store(name: string, typed = "", force = false, old?: StoredVariab
 export async function askPlainValue(name: string): Promise<void> {
   const old = await findVariable(name)
   askFirst({
-    manual: "variables",
+    manual: "secrets#variables",
     title: `Set ${name}`, says: notForKeys, yes: "Store the variable", act: ({ value }) => store(name, value, old?.overridden, old),
     fields: error => <PlainField value={old?.value} error={error} autofocus />,
   })
@@ -55,7 +55,7 @@ export function askNewVariable({ says, stored }: NewVariable = {}): void {
     stored?.(name)
   }
   askFirst({
-    manual: "variables",
+    manual: "secrets#variables",
     title: "New variable", says: <>{says} {notForKeys}</>, yes: "Store the variable", act,
     fields: error => <>
       <InputField label="Name" name="name" error={error} hint={<>Such as SHOP_URL. Code reads it as <code>os.environ["SHOP_URL"]</code>.</>}

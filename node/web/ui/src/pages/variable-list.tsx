@@ -53,7 +53,7 @@ function askDelete(variable: StoredVariable): void {
     say(`${variable.name} is deleted`)
   }
   askFirst({
-    manual: "variables",
+    manual: "secrets#variables",
     title: `Delete ${variable.name}?`, yes: force ? "Delete it anyway" : "Delete", no: "Keep it", danger: true, act,
     says: <>{force && <>It is used by <UsedBy of={variable} />. Runs that need it fail. </>}The audit log keeps its values.</>,
   })
