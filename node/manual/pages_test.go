@@ -119,3 +119,13 @@ func TestBoldWordsAreLabelsOfTheWebUI(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFirstPageAndConceptsHaveTheSameChoiceOfCode(t *testing.T) {
+	table := regexp.MustCompile(`(?m)(^\|.*\n)+`)
+	first := table.FindString(read(t, "README.md"))
+	concepts := table.FindString(read(t, "concepts.md#choose-a-kind-of-code"))
+
+	if first == "" || first != concepts {
+		t.Errorf("README.md has the table\n%s\nbut concepts.md has\n%s", first, concepts)
+	}
+}

@@ -17,7 +17,13 @@ type layout struct {
 
 // chapter is a section of the contents page.
 type chapter struct {
-	Title string
+	Title  string
+	Groups []group
+}
+
+// group has the links below one heading of a chapter.
+type group struct {
+	Title string // "" for the links that follow the chapter's own heading
 	Links []link
 }
 
@@ -51,15 +57,27 @@ func newLayout(manual *docs.Manual) (*layout, error) {
 		return nil, err
 	}
 
-	l := &layout{template: parsed}
+	return &layout{template: parsed, chapters: chaptersOf(contents)}, nil
+}
+
+// chaptersOf leaves out the links of the introduction.
+func chaptersOf(contents *docs.Page) (chapters []chapter) {
 	for _, section := range contents.Sections[1:] {
-		added := chapter{Title: section.Heading}
+		var added group
 		for _, listed := range section.Links {
 			added.Links = append(added.Links, link{Text: listed.Text, URL: urlOf(contents, listed.Target)})
 		}
-		l.chapters = append(l.chapters, added)
+
+		if section.Level == 2 || len(chapters) == 0 {
+			chapters = append(chapters, chapter{Title: section.Heading})
+		} else {
+			added.Title = section.Heading
+		}
+
+		last := &chapters[len(chapters)-1]
+		last.Groups = append(last.Groups, added)
 	}
-	return l, nil
+	return chapters
 }
 
 // write sends nothing if it fails.
