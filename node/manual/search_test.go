@@ -92,6 +92,8 @@ func TestEverydayWordsFindTheirPages(t *testing.T) {
 		"only during office hours":                  "recipes",
 		"remind customer 3 days before appointment": "recipes",
 		"remember a value between runs":             "recipes",
+		"workflows":                                 "recipes",
+		"function or task":                          "concepts",
 		"which function is slowest":                 "failures",
 		"shedule timzone":                           "schedules",
 		"webhok signature":                          "webhooks",
@@ -139,7 +141,6 @@ func TestTheNameAndTitleOfAFormerPageFindItsTextFirst(t *testing.T) {
 		"Django in stored functions":        "django",
 		"variables":                         "secrets",
 		"Secrets and environment variables": "secrets",
-		"workflows":                         "recipes",
 		"Workflow examples":                 "recipes",
 		"Scheduling recipes":                "recipes",
 	} {

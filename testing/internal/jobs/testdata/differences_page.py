@@ -14,10 +14,10 @@ INTRODUCTION = """# Differences between kinds of code
 
 Belfry's tests run the same jobs as stored functions, typed tasks, Celery tasks and Django tasks, in each kind of worker. \
 The jobs cover retries, steps, hooks, results, files and errors, and also run in the test helpers `play` and `inline`. \
-All kinds behave alike, except as this page says.
+This page lists each case in which they behave differently. Async code is an `async def`, and sync code a plain `def`.
 
-To pick one, see [Choose a kind of code](../concepts.md#choose-a-kind-of-code). \
-Code is async if it is an `async def`, and otherwise sync."""
+[Choose a kind of code](../concepts.md#choose-a-kind-of-code) says what each kind is for. \
+Tasks also have [other default limits, and no sandbox](../applications.md)."""
 
 # Users' names for several columns at once. An earlier name is preferred.
 NAMES = {

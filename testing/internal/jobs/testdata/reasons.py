@@ -50,7 +50,7 @@ CANCELLED_ERROR = Reason(
 EXIT_FAILS = Reason(
     ERRORS,
     "`sys.exit` fails the attempt with `WorkerCrashed`, even with the status 0. "
-    "Other code completes with 0, and otherwise fails with `SystemExit`.",
+    "In other code, the status 0 completes the run, and any other fails as `SystemExit`.",
     "An exit is a crash in Celery too. Return or raise instead.",
 )
 
