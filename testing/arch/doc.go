@@ -8,6 +8,7 @@
 //	purity_test.go      use of clocks, I/O and random numbers in pure packages
 //	shape_test.go       sizes of files, package comments, init functions, package variables
 //	repository_test.go  large files and binaries in git
+//	web_cycle_test.go   import cycles in the web UI
 //	control_test.go     sources that break the rules: the tests must report each
 //
 // To allow an import, add it to the map with its reason.

@@ -1,6 +1,6 @@
 // The audit log shows the events of an import as one row.
 import { count } from "../parts"
-import type { Event } from "./history"
+import type { Event } from "./audit-event"
 
 /** A large import takes several requests. They are at most this far apart, in ms. */
 const pauseMax = 10_000

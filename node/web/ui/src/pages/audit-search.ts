@@ -1,7 +1,7 @@
 // One response of audit.events may be short or empty although more events match.
 import { ask } from "../api"
 import { inRows } from "./audit-groups"
-import type { Events } from "./history"
+import type { Events } from "./audit-event"
 
 const pageSize = 100
 const searchesMax = 20 // requests for one page, when few events match

@@ -5,29 +5,11 @@ import { differences } from "../differences"
 import { now, useAnswer } from "../live"
 import { count, Empty, visible } from "../parts"
 import { moment, span, utc } from "../time"
+import type { Event, Events } from "./audit-event"
 import { search } from "./audit-search"
 import { HistoryBegins, historyEvent } from "./retention"
 import { waitWords } from "./waiting"
 import type { Effect, RunStep } from "../records"
-
-export interface Event {
-  id: string
-  type: string
-  subject: string
-  time: string
-  actor: string
-  entity: string
-  revision: number
-  seq: number
-  place: string
-  cause: string
-  /** The position in a bulk request. */
-  causeindex?: number
-  data: Record<string, any> // eslint-disable-line @typescript-eslint/no-explicit-any -- each type of event has its own
-}
-
-/** Events, the newest first, with the names of their records by id. */
-export interface Events { events: Event[]; next: string; names: Record<string, string>; titles?: Record<string, string>; history_since?: string }
 
 /** The actor of what Belfry does by itself. */
 export const itself = "belfry"

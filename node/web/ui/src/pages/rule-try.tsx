@@ -8,7 +8,7 @@ import { moment } from "../time"
 import { titleOf } from "../title"
 import { search } from "./audit-search"
 import { Warnings } from "./doubts"
-import type { Events } from "./history"
+import type { Events } from "./audit-event"
 import type { RuleTested } from "../records"
 
 const pastMax = 20

@@ -3,7 +3,7 @@ import type { Run } from "../api"
 import { Code } from "../code"
 import { useAnswer } from "../live"
 import { Empty } from "../parts"
-import type { Events } from "./history"
+import type { Events } from "./audit-event"
 
 export function DraftCode({ run }: { run: Run }) {
   const answer = useAnswer<Events>("audit.events", { id: run.id, verbs: ["created"], limit: 1 })

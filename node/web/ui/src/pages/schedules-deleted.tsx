@@ -4,7 +4,7 @@ import { useAnswer, useLast } from "../live"
 import { Action, askFirst, Empty, RefLink, say, useHeading, When } from "../parts"
 import { go, goBack, place, withQuery } from "../route"
 import { search } from "./audit-search"
-import type { Event, Events } from "./history"
+import type { Event, Events } from "./audit-event"
 import { Words } from "./schedule-words"
 
 /** The fields that callers set. The id, the revision and the next run go on from the log. */
