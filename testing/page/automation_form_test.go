@@ -15,6 +15,66 @@ const mailCode = `def execute(current_user, to, text, copies=1, belfry_test=Fals
     return {"to": to, "text": text}
 `
 
+// stepFold returns a script for the fold of a step. The first step has the number 1.
+func stepFold(step int) string {
+	return fmt.Sprintf(`document.querySelector('[aria-label="Step %d"] > details')`, step)
+}
+
+func (u *user) unfoldStep(step int) {
+	u.t.Helper()
+	u.until(fmt.Sprintf("step %d is unfolded", step), fmt.Sprintf(`(fold => fold && (fold.open = true))(%s)`, stepFold(step)))
+}
+
+func TestTheFormOfAnAutomationFoldsWhatIsOptional(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("mail"), Code: new(mailCode)}))(t)
+	drip := createAutomation(t, c, `{"name": "Drip", "description": "Reminds once", "steps": [
+		{"name": "hello", "function": "mail", "data": {"to": "ada", "text": "Hello", "copies": 2}, "when": "data.on", "continue_on_error": true},
+		{"name": "reply", "wait": {"signal": ["replied"], "timeout": "2h"}},
+		{"name": "reminder", "when": "steps.reply.timed_out", "function": "mail", "data": {"to": "ada", "text": "Any news?"}}]}`)
+
+	u := visit(t, p, "/automations/"+drip.ID+"?edit=1")
+	u.find("field", "text")
+	u.sees("data: copies; only if data.on; continues if it fails", "for at most 2h", "description: Reminds once")
+	u.screenshots("folded")
+
+	var labels string
+	u.evaluate(`[...document.querySelectorAll("main form :is(input, select, textarea)")].filter(field => field.checkVisibility())
+		.map(field => field.ariaLabel ?? field.closest("label").firstChild.textContent).join(", ")`, &labels)
+	const want = "Name, Name of the step, What it does, What runs, to, text, Name of the step, What it does, Signals, " +
+		"Name of the step, What it does, Run this step, What runs, to, text"
+	if labels != want {
+		t.Errorf("the form shows the fields %q, want %q", labels, want)
+	}
+
+	// The node refuses a folded field.
+	u.unfoldStep(2)
+	u.fill("For at most", "soon")
+	u.click("More for at most soon")
+	u.until("step 2 is folded", "!"+stepFold(2)+".open")
+	u.click("Save")
+	u.hasFocus("[name=step-1-patience]", "")
+	u.fill("For at most", "3h")
+
+	// The browser refuses a folded field.
+	u.click("More data: copies")
+	u.fill("copies", "many")
+	u.click("More data: copies")
+	u.until("step 1 is folded", "!"+stepFold(1)+".open")
+	u.click("Save")
+	u.hasFocus("[data-name=copies] textarea", "")
+	u.fill("copies", "3")
+
+	u.fill("to", "bob")
+	u.click("Save")
+	u.hears("Drip is saved")
+
+	const data = `{"to":"bob","text":"Hello","copies":3}`
+	if got := must(c.Automations().Get(patient(t), drip.ID))(t).Steps[0].Data; string(got) != data {
+		t.Errorf("the step has the data %s, want %s", got, data)
+	}
+}
+
 // Somebody fills in the parameters of a step, forgets one and is warned. The link that the step sends leads to the
 // approval. After a refusal, the page says why the payment was skipped.
 func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
@@ -24,6 +84,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 		{"name": "ask", "function": "mail", "data": {"copies": 2}}, {"name": "answer", "wait": {"signal": ["approved", "declined"]}},
 		{"name": "cool off", "wait": {"for": "1h"}}, {"name": "pay day", "when": "steps.answer.result == 'approved'", "wait": {"until": "{{ data.due }}"}}]}`)
 	u := visit(t, p, "/automations/"+refund.ID+"?edit=1")
+	u.unfoldStep(1)
 	u.sees("copies (optional)", "The number 2")
 	if u.shows("field", "belfry_test") {
 		t.Error("the form offers belfry_test")
@@ -45,6 +106,7 @@ func TestAStepOffersTheParametersOfItsFunction(t *testing.T) {
 	}
 	u.fill("to", "007")
 	u.fill("How long", "{{ data.seconds }}s")
+	u.unfoldStep(2)
 	u.fill("Who may answer", "admin, ada")
 	u.click("a day before")
 	u.screenshot("form")

@@ -68,7 +68,7 @@ func TestEveryPageIsAccessible(t *testing.T) {
 		"/executors": "Stored functions", "/executors/local": "hello while others wait",
 		"/queues": "Backlog", "/queues/default": "Backlog",
 		"/rules": "Last error", "/rules/" + rule.ID: "lead/42", "/rules?new=failures": "Slack…",
-		"/runs/" + waits.ID: "Skip the wait…", "/runs/" + chordID: "10 more", "/automations/" + drip.ID + "?edit=1": "For each of",
+		"/runs/" + waits.ID: "Skip the wait…", "/runs/" + chordID: "10 more", "/automations/" + drip.ID + "?edit=1": "for each of data.missing",
 	} {
 		for _, scheme := range []string{"light", "dark", "phone"} {
 			width := int64(1280)

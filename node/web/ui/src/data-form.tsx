@@ -21,11 +21,13 @@ interface EditorProps {
   templates?: boolean
   /** Without data, the function gets its arguments from elsewhere. */
   optional?: boolean
+  /** RequiredData shows the required parameters, and warns of missing ones. */
+  withoutRequired?: boolean
   hint: ComponentChildren
   error?: ApiError
 }
 
-export function DataEditor({ name = "data", text, change, parameters: all = [], templates = false, optional, hint, error }: EditorProps) {
+export function DataEditor({ name = "data", text, change, parameters: all = [], templates = false, optional, withoutRequired = false, hint, error }: EditorProps) {
   const [chosen, setChosen] = useState<"form" | "json">()
   const [refusal, setRefusal] = useState<ApiError>()
   const whole = useRef<HTMLTextAreaElement>(null)
@@ -33,7 +35,7 @@ export function DataEditor({ name = "data", text, change, parameters: all = [], 
   const parameters = all.filter(parameter => parameter.name !== "belfry_test") // only the test of a ready function sets it
   const members = tryRead(readMembers, text)
   const inForm = !!members && (chosen ? chosen === "form" : parameters.length > 0)
-  const missing = members && (members.size > 0 || !optional) && missingIn([...members.keys()], parameters)
+  const missing = !withoutRequired && missingFrom(members, parameters, optional)
   const straight = !members && straightened(text)
 
   const write = (next: string) => { // as if it were typed, so that the form keeps its draft
@@ -59,7 +61,7 @@ export function DataEditor({ name = "data", text, change, parameters: all = [], 
       <button type="button" aria-pressed={inForm} onClick={showForm}>Form</button>
       <button type="button" aria-pressed={!inForm} onClick={() => setChosen("json")}>JSON</button>
     </div>
-    {inForm && <Rows members={members} parameters={parameters} templates={templates} write={write} />}
+    {inForm && <Rows members={members} parameters={parameters} templates={templates} withoutRequired={withoutRequired} write={write} />}
     <div hidden={inForm}>
       <textarea ref={whole} name={name} aria-label="Data" class="mono" spellcheck={false} placeholder={'{"name": "value"}'} rows={Math.min(12, text.split("\n").length + 2)}
         value={text} onFocus={() => setChosen("json")} onInput={event => type(event.currentTarget.value)} />
@@ -70,21 +72,47 @@ export function DataEditor({ name = "data", text, change, parameters: all = [], 
   </div>
 }
 
-function Rows({ members, parameters, templates, write }: { members: Members; parameters: Parameter[]; templates: boolean; write: (text: string) => void }) {
+/** The required parameters of a step, whose DataEditor is folded. Both edit the same text. */
+export function RequiredData({ text, change, parameters = [], optional }: Pick<EditorProps, "text" | "change" | "parameters" | "optional">) {
+  const required = parameters.filter(parameter => parameter.required)
+  if (!required.length) return null
+
+  const members = tryRead(readMembers, text)
+  const missing = missingFrom(members, required, optional)
+
+  return <fieldset class="data-rows" aria-label="The required data" disabled={!members}>
+    {required.map(parameter => <DataRow key={parameter.name} parameter={parameter} known templates json={members?.get(parameter.name)}
+      change={value => change(writeWith(members!, parameter.name, value))} />)}
+    {missing && <small><b class="bad">Runs fail without {missing}.</b></small>}
+  </fieldset>
+}
+
+function missingFrom(members: Members | undefined, parameters: Parameter[], optional?: boolean): string {
+  return members && (members.size > 0 || !optional) ? missingIn([...members.keys()], parameters) : ""
+}
+
+/** The text of the data after a change of one key. Undefined removes the key. */
+function writeWith(members: Members, name: string, value?: string): string {
+  const next = new Map(members)
+  if (value === undefined) next.delete(name)
+  else next.set(name, value)
+
+  return writeMembers(next)
+}
+
+interface RowsProps { members: Members; parameters: Parameter[]; templates: boolean; withoutRequired: boolean; write: (text: string) => void }
+
+function Rows({ members, parameters, templates, withoutRequired, write }: RowsProps) {
   const [kept, setKept] = useState<string[]>([]) // an emptied field leaves the data, and stays in the form
   const [added, setAdded] = useState<{ name: string }>()
   const rows = useRef<HTMLDivElement>(null)
   const named = new Set(parameters.map(({ name }) => name))
   const others = [...new Set([...kept, ...members.keys()])].filter(name => !named.has(name) && name !== envelopeField)
-  const shown = [...parameters, ...others.slice(0, othersMax).map(name => ({ name, required: false }))]
+  const shown = [...parameters.filter(({ required }) => !(required && withoutRequired)), ...others.slice(0, othersMax).map(name => ({ name, required: false }))]
 
   const set = (name: string, value?: string) => {
-    const next = new Map(members)
-    if (value === undefined) next.delete(name)
-    else next.set(name, value)
-
     setKept(others)
-    write(writeMembers(next))
+    write(writeWith(members, name, value))
   }
 
   const add = (name: string) => {

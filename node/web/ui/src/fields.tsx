@@ -147,11 +147,24 @@ export function useChosen(name: string, first: string[]) {
   }
 }
 
+interface MoreProps {
+  summary?: string
+  /** What its fields contain, in words. */
+  contents?: string
+  error?: ApiError
+  names: string[]
+  open?: boolean
+  children: ComponentChildren
+}
+
 /** The rarer fields, folded away until one of them has an error, or gets back what was typed before. */
-export function More({ summary = "More", error, names, open, children }: { summary?: string; error?: ApiError; names: string[]; open?: boolean; children: ComponentChildren }) {
+export function More({ summary = "More", contents, error, names, open, children }: MoreProps) {
   const element = useRef<HTMLDetailsElement>(null)
-  useLayoutEffect(() => { if (open || error && names.includes(error.field.split(/[.[]/)[0]!)) element.current!.open = true }, [error])
-  return <details ref={element} onInput={event => { event.currentTarget.open = true }}><summary>{summary}</summary>{children}</details>
+  const unfold = () => { element.current!.open = true }
+  useLayoutEffect(() => { if (open || error && names.includes(error.field.split(/[.[]/)[0]!)) unfold() }, [error])
+
+  // A browser refuses an invalid field silently unless it can show that field.
+  return <details ref={element} onInput={unfold} onInvalidCapture={unfold}><summary>{summary}{contents && <> <small>{contents}</small></>}</summary>{children}</details>
 }
 
 /** Where the form that changes a record is kept, until somebody has changed the record. Runs of a schedule do not. */

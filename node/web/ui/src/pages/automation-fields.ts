@@ -1,8 +1,9 @@
 // From the steps of an automation to the fields of its form, and back.
 import { ApiError } from "../api"
 import { readRetry, readTarget } from "../fields"
-import { type Fields, json, readData } from "../parts"
-import type { Step } from "../records"
+import { readMembers } from "../json-text"
+import { type Fields, json, readData, tryRead, visible } from "../parts"
+import type { Parameter, Step } from "../records"
 
 /** What a step does. The waits are named as the fields of its wait. */
 export const doings = { run: "Run a function", for: "Wait for some time", until: "Wait until a time", signal: "Wait for a signal" }
@@ -39,6 +40,36 @@ export function signalsOf({ fields, stored }: StepDraft): string[] | undefined {
 
   const text = fields.signal?.trim() ?? ""
   return text === stored?.wait?.signal?.join(", ") ? stored.wait.signal : text.split(",").map(name => name.trim()).filter(Boolean) // a stored name may have a comma
+}
+
+/** The optional fields that each kind of step has besides its condition, with the words that precede their values. */
+const optionalFields: Record<string, Fields> = {
+  run: { each: "for each of", retry: "maximum attempts", timeout: "timeout", backoff: "first retry delay", multiplier: "backoff multiplier", max_backoff: "longest retry delay" },
+  signal: { patience: "for at most", by: "answered by" },
+}
+
+/** The names of the fields that the form folds. */
+export const foldedNames = (step: StepDraft) => ["data", "when", ...Object.keys(optionalFields[step.fields.does!] ?? {})].map(name => nameIn(step, name))
+
+/** What is set in the folded fields. showsCondition says that a field outside the fold has the condition. */
+export function foldedWords({ fields }: StepDraft, parameters: Parameter[] | undefined, showsCondition: boolean): string {
+  const leads = { ...(!showsCondition && { when: "only if" }), ...optionalFields[fields.does!] }
+  const settings = Object.entries(leads).filter(([name]) => fields[name]?.trim()).map(([name, lead]) => `${lead} ${fields[name]}`)
+
+  const data = fields.does === "run" && dataWords(fields.data ?? "", parameters)
+  return [data, ...settings, fields.continue_on_error && "continues if it fails"].filter(Boolean).join("; ")
+}
+
+const keysMax = 5 // that the summary of a fold names
+
+function dataWords(text: string, parameters: Parameter[] = []): string {
+  const members = tryRead(readMembers, text)
+  if (!members) return "invalid data"
+
+  const keys = [...members.keys()].filter(key => !parameters.some(({ name, required }) => required && name === key))
+  if (!keys.length) return ""
+
+  return `data: ${keys.slice(0, keysMax).map(visible).join(", ")}${keys.length > keysMax ? ", …" : ""}`
 }
 
 function readWait(step: StepDraft): object {

@@ -2,14 +2,14 @@
 import type { ComponentChildren, TargetedEvent } from "preact"
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { type ApiError, ask, type Automation, failure, Question } from "../api"
-import { DataEditor } from "../data-form"
+import { DataEditor, RequiredData } from "../data-form"
 import { changed, draftOf, More, Options, TargetOptions, type Targets, useTargets, useUpdate } from "../fields"
 import { useKept } from "../kept"
 import { useParameters } from "../parameters"
 import { Field, Form, InputField, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
 import { branchesAfter } from "./automation-branches"
-import { atStep, doings, draftOfStep, nameIn, newStep, readStep, signalsOf, type StepDraft } from "./automation-fields"
+import { atStep, doings, draftOfStep, foldedNames, foldedWords, nameIn, newStep, readStep, signalsOf, type StepDraft } from "./automation-fields"
 import { keepNote } from "./code-note"
 
 interface Draft { name: string; description: string; steps: StepDraft[] }
@@ -71,26 +71,34 @@ export function AutomationForm({ automation: latest }: { automation?: Automation
       <div class="sheet pad"><Form manual="automations" send={send} of={automation} submit={automation ? "Save" : "Create"} close={close}>{error => <>
         {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { keep(undefined); setRestored(false) }}>Start over</button></div>}
         <InputField label="Name" name="name" error={error} autofocus autocomplete="off" value={draft.name} onInput={event => keep({ ...draft, name: event.currentTarget.value })} />
-        <InputField label="Description" name="description" error={error} autocomplete="off" value={draft.description} onInput={event => keep({ ...draft, description: event.currentTarget.value })} />
-        {steps.map((step, n) => <StepFields key={step.id} step={step} before={steps.slice(0, n)} targets={targets} error={error} change={next => setSteps(steps.with(n, next))}>
-          <button type="button" name={nameIn(step, "up")} aria-label={`Move step ${n + 1} up`} disabled={!n} onClick={() => move(n, -1)}>↑</button>
-          <button type="button" name={nameIn(step, "down")} aria-label={`Move step ${n + 1} down`} disabled={n === steps.length - 1} onClick={() => move(n, 1)}>↓</button>
-          <button type="button" aria-label={`Remove step ${n + 1}`} onClick={() => remove(n)}>Remove</button>
+        {steps.map((step, n) => <StepFields key={step.id} step={step} before={steps.slice(0, n)} targets={targets} error={error} change={next => setSteps(steps.with(n, next))} remove={() => remove(n)}>
+          <button type="button" name={nameIn(step, "up")} aria-label={`Move up step ${n + 1}`} disabled={!n} onClick={() => move(n, -1)}>Move up</button>
+          <button type="button" name={nameIn(step, "down")} aria-label={`Move down step ${n + 1}`} disabled={n === steps.length - 1} onClick={() => move(n, 1)}>Move down</button>
         </StepFields>)}
         <div class="field buttons"><button type="button" name="add" onClick={() => add("run")}>Add a step</button><button type="button" onClick={() => add("for")}>Add a wait</button></div>
+        <More error={error} names={["description"]} contents={draft.description && "description: " + draft.description}>
+          <InputField label="Description" name="description" error={error} autocomplete="off" value={draft.description} onInput={event => keep({ ...draft, description: event.currentTarget.value })} />
+        </More>
       </>}</Form></div>
       <Variables />
     </div>
   </>
 }
 
-interface StepProps { step: StepDraft; before: StepDraft[]; targets: Targets; error?: ApiError; change: (step: StepDraft) => void; /** Its buttons. */ children: ComponentChildren }
-
-const rare = ["each", "when", "retry", "backoff", "multiplier", "max_backoff", "timeout"]
+interface StepProps {
+  step: StepDraft
+  before: StepDraft[]
+  targets: Targets
+  error?: ApiError
+  change: (step: StepDraft) => void
+  remove: () => void
+  /** The buttons that move it. */
+  children: ComponentChildren
+}
 
 const untilExamples = ["2030-01-31T09:00:00Z", "a day before {{ data.due }}", "at 9:00 in {{ data.zone }}", "3 days before {{ data.due }} at 9:00 in Europe/Berlin"]
 
-function StepFields({ step, before, targets, error, change, children }: StepProps) {
+function StepFields({ step, before, targets, error, change, remove, children }: StepProps) {
   const { fields, stored } = step, { does } = fields
   const set = (name: string, value: string) => change({ ...step, fields: { ...fields, [name]: value } })
   const bind = (name: string) => ({
@@ -102,12 +110,13 @@ function StepFields({ step, before, targets, error, change, children }: StepProp
   const number = before.length + 1
   const f = targets.functions?.find(({ id }) => id === fields.function)
   const ofAutomation = useParameters(targets.automations?.find(({ id }) => id === fields.function)?.id)
+  const parameters = f ? f.data_fields : ofAutomation
+  const data = { text: fields.data ?? "", change: (text: string) => set("data", text), parameters }
 
   const branches = branchesAfter(before.map(other => ({ name: other.fields.name ?? "", signals: signalsOf(other) })))
   const when = fields.when ?? ""
-  const [unfolded] = useState(() => [...rare, "continue_on_error"].some(name => fields[name] && !(name === "when" && branches.has(when))))
   return <fieldset class="step-fields" aria-label={`Step ${number}`}>
-    <div class="head"><h2>Step {number}</h2><span class="grow" /><span class="buttons">{children}</span></div>
+    <div class="head"><h2>Step {number}</h2><span class="grow" /><button type="button" aria-label={`Remove step ${number}`} onClick={remove}>Remove</button></div>
     <div class="pair">
       {input("name", "Name of the step", "")}
       <Field label="What it does" name={nameIn(step, "does")}><select {...bind("does")}><Options of={doings} chosen={does} /></select></Field>
@@ -123,19 +132,20 @@ function StepFields({ step, before, targets, error, change, children }: StepProp
       <Field label="What runs" name={nameIn(step, "function")} error={error}>
         <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
       </Field>
-      <DataEditor key={fields.function} name={nameIn(step, "data")} text={fields.data ?? ""} error={error} change={text => set("data", text)}
-        templates optional={!!fields.each} hint="Strings may contain expressions, such as {{ data.email }}." parameters={f ? f.data_fields : ofAutomation} />
+      <RequiredData key={fields.function} {...data} optional={!!fields.each} />
     </>}
     {does === "for" && input("for", "How long", "3d", <>Such as 30m, 2h, 3d or <code>{"{{ data.days }}d"}</code>.</>)}
     {does === "until" && input("until", "Until", "{{ data.due }}", <span class="examples">
       Such as {untilExamples.map(text => <button key={text} type="button" class="link text mono" onClick={() => set("until", text)}>{text}</button>)}
     </span>, true)}
-    {does === "signal" && <div class="pair">
-      {input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
-      {input("patience", "For at most", "no limit", "Such as 3d. Then the wait times out, and the run continues.")}
-    </div>}
-    {does === "signal" && input("by", "Who may answer", "any sender, editor or maintainer", <>Ids of users, such as <code>{"ada, {{ data.manager }}"}</code>.</>)}
-    <More error={error} names={rare.map(name => nameIn(step, name))} open={unfolded}>
+    {does === "signal" && input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
+    <More error={error} names={foldedNames(step)} contents={foldedWords(step, parameters, branches.size > 0)}>
+      {does === "run" && <DataEditor key={fields.function} {...data} name={nameIn(step, "data")} error={error} templates withoutRequired
+        hint="Strings may contain expressions, such as {{ data.email }}." />}
+      {does === "signal" && <>
+        {input("patience", "For at most", "no limit", "Such as 3d. Then the wait times out, and the run continues.")}
+        {input("by", "Who may answer", "any sender, editor or maintainer", <>Ids of users, such as <code>{"ada, {{ data.manager }}"}</code>.</>)}
+      </>}
       {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == 'approved'</code>.</>, true)}
       {does === "run" && <>
         {input("each", "For each of", "once", <>A list such as <code>data.customers</code>. Each run gets its element as <code>item</code>.</>, true)}
@@ -148,6 +158,7 @@ function StepFields({ step, before, targets, error, change, children }: StepProp
         </div>
       </>}
       <label><input type="checkbox" checked={!!fields.continue_on_error} onChange={event => set("continue_on_error", event.currentTarget.checked ? "on" : "")} /> Continue if this step fails</label>
+      <p class="buttons">{children}</p>
     </More>
   </fieldset>
 }
