@@ -39,7 +39,7 @@ SIMULATED := ./node/scheduler ./node/service ./testing/sim
 UNRACED := ./cli/... ./node/batchfile ./node/itemfile ./node/usertext ./eventlog/blocks ./eventlog/check/... ./projection \
 	./exec/address ./exec/ansi ./exec/credential ./exec/lock ./exec/python/shim ./exec/script ./exec/wire ./exec/workflows \
 	./node/access ./node/api ./node/command/... ./node/hook ./node/judge ./node/manual ./node/membership/boltfile ./node/query \
-	./node/record ./node/retry ./node/scheduler/fair ./node/template ./node/internal/docs ./node/internal/ledger ./internal/signature \
+	./node/record ./node/retry ./node/scheduler/fair ./node/template ./node/internal/docs ./node/internal/ledger ./node/internal/signature \
 	./testing/arch ./testing/compat ./testing/property ./testing/reference \
 	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
 

@@ -4,10 +4,10 @@ import (
 	"cmp"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/internal/samework"
+	"github.com/belfryhq/belfry/node/internal/signature"
 	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/expression"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 // wholeField matches {{ data.refund }}, and {{ data.refund ?? false }}.

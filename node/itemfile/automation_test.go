@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 func TestCellsOfAnAutomationTakeTheTypeOfItsSteps(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/batchfile"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 const refundCode = `def execute(user, email: str, refund: bool = False, n: int | None = None, x: float = 0, tags: list[str] = [], o: dict = {}, zip=None, dry=False): pass`

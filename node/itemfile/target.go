@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 const (

@@ -6,9 +6,9 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/batchfile"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 // Typing says which cells have stayed strings although their parameters seem to take something else.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/signature"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -189,6 +189,14 @@ func TestControls(t *testing.T) {
 			},
 		},
 		{
+			"another top-level folder",
+			func(*tree) []finding {
+				return strayFolders([]string{".github/a.yml", "Makefile", "docs/a.md", "internal/a/a.go", "internal/b/b.go", "node/internal/a/a.go", "nodes/a.go"})
+			},
+			nil,
+			[]string{"docs/a.md:1: docs is a new top-level folder", "internal/a/a.go:1: internal is a new", "nodes/a.go:1: nodes is a new"},
+		},
+		{
 			"a large file and a binary",
 			func(*tree) []finding {
 				return append(append(strayFile("big.txt", make([]byte, 400_001)), strayFile("tool", []byte("\x7fELF\x00"))...),

@@ -7,7 +7,7 @@
 //	internal_test.go    new packages that belong below internal/
 //	purity_test.go      use of clocks, I/O and random numbers in pure packages
 //	shape_test.go       sizes of files, package comments, init functions, package variables
-//	repository_test.go  large files and binaries in git
+//	repository_test.go  top-level folders; large files and binaries in git
 //	web_cycle_test.go   import cycles in the web UI
 //	control_test.go     sources that break the rules: the tests must report each
 //

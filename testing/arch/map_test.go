@@ -34,7 +34,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "node/internal/title node/internal/uploadid node/internal/celery node/internal/tracecontext internal/signature projection/work node/internal/rulekey exec/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/title node/internal/uploadid node/internal/celery node/internal/tracecontext node/internal/signature projection/work node/internal/rulekey exec/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -46,7 +46,7 @@ func packages() []entry {
 		{path: "node/command/expression", imports: "exec/wire eventlog", pure: true, sentence: "evaluates the conditions and templates of rules"},
 		{
 			// A package of its own, since service and scheduler both need it and may not import each other.
-			path: "node/record", imports: "internal/signature node/internal/coldstart node/internal/title projection eventlog node/api", pure: true,
+			path: "node/record", imports: "node/internal/signature node/internal/coldstart node/internal/title projection eventlog node/api", pure: true,
 			sentence: "turns the state into the records that callers and functions get",
 		},
 		// A package of its own, since node/command is pure and loading reads files.
@@ -56,7 +56,7 @@ func packages() []entry {
 		{path: "node/internal/lineage", imports: "node/internal/celery projection/canvas projection/work eventlog projection node/api node/record", sentence: "finds the family of a run, and lays it out as rows"},
 		{path: "node/internal/celery", imports: "projection/canvas", pure: true, sentence: "finds the further tasks that a Celery message starts"},
 		{path: "node/internal/uploadid", imports: "eventlog", pure: true, sentence: "makes and recognizes the ids of uploads"},
-		{path: "node/internal/title", imports: "internal/signature node/internal/keyshape projection eventlog node/api", pure: true, sentence: "names items and runs for people"},
+		{path: "node/internal/title", imports: "node/internal/signature node/internal/keyshape projection eventlog node/api", pure: true, sentence: "names items and runs for people"},
 		{path: "node/internal/coldstart", imports: "exec/wire", pure: true, sentence: "explains the reasons of cold starts"},
 		{path: "node/internal/losses", imports: "node/api node/retry projection eventlog", sentence: "counts refused deliveries and dropped messages"},
 		{path: "node/internal/secretkey", imports: "eventlog exec/atomicfile", sentence: "encrypts the values of secrets"},
@@ -74,7 +74,7 @@ func packages() []entry {
 		{path: "node/internal/oldsnapshot", sentence: "reads the snapshot files of earlier releases"},
 		{path: "node/internal/identity", imports: "projection eventlog", pure: true, sentence: "which user an account of OpenID Connect logs in as"},
 		{path: "node/internal/ledger", imports: "projection/work node/internal/samework node/api node/command node/command/cron projection eventlog", sentence: "what became of each time of a schedule"},
-		{path: "internal/signature", imports: "eventlog node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
+		{path: "node/internal/signature", imports: "eventlog node/api", pure: true, sentence: "finds the parameters of a function in the text of its code"},
 		{path: "node/internal/textmatch", pure: true, sentence: "finds a text in strings and in JSON"},
 		{path: "node/internal/samework", imports: "projection/work exec/script node/api projection eventlog", pure: true, sentence: "which calls do the same work, and why work may have been done"},
 		{path: "node/internal/tracecontext", imports: "eventlog", pure: true, sentence: "reads and writes the headers of W3C trace context"},
@@ -131,7 +131,7 @@ func packages() []entry {
 			sentence: "answers reads: records, lists, counts, overviews, output and the audit",
 		},
 		{
-			path: "node/service", imports: "node/internal/uploadid node/internal/timers node/internal/tracecontext internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey exec/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
+			path: "node/service", imports: "node/internal/uploadid node/internal/timers node/internal/tracecontext node/internal/signature node/command/expression node/internal/runfiles node/internal/budget node/internal/newfield node/internal/rekey node/internal/problem node/internal/rulekey exec/envlist node/internal/keyshape node/internal/httpwire node/internal/secretkey node/internal/settings node/internal/identity node/internal/trait node/internal/fileset node/internal/hookvendor node/internal/losses node/access node/api node/command node/hook node/judge node/login node/query node/record node/scheduler node/retry node/template projection eventlog exec/lifecycle exec/lock exec/script exec/wire",
 			sentence: "takes requests, forwards them to the leader, and carries out changes",
 		},
 		{
@@ -164,7 +164,7 @@ func packages() []entry {
 		{path: "node/usertext", sentence: "decodes the text that people write, and explains its faults"},
 		{path: "node/batchfile", imports: "node/usertext node/api", sentence: "reads a file of items or messages, and splits it into requests"},
 		// Above the top-level folders, since cli and the web server share this reader.
-		{path: "node/itemfile", imports: "node/batchfile internal/signature node/usertext eventlog node/api node/client node/command node/command/expression node/zone", sentence: "reads scheduled items from CSV or JSON"},
+		{path: "node/itemfile", imports: "node/batchfile node/internal/signature node/usertext eventlog node/api node/client node/command node/command/expression node/zone", sentence: "reads scheduled items from CSV or JSON"},
 		{path: "node/internal/csvcell", sentence: "makes the cells of an export safe for spreadsheets"},
 		{path: "node/internal/resultcsv", imports: "node/internal/csvcell node/api", sentence: "writes a list of records as CSV"},
 		{path: "node/internal/ledgercsv", imports: "node/internal/csvcell eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,26 +16,58 @@ import (
 const trackedBytesMax = 400_000
 
 func TestNoLargeFilesOrBinariesInGit(t *testing.T) {
-	top, err := root()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(filepath.Join(top, ".git")); err != nil {
-		return // the source was unpacked from an archive
-	}
-	list := exec.Command("git", "-c", "safe.directory=*", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
-	list.Dir = top
-	names, err := list.Output()
-	if err != nil {
-		t.Fatalf("git ls-files: %v", err)
-	}
-	for _, name := range strings.Split(strings.TrimSuffix(string(names), "\x00"), "\x00") {
+	top, names := filesInGit(t)
+	for _, name := range names {
 		content, err := os.ReadFile(filepath.Join(top, name))
 		if err != nil {
 			continue // deleted and not committed yet
 		}
 		report(t, strayFile(name, content))
 	}
+}
+
+func TestThereIsNoOtherTopLevelFolder(t *testing.T) {
+	_, names := filesInGit(t)
+	report(t, strayFolders(names))
+}
+
+// filesInGit returns the module's folder, and the files below it that git does not ignore.
+func filesInGit(t *testing.T) (top string, names []string) {
+	top, err := root()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(filepath.Join(top, ".git")); err != nil {
+		return top, nil // the source was unpacked from an archive
+	}
+
+	list := exec.Command("git", "-c", "safe.directory=*", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+	list.Dir = top
+	output, err := list.Output()
+	if err != nil {
+		t.Fatalf("git ls-files: %v", err)
+	}
+	return top, strings.Split(strings.TrimSuffix(string(output), "\x00"), "\x00")
+}
+
+// strayFolders reports each top-level folder that the layout does not have. Dot folders belong to tools.
+func strayFolders(names []string) (found []finding) {
+	layout := []string{"node", "eventlog", "projection", "exec", "cli", "testing"}
+	seen := make(map[string]bool)
+
+	for _, name := range names {
+		folder, _, isInFolder := strings.Cut(name, "/")
+		if !isInFolder || strings.HasPrefix(folder, ".") || slices.Contains(layout, folder) || seen[folder] {
+			continue
+		}
+
+		seen[folder] = true
+		found = append(found, finding{
+			file: name, line: 1, problem: folder + " is a new top-level folder",
+			remedy: "move its files into the one that owns their subject: " + strings.Join(layout, ", "),
+		})
+	}
+	return found
 }
 
 // strayFile reports a file that is too large or binary.

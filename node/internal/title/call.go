@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 // djangoPrefix begins the keys that valstorm/django/_arguments.py makes up, such as _django_0 for one of *args.

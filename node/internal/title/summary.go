@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/signature"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 // In characters:

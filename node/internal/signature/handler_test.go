@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 func TestWhichHandlersTakeTheData(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/internal/signature"
+	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 func head(parameters string) string {
