@@ -1,5 +1,7 @@
 """Runs the cells of a way on a node, one after the other. The way has its own executor with one slot."""
 
+from __future__ import annotations
+
 import subprocess
 import sys
 import venv
