@@ -18,7 +18,21 @@ func (h *runs) signal(ctx context.Context, r *request, in api.Signal) (any, erro
 	if err != nil {
 		return nil, err
 	}
-	return h.steer(ctx, r, c, in.ID)
+
+	for { // a late answer may lose the next wait to a third approver, too
+		run, err := h.steer(ctx, r, c, in.ID)
+		if !api.Is(err, api.Forbidden) && !api.Is(err, api.IllegalTransition) {
+			return run, err
+		}
+
+		step := h.stepForLateAnswer(ctx, r.user, in)
+		if step == "" || step == c.Request.Step {
+			return nil, err
+		}
+
+		c.By = h.changer.by(r)
+		c.Request.Step = step
+	}
 }
 
 func (h *runs) skip(ctx context.Context, r *request, in api.Skip) (any, error) {

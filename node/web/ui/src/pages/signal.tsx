@@ -95,7 +95,7 @@ function askSignal(run: Run, wait: Wait, name: string): void {
   })
 }
 
-/** Ends the wait that the person has seen, and never the next one. If it has ended meanwhile, the error says how. */
+/** Ends the wait that the person has seen, and never one with another question. If it has ended meanwhile, the error says how. */
 export async function endWait(verb: "run.signal" | "run.skip", { id }: Run, { step }: Wait, input?: object): Promise<void> {
   try {
     await ask(verb, { id, step, ...input })

@@ -1,0 +1,120 @@
+package service
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// approval is the last wait of a series that collects the answers of several users to one question. Each wait directly
+// follows the former, has its signals, and names its users except the one who has answered.
+type approval struct {
+	wait       eventlog.Wait
+	answeredBy string   // "" while the wait is open
+	answered   []string // the steps of the series that have ended
+}
+
+// approvalIn folds the events of a run. The result is zero unless the run's last step is a wait.
+func approvalIn(events []eventlog.Event) (a approval) {
+	for n := range events {
+		switch d := events[n].Data.(type) {
+		case *eventlog.Suspended:
+			a = a.then(d.Wait)
+		case *eventlog.StepEnded:
+			a = a.after(&d.RunStep)
+		}
+	}
+	return a
+}
+
+func (a approval) then(next eventlog.Wait) approval {
+	others := slices.DeleteFunc(slices.Clone(a.wait.By), func(user string) bool { return user == a.answeredBy })
+	if a.answeredBy == "" || !sameSet(next.Signals, a.wait.Signals) || !sameSet(next.By, others) {
+		return approval{wait: next}
+	}
+	return approval{wait: next, answered: a.answered}
+}
+
+func (a approval) after(step *eventlog.RunStep) approval {
+	var signal projection.Signal
+	switch {
+	case step.Choices:
+		return a
+	case step.Signal == "" || json.Unmarshal(step.Result, &signal) != nil:
+		return approval{}
+	}
+	return approval{wait: a.wait, answeredBy: signal.User, answered: append(a.answered, step.Name)}
+}
+
+func sameSet(a, b []string) bool {
+	return slices.Equal(slices.Compact(slices.Sorted(slices.Values(a))), slices.Compact(slices.Sorted(slices.Values(b))))
+}
+
+// isLate says that a signal was meant for a wait of the series which another user has ended, and that its user is still asked.
+func (a approval) isLate(user string, in api.Signal) bool {
+	isAsked := user != a.answeredBy && slices.Contains(a.wait.By, user)
+	isAwaited := slices.ContainsFunc(a.wait.Signals, func(name string) bool { return strings.TrimSpace(name) == strings.TrimSpace(in.Name) })
+	isMissed := len(a.answered) > 0 && (in.Step == "" || slices.Contains(a.answered, in.Step))
+
+	return isAsked && isAwaited && isMissed
+}
+
+// stepForLateAnswer returns the open wait that takes a late answer, or "". While the run is on its way to its next wait,
+// it waits as long as the request may. A kept signal would need no waiting, but could answer any later question.
+func (h *runs) stepForLateAnswer(ctx context.Context, user string, in api.Signal) string {
+	ctx, cancel := context.WithDeadline(ctx, lastStart(ctx))
+	defer cancel()
+
+	run := in.ID
+	if strings.HasPrefix(run, eventlog.PrefixItem) {
+		run = eventlog.RunOfItem(run)
+	}
+
+	for ctx.Err() == nil {
+		changed, stop := h.scheduler.WatchRun(run)
+
+		a := h.approvalOf(ctx, in.ID)
+		if !a.isLate(user, in) {
+			stop()
+			return ""
+		}
+		if a.answeredBy == "" {
+			stop()
+			return a.wait.Step
+		}
+
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+		stop()
+	}
+	return ""
+}
+
+// approvalOf reads the log, since the state forgets whom a wait has named. The result is zero for a run that has ended.
+// After an error it is zero too, so the caller's first refusal stands.
+func (h *runs) approvalOf(ctx context.Context, id string) approval {
+	var open *projection.Job
+	err := h.scheduler.Read(ctx, func(st *projection.State) {
+		open = nil // a view may be called again
+		if job := st.JobOf(id); job != nil && !job.Status.Final() && job.HasSteps() {
+			open = new(job.Copy())
+		}
+	})
+	if err != nil || open == nil {
+		return approval{}
+	}
+
+	events, _, err := h.reader.HistoryOfJob(ctx, open)
+	if err != nil {
+		return approval{}
+	}
+	return approvalIn(events)
+}
