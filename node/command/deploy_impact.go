@@ -172,7 +172,7 @@ func (d *deployment) impactOfRule(old *projection.Rule) {
 	switch {
 	case !bool(next.Active) && d.isPruned(old.ID):
 		d.impact(old.ID, "", "it is paused, so its items wait for belfry rule resume %s", old.ID)
-	case d.isPruned(old.ID) && old.After > 0 && old.Key != "" && old.Again == eventlog.AgainReplace:
+	case d.isPruned(old.ID) && postponesItems(old):
 		d.impact(old.ID, "", "it no longer postpones its items; if they are alarms, cancel them with belfry rule delete %s", old.ID)
 	case bool(old.Active && !next.Active):
 		d.impact(old.ID, "", "the pause blocks its %s", countOf(open, "unfinished item"))
@@ -203,7 +203,8 @@ func (d *deployment) impactOfCancels() {
 	canceled := map[string]int{}
 	for n := range d.events {
 		if _, is := d.events[n].Data.(*eventlog.Canceled); is {
-			canceled[d.before.Job(d.events[n].Subject).Trigger]++
+			job := d.before.Job(d.events[n].Subject)
+			canceled[cmp.Or(job.Trigger, job.Rule)]++
 		}
 	}
 

@@ -15,11 +15,11 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// pruneRule deletes a rule without open items. Another one stays and matches nothing: a deletion would cancel the items of
-// messages that were acknowledged, and a pause would block them.
+// pruneRule deletes a rule whose open items, if any, are only alerts. Another one stays and matches nothing: a deletion would
+// cancel the items of messages that were acknowledged, and a pause would block them.
 func (d *deployment) pruneRule(c *deployChange) error {
 	open := d.before.CountItemsOf(c.id)
-	if open == 0 {
+	if open == 0 || d.cancelsAlerts(d.before.Rule(c.id)) {
 		return d.decide(c.command)
 	}
 
