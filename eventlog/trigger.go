@@ -81,7 +81,7 @@ type TriggerResumed struct {
 	NextRun Time   `json:"next_run,omitzero"`
 }
 
-// TriggerRescheduled states the next run of an active trigger after its calendar has changed.
+// TriggerRescheduled states the next run of an active trigger after its calendar, or the rules of its time zone, have changed.
 type TriggerRescheduled struct {
 	NextRun Time `json:"next_run,omitzero"`
 }

@@ -33,6 +33,7 @@ type decider struct {
 	ready        *fair.Queue   // jobs that are due: the state has handed them over
 	lastDue      eventlog.Time // of the last one of them
 	deferred     deferredTriggers
+	zoneCheck    zoneCheck
 	watchers     runWatchers
 	clock        clockWatch
 	leadership   *leadership

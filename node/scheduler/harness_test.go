@@ -50,6 +50,7 @@ type harness struct {
 	auditEvery uint64
 	logger     *slog.Logger
 	eventLevel func() (int, []string) // nil outside of an upgrade
+	zones      command.Zones          // of the next process; nil for the database of the machine
 }
 
 func newHarness(t *testing.T, faults memlog.Faults) *harness {
@@ -96,7 +97,7 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 	s := scheduler.New(scheduler.Config{
 		Node: "local", Process: string(rune('A' + h.processes)), Version: "test",
 		Log: log, Alone: true, Stream: streamID, Bus: h.bus, Store: h.store, SaveRows: h.saveRows,
-		Clock:  h.clock,
+		Clock: h.clock, Zones: h.zones,
 		Logger: h.logger, EventLevel: h.eventLevel, Purge: h.log.Purge, Isolated: h.isolated.Load, LoadsApp: h.loadsApp.Load,
 		MayHideExecutors: func(context.Context) bool { return h.hidesExecutors.Load() },
 	})

@@ -104,7 +104,8 @@ func (t *turns) startDue(unloaded bool) (more bool) {
 			t.dispatcher.claim()
 		}
 	}
-	for _, due := range []func(){t.dispatcher.attempts.cancelOrphans, d.readTriggers, d.expire, func() { left = t.takeDue() }, claim} {
+	followZones := func() { more = d.followZoneRules() }
+	for _, due := range []func(){followZones, t.dispatcher.attempts.cancelOrphans, d.readTriggers, d.expire, func() { left = t.takeDue() }, claim} {
 		usedUp := d.share(due)
 		more = more || usedUp
 	}

@@ -52,6 +52,12 @@ func dropItemZones(events []eventlog.Event) {
 	}
 }
 
+// isPast060 says that all members run a release after 0.6.0.
+func (c *Config) isPast060() bool {
+	level, _ := c.EventLevel()
+	return level >= eventlog.Type("belfry.user.token_scoped").Level()
+}
+
 // CheckLevel returns upgrade_pending unless all members read the events of a level.
 func (s *Scheduler) CheckLevel(level int) error {
 	if agreed, old := s.decider.cfg.EventLevel(); agreed < level {

@@ -194,6 +194,22 @@ func TestChangesNameTheProjectWithoutItsHashes(t *testing.T) {
 	}
 }
 
+func TestNewZoneRulesKeepTheEarlierSchedule(t *testing.T) {
+	w := newWorld(t, daily)
+	w.until("03-01 12:00")
+	w.pause("")
+	w.until("03-02 12:00")
+	w.resume()
+	w.change(`"cron_schedule":"0 11 * * *"`)
+
+	rescheduled := &eventlog.TriggerRescheduled{NextRun: at("03-03 11:00")}
+	revision := w.state.Trigger(triggerID).Revision + 1
+	w.fold([]eventlog.Event{{Entity: eventlog.EntityTrigger, Subject: triggerID, Revision: revision, Time: w.now, Actor: eventlog.System, Data: rescheduled}})
+	w.until("03-03 12:00")
+
+	w.wantRows("03-01 09:00 completed", "03-02 09:00 paused", "03-03 11:00 completed")
+}
+
 func TestChangesIncludeTheFunctionsOfAnAutomation(t *testing.T) {
 	const flow = "aut_0000000000000001"
 	w := newWorld(t, daily)

@@ -169,7 +169,11 @@ func (b *pastBuilder) addOwn(s step) {
 	case verbResumed:
 		b.pause = nil
 		b.beginPhase(s.After)
-	case verbUpdated, verbRescheduled:
+	case verbRescheduled:
+		if s.After != 0 { // else the rules of the zone have changed, and all phases follow this node's database anyway
+			b.beginPhase(s.After)
+		}
+	case verbUpdated:
 		if s.Fields["decided_up_to"] != nil {
 			b.past.rewinds = append(b.past.rewinds, b.replay.ledger.newRewind(s.After, s.Seq))
 		}

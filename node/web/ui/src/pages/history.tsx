@@ -108,7 +108,7 @@ function sentence(event: Event): string {
     case "backfill_started": return `began a backfill of ${count(d.count, "run")}, for ${moment(d.from, now.peek())} to ${moment(d.to, now.peek())}`
     case "backfill_skipped": return `the backfill left out ${moment(d.scheduled_for, now.peek())}: ${d.run ? "it has another run" : "it was settled or tried again meanwhile, or its history is pruned"}`
     case "backfill_ended": return d.reason ? `the backfill ended early${reason}` : "the backfill is done"
-    case "rescheduled": return `its calendar changed: it runs ${d.next_run ? "next " + moment(d.next_run, now.peek()) : "never again"}`
+    case "rescheduled": return `its calendar or the rules of its time zone changed: it runs ${d.next_run ? "next " + moment(d.next_run, now.peek()) : "never again"}`
     case "paused": return `paused${group}${until}${reason}`
     case "canceled": return "canceled" + (d.reason ? `: ${cancelReason({ canceled_by: event.actor, cancel_reason: d.reason })}` : "")
     case "completed": // the dates are those of the last attempt, and each wait begins one
