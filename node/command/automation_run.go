@@ -43,6 +43,7 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 		r.warn(&what, r.Job.Live.Warning)
 	}
 
+	isCutOff := false // the result of the last step that has run is too large for the run
 	for n := range max(len(steps), len(r.Journal.Steps)) {
 		var ended eventlog.RunStep
 		if n < len(r.Journal.Steps) {
@@ -75,12 +76,25 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 		if ended.Skipped = ended.Skipped && ended.Result == nil; !ended.Skipped { // a wait that was cut short counts as one whose time is over
 			what.Result = orNull(ended.Result)
 			what.Masks = ended.Masks
+			isCutOff = isUnread(&ended) || len(ended.Result)+ended.Masks.Size() > api.DataBytesMax
+		}
+		if isUnread(&ended) && n == len(r.Journal.Steps)-1 && n < len(steps)-1 {
+			r.warn(&what, "the results of the step "+show(ended.Name)+" are too large for expressions, so later steps cannot read them: return less")
 		}
 		scope.Steps[ended.Name] = stepVariable(&steps[n], &ended)
 		scope.Withhold(ended.Name, ended.Masks)
 	}
+
+	if isCutOff {
+		what.Result = jsontext.Value("null")
+		what.Masks = nil
+		r.warn(&what, "the results of the last step are too large, so the run has no result: read them from the runs that it has called")
+	}
 	return EndedCompleted, what
 }
+
+// isUnread says that the results of a step are rows, which the journal does not have.
+func isUnread(step *eventlog.RunStep) bool { return step.FanOut.Calls > 0 && step.Result == nil }
 
 // warn adds a line to the output of the attempt, in the form that executors use.
 func (r AutomationRun) warn(what *Reported, text string) {
@@ -96,6 +110,9 @@ func waitsForSignal(step *eventlog.Step) bool { return step.Wait != nil && step.
 // stepVariable is steps.NAME.
 func stepVariable(step *eventlog.Step, ended *eventlog.RunStep) any {
 	fields := map[string]any{"result": orNull(ended.Result), "status": record.StatusOf(ended), "error": ended.Error}
+	if isUnread(ended) {
+		delete(fields, "result") // nil would look like a result
+	}
 	if waitsForSignal(step) {
 		fields[timedOut] = !ended.Skipped && ended.Error == nil && string(orNull(ended.Result)) == "null"
 	}

@@ -32,8 +32,13 @@ func (t *attempts) carryOut(a *attempt) {
 	if job.HasSteps() {
 		run.Automation = state.Version(job.Target, job.Pinned()).Automation
 	}
+	spills := t.cfg.isPast060() // a leader of 0.6.0 would give later steps no results
+
 	t.loop.life.Go(func(context.Context) {
+		t.readLargeResults(&job, run.Journal.Steps)
+
 		ending, what := t.execute(run)
+		what.Wait.Calls.Spills = spills
 		what.Started = job.Live.Run.Claimed.Std()
 		t.loop.post(func() { t.endAutomation(a, ending, what) })
 	})
