@@ -104,6 +104,7 @@ func TestRemovingTheExamplesEndsTheirWorkAndKeepsThatOfUsers(t *testing.T) {
 	u.click("Remove the examples")
 	u.hears("The examples are removed")
 	u.sees("Nothing needs attention.")
+	u.until("the Timeline has no row of a removed example", `document.querySelector("#chart .sheet") && !/deleted/.test(document.querySelector("#chart").innerText)`)
 
 	for _, left := range []struct {
 		entity, filter string
