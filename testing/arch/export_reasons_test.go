@@ -122,6 +122,9 @@ func exportReasons() map[string]string {
 		"projection.Signal.FromRule":                "the state stores it",
 		"eventlog/check.Facts.FromRule":             "the verifier decodes signals into it",
 
+		"node/command.FollowZoneRules":        "a new leader decides it for each schedule with a zone",
+		"node/command.FollowZoneRules.Target": "every command has it",
+
 		"node/leader.Condition.DiskSlow":        "nodes send it to each other as JSON",
 		"node/leader.Condition.FsyncMicros":     "nodes send it to each other as JSON",
 		"node/leader.Condition.FsyncPeakMicros": "nodes send it to each other as JSON",
