@@ -24,6 +24,8 @@ type Task struct {
 	TypesHash string `json:"types_hash,omitzero"`
 	// ModelFields lists the fields of the pydantic models in its parameters, such as "order.id order.total".
 	ModelFields string `json:"model_fields,omitzero"`
+	// Schema is a JSON Schema of a typed task's data, as text. An import converts the cells of a sheet with it.
+	Schema string `json:"schema,omitzero"`
 
 	// OnAbort names the function that tells the application of a cancel, or of a failure that it has not recorded.
 	OnAbort string `json:"on_abort,omitzero"`
@@ -38,6 +40,7 @@ func (t Task) Matches(other Task) bool {
 		t.Hash = other.Hash
 		t.TypesHash = other.TypesHash
 		t.ModelFields = other.ModelFields
+		t.Schema = other.Schema
 	}
 
 	t.CodePool = other.CodePool // it is a setting, like the pool
@@ -98,5 +101,5 @@ func (e *Event) hasTaskHashes() bool {
 	case *Updated:
 		_ = json.Unmarshal(d.Changes, &f, lenient()) // a field that cannot be read sets nothing
 	}
-	return f.Task.Hash != "" || f.Task.TypesHash != "" || f.Task.ModelFields != "" || f.Task.CodePool != ""
+	return f.Task.Hash != "" || f.Task.TypesHash != "" || f.Task.ModelFields != "" || f.Task.Schema != "" || f.Task.CodePool != ""
 }

@@ -38,6 +38,7 @@ func (m *pairing) dropHashes() {
 		task.Hash = ""
 		task.TypesHash = ""
 		task.ModelFields = ""
+		task.Schema = ""
 		task.CodePool = ""
 		x.wanted["task"] = api.JSON(task)
 	}

@@ -21,6 +21,7 @@ type Task struct {
 	Hash        string `json:"hash,omitzero"`
 	TypesHash   string `json:"types_hash,omitzero"`
 	ModelFields string `json:"model_fields,omitzero"`
+	Schema      string `json:"schema,omitzero"`
 	Description string `json:"description,omitzero"`
 	OnAbort     string `json:"on_abort,omitzero"`
 	Async       bool   `json:"is_async,omitzero"`

@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/cron"
 	"github.com/belfryhq/belfry/node/command/expression"
+	"github.com/belfryhq/belfry/node/internal/datetext"
 )
 
 // readWait reads the wait of a step. Callers write an expression in for, too.
@@ -52,7 +53,7 @@ type until struct{ shift, direction, time, clock, zone string }
 
 func splitUntil(text string) until {
 	part := untilForm.FindStringSubmatch(strings.Join(strings.Fields(text), " "))
-	u := until{part[1], part[2], part[3], plainHours(part[4]), part[5]}
+	u := until{part[1], part[2], part[3], datetext.PlainHours(part[4]), part[5]}
 
 	// The clock may be the end of a time, as in "5 Jan 2099 at 9:00:30 +02:00".
 	_, clockErr := time.Parse("15:04", u.clock)
@@ -62,6 +63,15 @@ func splitUntil(text string) until {
 		u.clock = ""
 	}
 	return u
+}
+
+// Shift moves a time as the until of an automation does. shift is such as "a day before", and clock is "" or such as 9:00.
+func (z Zones) Shift(at eventlog.Time, shift, clock, zone string) (eventlog.Time, error) {
+	u := splitUntil(shift + " " + at.String())
+	u.clock = datetext.PlainHours(clock)
+	u.zone = zone
+
+	return u.moment(z, at)
 }
 
 // checkUntil checks the parts of a text that have no expression.

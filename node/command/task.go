@@ -77,6 +77,8 @@ func (f *functionDraft) checkTask() []error {
 		checkTaskText("task.code_pool", f.Task.CodePool),
 		must(len(f.Task.ModelFields) <= signatureBytesMax, api.TooLarge, "task.model_fields",
 			"task.model_fields has %d bytes, more than %d: leave it out", len(f.Task.ModelFields), signatureBytesMax),
+		must(len(f.Task.Schema) <= signatureBytesMax, api.TooLarge, "task.schema",
+			"task.schema has %d bytes, more than %d: leave it out", len(f.Task.Schema), signatureBytesMax),
 		checkTaskPool(f.Pool),
 		checkRange("timeout", f.Timeout, 0, api.TimeoutMax),
 		must(f.MemoryLimit == 0 || f.MemoryLimit >= api.MemoryMin && f.MemoryLimit <= api.MemoryMax, api.Invalid, "memory_limit",

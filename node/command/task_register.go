@@ -17,7 +17,7 @@ import (
 func RecordsOfTask(task *wire.Task, app string) (function, limit api.Fields) {
 	spec := eventlog.Task{
 		Name: task.Name, Module: task.Module, Signature: task.Signature, OnAbort: task.OnAbort, Async: task.Async,
-		Hash: task.Hash, TypesHash: task.TypesHash, ModelFields: task.ModelFields,
+		Hash: task.Hash, TypesHash: task.TypesHash, ModelFields: task.ModelFields, Schema: task.Schema,
 	}
 	if !task.Builtin {
 		spec.App = app

@@ -1,13 +1,12 @@
 package itemfile
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/expression"
-	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 // wholeField matches {{ data.refund }}, and {{ data.refund ?? false }}.
@@ -19,29 +18,29 @@ var (
 	bareCondition = regexp.MustCompile(`^\s*(?:not\s|!)?\s*data\??\.(\w+)\s*$`)
 )
 
-// typed gives a field of an automation a type if the steps only pass it on whole, to parameters with that annotation.
+// typesOfFields gives a field of an automation a type if the steps only pass it on whole, to parameters with that annotation.
 // Any other use may rely on a string, as data.refund == "yes" does. A bool may also be a whole condition or stand in a text,
-// while a number would lose its formatting there.
-func (d definitions) typed(fields []api.Parameter, steps []eventlog.Step) (signature.Signature, error) {
-	uses := map[string][]string{} // the type that each use of a field declares, or ""
+// while a number would lose its formatting there. A typed task would fail for another type, so its type always applies.
+func (d definitions) typesOfFields(steps []eventlog.Step) (map[string]parameterType, error) {
+	uses := map[string][]parameterType{} // the type that each use of a field declares
 	shown := map[string]bool{}
 
 	for _, step := range steps {
 		called, err := d.of(targetOf(step.Function.ID, step.Automation.ID))
 		if err != nil {
-			return signature.Signature{}, err
+			return nil, err
 		}
 
 		arguments := membersOf(step.Arguments())
-		for name, value := range arguments {
-			if part := wholeField.FindStringSubmatch(textOf(value)); part != nil {
-				uses[part[1]] = append(uses[part[1]], declaredType(called.Signature, name))
+		for _, name := range slices.Sorted(maps.Keys(arguments)) {
+			if part := wholeField.FindStringSubmatch(textOf(arguments[name])); part != nil {
+				uses[part[1]] = append(uses[part[1]], called.typeOf(name))
 				delete(arguments, name)
 			}
 		}
 
 		if part := bareCondition.FindStringSubmatch(step.When); part != nil {
-			uses[part[1]] = append(uses[part[1]], "boolean")
+			uses[part[1]] = append(uses[part[1]], parameterType{schema: &schema{Type: "boolean"}})
 			step.When = ""
 		}
 
@@ -51,27 +50,25 @@ func (d definitions) typed(fields []api.Parameter, steps []eventlog.Step) (signa
 		}
 
 		step.Data = shownField.ReplaceAll(rest, nil)
-		expression.DataReads(&step, func(field string, _ bool) { uses[field] = append(uses[field], "") })
+		expression.DataReads(&step, func(field string, _ bool) { uses[field] = append(uses[field], parameterType{}) })
 	}
 
-	var s signature.Signature
-	for _, field := range fields {
-		types := slices.Compact(uses[field.Name])
-		if len(types) == 1 && types[0] != "" && (types[0] == "boolean" || !shown[field.Name]) {
-			field.Type = types[0]
-			s.Annotated = append(s.Annotated, field.Name)
-		}
-		s.Fields = append(s.Fields, field)
+	types := map[string]parameterType{}
+	for field, declared := range uses {
+		types[field] = agreedType(declared, shown[field])
 	}
-	return s, nil
+	return types, nil
 }
 
-// declaredType is "" for a parameter without an annotation.
-func declaredType(s signature.Signature, name string) string {
-	for _, p := range s.Fields {
-		if p.Name == name && slices.Contains(s.Annotated, name) {
-			return p.Type
-		}
+func agreedType(uses []parameterType, isShown bool) parameterType {
+	if n := slices.IndexFunc(uses, func(t parameterType) bool { return t.isEnforced && !t.takesText() }); n >= 0 {
+		return uses[n]
 	}
-	return ""
+
+	first := uses[0]
+	differs := func(t parameterType) bool { return t.schema == nil || t.Type != first.Type }
+	if first.schema == nil || first.Type == "" || slices.ContainsFunc(uses, differs) || isShown && first.Type != "boolean" {
+		return parameterType{}
+	}
+	return first
 }

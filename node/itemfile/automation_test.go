@@ -1,14 +1,13 @@
 package itemfile
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 func TestCellsOfAnAutomationTakeTheTypeOfItsSteps(t *testing.T) {
@@ -29,30 +28,31 @@ func TestCellsOfAnAutomationTakeTheTypeOfItsSteps(t *testing.T) {
 		step       eventlog.Step
 		cell, want string
 	}{
-		"passed whole":          {whole, "false", converted},
-		"with a default":        {refund(`{"refund":"{{ data.back ?? true }}"}`, ""), "no", converted},
-		"through an automation": {nested("inner"), "false", converted},
-		"also in a text":        {refund(`{"refund":"{{ data.back }}","email":"Refund: {{ data.back }}"}`, ""), "FALSE", converted},
-		"only in a text":        {refund(`{"email":"Refund: {{ data.back }}"}`, ""), "false", warning},
-		"as a condition":        {refund(`{"refund":"{{ data.back }}"}`, "data.back"), "FALSE", converted},
-		"only as a condition":   {refund(`{}`, "not data.back"), "FALSE", converted},
-		"a misfit":              {whole, "maybe", "is not a bool"},
-		"missing":               {whole, "", `the automation outer needs "back"`},
-		"compared as a string":  {refund(`{"refund":"{{ data.back }}"}`, `data.back == "yes"`), "yes", warning},
-		"two types":             {refund(`{"refund":"{{ data.back }}","email":"{{ data.back }}"}`, ""), "false", warning},
-		"no annotation":         {refund(`{"dry":"{{ data.back }}"}`, ""), "false", warning},
-		"in a circle":           {nested("outer"), "false", warning},
+		"passed whole":                   {whole, "false", converted},
+		"with a default":                 {refund(`{"refund":"{{ data.back ?? true }}"}`, ""), "no", converted},
+		"through an automation":          {nested("inner"), "false", converted},
+		"also in a text":                 {refund(`{"refund":"{{ data.back }}","email":"Refund: {{ data.back }}"}`, ""), "FALSE", converted},
+		"only in a text":                 {refund(`{"email":"Refund: {{ data.back }}"}`, ""), "false", warning},
+		"as a condition":                 {refund(`{"refund":"{{ data.back }}"}`, "data.back"), "FALSE", converted},
+		"only as a condition":            {refund(`{}`, "not data.back"), "FALSE", converted},
+		"a misfit":                       {whole, "maybe", "is not a bool"},
+		"missing":                        {whole, "", `the automation outer needs "back"`},
+		"compared as a string":           {refund(`{"refund":"{{ data.back }}"}`, `data.back == "yes"`), "yes", warning},
+		"two types":                      {refund(`{"refund":"{{ data.back }}","email":"{{ data.back }}"}`, ""), "false", warning},
+		"no annotation":                  {refund(`{"dry":"{{ data.back }}"}`, ""), "false", warning},
+		"to a typed task, and in a text": {eventlog.Step{Function: eventlog.Ref{ID: "bill"}, Data: []byte(`{"amount":"{{ data.back }}","text":"Pay {{ data.back }}"}`)}, `"12,50"`, `{"back":"12.50"}`},
+		"in a circle":                    {nested("outer"), "false", warning},
 	} {
 		steps := map[string][]eventlog.Step{"outer": {c.step}, "inner": {whole}}
-		in := Import{Name: "Refund", Automation: "outer", File: []byte("after,Back\n1d," + c.cell)}
+		in := Import{User: "admin", Name: "Refund", Automation: "outer", File: []byte("after,Back\n1d," + c.cell)}
 
-		preview, err := in.Preview("admin", time.Now(), func(target Target) (Definition, error) {
-			if target.Kind == kindFunction {
-				return lookUpRefund(target)
+		preview, err := in.preview(context.Background(), today, func(runs target) (definition, error) {
+			if runs.kind == kindFunction {
+				return lookUpRefund(runs)
 			}
 
 			fields := []api.Parameter{{Name: "back", Required: true}}
-			return Definition{Signature: signature.Signature{Fields: fields}, steps: steps[target.Name], found: true}, nil
+			return definition{fields: fields, steps: steps[runs.name], found: true}, nil
 		})
 
 		got := fmt.Sprint(string(encode(preview.Parts)), preview.Refused, preview.Notes, err)

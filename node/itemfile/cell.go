@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
 )
@@ -18,79 +16,99 @@ var (
 	falseWords = regexp.MustCompile(`(?i)^(false|f|no|n|off|0|falsch|nein|faux|non|falso|onwaar|nee)$`)
 )
 
-var (
-	plainNumber     = regexp.MustCompile(`^(\d*)(?:[.,](\d+))?([eE][+-]?\d{1,3})?$`)
-	ambiguousNumber = regexp.MustCompile(`^[1-9]\d{0,2}[.,]\d{3}$`)
-	commaGroups     = regexp.MustCompile(`^[1-9]\d{0,2}(,\d{3})+(\.\d+)?$`)
-	otherGroups     = regexp.MustCompile(`^[1-9]\d{0,2}((\.\d{3})+(,\d+)?|([\p{Zs}'’]\d{3})+([.,]\d+)?)$`)
-)
-
-// valueOf converts a cell to a type of [api.Parameter] other than string. The error continues a sentence about the cell.
-func (f *File) valueOf(cell, kind string) (jsontext.Value, error) {
-	switch kind {
-	case "boolean":
-		if !trueWords.MatchString(cell) && !falseWords.MatchString(cell) {
-			return nil, errors.New("is not a bool: write true or false")
-		}
-		return encode(trueWords.MatchString(cell)), nil
-	case "array":
-		return jsonOf(cell, "a list", `["a", "b"]`)
-	case "object":
-		return jsonOf(cell, "a dict", `{"name": "value"}`)
-	}
-	return f.numberOf(cell, kind == "integer")
+// cellReader converts one cell. Its errors continue a sentence about the cell.
+type cellReader struct {
+	cell
+	field         string
+	forms         columnForms
+	dropsCurrency bool
 }
 
-func jsonOf(cell, what, example string) (jsontext.Value, error) {
-	value := jsontext.Value(cell)
+func (r cellReader) valueAs(s *schema) (jsontext.Value, error) {
+	switch {
+	case s.takesText():
+		return encode(r.text), nil
+	case s.AnyOf != nil:
+		return r.firstFitting(s.AnyOf)
+	case s.Enum != nil:
+		return r.choice(s.Enum)
+	}
+
+	switch s.Type {
+	case "string":
+		text, err := r.formatted(s.Format)
+		return encode(text), err
+	case "boolean":
+		if !trueWords.MatchString(r.text) && !falseWords.MatchString(r.text) {
+			return nil, errors.New("is not a bool: write true or false")
+		}
+		return encode(trueWords.MatchString(r.text)), nil
+	case "integer":
+		return r.numberAs(true, number.integer)
+	case "number":
+		return r.numberAs(false, number.float)
+	case "array":
+		return r.jsonAs(s, "a list", `["a", "b"]`)
+	case "object":
+		return r.jsonAs(s, "a dict", `{"name": "value"}`)
+	}
+	return nil, errors.New("is not empty: delete it")
+}
+
+// firstFitting asks a question of one alternative before it tries the next, which might read 1.200 in the wrong way.
+func (r cellReader) firstFitting(alternatives []*schema) (jsontext.Value, error) {
+	var first error
+	for _, s := range alternatives {
+		if s == nil || s.Type == "null" {
+			continue
+		}
+
+		value, err := r.valueAs(s)
+		if err == nil || about("", err).Field != "" {
+			return value, err
+		}
+		first = cmp.Or(first, err)
+	}
+	return nil, cmp.Or(first, errors.New("is not empty: delete it"))
+}
+
+// choice takes the value of an enum in any case, unless that is ambiguous.
+func (r cellReader) choice(values []jsontext.Value) (jsontext.Value, error) {
+	var texts []string
+	var similar []jsontext.Value
+
+	for _, value := range values {
+		text := cmp.Or(textOf(value), string(value))
+		if text == r.text {
+			return value, nil
+		}
+
+		texts = append(texts, text)
+		if strings.EqualFold(text, r.text) {
+			similar = append(similar, value)
+		}
+	}
+
+	if len(similar) != 1 {
+		return nil, fmt.Errorf("is not one of its values: write one of %.300s", strings.Join(texts, ", "))
+	}
+	return similar[0], nil
+}
+
+func (r cellReader) numberAs(isWhole bool, write func(number) (string, error)) (jsontext.Value, error) {
+	n, err := r.number(isWhole)
+	if err != nil {
+		return nil, err
+	}
+
+	text, err := write(n)
+	return jsontext.Value(text), err
+}
+
+func (r cellReader) jsonAs(s *schema, what, example string) (jsontext.Value, error) {
+	value := jsontext.Value(r.text)
 	if !value.IsValid() || value.Kind() != jsontext.Value(example).Kind() {
 		return nil, fmt.Errorf("is not %s: write it like %s", what, example)
 	}
-	return value, nil
-}
-
-// numberOf works on the digits, so that it rounds nothing.
-func (f *File) numberOf(cell string, whole bool) (jsontext.Value, error) {
-	sign := ""
-	digits := strings.TrimPrefix(cell, "+")
-	if rest, negative := strings.CutPrefix(strings.Replace(cell, "−", "-", 1), "-"); negative {
-		sign = "-"
-		digits = rest
-	}
-
-	switch {
-	case !ambiguousNumber.MatchString(digits):
-		digits = withoutGroups(digits)
-	case whole || !f.pointIsDecimal || strings.Contains(digits, ","):
-		return nil, errors.New("may have decimals or a thousands separator: remove the separator, or add a fourth decimal")
-	}
-
-	part := plainNumber.FindStringSubmatch(digits)
-	if part == nil || part[1]+part[2] == "" {
-		return nil, errors.New("is not a number: write it like 1200, without a unit")
-	}
-
-	number := sign + cmp.Or(strings.TrimLeft(part[1], "0"), "0")
-	if whole {
-		if strings.Trim(part[2], "0") != "" || part[3] != "" { // a spreadsheet that writes 1.23E+15 has dropped digits
-			return nil, errors.New("is not an int: write a whole number with all its digits")
-		}
-		return jsontext.Value(number), nil
-	}
-
-	number += "." + cmp.Or(part[2], "0") + part[3]
-	if _, err := strconv.ParseFloat(number, 64); err != nil {
-		return nil, errors.New("is too large for a float: correct it")
-	}
-	return jsontext.Value(number), nil
-}
-
-// withoutGroups removes thousands separators.
-func withoutGroups(digits string) string {
-	if !commaGroups.MatchString(digits) && !otherGroups.MatchString(digits) {
-		return digits
-	}
-
-	mark, _ := utf8.DecodeRuneInString(strings.TrimLeft(digits, "0123456789"))
-	return strings.ReplaceAll(digits, string(mark), "")
+	return value, s.check(value)
 }

@@ -1,131 +1,82 @@
 package itemfile
 
 import (
-	"fmt"
-	"slices"
+	"bytes"
+	"encoding/csv"
+	"errors"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-
-	"github.com/belfryhq/belfry/node/batchfile"
 )
 
-// Columns of items: fields, of which data and retry hold JSON, and data.KEY for the argument KEY.
-const (
-	columns    = " name description run_date_time after key again time_zone function automation running_user priority status id data retry start_within "
-	dataColumn = "data."
-)
-
-// fieldName returns the name that the API gives a field, from "Run Date Time" and the like.
-func fieldName(written string) string {
-	return strings.ReplaceAll(strings.ToLower(strings.TrimSpace(written)), " ", "_")
+// csvSheet reads the rows of CSV in any form that spreadsheets write.
+type csvSheet struct {
+	text   []byte
+	reader *csv.Reader
+	above  int // the lines of the file before text
 }
 
-func isColumn(name string) bool { return strings.Contains(columns, " "+name+" ") }
-
-// readCSV reads items from CSV whose first line names their fields.
-func readCSV(text []byte) (*File, error) {
-	s := newSheet(text, 0)
-	if err := s.readHeader(); err != nil {
-		return nil, err
+// newCSV begins after some lines, such as a title.
+func newCSV(text []byte, skip int) *csvSheet {
+	if end := bytes.IndexAny(text, "\r\n"); end >= 0 && text[end] == '\r' && !bytes.HasPrefix(text[end:], []byte("\r\n")) {
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n")) // Excel's CSV for Macintosh
 	}
 
-	heads, err := readHeads(s.header.line, s.header.cells)
-	if err != nil {
-		return nil, err
+	for n := 0; n < skip && len(text) > 0; n++ {
+		_, text, _ = bytes.Cut(text, []byte("\n"))
 	}
 
-	f := s.newFile()
-	for cells, err := range s.rows {
-		if err != nil {
-			return nil, err
-		}
-
-		row, err := rowOf(heads, cells)
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", cells.line, err)
-		}
-		f.Rows = append(f.Rows, row)
-	}
-	return f, nil
+	s := &csvSheet{text: text, reader: csv.NewReader(bytes.NewReader(text)), above: skip}
+	s.reader.Comma = separator(text)
+	s.reader.FieldsPerRecord = -1
+	return s
 }
 
-func rowOf(heads []string, from sheetRow) (batchfile.Row, error) {
-	item, err := itemOf(heads, from.cells)
-	row := batchfile.Row{At: from.line, Item: item}
-
-	for n := range min(len(heads), len(from.cells)) {
-		if key, isData := strings.CutPrefix(heads[n], dataColumn); isData && strings.TrimSpace(from.cells[n]) != "" {
-			row.Cells = append(row.Cells, key)
-		}
+func (s *csvSheet) next() (sheetRow, error) {
+	from := s.reader.InputOffset()
+	texts, err := s.reader.Read()
+	if err == nil {
+		line, _ := s.reader.FieldPos(0)
+		return textRow(s.above+line, texts), nil
 	}
-	return row, err
+
+	wrong, ok := errors.AsType[*csv.ParseError](err)
+	if !ok {
+		return sheetRow{}, err
+	}
+
+	// Copied cells have their quotes as they are, as in 27" screen.
+	line := s.above + wrong.StartLine
+	written := strings.Trim(string(s.text[from:s.reader.InputOffset()]), "\r\n")
+	if s.reader.Comma == '\t' && !strings.Contains("\t"+written, "\t\"") {
+		return textRow(line, strings.Split(written, "\t")), nil
+	}
+	return sheetRow{}, errFile(`line %d: the quotes are wrong (%v): write a quote in a value twice, and put the value in quotes`, line, wrong.Err)
 }
 
-// readHeads reads the names of the columns. Fields may be in upper case. Keys are case-sensitive, so DATA.TO is an error:
-// a program that writes all names in capitals may mean data.to.
-func readHeads(line int, cells []string) ([]string, error) {
-	heads := make([]string, len(cells))
-	for n, cell := range cells {
-		head := strings.TrimSpace(cell)
-		if prefix, key, found := strings.Cut(head, "."); found && strings.EqualFold(prefix+".", dataColumn) {
-			if prefix == "DATA" && key == strings.ToUpper(key) && key != strings.ToLower(key) {
-				return nil, fmt.Errorf("line %d: there is no field %q: write data.%s or data.%s, as the function names the argument", line, cell, strings.ToLower(key), key)
-			}
-			head = dataColumn + key
-		} else if head = fieldName(head); head != "" && !isColumn(head) {
-			if slices.ContainsFunc(cells, func(other string) bool { return isColumn(fieldName(other)) }) {
-				return nil, fmt.Errorf("line %d: there is no field %q: remove the column, or name it data.%s if it is an argument", line, cell, strings.TrimSpace(cell))
-			}
-			return nil, fmt.Errorf("line %d: there is no field %q: the first line names the fields name, run_date_time, function and so on, and arguments as data.KEY", line, cell)
-		}
-		if head != "" && slices.Contains(heads[:n], head) {
-			return nil, fmt.Errorf("line %d: two columns are named %s: remove one", line, head)
-		}
-		heads[n] = head
+func textRow(line int, texts []string) sheetRow {
+	cells := make([]cell, len(texts))
+	for n, text := range texts {
+		cells[n].text = strings.TrimSpace(text)
 	}
-	return heads, nil
+	return sheetRow{line: line, cells: cells}
 }
 
-// itemOf makes an item of a line. It ignores empty cells.
-func itemOf(heads, cells []string) (jsontext.Value, error) {
-	item, data := map[string]any{}, map[string]any{}
-	for n := range max(len(heads), len(cells)) {
-		head, cell := "", ""
-		if n < len(heads) {
-			head = heads[n]
-		}
-		if n < len(cells) {
-			cell = strings.TrimSpace(cells[n])
-		}
-		key, isData := strings.CutPrefix(head, dataColumn)
-		switch {
-		case cell == "":
-		case isData:
-			data[key] = cell
-		case head == "":
-			return nil, fmt.Errorf("column %d has the value %q and no name: name the column in the first line", n+1, cell)
-		case (head == "data" || head == "retry") && jsontext.Value(cell).IsValid():
-			item[head] = jsontext.Value(cell)
-		default:
-			item[head] = cell // Belfry checks it
-		}
+// separator returns the character between cells: of comma, semicolon and tab, the one that is
+// most frequent in the first line with any of them.
+func separator(text []byte) rune {
+	if rest, found := bytes.CutPrefix(text, []byte("sep=")); found && len(rest) > 0 {
+		return rune(rest[0])
 	}
-	if len(data) > 0 {
-		if whole := item["data"]; whole != nil {
-			var more map[string]jsontext.Value
-			if object, _ := whole.(jsontext.Value); json.Unmarshal(object, &more) != nil {
-				return nil, fmt.Errorf("data must be a JSON object, not %s", whole)
-			}
-			for key, value := range more {
-				if _, twice := data[key]; twice {
-					return nil, fmt.Errorf("%q is in data and in a column of its own: remove one", key)
-				}
-				data[key] = value
+	for line := range bytes.Lines(text) {
+		best, most := ',', 0
+		for _, r := range ",;\t" {
+			if n := bytes.Count(line, []byte(string(r))); n > most {
+				best = r
+				most = n
 			}
 		}
-		item["data"] = data
+		if most > 0 {
+			return best
+		}
 	}
-	return json.Marshal(item, json.Deterministic(true))
+	return ','
 }

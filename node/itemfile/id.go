@@ -12,18 +12,17 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/command"
 )
 
 // addIDs gives each item without an id one that is a hash of its content, the user, and the
 // text in again. So Belfry recognises an item that is sent again. Equal rows get different
 // ids. With another text in again, people store the same file once more.
-func addIDs(rows []batchfile.Row, user, again string) {
+func addIDs(rows []Row, user, again string) {
 	equal := map[[sha256.Size]byte]int{}
 	for n := range rows {
 		var fields map[string]jsontext.Value
-		if json.Unmarshal(rows[n].Item, &fields, batchfile.Lenient()) != nil || fields == nil || fields["id"] != nil {
+		if json.Unmarshal(rows[n].Item, &fields, lenient()) != nil || fields == nil || fields["id"] != nil {
 			continue // if it is not an item, Belfry refuses it
 		}
 		content := fmt.Appendf(nil, "%q %q %s ", user, again, canonicalItem(fields))
@@ -49,10 +48,10 @@ func canonicalItem(fields map[string]jsontext.Value) jsontext.Value {
 			fields["run_date_time"], _ = json.Marshal(t.String()) // digits
 		}
 	}
-	text, err := json.Marshal(fields, json.Deterministic(true), batchfile.Lenient())
+	text, err := json.Marshal(fields, json.Deterministic(true), lenient())
 	content := jsontext.Value(text)
 	if err == nil {
-		_ = content.Format(jsontext.ReorderRawObjects(true), batchfile.Lenient()) // it is valid
+		_ = content.Format(jsontext.ReorderRawObjects(true), lenient()) // it is valid
 	}
 	return content
 }

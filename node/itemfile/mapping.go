@@ -1,49 +1,176 @@
 package itemfile
 
 import (
-	"errors"
+	"cmp"
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/batchfile"
 )
 
 // Column is a column of a sheet, and what it sets.
 type Column struct {
 	Head    string `json:"head"`
 	Example string `json:"example"` // its first value
-	// Field is a field of an item, data.KEY for an argument, or "" if the column is left out.
-	Field string `json:"field"`
+	// Field is a field of an item, data.KEY for an argument, or "" if the column sets none.
+	Field   string `json:"field"`
+	InValue bool   `json:"in_value,omitzero"` // one of Import.Values has its cell
 }
 
-// mapColumns gives each column the field that the user has chosen for its index, or else one that fits its name.
-func mapColumns(heads []string, chosen map[int]string, parameters []api.Parameter) ([]Column, error) {
-	taken := map[string]bool{}
-	for n := range heads {
+// mapping says where the fields of an item come from.
+type mapping struct {
+	columns []Column
+	values  map[string]pattern
+}
+
+func (m mapping) sets(field string) bool {
+	return m.values[field] != nil || slices.ContainsFunc(m.columns, func(c Column) bool { return c.Field == field })
+}
+
+// mapColumns gives each column the field that the user has chosen, or else one that fits its name.
+func (r *importer) mapColumns(header sheetRow) (mapping, error) {
+	m := mapping{columns: make([]Column, len(header.cells))}
+	r.file.Columns = m.columns
+
+	for n, head := range header.cells {
+		if !r.in.NoHeader {
+			m.columns[n].Head = head.text
+		}
+	}
+
+	if r.in.Exact {
+		fields, err := exactFields(header)
+		for n, field := range fields {
+			m.columns[n].Field = field
+		}
+		return m, err
+	}
+
+	chosen, err := r.in.chosenFields(m.columns)
+	if err != nil {
+		return m, err
+	}
+
+	m.values, err = patternsOf(r.in.Values, m.columns)
+	if err != nil {
+		return m, err
+	}
+
+	runs, err := r.targets.of(targetOf(r.in.Function, r.in.Automation))
+	if err != nil {
+		return m, err
+	}
+
+	m.assign(chosen, runs.fields)
+	r.file.Unset = m.unset(runs)
+	return m, m.checkHeader(header)
+}
+
+// chosenFields returns the user's choices by the index of their column.
+func (in Import) chosenFields(columns []Column) (map[int]string, error) {
+	chosen := map[int]string{}
+	for n := range columns {
+		if field, isChosen := in.Columns[n]; isChosen {
+			chosen[n] = field
+		}
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(in.ColumnsByName)) {
+		n, err := findColumn("columns", name, columns)
+		if err != nil {
+			return nil, err
+		}
+		if _, twice := chosen[n]; twice {
+			return nil, api.Errorf(api.Invalid, "columns", "the column %.60q is named twice: leave one out", name)
+		}
+		chosen[n] = in.ColumnsByName[name]
+	}
+
+	count := map[string]int{}
+	for n := range columns {
 		field := chosen[n]
-		switch {
+		count[field]++
+
+		switch err := checkField("columns", field); {
 		case field == "":
-		case !isColumn(field) && !strings.HasPrefix(field, dataColumn):
-			return nil, api.Errorf(api.Invalid, "columns", "there is no field %.60q: use a field of an item, or data.KEY", field)
-		case taken[field]:
+		case err != nil:
+			return nil, err
+		case field == dueField && count[field] > 2:
+			return nil, api.Errorf(api.Invalid, "columns", "three columns set the due time: choose one with the date, and one with the time of day")
+		case field != dueField && count[field] > 1:
 			return nil, api.Errorf(api.Invalid, "columns", "two columns set %.60s: leave one out", field)
 		}
-		taken[field] = true
 	}
+	return chosen, nil
+}
 
-	namesFields := slices.ContainsFunc(heads, func(head string) bool { return fieldName(head) == "run_date_time" || fieldName(head) == "after" })
-	mapped := make([]Column, len(heads))
-	for n, head := range heads {
-		field, isChosen := chosen[n]
-		if proposal := propose(strings.TrimSpace(head), namesFields, parameters); !isChosen && !taken[proposal] {
-			field = proposal
+// findColumn takes the name of a column, in any case, or its number. choice is the field of the Import that names it.
+func findColumn(choice, name string, columns []Column) (int, error) {
+	name = strings.TrimSpace(name)
+	for _, form := range []func(string) string{strings.TrimSpace, foldedHead} {
+		isNamed := func(c Column) bool { return c.Head != "" && form(c.Head) == form(name) }
+
+		n := slices.IndexFunc(columns, isNamed)
+		if n >= 0 && slices.ContainsFunc(columns[n+1:], isNamed) {
+			return 0, api.Errorf(api.Invalid, choice, "two columns are named %.60q: use the number of one, such as %d", name, n+1)
 		}
-
-		taken[field] = true
-		mapped[n] = Column{Head: strings.TrimSpace(head), Field: field}
+		if n >= 0 {
+			return n, nil
+		}
 	}
-	return mapped, nil
+
+	if number, err := strconv.Atoi(name); err == nil && number >= 1 && number <= len(columns) {
+		return number - 1, nil
+	}
+
+	var heads []string
+	for n, c := range columns {
+		heads = append(heads, strconv.Quote(cmp.Or(c.Head, strconv.Itoa(n+1))))
+	}
+	return 0, api.Errorf(api.Invalid, choice, "there is no column %.60q: the header line has %s", name, strings.Join(heads, ", "))
+}
+
+// foldedHead ignores the case, and the line breaks in a cell.
+func foldedHead(head string) string { return strings.ToLower(strings.Join(strings.Fields(head), " ")) }
+
+// assign proposes no field that a choice or a value sets.
+func (m mapping) assign(chosen map[int]string, parameters []api.Parameter) {
+	for n, field := range chosen {
+		m.columns[n].Field = field
+	}
+
+	namesFields := slices.ContainsFunc(m.columns, func(c Column) bool { return fieldName(c.Head) == dueField || fieldName(c.Head) == "after" })
+	for n, c := range m.columns {
+		_, isChosen := chosen[n]
+		if proposal := propose(c.Head, namesFields, parameters); !isChosen && !m.sets(proposal) {
+			m.columns[n].Field = proposal
+		}
+	}
+
+	if m.sets(dueField) || m.sets("after") {
+		return
+	}
+
+	date := m.unused("date", chosen)
+	if date >= 0 {
+		m.columns[date].Field = dueField
+	}
+
+	if clock := m.unused("time", chosen); date >= 0 && clock >= 0 {
+		m.columns[clock].Field = dueField
+	}
+}
+
+// unused returns the index of a column with a name that sets no field yet, or -1.
+func (m mapping) unused(name string, chosen map[int]string) int {
+	for n, c := range m.columns {
+		if _, isChosen := chosen[n]; !isChosen && c.Field == "" && fieldName(c.Head) == name {
+			return n
+		}
+	}
+	return -1
 }
 
 // propose returns the field for a column's name. namesFields says that the sheet was written for Belfry. In another one,
@@ -73,7 +200,7 @@ func propose(head string, namesFields bool, parameters []api.Parameter) string {
 	case name == "name", name == "time_zone":
 		return name
 	case !namesFields && (name == "due" || name == "when"):
-		return "run_date_time"
+		return dueField
 	}
 	return ""
 }
@@ -83,26 +210,30 @@ func lettersOf(name string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(fieldName(name), "_", ""), "-", "")
 }
 
-// mappedRow makes an item of the columns that set a field. defaults are for the fields that have no value in the row.
-func mappedRow(mapped []Column, from sheetRow, defaults map[string]string) (batchfile.Row, error) {
-	if len(from.cells) > len(mapped) && !isBlank(from.cells[len(mapped):]) {
-		return batchfile.Row{}, errors.New("the row has more cells than the header: name each column, and put values with a separator in quotes")
+// unset returns File.Unset.
+func (m mapping) unset(runs definition) (fields []string) {
+	if !m.sets(dueField) && !m.sets("after") {
+		fields = append(fields, dueField)
 	}
 
-	var heads, cells []string
-	for n := range min(len(mapped), len(from.cells)) {
-		if mapped[n].Field != "" && strings.TrimSpace(from.cells[n]) != "" {
-			heads = append(heads, mapped[n].Field)
-			cells = append(cells, from.cells[n])
-		}
+	if m.sets("data") || m.sets(kindFunction) || m.sets(kindAutomation) {
+		return fields
 	}
 
-	hasTarget := slices.Contains(heads, "function") || slices.Contains(heads, "automation")
-	for field, value := range defaults {
-		if !slices.Contains(heads, field) && (field == "name" || !hasTarget) {
-			heads = append(heads, field)
-			cells = append(cells, value)
+	for _, p := range runs.fields {
+		if p.Required && !m.sets(dataColumn+p.Name) {
+			fields = append(fields, dataColumn+p.Name)
 		}
 	}
-	return rowOf(heads, sheetRow{from.line, cells})
+	return fields
+}
+
+// checkHeader keeps the first row of a sheet without a header from being lost.
+func (m mapping) checkHeader(header sheetRow) error {
+	for _, c := range m.columns {
+		if c.Field == dueField && hasDate(c.Head) {
+			return api.Errorf(api.Invalid, "header_line", "line %d has the date %.60q, not the name of a column: if the sheet has no header, choose the header line 0", header.line, c.Head)
+		}
+	}
+	return nil
 }

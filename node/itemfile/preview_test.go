@@ -1,28 +1,40 @@
 package itemfile
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"math"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/batchfile"
-	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
 const refundCode = `def execute(user, email: str, refund: bool = False, n: int | None = None, x: float = 0, tags: list[str] = [], o: dict = {}, zip=None, dry=False): pass`
 
-func lookUpRefund(target Target) (Definition, error) {
-	return Definition{Signature: signature.Read(refundCode), found: target.Name == "refund"}, nil
+var today = time.Date(2026, 11, 24, 0, 0, 0, 0, time.UTC)
+
+func lookUpRefund(t target) (definition, error) {
+	switch t.name {
+	case "refund":
+		return definitionOf(&eventlog.FunctionSpec{Code: refundCode}), nil
+	case "stored":
+		return definitionOf(&eventlog.FunctionSpec{Code: "def execute(user, amount: Decimal, day: date): pass"}), nil
+	case "bill":
+		return definitionOf(&eventlog.FunctionSpec{Task: eventlog.Task{Name: "bill", Schema: billSchema}}), nil
+	}
+	return definition{}, nil
 }
 
-func tryPreview(in Import, file string) (Preview, error) {
+func tryPreview(in Import, file string) (preview, error) {
 	in.File = []byte(file)
 	in.Name = "Reminder"
-	in.Function = "refund"
-	return in.Preview("admin", time.Date(2026, 11, 24, 0, 0, 0, 0, time.UTC), lookUpRefund)
+	in.Function = cmp.Or(in.Function, "refund")
+	in.User = "admin"
+	return in.preview(context.Background(), today, lookUpRefund)
 }
 
 // outcome returns the error of a preview, or its items, refusals and notes.
@@ -73,23 +85,23 @@ func TestCellsTakeTheAnnotatedType(t *testing.T) {
 
 func TestDatesAreNeverGuessed(t *testing.T) {
 	for _, c := range []struct {
-		times      Times
+		in         Import
 		cell, want string
 	}{
-		{Times{}, "1/5/2099 9:00", "choose the order"},
-		{Times{}, "2099-05-01", "no time of day"},
-		{Times{}, "2099-05-01 12:30 AM", "2099-05-01T00:30"},
-		{Times{}, "2020-05-01 09:00", "more than a day ago"},
-		{Times{DateOrder: "dmy", Zone: "Europe/Berlin"}, "01.05.2099 09:00", `2099-05-01T07:00:00.000Z","time_zone":"Europe/Berlin"`},
-		{Times{DateOrder: "mdy"}, "1/5/99 9:00:00\u202fPM", "2099-01-05T21:00"},
-		{Times{DateOrder: "mdy"}, "13/5/2099 9:00", "is not a time"},
-		{Times{DateOrder: "dmy", TimeOfDay: "08:30"}, "1/5/2099", "2099-05-01T08:30"},
-		{Times{TimeOfDay: "08:30"}, "2099-05-01 10:00", "2099-05-01T10:00"},
-		{Times{DateOrder: "ymd"}, "1/5/2099", "date_order invalid"},
-		{Times{TimeOfDay: "noon"}, "1/5/2099", "time_of_day invalid"},
+		{Import{}, "1/5/2099 9:00", "choose the order"},
+		{Import{}, "2099-05-01", "no time of day"},
+		{Import{}, "2099-05-01 12:30 AM", "2099-05-01T00:30"},
+		{Import{}, "2020-05-01 09:00", "more than a day ago"},
+		{Import{DateOrder: "dmy", Zone: "Europe/Berlin"}, "01.05.2099 09:00", `2099-05-01T07:00:00.000Z","time_zone":"Europe/Berlin"`},
+		{Import{DateOrder: "mdy"}, "1/5/99 9:00:00\u202fPM", "2099-01-05T21:00"},
+		{Import{DateOrder: "mdy"}, "13/5/2099 9:00", "is not a time"},
+		{Import{DateOrder: "dmy", TimeOfDay: "08:30"}, "1/5/2099", "2099-05-01T08:30"},
+		{Import{TimeOfDay: "08:30"}, "2099-05-01 10:00", "2099-05-01T10:00"},
+		{Import{DateOrder: "ymd"}, "1/5/2099", "date_order invalid"},
+		{Import{TimeOfDay: "noon"}, "1/5/2099", "time_of_day invalid"},
 	} {
-		if got := outcome(Import{Times: c.times}, "Due\n"+c.cell); !strings.Contains(got, c.want) {
-			t.Errorf("%s with %+v: got %s, want %s", c.cell, c.times, got, c.want)
+		if got := outcome(c.in, "Due\n"+c.cell); !strings.Contains(got, c.want) {
+			t.Errorf("%s with %+v: got %s, want %s", c.cell, c.in, got, c.want)
 		}
 	}
 }
@@ -105,17 +117,20 @@ func TestPreview(t *testing.T) {
 		"a point between commas is decimal": {Import{}, "after,x\n1d,1.234", `{"x":1.234}`},
 		"JSON keeps its types":              {Import{}, "after\tdata\tn\n1d\t{\"n\":\"5\"}\t", `{"n":"5"}`},
 		"overdue rows can be accepted":      {Import{Overdue: true}, "due\n2020-01-01 09:00", `"line":2`},
-		"a delay gets the zone":             {Import{Times: Times{Zone: "Asia/Tokyo"}}, "after\n1d", `"time_zone":"Asia/Tokyo"}`},
-		"a delay keeps its own zone":        {Import{Times: Times{Zone: "Asia/Tokyo"}}, "after,time_zone\n1d,Europe/Rome", `"time_zone":"Europe/Rome"}`},
+		"a delay gets the zone":             {Import{Zone: "Asia/Tokyo"}, "after\n1d", `"time_zone":"Asia/Tokyo"}`},
+		"a delay keeps its own zone":        {Import{Zone: "Asia/Tokyo"}, "after,time_zone\n1d,Europe/Rome", `"time_zone":"Europe/Rome"}`},
 		"a missing argument":                {Import{}, "after,email\n1d,a\n1d,", `line 3: the function refund needs "email"`},
 		"an unknown function":               {Import{}, "after,function\n1d,nosuch", `2 there is no function "nosuch"`},
 		"shifted cells":                     {Import{}, "after,email\n1d,Doe, Ann", "2 the row has more cells"},
+		"an old workbook":                   {Import{}, "\xd0\xcf\x11\xe0", "old .xls"},
+		"a sheet without a header":          {Import{NoHeader: true, Columns: map[int]string{0: "data.email", 1: dueField}}, "a,2099-01-01 09:00", `"line":1`},
+		"a header that is a row":            {Import{Columns: map[int]string{1: dueField}}, "a,2099-01-01 09:00\nb,2099-01-01 09:00", "header_line invalid"},
 		"two columns for one field":         {Import{Columns: map[int]string{0: "name", 1: "name"}}, "a,b", "columns invalid"},
 		"an unknown encoding":               {Import{}, "name\nRen\xe9", "encoding invalid"},
-		"a workbook":                        {Import{}, "PK\x03\x04", "save it as CSV"},
+		"a damaged workbook":                {Import{}, "PK\x03\x04", "save it as .xlsx or CSV"},
 		"a header beyond the end":           {Import{HeaderLine: math.MaxInt}, "a\nb", "it is empty"},
-		"too many columns":                  {Import{}, strings.Repeat("a,", previewColumnsMax), "file too_large"},
-		"too many rows":                     {Import{}, "a\n" + strings.Repeat("a,b\n", previewRowsMax+1), "file too_large"},
+		"too many columns":                  {Import{}, strings.Repeat("a,", previewLimits.columns), "file too_large"},
+		"too many rows":                     {Import{}, "a\n" + strings.Repeat("a,b\n", previewLimits.rows+1), "file too_large"},
 	} {
 		if got := outcome(c.in, c.file); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %.500s, want %s", name, got, c.want)
@@ -125,11 +140,11 @@ func TestPreview(t *testing.T) {
 
 // Earlier releases stored cells as strings, and dropped the zone. Their rows must not look new.
 func TestTypesZonesAndMappingKeepTheID(t *testing.T) {
-	earlier := []batchfile.Row{{Item: []byte(`{"name":"Reminder","function":"refund","run_date_time":"2099-01-05T08:00:00Z","data":{"refund":"false"}}`)}}
+	earlier := []Row{{Item: []byte(`{"name":"Reminder","function":"refund","run_date_time":"2099-01-05T08:00:00Z","data":{"refund":"false"}}`)}}
 	addIDs(earlier, "admin", "")
 
-	got := outcome(Import{Times: Times{Zone: "Europe/Berlin", DateOrder: "dmy"}}, "Due;Refund\n5.1.2099 9:00;false")
-	if id := Field(earlier[0], "id"); !strings.Contains(got, id) {
+	got := outcome(Import{Zone: "Europe/Berlin", DateOrder: "dmy"}, "Due;Refund\n5.1.2099 9:00;false")
+	if id := earlier[0].Field("id"); !strings.Contains(got, id) {
 		t.Errorf("got %s, want the id %s", got, id)
 	}
 }

@@ -2,132 +2,169 @@ package itemfile
 
 import (
 	"bytes"
-	"encoding/csv"
+	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/node/batchfile"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
-// sheet reads the rows of CSV in any form that spreadsheets write.
-type sheet struct {
-	text   []byte
-	reader *csv.Reader
-	above  int // the lines of the file before text
-	header sheetRow
-	// anyNames says that columns need not be named after fields, so the first may be named #.
-	anyNames bool
+// cell is a cell of a sheet, without spaces around it.
+type cell struct {
+	text string
+	// isNumber marks a number of a workbook. Its text has a decimal point, whatever the language of the workbook.
+	isNumber bool
+	isError  bool // a formula of a workbook has failed
 }
 
 type sheetRow struct {
-	line  int
-	cells []string
+	line   int
+	cells  []cell
+	hidden bool
+	// hasOwnCells is true in a workbook. In CSV, a separator within a value shifts the cells after it.
+	hasOwnCells bool
 }
 
-// newSheet begins after some lines, such as a title.
-func newSheet(text []byte, skip int) *sheet {
-	if end := bytes.IndexAny(text, "\r\n"); end >= 0 && text[end] == '\r' && !bytes.HasPrefix(text[end:], []byte("\r\n")) {
-		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n")) // Excel's CSV for Macintosh
+// at returns an empty cell beyond the end of the row.
+func (r sheetRow) at(column int) cell {
+	if column < len(r.cells) {
+		return r.cells[column]
 	}
-
-	for n := 0; n < skip && len(text) > 0; n++ {
-		_, text, _ = bytes.Cut(text, []byte("\n"))
-	}
-
-	s := &sheet{text: text, reader: csv.NewReader(bytes.NewReader(text)), above: skip}
-	s.reader.Comma = separator(text)
-	s.reader.FieldsPerRecord = -1
-	return s
+	return cell{}
 }
 
-func (s *sheet) readHeader() error {
-	for row, err := range s.rows {
-		if err != nil {
-			return err
-		}
-
-		if !strings.HasPrefix(row.cells[0], "sep=") && !s.isComment(row.cells) {
-			s.header = row
-			return nil
-		}
-	}
-	return errors.New("it is empty")
+func isBlank(cells []cell) bool {
+	return !slices.ContainsFunc(cells, func(c cell) bool { return c.text != "" })
 }
 
-// isComment recognizes a line such as # coding: cp1252.
-func (s *sheet) isComment(cells []string) bool {
-	isHeader := s.anyNames && cells[0] == "#" && !isBlank(cells[1:])
-	return strings.HasPrefix(cells[0], "#") && !isHeader
+// sheet is CSV or a sheet of a workbook.
+type sheet interface {
+	// next returns io.EOF after the last row.
+	next() (sheetRow, error)
 }
 
-// rows yields the remaining rows that have a value.
-func (s *sheet) rows(yield func(sheetRow, error) bool) {
+// nextFilled returns the next row that has a value.
+func nextFilled(s sheet) (sheetRow, error) {
 	for {
 		row, err := s.next()
+		if err != nil || !isBlank(row.cells) {
+			return row, err
+		}
+	}
+}
+
+// readSheet makes a row of each line below the header.
+func (r *importer) readSheet(ctx context.Context) error {
+	s, err := r.open()
+	if err != nil {
+		return err
+	}
+
+	header, err := r.readHeader(s)
+	if err != nil {
+		return err
+	}
+
+	m, err := r.mapColumns(header)
+	if err != nil {
+		return err
+	}
+
+	var size sheetSize
+	from := header
+	if !r.in.NoHeader {
+		from, err = nextFilled(s)
+	}
+
+	for ; err == nil && ctx.Err() == nil; from, err = nextFilled(s) {
+		row := r.rowOf(m, from)
+		if row.Refusal != nil && r.in.Exact && row.Item == nil {
+			return errFile("line %d: %s", row.Line, row.Refusal.Message)
+		}
+		r.file.Rows = append(r.file.Rows, row)
+
+		size.add(from, row)
+		if size.rows > r.limits.rows || size.cells > r.limits.cells || size.itemBytes > r.limits.itemBytes {
+			return r.limits.exceeded()
+		}
+	}
+
+	if size.hidden > 0 {
+		r.note("the workbook hides %d of these rows, and they are imported too: delete those that you do not want", size.hidden)
+	}
+
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return errors.Join(err, ctx.Err())
+}
+
+type sheetSize struct{ rows, hidden, cells, itemBytes int }
+
+func (s *sheetSize) add(from sheetRow, row Row) {
+	s.rows++
+	s.cells += len(from.cells)
+	s.itemBytes += len(row.Item)
+
+	if from.hidden {
+		s.hidden++
+	}
+}
+
+func (r *importer) open() (sheet, error) {
+	skip := max(r.in.HeaderLine, 1) - 1
+	if IsWorkbook(r.in.File) {
+		return r.openWorkbook(skip)
+	}
+
+	if r.in.Sheet != "" {
+		return nil, api.Errorf(api.Invalid, "sheet", "only a workbook has sheets: choose none for CSV")
+	}
+
+	text, err := usertext.ToUTF8("the file", r.in.File)
+	if errors.Is(err, usertext.ErrNotUTF8) {
+		return nil, api.Errorf(api.Invalid, "encoding", "the file is not UTF-8: choose its encoding, or save it as CSV UTF-8")
+	}
+	if err != nil {
+		return nil, errFile("%v", err)
+	}
+
+	s := newCSV(text, skip)
+	if bytes.Count(text, []byte(string(s.reader.Comma))) > r.limits.cells {
+		return nil, r.limits.exceeded()
+	}
+
+	r.forms.pointIsDecimal = s.reader.Comma == ','
+	return s, nil
+}
+
+// readHeader returns the first row that is no comment.
+func (r *importer) readHeader(s sheet) (sheetRow, error) {
+	for {
+		row, err := nextFilled(s)
 		switch {
 		case errors.Is(err, io.EOF):
-			return
+			return row, errFile("it is empty")
 		case err != nil:
-			yield(row, err)
-			return
-		case isBlank(row.cells):
-		case !yield(row, nil):
-			return
+			return row, err
+		case len(row.cells) > r.limits.columns:
+			return row, r.limits.exceeded()
+		case !r.isComment(row.cells):
+			return row, nil
 		}
 	}
 }
 
-func (s *sheet) next() (sheetRow, error) {
-	from := s.reader.InputOffset()
-	cells, err := s.reader.Read()
-	if err == nil {
-		line, _ := s.reader.FieldPos(0)
-		return sheetRow{s.above + line, cells}, nil
-	}
-
-	wrong, ok := errors.AsType[*csv.ParseError](err)
-	if !ok {
-		return sheetRow{}, err
-	}
-
-	// Copied cells have their quotes as they are, as in 27" screen.
-	line := s.above + wrong.StartLine
-	written := strings.Trim(string(s.text[from:s.reader.InputOffset()]), "\r\n")
-	if s.reader.Comma == '\t' && !strings.Contains("\t"+written, "\t\"") {
-		return sheetRow{line, strings.Split(written, "\t")}, nil
-	}
-	return sheetRow{}, fmt.Errorf(`line %d: the quotes are wrong (%w): write a quote in a value twice, and put the value in quotes`, line, wrong.Err)
+// isComment recognizes a line such as # coding: cp1252, and sep=; of Excel. A first column may be named # too.
+func (r *importer) isComment(cells []cell) bool {
+	first := cells[0].text
+	isRow := !r.in.Exact && (first == "#" || r.in.NoHeader) && !isBlank(cells[1:])
+	return strings.HasPrefix(first, "sep=") || strings.HasPrefix(first, "#") && !isRow
 }
 
-// newFile returns a file for the items of the sheet.
-func (s *sheet) newFile() *File {
-	return &File{File: batchfile.File{InLines: true}, pointIsDecimal: s.reader.Comma == ','}
-}
-
-// separator returns the character between cells: of comma, semicolon and tab, the one that is
-// most frequent in the first line with any of them.
-func separator(text []byte) rune {
-	if rest, found := bytes.CutPrefix(text, []byte("sep=")); found && len(rest) > 0 {
-		return rune(rest[0])
-	}
-	for line := range bytes.Lines(text) {
-		best, most := ',', 0
-		for _, r := range ",;\t" {
-			if n := bytes.Count(line, []byte(string(r))); n > most {
-				best = r
-				most = n
-			}
-		}
-		if most > 0 {
-			return best
-		}
-	}
-	return ','
-}
-
-func isBlank(cells []string) bool {
-	return !slices.ContainsFunc(cells, func(cell string) bool { return strings.TrimSpace(cell) != "" })
+func errFile(format string, args ...any) error {
+	return api.Errorf(api.Invalid, "file", format, args...)
 }

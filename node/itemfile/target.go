@@ -2,10 +2,13 @@ package itemfile
 
 import (
 	"context"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/internal/signature"
 )
@@ -15,43 +18,80 @@ const (
 	kindAutomation = "automation"
 )
 
-// Target is what an item or a step runs.
-type Target struct {
-	Kind string // function or automation
-	Name string // or the id
+// target is what an item or a step runs.
+type target struct {
+	kind string // function or automation
+	name string // or the id
 }
 
-func targetOf(function, automation string) Target {
+func targetOf(function, automation string) target {
 	if automation != "" {
-		return Target{kindAutomation, automation}
+		return target{kindAutomation, automation}
 	}
-	return Target{kindFunction, function}
+	return target{kindFunction, function}
 }
 
-func targetOfRow(row batchfile.Row) Target {
-	fields := membersOf(row.Item)
+func targetOfItem(fields map[string]jsontext.Value) target {
 	return targetOf(textOf(fields[kindFunction]), textOf(fields[kindAutomation]))
 }
 
-// Definition is what a target says about its data.
-type Definition struct {
-	signature.Signature
-	steps []eventlog.Step
-	found bool
+// definition is what a target says about its data.
+type definition struct {
+	fields []api.Parameter
+	types  map[string]parameterType // of the annotated fields
+	data   *schema                  // nil unless it is a typed task
+	steps  []eventlog.Step
+	found  bool
 }
 
-// LookUp returns the definition of a target, which is zero if the target is unknown.
-type LookUp func(Target) (Definition, error)
+// parameterType is zero for a parameter without an annotation.
+type parameterType struct {
+	*schema
+	isEnforced bool // by a typed task, whose run fails for any other value
+}
 
-// Fetch asks Belfry for what a [LookUp] returns.
-func Fetch(ctx context.Context, c *client.Client, target Target) (Definition, error) {
-	if target.Kind == kindAutomation {
-		a, err := c.Automations().Get(ctx, target.Name)
-		return Definition{Signature: signature.Signature{Fields: a.DataFields}, steps: a.Steps, found: err == nil}, unlessUnknown(err)
+func (d definition) typeOf(key string) parameterType {
+	if d.data != nil {
+		return parameterType{d.data.member(key), true}
+	}
+	return d.types[key]
+}
+
+// needsNull reports whether a typed task takes None for a parameter without a default.
+func (d definition) needsNull(key string) bool {
+	return d.data != nil && slices.Contains(d.data.Required, key) && d.data.member(key).hasNull()
+}
+
+func definitionOf(f *eventlog.FunctionSpec) definition {
+	execute := signature.Of(f)
+	d := definition{fields: execute.Fields, types: map[string]parameterType{}, found: true}
+
+	for _, p := range execute.Fields {
+		if slices.Contains(execute.Annotated, p.Name) {
+			d.types[p.Name] = parameterType{schema: &schema{Type: p.Type}}
+		}
 	}
 
-	f, err := c.Functions().Get(ctx, target.Name)
-	return Definition{Signature: signature.Of(&f.FunctionSpec), found: err == nil}, unlessUnknown(err)
+	if json.Unmarshal([]byte(f.Task.Schema), &d.data) != nil { // other code has none
+		d.data = nil
+	}
+	return d
+}
+
+// lookUp returns the definition of a target, which is zero if the target is unknown.
+type lookUp func(target) (definition, error)
+
+func fetch(ctx context.Context, c *client.Client, t target) (definition, error) {
+	if t.kind == kindAutomation {
+		a, err := c.Automations().Get(ctx, t.name)
+		return definition{fields: a.DataFields, steps: a.Steps, found: err == nil}, unlessUnknown(err)
+	}
+
+	f, err := c.Functions().Get(ctx, t.name)
+	if err != nil {
+		return definition{}, unlessUnknown(err)
+	}
+	return definitionOf(&f.FunctionSpec), nil
 }
 
 // unlessUnknown drops the error for an unknown target, since only its rows are refused.
@@ -64,29 +104,30 @@ func unlessUnknown(err error) error {
 
 // definitions looks each target up once, and adds the types of an automation's fields.
 type definitions struct {
-	lookUp LookUp
-	known  map[Target]Definition
+	lookUp lookUp
+	most   int
+	known  map[target]definition
 }
 
-func newDefinitions(lookUp LookUp) definitions {
-	return definitions{lookUp: lookUp, known: map[Target]Definition{}}
-}
-
-func (d definitions) of(target Target) (Definition, error) {
-	definition, known := d.known[target]
-	if known || target.Name == "" {
-		return definition, nil
+func (d definitions) of(t target) (definition, error) {
+	found, isKnown := d.known[t]
+	if isKnown || t.name == "" {
+		return found, nil
 	}
 
-	definition, err := d.lookUp(target)
+	if len(d.known) >= d.most {
+		return found, api.Errorf(api.TooLarge, "columns", "the rows run more than %d functions: check which column sets the function", d.most)
+	}
+
+	found, err := d.lookUp(t)
 	if err != nil {
-		return definition, err
+		return found, err
 	}
-	d.known[target] = definition // before its steps, which may lead back to it
+	d.known[t] = found // before its steps, which may lead back to it
 
-	if target.Kind == kindAutomation {
-		definition.Signature, err = d.typed(definition.Fields, definition.steps)
-		d.known[target] = definition
+	if t.kind == kindAutomation {
+		found.types, err = d.typesOfFields(found.steps)
+		d.known[t] = found
 	}
-	return definition, err
+	return found, err
 }

@@ -1,114 +1,113 @@
 package itemfile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/batchfile"
-	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
-// Typing says which cells have stayed strings although their parameters seem to take something else.
-type Typing struct {
-	// Misfits are the cells that do not fit an annotation, in the order of the file.
-	Misfits []Misfit
-	// Notes name the parameters whose default, or whose cell for an automation, suggests a type that no annotation declares.
-	Notes []string
-}
+// applyTypes converts cells to the annotated types of their parameters. It asks once for each target.
+func (r *importer) applyTypes() error {
+	if r.in.Items != nil {
+		return nil
+	}
 
-// Misfit is a cell that does not fit the annotation of its parameter.
-type Misfit struct {
-	Line   int
-	Reason string
-}
-
-// ApplyTypes converts cells to the annotated types of their parameters. It asks once for each target.
-// Call it after [File.Prepare].
-func (f *File) ApplyTypes(lookUp LookUp) (Typing, error) {
-	return f.applyTypes(newDefinitions(lookUp))
-}
-
-func (f *File) applyTypes(targets definitions) (Typing, error) {
-	var typing Typing
-
-	for n, row := range f.Rows {
-		if len(row.Cells) == 0 {
+	for n := range r.file.Rows {
+		row := &r.file.Rows[n]
+		if r.in.TextCells || len(row.cells) == 0 {
+			row.TypesMayDiffer = len(row.cells) > 0
 			continue
 		}
 
-		target := targetOfRow(row)
-		definition, err := targets.of(target)
+		fields := membersOf(row.Item)
+		t := targetOfItem(fields)
+
+		runs, err := r.targets.of(t)
 		if err != nil {
-			return typing, err
+			return err
 		}
 
-		f.convert(&f.Rows[n], definition.Signature, &typing)
-		if target.Kind == kindAutomation && definition.found {
-			f.noteUntyped(row, definition.Annotated, &typing)
+		data := membersOf(fields["data"])
+		r.convert(row, data, runs)
+
+		if t.kind == kindAutomation && runs.found {
+			r.noteUntyped(*row, data, runs)
+		}
+
+		if row.TypesMayDiffer {
+			fields["data"] = encode(data)
+			row.Item = encode(fields)
 		}
 	}
-	return typing, nil
+	return nil
 }
 
-func (f *File) convert(row *batchfile.Row, execute signature.Signature, typing *Typing) {
-	fields := membersOf(row.Item)
-	data := membersOf(fields["data"])
-	converted := false
-
-	for _, p := range execute.Fields {
-		if p.Type == "" || p.Type == "string" || !slices.Contains(row.Cells, p.Name) {
-			continue
-		}
-		if !slices.Contains(execute.Annotated, p.Name) {
-			typing.noteUndeclared(p)
+// convert changes data in place.
+func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs definition) {
+	for _, argument := range row.cells {
+		key := argument.key
+		wanted := runs.typeOf(key)
+		if wanted.takesText() {
+			r.noteUndeclared(key, runs)
 			continue
 		}
 
-		cell := textOf(data[p.Name])
-		value, err := f.valueOf(cell, p.Type)
-		if err != nil {
-			typing.Misfits = append(typing.Misfits, Misfit{row.At, fmt.Sprintf("%.60q for %s %v", cell, p.Name, err)})
+		passesText := r.in.Exact && !wanted.isEnforced
+		c := cell{text: textOf(data[key]), isNumber: argument.isNumber}
+
+		value, err := cellReader{cell: c, field: dataColumn + key, forms: r.forms, dropsCurrency: !passesText}.valueAs(wanted.schema)
+		if err == nil {
+			data[key] = value
+			row.TypesMayDiffer = true
 			continue
 		}
 
-		data[p.Name] = value
-		converted = true
+		misfit := about(fmt.Sprintf("%.60q for %s", c.text, key), err)
+		if passesText {
+			r.file.Misfits = append(r.file.Misfits, Row{Line: row.Line, Refusal: misfit})
+		} else {
+			row.refuse(misfit)
+		}
 	}
 
-	if converted {
-		fields["data"] = encode(data)
-		row.Item = encode(fields)
-		row.Typed = true
+	for _, column := range r.file.Columns { // an empty cell is None for a task that has no other default
+		key, isData := strings.CutPrefix(column.Field, dataColumn)
+		if isData && data != nil && data[key] == nil && runs.needsNull(key) {
+			data[key] = jsontext.Value("null")
+			row.TypesMayDiffer = true
+		}
 	}
 }
 
-func (t *Typing) noteUndeclared(p api.Parameter) {
-	annotation := map[string]string{"boolean": "bool", "number": "float", "array": "list", "object": "dict"}[p.Type]
-	t.note(fmt.Sprintf("the cells of %q stay strings, although its default is %s: to convert them, declare a parameter such as %s: %s", p.Name, p.Default, p.Name, annotation))
+// noteUndeclared warns of a parameter whose default suggests a type that no annotation declares.
+func (r *importer) noteUndeclared(key string, runs definition) {
+	n := slices.IndexFunc(runs.fields, func(p api.Parameter) bool { return p.Name == key })
+	if n < 0 || runs.typeOf(key).schema != nil {
+		return
+	}
+
+	p := runs.fields[n]
+	if annotation := map[string]string{"boolean": "bool", "number": "float", "array": "list", "object": "dict"}[p.Type]; annotation != "" {
+		r.note("the cells of %q stay strings, although its default is %s: to convert them, declare a parameter such as %[1]s: %[3]s", p.Name, p.Default, annotation)
+	}
 }
 
 // noteUntyped warns of the cells for an automation that look like a bool, a number or JSON, and have no type.
-func (f *File) noteUntyped(row batchfile.Row, typed []string, typing *Typing) {
-	data := membersOf(membersOf(row.Item)["data"])
-
-	for _, key := range row.Cells {
-		if !slices.Contains(typed, key) && f.looksTyped(textOf(data[key])) {
-			typing.note(fmt.Sprintf(`the cells of %q stay strings, so Python counts "false" and "0" as true: to convert them, `+
-				"let the steps only pass the field whole to annotated parameters, or give it as JSON in a column data", key))
+func (r *importer) noteUntyped(row Row, data map[string]jsontext.Value, runs definition) {
+	for _, argument := range row.cells {
+		if runs.typeOf(argument.key).schema == nil && looksTyped(textOf(data[argument.key])) {
+			r.note(`the cells of %q stay strings, so Python counts "false" and "0" as true: to convert them, `+
+				"let the steps only pass the field whole to annotated parameters, or give it as JSON in a column data", argument.key)
 		}
 	}
 }
 
-func (f *File) looksTyped(cell string) bool {
-	_, err := f.numberOf(cell, false)
-	return err == nil || trueWords.MatchString(cell) || falseWords.MatchString(cell) || jsontext.Value(cell).IsValid()
-}
-
-func (t *Typing) note(note string) {
-	if !slices.Contains(t.Notes, note) {
-		t.Notes = append(t.Notes, note)
-	}
+func looksTyped(text string) bool {
+	_, isNumber := readNumber(text, cmp.Or(markShownBy(text), point))
+	return isNumber || trueWords.MatchString(text) || falseWords.MatchString(text) || jsontext.Value(text).IsValid()
 }

@@ -1,2 +1,2 @@
-// Package usertext decodes the text that people write, and explains its faults.
+// Package usertext decodes the text of the files that people write.
 package usertext

@@ -57,11 +57,5 @@ func (s *Server) importPreview(w http.ResponseWriter, r *http.Request) ([]byte, 
 	}
 
 	ctx, caller := opened.clientOf(r)
-	preview, err := in.Preview(caller.User(), time.Now(), func(target itemfile.Target) (itemfile.Definition, error) {
-		return itemfile.Fetch(ctx, caller, target)
-	})
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(preview)
+	return in.Preview(ctx, time.Now(), caller)
 }

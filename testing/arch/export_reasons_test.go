@@ -7,6 +7,23 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 // Each release begins with an empty list.
 func exportReasons() map[string]string {
 	return map[string]string{
+		"node/command.Zones.Shift":      "an import moves due times as an automation does",
+		"node/itemfile.Column":          "the CLI says what each column sets",
+		"node/itemfile.ErrTooLarge":     "the web server refuses a request before it has read the sheet",
+		"node/itemfile.File":            "the CLI prints and sends it",
+		"node/itemfile.Import":          "the CLI and the web server share one reader",
+		"node/itemfile.Import.Preview":  "the web server responds with it",
+		"node/itemfile.Import.Read":     "the CLI calls it",
+		"node/itemfile.IsWorkbook":      "the CLI decodes only other files",
+		"node/itemfile.OverdueMax":      "belfry item create has the same bound",
+		"node/itemfile.PreviewBytesMax": "the web server bounds its requests with it",
+		"node/itemfile.Row":             "the CLI prints and sends it",
+		"node/itemfile.Row.Field":       "the CLI names a refused row with it",
+		"node/usertext.ErrNotUTF8":      "the CLI and an import ask for the encoding",
+		"node/usertext.FromWindows1252": "the CLI reads calendars with it",
+		"node/usertext.IsJSON":          "the CLI tells JSON from CSV with it",
+		"node/usertext.ToUTF8":          "the CLI and an import decode files alike",
+
 		"node/command.CheckSender":  "the service checks the function of an upload",
 		"projection.Due.HasUploads": "the scheduler keeps such jobs from older executors",
 		"projection.FileUse":        "the sweep of files reads it",

@@ -116,6 +116,7 @@ func strayLibraries(source *tree) (found []finding) {
 		"github.com/urfave/cli":          "cli",
 		"github.com/arran4/golang-ical":  "cli",
 		"github.com/teambition/rrule-go": "cli",
+		"github.com/xuri/excelize":       "node/itemfile",
 		"github.com/hashicorp/raft":      "node/membership",
 	}
 	for _, f := range source.goFiles() {

@@ -34,7 +34,7 @@ func packages() []entry {
 		{path: "node/access", imports: "node/internal/trait projection eventlog node/api", pure: true, sentence: "decides what callers may do"},
 		{
 			// node/api: it has the error codes. node/record: it has the names of statuses.
-			path: "node/command", imports: "node/internal/title node/internal/uploadid node/internal/celery node/internal/tracecontext node/internal/signature projection/work node/internal/rulekey exec/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
+			path: "node/command", imports: "node/internal/datetext node/internal/title node/internal/uploadid node/internal/celery node/internal/tracecontext node/internal/signature projection/work node/internal/rulekey exec/envlist node/internal/keyshape node/internal/trait node/internal/generation node/internal/identity node/internal/fileset node/internal/hookvendor node/internal/samework node/internal/runcontext exec/wire projection eventlog node/access node/api node/record node/command/cron node/command/expression", pure: true,
 			sentence: "turns commands into events",
 		},
 		{
@@ -161,10 +161,10 @@ func packages() []entry {
 		{path: "node/internal/httpwire", sentence: "the headers and frames between the Go client and the web server, and the requests of local access"},
 		{path: "node/internal/budget", imports: "node/api", sentence: "bounds the memory of requests in flight"},
 		{path: "node/internal/newfield", imports: "node/api", sentence: "recognises that an earlier release has refused a new field"},
-		{path: "node/usertext", sentence: "decodes the text that people write, and explains its faults"},
-		{path: "node/batchfile", imports: "node/usertext node/api", sentence: "reads a file of items or messages, and splits it into requests"},
+		{path: "node/usertext", sentence: "decodes the text of the files that people write"},
+		{path: "node/internal/datetext", pure: true, sentence: "rewrites dates and times of day as people write them"},
 		// Above the top-level folders, since cli and the web server share this reader.
-		{path: "node/itemfile", imports: "node/batchfile node/internal/signature node/usertext eventlog node/api node/client node/command node/command/expression node/zone", sentence: "reads scheduled items from CSV or JSON"},
+		{path: "node/itemfile", imports: "node/internal/datetext node/internal/signature node/usertext eventlog node/api node/client node/command node/command/expression node/zone", sentence: "reads scheduled items from CSV or a workbook"},
 		{path: "node/internal/csvcell", sentence: "makes the cells of an export safe for spreadsheets"},
 		{path: "node/internal/resultcsv", imports: "node/internal/csvcell node/api", sentence: "writes a list of records as CSV"},
 		{path: "node/internal/ledgercsv", imports: "node/internal/csvcell eventlog node/api", sentence: "writes the ledger of a trigger as CSV"},

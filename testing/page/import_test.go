@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,7 +23,7 @@ func (u *user) chooseFile(content string) {
 		u.t.Fatal(err)
 	}
 
-	u.find("field", "CSV file")
+	u.find("field", "CSV or Excel file")
 	u.run(chromedp.SetUploadFiles("input[type=file]", []string{path}, chromedp.ByQuery))
 }
 
@@ -76,6 +77,39 @@ func TestImportRemindersAsExcelSavesThem(t *testing.T) {
 		if !strings.HasPrefix(data, `{"amount":1234.50,`) || !strings.HasSuffix(data, `"first_name":"René","refund":false}`) || item.RunDateTime.String() != "2099-03-01T09:00:00.000Z" {
 			t.Fatalf("an item is due at %s with %s", item.RunDateTime, data)
 		}
+	}
+}
+
+func TestImportOfAppointmentsInTwoColumns(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("remind"), Code: new(remindCode)}))(t)
+
+	u := visit(t, p, "/items?import=1")
+	u.chooseFile("Nr;Date;Uhrzeit;E-Mail;Amount\n7;25.03.2099;9.30 Uhr;ann@example.com;1.200\n8;01.04.2099;16:15;bob@example.com;950\n")
+	u.choose("What runs", "remind")
+	u.choose("Time zone", "UTC")
+	u.sees("has no time of day")
+
+	u.choose("Column “Uhrzeit”", "Due time")
+	u.choose("Decimal mark", "Comma")
+	u.fill("Offset", "1 day before")
+	u.fill("Key", "visit/{{ Nr }}")
+	u.choose("Add a value", "Argument refund")
+	u.fill("Argument refund", "yes")
+	u.sees("visit/7", "true", "are read day first")
+	u.fitsAPhone("import-values")
+
+	u.click("Import 2 items")
+	u.sees("Imported 2 items.")
+
+	var got []string
+	for _, item := range must(c.Items().List(patient(t), api.ItemList{}))(t).Records {
+		got = append(got, fmt.Sprint(item.Key, " ", item.RunDateTime, " ", item.Data))
+	}
+
+	want := `visit/7 2099-03-24T09:30:00.000Z {"amount":1200.0,"email":"ann@example.com","refund":true}`
+	if !slices.Contains(got, want) {
+		t.Errorf("the items are %q, want %s among them", got, want)
 	}
 }
 

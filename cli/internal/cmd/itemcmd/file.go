@@ -2,82 +2,221 @@ package itemcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"golang.org/x/text/encoding/htmlindex"
+
+	"github.com/belfryhq/belfry/cli/internal/batchfile"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/itemfile"
+	"github.com/belfryhq/belfry/node/usertext"
 )
 
-// readFile reads a file of items. Their ids depend on the user who sends them. It fails if an item was due too long ago.
-func (o *createManyOptions) readFile(s *cmdkit.Session, path, user string) (*itemfile.File, error) {
-	text, err := s.Files.Read(path, batchfile.BytesMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(batchfile.BytesMax/1e6)))
+// file is a file of items.
+type file struct {
+	*itemfile.File
+	path string
+	unit string // what the Line of a row counts: "line", or "item" in a JSON array
+}
+
+func (f file) place(row itemfile.Row) string { return fmt.Sprintf("%s %d", f.unit, row.Line) }
+
+// readFile reads a file of items. Their ids depend on the user who sends them.
+func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, path, user string) (file, error) {
+	in, err := o.sheet.choices()
 	if err != nil {
+		return file{}, err
+	}
+
+	in.Zone = o.due.zone
+	in.Overdue = o.due.overdue
+	in.TextCells = o.textCells
+	in.TypesOptional = !o.strictTypes
+	in.Check = o.dryRun
+	in.User = user
+	in.Again = s.Conn.Options.RequestID
+
+	if err := o.load(s, path, &in); err != nil {
+		return file{}, err
+	}
+
+	var connectErr error
+	items, err := in.Read(ctx, s.Term.Now(), func() (c *client.Client, _ error) {
+		c, connectErr = s.Conn.Client(ctx)
+		return c, connectErr
+	})
+
+	switch field := api.FieldOf(err); {
+	case connectErr != nil:
+		return file{}, connectErr
+	case field == "file":
+		return file{}, cmderr.Usagef("%s: %s", path, api.AsError(err).Message)
+	case flagOf(field) != "":
+		return file{}, cmderr.Usagef("%s: %s", flagOf(field), render.Printable(api.AsError(err).Message))
+	case err != nil:
+		return file{}, fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w", err)
+	case len(items.Rows) == 0:
+		return file{}, cmderr.Usagef("%s: it has no items", path)
+	}
+	return file{items, path, in.Unit}, nil
+}
+
+// load gives an import its sheet, or the items of JSON.
+func (o *createManyOptions) load(s *cmdkit.Session, path string, in *itemfile.Import) error {
+	content, err := s.Files.ReadBytes(path, batchfile.BytesMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(batchfile.BytesMax/1e6)))
+	if err != nil {
+		return cmderr.Usagef("%v", err)
+	}
+
+	in.Unit = "line"
+	in.File = content
+	if itemfile.IsWorkbook(content) {
+		return nil
+	}
+
+	in.File, err = decode(path, content, o.sheet.encoding)
+	if err != nil || !usertext.IsJSON(in.File) {
+		return err
+	}
+
+	if o.sheet.needsSheet() {
+		return cmderr.Usagef("%s is JSON, whose items have all their fields: leave out the flags for the columns of a sheet", path)
+	}
+
+	rows, inLines, err := batchfile.ReadJSONRows(in.File, "items")
+	if err != nil {
+		return cmderr.Usagef("%s: %v", path, err)
+	}
+
+	in.Items = make([]itemfile.Row, len(rows))
+	for n, row := range rows {
+		in.Items[n] = itemfile.Row{Line: row.At, Item: row.Item}
+	}
+
+	if !inLines {
+		in.Unit = "item"
+	}
+	return nil
+}
+
+func decode(path string, content []byte, encoding string) ([]byte, error) {
+	if encoding != "" {
+		from, err := htmlindex.Get(strings.ReplaceAll(strings.ToLower(encoding), "latin-", "latin"))
+		if err != nil {
+			return nil, cmderr.Usagef("--encoding: %.60q is unknown: use a name such as windows-1252, windows-1250 or shift_jis", encoding)
+		}
+
+		content, _ = from.NewDecoder().Bytes(content) // it replaces what it cannot read
+	}
+
+	text, err := usertext.ToUTF8(path, content)
+	switch {
+	case errors.Is(err, usertext.ErrNotUTF8) && !usertext.IsJSON(content):
+		return nil, cmderr.Usagef("%v, or add --encoding windows-1252", err)
+	case err != nil:
 		return nil, cmderr.Usagef("%v", err)
 	}
+	return text, nil
+}
 
-	f, err := itemfile.Read(text)
-	if err != nil {
-		return nil, cmderr.Usagef("%s: %v", path, err)
-	}
-	if len(f.Rows) == 0 {
-		return nil, cmderr.Usagef("%s: it has no items", path)
+// review prints what the user should know about a file. It fails if nothing may be stored.
+func (o *createManyOptions) review(s *cmdkit.Session, f file) error {
+	if len(f.Sheets) > 1 && o.sheet.in.Sheet == "" {
+		s.Term.Note("read the sheet %q: to read %s, add --sheet", f.Sheets[0], render.Printable(strings.Join(f.Sheets[1:], " or ")))
 	}
 
-	times := itemfile.Times{Zone: o.due.zone, DateOrder: o.dateOrder, TimeOfDay: o.timeOfDay}
-	if err := f.Prepare(times, user, s.Conn.Options.RequestID); err != nil {
-		return nil, cmderr.Usagef("--%s: %s", strings.ReplaceAll(api.FieldOf(err), "_", "-"), api.AsError(err).Message)
+	if o.sheet.mapsColumns() {
+		if err := o.reviewColumns(s, f); err != nil {
+			return err
+		}
+	}
+
+	for _, note := range f.Notes {
+		s.Term.Note("%s", render.Printable(note))
 	}
 
 	for _, row := range f.Rows {
-		if err := o.due.check(s, itemfile.Field(row, "run_date_time")); err != nil {
-			return nil, cmderr.Usagef("%s: %s, %q: %v", path, f.Place(row), itemfile.Field(row, "name"), err)
+		if err := o.due.check(s, row.Field(dueField)); err != nil {
+			return cmderr.Usagef("%s: %s, %q: %v", f.path, f.place(row), row.Field("name"), err)
 		}
 	}
-	return f, nil
+	return o.reviewMisfits(s, f)
+}
+
+// reviewColumns says what each column sets, since Belfry has proposed some.
+func (o *createManyOptions) reviewColumns(s *cmdkit.Session, f file) error {
+	var used, unused []string
+	for n, column := range f.Columns {
+		name := fmt.Sprintf("%q", column.Head)
+		if column.Head == "" {
+			name = fmt.Sprint(n + 1)
+		}
+
+		switch {
+		case column.Field == dueField:
+			used = append(used, name+"=due")
+		case column.Field != "":
+			used = append(used, name+"="+render.Printable(column.Field))
+		case !column.InValue && column.Example != "":
+			unused = append(unused, name)
+		}
+	}
+
+	if len(used) > 0 {
+		s.Term.Note("columns: %s", strings.Join(used, ", "))
+	}
+	if len(unused) > 0 {
+		s.Term.Note("left out: %s", strings.Join(unused, ", "))
+	}
+
+	switch {
+	case slices.Contains(f.Unset, dueField):
+		return cmderr.Usagef("no column has the due time: add --column COLUMN=due, and a second one if the time of day has its own column")
+	case len(f.Unset) > 0:
+		name := strings.TrimPrefix(f.Unset[0], "data.")
+		return cmderr.Usagef("no column has the argument %s, so each run would fail: add --column COLUMN=data.%[1]s, or --set data.%[1]s=VALUE", name)
+	}
+	return nil
 }
 
 // misfitsShown bounds the warnings about single cells.
 const misfitsShown = 10
 
-// applyTypes converts cells to the types of their parameters, and warns of those that stay strings.
-func (o *createManyOptions) applyTypes(ctx context.Context, s *cmdkit.Session, c *client.Client, f *itemfile.File) error {
-	if o.textCells {
-		return nil
+// reviewMisfits warns of the cells that stay strings.
+func (o *createManyOptions) reviewMisfits(s *cmdkit.Session, f file) error {
+	for _, misfit := range f.Misfits[:min(len(f.Misfits), misfitsShown)] {
+		reason, _ := withFlag(misfit.Refusal)
+		s.Term.Note("%s: %s", f.place(misfit), render.Printable(reason.Message))
 	}
 
-	typing, err := f.ApplyTypes(func(target itemfile.Target) (itemfile.Definition, error) {
-		definition, err := itemfile.Fetch(ctx, c, target)
-		if api.Is(err, api.Forbidden) && !o.strictTypes {
-			s.Term.Note("the cells for %q stay strings: to convert them, use a token that allows %s.get", target.Name, target.Kind)
-			return itemfile.Definition{}, nil
-		}
-		return definition, err
-	})
-	if err != nil {
-		return fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w", err)
-	}
-
-	for _, note := range typing.Notes {
-		s.Term.Note("%s", render.Printable(note))
-	}
-	for _, misfit := range typing.Misfits[:min(len(typing.Misfits), misfitsShown)] {
-		s.Term.Note("line %d: %s", misfit.Line, render.Printable(misfit.Reason))
-	}
-	if len(typing.Misfits) == 0 {
-		return nil
-	}
-
-	cells := render.Count(len(typing.Misfits), "cell")
-	if o.strictTypes {
+	cells := render.Count(len(f.Misfits), "cell")
+	switch {
+	case len(f.Misfits) == 0:
+	case o.strictTypes:
 		return cmderr.Usagef("%s cannot be converted, so nothing was stored: correct the file", cells)
+	default:
+		s.Term.Note("%s cannot be converted, so the function gets the text: to refuse such a file, add --strict-types", cells)
 	}
-
-	s.Term.Note("%s cannot be converted, so the function gets the text: to refuse such a file, add --strict-types", cells)
 	return nil
+}
+
+// firstQuestion repeats a refusal that a flag would answer, for the end of a long table; else it is "".
+func (f file) firstQuestion() string {
+	for _, row := range f.Rows {
+		if row.Refusal == nil {
+			continue
+		}
+
+		if reason, isQuestion := withFlag(row.Refusal); isQuestion {
+			return fmt.Sprintf(" (%s: %s)", f.place(row), render.Printable(reason.Message))
+		}
+	}
+	return ""
 }

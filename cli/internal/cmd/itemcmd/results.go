@@ -9,13 +9,12 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/itemfile"
 )
 
 // itemResults prints and counts what became of the items of a file.
 type itemResults struct {
-	file  *batchfile.File
+	file  file
 	term  *terminal.Terminal
 	json  bool
 	shown int // results, including those of items that were not sent
@@ -26,29 +25,27 @@ type itemResults struct {
 
 	warned  int    // stored items with a note
 	warning string // the first such note, with its place
-
-	textCells bool // an earlier import may have converted the cells that this one sends as text
 }
 
 // add prints the results of a part. Items of a failed part appear only in JSON; people read
 // the error at the end.
-func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
+func (s *itemResults) add(part []itemfile.Row, answer manyAnswer) error {
 	rows := make([]result, len(part))
 	for n, raw := range answer.Results {
 		r, err := lenient.Decode[api.ItemResult](raw)
 		if err != nil {
 			return err
 		}
-		rows[n] = result{at: part[n].At, ItemResult: r}
+		rows[n] = result{at: part[n].Line, ItemResult: r}
 		if r.Error != nil {
-			rows[n].name = itemfile.Field(part[n], "name")
+			rows[n].name = part[n].Field("name")
 		}
 		switch {
 		case answer.failed:
 		case unsettled(raw):
 			s.failed++
 			if s.failure == nil {
-				s.failure = fmt.Errorf("%s: %w", s.file.Place(part[n]), r.Error)
+				s.failure = fmt.Errorf("%s: %w", s.file.place(part[n]), r.Error)
 			}
 		case slices.Contains(answer.Existing, n):
 			s.all.Existing = append(s.all.Existing, s.shown+n)
@@ -56,10 +53,10 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 			if r.Error != nil && part[n].DerivedID {
 				r.Error.Message = "it was stored before and then canceled"
 			}
-		case s.isStoredOtherwise(part[n], r.Error):
+		case isStoredOtherwise(part[n], r.Error):
 			s.all.Existing = append(s.all.Existing, s.shown+n)
 			s.existing++
-			r.Error.Message = "it was stored before with other types or settings, and is unchanged: see belfry item get " + itemfile.Field(part[n], "id")
+			r.Error.Message = "it was stored before with other types or settings, and is unchanged: see belfry item get " + part[n].Field("id")
 		case r.Error != nil:
 			s.refused++
 			if r.Error.Code == api.AlreadyExists && r.Error.Field != "key" && part[n].DerivedID {
@@ -79,11 +76,7 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 	case answer.failed:
 		return nil
 	}
-	head := "N"
-	if s.file.InLines {
-		head = "LINE"
-	}
-	if err := s.term.Print(render.Table(resultColumns(head), rows, first)); err != nil {
+	if err := s.term.Print(render.Table(resultColumns(placeHead(s.file.unit)), rows, first)); err != nil {
 		return err
 	}
 	if !s.term.IsTerminal(s.term.Out) { // on a terminal, the rows show the progress
@@ -93,26 +86,25 @@ func (s *itemResults) add(part []batchfile.Row, answer manyAnswer) error {
 }
 
 // isStoredOtherwise reports whether an earlier import has stored the row, for example before its function had annotations.
-func (s *itemResults) isStoredOtherwise(row batchfile.Row, err *api.Error) bool {
-	typesMayDiffer := row.Typed || s.textCells && len(row.Cells) > 0
-	return typesMayDiffer && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
+func isStoredOtherwise(row itemfile.Row, err *api.Error) bool {
+	return row.TypesMayDiffer && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
 }
 
-func (s *itemResults) countWarning(row batchfile.Row, note string) {
+func (s *itemResults) countWarning(row itemfile.Row, note string) {
 	if note == "" {
 		return
 	}
 
 	if s.warned == 0 {
-		s.warning = s.file.Place(row) + ": " + render.Printable(note)
+		s.warning = s.file.place(row) + ": " + render.Printable(note)
 	}
 	s.warned++
 }
 
 // addFailed adds a part that has no answer.
-func (s *itemResults) addFailed(part []batchfile.Row, err error) error {
+func (s *itemResults) addFailed(part []itemfile.Row, err error) error {
 	if s.failure == nil {
-		s.failure = fmt.Errorf("%s %d to %d: %w", s.file.Unit(), part[0].At, part[len(part)-1].At, err)
+		s.failure = fmt.Errorf("%s %d to %d: %w", s.file.unit+"s", part[0].Line, part[len(part)-1].Line, err)
 	}
 	s.failed += len(part)
 	return s.add(part, failedAnswer(part, err))
@@ -133,7 +125,7 @@ func (s *itemResults) end() error {
 	case s.failed > 0:
 		return fmt.Errorf("%s (%w): run the same command again to continue, nothing is stored twice", s.summary(), s.failure)
 	case s.refused > 0:
-		return fmt.Errorf("%s: correct those and run the same command again, nothing is stored twice", s.summary())
+		return fmt.Errorf("%s%s: correct those and run the same command again, nothing is stored twice", s.summary(), s.file.firstQuestion())
 	case s.ran+s.canceled > 0:
 		s.term.Note("%s: to store the file once more, add --request-id with an id of your choice", s.summary())
 	default:
@@ -174,6 +166,13 @@ type result struct {
 	at   int
 	name string // of a refused item, as the file has it
 	api.ItemResult
+}
+
+func placeHead(unit string) string {
+	if unit == "line" {
+		return "LINE"
+	}
+	return "N"
 }
 
 func resultColumns(at string) []render.Column[result] {

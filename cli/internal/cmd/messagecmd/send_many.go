@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/cli/internal/batchfile"
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
@@ -17,7 +18,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/batchfile"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/usertext"
 )
@@ -81,7 +81,7 @@ func readMessageFile(files textfile.Reader, path string) (*batchfile.File, error
 	}
 
 	for _, row := range f.Rows {
-		if len(row.Item) >= batchfile.PartBytesMax {
+		if len(row.Item) >= api.PartBytesMax {
 			return nil, cmderr.Usagef("%s: %s has %d KiB: Belfry takes at most %v of data", path, messagePlace(f, row), len(row.Item)>>10, eventlog.Size(api.MessageBytesMax))
 		}
 	}
@@ -90,7 +90,7 @@ func readMessageFile(files textfile.Reader, path string) (*batchfile.File, error
 
 func messagePlace(f *batchfile.File, row batchfile.Row) string {
 	if f.InLines {
-		return f.Place(row)
+		return "line " + strconv.Itoa(row.At)
 	}
 	return "message " + strconv.Itoa(row.At)
 }
@@ -99,7 +99,7 @@ func messagePlace(f *batchfile.File, row batchfile.Row) string {
 func sendAll(ctx context.Context, s *cmdkit.Session, c *client.Client, file *batchfile.File) (all api.SentMany, _ error) {
 	defer s.Term.EndProgress()
 	all.Names = map[string]string{}
-	for n, part := range batchfile.Parts(file.Rows) {
+	for n, part := range api.Parts(file.Rows, func(row batchfile.Row) int { return len(row.Item) }) {
 		in := api.Messages{Messages: make([]jsontext.Value, len(part))}
 		for place, row := range part {
 			in.Messages[place] = row.Item

@@ -1583,6 +1583,7 @@ export interface Task {
   hash?: string
   types_hash?: string
   model_fields?: string
+  schema?: string
   on_abort?: string
   code_pool?: string
 }

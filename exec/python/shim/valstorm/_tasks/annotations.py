@@ -21,7 +21,7 @@ _COLLECTIONS: dict[Any, type] = {
     set: set, abc.Set: set, abc.MutableSet: set, frozenset: frozenset, tuple: tuple,
 }
 _MAPPINGS = (dict, abc.Mapping, abc.MutableMapping)
-_UNIONS = (typing.Union, getattr(types, "UnionType", typing.Union))
+UNIONS = (typing.Union, getattr(types, "UnionType", typing.Union))
 
 # By name, since typing_extensions has its own.
 _QUALIFIERS = ("Final", "Required", "NotRequired", "ReadOnly", "Unpack")
@@ -58,7 +58,7 @@ class Annotations:
             return self.codec(arguments[0])
         if hasattr(annotation, "__supertype__"):  # NewType
             return self.codec(annotation.__supertype__)
-        if origin in _UNIONS:
+        if origin in UNIONS:
             return OneOf([self.codec(argument) for argument in arguments])
         if qualifier_of(annotation) == "Literal":
             return Choice(object, arguments)

@@ -17,6 +17,7 @@ from valstorm._attempt import mark_final
 from valstorm._schedule import NAME_MAX
 from valstorm._tasks.contract import Contract, InvalidResult
 from valstorm._tasks.describe import describe_task, describe_types
+from valstorm._tasks.schema import schema_of
 from valstorm._tasks.shape import result_hash_of
 from valstorm._tasks.source import digest, named_in
 from valstorm.client._error import BelfryError
@@ -80,6 +81,7 @@ class Definition:
             del description["description"]  # that of the docstring
         if results := self._result_hashes():  # not in types_hash, whose change lets wrong arguments wait
             description["hash"] = digest(" ".join([description["hash"], *results]))
+        description["schema"] = schema_of(self.function)
         return {**description, "rate": self._rate or "", **describe_types(self.function)}
 
     def _result_hashes(self) -> list[str]:

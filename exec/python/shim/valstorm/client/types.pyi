@@ -3388,6 +3388,8 @@ class Task(_TaskKeywords):
     model_fields: NotRequired[str]
     """lists the fields of the pydantic models in its parameters, such as "order.id order.total"
     """
+    schema: NotRequired[str]
+    """a JSON `schema` of a typed task's data, as text. An import converts the cells of a sheet with it"""
     on_abort: NotRequired[str]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
     code_pool: NotRequired[str]
@@ -3413,6 +3415,8 @@ class TaskInput(_TaskInputKeywords):
     model_fields: NotRequired[_String | None]
     """lists the fields of the pydantic models in its parameters, such as "order.id order.total"
     """
+    schema: NotRequired[_String | None]
+    """a JSON `schema` of a typed task's data, as text. An import converts the cells of a sheet with it"""
     on_abort: NotRequired[_String | None]
     """names the function that tells the application of a cancel, or of a failure that it has not recorded"""
     code_pool: NotRequired[_String | None]

@@ -30,7 +30,7 @@ export function SheetFields({ sheet, choose, needsEncoding }: { sheet?: Sheet; c
   }
 
   return <>
-    <InputField key={pastes} label="CSV file" name="file" type="file" accept=".csv,.tsv,.txt,text/csv"
+    <InputField key={pastes} label="CSV or Excel file" name="file" type="file" accept=".csv,.tsv,.txt,.xlsx,.xlsm,text/csv"
       onClick={event => forget(event.currentTarget)} onChange={event => open(event.currentTarget.files?.[0])} />
     <Field label="Or paste cells" name="cells" hint="Include the row with the names of the columns.">
       <textarea name="cells" class="mono" rows={3} wrap="off" spellcheck={false} value={pasted} onInput={event => paste(event.currentTarget.value)} />
@@ -50,26 +50,64 @@ const itemFields = {
 /** The fields that the user has chosen, by the index of their column. The node proposes the others. */
 export type Mapping = Record<number, string>
 
+function FieldOptions({ keys, chosen }: { keys: string[]; chosen: string }) {
+  return <>
+    <optgroup label="Arguments"><Options of={Object.fromEntries(keys.filter(Boolean).map(key => ["data." + key, "Argument " + key]))} chosen={chosen} /></optgroup>
+    <optgroup label="The item"><Options of={itemFields} chosen={chosen} /></optgroup>
+  </>
+}
+
 export function ColumnFields({ columns, target, mapping, choose }: { columns: Column[]; target?: string; mapping: Mapping; choose: (mapping: Mapping) => void }) {
   const parameters = useParameters(target) ?? []
+  const fields = columns.map((column, n) => mapping[n] ?? column.field)
 
+  // A date and a time of day may both set the due time. The node proposes no due column beside a chosen one, so the other becomes a choice too.
   const set = (column: number, field: string) => {
+    const due = fields.flatMap((other, n) => other === "run_date_time" && n !== column ? [n] : [])
+    const kept = field === "run_date_time" ? due.slice(0, 1) : due
     const others = Object.entries(mapping).map(([n, other]) => [n, other === field ? "" : other])
-    choose({ ...Object.fromEntries(others), [column]: field })
+
+    choose({ ...Object.fromEntries(others), ...Object.fromEntries(kept.map(n => [n, "run_date_time"])), [column]: field })
   }
 
-  return <div class="fields">{columns.map(({ head, example, field: proposed }, n) => {
+  return <div class="fields">{columns.map(({ head, example, in_value }, n) => {
     if (!head && !example) return null
 
-    const field = mapping[n] ?? proposed
+    const field = fields[n]!
     const keys = [...parameters.map(({ name }) => name), head.replace(/^data\./i, ""), field.match(/^data\.(.*)/s)?.[1] ?? ""]
 
     return <Field key={n} label={head ? `Column “${head}”` : `Column ${n + 1}`} name="columns" hint={example}>
       <select onInput={event => set(n, event.currentTarget.value)}>
-        <Options of={{ "": "Leave out" }} chosen={field} />
-        <optgroup label="Arguments"><Options of={Object.fromEntries(keys.filter(Boolean).map(key => ["data." + key, "Argument " + key]))} chosen={field} /></optgroup>
-        <optgroup label="The item"><Options of={itemFields} chosen={field} /></optgroup>
+        <Options of={{ "": in_value ? "Only in a value below" : "Leave out" }} chosen={field} />
+        <FieldOptions keys={keys} chosen={field} />
       </select>
     </Field>
   })}</div>
+}
+
+/** The values for all rows, by field. In them, {{ NAME }} stands for the cell of a column. */
+export type Values = Record<string, string>
+
+export function ValueFields({ columns, target, values, choose }: { columns: Column[]; target?: string; values: Values; choose: (values: Values) => void }) {
+  const parameters = useParameters(target) ?? []
+  const placeholder = `{{ ${columns.find(column => column.head)?.head ?? 1} }}`
+  const labelOf = (field: string) => itemFields[field as keyof typeof itemFields] ?? "Argument " + field.slice("data.".length)
+
+  const add = (select: HTMLSelectElement) => {
+    choose({ ...values, [select.value]: values[select.value] ?? "" })
+    select.value = ""
+  }
+
+  return <>
+    {Object.entries({ key: "", ...values }).map(([field, value]) =>
+      <InputField key={field} label={labelOf(field)} name={"values." + field} autocomplete="off" value={value}
+        hint={field === "key" ? `Prevents duplicates, such as visit/${placeholder}` : `In it, ${placeholder} stands for a cell.`}
+        onInput={event => choose({ ...values, [field]: event.currentTarget.value })} />)}
+    <Field label="Add a value" name="values">
+      <select onChange={event => add(event.currentTarget)}>
+        <option value="">Choose a field</option>
+        <FieldOptions keys={parameters.map(({ name }) => name)} chosen="" />
+      </select>
+    </Field>
+  </>
 }

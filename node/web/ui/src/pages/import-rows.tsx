@@ -81,16 +81,18 @@ function AcceptedRows({ rows }: { rows: Accepted[] }) {
   const { shown, more } = useShowMore(rows, rowsShown)
   const data = shown.map(row => new Map(Object.entries(row.item.data ?? {})))
   const keys = [...new Set(data.flatMap(values => [...values.keys()]))]
+  const hasKeys = shown.some(row => row.item.key)
   const dueNow = useMemo(() => rows.filter(({ item }) => Date.parse(item.run_date_time ?? "") <= now.peek()).length, [rows])
 
   return <>
     <h2>Preview of {count(rows.length, "item")}</h2>
     <div class="sheet" tabIndex={0} role="region" aria-label="Preview"><table class="cells">
-      <thead><tr><th>Line</th><th>Due in {cityOf(shownZone())}</th><th>Name</th>{keys.map(key => <th>{key}</th>)}</tr></thead>
+      <thead><tr><th>Line</th><th>Due in {cityOf(shownZone())}</th><th>Name</th>{hasKeys && <th>Key</th>}{keys.map(key => <th>{key}</th>)}</tr></thead>
       <tbody>{shown.map(({ line, item }, n) => <tr key={line}>
         <td class="whole">{line}</td>
         <td class="whole">{item.run_date_time ? momentIn(shownZone(), item.run_date_time, now.peek()) : `after ${item.after}`}</td>
         <td><span>{item.name}</span></td>
+        {hasKeys && <td class="mono"><span>{item.key}</span></td>}
         {keys.map(key => <td class="mono"><span>{JSON.stringify(data[n]!.get(key))}</span></td>)}
       </tr>)}</tbody>
     </table></div>

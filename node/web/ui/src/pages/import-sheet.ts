@@ -3,13 +3,13 @@ import { useEffect, useState } from "preact/hooks"
 import { ApiError, type Data, failure, parseJSON } from "../api"
 import { post } from "../post"
 
-export interface Column { head: string; example: string; field: string }
+export interface Column { head: string; example: string; field: string; in_value?: boolean }
 export interface Refused { line: number; reason: string; field?: string }
-export interface Preview { columns: Column[]; parts: Accepted[][]; refused: Refused[]; notes: string[] }
+export interface Preview { sheets?: string[]; columns: Column[]; parts: Accepted[][]; refused: Refused[]; notes: string[] }
 
 export interface Accepted {
   line: number
-  item: { name: string; run_date_time?: string; after?: string; data?: Data }
+  item: { name: string; key?: string; run_date_time?: string; after?: string; data?: Data }
   derived_id: boolean
 }
 

@@ -1,0 +1,45 @@
+package itemfile
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestColumnsAndValues(t *testing.T) {
+	const sheet = "ID,Date,Time,E-Mail,Name\n7,2099-01-05,16:15,ann@example.com,Ann\n,2099-01-06,10:00,bob@example.com,Bob"
+
+	values := func(field, value string) Import { return Import{Values: map[string]string{field: value}} }
+	byName := func(name, field string) Import { return Import{ColumnsByName: map[string]string{name: field}} }
+
+	for name, c := range map[string]struct {
+		in   Import
+		want string
+	}{
+		"Date and Time are proposed":      {Import{}, "2099-01-05T16:15"},
+		"a chosen date keeps its meaning": {Import{Columns: map[int]string{1: dueField}, TimeOfDay: "09:00"}, "2099-01-05T09:00"},
+		"a column by its name":            {byName("id", "data.zip"), `"zip":"7"`},
+		"a column by its number":          {byName("1", "data.zip"), `"zip":"7"`},
+		"a column left out":               {byName("Name", ""), `"name":"Reminder"`},
+		"an unknown column":               {byName("Mail", "data.email"), `the header line has "ID", "Date"`},
+		"an unknown field":                {byName("ID", "zip"), "or data.zip for an argument"},
+		"one value takes its type":        {values("data.refund", "yes"), `"refund":true`},
+		"a value replaces a proposal":     {values("name", "Visit of {{ Name }}"), `"name":"Visit of Ann"`},
+		"a column may be used twice":      {values("data.zip", "{{Date}} {{Time}}"), `"zip":"2099-01-05 16:15"`},
+		"a key":                           {values("key", "visit/{{ ID }}"), `"key":"visit/7"`},
+		"a key needs its cells":           {values("key", "visit/{{ ID }}"), "3 a cell of the key is empty"},
+		"a key needs a column":            {values("key", "visit"), "values invalid"},
+		"a pattern with a wrong column":   {values("key", "{{ No }}"), `there is no column "No"`},
+		"a pattern without its end":       {values("name", "{{ ID }"), "values invalid"},
+	} {
+		if got := outcome(c.in, sheet); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestACellStaysTextInAValue(t *testing.T) {
+	got := outcome(Import{Values: map[string]string{"data.email": "to {{ A }}"}}, "after,A,B\n1d,{{ B }},b")
+	if !strings.Contains(got, `"email":"to {{ B }}"`) {
+		t.Errorf("got %s", got)
+	}
+}

@@ -1,1 +1,0 @@
-import"./chunk-RR432ZL4.js";

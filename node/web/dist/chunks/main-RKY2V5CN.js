@@ -1,0 +1,1 @@
+import"./chunk-NFUQBC5B.js";

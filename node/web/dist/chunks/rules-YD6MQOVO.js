@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-PWIFLIXL.js";import"./chunk-BAPBABMF.js";import"./chunk-SYCPFJNA.js";import"./chunk-QOTE5UUG.js";import"./chunk-LB2U6EXS.js";import"./chunk-DVJC22EJ.js";import"./chunk-GWXBOKFS.js";import"./chunk-AVD5RP55.js";import"./chunk-VSQJ5O4A.js";import"./chunk-RR432ZL4.js";export{r as Rules,m as counted};
