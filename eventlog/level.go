@@ -95,6 +95,17 @@ func (e *Event) hasNewDayRules() bool {
 	return t.OnClosed == OnClosedPrevious || strings.Contains(t.CronSchedule, "+") && !strings.HasPrefix(t.CronSchedule, "@")
 }
 
+// setsCancelOnPrune says whether an event gives a rule that setting. An older member would lose it in a cut of history.
+func (e *Event) setsCancelOnPrune() bool {
+	switch d := e.Data.(type) {
+	case *RuleCreated:
+		return d.Spec.CancelOnPrune
+	case *Updated:
+		return e.Entity == EntityRule && d.Has("cancel_on_prune")
+	}
+	return false
+}
+
 // level is that of the newest field that an interruption has, or 0.
 func (d *Interrupted) level() int {
 	switch {
@@ -111,7 +122,7 @@ func (d *Interrupted) level() int {
 
 // Level is the lowest Schema that has the event's type, and its fields that decisions need.
 func (e *Event) Level() int {
-	if e.hasFailureSettings() || e.hasTaskHashes() || e.isMove() || e.hasTriggerOverrides() || e.isRetryByTask() {
+	if e.hasFailureSettings() || e.hasTaskHashes() || e.isMove() || e.hasTriggerOverrides() || e.isRetryByTask() || e.setsCancelOnPrune() {
 		return Type("belfry.user.token_scoped").Level()
 	}
 	if e.ofTasks() {

@@ -43,6 +43,8 @@ type RuleSpec struct {
 	Active      Flag     `json:"active"`
 	// Signal makes the rule create no items. It sends this signal, with Data, to the unfinished run of Key.
 	Signal string `json:"signal,omitzero" cbor:"signal,omitempty"`
+	// CancelOnPrune makes a deploy that prunes the rule cancel its items, such as alerts on missing messages.
+	CancelOnPrune bool `json:"cancel_on_prune,omitzero" cbor:"cancel_on_prune,omitempty"`
 
 	Applied *Applied `json:"applied,omitzero" cbor:"applied,omitempty"` // nil unless a project owns it
 }

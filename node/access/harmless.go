@@ -48,7 +48,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.Previewed]():  "times words note",
 
 		reflect.TypeFor[api.Rule](): job + owned + `description subject after cancel_on again at_most_every active matched created canceled
-			withheld signaled failed open last_matched_date last_error_date one_at_a_time start_within keep_messages note`,
+			withheld signaled failed open last_matched_date last_error_date one_at_a_time cancel_on_prune start_within keep_messages note`,
 		reflect.TypeFor[eventlog.CancelOn](): "subject holds",
 		reflect.TypeFor[api.Sent]():          "id repeated created canceled other dropped original error names",
 		reflect.TypeFor[api.SentMany]():      "results partial names",

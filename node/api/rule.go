@@ -36,25 +36,26 @@ type Rule struct {
 
 // RuleInput creates or updates a rule. CancelOn is given as a whole.
 type RuleInput struct {
-	ID          string              `json:"id,omitzero"`
-	IfRevision  *uint64             `json:"if_revision,omitzero"`
-	Name        *string             `json:"name,omitzero"`
-	Description *string             `json:"description,omitzero"`
-	Subject     eventlog.Subjects   `json:"subject,omitzero"`
-	When        *string             `json:"when,omitzero"`
-	Key         *string             `json:"key,omitzero"`
-	After       *string             `json:"after,omitzero"`
-	Function    *RefInput           `json:"function,omitzero"`
-	Automation  *RefInput           `json:"automation,omitzero"`
-	Data        jsontext.Value      `json:"data,omitzero"`
-	RunningUser *RefInput           `json:"running_user,omitzero"`
-	CancelOn    []eventlog.CancelOn `json:"cancel_on,omitzero"`
-	Again       *string             `json:"again,omitzero"`
-	AtMostEvery *string             `json:"at_most_every,omitzero"`
-	OneAtATime  *bool               `json:"one_at_a_time,omitzero"`
-	StartWithin *string             `json:"start_within,omitzero"`
-	Active      *bool               `json:"active,omitzero"`
-	Signal      *string             `json:"signal,omitzero"`
+	ID            string              `json:"id,omitzero"`
+	IfRevision    *uint64             `json:"if_revision,omitzero"`
+	Name          *string             `json:"name,omitzero"`
+	Description   *string             `json:"description,omitzero"`
+	Subject       eventlog.Subjects   `json:"subject,omitzero"`
+	When          *string             `json:"when,omitzero"`
+	Key           *string             `json:"key,omitzero"`
+	After         *string             `json:"after,omitzero"`
+	Function      *RefInput           `json:"function,omitzero"`
+	Automation    *RefInput           `json:"automation,omitzero"`
+	Data          jsontext.Value      `json:"data,omitzero"`
+	RunningUser   *RefInput           `json:"running_user,omitzero"`
+	CancelOn      []eventlog.CancelOn `json:"cancel_on,omitzero"`
+	Again         *string             `json:"again,omitzero"`
+	AtMostEvery   *string             `json:"at_most_every,omitzero"`
+	OneAtATime    *bool               `json:"one_at_a_time,omitzero"`
+	StartWithin   *string             `json:"start_within,omitzero"`
+	Active        *bool               `json:"active,omitzero"`
+	Signal        *string             `json:"signal,omitzero"`
+	CancelOnPrune *bool               `json:"cancel_on_prune,omitzero"`
 	Options
 }
 
@@ -193,6 +194,7 @@ func ruleFields() []Field {
 		{Name: "at_most_every", Means: "the least time between the starts of two items with the same key", Help: "start items with the same key at least this `DURATION` apart"},
 		{Name: "one_at_a_time", Means: "makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended", Help: "start an item only when the earlier ones of its key have ended"},
 		startWithinField("an item"),
+		{Name: "cancel_on_prune", Means: "makes a deploy that prunes the rule cancel its items, such as alerts on missing messages", Help: "cancel the rule's items when apply --prune removes it"},
 		{Name: "active", Means: "`false` while it is paused", Help: "activate the rule; --active=false pauses it"},
 		{Name: "pause_reason", Means: "why it is paused"},
 		{Name: "keep_messages", Means: "`true` during a pause that keeps messages as queued items; set by `rule.pause`"},

@@ -1210,6 +1210,8 @@ export interface Rule extends Meta {
   active: boolean
   /** in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key` */
   signal?: string
+  /** makes a deploy that prunes the rule cancel its items, such as alerts on missing messages */
+  cancel_on_prune?: boolean
   /** the project and the file that own the record; `null` detaches it from the project */
   applied?: Applied
   /** the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user */

@@ -1055,6 +1055,7 @@ class RuleOperations:
         start_within: _Duration | None = ...,
         active: bool | None = ...,
         signal: _String | None = ...,
+        cancel_on_prune: bool | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -1081,6 +1082,7 @@ class RuleOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
+            cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -1150,6 +1152,7 @@ class RuleOperations:
         start_within: _Duration | None = ...,
         active: bool = ...,
         signal: _String | None = ...,
+        cancel_on_prune: bool | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -1177,6 +1180,7 @@ class RuleOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
+            cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -1243,6 +1247,7 @@ class RuleOperations:
         start_within: _Duration | None = ...,
         active: bool | None = ...,
         signal: _String | None = ...,
+        cancel_on_prune: bool | None = ...,
         event: _Object | None = ...,
         delivery: Any = ...,
         event_subject: _String | None = ...,
@@ -1271,6 +1276,7 @@ class RuleOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
+            cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             event: the data of the message
             delivery: what a webhook would add to `event`: an object with headers and body, such as {"headers": {"x-shop": "a"}}
             event_subject: the subject of the message. Defaults to the rule's first subject
@@ -4464,6 +4470,7 @@ class AsyncRuleOperations:
         start_within: _Duration | None = ...,
         active: bool | None = ...,
         signal: _String | None = ...,
+        cancel_on_prune: bool | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -4490,6 +4497,7 @@ class AsyncRuleOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
+            cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -4559,6 +4567,7 @@ class AsyncRuleOperations:
         start_within: _Duration | None = ...,
         active: bool = ...,
         signal: _String | None = ...,
+        cancel_on_prune: bool | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
@@ -4586,6 +4595,7 @@ class AsyncRuleOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
+            cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             dry_run: checks the request and stores nothing. The response is the record as it would be
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
@@ -4652,6 +4662,7 @@ class AsyncRuleOperations:
         start_within: _Duration | None = ...,
         active: bool | None = ...,
         signal: _String | None = ...,
+        cancel_on_prune: bool | None = ...,
         event: _Object | None = ...,
         delivery: Any = ...,
         event_subject: _String | None = ...,
@@ -4680,6 +4691,7 @@ class AsyncRuleOperations:
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
             active: `false` while it is paused
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
+            cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             event: the data of the message
             delivery: what a webhook would add to `event`: an object with headers and body, such as {"headers": {"x-shop": "a"}}
             event_subject: the subject of the message. Defaults to the rule's first subject

@@ -2667,6 +2667,8 @@ class Rule(TypedDict):
     """`false` while it is paused"""
     signal: NotRequired[str]
     """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
+    cancel_on_prune: NotRequired[bool]
+    """makes a deploy that prunes the rule cancel its items, such as alerts on missing messages"""
     applied: NotRequired[Applied]
     """the project and the file that own the record; `null` detaches it from the project"""
     changed_by_hand: NotRequired[list[str]]
@@ -2740,6 +2742,8 @@ class RuleCreateRequest(TypedDict):
     """`false` while it is paused"""
     signal: NotRequired[_String | None]
     """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
+    cancel_on_prune: NotRequired[bool | None]
+    """makes a deploy that prunes the rule cancel its items, such as alerts on missing messages"""
     dry_run: NotRequired[bool | None]
     """checks the request and stores nothing. The response is the record as it would be"""
     assume: NotRequired[Sequence[_String] | None]
@@ -2845,6 +2849,8 @@ class RuleUpdateRequest(TypedDict):
     """`false` while it is paused"""
     signal: NotRequired[_String | None]
     """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
+    cancel_on_prune: NotRequired[bool | None]
+    """makes a deploy that prunes the rule cancel its items, such as alerts on missing messages"""
     dry_run: NotRequired[bool | None]
     """checks the request and stores nothing. The response is the record as it would be"""
     assume: NotRequired[Sequence[_String] | None]
