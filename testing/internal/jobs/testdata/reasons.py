@@ -24,7 +24,7 @@ CLEAN_DIRECTORY = Reason(
 HOOK_STAYS = Reason(
     WORKERS,
     "A hook that a task registers while it runs stays for all later runs of its worker. Register hooks at the top level.",
-    "All tasks of a worker share the application's modules, and so its hooks.",
+    "A module may register its hook only once, in a lazy setup, so Belfry cannot remove it after the run.",
 )
 TASK_WAIT = Reason(
     WORKERS,
@@ -34,12 +34,12 @@ TASK_WAIT = Reason(
 ASYNC_WAIT = Reason(
     WORKERS,
     "A durable wait ends the worker, unless the function has `keep_worker`.",
-    "That discards what the function has left half done.",
+    "No `finally` or `with` may run at a wait. Without `keep_worker`, the event loop's own `try` counts as one.",
 )
 NO_STEPS = Reason(
     WORKERS,
     "There are no durable steps. Belfry refuses such a stored function, and a task fails with `StepsUnavailable`.",
-    "A worker with [many runs at once](../async.md) cannot suspend one of them.",
+    "A wait skips `finally`, so it could keep a semaphore from the [other runs of the worker](../async.md).",
 )
 
 CANCELLED_ERROR = Reason(
@@ -85,12 +85,13 @@ CELERY_ERRORS = Reason(
     LIBRARIES,
     "After a timeout, an exceeded memory limit or an error in a hook, Sentry gets an exception of Celery, "
     "such as `TimeLimitExceeded`.",
-    "These attempts fail outside of the task, and Celery's handlers expect its own exceptions.",
+    "Celery does not see these ends, so Belfry [reports them](../celery.md#timeouts-crashes-and-cancels) "
+    "as the main process of `celery worker` does.",
 )
 CELERY_CONNECTIONS = Reason(
     LIBRARIES,
     "Each task opens new connections to Django's databases, whatever `CONN_MAX_AGE` says.",
-    "Celery itself closes them around each task.",
+    "Celery 5.6 itself closes them around each task. Celery 5.2 follows the setting.",
 )
 
 NO_NODE = Reason(
