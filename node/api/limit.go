@@ -190,6 +190,8 @@ const (
 	// CallsMax and CallsBytesMax bound the calls in one event and their data. The step of an automation is one event.
 	CallsMax      = 1000
 	CallsBytesMax = 384 << 10
+	// EachBytesMax bounds the large results of each that one attempt of an automation reads. The leader decodes them for expressions.
+	EachBytesMax = 8 << 20
 	// CallDepthMax ends a function that calls itself without end.
 	CallDepthMax = 20
 )

@@ -79,18 +79,40 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 			isCutOff = isUnread(&ended) || len(ended.Result)+ended.Masks.Size() > api.DataBytesMax
 		}
 		if isUnread(&ended) && n == len(r.Journal.Steps)-1 && n < len(steps)-1 {
-			r.warn(&what, "the results of the step "+show(ended.Name)+" are too large for expressions, so later steps cannot read them: return less")
+			r.warn(&what, unreadReason(ended.Name))
 		}
 		scope.Steps[ended.Name] = stepVariable(&steps[n], &ended)
 		scope.Withhold(ended.Name, ended.Masks)
+		if isUnread(&ended) {
+			scope.WithholdResult(ended.Name, unreadReason(ended.Name))
+		}
 	}
 
 	if isCutOff {
-		what.Result = jsontext.Value("null")
-		what.Masks = nil
-		r.warn(&what, "the results of the last step are too large, so the run has no result: read them from the runs that it has called")
+		return r.endWithoutResult(what)
 	}
 	return EndedCompleted, what
+}
+
+// endWithoutResult ends a run whose last step has returned more than a run may. A caller would take null for the result, so a
+// called run fails as a function does. So does its rerun, whose result counts as that of the call.
+func (r AutomationRun) endWithoutResult(what Reported) (Ending, Reported) {
+	what.Result = jsontext.Value("null")
+	what.Masks = nil
+
+	if r.Job.Caller == "" && r.Job.Live.FirstCaller == "" {
+		r.warn(&what, "the results of the last step are too large, so the run has no result: read them from the runs that it has called")
+		return EndedCompleted, what
+	}
+
+	what.Error = eventlog.Error{Type: ErrorResultTooLarge, Message: fmt.Sprintf(
+		"all steps have ended, but the result exceeds %d KiB: add a last step that returns less, then rerun with keep_steps", api.DataBytesMax>>10)}
+	return EndedFailed, what
+}
+
+func unreadReason(step string) string {
+	return fmt.Sprintf("the results of the step %s are too large for expressions, which read at most %d MiB from the steps with each: return less",
+		show(step), api.EachBytesMax>>20)
 }
 
 // isUnread says that the results of a step are rows, which the journal does not have.
@@ -110,9 +132,6 @@ func waitsForSignal(step *eventlog.Step) bool { return step.Wait != nil && step.
 // stepVariable is steps.NAME.
 func stepVariable(step *eventlog.Step, ended *eventlog.RunStep) any {
 	fields := map[string]any{"result": orNull(ended.Result), "status": record.StatusOf(ended), "error": ended.Error}
-	if isUnread(ended) {
-		delete(fields, "result") // nil would look like a result
-	}
 	if waitsForSignal(step) {
 		fields[timedOut] = !ended.Skipped && ended.Error == nil && string(orNull(ended.Result)) == "null"
 	}

@@ -55,7 +55,7 @@ func (c StageCalls) decide(state *projection.State) ([]eventlog.Event, error) {
 
 	list, err := c.resolve(state, job)
 	if err != nil {
-		return nil, api.Errorf(api.Invalid, "", "%s", messageOf(err))
+		return nil, api.Errorf(api.Invalid, "", "%v", errors.New(messageOf(err))) // Errorf would cut the remedy off a string
 	}
 
 	size := staged.Bytes

@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
@@ -116,6 +117,8 @@ type attempts struct {
 	cancels   map[string]*cancelRequest // by run
 	lastUser  lastUser
 	publisher runPublisher
+
+	do func(context.Context, Request) (Answer, error) // Scheduler.Do
 }
 
 // begin begins an attempt with the claim of a job. It is sent when the claim is stored.

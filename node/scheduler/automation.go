@@ -34,12 +34,20 @@ func (t *attempts) carryOut(a *attempt) {
 	}
 	spills := t.cfg.isPast060() // a leader of 0.6.0 would give later steps no results
 
-	t.loop.life.Go(func(context.Context) {
+	t.loop.life.Go(func(ctx context.Context) {
 		t.readLargeResults(&job, run.Journal.Steps)
 
 		ending, what := t.execute(run)
 		what.Wait.Calls.Spills = spills
 		what.Started = job.Live.Run.Claimed.Std()
+
+		if ending == command.EndedWaiting && what.Wait.Kind == eventlog.StepCallEach && spills && job.KeepsCalls() {
+			what.Wait = t.stageEach(ctx, &job, what.Wait)
+			if ctx.Err() != nil { // the calls may not be staged
+				return
+			}
+		}
+
 		t.loop.post(func() { t.endAutomation(a, ending, what) })
 	})
 }

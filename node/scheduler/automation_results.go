@@ -7,16 +7,14 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
-
-// eachBytesMax bounds the large results of each that one attempt reads. The leader decodes them for expressions.
-const eachBytesMax = 8 << 20
 
 // readLargeResults gives their results to the steps whose calls are rows, the latest first. A step that does not fit keeps
 // none. Call it outside of the loop.
 func (t *attempts) readLargeResults(job *projection.Job, steps []eventlog.RunStep) {
-	room := eachBytesMax
+	room := api.EachBytesMax
 	for n := range slices.Backward(steps) {
 		step := &steps[n]
 		if step.FanOut.Calls > 0 {

@@ -40,7 +40,7 @@ func New(config Config) *Scheduler {
 	s.requests = &requests{cfg: cfg, loop: loop, decider: s.decider, barrier: s.barrier}
 	s.executors = &executors{cfg: cfg, decider: s.decider, byName: s.decider.executors, avoided: map[string]avoidance{}, absent: map[string]*executor{}}
 	s.attempts = &attempts{
-		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors,
+		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, do: s.Do,
 		open: map[string]*attempt{}, cancels: map[string]*cancelRequest{}, publisher: runPublisher{bus: cfg.Bus},
 	}
 	s.dispatcher = &dispatcher{

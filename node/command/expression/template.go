@@ -114,6 +114,9 @@ func (t *Template) value(s *Scope) (any, error) {
 
 func marshal(value any) ([]byte, error) {
 	encoded, err := json.Marshal(value, json.Deterministic(true), jsontext.AllowInvalidUTF8(true))
+	if w, ok := errors.AsType[withheld](err); ok {
+		return nil, w
+	}
 	if err != nil {
 		return nil, errors.New("a value is not JSON, such as that of a division by zero")
 	}

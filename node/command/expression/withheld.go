@@ -19,6 +19,7 @@ type withheld struct {
 	secrets string       // their names
 	whole   bool         // see eventlog.Mask.Whole
 	field   *maskedField // a pointer keeps the type comparable
+	reason  string       // see WithholdResult; "" for a masked value
 }
 
 type maskedField struct {
@@ -28,12 +29,19 @@ type maskedField struct {
 }
 
 func (w withheld) Error() string {
+	if w.reason != "" {
+		return w.reason
+	}
 	return fmt.Sprintf("the result contains the secret %s, which only Python code can read: "+
 		"use other fields, or valstorm.call; if the value is not confidential, store it with belfry variable set", w.secrets)
 }
 
 // MarshalJSON implements json.Marshaler. A value leaves an expression only as JSON, so this notes the field for the warning.
 func (w withheld) MarshalJSON() ([]byte, error) {
+	if w.reason != "" {
+		return nil, w
+	}
+
 	w.field.passed.Add(w.field.path, w.secrets)
 	return marshal(w.field.value)
 }
@@ -56,6 +64,13 @@ func (s *Scope) Withhold(step string, masks eventlog.Masks) {
 				fields["result"] = s.withholdAt(fields["result"], path, mask.At, mask)
 			}
 		}
+	}
+}
+
+// WithholdResult makes expressions fail with reason if they read the result of a step, or pass it on. A default does not apply.
+func (s *Scope) WithholdResult(step, reason string) {
+	if fields, ok := s.Steps[step].(map[string]any); ok {
+		fields["result"] = withheld{whole: true, reason: reason}
 	}
 }
 
