@@ -85,27 +85,45 @@ func (s *schedules) changeCalendar(p *plan, e *Event) {
 
 // openDay is day for a plan with a calendar.
 func (c *calendar) openDay(p plan, begin time.Time) []time.Time {
-	days, times := p.days, p
-	if times.days = nil; p.moves {
-		times.expression = daily(p.expression)
-	}
+	days, times := p.days, p.withoutCalendar()
 	key := strings.Join([]string{p.expression, times.expression, strconv.FormatBool(p.back), p.zone, timeText(p.anchor), timeText(begin)}, "\n")
 	all, known := days.days[key]
 	if known {
 		return all
 	}
+
+	all = c.onOpenDays(p, c.day(times, begin), func(at time.Time) time.Time { return at.In(c.zone(p.zone)) })
+	days.days[key] = all
+	return all
+}
+
+// withoutCalendar returns the plan from whose occurrences the calendar chooses.
+func (p *plan) withoutCalendar() plan {
+	times := *p
+	times.days = nil
+	if p.days != nil && p.moves {
+		times.expression = daily(p.expression)
+	}
+	return times
+}
+
+// onOpenDays returns the times that a plan's calendar chooses. local converts a time to that of the zone.
+func (c *calendar) onOpenDays(p plan, times []time.Time, local func(time.Time) time.Time) (all []time.Time) {
+	if p.days == nil {
+		return times
+	}
+
 	var last time.Time
 	counts := false
-	for _, at := range c.day(times, begin) {
-		year, month, number := at.In(c.zone(p.zone)).Date()
+	for _, at := range times {
+		year, month, number := local(at).Date()
 		if date := time.Date(year, month, number, 0, 0, 0, 0, time.UTC); !date.Equal(last) {
-			last, counts = date, !days.has(date) && (!p.moves || c.movesTo(p, date))
+			last, counts = date, !p.days.has(date) && (!p.moves || c.movesTo(p, date))
 		}
 		if counts {
 			all = append(all, at)
 		}
 	}
-	days.days[key] = all
 	return all
 }
 

@@ -236,6 +236,10 @@
 // clocks. In others, an occurrence that is missing, decided twice, or wrong by another time is
 // still found. Tests have one database, and do without OtherZones.
 //
+// An older database may be missing a zone's new offset. So a trigger.rescheduled that follows no
+// change of the calendar may bring one, except in UTC: up to two hours away, in quarters of an hour.
+// From then on it counts as an offset of the zone, for that trigger only.
+//
 // # What it cannot find
 //
 // The judge evaluates no expression: it does not know whether a condition holds, or which key and

@@ -128,7 +128,7 @@ func (s *schedules) leavesOut(t *Trigger, o outcome) bool {
 
 // judgeSilence judges C2 while the next run is one of another database: it has an outcome.
 func (s *schedules) judgeSilence(t *Trigger, until time.Time, seq uint64) {
-	_, most := s.calendar.shifts(t.plan.zone, until)
+	_, most := s.calendar.shifts(&t.plan, until)
 	if !t.other.IsZero() && t.other.Add(most).Before(until) {
 		s.findings.fail("C2", t.place(seq), "trigger %s has no outcome of %s", t.ID, timeText(*t.other))
 	}

@@ -16,6 +16,8 @@ type plan struct {
 	anchor, after, starts, ends time.Time   // no bound: zero
 	days                        *closedDays // nil without a calendar
 	moves, back                 bool        // on_closed is next or previous; it is previous
+
+	stated []time.Duration // offsets of the zone that a leader has followed, and that this database is missing
 }
 
 func later(a, b time.Time) time.Time {
@@ -47,6 +49,7 @@ func (p *plan) change(d *Facts) {
 	}
 	if d.TimeZone != nil {
 		p.zone = *d.TimeZone
+		p.stated = nil
 	}
 	if d.Anchor != nil {
 		p.anchor = *d.Anchor

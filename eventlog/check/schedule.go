@@ -45,6 +45,9 @@ func (s *schedules) event(e *Event) (rewound bool) {
 	if t.stale && e.verb != "rescheduled" {
 		s.findings.fail("C4", e.place(), "%s of trigger %s at %d, which has not stated its next run since its calendar changed", e.Type, t.ID, e.Seq)
 	}
+	if !t.stale && e.verb == "rescheduled" && e.Data.NextRun != nil { // for new rules of its zone
+		s.calendar.learnOffsets(t, *e.Data.NextRun)
+	}
 	t.stale = false
 	return s.apply(t, e)
 }
