@@ -49,7 +49,7 @@ func Search(words string) ([]Hit, error) {
 }
 
 // Read returns the Markdown of a page or a section, such as "schedules.md#time-zones". It takes the target of any link
-// between pages, so the folder may be missing. The name of a former page leads to the section that has its text.
+// between pages, so the folder may be missing. The address of a former page or section leads to its text.
 func Read(target string) (string, error) {
 	file, anchor, _ := strings.Cut(target, "#")
 	name := strings.TrimSuffix(path.Base(file), ".md")
@@ -70,6 +70,9 @@ func Read(target string) (string, error) {
 	text, found := page.Markdown(strings.ToLower(anchor))
 	if hasMoved && (anchor == "" || !found) {
 		text, found = page.Markdown(moved.Anchor)
+	}
+	if section, isFormer := page.MovedSections()[strings.ToLower(anchor)]; !found && isFormer {
+		return Read(section.Target())
 	}
 	if !found {
 		return "", fmt.Errorf("%s.md has no section %.100q", page.Name, anchor)

@@ -207,6 +207,8 @@ func TestTheAddressOfAFormerPageLeadsToItsText(t *testing.T) {
 		{"/docs/variables", "/docs/secrets#variables"},
 		{"/docs/migrate-from-celery#go-to-production", "/docs/celery#go-to-production"},
 		{"/docs/workflows#a-dropped-heading", "/docs/recipes#workflow-examples"},
+		{"/docs/applications#start-it-with-systemd", "/docs/deploy-application#start-the-executor"},
+		{"/docs/upgrade#prepare", "/docs/upgrade#before-you-upgrade"},
 	} {
 		u.run(chromedp.Navigate("http://" + p.HTTP + c.old))
 		u.until(c.old+" shows "+c.want, fmt.Sprintf(`location.href === location.origin + %q && document.querySelector(":target") !== null`, c.want))

@@ -40,6 +40,7 @@ type view struct {
 	URL     string
 	Content template.HTML
 	Outline []link
+	Moved   map[string]string // the URLs of former sections, by their anchors
 
 	Query  string
 	Notice string

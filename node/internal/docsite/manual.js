@@ -1,4 +1,4 @@
-// Adds a copy button to each block of code, and scrolls to the section of a former page. The pages are complete without this script.
+// Adds a copy button to each block of code, and leads from a former page or section to its text. The pages are complete without this script.
 const noticeShown = 2000 // ms
 
 /** Of a console block, only the commands can be pasted. Without the last line break, a shell waits for Enter. */
@@ -47,3 +47,7 @@ function showSection(section) {
 
 const section = new URLSearchParams(location.search).get("section")
 if (section) showSection(section)
+
+// The server does not see the fragment, so a page has a hidden link for each of its former sections.
+const target = document.getElementById(location.hash.slice(1))
+if (target?.matches("a.moved")) location.replace(target.href)
