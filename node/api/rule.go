@@ -144,7 +144,7 @@ func ruleKind() Kind {
 			`belfry rule create --name "follow up" --subject crm.lead.created --key 'lead/{{ event.id }}' --after 1d --function hello --cancel-on crm.lead.closed`,
 			`belfry rule create --name failures --subject 'belfry.feed.run.*.failed' --key failures --again keep --at-most-every 1h --function slack`,
 			`belfry rule create --name "A then B" --subject 'belfry.feed.*.*.completed' --when 'event.function.name == "A"' --function B`,
-			`belfry rule create --name replies --subject mail.replied --key 'drip/{{ event.from }}' --signal replied`,
+			`belfry rule create --name replies --subject mail.replied --key 'drip/{{ event.customer }}' --signal replied`,
 			`belfry rule get "follow up"`,
 			"belfry rule list",
 			"belfry rule count --name follow",

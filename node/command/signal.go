@@ -82,9 +82,9 @@ func (s *steps) checkAwaited(signal projection.Signal, step string) error {
 	case step == "":
 		return nil
 	case w == nil:
-		return api.Errorf(api.IllegalTransition, "step", "the run does not wait in the step %s now: look at it again", show(step))
+		return api.Errorf(api.IllegalTransition, "step", "the run does not wait in the step %s now, so the signal was not counted: look at the run again", show(step))
 	case w.Step != step:
-		return api.Errorf(api.IllegalTransition, "step", "the run waits in the step %s, not in %s: look at it again", show(w.Step), show(step))
+		return api.Errorf(api.IllegalTransition, "step", "the run waits in the step %s, not in %s, so the signal was not counted: look at the run again", show(w.Step), show(step))
 	}
 	return must(s.awaits(signal), api.IllegalTransition, "name", "the step %s does not wait for %s: see waiting.signals of the run", show(step), show(signal.Name))
 }

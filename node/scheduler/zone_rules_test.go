@@ -35,7 +35,7 @@ func withZoneRules(t *testing.T, hours int, test func(*harness)) {
 		test(h)
 
 		verdict := check.New()
-		verdict.Settings.OtherZones = true
+		verdict.OtherZones = true
 		for _, commit := range h.commits() {
 			verdict.Commit(commit)
 		}

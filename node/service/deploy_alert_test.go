@@ -24,14 +24,13 @@ func TestAPruneCancelsTheAlertsOfADeadMansSwitch(t *testing.T) {
 			rule.create {"name":"late","subject":["belfry.feed.trigger.*.created","belfry.feed.run.*.completed"],"key":"k","after":"26h","function":"hello"} => {"id":"$rule"}
 			` + pruneWatch + watchDone,
 		"on messages": story(watchOf(`"function":"hello","cancel_on_prune":true`) + pruneWatch + watchDone),
+		"beside a rule with the same key": story(`rule.create {"name":"other","subject":"pong","key":"host","after":"1h","function":"hello"} => {"name":"other"}
+			` + watchOf(`"function":"hello","cancel_on_prune":true`) + pruneWatch + watchDone),
 	})
 }
 
 func TestAPruneKeepsOtherDelayedItems(t *testing.T) {
 	tell(t, map[string]story{
 		"debounced work": story(watchOf(`"function":"hello"`) + pruneWatch + watchStays),
-		"an alert that a new rule postpones": story(watchOf(`"function":"hello","cancel_on_prune":true`) +
-			`project.deploy {"changes":[{"kind":"rule","prune":{"id":"$rule"}},{"kind":"rule","create":{"id":"rul_0000000000000002","name":"new","subject":"ping","key":"host","after":"2h","function":"hello"}}]}
-			item.list {} => {"records":[{"status":"Queued"}]}`),
 	})
 }

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,8 +17,11 @@ import (
 // follows the former, has its signals, and names its users except the one who has answered.
 type approval struct {
 	wait       eventlog.Wait
-	answeredBy string   // "" while the wait is open
-	answered   []string // the steps of the series that have ended
+	answeredBy string // "" while the wait is open
+	isSeries   bool   // a wait of the series has ended
+	// answered are the ended steps that have the name of the wait. Another name may be another question, so an answer that
+	// names its step does not carry over to that.
+	answered []string
 }
 
 // approvalIn folds the events of a run. The result is zero unless the run's last step is a wait.
@@ -38,8 +42,19 @@ func (a approval) then(next eventlog.Wait) approval {
 	if a.answeredBy == "" || !sameSet(next.Signals, a.wait.Signals) || !sameSet(next.By, others) {
 		return approval{wait: next}
 	}
-	return approval{wait: next, answered: a.answered}
+
+	if givenName(next.Step) != givenName(a.wait.Step) {
+		return approval{wait: next, isSeries: true}
+	}
+	return approval{wait: next, isSeries: true, answered: a.answered}
 }
+
+// givenName removes the number that a step gets if the code repeats its name, as in approval#2.
+func givenName(step string) string {
+	return stepNumber.ReplaceAllString(step, "")
+}
+
+var stepNumber = regexp.MustCompile(`#\d+$`)
 
 func (a approval) after(step *eventlog.RunStep) approval {
 	var signal projection.Signal
@@ -49,7 +64,7 @@ func (a approval) after(step *eventlog.RunStep) approval {
 	case step.Signal == "" || json.Unmarshal(step.Result, &signal) != nil:
 		return approval{}
 	}
-	return approval{wait: a.wait, answeredBy: signal.User, answered: append(a.answered, step.Name)}
+	return approval{wait: a.wait, answeredBy: signal.User, isSeries: true, answered: append(a.answered, step.Name)}
 }
 
 func sameSet(a, b []string) bool {
@@ -60,7 +75,7 @@ func sameSet(a, b []string) bool {
 func (a approval) isLate(user string, in api.Signal) bool {
 	isAsked := user != a.answeredBy && slices.Contains(a.wait.By, user)
 	isAwaited := slices.ContainsFunc(a.wait.Signals, func(name string) bool { return strings.TrimSpace(name) == strings.TrimSpace(in.Name) })
-	isMissed := len(a.answered) > 0 && (in.Step == "" || slices.Contains(a.answered, in.Step))
+	isMissed := a.isSeries && (in.Step == "" || slices.Contains(a.answered, in.Step))
 
 	return isAsked && isAwaited && isMissed
 }

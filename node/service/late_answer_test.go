@@ -42,12 +42,12 @@ func (r *byHand) tellDuring(line string, meanwhile func()) {
 const bobsAnswer = `bob:run.signal {"id":"$r","name":"yes","step":"first"}`
 
 func TestTwoApproversMayAnswerAtOnce(t *testing.T) {
-	for name, answer := range map[string]string{"with the step": bobsAnswer, "without it": `bob:run.signal {"id":"$r","name":"yes"}`} {
-		t.Run(name, func(t *testing.T) {
+	for next, answer := range map[string]string{"first#2": bobsAnswer, "second": `bob:run.signal {"id":"$r","name":"yes"}`} {
+		t.Run(next, func(t *testing.T) {
 			afterAdasAnswer(t, func(r *byHand) {
-				r.tellDuring(answer+` => {"id":"$r"}`, func() { r.waitForUsers("second", "eve", "bob") })
+				r.tellDuring(answer+` => {"id":"$r"}`, func() { r.waitForUsers(next, "eve", "bob") })
 
-				r.tell(`run.get {"id":"$r"} => {"signals":null,"steps":[{"result":{"user":"ada"}},{"name":"second","result":{"user":"bob"}}]}`)
+				r.tell(`run.get {"id":"$r"} => {"signals":null,"steps":[{"result":{"user":"ada"}},{"name":"` + next + `","result":{"user":"bob"}}]}`)
 			})
 		})
 	}
@@ -61,14 +61,14 @@ func TestThreeApproversMayAnswerAtOnce(t *testing.T) {
 		}
 
 		time.Sleep(100 * time.Millisecond)
-		r.waitForUsers("second", "bob", "eve")
+		r.waitForUsers("first#2", "bob", "eve")
 		time.Sleep(100 * time.Millisecond)
 
 		left := "bob"
 		if run, _, _ := r.nodes["a"].Ask(r.t.Context(), "run.get", api.Admin, "", []byte(`{"id":"`+r.id+`"}`)); strings.Contains(string(run), `"user":"bob"`) {
 			left = "eve"
 		}
-		r.waitForUsers("third", left)
+		r.waitForUsers("first#3", left)
 		answers.Wait()
 
 		r.tell(`run.get {"id":"$r"} => {"waiting":null,"steps":[{},{},{"result":{"user":"` + left + `"}}]}`)
@@ -77,11 +77,11 @@ func TestThreeApproversMayAnswerAtOnce(t *testing.T) {
 
 func TestEachApproverOfASeriesCountsOnce(t *testing.T) {
 	afterAdasAnswer(t, func(r *byHand) {
-		r.waitForUsers("second", "bob", "eve")
+		r.waitForUsers("first#2", "bob", "eve")
 		r.tell(`ada:run.signal {"id":"$r","name":"yes","step":"first"} => forbidden`)
 		r.tell(bobsAnswer + ` => {"id":"$r"}`)
 
-		r.waitForUsers("third", "eve")
+		r.waitForUsers("first#3", "eve")
 		r.tell(bobsAnswer + ` => forbidden`)
 		r.tell(`eve:run.signal {"id":"$r","name":"yes","step":"other"} => illegal_transition step`)
 		r.tell(`eve:run.signal {"id":"$r","name":"yes","step":"first"} => {"id":"$r"}`)
@@ -92,19 +92,20 @@ func TestEachApproverOfASeriesCountsOnce(t *testing.T) {
 
 func TestALateAnswerEndsNoOtherRequest(t *testing.T) {
 	for name, next := range map[string]func(*byHand){
-		"the same users are asked again": func(r *byHand) { r.waitForUsers("next", "ada", "bob", "eve") },
-		"other users are asked":          func(r *byHand) { r.waitForUsers("next", "bob") },
-		"any user may answer":            func(r *byHand) { r.waitFor("next", "yes") },
+		"the same users are asked again": func(r *byHand) { r.waitForUsers("first#2", "ada", "bob", "eve") },
+		"other users are asked":          func(r *byHand) { r.waitForUsers("first#2", "bob") },
+		"the question has another name":  func(r *byHand) { r.waitForUsers("pay", "bob", "eve") },
+		"any user may answer":            func(r *byHand) { r.waitFor("first#2", "yes") },
 		"the run is slow":                func(*byHand) {},
 		"other signals are awaited": func(r *byHand) {
 			r.claim()
-			wait := command.WaitRequest{Name: "next", Kind: eventlog.StepWaitFor, Signals: []string{"yes", "later"}, By: []string{"bob", "eve"}}
+			wait := command.WaitRequest{Name: "first#2", Kind: eventlog.StepWaitFor, Signals: []string{"yes", "later"}, By: []string{"bob", "eve"}}
 			r.end(command.EndedWaiting, command.Reported{Wait: wait})
 		},
 		"a step comes between": func(r *byHand) {
 			r.claim()
 			_ = r.store(1)
-			wait := command.WaitRequest{Name: "next", Kind: eventlog.StepWaitFor, Signals: []string{"yes"}, By: []string{"bob", "eve"}}
+			wait := command.WaitRequest{Name: "first#2", Kind: eventlog.StepWaitFor, Signals: []string{"yes"}, By: []string{"bob", "eve"}}
 			r.end(command.EndedWaiting, command.Reported{Wait: wait})
 		},
 	} {

@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -44,7 +45,7 @@ func TestAnImportedRowFitsItsTypedTask(t *testing.T) {
 	}
 
 	r := newRepo(t, start(cluster.New(t)), map[string]string{"shop.py": billingApp, "bills.tsv": sheet})
-	r.run(0, "apply . --app shop")
+	r.run(0, "apply . --app shop", "no executor runs an application yet")
 	r.serveApp("shop", 1)
 
 	command := "item create-many " + filepath.Join(r.dir, "bills.tsv") + " --function bill"
@@ -58,6 +59,7 @@ func TestAnImportedRowFitsItsTypedTask(t *testing.T) {
 	})
 
 	const rest = " 2099-03-01 09:30:00 16:00:00 1:30:00 FIRST open 2020-01-05 {7}"
-	r.run(0, "run logs 1.200", "billed 1200 None"+rest)
+	item := regexp.MustCompile(`sci_\w+`).FindString(r.run(0, "item list --name 1.200"))
+	r.run(0, "run logs "+item, "billed 1200 None"+rest)
 	r.run(0, "run logs 12,50␣€", "billed 12.50 2099-03-25"+rest)
 }

@@ -98,6 +98,10 @@ func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer
 		s.Term.Note("warning: %s", render.Printable(warning))
 	}
 
+	if err == nil && !options.DryRun {
+		noteUnserved(ctx, s.Term, belfry, p.App(), result)
+	}
+
 	switch {
 	case err == nil && s.JSON:
 		return s.Term.PrintAsJSON(result)

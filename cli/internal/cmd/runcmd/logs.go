@@ -59,6 +59,10 @@ func (o *logsOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 // runID also looks up --key, since the command sends several requests about the run.
 func runID(ctx context.Context, s *cmdkit.Session, which crud.Selector) (string, error) {
+	if item := api.GetOf("item", s.Arg()).ID; item != "" {
+		return eventlog.RunOfItem(item), nil
+	}
+
 	if which.Key == "" {
 		return s.Conn.ID(ctx, "run", s.Arg())
 	}

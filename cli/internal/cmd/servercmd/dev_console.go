@@ -68,6 +68,8 @@ func (c *devConsole) Ended(run *wire.RunSpec, o wire.Outcome) {
 		c.say("%s waits in the step %q", label, o.Wait.Name)
 	case o.Snooze != "" && !o.RetryByTask:
 		c.say("%s snoozed", label)
+	case o.Error != nil && o.RetryByTask:
+		c.say("%s retries (%s): %s: %s", label, run.Run, o.Error.Type, o.Error.Message)
 	case o.Error != nil:
 		c.say("%s %s (%s): %s: %s\n%s", label, how, run.Run, o.Error.Type, o.Error.Message, o.Error.Traceback)
 	case len(o.Result) > 0 && o.Result.Kind() != 'n':
