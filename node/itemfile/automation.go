@@ -62,7 +62,11 @@ func (d definitions) typesOfFields(steps []eventlog.Step) (map[string]parameterT
 
 func agreedType(uses []parameterType, isShown bool) parameterType {
 	if n := slices.IndexFunc(uses, func(t parameterType) bool { return t.isEnforced && !t.takesText() }); n >= 0 {
-		return uses[n]
+		enforced := uses[n]
+		isOther := func(t parameterType) bool { return t.hasOtherUses || t.schema == nil || t.Type != enforced.Type }
+
+		enforced.hasOtherUses = slices.ContainsFunc(uses, isOther)
+		return enforced
 	}
 
 	first := uses[0]

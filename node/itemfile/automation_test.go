@@ -41,6 +41,7 @@ func TestCellsOfAnAutomationTakeTheTypeOfItsSteps(t *testing.T) {
 		"two types":                      {refund(`{"refund":"{{ data.back }}","email":"{{ data.back }}"}`, ""), "false", warning},
 		"no annotation":                  {refund(`{"dry":"{{ data.back }}"}`, ""), "false", warning},
 		"to a typed task, and in a text": {eventlog.Step{Function: eventlog.Ref{ID: "bill"}, Data: []byte(`{"amount":"{{ data.back }}","text":"Pay {{ data.back }}"}`)}, `"12,50"`, `{"back":"12.50"}`},
+		"to a typed task, and compared":  {eventlog.Step{Function: eventlog.Ref{ID: "bill"}, Data: []byte(`{"n":"{{ data.back }}"}`), When: `data.back == "1"`}, "1", "other steps use them too"},
 		"in a circle":                    {nested("outer"), "false", warning},
 	} {
 		steps := map[string][]eventlog.Step{"outer": {c.step}, "inner": {whole}}

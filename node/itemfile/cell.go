@@ -20,7 +20,7 @@ var (
 type cellReader struct {
 	cell
 	field         string
-	forms         columnForms
+	forms         *columnForms
 	dropsCurrency bool
 }
 

@@ -21,6 +21,7 @@ func (r *importer) check(now time.Time) error {
 	by := command.By{User: r.in.User, Now: eventlog.TimeOf(now), Zones: r.zones}
 	firstFault := ""
 	accepted, failing := 0, 0
+	keys := keyLines{first: map[string]int{}}
 
 	for n := range r.file.Rows {
 		row := &r.file.Rows[n]
@@ -45,10 +46,16 @@ func (r *importer) check(now time.Time) error {
 		}
 
 		accepted++
+		keys.add(textOf(fields["key"]), row.Line)
+
 		if fault := runs.faultOf("the "+t.kind+" "+t.name, fields["data"]); fault != "" {
 			firstFault = cmp.Or(firstFault, r.place(*row)+": "+fault)
 			failing++
 		}
+	}
+
+	if keys.repeated > 0 {
+		r.note("%s: %d of the rows repeat a key, so they do not all become items", keys.example, keys.repeated)
 	}
 
 	if failing > 0 {
@@ -56,6 +63,26 @@ func (r *importer) check(now time.Time) error {
 		r.file.Notes = slices.Insert(r.file.Notes, 0, note)
 	}
 	return nil
+}
+
+// keyLines finds the rows that have the key of an earlier one.
+type keyLines struct {
+	first    map[string]int
+	repeated int
+	example  string
+}
+
+func (k *keyLines) add(key string, line int) {
+	earlier, isRepeated := k.first[key]
+
+	switch {
+	case key == "":
+	case !isRepeated:
+		k.first[key] = line
+	default:
+		k.repeated++
+		k.example = cmp.Or(k.example, fmt.Sprintf("lines %d and %d have the key %.60q", earlier, line, key))
+	}
 }
 
 func (r *importer) checkItem(by command.By, item jsontext.Value, at string) error {

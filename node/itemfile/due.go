@@ -15,9 +15,6 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 )
 
-// timeRange matches 9:00-10:00, whose end would pass for an offset from UTC.
-var timeRange = regexp.MustCompile(`^\d{1,2}:\d\d ?[-–] ?\d{1,2}:\d\d$`)
-
 // joinDue makes one cell of a due time, or of a date and a time of day in either order.
 func joinDue(cells []cell) (cell, error) {
 	if len(cells) == 1 {
@@ -45,7 +42,7 @@ func joinDue(cells []cell) (cell, error) {
 		return refuse("both %.60q and %.60q have a date: choose one column with the date, and one with the time of day", date.text, clock.text)
 	case strings.Contains(day, ":"):
 		return refuse("%.60q has a time of day, and so has %.60q: leave one column out", date.text, clock.text)
-	case timeRange.MatchString(clock.text):
+	case endOfRange(clock.text) > 0:
 		return refuse("%.60q is a range of times: put its start in a column of its own", clock.text)
 	case !isClock || clock.isNumber:
 		return refuse("%.60q is not a time of day: write it like 09:30", clock.text)
@@ -94,6 +91,10 @@ func (r *importer) setDueTimesAndIDs() {
 		}
 	}
 
+	if r.in.TimeOfDay != "" && !r.usesTimeOfDay {
+		r.note("the chosen time of day is unused, since each due time has its own")
+	}
+
 	addIDs(rows, r.in.User, r.in.Again)
 
 	for n, name := range zones { // the run may use it
@@ -115,6 +116,14 @@ func (r *Row) addZone(name string) {
 // complete rewrites a due time that the API would refuse, and reports whether it has.
 func (r *importer) complete(fields map[string]jsontext.Value) (bool, error) {
 	written := textOf(fields[dueField])
+	if end := endOfRange(written); end > westernmostOffset || end > 0 && !r.in.Exact {
+		return false, about(fmt.Sprintf("%.60q", written), errRange)
+	}
+
+	if r.isWorkbook && !r.forms.dueHasClock { // programs give dates the format of a time
+		written = midnightAtEnd.ReplaceAllString(written, "")
+	}
+
 	if written == "" || isTime(written) {
 		return false, nil
 	}
@@ -126,9 +135,10 @@ func (r *importer) complete(fields map[string]jsontext.Value) (bool, error) {
 	case errors.Is(err, errNoDate):
 		return false, nil
 	case err != nil:
-		return false, about(fmt.Sprintf("%.60q", written), err)
+		return false, about(fmt.Sprintf("%.60q", written), r.forms.explain(dueField, err))
 	}
 
+	r.usesTimeOfDay = r.usesTimeOfDay || d.rest == ""
 	clock := cmp.Or(d.rest, r.in.TimeOfDay)
 	if _, ownClock := splitOffset(r.in.Offset); clock == "" && ownClock != "" {
 		clock = "12:00" // the offset replaces it

@@ -1,6 +1,7 @@
 package itemfile
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -77,6 +78,8 @@ func itemOf(cells map[string]cell) (jsontext.Value, error) {
 		switch {
 		case isData:
 			data[key] = c.text
+		case field == "retry" && strings.Trim(c.text, "0123456789") == "":
+			item[field] = map[string]any{"max_attempts": jsontext.Value(cmp.Or(strings.TrimLeft(c.text, "0"), "0"))}
 		case (field == "data" || field == "retry") && jsontext.Value(c.text).IsValid():
 			item[field] = jsontext.Value(c.text)
 		default:

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // The forms in which a column writes its dates and numbers.
@@ -21,6 +23,7 @@ type columnForms struct {
 	order, mark string // chosen by the user, or ""
 	// pointIsDecimal is true if commas separate the cells. Elsewhere 1.234 may be a thousand and more.
 	pointIsDecimal bool
+	dueHasClock    bool // a due time is not at midnight
 
 	orders, marks map[string]*evidence // by field
 	currencies    map[string][]string  // by field; the first two
@@ -32,14 +35,14 @@ type evidence struct {
 	isUsed   bool // it has decided a cell
 }
 
-func newColumnForms(in Import) columnForms {
-	return columnForms{
+func newColumnForms(in Import) *columnForms {
+	return &columnForms{
 		order: in.DateOrder, mark: in.DecimalMark,
 		orders: map[string]*evidence{}, marks: map[string]*evidence{}, currencies: map[string][]string{},
 	}
 }
 
-func (f columnForms) observe(field string, c cell, line int) {
+func (f *columnForms) observe(field string, c cell, line int) {
 	hasForm := !c.isNumber && len(c.text) <= formBytesMax && strings.ContainsAny(c.text, "0123456789")
 	if !hasForm || field != dueField && !strings.HasPrefix(field, dataColumn) {
 		return
@@ -60,6 +63,7 @@ func (f columnForms) observe(field string, c cell, line int) {
 
 	record(f.orders, orderShownBy(c.text))
 	if field == dueField {
+		f.dueHasClock = f.dueHasClock || strings.Contains(midnightAtEnd.ReplaceAllString(c.text, ""), ":")
 		return
 	}
 
@@ -75,7 +79,7 @@ func (f columnForms) observe(field string, c cell, line int) {
 const formBytesMax = 100
 
 // checkCurrency allows one currency in a column, since the function gets only the amount.
-func (f columnForms) checkCurrency(field, sign string) error {
+func (f *columnForms) checkCurrency(field, sign string) error {
 	if seen := f.currencies[field]; sign != "" && len(seen) > 1 {
 		return fmt.Errorf("is in a column with both %s and %s: put the currency in a column of its own", seen[0], seen[1])
 	}
@@ -83,10 +87,29 @@ func (f columnForms) checkCurrency(field, sign string) error {
 }
 
 // orderOf returns "" if the order of a column's dates is open. Call it only for a date that needs an order.
-func (f columnForms) orderOf(field string) string { return decide(f.order, f.orders[field]) }
+func (f *columnForms) orderOf(field string) string { return decide(f.order, f.orders[field]) }
 
-// markOf is like orderOf, for the decimal mark.
-func (f columnForms) markOf(field string) string { return decide(f.mark, f.marks[field]) }
+// explain names the cells that disagree, if an error asks for the order of a column's dates.
+func (f *columnForms) explain(field string, err error) error {
+	shown := f.orders[field]
+	if api.FieldOf(err) != "date_order" || f.order != "" || shown == nil || len(shown.examples) < 2 {
+		return err
+	}
+	return api.Errorf(api.InvalidTime, "date_order", "is in a column with both %s and %s: correct one, or choose the order of day and month", shown.examples[dayFirst], shown.examples[monthFirst])
+}
+
+// markOf is like orderOf, for the decimal mark. If the file suggests a point while the column shows a comma, it stays open.
+func (f *columnForms) markOf(field string, suggestsPoint bool) string {
+	shown := f.marks[field]
+
+	switch {
+	case f.mark != "" || !suggestsPoint:
+		return decide(f.mark, shown)
+	case shown != nil && shown.examples[point] == "":
+		return ""
+	}
+	return point
+}
 
 func decide(chosen string, shown *evidence) string {
 	if chosen != "" || shown == nil || len(shown.examples) > 1 {
@@ -100,7 +123,7 @@ func decide(chosen string, shown *evidence) string {
 func (e *evidence) form() string { return slices.Min(slices.Collect(maps.Keys(e.examples))) }
 
 // notes say what the columns have decided, since one wrong cell could decide for all.
-func (f columnForms) notes() (notes []string) {
+func (f *columnForms) notes() (notes []string) {
 	words := map[string]string{dayFirst: "day first", monthFirst: "month first", point: "with a decimal point", comma: "with a decimal comma"}
 
 	for _, all := range []map[string]*evidence{f.orders, f.marks} {

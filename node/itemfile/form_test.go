@@ -9,6 +9,7 @@ import (
 
 const billSchema = `{"type":"object","required":[],"properties":{
 	"amount":{"type":"string","format":"decimal"},"n":{"type":"integer"},"text":{"type":"string"},
+	"grace":{"type":"string","format":"duration"},"aware":{"type":"string","format":"offset-date-time"},
 	"day":{"anyOf":[{"type":"string","format":"date"},{"type":"null"}]},"at":{"type":"string","format":"date-time"}}}`
 
 // column returns what becomes of the cells of one column, each as its value or its refusal, and then the notes.
@@ -62,15 +63,18 @@ func TestAColumnHasOneForm(t *testing.T) {
 			bill, "data.amount", "12.50 1,200 1.200",
 			`"12.50" "1200" "1.200" the cells of "amount" are read with a decimal point, as "12.50" in line 2 shows`,
 		},
-		"both marks answer nothing":  {bill, "data.amount", "12.5 12,5 1.200", `"12.5" "12.5" refused:decimal_mark`},
-		"the user answers it":        {Import{Function: "bill", DecimalMark: comma}, "data.n", "1.200", "1200"},
-		"a cell against that answer": {Import{Function: "bill", DecimalMark: comma}, "data.amount", "1.200 12.50", `"1200" refused:decimal_mark`},
-		"a float of stored code":     {Import{Function: "refund", DecimalMark: comma}, "data.x", "1.200", "1200.0"},
-		"one currency is dropped":    {bill, "data.amount", "$5 -$1,200.50 7\u00a0$", `"5" "-1200.50" "7"`},
-		"two currencies are refused": {bill, "data.amount", "$5 €5", "refused: refused:"},
-		"groups of India":            {bill, "data.amount", "1,23,456.70", `"123456.70"`},
-		"stored code keeps its text": {Import{Function: "stored"}, "data.amount", "1.200 12,50", `"1.200" "12,50"`},
-		"also that of a date":        {Import{Function: "stored"}, "data.day", "25.12.2099", `"25.12.2099"`},
+		"both marks answer nothing":   {bill, "data.amount", "12.5 12,5 1.200", `"12.5" "12.5" refused:decimal_mark`},
+		"the user answers it":         {Import{Function: "bill", DecimalMark: comma}, "data.n", "1.200", "1200"},
+		"a cell against that answer":  {Import{Function: "bill", DecimalMark: comma}, "data.amount", "1.200 12.50", `"1200" refused:decimal_mark`},
+		"a float of stored code":      {Import{Function: "refund", DecimalMark: comma}, "data.x", "1.200", "1200.0"},
+		"one currency is dropped":     {bill, "data.amount", "$5 -$1,200.50 7\u00a0$", `"5" "-1200.50" "7"`},
+		"two currencies are refused":  {bill, "data.amount", "$5 €5", "refused: refused:"},
+		"a unit is no currency":       {bill, "data.amount", "1,5\u00a0MIO 1,5\u00a0CHF", `refused: "1.5"`},
+		"what only Python reads":      {bill, "data.amount", "5. 1_000", `"5." "1_000"`},
+		"an offset that a type needs": {bill, "data.aware", "2099-01-05T09:00 2099-01-05T09:00Z", `refused: "2099-01-05T09:00:00+00:00"`},
+		"groups of India":             {bill, "data.amount", "1,23,456.70", `"123456.70"`},
+		"stored code keeps its text":  {Import{Function: "stored"}, "data.amount", "1.200 12,50", `"1.200" "12,50"`},
+		"also that of a date":         {Import{Function: "stored"}, "data.day", "25.12.2099", `"25.12.2099"`},
 
 		"1/5/2099 alone is a question": {bill, "data.day", "1/5/2099 2099-01-05", `refused:date_order "2099-01-05"`},
 		"a later day answers it": {

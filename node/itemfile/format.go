@@ -13,7 +13,12 @@ import (
 
 var (
 	// rareISO matches the forms of ISO 8601 that only newer Pythons read, and a time with the name of its zone. They stay.
-	rareISO = regexp.MustCompile(`^(\d{4}-?W\d\d(-?\d)?|(19|2\d)\d\d(0[1-9]|1[0-2])[0-3]\d)([T ].+)?$|^\d{4}-\d\d-\d\d(T\d\d|[T ][\d:.+Z-]+\[[\w/+-]+\])$`)
+	rareISO = regexp.MustCompile(`^(\d{4}-?W\d\d(-?\d)?|(19|2\d)\d\d(0[1-9]|1[0-2])[0-3]\d)([T ].+)?$|^\d{4}-\d\d-\d\d([T ]\d\d|[T ][\d:.+Z-]+\[[\w/+-]+\])$`)
+
+	// rareDecimal matches what only Python reads, such as 1_000. It stays too.
+	rareDecimal = regexp.MustCompile(`(?i)^[-+]?(\d+\.|\d+(_\d+)+(\.\d+)?|nan|inf|infinity)$`)
+	rareClock   = regexp.MustCompile(`^([01]\d|2[0-3])([0-5]\d[0-5]\d)?$`)
+	withOffset  = regexp.MustCompile(`[T ].*(Z|[+-]\d\d(:?\d\d)?)$`)
 
 	clockDuration = regexp.MustCompile(`^(\d+):([0-5]\d):([0-5]\d)$`)
 	milliseconds  = regexp.MustCompile(`^-?\d+(\.\d{1,3})?ms$`)
@@ -25,7 +30,7 @@ var (
 func (r cellReader) formatted(format string) (string, error) {
 	switch format {
 	case "decimal", "fraction":
-		if format == "fraction" && fraction.MatchString(r.text) {
+		if format == "fraction" && fraction.MatchString(r.text) || format == "decimal" && rareDecimal.MatchString(r.text) {
 			return r.text, nil
 		}
 
@@ -33,13 +38,18 @@ func (r cellReader) formatted(format string) (string, error) {
 		return n.decimal(), err
 	case "date", "date-time":
 		return r.date(format == "date-time")
-	case "time":
-		clock, ok := isoClock(plainClock(r.text))
-		if !ok || r.isNumber {
-			return "", errors.New("is not a time of day: write it like 09:30")
+	case "offset-date-time":
+		text, err := r.date(true)
+		if err == nil && !withOffset.MatchString(text) {
+			return "", errors.New("has no offset from UTC, which its type needs: write it like 2099-01-05 09:30:00+01:00")
 		}
-		return clock, nil
+		return text, err
+	case "time":
+		return r.clock()
 	case "duration":
+		if r.isClock {
+			return durationOf(r.text + ":00")
+		}
 		return durationOf(r.text)
 	}
 
@@ -47,6 +57,20 @@ func (r cellReader) formatted(format string) (string, error) {
 		return "", fmt.Errorf("is not a valid %s: correct it", format)
 	}
 	return r.text, nil
+}
+
+func (r cellReader) clock() (string, error) {
+	clock, ok := isoClock(plainClock(r.text))
+
+	switch {
+	case endOfRange(r.text) > 0:
+		return "", errRange
+	case rareClock.MatchString(r.text) && !r.isNumber:
+		return r.text, nil
+	case !ok || r.isNumber:
+		return "", errors.New("is not a time of day: write it like 09:30")
+	}
+	return clock, nil
 }
 
 func (r cellReader) date(withTime bool) (string, error) {
@@ -59,7 +83,9 @@ func (r cellReader) date(withTime bool) (string, error) {
 
 	switch {
 	case err != nil:
-		return "", err
+		return "", r.forms.explain(r.field, err)
+	case endOfRange(r.text) > 0:
+		return "", errRange
 	case d.shortYear && d.date >= "2050": // such as a birthday
 		return "", errors.New("has a year of two digits, which may be in either century: write all four")
 	case !withTime && !midnight.MatchString(d.rest):
@@ -88,8 +114,8 @@ func hasFormat(text, format string) bool {
 	case "decimal", "fraction":
 		_, isNumber := readNumber(text, point)
 		return isNumber && !strings.ContainsAny(text, ", '") || format == "fraction" && fraction.MatchString(text)
-	case "date", "date-time":
-		plain, err := cellReader{cell: cell{text: text}}.date(format == "date-time")
+	case "date", "date-time", "offset-date-time":
+		plain, err := cellReader{cell: cell{text: text}, forms: &columnForms{}}.formatted(format)
 		day := len("2099-01-05")
 		return err == nil && (plain == text || strings.HasPrefix(text, plain[:day]) && len(plain) > day && isISOClock(text[day+1:]))
 	case "time":

@@ -72,7 +72,8 @@ type File struct {
 	Misfits []Row // see Import.Exact; each has only a Line and the Refusal that it would have had
 	// Unset has the fields that all rows need, and that no column or value sets: the due time, and required arguments.
 	Unset     []string
-	ReadAsUTC bool // a time has neither an offset nor a zone
+	Unknown   []string // the arguments for which a typed task has no parameter
+	ReadAsUTC bool     // a time has neither an offset nor a zone
 }
 
 // Row is an item of a file.
@@ -91,8 +92,8 @@ type Row struct {
 
 // argument is a key of the data whose value is a cell, and so has no type of its own.
 type argument struct {
-	key      string
-	isNumber bool // see cell
+	key string
+	cell
 }
 
 func (r *Row) refuse(err error) {
@@ -119,8 +120,11 @@ type importer struct {
 	limits  limits
 	zones   command.Zones
 	targets definitions
-	forms   columnForms
+	forms   *columnForms
 	file    File
+
+	isWorkbook    bool
+	usesTimeOfDay bool // a due date has no time of day
 }
 
 func (in Import) read(ctx context.Context, now time.Time, most limits, lookUp lookUp) (*File, error) {

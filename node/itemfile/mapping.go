@@ -65,6 +65,7 @@ func (r *importer) mapColumns(header sheetRow) (mapping, error) {
 
 	m.assign(chosen, runs.fields)
 	r.file.Unset = m.unset(runs)
+	r.file.Unknown = m.unknown(runs)
 	return m, m.checkHeader(header)
 }
 
@@ -149,28 +150,43 @@ func (m mapping) assign(chosen map[int]string, parameters []api.Parameter) {
 		}
 	}
 
-	if m.sets(dueField) || m.sets("after") {
-		return
+	proposed := m.proposeDue(chosen)
+	for _, n := range proposed {
+		m.columns[n].Field = dueField
 	}
 
-	date := m.unused("date", chosen)
-	if date >= 0 {
-		m.columns[date].Field = dueField
-	}
-
-	if clock := m.unused("time", chosen); date >= 0 && clock >= 0 {
-		m.columns[clock].Field = dueField
+	// A column of the due time also sets the parameter of its name. An optional one would give a row of 0.6.0 another id.
+	for n, c := range m.columns {
+		for _, p := range parameters {
+			isWanted := p.Required || slices.Contains(proposed, n)
+			if c.Field == dueField && isWanted && lettersOf(p.Name) == lettersOf(c.Head) && !m.sets(dataColumn+p.Name) {
+				m.values[dataColumn+p.Name] = pattern{{column: n}, {column: -1}}
+			}
+		}
 	}
 }
 
-// unused returns the index of a column with a name that sets no field yet, or -1.
-func (m mapping) unused(name string, chosen map[int]string) int {
-	for n, c := range m.columns {
-		if _, isChosen := chosen[n]; !isChosen && c.Field == "" && fieldName(c.Head) == name {
-			return n
+// proposeDue returns the columns of a date and its time of day. A lone Date is no proposal: it may be that of an invoice.
+func (m mapping) proposeDue(chosen map[int]string) []int {
+	find := func(name string) int {
+		n := slices.IndexFunc(m.columns, func(c Column) bool { return lettersOf(c.Head) == name })
+		if _, isChosen := chosen[n]; isChosen {
+			return -1
 		}
+		return n
 	}
-	return -1
+
+	switch {
+	case m.sets(dueField), m.sets("after"):
+		return nil
+	case find("duedate") >= 0 && find("duetime") >= 0:
+		return []int{find("duedate"), find("duetime")}
+	case find("duedate") >= 0:
+		return []int{find("duedate")}
+	case find("date") >= 0 && find("time") >= 0:
+		return []int{find("date"), find("time")}
+	}
+	return nil
 }
 
 // propose returns the field for a column's name. namesFields says that the sheet was written for Belfry. In another one,
@@ -226,6 +242,25 @@ func (m mapping) unset(runs definition) (fields []string) {
 		}
 	}
 	return fields
+}
+
+// unknown returns File.Unknown.
+func (m mapping) unknown(runs definition) (keys []string) {
+	if runs.data == nil || m.sets(kindFunction) || m.sets(kindAutomation) {
+		return nil
+	}
+
+	fields := slices.Sorted(maps.Keys(m.values))
+	for _, c := range m.columns {
+		fields = append(fields, c.Field)
+	}
+
+	for _, field := range fields {
+		if key, isData := strings.CutPrefix(field, dataColumn); isData && runs.data.member(key) == nil {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }
 
 // checkHeader keeps the first row of a sheet without a header from being lost.

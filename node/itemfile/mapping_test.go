@@ -37,6 +37,21 @@ func TestColumnsAndValues(t *testing.T) {
 	}
 }
 
+func TestProposalsOfTheDueTime(t *testing.T) {
+	for name, c := range map[string]struct{ function, file, want string }{
+		"the date of an invoice":  {"refund", "Date,Due Date\n2099-01-05,2099-02-05", "2099-02-05T09:00"},
+		"a lone date":             {"refund", "Date\n2099-01-05", "[][{2 "},
+		"parameters of that name": {"visit", "Date,Time\n2099-01-05,16:15", `"data":{"date":"2099-01-05","time":"16:15"},"function":"visit","name":"Reminder","run_date_time":"2099-01-05T16:15`},
+		"two rows with one key":   {"refund", "after,key\n1d,a\n1d,a", "lines 2 and 3 have the key"},
+		"a number of attempts":    {"refund", "after,retry\n1d,3", `"retry":{"max_attempts":3}`},
+		"the only cell is empty":  {"optional", "after,note\n1d,", `"data":{"note":null}`},
+	} {
+		if got := outcome(Import{Function: c.function, TimeOfDay: "09:00"}, c.file); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
 func TestACellStaysTextInAValue(t *testing.T) {
 	got := outcome(Import{Values: map[string]string{"data.email": "to {{ A }}"}}, "after,A,B\n1d,{{ B }},b")
 	if !strings.Contains(got, `"email":"to {{ B }}"`) {

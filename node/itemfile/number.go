@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/currency"
+
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -16,8 +18,9 @@ var (
 	pointNumber = regexp.MustCompile(`^(?:(\d*)|([1-9]\d{0,2}(?:(?:,\d{3})+|(?:[\p{Zs}'’]\d{3})+)|[1-9]\d?(?:,\d\d)+,\d{3}))(?:\.(\d+))?([eE][+-]?\d{1,3})?$`)
 	commaNumber = regexp.MustCompile(`^(?:(\d*)|([1-9]\d{0,2}(?:(?:\.\d{3})+|(?:[\p{Zs}'’]\d{3})+)))(?:,(\d+))?([eE][+-]?\d{1,3})?$`)
 
-	// currency matches a sign such as € or R$ at either end, or a code such as CHF beside a space.
-	currency = regexp.MustCompile(`^([-−+]?)([A-Z]{0,2}\p{Sc}|[A-Z]{3}\p{Zs})\p{Zs}*(.+)$|^(.+?)\p{Zs}*(\p{Sc}|\p{Zs}(?:[A-Z]{3}|kr\.?|zł|Kč))$`)
+	// withCurrency matches a sign such as € or R$ at either end, or a code such as CHF beside a space.
+	withCurrency = regexp.MustCompile(`^([-−+]?)([A-Z]{0,2}\p{Sc}|[A-Z]{3}\p{Zs})\p{Zs}*(.+)$|^(.+?)\p{Zs}*(\p{Sc}|\p{Zs}(?:[A-Z]{3}|kr\.?|zł|Kč))$`)
+	currencyCode = regexp.MustCompile(`^[A-Z]{3}$`)
 )
 
 // number keeps the digits of a cell, so that nothing is rounded.
@@ -49,11 +52,16 @@ func readNumber(text, mark string) (n number, ok bool) {
 
 // cutCurrency returns the amount in a cell, and its currency or "".
 func cutCurrency(text string) (amount, sign string) {
-	part := currency.FindStringSubmatch(text)
+	part := withCurrency.FindStringSubmatch(text)
 	if part == nil {
 		return text, ""
 	}
-	return part[1] + part[3] + part[4], strings.TrimSpace(part[2] + part[5])
+
+	sign = strings.TrimSpace(part[2] + part[5])
+	if _, err := currency.ParseISO(sign); err != nil && currencyCode.MatchString(sign) { // such as MIO
+		return text, ""
+	}
+	return part[1] + part[3] + part[4], sign
 }
 
 // markShownBy returns the decimal mark of a number that has only one reading; else "".
@@ -98,10 +106,9 @@ func (r cellReader) number(isWhole bool) (number, error) {
 
 	mark := r.forms.mark
 	if fitsPoint && fitsComma && withPoint != withComma {
-		mark = r.forms.markOf(r.field)
-		if mark == "" && r.forms.pointIsDecimal && !isWhole && sign == "" && strings.Contains(amount, ".") {
-			mark = point
-		}
+		suggestsPoint := r.forms.pointIsDecimal && !isWhole && sign == "" && strings.Contains(amount, ".")
+
+		mark = r.forms.markOf(r.field, suggestsPoint)
 		if mark == "" {
 			return number{}, api.Errorf(api.Invalid, "decimal_mark", "may have decimals or a thousands separator: choose the decimal mark")
 		}

@@ -23,6 +23,11 @@ func lookUpRefund(t target) (definition, error) {
 		return definitionOf(&eventlog.FunctionSpec{Code: refundCode}), nil
 	case "stored":
 		return definitionOf(&eventlog.FunctionSpec{Code: "def execute(user, amount: Decimal, day: date): pass"}), nil
+	case "visit":
+		return definitionOf(&eventlog.FunctionSpec{Code: "def execute(user, date, time=None): pass"}), nil
+	case "optional":
+		const data = `{"required":["note"],"properties":{"note":{"anyOf":[{"type":"string"},{"type":"null"}]}}}`
+		return definitionOf(&eventlog.FunctionSpec{Task: eventlog.Task{Name: "optional", Signature: "note", Schema: data}}), nil
 	case "bill":
 		return definitionOf(&eventlog.FunctionSpec{Task: eventlog.Task{Name: "bill", Schema: billSchema}}), nil
 	}
@@ -90,6 +95,9 @@ func TestDatesAreNeverGuessed(t *testing.T) {
 	}{
 		{Import{}, "1/5/2099 9:00", "choose the order"},
 		{Import{}, "2099-05-01", "no time of day"},
+		{Import{}, "25.04.2099 14:00-15:00", "a range of times"},
+		{Import{}, "2099-05-01 09:00-10", "a range of times"},
+		{Import{}, "2099-05-01 09:00-05:00", "2099-05-01T14:00"},
 		{Import{}, "2099-05-01 12:30 AM", "2099-05-01T00:30"},
 		{Import{}, "2020-05-01 09:00", "more than a day ago"},
 		{Import{DateOrder: "dmy", Zone: "Europe/Berlin"}, "01.05.2099 09:00", `2099-05-01T07:00:00.000Z","time_zone":"Europe/Berlin"`},
@@ -115,6 +123,7 @@ func TestPreview(t *testing.T) {
 		"a choice beats a proposal":         {Import{Columns: map[int]string{2: "data.email"}}, "after,email,work\n1d,a,b", `{"email":"b"}`},
 		"a title keeps the line numbers":    {Import{HeaderLine: 3}, "Leads, May\n\nafter;email\n1d;a", `"line":4`},
 		"a point between commas is decimal": {Import{}, "after,x\n1d,1.234", `{"x":1.234}`},
+		"unless its column has a comma":     {Import{}, "after,x\n1d,1.234\n1d,\"12,5\"", "choose the decimal mark"},
 		"JSON keeps its types":              {Import{}, "after\tdata\tn\n1d\t{\"n\":\"5\"}\t", `{"n":"5"}`},
 		"overdue rows can be accepted":      {Import{Overdue: true}, "due\n2020-01-01 09:00", `"line":2`},
 		"a delay gets the zone":             {Import{Zone: "Asia/Tokyo"}, "after\n1d", `"time_zone":"Asia/Tokyo"}`},

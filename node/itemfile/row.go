@@ -27,7 +27,7 @@ func (r *importer) rowOf(m mapping, from sheetRow) Row {
 		r.forms.observe(field, cells[field], from.line)
 
 		if key, isData := strings.CutPrefix(field, dataColumn); isData {
-			row.cells = append(row.cells, argument{key, cells[field].isNumber})
+			row.cells = append(row.cells, argument{key, cells[field]})
 		}
 	}
 
@@ -101,8 +101,8 @@ func (m mapping) cellsOf(from sheetRow, row *Row) map[string]cell {
 }
 
 func checkFormulas(cells ...cell) error {
-	if n := slices.IndexFunc(cells, func(c cell) bool { return c.isError }); n >= 0 {
-		return api.Errorf(api.Invalid, "", "a formula has the error %.60s: correct it", cells[n].text)
+	if n := slices.IndexFunc(cells, func(c cell) bool { return c.fault != "" }); n >= 0 {
+		return api.Errorf(api.Invalid, "", "a formula %s", cells[n].fault)
 	}
 	return nil
 }

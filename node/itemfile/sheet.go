@@ -17,7 +17,8 @@ type cell struct {
 	text string
 	// isNumber marks a number of a workbook. Its text has a decimal point, whatever the language of the workbook.
 	isNumber bool
-	isError  bool // a formula of a workbook has failed
+	isClock  bool   // a time of day or a duration of a workbook, in hours and minutes
+	fault    string // why a formula of a workbook has no value
 }
 
 type sheetRow struct {
@@ -116,7 +117,8 @@ func (s *sheetSize) add(from sheetRow, row Row) {
 
 func (r *importer) open() (sheet, error) {
 	skip := max(r.in.HeaderLine, 1) - 1
-	if IsWorkbook(r.in.File) {
+	r.isWorkbook = IsWorkbook(r.in.File)
+	if r.isWorkbook {
 		return r.openWorkbook(skip)
 	}
 

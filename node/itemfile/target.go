@@ -47,12 +47,13 @@ type definition struct {
 // parameterType is zero for a parameter without an annotation.
 type parameterType struct {
 	*schema
-	isEnforced bool // by a typed task, whose run fails for any other value
+	isEnforced   bool // by a typed task, whose run fails for any other value
+	hasOtherUses bool // in an automation, which may rely on another type
 }
 
 func (d definition) typeOf(key string) parameterType {
 	if d.data != nil {
-		return parameterType{d.data.member(key), true}
+		return parameterType{schema: d.data.member(key), isEnforced: true}
 	}
 	return d.types[key]
 }

@@ -13,13 +13,11 @@ import (
 
 // applyTypes converts cells to the annotated types of their parameters. It asks once for each target.
 func (r *importer) applyTypes() error {
-	if r.in.Items != nil {
-		return nil
-	}
+	hasArguments := slices.ContainsFunc(r.file.Columns, func(c Column) bool { return strings.HasPrefix(c.Field, dataColumn) })
 
 	for n := range r.file.Rows {
 		row := &r.file.Rows[n]
-		if r.in.TextCells || len(row.cells) == 0 {
+		if r.in.TextCells || row.Item == nil || len(row.cells) == 0 && !hasArguments {
 			row.TypesMayDiffer = len(row.cells) > 0
 			continue
 		}
@@ -32,11 +30,15 @@ func (r *importer) applyTypes() error {
 			return err
 		}
 
-		data := membersOf(fields["data"])
+		data := map[string]jsontext.Value{}
+		if fields["data"] != nil {
+			data = membersOf(fields["data"])
+		}
+
 		r.convert(row, data, runs)
 
 		if t.kind == kindAutomation && runs.found {
-			r.noteUntyped(*row, data, runs)
+			r.noteUntyped(*row, runs)
 		}
 
 		if row.TypesMayDiffer {
@@ -58,7 +60,11 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 		}
 
 		passesText := r.in.Exact && !wanted.isEnforced
-		c := cell{text: textOf(data[key]), isNumber: argument.isNumber}
+		c := argument.cell
+
+		if wanted.hasOtherUses {
+			r.note("the cells of %q get the type that a typed task takes, and other steps use them too: check that these expect that type", key)
+		}
 
 		value, err := cellReader{cell: c, field: dataColumn + key, forms: r.forms, dropsCurrency: !passesText}.valueAs(wanted.schema)
 		if err == nil {
@@ -98,9 +104,9 @@ func (r *importer) noteUndeclared(key string, runs definition) {
 }
 
 // noteUntyped warns of the cells for an automation that look like a bool, a number or JSON, and have no type.
-func (r *importer) noteUntyped(row Row, data map[string]jsontext.Value, runs definition) {
+func (r *importer) noteUntyped(row Row, runs definition) {
 	for _, argument := range row.cells {
-		if runs.typeOf(argument.key).schema == nil && looksTyped(textOf(data[argument.key])) {
+		if runs.typeOf(argument.key).schema == nil && looksTyped(argument.text) {
 			r.note(`the cells of %q stay strings, so Python counts "false" and "0" as true: to convert them, `+
 				"let the steps only pass the field whole to annotated parameters, or give it as JSON in a column data", argument.key)
 		}

@@ -5,9 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/xuri/excelize/v2"
@@ -18,9 +16,6 @@ import (
 const (
 	zipStart = "PK\x03\x04"
 	oleStart = "\xd0\xcf\x11\xe0" // an .xls file, or a workbook with a password
-
-	// textMark follows each text of a workbook. It is a noncharacter of Unicode, which is meant for such uses.
-	textMark = "\ufdd0"
 )
 
 // IsWorkbook reports whether a file is meant as a workbook, and so is no text.
@@ -30,8 +25,9 @@ func IsWorkbook(file []byte) bool {
 
 // workbookSheet streams the rows of a sheet. Excelize's other calls load all of it, with a cell for each gap in a row.
 type workbookSheet struct {
-	rows *excelize.Rows
-	line int
+	rows   *excelize.Rows
+	line   int
+	merged mergedCells
 }
 
 func (r *importer) openWorkbook(skip int) (sheet, error) {
@@ -40,7 +36,7 @@ func (r *importer) openWorkbook(skip int) (sheet, error) {
 		return nil, err
 	}
 
-	markTexts(book)
+	markCells(book)
 	usePlainFormats(book)
 
 	r.file.Sheets = filledSheets(book)
@@ -54,7 +50,7 @@ func (r *importer) openWorkbook(skip int) (sheet, error) {
 		return nil, errDamaged(err)
 	}
 
-	s := &workbookSheet{rows: rows}
+	s := &workbookSheet{rows: rows, merged: mergedCellsOf(book, name)}
 	for s.line < skip && rows.Next() {
 		s.line++
 	}
@@ -125,19 +121,6 @@ func chooseSheet(book *excelize.File, chosen string, filled []string) (string, e
 	return all[n], nil
 }
 
-// markTexts tells the text 1.200 from the number 1.2, since the rows of Excelize have only strings.
-func markTexts(book *excelize.File) {
-	for name, content := range book.Pkg.Range {
-		xml, _ := content.([]byte)
-		for _, end := range []string{"</t>", "</x:t>"} { // the second is that of Microsoft's SDK
-			if bytes.Contains(xml, []byte(end)) {
-				xml = bytes.ReplaceAll(xml, []byte(end), []byte(textMark+end))
-				book.Pkg.Store(name, xml)
-			}
-		}
-	}
-}
-
 func (s *workbookSheet) next() (sheetRow, error) {
 	if !s.rows.Next() {
 		if err := s.rows.Error(); err != nil {
@@ -158,26 +141,7 @@ func (s *workbookSheet) next() (sheetRow, error) {
 	for n, value := range values {
 		row.cells[n] = workbookCell(value)
 	}
+
+	row.cells = s.merged.fill(row.line, row.cells)
 	return row, nil
 }
-
-func workbookCell(value string) cell {
-	text := strings.ReplaceAll(value, textMark, "")
-	if text != value || text == "" {
-		return cell{text: strings.TrimSpace(text)}
-	}
-
-	if !storedNumber.MatchString(text) {
-		return cell{text: strings.TrimSpace(text), isError: slices.Contains(formulaErrors, text)}
-	}
-
-	if number, err := strconv.ParseFloat(text, 64); err == nil && math.Abs(number) >= exactMax {
-		text = strconv.FormatFloat(number, 'E', -1, 64) // zeros would hide that digits are lost
-	}
-	return cell{text: text, isNumber: true}
-}
-
-// exactMax is the first whole number that has more digits than a workbook keeps.
-const exactMax = 1e15
-
-var formulaErrors = []string{"#N/A", "#VALUE!", "#REF!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#CALC!"}

@@ -16,8 +16,6 @@ const (
 )
 
 var (
-	storedNumber = regexp.MustCompile(`^-?\d+(\.\d+)?([eE][+-]?\d+)?$`)
-
 	// decoration matches what a format shows beside the value: quoted and escaped text, padding, colors and currencies.
 	decoration = regexp.MustCompile(`"[^"]*"|[\\_*].|\[[^\]]*\]|general|am/pm|a/p`)
 	elapsed    = regexp.MustCompile(`\[(h+|m+|s+)\]`)

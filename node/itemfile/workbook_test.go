@@ -74,6 +74,7 @@ func TestCellsOfAWorkbookNeedNoGuess(t *testing.T) {
 		{"text", formatted{1.5, "[h]:mm"}, `"36:00:00"`},
 		{"text", formatted{1234, "00000"}, `"01234"`},
 		{"text", 491711234567, `"491711234567"`},
+		{"grace", formatted{0.0625, 20}, `"01h30m00s"`},
 		{"text", true, `"TRUE"`},
 		{"text", "#N/A", `"#N/A"`},
 		{"amount", 1.234, `"1.234"`},
@@ -128,6 +129,37 @@ func TestWorkbook(t *testing.T) {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
+	}
+}
+
+func TestAMergedCellCountsForEachOfItsRows(t *testing.T) {
+	book := newWorkbook(t, []any{"Time", "Date"}, []any{"09:00", "2099-01-05"}, []any{"10:00"}, nil, []any{"11:00"})
+	must(t, book.MergeCell("Sheet1", "B2", "B4"))
+
+	preview, err := tryPreview(Import{}, saved(t, book))
+	must(t, err)
+
+	if got := string(encode(preview.Parts)); !strings.Contains(got, "2099-01-05T10:00") || len(preview.Refused) != 1 || preview.Refused[0].Line != 5 {
+		t.Errorf("got %s and the refusals %v, want only line 5 refused", got, preview.Refused)
+	}
+}
+
+func TestAColumnOfMidnightsHasOnlyDates(t *testing.T) {
+	for second, want := range map[float64]string{72691: "2099-01-05T09:00", 72691.5: "2099-01-05T00:00"} {
+		book := newWorkbook(t, []any{"due"}, []any{formatted{72690, 22}}, []any{formatted{second, 22}})
+		if got := outcome(Import{TimeOfDay: "09:00"}, saved(t, book)); !strings.Contains(got, want) {
+			t.Errorf("beside %v: got %s, want %s", second, got, want)
+		}
+	}
+}
+
+func TestAFormulaMustHaveBeenCalculated(t *testing.T) {
+	book := newWorkbook(t, []any{"after", "n"}, []any{"1d", 0})
+	must(t, book.SetCellFormula("Sheet1", "B2", "2+3"))
+	must(t, book.SetCalcProps(&excelize.CalcPropsOptions{FullCalcOnLoad: new(true)}))
+
+	if got := outcome(Import{}, saved(t, book)); !strings.Contains(got, "2 a formula was never calculated") {
+		t.Errorf("got %s", got)
 	}
 }
 

@@ -88,6 +88,7 @@ func TestImportOfAppointmentsInTwoColumns(t *testing.T) {
 	u.chooseFile("Nr;Date;Uhrzeit;E-Mail;Amount\n7;25.03.2099;9.30 Uhr;ann@example.com;1.200\n8;01.04.2099;16:15;bob@example.com;950\n")
 	u.choose("What runs", "remind")
 	u.choose("Time zone", "UTC")
+	u.choose("Column “Date”", "Due time")
 	u.sees("has no time of day")
 
 	u.choose("Column “Uhrzeit”", "Due time")

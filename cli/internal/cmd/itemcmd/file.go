@@ -38,8 +38,8 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 	in.Zone = o.due.zone
 	in.Overdue = o.due.overdue
 	in.TextCells = o.textCells
-	in.TypesOptional = !o.strictTypes
-	in.Check = o.dryRun
+	in.TypesOptional = in.Exact && !o.strictTypes || o.textCells
+	in.Check = !in.Exact || o.dryRun
 	in.User = user
 	in.Again = s.Conn.Options.RequestID
 
@@ -62,6 +62,8 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 		return file{}, cmderr.Usagef("%s: %s", flagOf(field), render.Printable(api.AsError(err).Message))
 	case err != nil:
 		return file{}, fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w", err)
+	case len(items.Rows) == 0 && len(items.Sheets) > 1:
+		return file{}, cmderr.Usagef("%s: the sheet has no items: choose one of %s with --sheet", path, render.Printable(strings.Join(items.Sheets, ", ")))
 	case len(items.Rows) == 0:
 		return file{}, cmderr.Usagef("%s: it has no items", path)
 	}
@@ -142,6 +144,10 @@ func (o *createManyOptions) review(s *cmdkit.Session, f file) error {
 		s.Term.Note("%s", render.Printable(note))
 	}
 
+	if o.sheet.mapsColumns() { // people keep past rows in their sheets, so the import refuses each of these alone
+		return nil
+	}
+
 	for _, row := range f.Rows {
 		if err := o.due.check(s, row.Field(dueField)); err != nil {
 			return cmderr.Usagef("%s: %s, %q: %v", f.path, f.place(row), row.Field("name"), err)
@@ -178,10 +184,12 @@ func (o *createManyOptions) reviewColumns(s *cmdkit.Session, f file) error {
 
 	switch {
 	case slices.Contains(f.Unset, dueField):
-		return cmderr.Usagef("no column has the due time: add --column COLUMN=due, and a second one if the time of day has its own column")
+		return cmderr.Usagef("no column has the due time: add --column COLUMN=due, and a second one if the time of day has its own column; to skip a title, add --header-line")
 	case len(f.Unset) > 0:
 		name := strings.TrimPrefix(f.Unset[0], "data.")
 		return cmderr.Usagef("no column has the argument %s, so each run would fail: add --column COLUMN=data.%[1]s, or --set data.%[1]s=VALUE", name)
+	case len(f.Unknown) > 0:
+		return cmderr.Usagef("the task has no parameter %q, so each run would fail: leave it out, or choose another with --column", f.Unknown[0])
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func (o *sheetOptions) flags() bind.Flags {
 		bind.String(&o.in.DecimalMark, "decimal-mark", "the `MARK` in numbers such as 1.200: point or comma (default: as other numbers of the column show)").NoFilter(),
 		bind.String(&o.in.TimeOfDay, "time-of-day", "the `TIME` for dates without one, such as 09:00 (default: refuse them)").NoFilter(),
 		bind.String(&o.in.Sheet, "sheet", "the `NAME` of the sheet in a workbook (default: the first)").NoFilter(),
-		bind.OptionalInt(&o.headerLine, "header-line", "the `LINE` with the names of the columns, or 0 if there is none (default: 1)"),
+		bind.OptionalInt(&o.headerLine, "header-line", "the `LINE` with the names of the columns, or 0 if there is none").DefaultText("1"),
 		bind.String(&o.encoding, "encoding", "the `ENCODING` of CSV, such as windows-1252 (default: UTF-8 or UTF-16)").NoFilter(),
 	}
 }
@@ -131,6 +131,7 @@ func withFlag(refusal *api.Error) (*api.Error, bool) {
 		"date_order":   "--date-order dmy or mdy",
 		"decimal_mark": "--decimal-mark point or comma",
 		"time_of_day":  "--time-of-day 09:00",
+		"overdue":      "--overdue",
 	}[refusal.Field]
 
 	if flag == "" {

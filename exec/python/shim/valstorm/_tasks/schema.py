@@ -33,6 +33,10 @@ _FORMATS = {
     Decimal: "decimal", Fraction: "fraction", date: "date", datetime: "date-time", time: "time", timedelta: "duration",
     UUID: "uuid", IPv4Address: "ipv4", IPv6Address: "ipv6", bytes: "base64",
 }
+_PYDANTIC_FORMATS = {
+    "PastDate": "date", "FutureDate": "date", "PastDatetime": "date-time", "FutureDatetime": "date-time",
+    "NaiveDatetime": "date-time", "AwareDatetime": "offset-date-time",
+}
 # These get the form before pydantic does, so they may read any text.
 _EARLY_VALIDATORS = ("BeforeValidator", "PlainValidator", "WrapValidator", "Json")
 
@@ -96,6 +100,8 @@ def _of_class(kind: type, arguments: tuple[Any, ...], depth: int) -> Schema:
 
     if hasattr(kind, "__pydantic_validator__") or hasattr(kind, "__fields_set__"):
         return {} if _has_own_form(kind) else {"type": "object"}
+    if kind.__module__.startswith("pydantic.") and kind.__name__ in _PYDANTIC_FORMATS:
+        return {"type": "string", "format": _PYDANTIC_FORMATS[kind.__name__]}
     if hasattr(kind, "__get_pydantic_core_schema__"):
         return {}
     if fields_of(kind) is not None:

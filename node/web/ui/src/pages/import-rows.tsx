@@ -57,7 +57,7 @@ export function ImportRows({ preview, storing, setStoring }: { preview: Preview;
 function summaryOf({ stored, existing, differing }: Progress, refused: number, left: number): string {
   return [
     `Imported ${count(stored, "item")}.`,
-    existing && `Skipped ${count(existing, "row")} that Belfry already has${differing ? ` (${differing.toLocaleString("en")} canceled, or stored with other types or settings)` : ""}.`,
+    existing && `Skipped ${count(existing, "row")} that Belfry already has${differing ? ` (${differing.toLocaleString("en")} canceled, or stored with other types or settings, which an import does not change)` : ""}.`,
     refused && `Refused ${count(refused, "row")}.`,
     left && `${count(left, "row")} left.`,
   ].filter(Boolean).join(" ")

@@ -78,11 +78,13 @@ export function ImportItems() {
       {preview && <>
         <h2>Columns</h2>
         <ColumnFields columns={preview.columns} target={target} mapping={choices.columns} choose={columns => choose({ columns })} />
+      </>}
+      {sheet && <>
         <h2>For all rows</h2>
         <div class="fields">
           <InputField label="Offset" name="offset" autocomplete="off" value={choices.offset} hint="Moves each due time, such as 2h before, or 1 day before at 18:00"
             onInput={event => choose({ offset: event.currentTarget.value })} />
-          <ValueFields columns={preview.columns} target={target} values={choices.values} choose={values => choose({ values })} />
+          <ValueFields columns={preview?.columns ?? []} target={target} values={choices.values} choose={values => choose({ values })} />
         </div>
       </>}
       <div class="fields">
