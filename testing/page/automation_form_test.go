@@ -30,31 +30,39 @@ func TestTheFormOfAnAutomationFoldsWhatIsOptional(t *testing.T) {
 	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("mail"), Code: new(mailCode)}))(t)
 	drip := createAutomation(t, c, `{"name": "Drip", "description": "Reminds once", "steps": [
 		{"name": "hello", "function": "mail", "data": {"to": "ada", "text": "Hello", "copies": 2}, "when": "data.on", "continue_on_error": true},
-		{"name": "reply", "wait": {"signal": ["replied"], "timeout": "2h"}},
+		{"name": "reply", "wait": {"signal": ["replied"], "timeout": "2h", "by": ["ada"]}},
 		{"name": "reminder", "when": "steps.reply.timed_out", "function": "mail", "data": {"to": "ada", "text": "Any news?"}}]}`)
 
 	u := visit(t, p, "/automations/"+drip.ID+"?edit=1")
 	u.find("field", "text")
-	u.sees("data: copies; only if data.on; continues if it fails", "for at most 2h", "description: Reminds once")
+	u.sees("data: copies; only if data.on; continues if it fails", "answered by ada", "description: Reminds once")
 	u.screenshots("folded")
 
 	var labels string
 	u.evaluate(`[...document.querySelectorAll("main form :is(input, select, textarea)")].filter(field => field.checkVisibility())
 		.map(field => field.ariaLabel ?? field.closest("label").firstChild.textContent).join(", ")`, &labels)
-	const want = "Name, Name of the step, What it does, What runs, to, text, Name of the step, What it does, Signals, " +
+	const want = "Name, Name of the step, What it does, What runs, to, text, Name of the step, What it does, Signals, For at most, " +
 		"Name of the step, What it does, Run this step, What runs, to, text"
 	if labels != want {
 		t.Errorf("the form shows the fields %q, want %q", labels, want)
 	}
 
+	// The node refuses a required field.
+	u.fill("to", "{{ data.email")
+	u.click("Save")
+	u.until("the error stands at the required data", `document.querySelector('[aria-label="Step 1"] > .data-rows .error')?.textContent.includes("has no }}")`)
+	u.hasFocus(`[aria-label="Step 1"] [data-name=to] textarea`, "")
+	u.until("step 1 stays folded, with one error", "!"+stepFold(1)+`.open && document.querySelectorAll(".error").length === 1`)
+	u.fill("to", "ada")
+
 	// The node refuses a folded field.
 	u.unfoldStep(2)
-	u.fill("For at most", "soon")
-	u.click("More for at most soon")
+	u.fill("Who may answer", "{{ data.boss")
+	u.click("More answered by")
 	u.until("step 2 is folded", "!"+stepFold(2)+".open")
 	u.click("Save")
-	u.hasFocus("[name=step-1-patience]", "")
-	u.fill("For at most", "3h")
+	u.hasFocus("[name=step-1-by]", "")
+	u.fill("Who may answer", "ada")
 
 	// The browser refuses a folded field.
 	u.click("More data: copies")
@@ -63,6 +71,14 @@ func TestTheFormOfAnAutomationFoldsWhatIsOptional(t *testing.T) {
 	u.until("step 1 is folded", "!"+stepFold(1)+".open")
 	u.click("Save")
 	u.hasFocus("[data-name=copies] textarea", "")
+
+	// The node refuses a folded parameter.
+	u.choose("Type of copies", "automatic")
+	u.fill("copies", "{{ data.copies")
+	u.click("More data: copies")
+	u.until("step 1 is folded", "!"+stepFold(1)+".open")
+	u.click("Save")
+	u.until("the error stands in the open fold", stepFold(1)+`.open && !!`+stepFold(1)+`.querySelector(".error")`)
 	u.fill("copies", "3")
 
 	u.fill("to", "bob")

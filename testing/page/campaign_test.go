@@ -54,7 +54,6 @@ func (u *user) buildCampaign() {
 	u.fill("Name of the step", "first reply")
 	u.choose("What it does", "Wait for a signal")
 	u.fill("Signals", "replied")
-	u.click("More")
 	u.fill("For at most", "3d")
 
 	u.click("Add a step")

@@ -73,17 +73,23 @@ export function DataEditor({ name = "data", text, change, parameters: all = [], 
 }
 
 /** The required parameters of a step, whose DataEditor is folded. Both edit the same text. */
-export function RequiredData({ text, change, parameters = [], optional }: Pick<EditorProps, "text" | "change" | "parameters" | "optional">) {
+export function RequiredData({ text, change, parameters = [], optional, error }: Pick<EditorProps, "text" | "change" | "parameters" | "optional" | "error">) {
+  const rows = useRef<HTMLFieldSetElement>(null)
+  useLayoutEffect(() => {
+    if (error) [...rows.current?.querySelectorAll("textarea") ?? []].find(field => field.value.includes("{{"))?.focus()
+  }, [error])
+
   const required = parameters.filter(parameter => parameter.required)
   if (!required.length) return null
 
   const members = tryRead(readMembers, text)
   const missing = missingFrom(members, required, optional)
 
-  return <fieldset class="data-rows" aria-label="The required data" disabled={!members}>
+  return <fieldset ref={rows} class="data-rows" aria-label="The required data" disabled={!members}>
     {required.map(parameter => <DataRow key={parameter.name} parameter={parameter} known templates json={members?.get(parameter.name)}
       change={value => change(writeWith(members!, parameter.name, value))} />)}
     {missing && <small><b class="bad">Runs fail without {missing}.</b></small>}
+    <ErrorNote error={error} />
   </fieldset>
 }
 

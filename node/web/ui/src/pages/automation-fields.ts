@@ -42,10 +42,10 @@ export function signalsOf({ fields, stored }: StepDraft): string[] | undefined {
   return text === stored?.wait?.signal?.join(", ") ? stored.wait.signal : text.split(",").map(name => name.trim()).filter(Boolean) // a stored name may have a comma
 }
 
-/** The optional fields that each kind of step has besides its condition, with the words that precede their values. */
+/** The fields that each kind of step folds besides its condition, with the words that precede their values. */
 const optionalFields: Record<string, Fields> = {
   run: { each: "for each of", retry: "maximum attempts", timeout: "timeout", backoff: "first retry delay", multiplier: "backoff multiplier", max_backoff: "longest retry delay" },
-  signal: { patience: "for at most", by: "answered by" },
+  signal: { by: "answered by" },
 }
 
 /** The names of the fields that the form folds. */
@@ -60,13 +60,28 @@ export function foldedWords({ fields }: StepDraft, parameters: Parameter[] | und
   return [data, ...settings, fields.continue_on_error && "continues if it fails"].filter(Boolean).join("; ")
 }
 
+/**
+ * Whether an error belongs to the required parameters of a step. The node refuses an expression without naming its key,
+ * so the error stays in the fold if a folded key has an expression too.
+ */
+export function isOfRequiredData(error: ApiError | undefined, step: StepDraft, parameters: Parameter[] = []): boolean {
+  if (error?.field !== nameIn(step, "data")) return false
+
+  const members = tryRead(readMembers, step.fields.data ?? "") ?? []
+  const suspects = [...members].filter(([, value]) => value.includes("{{")).map(([key]) => key)
+
+  return suspects.length > 0 && suspects.every(key => isRequired(key, parameters))
+}
+
+const isRequired = (key: string, parameters: Parameter[]) => parameters.some(({ name, required }) => required && name === key)
+
 const keysMax = 5 // that the summary of a fold names
 
 function dataWords(text: string, parameters: Parameter[] = []): string {
   const members = tryRead(readMembers, text)
   if (!members) return "invalid data"
 
-  const keys = [...members.keys()].filter(key => !parameters.some(({ name, required }) => required && name === key))
+  const keys = [...members.keys()].filter(key => !isRequired(key, parameters))
   if (!keys.length) return ""
 
   return `data: ${keys.slice(0, keysMax).map(visible).join(", ")}${keys.length > keysMax ? ", …" : ""}`

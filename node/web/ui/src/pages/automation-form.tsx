@@ -1,6 +1,6 @@
 // The form for a new automation, or for one to change: a list of steps.
 import type { ComponentChildren, TargetedEvent } from "preact"
-import { useLayoutEffect, useRef, useState } from "preact/hooks"
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks"
 import { type ApiError, ask, type Automation, failure, Question } from "../api"
 import { DataEditor, RequiredData } from "../data-form"
 import { changed, draftOf, More, Options, TargetOptions, type Targets, useTargets, useUpdate } from "../fields"
@@ -9,7 +9,7 @@ import { useParameters } from "../parameters"
 import { Field, Form, InputField, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
 import { branchesAfter } from "./automation-branches"
-import { atStep, doings, draftOfStep, foldedNames, foldedWords, nameIn, newStep, readStep, signalsOf, type StepDraft } from "./automation-fields"
+import { atStep, doings, draftOfStep, foldedNames, foldedWords, isOfRequiredData, nameIn, newStep, readStep, signalsOf, type StepDraft } from "./automation-fields"
 import { keepNote } from "./code-note"
 
 interface Draft { name: string; description: string; steps: StepDraft[] }
@@ -113,6 +113,9 @@ function StepFields({ step, before, targets, error, change, remove, children }: 
   const parameters = f ? f.data_fields : ofAutomation
   const data = { text: fields.data ?? "", change: (text: string) => set("data", text), parameters }
 
+  const atRequired = useMemo(() => isOfRequiredData(error, step, parameters), [error]) // it stays in place while the user types
+  const foldedError = atRequired ? undefined : error
+
   const branches = branchesAfter(before.map(other => ({ name: other.fields.name ?? "", signals: signalsOf(other) })))
   const when = fields.when ?? ""
   return <fieldset class="step-fields" aria-label={`Step ${number}`}>
@@ -132,20 +135,20 @@ function StepFields({ step, before, targets, error, change, remove, children }: 
       <Field label="What runs" name={nameIn(step, "function")} error={error}>
         <select {...bind("function")}><TargetOptions targets={targets} chosen={fields.function ?? ""} stored={stored?.function ?? stored?.automation} /></select>
       </Field>
-      <RequiredData key={fields.function} {...data} optional={!!fields.each} />
+      <RequiredData key={fields.function} {...data} optional={!!fields.each} error={atRequired ? error : undefined} />
     </>}
     {does === "for" && input("for", "How long", "3d", <>Such as 30m, 2h, 3d or <code>{"{{ data.days }}d"}</code>.</>)}
     {does === "until" && input("until", "Until", "{{ data.due }}", <span class="examples">
       Such as {untilExamples.map(text => <button key={text} type="button" class="link text mono" onClick={() => set("until", text)}>{text}</button>)}
     </span>, true)}
-    {does === "signal" && input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
-    <More error={error} names={foldedNames(step)} contents={foldedWords(step, parameters, branches.size > 0)}>
-      {does === "run" && <DataEditor key={fields.function} {...data} name={nameIn(step, "data")} error={error} templates withoutRequired
+    {does === "signal" && <div class="pair">
+      {input("signal", "Signals", "approved, declined", "The first one that comes ends the wait.")}
+      {input("patience", "For at most", "no limit", "Such as 3d. Then the wait times out, and the run continues.")}
+    </div>}
+    <More error={foldedError} names={foldedNames(step)} contents={foldedWords(step, parameters, branches.size > 0)}>
+      {does === "run" && <DataEditor key={fields.function} {...data} name={nameIn(step, "data")} error={foldedError} templates withoutRequired
         hint="Strings may contain expressions, such as {{ data.email }}." />}
-      {does === "signal" && <>
-        {input("patience", "For at most", "no limit", "Such as 3d. Then the wait times out, and the run continues.")}
-        {input("by", "Who may answer", "any sender, editor or maintainer", <>Ids of users, such as <code>{"ada, {{ data.manager }}"}</code>.</>)}
-      </>}
+      {does === "signal" && input("by", "Who may answer", "any sender, editor or maintainer", <>Ids of users, such as <code>{"ada, {{ data.manager }}"}</code>.</>)}
       {input("when", "Only if", "always", <>A condition such as <code>steps.reply.result == 'approved'</code>.</>, true)}
       {does === "run" && <>
         {input("each", "For each of", "once", <>A list such as <code>data.customers</code>. Each run gets its element as <code>item</code>.</>, true)}
