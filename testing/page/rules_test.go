@@ -163,6 +163,7 @@ func TestTheFormOfARuleLosesNothing(t *testing.T) {
 		"When a.* or b.> happens": `"subject": ["a.*", "b.>"], "when": "event.a\nand event.b", "key": "k/{{ event.id }}", "again": "add", "data": {},
 			"cancel_on": [{"subject": ["c", "d"], "when": "event.c", "key": "k/{{ event.other }}"}]`,
 		"When belfry.feed.run.*.failed happens": `"subject": "belfry.feed.run.*.failed", "when": "event.trigger.name == 'a' and (event.reason == '') or (event.attempt > 1)", "data": {"id": 12345678901234567890}`,
+		"its items are canceled":                `"subject": "heartbeat", "key": "beat", "after": "1h", "cancel_on_prune": true`,
 		"When “backup” has not succeeded":       `"subject": ["belfry.feed.trigger.*.created", "belfry.feed.run.*.completed"], "when": "event.trigger.name == 'backup'", "key": "backup", "after": "26h"`,
 	} {
 		before := createRule(t, c, `{"name": "Odd", "function": "greets", `+fields+`}`)

@@ -86,6 +86,7 @@ function Settings({ rule: r }: { rule: Rule }) {
     ["If an item runs", r.one_at_a_time && "the next one of its key waits for it"],
     ["Must start within", r.start_within && lengthInWords(r.start_within)],
     ["Canceled by", r.cancel_on.length > 0 && r.cancel_on.map(c => <pre>{[listOf(c.subject).join(" or "), c.when && `if ${c.when}`, c.key && `for the key ${c.key}`, c.holds && `(suppression window ${c.holds})`].filter(Boolean).join(" ")}</pre>)],
+    ["If a deploy prunes it", r.cancel_on_prune && "its items are canceled"],
     ["Data", hides(r, "data") ? <Hidden /> : r.data ? <pre>{json(r.data)}</pre> : "the fields of the message"],
     ["Runs as", !sendsSignal(r) && <RefLink to={r.running_user} />],
   ]
