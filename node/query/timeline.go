@@ -21,6 +21,7 @@ type timeline struct {
 	step   eventlog.Time // its length
 	rows   map[string]*timelineRow
 	starts []api.TimelineStarts // of all rows, by step
+	named  bool                 // the request names a function or a trigger
 	queues defaultQueues        // nil if the request names a function, so that Late counts even reports of aborts
 }
 
@@ -46,6 +47,7 @@ func (rd *Reader) Timeline(ctx context.Context, by Caller, in api.Timeline) (any
 	if err != nil {
 		return nil, err
 	}
+	t.named = runs.target != "" || trigger != ""
 	active, err := scanTriggers(ctx, rd, by, projection.Cursor{}, math.MaxInt, func(of *projection.Trigger) bool {
 		return (of.NextRun != 0 || of.PausedUntil != 0) && (trigger == "" || trigger == of.ID) && (runs.target == "" || runs.target == of.Target())
 	}, func(of *projection.Trigger, _ *projection.State) projection.Trigger { return of.Copy() })
@@ -248,6 +250,9 @@ func (t *timeline) addRuns(v *snapshot, runs selection) {
 
 	for _, part := range []ordered{openRuns, endedRuns} {
 		for at, e := range part {
+			if t.omits(v, e) {
+				continue
+			}
 			if shown.has(at.Time) {
 				t.Runs++
 			}
@@ -269,11 +274,21 @@ func (t *timeline) addRuns(v *snapshot, runs selection) {
 	}
 
 	for _, e := range v.newestFirst(runs.only(projection.Failed).endedIn(shown), projection.Cursor{}) {
+		if t.omits(v, e) {
+			continue
+		}
 		t.addEnded(t.row(cmp.Or(e.Trigger, e.Target)), &e.Job, e.Status, e.End().Time)
 		if e.RunSince() < t.Since {
 			t.Older++
 		}
 	}
+}
+
+// omits reports whether a run stays out of the rows and the totals. The runs of a removed example do, unless the request
+// names that example or it has a row for unfinished work.
+func (t *timeline) omits(v *snapshot, e *projection.Entry) bool {
+	id := cmp.Or(e.Trigger, e.Target)
+	return !t.named && e.Status.Final() && t.rows[id] == nil && v.isRemovedExample(id)
 }
 
 // addEnded keeps the latest step first in row.Past.

@@ -116,6 +116,47 @@ func TestTheTimelineGroupsPastRunsAndFutureStarts(t *testing.T) {
 	})
 }
 
+func TestTheTimelineLeavesOutRemovedExamples(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		function := c.createFunction()
+		time.Sleep(time.Hour)
+
+		const removed, kept, own = "sts_example000000000gone", "sts_example000000000kept", "sts_000000000000mine"
+		for _, id := range []string{removed, kept, own} {
+			c.must("a", "trigger.create", "", fmt.Sprintf(`{"id":%q,"name":%q,"cron_schedule":"@yearly","function":"hello"}`, id, id))
+			c.pastRun(id, function, 20, &eventlog.Completed{})
+			c.pastRun(id, function, 10, &eventlog.Failed{})
+		}
+		for _, id := range []string{removed, own} {
+			c.must("a", "trigger.delete", "", fmt.Sprintf(`{"id":%q}`, id))
+		}
+
+		for body, want := range map[string]string{
+			`{}`:                            fmt.Sprintf("[%s %s]: 4 runs, 4 ended, 2 failed", own, kept),
+			`{"trigger":"` + removed + `"}`: fmt.Sprintf("[%s]: 2 runs, 2 ended, 1 failed", removed),
+		} {
+			answer, err := c.ask("a", "run.timeline", "", body)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var view api.TimelineView
+			if err := json.Unmarshal(answer, &view); err != nil {
+				t.Fatal(err)
+			}
+
+			var rows []string
+			for _, row := range view.Rows {
+				rows = append(rows, row.Trigger.ID)
+			}
+			if got := fmt.Sprintf("%v: %d runs, %d ended, %d failed", rows, view.Runs, view.Ended, view.Failed); got != want {
+				t.Errorf("run.timeline %s has %s, want %s", body, got, want)
+			}
+		}
+	})
+}
+
 func TestRecentAnswersTheLastRunsOfEachTrigger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, "a")

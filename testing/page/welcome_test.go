@@ -105,6 +105,11 @@ func TestRemovingTheExamplesEndsTheirWorkAndKeepsThatOfUsers(t *testing.T) {
 	u.hears("The examples are removed")
 	u.sees("Nothing needs attention.")
 	u.until("the Timeline has no row of a removed example", `document.querySelector("#chart .sheet") && !/deleted/.test(document.querySelector("#chart").innerText)`)
+	u.sees("0 failed")
+
+	if timeline := ask("run", "timeline", `{}`); strings.Contains(timeline, "sts_example") || strings.Contains(timeline, `"failed":1`) {
+		t.Errorf("the timeline has removed examples: %s", timeline)
+	}
 
 	for _, left := range []struct {
 		entity, filter string

@@ -15,11 +15,12 @@ export const lead = { email: "ann@example.com" }
 export const leadKeyOf = (email: string) => "example/lead/" + email
 export const leadSubjects = { created: "example.lead.created", replied: "example.lead.replied" }
 
+/** node/query/example.go knows these prefixes too. */
 const idPrefixes = { function: "fun_example", trigger: "sts_example", rule: "rul_example" }
 export type Kind = keyof typeof idPrefixes
 
 export const newId = (kind: Kind) => idPrefixes[kind] + requestId()
-export const isExampleId = (id = "") => Object.values(idPrefixes).some(prefix => id.startsWith(prefix))
+const isExampleId = (id: string) => Object.values(idPrefixes).some(prefix => id.startsWith(prefix))
 
 /** A user's record with the name of an example has another id. An example that a user has renamed belongs to that user. */
 export async function listExamples(kind: Kind, signal?: AbortSignal): Promise<Meta[]> {

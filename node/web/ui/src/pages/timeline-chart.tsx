@@ -1,6 +1,5 @@
 // Past runs and future starts on one axis, with a line for now.
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
-import { isExampleId } from "../examples/identity"
 import { now } from "../live"
 import { count } from "../parts"
 import { may } from "../session"
@@ -38,14 +37,7 @@ function begin(t: TimelineView): number {
 /** The row of a built-in task shows only if something is wrong with it. */
 const isFoldable = (row: TimelineRow) => row.built_in && !row.late && !row.past.some(p => p.failed)
 
-/** Its runs stay in the history, but its row would have no name. */
-function isRemovedExample(row: TimelineRow): boolean {
-  const of = row.trigger ?? row.function
-  return isExampleId(of?.id) && !of?.name
-}
-
-export function Chart({ timeline }: { timeline: TimelineView }) {
-  const t = { ...timeline, rows: timeline.rows.filter(row => !isRemovedExample(row)) }
+export function Chart({ timeline: t }: { timeline: TimelineView }) {
   const drawing = useRef<HTMLDivElement>(null), [width, setWidth] = useState(600)
   useLayoutEffect(() => { if (drawing.current) setWidth(drawing.current.clientWidth) }) // it follows the window each second
   if (!t.rows.length) return <div class="sheet pad"><p>Nothing ran, and nothing is due. {may("function.create") && <><a class="text" href="/functions?new=1">Write a function</a>, then <a class="text" href="/schedules?new=1">schedule it</a>.</>}</p></div>

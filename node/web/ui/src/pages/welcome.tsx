@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import { ask, type Meta, type Page, type Run } from "../api"
-import { isExampleId, lead, leadKeyOf, leadSubjects, listExamples, names } from "../examples/identity"
+import { lead, leadKeyOf, leadSubjects, listExamples, names } from "../examples/identity"
 import { useAnswer, useReloading } from "../live"
 import { Help } from "../manual"
 import { Action, say, StatusMark, statusOf } from "../parts"
@@ -37,7 +37,6 @@ export function Welcome({ timeline, children }: { timeline?: TimelineView; child
   const problems = useAnswer<FailuresView>("run.failures", isEmpty ? {} : undefined, ["run", "item"])
   useReloading(problems, isEmpty ? askAgain : 0)
   const hasProblems = problems.error || problems.value?.failures.length || problems.value?.attention?.length
-  const hasOwnRuns = timeline?.rows.some(row => !isExampleId((row.trigger ?? row.function)?.id))
 
   const load = async () => {
     setLoading(true)
@@ -50,7 +49,7 @@ export function Welcome({ timeline, children }: { timeline?: TimelineView; child
 
   return <>
     {isEmpty || isLoading ? <Introduction load={load} /> : <Examples />}
-    {isEmpty === false || hasOwnRuns || hasProblems ? children : null}
+    {isEmpty === false || timeline?.rows.length || hasProblems ? children : null}
   </>
 }
 
