@@ -1,0 +1,1 @@
+import"./chunk-4NHERD6F.js";

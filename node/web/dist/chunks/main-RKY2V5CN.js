@@ -1,1 +1,0 @@
-import"./chunk-NFUQBC5B.js";

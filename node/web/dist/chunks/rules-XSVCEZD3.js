@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-WEWOALNS.js";import"./chunk-PQZ656Z2.js";import"./chunk-OJTA4MLQ.js";import"./chunk-3KBVC736.js";import"./chunk-MMCLT543.js";import"./chunk-BG4G4Q2B.js";import"./chunk-GWXBOKFS.js";import"./chunk-PKZRTZMO.js";import"./chunk-KRBYYPGH.js";import"./chunk-NFUQBC5B.js";export{r as Rules,m as counted};
