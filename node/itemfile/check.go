@@ -39,7 +39,7 @@ func (r *importer) check(now time.Time) error {
 
 		row.refuse(r.checkItem(by, row.Item, textOf(fields[dueField])))
 		if t.name != "" && !runs.found {
-			row.refuse(api.Errorf(api.NotFound, "", "there is no %s %.60q: create it first", t.kind, t.name))
+			row.refuse(api.Errorf(api.NotFound, "", "there is no %s %.60q: create it first, or deploy it with belfry apply", t.kind, t.name))
 		}
 		if row.Refusal != nil {
 			continue

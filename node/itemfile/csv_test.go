@@ -84,7 +84,7 @@ func asUTF16(s string) string { return strings.Join(strings.Split(s, ""), "\x00"
 // The id of an item follows from its content, so that the same item gets the same id from any file.
 func TestIDsOfItems(t *testing.T) {
 	ids := func(file, user, again string) []string {
-		in := Import{User: user, Again: again}
+		in := Import{User: user, Salt: again}
 		if item, isJSON := strings.CutPrefix(file, "["); isJSON {
 			in.Items = []Row{{Item: []byte(strings.TrimSuffix(item, "]"))}}
 		}

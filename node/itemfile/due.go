@@ -42,7 +42,7 @@ func joinDue(cells []cell) (cell, error) {
 		return refuse("both %.60q and %.60q have a date: choose one column with the date, and one with the time of day", date.text, clock.text)
 	case strings.Contains(day, ":"):
 		return refuse("%.60q has a time of day, and so has %.60q: leave one column out", date.text, clock.text)
-	case endOfRange(clock.text) > 0:
+	case timeRange.MatchString(clock.text):
 		return refuse("%.60q is a range of times: put its start in a column of its own", clock.text)
 	case !isClock || clock.isNumber:
 		return refuse("%.60q is not a time of day: write it like 09:30", clock.text)
@@ -95,10 +95,14 @@ func (r *importer) setDueTimesAndIDs() {
 		r.note("the chosen time of day is unused, since each due time has its own")
 	}
 
-	addIDs(rows, r.in.User, r.in.Again)
+	addIDs(rows, r.in.User, r.in.Salt)
 
 	for n, name := range zones { // the run may use it
-		rows[n].addZone(name)
+		rows[n].addField("time_zone", name)
+	}
+
+	if again := strings.TrimSpace(r.in.Values["again"]); again != "" {
+		r.addAgain(again)
 	}
 }
 
@@ -106,17 +110,27 @@ func (r *importer) place(row Row) string {
 	return fmt.Sprintf("%s %d", cmp.Or(r.in.Unit, "line"), row.Line)
 }
 
-// addZone leaves the id as it is.
-func (r *Row) addZone(name string) {
-	if name != "" {
-		r.Item = fmt.Appendf(nil, `%s,"time_zone":%s}`, r.Item[:len(r.Item)-1], encode(name))
+// addField leaves the id as it is. It ignores an empty text.
+func (r *Row) addField(name, text string) {
+	if text != "" {
+		r.Item = fmt.Appendf(nil, `%s,%s:%s}`, r.Item[:len(r.Item)-1], encode(name), encode(text))
+	}
+}
+
+func (r *importer) addAgain(again string) {
+	for n := range r.file.Rows {
+		row := &r.file.Rows[n]
+		if fields := membersOf(row.Item); fields["key"] != nil && fields["again"] == nil {
+			row.addField("again", again)
+			row.MayDiffer = true
+		}
 	}
 }
 
 // complete rewrites a due time that the API would refuse, and reports whether it has.
 func (r *importer) complete(fields map[string]jsontext.Value) (bool, error) {
 	written := textOf(fields[dueField])
-	if end := endOfRange(written); end > westernmostOffset || end > 0 && !r.in.Exact {
+	if endOfRange(written) > westernmostOffset || !r.in.Exact && r.forms.isRange(dueField, written) {
 		return false, about(fmt.Sprintf("%.60q", written), errRange)
 	}
 

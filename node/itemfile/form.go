@@ -26,6 +26,7 @@ type columnForms struct {
 	dueHasClock    bool // a due time is not at midnight
 
 	orders, marks map[string]*evidence // by field
+	hasRanges     map[string]bool      // by field
 	currencies    map[string][]string  // by field; the first two
 }
 
@@ -38,7 +39,7 @@ type evidence struct {
 func newColumnForms(in Import) *columnForms {
 	return &columnForms{
 		order: in.DateOrder, mark: in.DecimalMark,
-		orders: map[string]*evidence{}, marks: map[string]*evidence{}, currencies: map[string][]string{},
+		orders: map[string]*evidence{}, marks: map[string]*evidence{}, hasRanges: map[string]bool{}, currencies: map[string][]string{},
 	}
 }
 
@@ -59,6 +60,10 @@ func (f *columnForms) observe(field string, c cell, line int) {
 		if all[field].examples[form] == "" {
 			all[field].examples[form] = fmt.Sprintf("%.60q in line %d", c.text, line)
 		}
+	}
+
+	if endOfRange(c.text) > 0 {
+		f.hasRanges[field] = true
 	}
 
 	record(f.orders, orderShownBy(c.text))
@@ -88,6 +93,12 @@ func (f *columnForms) checkCurrency(field, sign string) error {
 
 // orderOf returns "" if the order of a column's dates is open. Call it only for a date that needs an order.
 func (f *columnForms) orderOf(field string) string { return decide(f.order, f.orders[field]) }
+
+// isRange reports whether a cell ends with a range of times. 22:00-06:00 may also be a time with an offset from UTC, unless its
+// column has other ranges, or its date is not that of a program.
+func (f *columnForms) isRange(field, text string) bool {
+	return endOfRange(text) > 0 || timeRange.MatchString(text) && (f.hasRanges[field] || yearLast.MatchString(text))
+}
 
 // explain names the cells that disagree, if an error asks for the order of a column's dates.
 func (f *columnForms) explain(field string, err error) error {

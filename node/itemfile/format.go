@@ -63,7 +63,7 @@ func (r cellReader) clock() (string, error) {
 	clock, ok := isoClock(plainClock(r.text))
 
 	switch {
-	case endOfRange(r.text) > 0:
+	case r.forms.isRange(r.field, r.text):
 		return "", errRange
 	case rareClock.MatchString(r.text) && !r.isNumber:
 		return r.text, nil
@@ -84,7 +84,7 @@ func (r cellReader) date(withTime bool) (string, error) {
 	switch {
 	case err != nil:
 		return "", r.forms.explain(r.field, err)
-	case endOfRange(r.text) > 0:
+	case r.forms.isRange(r.field, r.text):
 		return "", errRange
 	case d.shortYear && d.date >= "2050": // such as a birthday
 		return "", errors.New("has a year of two digits, which may be in either century: write all four")

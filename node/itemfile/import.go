@@ -34,6 +34,7 @@ type Import struct {
 	// ColumnsByName is like Columns. Its keys are the names of columns, or their numbers from 1.
 	ColumnsByName map[string]string `json:"-"`
 	// Values are for rows without their own, by field. In them, {{ NAME }} stands for the cell of a column.
+	// That of again is plain text, and no part of the ids: users add it when they import an edited sheet.
 	Values map[string]string `json:"values"`
 	// Name, and Function or Automation, are plain text for rows without their own.
 	Name       string `json:"name"`
@@ -57,10 +58,10 @@ type Import struct {
 	// Check also refuses the rows that Belfry would refuse, as far as that needs no state.
 	Check bool `json:"-"`
 
-	// The ids of the items depend on User and Again.
-	User  string `json:"-"`
-	Again string `json:"-"`
-	Unit  string `json:"-"` // what notes call a Row.Line; defaults to "line"
+	// The ids of the items depend on User and Salt.
+	User string `json:"-"`
+	Salt string `json:"-"`
+	Unit string `json:"-"` // what notes call a Row.Line; defaults to "line"
 }
 
 // File has the items of an import.
@@ -84,8 +85,8 @@ type Row struct {
 	Refusal *api.Error
 	// DerivedID is true if the id follows from the content.
 	DerivedID bool
-	// TypesMayDiffer says that an earlier import may have stored the same id with other types.
-	TypesMayDiffer bool
+	// MayDiffer says that an earlier import may have stored the same id with other types or settings.
+	MayDiffer bool
 
 	cells []argument
 }

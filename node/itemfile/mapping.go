@@ -26,7 +26,17 @@ type mapping struct {
 }
 
 func (m mapping) sets(field string) bool {
-	return m.values[field] != nil || slices.ContainsFunc(m.columns, func(c Column) bool { return c.Field == field })
+	return m.values[field] != nil || m.count(field) > 0
+}
+
+// count returns how many columns set a field.
+func (m mapping) count(field string) (n int) {
+	for _, c := range m.columns {
+		if c.Field == field {
+			n++
+		}
+	}
+	return n
 }
 
 // mapColumns gives each column the field that the user has chosen, or else one that fits its name.
@@ -64,6 +74,8 @@ func (r *importer) mapColumns(header sheetRow) (mapping, error) {
 	}
 
 	m.assign(chosen, runs.fields)
+	r.shareDue(m, runs.fields)
+
 	r.file.Unset = m.unset(runs)
 	r.file.Unknown = m.unknown(runs)
 	return m, m.checkHeader(header)
@@ -150,17 +162,25 @@ func (m mapping) assign(chosen map[int]string, parameters []api.Parameter) {
 		}
 	}
 
-	proposed := m.proposeDue(chosen)
-	for _, n := range proposed {
+	for _, n := range m.proposeDue(chosen) {
 		m.columns[n].Field = dueField
 	}
+}
 
-	// A column of the due time also sets the parameter of its name. An optional one would give a row of 0.6.0 another id.
+// shareDue lets a column of the due time also set a required parameter of its name. An optional one only gets a note, since
+// it would give the rows that 0.6.0 has imported other ids.
+func (r *importer) shareDue(m mapping, parameters []api.Parameter) {
 	for n, c := range m.columns {
 		for _, p := range parameters {
-			isWanted := p.Required || slices.Contains(proposed, n)
-			if c.Field == dueField && isWanted && lettersOf(p.Name) == lettersOf(c.Head) && !m.sets(dataColumn+p.Name) {
-				m.values[dataColumn+p.Name] = pattern{{column: n}, {column: -1}}
+			field := dataColumn + p.Name
+
+			switch {
+			case c.Field != dueField || lettersOf(p.Name) != lettersOf(c.Head) || m.sets(field):
+			case p.Required:
+				m.values[field] = pattern{{column: n}, {column: -1}}
+				r.note("the column %q also sets the argument %s", c.Head, p.Name)
+			default:
+				r.note("the column %q sets only the due time: to pass it on too, give %s the value {{ %[1]s }}", c.Head, field)
 			}
 		}
 	}
@@ -181,6 +201,8 @@ func (m mapping) proposeDue(chosen map[int]string) []int {
 		return nil
 	case find("duedate") >= 0 && find("duetime") >= 0:
 		return []int{find("duedate"), find("duetime")}
+	case find("duedate") >= 0 && find("time") >= 0 && find("date") < 0:
+		return []int{find("duedate"), find("time")}
 	case find("duedate") >= 0:
 		return []int{find("duedate")}
 	case find("date") >= 0 && find("time") >= 0:

@@ -41,7 +41,12 @@ func TestProposalsOfTheDueTime(t *testing.T) {
 	for name, c := range map[string]struct{ function, file, want string }{
 		"the date of an invoice":  {"refund", "Date,Due Date\n2099-01-05,2099-02-05", "2099-02-05T09:00"},
 		"a lone date":             {"refund", "Date\n2099-01-05", "[][{2 "},
-		"parameters of that name": {"visit", "Date,Time\n2099-01-05,16:15", `"data":{"date":"2099-01-05","time":"16:15"},"function":"visit","name":"Reminder","run_date_time":"2099-01-05T16:15`},
+		"parameters of that name": {"visit", "Date,Time\n2099-01-05,16:15", `"data":{"date":"2099-01-05"},"function":"visit","name":"Reminder","run_date_time":"2099-01-05T16:15`},
+		"an optional one":         {"visit", "Date,Time\n2099-01-05,16:15", "give data.time the value {{ Time }}"},
+		"a due date and a time":   {"refund", "Due Date,Time\n2099-01-05,16:15", "2099-01-05T16:15"},
+		"a night shift":           {"refund", "Date,Time\n2099-01-05,22:00-06:00", "is a range"},
+		"one among other ranges":  {"refund", "Due\n2099-01-05 22:00-06:00\n2099-01-05 06:00-14:00", "[][{2 "},
+		"a task of 0.6.0":         {"old", "after,amount\n1d,1.200", "run belfry apply first"},
 		"two rows with one key":   {"refund", "after,key\n1d,a\n1d,a", "lines 2 and 3 have the key"},
 		"a number of attempts":    {"refund", "after,retry\n1d,3", `"retry":{"max_attempts":3}`},
 		"the only cell is empty":  {"optional", "after,note\n1d,", `"data":{"note":null}`},
@@ -49,6 +54,19 @@ func TestProposalsOfTheDueTime(t *testing.T) {
 		if got := outcome(Import{Function: c.function, TimeOfDay: "09:00"}, c.file); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
+	}
+}
+
+func TestAgainCanBeAddedToALaterImport(t *testing.T) {
+	rowWith := func(values map[string]string) Row {
+		preview, err := tryPreview(Import{Values: values}, "after,key\n1d,a")
+		must(t, err)
+		return Row{Item: preview.Parts[0][0].Item}
+	}
+
+	first, second := rowWith(nil), rowWith(map[string]string{"again": "replace"})
+	if first.Field("id") != second.Field("id") || second.Field("again") != "replace" {
+		t.Errorf("got %s and then %s, want the same id", first.Item, second.Item)
 	}
 }
 

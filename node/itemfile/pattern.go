@@ -29,7 +29,7 @@ func patternsOf(values map[string]string, columns []Column) (map[string]pattern,
 		}
 
 		text := strings.TrimSpace(values[field])
-		if text == "" {
+		if text == "" || field == "again" {
 			continue
 		}
 

@@ -88,6 +88,6 @@ func (in Import) preview(ctx context.Context, now time.Time, lookUp lookUp) (pre
 // addZoneToDelay gives a zone to an item with after that has none. The CLI does not, since a node of 0.5.0 would refuse it.
 func (r *Row) addZoneToDelay(name string) {
 	if fields := membersOf(r.Item); fields["after"] != nil && fields["time_zone"] == nil && name != "UTC" {
-		r.addZone(name)
+		r.addField("time_zone", name)
 	}
 }

@@ -23,6 +23,8 @@ func lookUpRefund(t target) (definition, error) {
 		return definitionOf(&eventlog.FunctionSpec{Code: refundCode}), nil
 	case "stored":
 		return definitionOf(&eventlog.FunctionSpec{Code: "def execute(user, amount: Decimal, day: date): pass"}), nil
+	case "old":
+		return definitionOf(&eventlog.FunctionSpec{Task: eventlog.Task{Name: "old", Signature: "amount: Decimal"}}), nil
 	case "visit":
 		return definitionOf(&eventlog.FunctionSpec{Code: "def execute(user, date, time=None): pass"}), nil
 	case "optional":

@@ -52,6 +52,20 @@ func (m mapping) checkWidth(from sheetRow, exact bool) error {
 	return nil
 }
 
+// countUsedCells counts the values of a row that its item gets.
+func (m mapping) countUsedCells(from sheetRow) (own, merged int) {
+	for n, column := range m.columns {
+		switch c := from.at(n); {
+		case c.text == "", column.Field == "" && !column.InValue:
+		case c.isMerged:
+			merged++
+		default:
+			own++
+		}
+	}
+	return own, merged
+}
+
 func (m mapping) takeExamples(from sheetRow) {
 	for n := range m.columns {
 		if text := from.at(n).text; m.columns[n].Example == "" && text != "" {
@@ -93,7 +107,7 @@ func (m mapping) cellsOf(from sheetRow, row *Row) map[string]cell {
 		}
 
 		row.refuse(checkFormulas(used...))
-		if field == "key" && slices.Contains(used, cell{}) { // such rows would share a key
+		if field == "key" && slices.ContainsFunc(used, func(c cell) bool { return c.text == "" }) { // such rows would share a key
 			row.refuse(api.Errorf(api.Invalid, "key", "a cell of the key is empty: fill it in"))
 		}
 	}

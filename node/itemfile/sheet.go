@@ -18,6 +18,7 @@ type cell struct {
 	// isNumber marks a number of a workbook. Its text has a decimal point, whatever the language of the workbook.
 	isNumber bool
 	isClock  bool   // a time of day or a duration of a workbook, in hours and minutes
+	isMerged bool   // it repeats the cell above
 	fault    string // why a formula of a workbook has no value
 }
 
@@ -74,6 +75,8 @@ func (r *importer) readSheet(ctx context.Context) error {
 		return err
 	}
 
+	r.forms.dueHasClock = m.count(dueField) > 1 // a column of its own has it
+
 	var size sheetSize
 	from := header
 	if !r.in.NoHeader {
@@ -81,6 +84,14 @@ func (r *importer) readSheet(ctx context.Context) error {
 	}
 
 	for ; err == nil && ctx.Err() == nil; from, err = nextFilled(s) {
+		own, merged := m.countUsedCells(from)
+		if merged > 0 && own == 0 { // such as the second position of an invoice
+			continue
+		}
+		if merged > 0 {
+			r.note("some rows repeat a merged cell, and each of them becomes an item")
+		}
+
 		row := r.rowOf(m, from)
 		if row.Refusal != nil && r.in.Exact && row.Item == nil {
 			return errFile("line %d: %s", row.Line, row.Refusal.Message)

@@ -37,11 +37,12 @@ func targetOfItem(fields map[string]jsontext.Value) target {
 
 // definition is what a target says about its data.
 type definition struct {
-	fields []api.Parameter
-	types  map[string]parameterType // of the annotated fields
-	data   *schema                  // nil unless it is a typed task
-	steps  []eventlog.Step
-	found  bool
+	fields    []api.Parameter
+	types     map[string]parameterType // of the annotated fields
+	data      *schema                  // nil unless it is a typed task
+	steps     []eventlog.Step
+	found     bool
+	isOldTask bool // 0.6.0 has described it, so it may be a typed task without a schema
 }
 
 // parameterType is zero for a parameter without an annotation.
@@ -66,6 +67,7 @@ func (d definition) needsNull(key string) bool {
 func definitionOf(f *eventlog.FunctionSpec) definition {
 	execute := signature.Of(f)
 	d := definition{fields: execute.Fields, types: map[string]parameterType{}, found: true}
+	d.isOldTask = f.IsTask() && f.Task.Hash == "" && f.Task.Schema == ""
 
 	for _, p := range execute.Fields {
 		if slices.Contains(execute.Annotated, p.Name) {

@@ -18,7 +18,7 @@ func (r *importer) applyTypes() error {
 	for n := range r.file.Rows {
 		row := &r.file.Rows[n]
 		if r.in.TextCells || row.Item == nil || len(row.cells) == 0 && !hasArguments {
-			row.TypesMayDiffer = len(row.cells) > 0
+			row.MayDiffer = row.MayDiffer || len(row.cells) > 0
 			continue
 		}
 
@@ -35,13 +35,15 @@ func (r *importer) applyTypes() error {
 			data = membersOf(fields["data"])
 		}
 
-		r.convert(row, data, runs)
+		isConverted := r.convert(row, data, runs)
+		r.noteUnknownTypes(*row, t, runs)
 
 		if t.kind == kindAutomation && runs.found {
 			r.noteUntyped(*row, runs)
 		}
 
-		if row.TypesMayDiffer {
+		if isConverted {
+			row.MayDiffer = true
 			fields["data"] = encode(data)
 			row.Item = encode(fields)
 		}
@@ -49,8 +51,8 @@ func (r *importer) applyTypes() error {
 	return nil
 }
 
-// convert changes data in place.
-func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs definition) {
+// convert changes data in place, and reports whether it has.
+func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs definition) (isConverted bool) {
 	for _, argument := range row.cells {
 		key := argument.key
 		wanted := runs.typeOf(key)
@@ -69,7 +71,7 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 		value, err := cellReader{cell: c, field: dataColumn + key, forms: r.forms, dropsCurrency: !passesText}.valueAs(wanted.schema)
 		if err == nil {
 			data[key] = value
-			row.TypesMayDiffer = true
+			isConverted = true
 			continue
 		}
 
@@ -85,8 +87,21 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 		key, isData := strings.CutPrefix(column.Field, dataColumn)
 		if isData && data != nil && data[key] == nil && runs.needsNull(key) {
 			data[key] = jsontext.Value("null")
-			row.TypesMayDiffer = true
+			isConverted = true
 		}
+	}
+	return isConverted
+}
+
+// noteUnknownTypes warns of a task whose types only belfry apply can tell.
+func (r *importer) noteUnknownTypes(row Row, t target, runs definition) {
+	hasOtherType := func(a argument) bool { return runs.types[a.key].schema != nil && runs.types[a.key].Type == "" }
+
+	switch {
+	case t.kind == kindFunction && t.name != "" && !runs.found && !r.in.Check && len(row.cells) > 0:
+		r.note("there is no function %.60q, so its cells stay strings: if it is a task, run belfry apply first", t.name)
+	case runs.isOldTask && slices.ContainsFunc(row.cells, hasOtherType):
+		r.note("cells for %.60q stay strings, since an earlier release has applied it: if it is a typed task, run belfry apply first", t.name)
 	}
 }
 

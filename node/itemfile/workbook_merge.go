@@ -83,6 +83,7 @@ func (m mergedCells) fill(line int, cells []cell) []cell {
 	for _, next := range m.byTop[line] {
 		if next.column < len(cells) {
 			next.value = cells[next.column]
+			next.value.isMerged = true
 			m.open[next.column] = next
 		}
 	}

@@ -144,6 +144,15 @@ func TestAMergedCellCountsForEachOfItsRows(t *testing.T) {
 	}
 }
 
+func TestARowThatOnlyRepeatsMergedCellsIsNoItem(t *testing.T) {
+	book := newWorkbook(t, []any{"after", "Position"}, []any{"1d", "paint"}, []any{nil, "brush"})
+	must(t, book.MergeCell("Sheet1", "A2", "A3"))
+
+	if got := outcome(Import{}, saved(t, book)); strings.Count(got, `"line"`) != 1 {
+		t.Errorf("got %s, want one item", got)
+	}
+}
+
 func TestAColumnOfMidnightsHasOnlyDates(t *testing.T) {
 	for second, want := range map[float64]string{72691: "2099-01-05T09:00", 72691.5: "2099-01-05T00:00"} {
 		book := newWorkbook(t, []any{"due"}, []any{formatted{72690, 22}}, []any{formatted{second, 22}})

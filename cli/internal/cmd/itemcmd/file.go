@@ -41,7 +41,7 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 	in.TypesOptional = in.Exact && !o.strictTypes || o.textCells
 	in.Check = !in.Exact || o.dryRun
 	in.User = user
-	in.Again = s.Conn.Options.RequestID
+	in.Salt = s.Conn.Options.RequestID
 
 	if err := o.load(s, path, &in); err != nil {
 		return file{}, err

@@ -87,7 +87,7 @@ func (s *itemResults) add(part []itemfile.Row, answer manyAnswer) error {
 
 // isStoredOtherwise reports whether an earlier import has stored the row, for example before its function had annotations.
 func isStoredOtherwise(row itemfile.Row, err *api.Error) bool {
-	return row.TypesMayDiffer && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
+	return row.MayDiffer && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
 }
 
 func (s *itemResults) countWarning(row itemfile.Row, note string) {

@@ -16,6 +16,7 @@ type sheetOptions struct {
 	columns    []string
 	values     []string
 	name, key  string
+	again      string
 	headerLine *int
 	encoding   string
 }
@@ -28,6 +29,7 @@ func (o *sheetOptions) flags() bind.Flags {
 		bind.Strings(&o.values, "set", "`FIELD=VALUE` for all rows, in which {{ COLUMN }} stands for a cell; repeatable").NoFilter(),
 		bind.String(&o.name, "name", "the `NAME` of the items, as with --set (default: a column Name, else that of the function)").NoFilter(),
 		bind.String(&o.key, "key", "the `PATTERN` of their idempotency keys, such as 'visit/{{ ID }}'").NoFilter(),
+		bind.String(&o.again, "again", "what happens if a key is taken: the `POLICY` replace makes an edited row replace its item").NoFilter(),
 		bind.String(&o.in.Offset, "offset", "move each due time by an `OFFSET`, such as '2h before' or '1 day before at 18:00'").NoFilter(),
 		bind.String(&o.in.DateOrder, "date-order", "the `ORDER` of dates such as 1/5/2099: dmy or mdy (default: as other dates of the column show)").NoFilter(),
 		bind.String(&o.in.DecimalMark, "decimal-mark", "the `MARK` in numbers such as 1.200: point or comma (default: as other numbers of the column show)").NoFilter(),
@@ -66,6 +68,7 @@ func (o *sheetOptions) choices() (itemfile.Import, error) {
 	}
 
 	if in.Exact {
+		in.Values = map[string]string{"again": o.again}
 		return in, nil
 	}
 
@@ -99,7 +102,7 @@ func (o *sheetOptions) columnsByName() (map[string]string, error) {
 }
 
 func (o *sheetOptions) valuesByField() (map[string]string, error) {
-	values := map[string]string{"name": o.name, "key": o.key}
+	values := map[string]string{"name": o.name, "key": o.key, "again": o.again}
 	for _, text := range o.values {
 		written, value, hasValue := strings.Cut(text, "=")
 		if !hasValue {
@@ -130,7 +133,7 @@ func withFlag(refusal *api.Error) (*api.Error, bool) {
 	flag := map[string]string{
 		"date_order":   "--date-order dmy or mdy",
 		"decimal_mark": "--decimal-mark point or comma",
-		"time_of_day":  "--time-of-day 09:00",
+		"time_of_day":  "--time-of-day 09:00; two columns need --column DATE=due --column TIME=due",
 		"overdue":      "--overdue",
 	}[refusal.Field]
 
