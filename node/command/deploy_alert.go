@@ -13,9 +13,20 @@ func postponesItems(r *projection.Rule) bool {
 	return r.After > 0 && r.Key != "" && r.Again == eventlog.AgainReplace
 }
 
-// hasOnlyAlerts says that the items of a rule would all become false alerts after its prune. Debounced work has the same
+// cancelsAlerts says that the items of a rule would all become false alerts after its prune. Debounced work has the same
 // settings and must not be lost, so a rule on messages must say so.
-func hasOnlyAlerts(r *projection.Rule) bool { return r.CancelOnPrune || watchesSchedules(r) }
+func (d *deployment) cancelsAlerts(r *projection.Rule) bool {
+	return watchesSchedules(r) || r.CancelOnPrune && !d.createsSuccessorOf(r)
+}
+
+// createsSuccessorOf says that a new rule postpones the items from now on, as after a rename without was. Without them, a
+// sender that is silent already would cause no alert.
+func (d *deployment) createsSuccessorOf(r *projection.Rule) bool {
+	return slices.ContainsFunc(d.writes(eventlog.EntityRule), func(c *deployChange) bool {
+		next := c.given().(*ruleDraft)
+		return d.before.Rule(c.id) == nil && next.Key == r.Key && slices.Equal(next.Subject, r.Subject)
+	})
+}
 
 // watchesSchedules says that a rule queues an item for each schedule from its creation on, which successes postpone.
 func watchesSchedules(r *projection.Rule) bool {

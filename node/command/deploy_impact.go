@@ -172,7 +172,7 @@ func (d *deployment) impactOfRule(old *projection.Rule) {
 	switch {
 	case !bool(next.Active) && d.isPruned(old.ID):
 		d.impact(old.ID, "", "it is paused, so its items wait for belfry rule resume %s", old.ID)
-	case d.isPruned(old.ID) && hasOnlyAlerts(old):
+	case d.isPruned(old.ID) && d.cancelsAlerts(old):
 		d.impact(old.ID, "", "a deploy cancels at most %d items of a rule; cancel them with belfry rule delete %s", api.RuleCancelsMax, old.ID)
 	case d.isPruned(old.ID) && postponesItems(old):
 		d.impact(old.ID, "", "it no longer postpones its items; if they are alarms, cancel them with belfry rule delete %s", old.ID)

@@ -19,7 +19,7 @@ import (
 // cancel the items of messages that were acknowledged, and a pause would block them.
 func (d *deployment) pruneRule(c *deployChange) error {
 	open := d.before.CountItemsOf(c.id)
-	if open == 0 || open <= api.RuleCancelsMax && hasOnlyAlerts(d.before.Rule(c.id)) {
+	if open == 0 || open <= api.RuleCancelsMax && d.cancelsAlerts(d.before.Rule(c.id)) {
 		return d.decide(c.command)
 	}
 

@@ -32,5 +32,8 @@ func TestAPruneCancelsTheAlertsOfADeadMansSwitch(t *testing.T) {
 func TestAPruneKeepsOtherDelayedItems(t *testing.T) {
 	tell(t, map[string]story{
 		"debounced work": story(watchOf(`"function":"hello"`) + pruneWatch + watchStays),
+		"an alert that a new rule postpones": story(watchOf(`"function":"hello","cancel_on_prune":true`) +
+			`project.deploy {"changes":[{"kind":"rule","prune":{"id":"$rule"}},{"kind":"rule","create":{"id":"rul_0000000000000002","name":"new","subject":"ping","key":"host","after":"2h","function":"hello"}}]}
+			item.list {} => {"records":[{"status":"Queued"}]}`),
 	})
 }

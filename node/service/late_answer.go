@@ -17,6 +17,7 @@ import (
 // follows the former, has its signals, and names its users except the one who has answered.
 type approval struct {
 	wait       eventlog.Wait
+	name       string // see givenName
 	answeredBy string // "" while the wait is open
 	isSeries   bool   // a wait of the series has ended
 	// answered are the ended steps that have the name of the wait. Another name may be another question, so an answer that
@@ -26,10 +27,13 @@ type approval struct {
 
 // approvalIn folds the events of a run. The result is zero unless the run's last step is a wait.
 func approvalIn(events []eventlog.Event) (a approval) {
+	seen := map[string]bool{}
+
 	for n := range events {
 		switch d := events[n].Data.(type) {
 		case *eventlog.Suspended:
-			a = a.then(d.Wait)
+			a = a.then(d.Wait, givenName(d.Wait.Step, seen))
+			seen[d.Wait.Step] = true
 		case *eventlog.StepEnded:
 			a = a.after(&d.RunStep)
 		}
@@ -37,21 +41,25 @@ func approvalIn(events []eventlog.Event) (a approval) {
 	return a
 }
 
-func (a approval) then(next eventlog.Wait) approval {
+func (a approval) then(next eventlog.Wait, name string) approval {
 	others := slices.DeleteFunc(slices.Clone(a.wait.By), func(user string) bool { return user == a.answeredBy })
 	if a.answeredBy == "" || !sameSet(next.Signals, a.wait.Signals) || !sameSet(next.By, others) {
-		return approval{wait: next}
+		return approval{wait: next, name: name}
 	}
 
-	if givenName(next.Step) != givenName(a.wait.Step) {
-		return approval{wait: next, isSeries: true}
+	if name != a.name {
+		return approval{wait: next, name: name, isSeries: true}
 	}
-	return approval{wait: next, isSeries: true, answered: a.answered}
+	return approval{wait: next, name: name, isSeries: true, answered: a.answered}
 }
 
-// givenName removes the number that a step gets if the code repeats its name, as in approval#2.
-func givenName(step string) string {
-	return stepNumber.ReplaceAllString(step, "")
+// givenName removes the number that a step gets if the code repeats its name, as in approval#2. The code's own number,
+// as in invoice #101, follows no name of an earlier wait.
+func givenName(step string, earlier map[string]bool) string {
+	if name := stepNumber.ReplaceAllString(step, ""); earlier[name] {
+		return name
+	}
+	return step
 }
 
 var stepNumber = regexp.MustCompile(`#\d+$`)
@@ -64,7 +72,7 @@ func (a approval) after(step *eventlog.RunStep) approval {
 	case step.Signal == "" || json.Unmarshal(step.Result, &signal) != nil:
 		return approval{}
 	}
-	return approval{wait: a.wait, answeredBy: signal.User, isSeries: true, answered: append(a.answered, step.Name)}
+	return approval{wait: a.wait, name: a.name, answeredBy: signal.User, isSeries: true, answered: append(a.answered, step.Name)}
 }
 
 func sameSet(a, b []string) bool {

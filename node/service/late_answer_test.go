@@ -90,6 +90,16 @@ func TestEachApproverOfASeriesCountsOnce(t *testing.T) {
 	})
 }
 
+func TestANumberInANameMakesAnotherQuestion(t *testing.T) {
+	withApprovers(t, func(r *byHand) {
+		r.waitForUsers("invoice #101", "ada", "bob")
+		r.tell(`ada:run.signal {"id":"$r","name":"yes","step":"invoice #101"} => {"id":"$r"}`)
+
+		r.waitForUsers("invoice #102", "bob")
+		r.tell(`bob:run.signal {"id":"$r","name":"yes","step":"invoice #101"} => illegal_transition step`)
+	})
+}
+
 func TestALateAnswerEndsNoOtherRequest(t *testing.T) {
 	for name, next := range map[string]func(*byHand){
 		"the same users are asked again": func(r *byHand) { r.waitForUsers("first#2", "ada", "bob", "eve") },

@@ -7,6 +7,8 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 // Each release begins with an empty list.
 func exportReasons() map[string]string {
 	return map[string]string{
+		"node/command/expression.Scope.WithholdResult": "an automation refuses to read a result that is too large",
+
 		"node/command.Zones.Shift":      "an import moves due times as an automation does",
 		"node/itemfile.Column":          "the CLI says what each column sets",
 		"node/itemfile.ErrTooLarge":     "the web server refuses a request before it has read the sheet",

@@ -76,7 +76,9 @@ export function DataEditor({ name = "data", text, change, parameters: all = [], 
 export function RequiredData({ text, change, parameters = [], optional, error }: Pick<EditorProps, "text" | "change" | "parameters" | "optional" | "error">) {
   const rows = useRef<HTMLFieldSetElement>(null)
   useLayoutEffect(() => {
-    if (error) [...rows.current?.querySelectorAll("textarea") ?? []].find(field => field.value.includes("{{"))?.focus()
+    const suspects = [...rows.current?.querySelectorAll("textarea") ?? []].filter(field => field.value.includes("{{"))
+    if (error && suspects.length === 1) suspects[0]!.focus() // the error names no key
+    else if (error) rows.current?.scrollIntoView({ block: "nearest" })
   }, [error])
 
   const required = parameters.filter(parameter => parameter.required)

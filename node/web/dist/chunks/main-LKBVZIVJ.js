@@ -1,0 +1,1 @@
+import"./chunk-YKKJJYQV.js";

@@ -1,1 +1,0 @@
-import"./chunk-4NHERD6F.js";

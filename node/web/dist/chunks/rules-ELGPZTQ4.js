@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-SI7XDLHZ.js";import"./chunk-TYEYIV2M.js";import"./chunk-6XWNZTJP.js";import"./chunk-QIVMMK2U.js";import"./chunk-HO53HRSB.js";import"./chunk-SVSYH443.js";import"./chunk-GWXBOKFS.js";import"./chunk-6F7BLNFB.js";import"./chunk-Y45ZO4YJ.js";import"./chunk-4NHERD6F.js";export{r as Rules,m as counted};
