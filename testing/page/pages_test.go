@@ -63,7 +63,7 @@ func TestEveryPageIsAccessible(t *testing.T) {
 	u := visit(t, p, "/")
 	for path, shows := range map[string]string{
 		"/": "hello while others wait", "/schedules": "Every second", "/schedules/" + trigger.ID: "Last runs", "/schedules?new=1": "Next 5 runs", "/schedules?deleted=1": "Yesterday's",
-		"/items": "Fails", "/items/" + item.ID: "this name is taken", "/items?new=1": "What runs", "/items?import=1": "CSV file", "/runs": "Completed", "/runs/" + item.Run: "hello bad", "/runs/" + colours.ID: "more lines",
+		"/items": "Fails", "/items/" + item.ID: "this name is taken", "/items?new=1": "What runs", "/items?import=1": "CSV or Excel file", "/runs": "Completed", "/runs/" + item.Run: "hello bad", "/runs/" + colours.ID: "more lines",
 		"/functions": "greets", "/functions/" + item.Function.ID: "Test run", "/functions?new=1": "Create", "/audit?entity=item": "Fails", "/cluster": "local", "/users": "superuser",
 		"/executors": "Stored functions", "/executors/local": "hello while others wait",
 		"/queues": "Backlog", "/queues/default": "Backlog",
