@@ -12,7 +12,8 @@ INTRODUCTION = """# Differences between kinds of code
 
 <!-- keywords: compare, comparison, versus, vs, behaves differently, stored function or task -->
 
-Belfry's tests run the same jobs as stored functions, typed tasks, Celery tasks and Django tasks, in each kind of worker. \
+Belfry's tests run the same jobs as stored functions, typed tasks, Celery tasks and Django tasks, in each kind of \
+worker. \
 The jobs cover retries, steps, hooks, results, files and errors, and also run in the test helpers `play` and `inline`. \
 This page lists each case in which they behave differently. Async code is an `async def`, and sync code a plain `def`.
 

@@ -23,7 +23,8 @@ CLEAN_DIRECTORY = Reason(
 )
 HOOK_STAYS = Reason(
     WORKERS,
-    "A hook that a task registers while it runs stays for all later runs of its worker. Register hooks at the top level.",
+    "A hook that a task registers while it runs stays for all later runs of its worker. "
+    "Register hooks at the top level.",
     "A module may register its hook only once, in a lazy setup, so Belfry cannot remove it after the run.",
 )
 TASK_WAIT = Reason(
@@ -62,7 +63,8 @@ TYPED_ARGUMENTS = Reason(
 )
 TYPED_RESULT = Reason(
     VALUES,
-    "The result is converted to its annotated type. If it does not fit, the run fails with `InvalidResult`, without a retry.",
+    "The result is converted to its annotated type. "
+    "If it does not fit, the run fails with `InvalidResult`, without a retry.",
     "The caller relies on that type, and a retry would repeat finished work.",
 )
 CELERY_RESULT = Reason(

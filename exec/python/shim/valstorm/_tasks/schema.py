@@ -88,7 +88,7 @@ def _of(annotation: Any, depth: int) -> Schema:
     return _of_class(kind, arguments, depth) if isinstance(kind, type) else {}
 
 
-def _of_class(kind: type, arguments: tuple[Any, ...], depth: int) -> Schema:
+def _of_class(kind: Any, arguments: tuple[Any, ...], depth: int) -> Schema:
     if kind in _TYPES:
         return {"type": _TYPES[kind]}
     if kind in _FORMATS:
@@ -123,7 +123,7 @@ def _has_own_form(model: Any) -> bool:
     return is_early or getattr(model, "__pydantic_root_model__", False) or getattr(model, "__custom_root_type__", False)
 
 
-def _of_record(kind: type, depth: int) -> Schema:
+def _of_record(kind: Any, depth: int) -> Schema:
     if depth <= 0:
         return {"type": "object"}
 
