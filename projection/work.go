@@ -144,7 +144,7 @@ func (s *State) updateWork(job *Job) {
 }
 
 func (s *State) putWork(row work.Row, job *Job) {
-	s.work.runs.put(row.ID, trimWork(row.With(job.Entry().WorkRun())).Runs)
+	s.work.runs.put(row.ID, row.With(job.Entry().WorkRun()).Trimmed().Runs)
 }
 
 // leaveWork follows the pruning of a job. Runs are pruned in the order of their ends, so no failure outlasts a later success.
@@ -202,21 +202,4 @@ func (r *Execution) noteStep(step *eventlog.RunStep) {
 		r.noteError(step.Error)
 		r.DoubtfulStepError = cmp.Or(r.DoubtfulError, r.DoubtfulStepError)
 	}
-}
-
-// workRunsMax bounds a row, since a script may rerun one run for years.
-const workRunsMax = 100
-
-// trimWork keeps the newest workRunsMax runs, and the older ones that decide something.
-func trimWork(w work.Row) work.Row {
-	if len(w.Runs) <= workRunsMax {
-		return w
-	}
-
-	decisive := []string{w.Runs[0].ID, w.Success().ID, w.LastSuccess().ID}
-	older := work.Row{Runs: w.Runs[:len(w.Runs)-workRunsMax]}
-	kept := older.Without(func(r work.Run) bool { return r.Status != work.Unfinished && !slices.Contains(decisive, r.ID) })
-
-	w.Runs = slices.Concat(kept.Runs, w.Runs[len(older.Runs):])
-	return w
 }

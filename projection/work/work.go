@@ -11,6 +11,9 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 )
 
+// runsMax bounds a row, since a script may rerun one run for years.
+const runsMax = 100
+
 // Row is a piece of work. Its methods never change it. Those that look for a run return a zero Run if they find none.
 type Row struct {
 	ID         string
@@ -88,6 +91,11 @@ func (w Row) Deciding() Run {
 	return cmp.Or(w.Open(), w.last(func(r Run) bool { return r.Status != Completed }))
 }
 
+// Evidence is the id of the first success, or else of an assigned run, or else of the Deciding one.
+func (w Row) Evidence() string {
+	return cmp.Or(w.Success().ID, cmp.Or(w.Settlement, &Settlement{}).Run, w.Deciding().ID)
+}
+
 // Beside leaves out the runs that do not stand for a run. Users also rerun one run with several sets of data, and then each
 // of those reruns is needed. A run's own reruns count with any data, and so do all corrections of a due time's data.
 func (w Row) Beside(run string) Row {
@@ -155,6 +163,20 @@ func (w Row) Merge(other Row) Row {
 	}
 
 	w.Settlement = cmp.Or(w.Settlement, other.Settlement)
+	return w
+}
+
+// Trimmed keeps the newest runsMax runs, and the older ones that decide something.
+func (w Row) Trimmed() Row {
+	if len(w.Runs) <= runsMax {
+		return w
+	}
+
+	decisive := []string{w.Runs[0].ID, w.Success().ID, w.LastSuccess().ID}
+	older := Row{Runs: w.Runs[:len(w.Runs)-runsMax]}
+	kept := older.Without(func(r Run) bool { return r.Status != Unfinished && !slices.Contains(decisive, r.ID) })
+
+	w.Runs = slices.Concat(kept.Runs, w.Runs[len(older.Runs):])
 	return w
 }
 

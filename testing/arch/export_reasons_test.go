@@ -7,6 +7,8 @@ const exportReasonsFile = "testing/arch/export_reasons_test.go"
 // Each release begins with an empty list.
 func exportReasons() map[string]string {
 	return map[string]string{
+		"projection/work.Row.Evidence":                 "programs of 0.6.0 could call it",
+		"projection/work.Row.Trimmed":                  "programs of 0.6.0 could call it",
 		"node/command/expression.Scope.WithholdResult": "an automation refuses to read a result that is too large",
 
 		"node/command.Zones.Shift":      "an import moves due times as an automation does",

@@ -23,5 +23,8 @@ func allowed() map[string][]exception {
 			{`Go node/scheduler\.StoredStep: changed from .*Lasting.* to .*Progress.*`, "Lasting is an alias of Progress"},
 			{`Go (node/output\.\(\*Stream\)\.Read(Live)?|node/service\.(Config\.Output|Output|OutputPlace|Printed)): changed from .* to .*node/query\..*`, "node/service has aliases of the types of node/query"},
 		},
+		"20fb4002": {
+			{`Go projection\.\(\*\w+\)\.(Due)?Work(Run)?: changed from .*internal/work\.(Row|Run) to .*projection/work\.(Row|Run)`, "programs could not name an internal type, and checkMovedWork compares its members"},
+		},
 	}
 }

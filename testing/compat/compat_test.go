@@ -47,6 +47,8 @@ func TestNothingThatAReleaseOfferedIsGone(t *testing.T) {
 				checkNoNewEntry(t, release, released[lastBreakingRelease].packages.breaks(old.packages))
 			}
 
+			checkMovedWork(t, old.packages, now.packages)
+
 			list := allowed()[release]
 			used := make([]bool, len(list))
 			for _, gone := range withoutKnownBreaks(t, release, now.missing(t, old)) {

@@ -50,7 +50,7 @@ func (l *Ledger) doubtsOfTime(at eventlog.Time, row work.Row, kept *projection.J
 		if twin > l.now {
 			reason = "the same day is due again at "
 		}
-		doubts = append(doubts, api.Doubt{Time: at, Run: evidence(l.Work(twin)), Reason: reason + l.local(twin)})
+		doubts = append(doubts, api.Doubt{Time: at, Run: l.Work(twin).Evidence(), Reason: reason + l.local(twin)})
 	}
 
 	if at <= l.past.rowsUpTo(l.restored) {
@@ -177,7 +177,7 @@ func (l *Ledger) doubtsOfUnplanned(ctx context.Context, period api.LedgerPeriod)
 
 	for s := range l.slots(ctx, period) {
 		if s.isUnplanned() && s.time > l.past.phases[0].after && s.work.State() != work.StateWaived {
-			doubts = append(doubts, api.Doubt{Run: evidence(s.work), Reason: "backfill for " + l.local(s.time)})
+			doubts = append(doubts, api.Doubt{Run: s.work.Evidence(), Reason: "backfill for " + l.local(s.time)})
 		}
 	}
 	return doubts
@@ -185,9 +185,4 @@ func (l *Ledger) doubtsOfUnplanned(ctx context.Context, period api.LedgerPeriod)
 
 func (l *Ledger) local(at eventlog.Time) string {
 	return at.Std().In(l.zone).Format(time.DateTime + " MST")
-}
-
-// evidence is the id of the first success, or else of an assigned run, or else of the Deciding one.
-func evidence(w work.Row) string {
-	return cmp.Or(w.Success().ID, cmp.Or(w.Settlement, &work.Settlement{}).Run, w.Deciding().ID)
 }

@@ -116,7 +116,7 @@ func (l *Ledger) Repeats(ctx context.Context, span eventlog.Span) string {
 	for s := range l.slots(ctx, l.rowsOf(span)) {
 		switch state := s.work.State(); state {
 		case work.StateDone, work.StateOpen, work.StateWaived:
-			doubts = append(doubts, api.Doubt{Time: s.time, Run: evidence(s.work), Reason: string(state)})
+			doubts = append(doubts, api.Doubt{Time: s.time, Run: s.work.Evidence(), Reason: string(state)})
 		default:
 			own := l.doubtsOfRuns(s.time, s.work, nil)
 			doubts = append(doubts, own[:min(len(own), 1)]...)
