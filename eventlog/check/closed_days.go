@@ -85,7 +85,8 @@ func (s *schedules) changeCalendar(p *plan, e *Event) {
 
 // openDay is day for a plan with a calendar.
 func (c *calendar) openDay(p plan, begin time.Time) []time.Time {
-	days, times := p.days, p.withoutCalendar()
+	days := p.days
+	times := p.withoutCalendar()
 	key := strings.Join([]string{p.expression, times.expression, strconv.FormatBool(p.back), p.zone, timeText(p.anchor), timeText(begin)}, "\n")
 	all, known := days.days[key]
 	if known {
@@ -118,7 +119,8 @@ func (c *calendar) onOpenDays(p plan, times []time.Time, local func(time.Time) t
 	for _, at := range times {
 		year, month, number := local(at).Date()
 		if date := time.Date(year, month, number, 0, 0, 0, 0, time.UTC); !date.Equal(last) {
-			last, counts = date, !p.days.has(date) && (!p.moves || c.movesTo(p, date))
+			last = date
+			counts = !p.days.has(date) && (!p.moves || c.movesTo(p, date))
 		}
 		if counts {
 			all = append(all, at)

@@ -20,7 +20,8 @@ import (
 func (r *importer) check(now time.Time) error {
 	by := command.By{User: r.in.User, Now: eventlog.TimeOf(now), Zones: r.zones}
 	firstFault := ""
-	accepted, failing := 0, 0
+	accepted := 0
+	failing := 0
 	keys := keyLines{first: map[string]int{}}
 
 	for n := range r.file.Rows {

@@ -21,9 +21,11 @@ func joinDue(cells []cell) (cell, error) {
 		return cells[0], nil
 	}
 
-	date, clock := cells[0], cells[1]
+	date := cells[0]
+	clock := cells[1]
 	if !hasDate(date.text) && hasDate(clock.text) {
-		date, clock = clock, date
+		date = cells[1]
+		clock = cells[0]
 	}
 
 	refuse := func(format string, args ...any) (cell, error) {

@@ -61,7 +61,7 @@ type Import struct {
 	// The ids of the items depend on User and Salt.
 	User string `json:"-"`
 	Salt string `json:"-"`
-	Unit string `json:"-"` // what notes call a Row.Line; defaults to "line"
+	Unit string `json:"-"` // notes put this word before a Row.Line; defaults to "line"
 }
 
 // File has the items of an import.

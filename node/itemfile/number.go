@@ -89,7 +89,8 @@ func (r cellReader) number(isWhole bool) (number, error) {
 		return n, nil
 	}
 
-	amount, sign := r.text, ""
+	amount := r.text
+	sign := ""
 	if r.dropsCurrency {
 		amount, sign = cutCurrency(r.text)
 	}

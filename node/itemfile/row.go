@@ -123,7 +123,8 @@ func checkFormulas(cells ...cell) error {
 
 func (in Import) addDefaults(cells map[string]cell) {
 	set := func(field, text string) {
-		if text = strings.TrimSpace(text); text != "" && cells[field].text == "" {
+		text = strings.TrimSpace(text)
+		if text != "" && cells[field].text == "" {
 			cells[field] = cell{text: text}
 		}
 	}

@@ -68,7 +68,9 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 			r.note("the cells of %q get the type that a typed task takes, and other steps use them too: check that these expect that type", key)
 		}
 
-		value, err := cellReader{cell: c, field: dataColumn + key, forms: r.forms, dropsCurrency: !passesText}.valueAs(wanted.schema)
+		reader := cellReader{cell: c, field: dataColumn + key, forms: r.forms, dropsCurrency: !passesText}
+
+		value, err := reader.valueAs(wanted.schema)
 		if err == nil {
 			data[key] = value
 			isConverted = true

@@ -122,7 +122,7 @@ func TestWorkbook(t *testing.T) {
 		"a hidden row is named":         {"", visits(hideRow), "hides 1 of these rows"},
 		"another sheet":                 {"empty", visits(addSheet), "it is empty"},
 		"an unknown sheet":              {"May", visits(addSheet), "the workbook has Sheet1, Empty"},
-		"an archive that is none":       {"", archiveOf(t, 1), "no .xlsx workbook"},
+		"a zip file without sheets":     {"", archiveOf(t, 1), "no .xlsx workbook"},
 		"a small file that grows large": {"", archiveOf(t, previewLimits.unpackedBytes+1), "file too_large"},
 	} {
 		got := outcome(Import{Function: "bill", HeaderLine: 3, DecimalMark: comma, Sheet: c.sheet}, c.file)

@@ -23,7 +23,7 @@ import (
 type file struct {
 	*itemfile.File
 	path string
-	unit string // what the Line of a row counts: "line", or "item" in a JSON array
+	unit string // "line", or "item" if the rows are numbered as in a JSON array
 }
 
 func (f file) place(row itemfile.Row) string { return fmt.Sprintf("%s %d", f.unit, row.Line) }

@@ -122,7 +122,8 @@ func (o *sheetOptions) valuesByField() (map[string]string, error) {
 const dueField = "run_date_time"
 
 func fieldOf(written string) string {
-	if written = strings.TrimSpace(written); written == "due" {
+	written = strings.TrimSpace(written)
+	if written == "due" {
 		return dueField
 	}
 	return written
