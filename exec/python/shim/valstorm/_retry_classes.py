@@ -9,13 +9,13 @@ import sys
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from valstorm._groups import has_only, is_group
 from valstorm._retry import Fail, Retry
 from valstorm._stop import Stopped
 
 SETTINGS = ("retry_on", "no_retry_on")
 
 _EXEMPT = (Retry, Fail, Stopped)  # with these, the code or Belfry has decided already
-_GROUP: Any = getattr(builtins, "BaseExceptionGroup", ())
 
 
 def why_not_retried(error: BaseException, spec: Mapping[str, Any]) -> str:
@@ -25,7 +25,7 @@ def why_not_retried(error: BaseException, spec: Mapping[str, Any]) -> str:
 
 def warnings_of(error: BaseException, spec: Mapping[str, Any]) -> Iterator[str]:
     """Yields the lines for the output of an attempt that has raised."""
-    if isinstance(error, _EXEMPT):
+    if has_only(error, _EXEMPT):
         return
 
     for setting in SETTINGS:
@@ -58,7 +58,7 @@ def names_of(setting: str, given: Any) -> list[str]:
 
 
 def _refusal(error: BaseException, only: Sequence[str], never: Sequence[str]) -> str:
-    if not (only or never) or isinstance(error, _EXEMPT):
+    if not (only or never) or has_only(error, _EXEMPT):
         return ""
 
     kind = type(error)
@@ -67,7 +67,7 @@ def _refusal(error: BaseException, only: Sequence[str], never: Sequence[str]) ->
             return "%s matches %s in no_retry_on" % (kind.__name__, name)
 
     is_allowed = not only or any(_matches(kind, name) for name in only)
-    if isinstance(error, _GROUP):  # a TaskGroup wraps even a single exception
+    if is_group(error):
         reasons = (_refusal(part, () if is_allowed else only, never) for part in getattr(error, "exceptions"))
         return next(filter(None, reasons), "")
     return "" if is_allowed else "%s matches no class in retry_on (%s)" % (kind.__name__, ", ".join(only))

@@ -49,7 +49,7 @@ class TestCell(Cell):
 
         self.output = output.getvalue()
         self.traceback = "".join(traceback.format_exception(error))
-        self.note(failed(type(error).__name__) if error else completed(result))
+        self.note(failed(_type_of(error)) if error else completed(result))
 
     def _play(self, data: dict[str, Any], signal: bool) -> tuple[BaseException | None, Any]:
         file = self.folder / f"{self.function}.py"
@@ -74,3 +74,8 @@ class TestCell(Cell):
         raise Unavailable
 
     update = start
+
+
+def _type_of(error: BaseException) -> str:
+    """A test gets the group itself, where a node names its exception."""
+    return _type_of(error.exceptions[0]) if hasattr(error, "exceptions") else type(error).__name__

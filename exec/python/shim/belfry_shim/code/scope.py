@@ -8,6 +8,7 @@ from contextlib import ExitStack
 from valstorm import _attempt, _sentry_support
 from valstorm._application import is_recorded
 from valstorm._django_support import aclose_stale_connections
+from valstorm._groups import has_only
 from valstorm._retry import Retry
 from valstorm._run import run
 from valstorm._stop import Canceled, Stopped, TimedOut
@@ -80,7 +81,7 @@ class Scope:
                 self._capture(error, will_retry)
 
     def _capture(self, error: BaseException, will_retry: bool) -> None:
-        is_expected = will_retry and isinstance(error, Retry)
+        is_expected = will_retry and has_only(error, Retry)
         has_abort_report = self._job.reports_aborts and not run.failure  # a failure handler has none
         is_left_to_framework = has_abort_report and not will_retry and not is_recorded(error)
         if not is_expected and not is_left_to_framework:

@@ -20,6 +20,7 @@ from time import time_ns
 from typing import Callable, NoReturn
 
 from valstorm import _attempt, _host, _json, _large, _sentry_support, _steps
+from valstorm._groups import has_any
 from valstorm._run import current, run as valstorm_run
 from valstorm._stop import Canceled, TimedOut
 
@@ -275,7 +276,7 @@ class LoopWorker:
         if _attempt.completes(error):
             run.result = b"null"
             return
-        if isinstance(error, MemoryError):
+        if has_any(error, MemoryError):
             run.answer["retired"] = "failure"
 
         if run.stop and isinstance(error, asyncio.CancelledError):

@@ -6,6 +6,7 @@ import sys
 from opcode import opmap
 from typing import Any, Callable, Iterator
 
+from valstorm._groups import members
 from valstorm._own_code import is_own_file
 from valstorm._replay.choices import Choices
 from valstorm._replay.jobs import Job, key_of
@@ -102,8 +103,7 @@ class Failures:
 def _step_failures(error: BaseException | None) -> Iterator[StepFailed]:
     """An exception, and those that the code was handling when it raised that."""
     while error:
-        if isinstance(error, StepFailed):
-            yield error
+        yield from (member for member in members(error) if isinstance(member, StepFailed))
         error = error.__context__
 
 

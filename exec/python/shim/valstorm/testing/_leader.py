@@ -9,6 +9,7 @@ from copy import deepcopy
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
+from valstorm._attempt import reported
 from valstorm._json import compact, decode, encode
 from valstorm._schedule import AFTER_MAX, _duration
 from valstorm._steps import CallsFailed
@@ -202,7 +203,8 @@ class Leader:
         self.played.elapsed = self.now - self.start
 
 
-def _described(error: BaseException) -> Message:
+def _described(raised: BaseException) -> Message:
+    error = reported(raised)
     message = error.message if isinstance(error, CallsFailed) else str(error)
     return {"type": type(error).__name__, "message": message[:1000].encode(errors="backslashreplace").decode()}
 
