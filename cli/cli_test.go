@@ -91,7 +91,7 @@ func TestVersion(t *testing.T) {
 	commit = "1c2c33a.2026-12-21" // as the linker sets it
 	for _, args := range [][]string{{"--version"}, {"-v"}, {"item", "list", "--version"}} {
 		status, out, errs := run(t, args...)
-		if status != cmdkit.ExitDone || out != "belfry version 0.7.0-dev+1c2c33a.2026-12-21 ("+runtime.Version()+")\n" || errs != "" {
+		if status != cmdkit.ExitDone || out != "belfry version 0.8.0-dev+1c2c33a.2026-12-21 ("+runtime.Version()+")\n" || errs != "" {
 			t.Errorf("%v: got status %d, output %q, standard error %q, want the version and the commit", args, status, out, errs)
 		}
 	}

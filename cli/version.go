@@ -10,7 +10,7 @@ var commit string
 
 // version returns the semantic version of this program, with the commit of its sources if that is known.
 func version() string {
-	const release = "0.7.0-dev"
+	const release = "0.8.0-dev"
 	if from := builtFrom(); from != "" {
 		return release + "+" + from
 	}

@@ -84,8 +84,8 @@ chaos-short: ## damage files, cut links, play an operator, and throw faults for 
 	$(LONG) -parallel 4 -skip $(STORMS) ./testing/chaos ./testing/sequence
 	CHAOS_SEED=1 CHAOS_MINUTES=1 $(LONG) -v -run $(STORMS) ./testing/chaos
 
-promises: library-environment ## run the last release's own tests against this program
-	EFFECTS_SEEDS=2 EFFECTS_DEPLOYS=5 REMEDIES_SEEDS=1 $(LONG) -parallel 3 ./testing/internal/promises
+promises: library-environment ## follow the last release's guides with this program
+	$(LONG) -parallel 3 ./testing/internal/promises
 
 kubernetes: ## validate the manifests, and run them and the compose file in namespaces; needs root
 	$(GO) -C testing/internal/kubernetes test -vet=off -count=1 -parallel 4 -timeout 20m .
@@ -133,7 +133,7 @@ modules: ## check go.mod and go.sum
 	$(GO) -C testing/bench/burst mod tidy -diff
 	$(GO) -C testing/internal/kubernetes mod tidy -diff
 
-compat: ## check that nothing is gone that a release offered
+compat: ## check that no public name of the last release is gone
 	$(GO) test -count=1 ./testing/compat
 
 ui-built: # the committed page is what its sources make

@@ -74,7 +74,7 @@ func TestHighlightingKeepsEachBlockOfCodeAsItIs(t *testing.T) {
 func TestPagesUseStandardTermsAndKeepNoDiary(t *testing.T) {
 	code := regexp.MustCompile("(?s)<code.*?</code>")
 	dialect := regexp.MustCompile(`(?i)\b(anew|mend(s|ed)?|(open|closed) Belfry|NATS of (your|its) own|ready functions?|the judge)\b`)
-	diary := regexp.MustCompile(`\b(e03f9a2|1c2c33a|d5bd543|dc8552f8|d231937d|20fb4002|Test[A-Z][a-z]+[A-Z]\w+)\b`)
+	diary := regexp.MustCompile(`\b(e03f9a2|1c2c33a|d5bd543|dc8552f8|d231937d|20fb4002|15a0530d|Test[A-Z][a-z]+[A-Z]\w+)\b`)
 
 	for _, page := range pages(t, "*.md", "reference/*.md") {
 		found := dialect.FindAllString(code.ReplaceAllString(rendered(t, page), ""), -1)

@@ -4,7 +4,6 @@
 //
 //	map_test.go         all packages, each with its purpose and its allowed imports
 //	imports_test.go     imports that the map does not allow; test code in products
-//	internal_test.go    new packages that belong below internal/
 //	purity_test.go      use of clocks, I/O and random numbers in pure packages
 //	shape_test.go       sizes of files, package comments, init functions, package variables
 //	repository_test.go  top-level folders; large files and binaries in git

@@ -1,6 +1,6 @@
-// Package compat fails if something is gone that a release offered to programs and people.
+// Package compat fails if a public name of the last release is gone.
 //
-// It compares the present code with the listings of testdata, which each release wrote itself:
+// It compares the present code with the listings in testdata, which the release wrote itself:
 //
-//	go test ./testing/compat -run IsGone -record 1c2c33a   # at the commit of the release
+//	go test ./testing/compat -run IsGone -record   # at the commit of the release
 package compat

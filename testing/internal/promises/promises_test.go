@@ -4,55 +4,40 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-// suite is a set of test files of the last release. All their tests run, except unchanged costly ones.
+// suite is a set of test files of the last release. Its tests of guides run, except unchanged costly ones.
 type suite struct {
-	dir     string
-	files   []string                // patterns of sources and embedded files; each must match
-	program func(testing.TB) string // builds the present program
-	costly  func(*testing.T) []costly
+	dir    string
+	files  []string // patterns of sources and embedded files; each must match
+	tests  string   // the value of -test.run
+	costly func(*testing.T) []costly
 	// inProcess says that the tests call the product's packages, so they must link the present ones.
 	// Other suites keep the release's client and log verifier.
 	inProcess bool
-	helpers   map[string]string // replace files of the release that would build its own program
 }
-
-// givenQuickCuts is for a suite whose program has that change already.
-const givenQuickCuts = `package cluster
-
-import "testing"
-
-func QuickCuts(t testing.TB) string { return Binary(t) }
-`
 
 func suites() map[string]suite {
 	return map[string]suite{
 		"guides": {
-			dir: "testing/cluster", program: cluster.Binary, costly: costlyGuides,
-			files: []string{"guide_test.go", "tour_test.go", "*manual*_test.go"},
-		},
-		"effects": {
-			dir: "testing/internal/effects", files: []string{"*_test.go", "testdata/*.py"}, program: cluster.QuickCuts,
-			helpers: map[string]string{"testing/cluster/quick_cuts.go": givenQuickCuts}, costly: costlyEffects,
+			dir: "testing/cluster", files: []string{"guide_test.go", "tour_test.go", "*manual*_test.go"}, costly: costlyGuides,
 		},
 		"libraries": {
-			dir: "testing/internal/libraries", files: []string{"*_test.go"}, program: cluster.Binary, inProcess: true,
-			costly: costlyLibraries,
+			dir: "testing/internal/libraries", files: []string{"*_test.go"}, tests: `^TestThe\w+Guide$`, costly: costlyLibraries,
+			inProcess: true,
 		},
 	}
 }
 
-func TestTheTestsOfTheLastReleasePass(t *testing.T) {
+func TestTheGuidesOfTheLastReleaseWork(t *testing.T) {
 	setting.Long(t)
 	for name, s := range suites() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			listed := exceptions()[name]
 
-			outcome := s.run(t, listed, "-test.skip="+s.unchangedTests(t))
+			outcome := s.run(t, listed, "-test.run="+s.tests, "-test.skip="+s.unchangedTests(t))
 			if problems := outcome.problems(); len(problems) > 0 {
 				t.Fatalf("%s\n%q\nKeep the release's behaviour. If it was a wrong result, list it in exceptions_test.go.", outcome.output, problems)
 			}

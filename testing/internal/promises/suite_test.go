@@ -46,18 +46,19 @@ func patternOf(test string) string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
-// run runs the tests that a flag selects.
-func (s suite) run(t *testing.T, listed []exception, selection string) outcome {
+// run runs the tests that some flags select.
+func (s suite) run(t *testing.T, listed []exception, selection ...string) outcome {
 	t.Helper()
 	workspace := s.newWorkspace(t)
 	for _, e := range listed {
 		e.apply(t, workspace)
 	}
 
-	cmd := exec.CommandContext(t.Context(), s.compile(t, workspace), "-test.v", selection, "-test.parallel=4", "-test.timeout=25m")
+	flags := append([]string{"-test.v", "-test.parallel=4", "-test.timeout=25m"}, selection...)
+	cmd := exec.CommandContext(t.Context(), s.compile(t, workspace), flags...)
 	cmd.Dir = filepath.Join(workspace, s.dir)
 	cmd.Env = append(cmd.Environ(),
-		"BELFRY_PROGRAM="+s.program(t),
+		"BELFRY_PROGRAM="+cluster.Binary(t),
 		"LIBRARIES_PYTHON="+cmp.Or(os.Getenv("LIBRARIES_PYTHON"), present(t, "bin/libraries/bin/python")),
 	)
 
@@ -117,11 +118,6 @@ func (s suite) compile(t *testing.T, workspace string) string {
 		for _, file := range files {
 			added[filepath.Join(overlaid, filepath.Dir(pattern), filepath.Base(file))] = file
 		}
-	}
-
-	for name, text := range s.helpers {
-		added[name] = filepath.Join(workspace, filepath.Base(name))
-		must(t, os.WriteFile(added[name], []byte(text), 0o644))
 	}
 
 	overlay := filepath.Join(workspace, "overlay.json")

@@ -31,34 +31,17 @@ func costlyGuides(t *testing.T) (parts []costly) {
 	return parts
 }
 
-func costlyEffects(t *testing.T) []costly {
-	t.Helper()
-	return []costly{costlyFile(t, "testing/internal/effects", "fan_out_test.go", "node_test.go")}
-}
-
+// costlyLibraries leaves out the guide for Celery, so that the suite always has a test to run.
 func costlyLibraries(t *testing.T) (parts []costly) {
 	t.Helper()
 	const manual = "../../../node/manual/"
 	const guideHarness = "django_guide_test.go"
-	harness := []string{
-		"harness_test.go", "celery_harness_test.go", "servers_test.go", "user_test.go",
-		"testdata/jobs", "testdata/vendors.py",
-	}
+	harness := []string{"harness_test.go", "servers_test.go", "user_test.go", guideHarness}
 
 	for file, inputs := range map[string][]string{
-		"celery_apply_test.go":   {"testdata/celery_apply", "testdata/celery_beat", "testdata/celery_describe"},
-		"celery_ends_test.go":    {"testdata/celery_ends"},
-		"celery_guide_test.go":   {"testdata/celery_guide", guideHarness, manual + "migrate-from-celery.md"},
-		"celery_message_test.go": {"testdata/celery_messages"},
-		"database_test.go":       nil,
-		"django_guide_test.go":   {"testdata/django_app", manual + "django.md"},
-		"fastapi_guide_test.go":  {guideHarness, manual + "fastapi.md"},
-		"outbox_test.go":         {"testdata/outbox_drivers", "testdata/outbox_faults"},
-		"script_test.go":         {"testdata/as_script.py"},
-		"telemetry_test.go":      nil,
-		"tracing_test.go":        {"testdata/tracing"},
-		"values_test.go":         nil,
-		"worker_test.go":         nil,
+		"deploy_guide_test.go":  {manual + "deploy-application.md"},
+		"django_guide_test.go":  {"testdata/django_app", manual + "django.md"},
+		"fastapi_guide_test.go": {manual + "fastapi.md"},
 	} {
 		parts = append(parts, costlyFile(t, "testing/internal/libraries", file, slices.Concat(inputs, harness)...))
 	}

@@ -4,11 +4,10 @@ import asyncio
 
 from valstorm import after_run, before_run, run
 
-from corrections import CONNECTION_NOT_RENEWED, CONNECTION_OF_HOOK_LOST
 from journal import FOLDER, cell, is_row, note, set_up_django
 from reasons import CELERY_CONNECTIONS, CONNECTIONS_OF_TESTS
 from scripts import runs
-from table import Corrected, Differs, completed, row
+from table import Differs, completed, row
 
 
 def query(sql: str, database: str = "default") -> object:
@@ -45,7 +44,6 @@ if FOLDER:
 
 @row(
     [True, completed(True)] * 2,
-    Corrected("TASKS", [False, completed(False)] * 2, CONNECTION_OF_HOOK_LOST),
     script=runs(2),
 )
 async def shares_a_connection_with_its_hooks(n: int):
@@ -64,7 +62,6 @@ async def follows_conn_max_age(n: int):
 
 @row(
     [completed(False)] * 2,
-    Corrected("TASKS kept stored_loop", [completed(False), completed(True)], CONNECTION_NOT_RENEWED),
     script=runs(2), only_async=True,
 )
 async def follows_conn_max_age_in_to_thread(n: int):

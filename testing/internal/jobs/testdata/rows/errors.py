@@ -4,11 +4,10 @@ import sys
 
 from valstorm import Fail, Retry, Snooze, run
 
-from corrections import FOREIGN_FRAMES
 from journal import note
 from reasons import EXIT_FAILS, IN_THE_TESTS_PROCESS, NEEDS_NODE, PLAY_LOADS_AGAIN, TYPED_ARGUMENTS, WORKER_REPLACED
 from scripts import on_a_node, reads_traceback
-from table import PROCESS_ENDS, Corrected, Differs, completed, failed, row
+from table import PROCESS_ENDS, Differs, completed, failed, row
 
 FAILED: set[str] = set()
 
@@ -26,8 +25,6 @@ async def raises_in_each_attempt():
 @row(
     [failed("ValueError"), ["job", "charge"]],
     NEEDS_NODE,
-    Corrected("django/async", [failed("ValueError"), ["thread_handler", "charge"]], FOREIGN_FRAMES),
-    Corrected("celery", [failed("ValueError"), ["trace_task", "charge"]], FOREIGN_FRAMES),
     script=reads_traceback,
 )
 async def begins_its_traceback():

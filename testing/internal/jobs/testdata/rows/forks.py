@@ -2,9 +2,8 @@
 
 import os
 
-from corrections import CONNECTION_SHARED
 from journal import FOLDER
-from table import Corrected, completed, row
+from table import completed, row
 
 if FOLDER:
     from sqlalchemy import create_engine
@@ -20,7 +19,6 @@ if FOLDER:
 
 @row(
     [completed({"own connection": True, "in memory": 7})],
-    Corrected("TASKS", [completed({"own connection": False, "in memory": 7})], CONNECTION_SHARED),
     one_form=True,
 )
 async def uses_the_engines_of_the_top_level():

@@ -1,11 +1,10 @@
 from valstorm import aio, run
 from valstorm.client import Client
 
-from corrections import NO_WARNING
 from journal import FOLDER, cell
 from reasons import NEEDS_NODE
 from scripts import reads_output, rerun, runs
-from table import Corrected, completed, row
+from table import completed, row
 
 
 def remember(value: str) -> set[str]:
@@ -37,14 +36,13 @@ async def schedules_once_despite_a_retry():
 
 @row(
     [completed(), ["schedule"]],
-    Corrected("STORED TASKS TESTS", [completed(), []], NO_WARNING),
     script=reads_output(r"WARNING belfry.*(schedule)"),
 )
 async def enqueues_under_its_own_key():
     Client().schedule(run.function, after="30d", key=run.key, again="keep")
 
 
-@row([completed(1), completed(1)], NEEDS_NODE, script=rerun(), attempts=2, new=True)
+@row([completed(1), completed(1)], NEEDS_NODE, script=rerun(), attempts=2)
 async def keeps_its_work_id_in_retries_and_reruns():
     ids = remember(run.work_id)
     if run.attempt == 1:
@@ -52,6 +50,6 @@ async def keeps_its_work_id_in_retries_and_reruns():
     return run.work_id and len(ids)
 
 
-@row([completed(1), completed(2)], script=runs(2), new=True)
+@row([completed(1), completed(2)], script=runs(2))
 async def has_a_work_id_for_each_item(n: int):
     return len(remember(run.work_id))

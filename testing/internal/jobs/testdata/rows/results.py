@@ -8,11 +8,10 @@ from uuid import UUID
 
 from valstorm import run
 
-from corrections import PAID_AGAIN, RESULT_REFUSED
 from journal import note
 from reasons import CELERY_RESULT, PLAY_LOADS_AGAIN, TYPED_RESULT
 from scripts import reads_output, runs
-from table import Corrected, Differs, completed, failed, row
+from table import Differs, completed, failed, row
 
 SEEN: dict[str, list[int]] = {}
 
@@ -27,7 +26,7 @@ async def takes_and_returns_json(big: int, price: float, name: str):
     return [big, price, name, None, {"a": True}]
 
 
-@row(["paid", completed("19.90")], Corrected("django", ["paid", "paid", failed("TypeError")], PAID_AGAIN), attempts=2)
+@row(["paid", completed("19.90")], attempts=2)
 async def returns_a_decimal() -> Decimal:
     note("paid")
     return Decimal("19.90")
@@ -35,8 +34,6 @@ async def returns_a_decimal() -> Decimal:
 
 @row(
     [completed({"day": "2030-01-02", "id": str(UUID(int=1)), "invoice": {"total": "1.10"}, "pair": [1, 2]})],
-    Corrected("TYPED inline", [failed("InvalidResult")], RESULT_REFUSED),
-    Corrected("django", [failed("TypeError")], RESULT_REFUSED),
 )
 async def returns_parts_without_a_precise_type() -> dict[str, Any]:
     return {"day": date(2030, 1, 2), "id": UUID(int=1), "invoice": Invoice(Decimal("1.10")), "pair": (1, 2)}
@@ -45,7 +42,6 @@ async def returns_parts_without_a_precise_type() -> dict[str, Any]:
 @row(
     [completed(0)],
     Differs("TYPED inline", [completed("0")], TYPED_RESULT),
-    Corrected("TYPED inline", [failed("InvalidResult")], RESULT_REFUSED),
 )
 async def returns_zero_for_a_decimal() -> Decimal:
     return sum([])
@@ -65,7 +61,6 @@ async def returns_nan():
 @row(
     ["paid", failed("ResultNotJSON")],
     Differs("celery", ["paid", completed("<built-in function print>")], CELERY_RESULT),
-    Corrected("django", ["paid", "paid", failed("TypeError")], PAID_AGAIN),
     attempts=2,
 )
 async def returns_what_is_not_json():
@@ -78,7 +73,7 @@ async def reads_its_run():
     return [run.attempt, run.max_attempts, run.started_by, run.time_zone]
 
 
-@row([completed("admin")], new=True)
+@row([completed("admin")])
 async def reads_its_user():
     return run.user.id
 

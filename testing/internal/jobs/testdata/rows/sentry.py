@@ -9,11 +9,10 @@ from pathlib import Path
 import valstorm
 from valstorm import Fail, Retry, Snooze, before_run, run
 
-from corrections import RETRY_UNREPORTED, SNOOZE_REPORTED, UNTAGGED
 from journal import FOLDER, ahang, is_row, note
 from reasons import CELERY_ERRORS, EXCEPTHOOK, NEEDS_NODE, NO_SENTRY_IN_TESTS
 from scripts import canceled, on_a_node, timed_out
-from table import CANCELED, Corrected, Differs, completed, event, failed, row
+from table import CANCELED, Differs, completed, event, failed, row
 
 
 def hook() -> None:
@@ -46,10 +45,6 @@ if FOLDER:
 @row(
     [failed("ValueError"), event("ValueError", "true", shop_1="yes"), event("ValueError", "false", shop_2="yes")],
     Differs("TESTS", [failed("ValueError")], NO_SENTRY_IN_TESTS),
-    Corrected(
-        "STORED TASKS", [failed("ValueError"), event("ValueError", shop_1="yes"), event("ValueError", shop_2="yes")],
-        UNTAGGED,
-    ),
     attempts=2,
 )
 async def reports_each_attempt_in_its_own_scope():
@@ -57,7 +52,7 @@ async def reports_each_attempt_in_its_own_scope():
     raise ValueError(run.function)
 
 
-@row([failed("Fail"), event("Fail", "false")], NEEDS_NODE, script=on_a_node, attempts=2, one_form=True, new=True)
+@row([failed("Fail"), event("Fail", "false")], NEEDS_NODE, script=on_a_node, attempts=2, one_form=True)
 async def reports_fail():
     raise Fail(run.function)
 
@@ -66,9 +61,6 @@ async def reports_fail():
     [failed("Retry"), event("Retry", "false")],
     NEEDS_NODE,
     Differs("STORED", [failed("Retry"), event("Retry", "false"), event("Retry", "true")], EXCEPTHOOK),
-    Corrected("STORED", [failed("Retry"), event("Retry"), event("Retry")], UNTAGGED),
-    Corrected("TYPED", [failed("Retry")], RETRY_UNREPORTED),
-    Corrected("django celery", [failed("Retry"), event("Retry"), event("Retry"), event("Snooze")], SNOOZE_REPORTED),
     script=on_a_node, attempts=2, one_form=True,
 )
 async def reports_only_the_last_retry_and_no_snooze():
@@ -79,13 +71,13 @@ async def reports_only_the_last_retry_and_no_snooze():
     [failed("OSError"), event("OSError", "false", shop_hook="yes")],
     NEEDS_NODE,
     Differs("celery", [failed("OSError"), event("TaskError", "false")], CELERY_ERRORS),
-    script=on_a_node, one_form=True, new=True,
+    script=on_a_node, one_form=True,
 )
 async def reports_a_hook():
     pass
 
 
-@row(["hangs", CANCELED], NEEDS_NODE, script=canceled, kill_after="3m", one_form=True, new=True)
+@row(["hangs", CANCELED], NEEDS_NODE, script=canceled, kill_after="3m", one_form=True)
 async def reports_no_cancel():
     await ahang()
 
@@ -94,13 +86,13 @@ async def reports_no_cancel():
     ["hangs", failed("Timeout"), event("TimedOut", "false")],
     Differs("celery", ["hangs", failed("Timeout"), event("TimeLimitExceeded", "false")], CELERY_ERRORS),
     NEEDS_NODE,
-    script=timed_out, kill_after="3m", new=True,
+    script=timed_out, kill_after="3m",
 )
 async def reports_a_timeout():
     await ahang()
 
 
-@row([completed(), event("WorkerCrashed", "true")], NEEDS_NODE, script=on_a_node, attempts=2, one_form=True, new=True)
+@row([completed(), event("WorkerCrashed", "true")], NEEDS_NODE, script=on_a_node, attempts=2, one_form=True)
 async def reports_a_crash():
     if run.attempt == 1:
         os._exit(1)
@@ -109,7 +101,7 @@ async def reports_a_crash():
 @row(
     ["handled", failed("BufferError"), event("WorkerCrashed")],
     NEEDS_NODE,
-    script=on_a_node, handler=True, one_form=True, new=True,
+    script=on_a_node, handler=True, one_form=True,
 )
 async def reports_the_crash_of_a_failure_handler():
     if not run.failure:
@@ -123,7 +115,7 @@ async def reports_the_crash_of_a_failure_handler():
     [failed("MemoryLimitExceeded"), event("MemoryLimitExceeded", "false")],
     Differs("celery", [failed("MemoryLimitExceeded"), event("WorkerLostError", "false")], CELERY_ERRORS),
     NEEDS_NODE,
-    script=on_a_node, memory_limit="96MiB", one_form=True, new=True,
+    script=on_a_node, memory_limit="96MiB", one_form=True,
 )
 async def reports_the_memory_limit():
     ballast = b"x" * (120 << 20)
@@ -134,13 +126,13 @@ async def reports_the_memory_limit():
 @row(
     [failed("StepFailed"), event("StepFailed", "false"), event("ZeroDivisionError", "true")],
     NEEDS_NODE,
-    script=on_a_node, new=True,
+    script=on_a_node,
 )
 def reports_one_final_failure_for_a_step():
     valstorm.step("pay", divmod, 1, 0)
 
 
-@row([completed(), *[event("ValueError", "true")] * 2], NEEDS_NODE, script=on_a_node, attempts=2, new=True)
+@row([completed(), *[event("ValueError", "true")] * 2], NEEDS_NODE, script=on_a_node, attempts=2)
 def reports_that_a_finished_step_gives_a_new_retry():
     if run.attempt > 1:
         valstorm.step("pay", int)
@@ -151,7 +143,7 @@ def reports_that_a_finished_step_gives_a_new_retry():
 @row(
     [failed("OSError"), event("OSError", "false"), event("OSError")],
     NEEDS_NODE,
-    script=on_a_node, one_form=True, new=True,
+    script=on_a_node, one_form=True,
 )
 async def reports_a_final_failure_that_the_job_has_logged():
     try:

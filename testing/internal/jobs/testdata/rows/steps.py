@@ -5,11 +5,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 from valstorm import Fail, Retry, StepFailed, aio, run, step
 
-from corrections import KEY_LOST, WORKER_LOST
 from journal import note
 from reasons import ASYNC_WAIT, NEEDS_NODE, NEEDS_STEPS, NO_STEPS, PLAY_LOADS_AGAIN, TASK_WAIT
 from scripts import rerun
-from table import REFUSED, Corrected, Differs, completed, failed, row
+from table import REFUSED, Differs, completed, failed, row
 
 SLEPT: set[str] = set()
 
@@ -84,7 +83,6 @@ async def keeps_its_worker_at_a_wait():
     Differs("django celery", [completed(False)], TASK_WAIT),
     Differs("play", [completed(False)], PLAY_LOADS_AGAIN),
     *NEEDS_STEPS,
-    Corrected("typed installed", [completed(False)], WORKER_LOST),
     keep_worker=True,
 )
 async def keeps_its_worker_at_a_wait_if_it_asks():
@@ -93,7 +91,7 @@ async def keeps_its_worker_at_a_wait_if_it_asks():
     return run.id in SLEPT
 
 
-@row(["alerted", completed("rows")], *NEEDS_STEPS, attempts=2, only_async=True, new=True)
+@row(["alerted", completed("rows")], *NEEDS_STEPS, attempts=2, only_async=True)
 async def retries_a_step_whose_timeout_it_has_raised():
     delay, limit = (600, 0.01) if run.attempt == 1 else (0, 600)
     try:
@@ -136,7 +134,6 @@ async def keeps_its_key_in_a_rerun_from_the_start():
     Differs("stored_loop", [REFUSED], NO_STEPS),
     Differs("typed_loop", [failed("Fail"), failed("StepsUnavailable")], NO_STEPS),
     NEEDS_NODE,
-    Corrected("typed installed django celery", [failed("Fail"), REFUSED], KEY_LOST),
     script=rerun(signal=True),
 )
 async def keeps_its_key_after_a_failure_before_its_first_step():
@@ -145,12 +142,12 @@ async def keeps_its_key_after_a_failure_before_its_first_step():
     return (await aio.wait_for("go")).data
 
 
-@row(["alerted", completed("rows")], attempts=2, new=True)
+@row(["alerted", completed("rows")], attempts=2)
 def retries_after_a_result_has_timed_out():
     return fetch_or_alert()
 
 
-@row(["alerted", completed("rows")], attempts=2, new=True)
+@row(["alerted", completed("rows")], attempts=2)
 def asks_for_a_retry_after_a_result_has_timed_out():
     try:
         return fetch_or_alert()

@@ -6,21 +6,16 @@ from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, as_completed
 
 from valstorm import aio, run, step, wait_for
 
-from corrections import CHOICE_LOST
 from journal import note
 from reasons import NEEDS_STEPS, NO_SIGNALS
 from scripts import signaled
-from table import Corrected, Differs, completed, failed, row
+from table import Differs, completed, failed, row
 
 
 def buys(*first: object) -> tuple:
     """Returns the story of these rows, and that of inline."""
     ordered = [*first, "ordered 5000"]
     return [*ordered, "paid 5000", completed()], Differs("inline", [*ordered, failed("PlayFailed")], NO_SIGNALS)
-
-
-def pays_less() -> object:
-    return Corrected("installed django celery", ["quoted", "ordered 5000", "paid 1900", completed()], CHOICE_LOST)
 
 
 def patience() -> float:
@@ -71,7 +66,7 @@ async def waits_after_a_gather():
     await abuy(sum(await asyncio.gather(aio.step("a", note, 2500), aio.step("b", note, 2500))))
 
 
-@row(*buys("quoted"), pays_less(), script=signaled)
+@row(*buys("quoted"), script=signaled)
 def waits_after_a_result_has_timed_out():
     released = threading.Event()
     with ThreadPoolExecutor() as pool:
@@ -83,7 +78,7 @@ def waits_after_a_result_has_timed_out():
     buy(price)
 
 
-@row(*buys("quoted"), pays_less(), script=signaled)
+@row(*buys("quoted"), script=signaled)
 def waits_after_a_wait_has_timed_out():
     released = threading.Event()
     with ThreadPoolExecutor() as pool:
@@ -92,7 +87,7 @@ def waits_after_a_wait_has_timed_out():
     buy(1900 if done else 5000)
 
 
-@row(*buys("quoted"), pays_less(), *NEEDS_STEPS, script=signaled, only_async=True)
+@row(*buys("quoted"), *NEEDS_STEPS, script=signaled, only_async=True)
 async def waits_after_an_async_wait_has_timed_out():
     released = asyncio.Event()
     quoting = asyncio.create_task(aio.step("quote", aquote, released))
@@ -102,7 +97,7 @@ async def waits_after_an_async_wait_has_timed_out():
     await abuy(1900 if done else 5000)
 
 
-@row(*buys("quoted"), pays_less(), *NEEDS_STEPS, script=signaled, only_async=True)
+@row(*buys("quoted"), *NEEDS_STEPS, script=signaled, only_async=True)
 async def waits_after_a_race():
     slow = asyncio.create_task(asyncio.sleep(600 if run.attempt == 1 else 0))
     fast = asyncio.create_task(aio.step("quote", note, "quoted"))

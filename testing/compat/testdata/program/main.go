@@ -1,5 +1,4 @@
-// Command program is a program for the release 20fb4002. It uses its variables, files, search and pauses, and compiles
-// with that release, too.
+// Command program uses variables, files, search and pauses. It compiles with the last release, too.
 package main
 
 import (
