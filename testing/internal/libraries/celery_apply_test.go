@@ -67,11 +67,7 @@ func TestApplyDeploysACeleryApplication(t *testing.T) {
 			t.Errorf("apply has written files: %v", files)
 		}
 
-		hasSentry := python != debiansPython
-		if hasSentry {
-			a.env = append(a.env, "WITH_SENTRY=1")
-		}
-
+		a.env = append(a.env, "SENTRY_FOLDER="+sentryFolder(t))
 		a.start("--slots", "1", "--pool", "default,other")
 		a.typesAndSees("PYTHONPATH= WITH_THREAD=1 belfry apply --app shop", `created limit "shop.note"`)
 		if again := a.types("belfry apply --app shop 2>&1 | grep -v \"warning: beat_schedule\\['\\(sent\\|late\\)']: .* sender\""); strings.ContainsAny(again, ",\n") {
@@ -87,9 +83,7 @@ func TestApplyDeploysACeleryApplication(t *testing.T) {
 
 		a.checkFailingEntries()
 		a.checkWaitForSuccessors()
-		if hasSentry {
-			a.typesAndSees("cat check-ins", "direct in_progress\ndirect ok", "sent in_progress\nsent ok", "queued in_progress\nqueued error")
-		}
+		a.typesAndSees("cat check-ins", "direct in_progress\ndirect ok", "sent in_progress\nsent ok", "queued in_progress\nqueued error")
 
 		// A rolling deploy: the old release still runs.
 		a.typesAndSees("TASK=shop.new belfry apply --app shop --prune", `created function "shop.new"`, "an executor still has this task")

@@ -30,6 +30,18 @@ func debiansCelery(t *testing.T) string {
 	return debiansPython
 }
 
+// sentryFolder returns a folder from which each Python can import the Sentry of conda-forge. Debian's has no monitors.
+func sentryFolder(t *testing.T) string {
+	t.Helper()
+	packages := output(t, exec.Command(interpreter(t), "-c", "import sysconfig; print(sysconfig.get_path('purelib'))"))
+
+	folder := t.TempDir()
+	for _, name := range []string{"sentry_sdk", "urllib3", "certifi"} {
+		must(t, os.Symlink(filepath.Join(strings.TrimSpace(packages), name), filepath.Join(folder, name)))
+	}
+	return folder
+}
+
 // forEachCelery runs a test with an old and a new Celery, side by side. It calls begin.
 func forEachCelery(t *testing.T, test func(t *testing.T, python string)) {
 	t.Helper()

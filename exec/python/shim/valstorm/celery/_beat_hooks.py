@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import copy
+from types import SimpleNamespace
 from typing import Any
 
 from celery import beat
+from celery.app.task import Context
 
 from valstorm.client._request import Record
 
 
 class _Scheduler(beat.Scheduler):
-    def apply_async(self, entry: Any, *args: Any, **options: Any) -> None:
-        """Sends nothing."""
+    def apply_async(self, entry: Any, *args: Any, **options: Any) -> Any:
+        """Sends nothing. Celery 5.2 logs the id of the result."""
+        return SimpleNamespace(id=None)
 
 
 def as_beat_sends(app: Any, entry: Any) -> Any:
@@ -27,8 +30,18 @@ def as_beat_sends(app: Any, entry: Any) -> Any:
     return hooked
 
 
-def added_headers(app: Any, name: str) -> Record:
-    """Returns the headers that such code adds to an entry whose schedule runs its task itself."""
+def add_headers(app: Any, name: str, request: Record) -> None:
+    """Adds the headers of such code to the request of an entry whose schedule runs its task itself."""
+    added = _added_headers(app, name)
+    if not added:
+        return
+
+    # Celery 5.2 shows a task only the headers below this key. Sentry ends its check-in from them.
+    request["headers"] = {**(Context(request).headers or {}), **added}
+    request.update(added)
+
+
+def _added_headers(app: Any, name: str) -> Record:
     fields = next((dict(fields) for key, fields in (app.conf.beat_schedule or {}).items() if str(key) == name), None)
     if fields is None:  # only another release has the entry
         return {}

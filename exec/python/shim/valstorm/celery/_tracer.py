@@ -20,7 +20,7 @@ from valstorm._retry import Fail, Snooze
 from valstorm._run import run
 from valstorm.celery import _chords, _successors, _unsent
 from valstorm.celery._aborted import announce_revoked
-from valstorm.celery._beat_hooks import added_headers
+from valstorm.celery._beat_hooks import add_headers
 from valstorm.celery._item import time_of
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, request_of
 from valstorm.celery._request import announce_rejection, celery_request
@@ -114,7 +114,7 @@ class Tracer:
 
         entry = retries.data.get(ENVELOPE, {}).get("entry")
         if entry and run.trigger and not is_retry:
-            request.update(added_headers(self._app, entry))
+            add_headers(self._app, entry, request)
 
         if signals.task_received.receivers:
             self._send_received(task, request)

@@ -1,6 +1,7 @@
 """An application with beat entries, which prints and starts a thread during its import."""
 
 import os
+import sys
 import threading
 import time
 from decimal import Decimal
@@ -20,7 +21,9 @@ app.conf.beat_schedule = {
     "late": {"task": "shop.pay", "schedule": YEAR, "options": {"queue": "other", "countdown": 0.01}},
 }
 
-if os.getenv("WITH_SENTRY"):
+if os.getenv("SENTRY_FOLDER"):
+    sys.path.insert(0, os.environ["SENTRY_FOLDER"])
+
     import sentry_sdk
     from sentry_sdk.integrations.celery import CeleryIntegration
 
