@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"os"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -41,6 +42,9 @@ func (n *Node) startScheduler(ctx context.Context, stream membership.Stream) (er
 		Purge: n.events.purge, CutGrace: n.cfg.CutGrace, PadBytes: padBytes, Room: n.disk.Spare, SecretsKey: n.secretsKey, Files: n.answerFile,
 		Enqueue: n.enqueue, LoadsApp: n.loadsApp, ExecutorTimeout: n.cfg.ExecutorTimeout, Progress: n.reportProgress,
 	}
+	cfg.Roster, _ = os.ReadFile(n.dir.Join(datadir.RosterFile)) // without it, the node expects no executor
+	cfg.SaveRoster = func(content []byte) error { return n.dir.Replace(datadir.RosterFile, content) }
+
 	if n.cfg.Cluster == nil { // a cluster stores the last sequence in Raft: see checks.raiseLowWater
 		acked, err := n.dir.OpenAckedSeq(n.cfg.Logger)
 		if err != nil {

@@ -25,6 +25,8 @@ const (
 	StoreDir = "state"
 	// ReclaimedFile has the last cut and the last erasure that the node has removed from its files.
 	ReclaimedFile = "reclaimed"
+	// RosterFile has the versions of tasks that the node's executors have.
+	RosterFile = "belfry-executors.json"
 	// SnapshotFile has the state of an earlier release.
 	SnapshotFile = "snapshot"
 	raftDir      = "raft"

@@ -2,6 +2,7 @@
 // belongs to, and checks that it still has everything that was acknowledged.
 //
 //	belfry.json   which node the directory belongs to, and its format
+//	belfry-executors.json  the versions of tasks that the executors have, for the next start
 //	belfry.lock   held by the process that uses the directory
 //	raft/         what the members have agreed on, such as the id of the event stream
 //	nats/         the streams: events, the output of functions, and the files of runs

@@ -60,6 +60,7 @@ func (d *dispatcher) learnTasks(e *executor, names []string, definitions catalog
 	e.app.outdated = false
 	e.app.checkAt = time.Now().Add(applyTime)
 	d.decider.ready.Unpark()
+	d.roster.noteChange()
 }
 
 // isLearning says that an executor has just loaded other code, whose tasks this node is about to know.

@@ -84,6 +84,10 @@ type Config struct {
 	Isolated func() bool
 	// LoadsApp reports whether this node still imports its own application. It must be fast. Defaults to never.
 	LoadsApp func() bool
+	// Roster is what the last start has given to SaveRoster. It may be empty.
+	Roster []byte
+	// SaveRoster stores the versions of tasks that the executors have. It is called outside the loop. Defaults to doing nothing.
+	SaveRoster func(content []byte) error
 	// AuditEvery is after how many messages nodes compare their states. Defaults to 4,096.
 	AuditEvery uint64
 	// Housekeeping is how often the scheduler looks for lost executors, jumps of the clock and
@@ -141,6 +145,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.LoadsApp == nil {
 		c.LoadsApp = func() bool { return false }
+	}
+	if c.SaveRoster == nil {
+		c.SaveRoster = func([]byte) error { return nil }
 	}
 	if c.AuditEvery == 0 {
 		c.AuditEvery = 4096

@@ -51,6 +51,7 @@ type harness struct {
 	logger     *slog.Logger
 	eventLevel func() (int, []string) // nil outside of an upgrade
 	zones      command.Zones          // of the next process; nil for the database of the machine
+	roster     []byte                 // what the last process has saved
 }
 
 func newHarness(t *testing.T, faults memlog.Faults) *harness {
@@ -100,12 +101,18 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 		Clock: h.clock, Zones: h.zones,
 		Logger: h.logger, EventLevel: h.eventLevel, Purge: h.log.Purge, Isolated: h.isolated.Load, LoadsApp: h.loadsApp.Load,
 		MayHideExecutors: func(context.Context) bool { return h.hidesExecutors.Load() },
+		Roster:           h.roster, SaveRoster: h.saveRoster,
 	})
 	if err := s.Start(h.t.Context()); err != nil {
 		h.t.Fatal(err)
 	}
 	h.Scheduler = s
 	return s
+}
+
+func (h *harness) saveRoster(content []byte) error {
+	h.roster = content
+	return nil
 }
 
 // clock is the wall clock of the nodes. A test makes it jump with clockOffset.

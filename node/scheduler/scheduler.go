@@ -46,6 +46,7 @@ func New(config Config) *Scheduler {
 	s.dispatcher = &dispatcher{
 		cfg: cfg, stats: stats, loop: loop, decider: s.decider, executors: s.executors, attempts: s.attempts,
 		silences: &silences{cfg: cfg, loop: loop, byName: map[string]*silence{}},
+		roster:   &roster{cfg: cfg, executors: s.executors, unsaved: make(chan savedRoster, 1)},
 	}
 	hashes := &hashes{cfg: cfg, loop: loop, decider: s.decider, comparisons: map[uint64]*comparison{}}
 	s.saver = &saver{cfg: cfg, loop: loop, decider: s.decider, hashes: hashes}
@@ -79,6 +80,8 @@ func (s *Scheduler) Start(ctx context.Context) error {
 	now := time.Now()
 	s.stats.logAnswered.Store(now.UnixMilli()) // it was just read
 	s.dispatcher.listen(now)
+	s.dispatcher.roster.load(now)
+	s.loop.storing.Go(s.dispatcher.roster.run)
 	s.loop.storing.Go(s.committer.run)
 	s.loop.life.Go(func(ctx context.Context) {
 		s.turns.run(ctx)

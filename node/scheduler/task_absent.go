@@ -32,7 +32,7 @@ func (x *executors) forgetAbsent(now time.Time) {
 func (x *executors) isLeaving(e *executor) bool { return e.draining || x.drained(e) }
 
 // holdersOf lists the executors whose version of a task counts. One that leaves or has gone counts only if it has loaded
-// other code since the last apply.
+// other code since the last apply, or if the node has not heard it since its start.
 func (x *executors) holdersOf(f *projection.Function) (holders []*executor) {
 	isAhead := func(e *executor) bool {
 		task := e.app.catalog[f.Task.Name]
@@ -45,7 +45,7 @@ func (x *executors) holdersOf(f *projection.Function) (holders []*executor) {
 		}
 	}
 	for _, e := range x.absent {
-		if isAhead(e) {
+		if e.isExpected || isAhead(e) {
 			holders = append(holders, e)
 		}
 	}
