@@ -28,8 +28,7 @@ func refusing(widens func(fields map[string]any, field string) bool, do verb) ve
 	}
 }
 
-// emptyBulkFilter lists the options of bulk changes, so that a new filter is safe by default. The handlers
-// refuse a request whose filters are all null, as they do one without filters.
+// emptyBulkFilter lists the options of bulk changes, so that a new filter is safe by default.
 func emptyBulkFilter(fields map[string]any, field string) bool {
 	options := []string{"reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data"}
 	return !slices.Contains(options, field) && isEmpty(fields[field])
@@ -55,18 +54,22 @@ func emptyOwnerOfAllTokens(fields map[string]any, field string) bool {
 	return field == "id" && fields["all"] == true && isEmpty(fields[field])
 }
 
-// isEmpty is false for null, which means "not given". It is also false for a list without elements: "ids": [] selects
-// nothing, and Go clients rely on that.
+// nullGroup lets "" pass, which is the group of the runs without a value.
+func nullGroup(fields map[string]any, field string) bool {
+	return field == "group" && fields[field] == nil
+}
+
+// isEmpty is false for a list without elements: "ids": [] selects nothing, and Go clients rely on that.
 func isEmpty(value any) bool {
 	switch value := value.(type) {
+	case nil:
+		return true
 	case string:
 		return strings.TrimSpace(value) == ""
 	case []any:
-		return slices.ContainsFunc(value, isNullOrEmpty)
+		return slices.ContainsFunc(value, isEmpty)
 	case map[string]any:
 		return len(value) == 0
 	}
 	return false
 }
-
-func isNullOrEmpty(value any) bool { return value == nil || isEmpty(value) }

@@ -32,16 +32,11 @@ func TestEveryBulkChangeRefusesEveryEmptyFilter(t *testing.T) {
 					others = `"running_user":"admin"`
 				}
 
-				options := ""
 				if verb == "item.update_many" {
-					options = `,"set":{"by":"1h"}`
+					others += `,"set":{"by":"1h"}`
 				}
-				others += options
 
-				r.tell(fmt.Sprintf(`%s {%q:null%s} => invalid`, verb, name, options))
-				r.tell(fmt.Sprintf(`%s {%s,%q:null,"dry_run":true} => =`, verb, others, name))
-
-				for _, empty := range []string{`""`, `" \t"`, `[]`, `{}`, `[""]`, `[null]`} {
+				for _, empty := range []string{`null`, `""`, `" \t"`, `[]`, `{}`, `[""]`, `[null]`} {
 					want := "invalid " + name
 					if name == "ids" && empty == `[]` {
 						want = `={"matched":0}`
@@ -57,37 +52,19 @@ func TestAnEmptyValueWidensNoChange(t *testing.T) {
 	tell(t, map[string]story{
 		"a group": `
 			limit.create {"name":"l","functions":["hello"],"group_by":"data.a","group_concurrency":1}
+			limit.pause {"id":"l","group":null} => invalid group
+			limit.resume {"id":"l","group":null} => invalid group
 			limit.pause {"id":"l","group":""} => {"paused":null,"paused_groups":[{"group":""}]}`,
 		"a backfill": `
 			trigger.create {"name":"t","function":"hello","cron_schedule":"@daily"}
-			trigger.backfill {"id":"t","from":"1999-12-01","to":""} => invalid to`,
+			trigger.backfill {"id":"t","from":"1999-12-01","to":""} => invalid to
+			trigger.backfill {"id":"t","from":"1999-12-01","to":null} => invalid to`,
 		"a reference": `item.cancel_many {"status":"Queued","function":{"id":""}} => invalid function`,
 		"tokens":      `user.token_delete {"id":"","all":true} => invalid id`,
+		"their owner": `user.token_delete {"id":null,"all":true} => invalid id`,
 		"a failure":   `run.resolve {"id":"","key":""} => invalid id`,
 		"an erasure":  `history.cut {"key":""} => invalid key`,
 		"zero":        `run.cancel_many {"batch":"0"} => invalid batch`,
-		"an option":   `item.cancel_many {"function":"hello","reason":""} => {"matched":0}`,
-	})
-}
-
-func TestNullMeansNotGiven(t *testing.T) {
-	tell(t, map[string]story{
-		"beside a filter": `
-			item.create {"name":"one",` + inAnHour + `}
-			item.create {"name":"two",` + inAnHour + `}
-			item.cancel_many {"ids":null,"name":null,"reason":"r"} => invalid
-			item.cancel_many {"ids":null,"function":null,"name":"one"} => {"matched":1,"canceled":1}
-			item.get {"id":"two"} => {"status":"Queued"}`,
-		"a group": `
-			limit.create {"name":"l","functions":["hello"],"group_by":"data.a","group_concurrency":1}
-			limit.pause {"id":"l","group":null,"reason":"r"} => {"paused":{"reason":"r"}}
-			limit.resume {"id":"l","group":null} => {"paused":null}`,
-		"the end of a backfill": `
-			trigger.create {"name":"t","function":"hello","cron_schedule":"0 12 * * *"}
-			trigger.backfill {"id":"t","from":"1999-12-01","to":null} => {"count":31}`,
-		"the owner of tokens": `
-			bob:user.token_create {}
-			bob:user.token_delete {"id":null,"all":true}
-			bob:user.token_list {} => {"tokens":[]}`,
+		"an option":   `item.cancel_many {"function":"hello","reason":"","dry_run":null} => {"matched":0}`,
 	})
 }

@@ -18,7 +18,7 @@ func limitVerbs(h *records) map[string]verb {
 	}
 	return map[string]verb{
 		"get": onLeader(decoded(h.reader, h.get)), "list": onLeader(decoded(h.reader, h.list)),
-		"pause":  h.changer.warningOfNull("group", changes(h.changer, command.NewPauseLimit)),
-		"resume": h.changer.warningOfNull("group", changes(h.changer, command.NewResumeLimit)),
+		"pause":  refusing(nullGroup, changes(h.changer, command.NewPauseLimit)),
+		"resume": refusing(nullGroup, changes(h.changer, command.NewResumeLimit)),
 	}
 }

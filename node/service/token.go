@@ -32,7 +32,7 @@ type tokens struct {
 func (h *tokens) verbs() map[string]verb {
 	return map[string]verb{
 		"token_create": decoded(h.reader, h.create), "token_list": decoded(h.reader, h.list),
-		"token_delete": refusing(emptyOwnerOfAllTokens, h.changer.warningOfNull("id", decoded(h.reader, h.delete))),
+		"token_delete": refusing(emptyOwnerOfAllTokens, decoded(h.reader, h.delete)),
 		"link":         decoded(h.reader, h.link), "set_role": decoded(h.reader, h.setRole), "roles": decoded(h.reader, h.roles),
 		"me": decoded(h.reader, h.me),
 

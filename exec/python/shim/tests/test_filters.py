@@ -7,7 +7,7 @@ from valstorm.client import BelfryError
 from valstorm.testing import FakeClient
 
 BULK = ("item.cancel_many", "item.update_many", "run.cancel_many", "run.retry_many")
-EMPTY: tuple[Any, ...] = ("", " \t", {}, [""], (None,))
+EMPTY: tuple[Any, ...] = (None, "", " \t", {}, [""], (None,))
 
 
 class EmptyFilters(unittest.TestCase):
@@ -25,15 +25,9 @@ class EmptyFilters(unittest.TestCase):
             self.refuses("trigger.backfill", "to", value, id="report")
             self.refuses("user.token_delete", "id", value, all=True)
 
-    def test_none_needs_another_filter(self) -> None:
-        for verb in BULK:
-            self.refuses(verb, "ids", None, dry_run=True)
-            self.assertRaises(NotImplementedError, FakeClient().ask, verb, ids=None, key=None, function="report")
-
-    def test_none_means_not_given(self) -> None:
-        belfry = FakeClient()
-        self.assertRaises(NotImplementedError, belfry.limit.pause, "crm", group=None)
-        self.assertRaises(NotImplementedError, belfry.trigger.backfill, "report", to=None)
+    def test_none_is_no_group(self) -> None:
+        for verb in ("limit.pause", "limit.resume"):
+            self.refuses(verb, "group", None, id="crm")
 
     def test_values_that_widen_no_change_are_sent(self) -> None:
         belfry = FakeClient()  # it raises NotImplementedError in place of sending

@@ -20,20 +20,17 @@ def refuse_empty_filters(verb: str, fields: dict[str, Any]) -> None:
 def _widens(verb: str, fields: dict[str, Any], name: str) -> bool:
     value = fields[name]
     if verb in BULK and name not in OPTIONS:
-        return _is_empty(value) or not _has_filter(fields)
+        return _is_empty(value)
     if verb == "user.token_delete":
         return name == "id" and bool(fields.get("all")) and _is_empty(value)
+    if verb in ("limit.pause", "limit.resume"):
+        return name == "group" and value is None
     return verb == "trigger.backfill" and name == "to" and _is_empty(value)
 
 
-def _has_filter(fields: dict[str, Any]) -> bool:
-    return any(name not in OPTIONS and value is not None for name, value in fields.items())
-
-
 def _is_empty(value: object) -> bool:
-    """None is not empty: it means "not given"."""
     if isinstance(value, str):
         return not value.strip()
     if isinstance(value, (list, tuple)):  # ids=[] selects nothing
-        return any(element is None or _is_empty(element) for element in value)
-    return value == {}
+        return any(map(_is_empty, value))
+    return value is None or value == {}
