@@ -45,6 +45,8 @@ type Description struct {
 	Tasks     []wire.Task  `json:"tasks"`
 	Schedules []api.Fields `json:"schedules"` // of triggers
 	Warnings  []string     `json:"warnings"`
+	// Faults would lose work without an error. Only a deploy refuses them, so an executor still starts.
+	Faults []string `json:"faults"`
 
 	DjangoZone string `json:"django_zone"` // TIME_ZONE; "" for UTC, and without Django
 }
@@ -78,6 +80,8 @@ func Describe(ctx context.Context, cfg Config) (Description, error) {
 		summary, _, _ := strings.Cut(r.Error, "\n")
 		return Description{}, fmt.Errorf("%s cannot be imported by %s: %s; fix the application, set the variables that it needs, or name its Python with --python\n%s",
 			cfg.Module, cmd.Path, summary, strings.TrimSpace(r.Traceback))
+	case len(r.Description.Faults) > 0:
+		return Description{}, errors.New(strings.Join(r.Description.Faults, "; "))
 	}
 	return r.Description, nil
 }

@@ -19,14 +19,17 @@ def main() -> None:
     module, source_root, result_file = sys.argv[1:]
     sys.argv = ["belfry"]
 
-    from belfry_shim.checks.application import warnings_of  # the copies beside this file
+    from belfry_shim.checks.application import findings_of  # the copies beside this file
     from valstorm._frameworks import load
 
     sys.path[:1] = [os.getcwd(), source_root]
     try:
         description = load(module).describe()
         description["tasks"] = [task for task in description["tasks"] if not task.get("obsolete")]
-        description["warnings"] += warnings_of(description["tasks"])
+
+        faults, warnings = findings_of(description["tasks"])
+        description["faults"] = description.get("faults", []) + faults
+        description["warnings"] += warnings
         result = json.dumps({"description": description})
     except BaseException as error:  # settings may call sys.exit
         result = json.dumps(failure(error))

@@ -176,7 +176,9 @@ func TestEitherBeatOrBelfryFiresAnEntry(t *testing.T) {
 	}
 
 	// Only beat's command line names the scheduler.
-	a.typesAndSees("belfry apply .", "warning: django_celery_beat:", `created trigger "often"`)
+	a.typesAndSees("! belfry apply .", "django_celery_beat:", "belfry_schedules")
+	a.env = append(a.env, "FIRED_BY=belfry")
+	a.typesAndSees("belfry apply .", `created trigger "often"`)
 	a.typesAndSees("belfry trigger get yearly", "Asia/Tokyo")
 
 	stop := beat("-S django")
@@ -187,8 +189,8 @@ func TestEitherBeatOrBelfryFiresAnEntry(t *testing.T) {
 	}
 
 	// The settings name it.
-	a.env = append(a.env, "SCHEDULER=django")
-	a.typesAndSees("belfry apply . --prune", "warning: beat_scheduler:", `deleted trigger "often"`)
+	a.env = append(a.env, "SCHEDULER=django", "FIRED_BY=beat")
+	a.typesAndSees("belfry apply . --prune", `deleted trigger "often"`)
 
 	beat("")
 	wait.Until(t, "beat has sent the entry of the settings", func() bool { return sent("shop.of_settings") > 0 })

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from unittest import mock
 
-from belfry_shim.checks.application import warnings_of
+from belfry_shim.checks.application import findings_of
 from valstorm._tasks import definition
 from valstorm._tasks.shape import types_hash_of
 from valstorm._tasks.source import hash_of
@@ -120,11 +120,14 @@ import shop
 
 class Warnings(unittest.TestCase):
     def warnings(self, source, **others):
+        return self.findings(source, **others)[1]
+
+    def findings(self, source, **others):
         with imported(source, **others) as shop:
             folder = str(Path(shop.__file__).parent)
             tasks = [found.describe() for found in definition.registered if found.function.__module__ == "shop"]
             with mock.patch("belfry_shim.checks.application.is_own_file", lambda file: file.startswith(folder)):
-                return [warning.removeprefix(folder + "/") for warning in warnings_of(tasks)]
+                return [[text.removeprefix(folder + "/") for text in texts] for texts in findings_of(tasks)]
 
     def test_each_has_its_file_and_line(self):
         helpers = "def pause(): valstorm.sleep(1)\ndef token(): return uuid.uuid4()\n@valstorm.task\ndef bill(): pass"
@@ -136,11 +139,15 @@ class Warnings(unittest.TestCase):
             "flows.token(); flows.pause()": "flows.py:3: uuid.uuid4() gives another value",
             "time.sleep(600); flows.pause()": "shop.py:5: time.sleep() keeps a process",
             "await flows.bill.call()": "shop.py:5: call() cannot be awaited: write await acall()",
-            "valstorm.aio.sleep(1)": "shop.py:5: valstorm.aio.sleep() does nothing",
         }.items():
             with self.subTest(body):
                 warning, = self.warnings("import flows\n@valstorm.task\nasync def order():\n " + body, flows=helpers)
                 self.assertIn(want, warning)
+
+    def test_a_missing_await_is_a_fault(self):
+        for call, name in {"valstorm.aio.sleep(1)": "valstorm.aio.sleep", "f.using(name='a').acall()": "acall"}.items():
+            (fault,), _ = self.findings("@valstorm.task\nasync def f():\n " + call)
+            self.assertIn("shop.py:4: %s() does nothing without await" % name, fault)
 
     def test_a_shared_worker_rules_out_steps(self):
         warning, = self.warnings("@valstorm.task(runs_per_worker=2)\nasync def f(): await valstorm.aio.sleep(1)")

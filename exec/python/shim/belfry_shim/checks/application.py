@@ -13,6 +13,7 @@ from types import ModuleType
 from typing import Any
 
 from belfry_shim.checks import unrepeatable
+from belfry_shim.checks.awaits import missing_awaits
 from belfry_shim.checks.modules import Module
 from belfry_shim.checks.names import full_name, imported_names
 from belfry_shim.checks.transactions import Transactions
@@ -28,8 +29,8 @@ _METHODS = {
 _MAY_HAVE_STEPS = re.compile(r"valstorm|\.(%s)\(" % "|".join(_METHODS))
 
 
-def warnings_of(tasks: list[dict[str, Any]]) -> list[str]:
-    """Takes the descriptions of the tasks. Each warning begins with its file and line."""
+def findings_of(tasks: list[dict[str, Any]]) -> tuple[list[str], list[str]]:
+    """Takes the descriptions of the tasks. Returns faults and warnings, each with its file and line."""
     files = dict(_modules({task.get("module", "") for task in tasks}))
     transactions = Transactions(list(files))
 
@@ -40,7 +41,11 @@ def warnings_of(tasks: list[dict[str, Any]]) -> list[str]:
     warnings = ["%s:%d: %s" % (shown[path], line, text) for path, line, text in sorted(found)]
     if len(warnings) > WARNINGS_MAX:
         warnings[WARNINGS_MAX:] = ["and %d more about steps" % (len(warnings) - WARNINGS_MAX)]
-    return warnings
+
+    faults = [
+        "%s:%d: %s" % (shown[module.path], line, text) for module in files for line, _, text in missing_awaits(module)
+    ]
+    return faults, warnings
 
 
 def _steps_in_shared_workers(tasks: list[dict[str, Any]], transactions: Transactions) -> Iterator[tuple[str, int, str]]:

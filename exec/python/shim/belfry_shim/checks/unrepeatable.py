@@ -1,4 +1,4 @@
-"""Finds clocks and random numbers outside of steps, steps inside transactions, and a wrong or missing
+"""Finds clocks and random numbers outside of steps, steps inside transactions, and a wrong
 await. It executes nothing of the code, and in doubt it says nothing."""
 
 from __future__ import annotations
@@ -92,17 +92,12 @@ def _long_sleeps(module: Module) -> list[int]:
 def _awaits(module: Module) -> list[tuple[int, str]]:
     found = []
     for node in module.nodes:
-        if isinstance(node, (ast.Await, ast.Expr)) and isinstance(node.value, ast.Call):
+        if isinstance(node, ast.Await) and isinstance(node.value, ast.Call):
             name = call_names(module)[node.value]
             method = getattr(node.value.func, "attr") if node.value in module.task_steps else ""
-            if isinstance(node, ast.Await) and name in NOT_AWAITED:
+            if name in NOT_AWAITED:
                 awaitable = "a" + method if method else name.replace(".", ".aio.")
                 found.append((node.lineno, "%s() cannot be awaited: write await %s()" % (method or name, awaitable)))
-            elif isinstance(node, ast.Expr) and name.startswith("valstorm.aio."):
-                found.append((node.lineno, "%s() does nothing without await: write await before it" % (method or name)))
-        elif isinstance(node, (ast.If, ast.IfExp)) and isinstance(node.test, ast.Call):
-            if call_names(module)[node.test] == "valstorm.aio.patched":
-                found.append((node.lineno, "valstorm.aio.patched() is always true without await: add await"))
     return found
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Any
 
 from celery import beat
@@ -13,6 +14,7 @@ from valstorm.celery import _beat_call, _cron, _settings
 
 _SWITCH = "belfry_schedules"
 _OWN_SCHEDULERS = ("celery.beat.PersistentScheduler", "celery.beat.Scheduler")
+_CLEANUP = "celery.backend_cleanup"
 _WINDOW_MIN = 60  # seconds, of catch_up_window
 
 _CUSTOM_SCHEDULER = (
@@ -27,11 +29,17 @@ _DATABASE = (
     f"if you run celery beat -S django, keep it and set {_SWITCH} = False; otherwise set it to True"
 )
 
+_UNFIRED = (
+    "beat_schedule[%r]: Belfry does not fire %s: "
+    f"change it, or keep celery beat running for it and set {_SWITCH} = True"
+)
+_MACHINE_ZONE = "enable_utc: Celery reads crontabs in the zone of its machine, which Belfry does not know: set timezone"
+
 
 def schedules_of(app: Any) -> tuple[list[dict[str, Any]], list[str]]:
     """Returns the fields of the triggers, and warnings."""
     if not belfry_fires(app):
-        return [], [_CUSTOM_SCHEDULER] if app.conf.get(_SWITCH) is None else []
+        return [], []
 
     triggers = []
     warnings = []
@@ -59,20 +67,35 @@ def schedules_of(app: Any) -> tuple[list[dict[str, Any]], list[str]]:
         triggers.append(timetable | (call or {"function": _beat_call.register_sender(app, entry)}))
 
     warnings += [_SENDER % (", ".join(names), reason) for reason, names in sent.items()]
-    return triggers, warnings + _warnings_of_settings(app, triggers)
+    return triggers, warnings + _warnings_of_zone(app, triggers)
 
 
-def _warnings_of_settings(app: Any, triggers: list[dict[str, Any]]) -> list[str]:
-    warnings = []
-    if triggers and not app.conf.timezone and not app.conf.enable_utc:
-        warnings.append("enable_utc: schedules use UTC, not the zone of the machine: set timezone")
-    elif not app.conf.timezone and local_zone() and any("time_zone" in trigger for trigger in triggers):
-        warnings.append(f"timezone: schedules use UTC, but Django's TIME_ZONE is {local_zone()}: set timezone")
+def _warnings_of_zone(app: Any, triggers: list[dict[str, Any]]) -> list[str]:
+    has_crontab = any("time_zone" in trigger for trigger in triggers)
+    if has_crontab and app.conf.enable_utc and not app.conf.timezone and local_zone():
+        return [f"timezone: schedules use UTC, but Django's TIME_ZONE is {local_zone()}: set timezone"]
+    return []
 
-    has_database = any(name.startswith("django_celery_beat") for name in app.conf.get("INSTALLED_APPS") or ())
-    if has_database and app.conf.get(_SWITCH) is None:
-        warnings.append(_DATABASE)
-    return warnings
+
+def faults_of(app: Any, triggers: list[dict[str, Any]]) -> Iterator[str]:
+    """Yields why periodic tasks would stop or move once the user has stopped celery beat."""
+    has_crontab = any("time_zone" in trigger and trigger["name"] != _CLEANUP for trigger in triggers)
+    if has_crontab and not app.conf.enable_utc and not app.conf.timezone:
+        yield _MACHINE_ZONE
+
+    if app.conf.get(_SWITCH) is not None:
+        return
+
+    if not belfry_fires(app):
+        yield _CUSTOM_SCHEDULER
+    elif any(name.startswith("django_celery_beat") for name in app.conf.get("INSTALLED_APPS") or ()):
+        yield _DATABASE
+    else:
+        for name, fields in _entries(app).items():
+            try:
+                _timetable(app, _read_entry(app, name, dict(fields)), dict(fields))
+            except _cron.Unsupported as kind:
+                yield _UNFIRED % (name, kind)
 
 
 def belfry_fires(app: Any) -> bool:
@@ -93,8 +116,7 @@ def _entries(app: Any) -> dict[str, Any]:
 
     backend = _settings.backend_class(app)
     if app.conf.result_expires and backend is not DisabledBackend and not backend.supports_autoexpire:
-        cleanup = "celery.backend_cleanup"
-        entries.setdefault(cleanup, {"task": cleanup, "schedule": crontab(0, 4), "options": {"expires": 12 * 3600}})
+        entries.setdefault(_CLEANUP, {"task": _CLEANUP, "schedule": crontab(0, 4), "options": {"expires": 12 * 3600}})
     return entries
 
 

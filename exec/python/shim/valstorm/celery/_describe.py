@@ -27,6 +27,7 @@ def describe(app: Any) -> dict[str, Any]:
         "workers": int(conf.worker_concurrency or 0),
         "runs_per_process": int(conf.worker_max_tasks_per_child or 0),
         "memory_per_process": int(conf.worker_max_memory_per_child or 0) * 1024,
+        "faults": list(_beat.faults_of(app, schedules)),
         "warnings": warnings + _unsupported.warnings_of(app),
     }
 

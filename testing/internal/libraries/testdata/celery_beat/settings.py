@@ -15,5 +15,7 @@ CELERY_BEAT_SCHEDULE = {
     "often": {"task": "shop.of_settings", "schedule": 1},
     "yearly": {"task": "shop.of_settings", "schedule": crontab(0, 0, day_of_month=1, month_of_year=1)},
 }
+if os.getenv("FIRED_BY"):
+    CELERY_BELFRY_SCHEDULES = os.environ["FIRED_BY"] == "belfry"
 if os.getenv("SCHEDULER"):
     CELERY_BEAT_SCHEDULER = os.environ["SCHEDULER"]

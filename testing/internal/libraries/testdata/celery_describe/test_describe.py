@@ -175,6 +175,30 @@ class Schedules(Case):
         self.assertRaisesRegex(ValueError, "True or False", describe, application(belfry_schedules="False"))
 
 
+class Faults(Case):
+    def test_periodic_tasks_that_could_stop_need_the_switch(self):
+        for beginning, settings in {
+            "beat_scheduler: ": {"beat_scheduler": "django"},
+            "django_celery_beat: ": {"INSTALLED_APPS": ["django_celery_beat"]},
+            "beat_schedule['often']: Belfry does not fire an interval": entry(schedule=0.5),
+        }.items():
+            with self.subTest(beginning):
+                [fault] = describe(application(**settings))["faults"]
+                self.assertTrue(fault.startswith(beginning), fault)
+
+                for choice in (True, False):
+                    self.has(describe(application(belfry_schedules=choice, **settings)), faults=[])
+
+    def test_a_crontab_in_local_time_needs_a_zone(self):
+        daily = entry(schedule=crontab(0, 9))
+        [fault] = describe(application(enable_utc=False, **daily))["faults"]
+        self.assertRegex(fault, "^enable_utc: .* set timezone$")
+
+        self.has(describe(application(**daily)), faults=[])
+        self.has(describe(application(enable_utc=False, timezone="Asia/Shanghai", **daily)), faults=[])
+        self.has(describe(application(enable_utc=False, result_backend="file:///results", **entry())), faults=[])
+
+
 class Warnings(Case):
     def warns(self, app, beginning):
         self.assertEqual([warning[:len(beginning)] for warning in describe(app)["warnings"]], [beginning])
@@ -204,8 +228,6 @@ class Warnings(Case):
             "Request of shop.mail: ": application({"Request": "shop:Request"}),
             "time_limit of shop.mail: ": application(task_time_limit=1e7),
             "acks_on_failure": application({"acks_late": True, "acks_on_failure_or_timeout": False}),
-            "beat_scheduler: ": application(beat_scheduler="django"),
-            "enable_utc: ": application(enable_utc=False, **entry()),
             "beat_schedule['often']: the interval": application(**entry(relative=True)),
             "beat_schedule['often']: it fails": application(**entry(task="shop.mial")),
             unfired + "a schedule of the class Solar": application(**entry(schedule=Solar(1))),
