@@ -1,10 +1,36 @@
 package eventlog
 
+import (
+	"cmp"
+	"slices"
+)
+
 // BackfillStarted lets a trigger run for its occurrences in a past time, one after the other.
 type BackfillStarted struct {
 	Span
 	// Missing replaces the occurrences of the trigger's current schedule.
 	Missing *MissingTimes `json:"missing,omitzero"`
+	// OnlyNeeded leaves out occurrences of the Span. Without it and Missing, each of them runs from its beginning.
+	OnlyNeeded *OnlyNeeded `json:"only_needed,omitzero"`
+}
+
+// OnlyNeeded makes a backfill check each occurrence at its turn. It skips work that is done, may be done, is open or is waived.
+type OnlyNeeded struct {
+	// LeftOut is how many occurrences of the Span the request has expected to skip.
+	LeftOut int `json:"left_out,omitzero"`
+	// Restart lets each occurrence run from its beginning. Without it, an occurrence keeps its finished steps.
+	Restart bool `json:"restart,omitzero"`
+	// SameDay has the occurrences whose day has had runs at other times, by ScheduledFor. Only ScheduledFor and Also are set.
+	SameDay []MissingTime `json:"same_day,omitzero"`
+}
+
+// Also returns the other times whose runs count for an occurrence.
+func (o *OnlyNeeded) Also(scheduledFor Time) []Time {
+	n, found := slices.BinarySearchFunc(o.SameDay, scheduledFor, func(t MissingTime, at Time) int { return cmp.Compare(t.ScheduledFor, at) })
+	if !found {
+		return nil
+	}
+	return o.SameDay[n].Also
 }
 
 // MissingTimes are the times that had neither a success nor an open run when a backfill started. They never change.
@@ -34,7 +60,7 @@ func (m *MissingTimes) Span() Span {
 	return Span{From: m.Times[0].ScheduledFor, To: m.Times[len(m.Times)-1].ScheduledFor, Count: len(m.Times)}
 }
 
-// BackfillSkipped says that one of the MissingTimes gets no run from the backfill.
+// BackfillSkipped says that a time gets no run from a backfill with Missing or OnlyNeeded.
 type BackfillSkipped struct {
 	ScheduledFor Time `json:"scheduled_for"`
 	// Run is for that time, and has completed or is open. It is absent if the time was pruned, was settled, or needs a new confirmation.

@@ -45,6 +45,8 @@ type RunStep struct {
 	Choices bool `json:"choices,omitzero" cbor:"choices,omitempty"`
 	// Fingerprint is a checksum of what the step was given, for replays.
 	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"`
+	// Approval says that the step was a wait with By. Its answer is valid only for the data of the run.
+	Approval bool `json:"approval,omitzero" cbor:"approval,omitempty"`
 	// InPlaceOf has the approvers that the code named, if a stand-in has answered for them after a hand-over.
 	InPlaceOf []string `json:"in_place_of,omitzero" cbor:"in_place_of,omitempty"`
 	// Masks are those of Result. Only events have them.

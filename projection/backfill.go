@@ -24,6 +24,8 @@ type Backfill struct {
 	// Missing is set while a backfill of listed times is under way. Started and Skipped count those that it has decided.
 	Missing *eventlog.MissingTimes `json:"missing"`
 	Skipped int                    `json:"skipped"`
+	// OnlyNeeded is set while a backfill that skips finished work is under way.
+	OnlyNeeded *eventlog.OnlyNeeded `json:"only_needed,omitzero" cbor:"only_needed,omitempty"`
 	// ArrivedInHold is as that of LiveJob.
 	ArrivedInHold eventlog.Time `json:"arrived_in_hold,omitzero"`
 }

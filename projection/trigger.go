@@ -93,7 +93,7 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		}
 		return
 	case *eventlog.BackfillStarted:
-		t.Backfill = Backfill{Span: d.Span, Next: d.From, Missing: d.Missing, TimeZone: cmp.Or(t.TimeZone, "UTC")}
+		t.Backfill = Backfill{Span: d.Span, Next: d.From, Missing: d.Missing, OnlyNeeded: d.OnlyNeeded, TimeZone: cmp.Or(t.TimeZone, "UTC")}
 		return
 	case *eventlog.BackfillSkipped:
 		t.Backfill.Next = d.Next
@@ -101,6 +101,7 @@ func (t *Trigger) apply(e *eventlog.Event) {
 		return
 	case *eventlog.BackfillEnded:
 		t.Backfill.Missing = nil
+		t.Backfill.OnlyNeeded = nil
 		t.Backfill.Rest = t.Backfill.Next
 		t.Backfill.Next, t.Backfill.Finished, t.Backfill.Reason = 0, e.Time, d.Reason
 		return

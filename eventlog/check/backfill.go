@@ -17,6 +17,8 @@ type backfill struct {
 	run      *Run      // the newest one
 	// missing are the listed times that it has yet to decide. It is nil if the backfill follows the schedule.
 	missing []missingTime
+	// onlyNeeded is set if it follows the schedule, and skips finished work.
+	onlyNeeded *onlyNeeded
 }
 
 func (b *backfill) isOpen() bool { return b.run != nil && !b.run.ended() }
@@ -55,7 +57,7 @@ func (s *schedules) backfillStarted(t *Trigger, e *Event) {
 	case missing != nil && !missing.matches(o), missing == nil && !s.calendar.isCount(s.backfillPlan(t, o.from), o):
 		s.findings.fail("C8", e.place(), "trigger %s starts a backfill at %d, and miscounts its occurrences as %d", t.ID, e.Seq, o.count)
 	}
-	t.backfill = backfill{underWay: true, next: o.from, to: o.to}
+	t.backfill = backfill{underWay: true, next: o.from, to: o.to, onlyNeeded: e.Data.OnlyNeeded}
 	if missing != nil {
 		t.backfill.missing = missing.Times
 	}
@@ -79,8 +81,28 @@ func (s *schedules) backfillFired(t *Trigger, e *Event, r *Run) {
 		s.findings.fail("C8", e.place(), "trigger %s fires %s at %d, which is not the next occurrence of a backfill", t.ID, timeText(r.ScheduledFor), e.Seq)
 	case exact && !next.Equal(s.backfillNext(t, r.ScheduledFor.Add(time.Millisecond))):
 		s.findings.fail("C8", e.place(), "trigger %s at %d names %s as the next occurrence of its backfill", t.ID, e.Seq, timeText(next))
+	case b.onlyNeeded != nil && !s.isCut: // after a cut, the leader may not know a run from before the trigger's creation
+		s.judgeNeed(t, e, b.onlyNeeded.timeOf(r.ScheduledFor, r.first))
 	}
 	b.next, b.run = next, r
+}
+
+// backfillSkipped judges C8: only a backfill that spares finished work skips a time, and it skips them in order.
+func (s *schedules) backfillSkipped(t *Trigger, e *Event) {
+	b := &t.backfill
+	if b.onlyNeeded == nil {
+		s.missingStep(t, e)
+		return
+	}
+
+	at := e.Data.ScheduledFor
+	isNext := at.Equal(s.backfillNext(t, b.next)) && e.Data.Next.Equal(s.backfillNext(t, at.Add(time.Millisecond)))
+	if !b.underWay || !isNext && !s.calendar.mayDiffer(&t.plan) {
+		s.findings.fail("C8", e.place(), "trigger %s skips %s at %d, which is not the next occurrence of a backfill", t.ID, timeText(at), e.Seq)
+	}
+
+	s.judgeNeed(t, e, missingTime{ScheduledFor: at})
+	b.next = e.Data.Next
 }
 
 // backfillEnded judges C8: a backfill ends early only with a reason.

@@ -17,6 +17,19 @@ type missingTime struct {
 	TimeZone     string      `json:"time_zone"`
 }
 
+// onlyNeeded marks a backfill that checks each occurrence at its turn.
+type onlyNeeded struct {
+	SameDay []missingTime `json:"same_day"`
+}
+
+func (o *onlyNeeded) timeOf(scheduledFor, movedFrom time.Time) missingTime {
+	found := missingTime{ScheduledFor: scheduledFor, MovedFrom: movedFrom}
+	if n := slices.IndexFunc(o.SameDay, func(t missingTime) bool { return t.ScheduledFor.Equal(scheduledFor) }); n >= 0 {
+		found.Also = o.SameDay[n].Also
+	}
+	return found
+}
+
 // occurrenceKey names a time of a trigger's schedule, as it was before a calendar moved it.
 type occurrenceKey struct {
 	trigger string
@@ -82,6 +95,12 @@ func (s *schedules) missingStep(t *Trigger, e *Event) {
 
 	listed := b.missing[0]
 	b.missing = b.missing[1:]
+	s.judgeNeed(t, e, listed)
+}
+
+// judgeNeed judges C8: a backfill fires only a time that needs a run, and names only a run that makes one needless.
+func (s *schedules) judgeNeed(t *Trigger, e *Event, listed missingTime) {
+	at := listed.ScheduledFor
 
 	runs := s.occurrences[occurrenceOf(t.ID, at, listed.MovedFrom)]
 	for _, other := range listed.Also {

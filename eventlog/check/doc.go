@@ -66,7 +66,7 @@
 //	    History: no claim after an acknowledged cancel or deletion that the log does not have.
 //	C8  The numbers of skipped and repeated occurrences are right, "latest" starts one run,
 //	    and none starts after its window. "all" skips none as missed. A backfill runs each of its
-//	    occurrences in order, or ends with a reason. A backfill of missing times runs none that
+//	    occurrences in order, or ends with a reason. A backfill of missing or needed times runs none that
 //	    has a success, an open run or a settlement. A user settles only such a missing time, and
 //	    assigns only a completed run. A run that hands its work on is no success, and has created its successor.
 //	C9  With overlap "skip" or "queue" one run is open, including runs by hand. Occurrences that

@@ -109,7 +109,9 @@ type Facts struct {
 	Backfill  *BackfillStep `json:"backfill"`
 	Span                    // of skipped occurrences; of moved partitions, where From and To are nodes. Count is also that of an item
 
-	Missing *missingTimes `json:"missing"` // of a backfill
+	Missing    *missingTimes `json:"missing"`     // of a backfill
+	OnlyNeeded *onlyNeeded   `json:"only_needed"` // of a backfill
+	Next       time.Time     `json:"next"`        // of a backfill, after a time that it skips
 
 	Identity string `json:"identity"` // of a link, or of a session that began with one
 	Approval bool   `json:"approval"` // of a hand-over, whose From and To are users

@@ -16,6 +16,7 @@ type schedules struct {
 
 	occurrences map[occurrenceKey][]*Run // without their reruns
 	settled     map[occurrenceKey]bool
+	isCut       bool // the leader has forgotten runs
 }
 
 // event judges and applies an event of a trigger. It returns whether the trigger counts occurrences again, because
@@ -98,7 +99,7 @@ func (s *schedules) apply(t *Trigger, e *Event) (rewound bool) {
 	case "backfill_started":
 		s.backfillStarted(t, e)
 	case "backfill_skipped":
-		s.missingStep(t, e)
+		s.backfillSkipped(t, e)
 	case "settled":
 		s.settle(t, e)
 	case "backfill_ended":

@@ -243,6 +243,7 @@ func (s *statements) judgeCut(e *Event) {
 		return
 	}
 	s.marks, s.past.cut = s.marks[max(n, 0):], first
+	s.past.schedules.isCut = true
 	maps.DeleteFunc(s.others, func(_ key, stated uint64) bool { return stated < first })
 	var lost []string
 	for k, c := range s.chains.byKey {

@@ -41,8 +41,8 @@ func harmless() map[reflect.Type]string {
 			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
 			pool timeout paused_until backfill seam`,
 		reflect.TypeFor[api.Seam]():       "last next warning",
-		reflect.TypeFor[api.Backfill]():   "count first last note doubts continued started ended failed canceled skipped next run finished_date",
-		reflect.TypeFor[api.Backfilled](): "count first last note doubts continued",
+		reflect.TypeFor[api.Backfill]():   "count first last left_out note doubts continued started ended failed canceled skipped next run finished_date",
+		reflect.TypeFor[api.Backfilled](): "count first last left_out note doubts continued",
 		reflect.TypeFor[api.Calendar]():   meta + owned + "description closed dates note",
 		reflect.TypeFor[api.LastRun]():    "id status scheduled_for",
 		reflect.TypeFor[api.Previewed]():  "times words note",

@@ -11,7 +11,7 @@ const BackfillMissingMax = 3000
 // BackfillYearsMax is how far back a backfill may begin. Under a calendar, the leader looks at each day.
 const BackfillYearsMax = 50
 
-// TriggerBackfill asks for a run for each due time of a schedule in a past time. From and To are inclusive. Without an
+// TriggerBackfill asks for a run for each past due time of a schedule, except those that are done, may be done, are open or are waived. From and To are inclusive. Without an
 // offset they are local to the schedule. A date alone means that whole day. To defaults to now, and ends there at the latest.
 type TriggerBackfill struct {
 	ID     string `json:"id,omitzero"`
@@ -24,22 +24,27 @@ type TriggerBackfill struct {
 	// Missing runs only the rows of trigger.ledger that are neither done, open nor waived, and keeps their finished steps. If
 	// there is none, the count is 0.
 	Missing bool `json:"missing,omitzero"`
-	// IgnoreOtherRuns lets Missing start although runs, such as manual or timed-out ones, may have done the work. A dry run names them.
+	// Repeat runs all due times from their beginning, even those that are done. With Missing, it starts although runs, such as
+	// manual or timed-out ones, may have done the work. A dry run names them.
+	Repeat bool `json:"repeat,omitzero"`
+	// IgnoreOtherRuns needs Missing, and then means the same as Repeat.
 	IgnoreOtherRuns bool `json:"ignore_other_runs,omitzero"`
-	// Restart lets Missing run each time from its beginning. If a time has finished steps, it needs IgnoreOtherRuns.
+	// Restart runs each time from its beginning, without its finished steps. With Missing, such steps need Repeat too.
 	Restart bool `json:"restart,omitzero"`
 }
 
 // Backfilled describes the due times of a backfill.
 type Backfilled struct {
-	Count int           `json:"count"`          // how many due times there are
+	Count int           `json:"count"`          // how many due times get a run
 	First eventlog.Time `json:"first,omitzero"` // the first due time
 	Last  eventlog.Time `json:"last,omitzero"`  // the last due time
-	// Note warns of times that are done already, or that other runs may have done.
+	// LeftOut counts the due times that get no run, since their work is done, may be done, is open or is waived.
+	LeftOut int `json:"left_out,omitzero"`
+	// Note names the times that are left out or run again, and the runs that may have done missing times.
 	Note string `json:"note,omitzero"`
-	// Doubts say why missing times may have been done. It lists at most DoubtsMax.
+	// Doubts say why times may have been done. It lists at most DoubtsMax.
 	Doubts *[]Doubt `json:"doubts,omitzero"`
-	// Continued counts the missing times that continue after the finished steps of an earlier run.
+	// Continued counts the times that continue after the finished steps of an earlier run.
 	Continued int `json:"continued,omitzero"`
 }
 
@@ -55,6 +60,6 @@ type Backfill struct {
 	// Finished is when it has ended. Reason is set if that was before the last due time.
 	Finished eventlog.Time `json:"finished_date,omitzero"`
 	Reason   string        `json:"reason,omitzero"`
-	// Skipped counts the times of a backfill with missing that got another run or were settled before their turn.
+	// Skipped counts the times that needed no run at their turn. Count includes them.
 	Skipped int `json:"skipped,omitzero"`
 }

@@ -176,7 +176,7 @@ func BeforeHistory(field, what string, since eventlog.Time, advice string) *Erro
 }
 
 // StepsRunAgain is the advice for a run whose steps cannot be kept.
-const StepsRunAgain = "a retry without keep_steps does all finished steps again, so first check that this does no harm"
+const StepsRunAgain = "a rerun with restart does all finished steps again, so first check that this does no harm"
 
 // BeforeFirst is the error for a reader who would miss the events between its position and the beginning of history.
 func BeforeFirst(after, first uint64, since eventlog.Time) *Error {

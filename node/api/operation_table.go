@@ -54,7 +54,7 @@ var operations = []Operation{
 		"Returns a page of the versions of a function's code, oldest first."),
 	row[Call, Run]("function.run", editor, byName|waits|trait.LateName|scoped,
 		"Runs a function now.").
-		without("once", "keep_steps"),
+		without("once", "keep_steps", "restart", "repeat", "run_as"),
 	row[DraftRun, Run]("function.run_draft", editor, byName|waits|trait.ChecksCode,
 		"Runs unsaved code once with the settings of a function, whose saved version stays live."),
 	row[ParametersInput, FunctionParameters]("function.parameters", editor, read,
@@ -100,7 +100,7 @@ var operations = []Operation{
 	row[TriggerLedger, Ledger]("trigger.ledger", viewer, list|byName,
 		"Lists what became of each due time of a schedule in a period, with totals and all changes."),
 	row[TriggerBackfill, Backfilled]("trigger.backfill", editor, byName|dryRun|operates,
-		"Runs a schedule for its due times in a past period, or cancels such a backfill."),
+		"Runs a schedule for the due times of a past period that are not done, or cancels such a backfill."),
 	row[TriggerSettle, LedgerRow]("trigger.settle", editor, byName|operates,
 		"Assigns a completed run to a due time of a schedule, or waives that time with a reason.").
 		requires("time"),
@@ -250,7 +250,7 @@ var operations = []Operation{
 		"Deletes an automation that is not in use."),
 	row[Call, Run]("automation.run", editor, byName|waits|trait.LateName,
 		"Runs an automation now.").
-		without("once", "keep_steps"),
+		without("once", "keep_steps", "restart", "repeat", "run_as"),
 
 	row[UserInput, User]("user.create", superuser, 0,
 		"Creates a user, with the role editor until user.set_role changes it.").

@@ -121,7 +121,7 @@ type Call struct {
 	Wait string         `json:"wait,omitzero"` // how long the response may wait for the end of the run, such as 30s
 	// Try marks a test run: run.failures leaves out its failure.
 	Try bool `json:"try,omitzero"`
-	// Once makes run.retry refuse a run that already has a rerun, or whose work another run or a user has taken care of.
+	// Once is the opposite of Repeat, and so the default.
 	Once bool `json:"once,omitzero"`
 	// Key is the idempotency key of the new run. In run.retry, it selects the old run in place of ID.
 	Key string `json:"key,omitzero"`
@@ -129,6 +129,12 @@ type Call struct {
 	Again string `json:"again,omitzero"`
 	// KeepSteps lets a rerun keep the steps that the old run has finished.
 	KeepSteps bool `json:"keep_steps,omitzero"`
+	// Restart lets a rerun do the finished steps again. After such steps, run.retry needs KeepSteps, Restart or Repeat.
+	Restart bool `json:"restart,omitzero"`
+	// Repeat lets run.retry repeat work that is done, or that another run or a user has taken care of. Without KeepSteps, all steps run again.
+	Repeat bool `json:"repeat,omitzero"`
+	// RunAs is the id or the name of the user as whom a rerun runs. Defaults to the user of the old run.
+	RunAs string `json:"run_as,omitzero"`
 }
 
 // RunList filters runs.
@@ -205,17 +211,23 @@ func (c CancelRuns) HasFilter() bool {
 }
 
 // RetryMany reruns the failed runs that a filter selects, each once and with its own data. With another Status
-// it reruns the completed or the canceled ones. It takes no Limit, Cursor, Data or Brief. With DryRun the runs are only
+// it reruns the completed or the canceled ones. It leaves out the runs whose work may have been done. It takes no Limit, Cursor, Data or Brief. With DryRun the runs are only
 // counted.
 type RetryMany struct {
 	RunList
 	IDs       []string `json:"ids,omitzero"` // selects these runs; an empty list selects none
 	DryRun    bool     `json:"dry_run,omitzero"`
 	KeepSteps bool     `json:"keep_steps,omitzero"` // each new run keeps the steps that the old one has finished
+	// Restart lets each new run do the finished steps again. If a run has such steps, the request needs KeepSteps, Restart or Repeat.
+	Restart bool `json:"restart,omitzero"`
+	// Repeat also reruns the runs whose work is done or may have been done, such as after a timeout. Without KeepSteps, all steps run again.
+	Repeat bool `json:"repeat,omitzero"`
+	// RunAs is the id or the name of the user as whom the new runs run. Defaults to the user of each old run.
+	RunAs string `json:"run_as,omitzero"`
 	// Seq comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out
 	// those that another request has rerun meanwhile.
 	Seq uint64 `json:"seq,omitzero"`
-	// SkipDoubtful leaves out the runs whose work may have been done, such as after a timeout. The response names them.
+	// SkipDoubtful also leaves out completed runs and those with finished steps, where the request would otherwise be refused.
 	SkipDoubtful bool `json:"skip_doubtful,omitzero"`
 }
 
@@ -223,6 +235,9 @@ type RetryMany struct {
 func (r RetryMany) HasFilter() bool {
 	r.List, r.Data, r.DryRun, r.KeepSteps, r.Seq = List{}, false, false, false, 0
 	r.SkipDoubtful = false
+	r.Restart = false
+	r.Repeat = false
+	r.RunAs = ""
 	r.Brief = false
 	r.Unstarted = false
 	r.Order = ""
@@ -253,9 +268,9 @@ type RetriedMany struct {
 	Batch string `json:"batch,omitzero"`
 	// Seq is set in a dry run: the last commit that it looked at. Pass it to the real request.
 	Seq uint64 `json:"seq,omitzero"`
-	// Doubtful counts the runs that SkipDoubtful leaves out.
+	// Doubtful counts the runs that are left out because their work may have been done.
 	Doubtful int `json:"doubtful,omitzero"`
-	// Doubts say why work may have been done. Without SkipDoubtful, they cover the first DoubtsMax runs.
+	// Doubts say why work may have been done. With Repeat, they cover the first DoubtsMax runs.
 	Doubts *[]Doubt `json:"doubts,omitzero"`
 	// Note has warnings, one to a line.
 	Note string `json:"note,omitzero"`

@@ -49,7 +49,7 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 		if n < len(r.Journal.Steps) {
 			if ended = r.Journal.Steps[n]; n >= len(steps) || ended.Name != steps[n].Name {
 				what.Error = eventlog.Error{Type: ErrorReplayDiffers, Message: fmt.Sprintf(
-					"step %d of the run was %s, and the automation has another one there now: run it again without keep_steps", n+1, show(ended.Name))}
+					"step %d of the run was %s, and the automation has another one there now: rerun it with restart", n+1, show(ended.Name))}
 				return EndedFailed, what
 			}
 		} else {

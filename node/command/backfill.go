@@ -14,6 +14,8 @@ import (
 type BackfillTrigger struct {
 	By
 	Request api.TriggerBackfill
+	// Needed is the backfill of a request without missing and repeat, from the trigger's ledger. With nil, all due times run.
+	Needed *eventlog.BackfillStarted
 	// Missing are the times for Request.Missing, from the trigger's ledger. LastBackfillRun is Backfill.Run as of that ledger.
 	Missing         *eventlog.MissingTimes
 	LastBackfillRun string
@@ -25,8 +27,8 @@ type BackfillTrigger struct {
 func NewBackfillTrigger(by By, in api.TriggerBackfill) (BackfillTrigger, error) {
 	return BackfillTrigger{By: by, Request: in}, cmp.Or(
 		must(!in.Missing || !in.Cancel && !in.IfMissed, api.Invalid, "missing", "missing chooses the times of a new backfill: leave cancel and if_missed out"),
-		must(in.Missing || !in.IgnoreOtherRuns, api.Invalid, "ignore_other_runs", "ignore_other_runs needs missing: without it, a backfill runs all due times again"),
-		must(in.Missing || !in.Restart, api.Invalid, "restart", "restart needs missing: without it, a backfill runs all due times from their beginning"),
+		must(in.Missing || !in.IgnoreOtherRuns, api.Invalid, "ignore_other_runs", "ignore_other_runs needs missing: to run all due times again, set repeat"),
+		must(!in.Cancel || !in.Restart && !in.Repeat, api.Invalid, "cancel", "cancel starts no run: leave restart and repeat out"),
 		must(!in.Cancel || in.From == "" && in.To == "" && !in.DryRun, api.Invalid, "cancel", "cancel ends the whole backfill: leave from, to and dry_run out"),
 		must(in.Cancel || in.From != "", api.Invalid, "from", "from is missing: give the first day or time, such as 2026-01-01"))
 }
@@ -76,6 +78,10 @@ func (c BackfillTrigger) decide(state *projection.State) ([]eventlog.Event, erro
 	if c.Request.IfMissed && !c.isMissed(t, span) {
 		return nil, api.Errorf(api.Conflict, "if_missed", "this time was backfilled, or the missed time has changed: see run.failures for the current remedy")
 	}
+	if c.Needed != nil {
+		return c.startNeeded(s)
+	}
+
 	s.add(&eventlog.BackfillStarted{Span: span})
 	return s.events, nil
 }
@@ -183,7 +189,14 @@ func (s *series) backfill(state *projection.State, run string) {
 		s.endBackfill("")
 		return
 	}
-	s.fireBackfill(p.fire(s.t, run, at), eventlog.BackfillStep{Next: after(at)})
+
+	fired := p.fire(s.t, run, at)
+	step := eventlog.BackfillStep{Next: after(at)}
+	if b.OnlyNeeded != nil {
+		s.backfillNeeded(state, fired, step)
+		return
+	}
+	s.fireBackfill(fired, step)
 }
 
 // fireBackfill starts the run of an occurrence as a step of the backfill.

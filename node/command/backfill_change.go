@@ -23,7 +23,7 @@ func (p plan) keepsBackfill(b *projection.Backfill) bool {
 	}
 
 	first, last, count := p.backTo(b.From).between(b.Next-1, b.To)
-	return first == b.Next && last == b.To && count == b.Count-b.Started
+	return first == b.Next && last == b.To && count == b.Count-b.Started-b.Skipped
 }
 
 // followCalendar ends the backfill if a change of the calendar's days affects it.

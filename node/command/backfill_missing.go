@@ -24,8 +24,8 @@ func (c BackfillTrigger) startMissing(s series) ([]eventlog.Event, error) {
 	if span.Count == 0 {
 		return nil, nil
 	}
-	if c.OtherRuns != "" && !c.Request.IgnoreOtherRuns {
-		return nil, api.Errorf(api.Conflict, "ignore_other_runs", "%s; check them, settle the times that are done, and for the rest set ignore_other_runs", c.OtherRuns)
+	if c.OtherRuns != "" && !c.Request.Repeat && !c.Request.IgnoreOtherRuns {
+		return nil, api.Errorf(api.Conflict, "repeat", "%s; check them, settle the times that are done, and for the rest set repeat", c.OtherRuns)
 	}
 
 	s.add(&eventlog.BackfillStarted{Span: span, Missing: c.Missing})
@@ -107,10 +107,14 @@ func otherInputs(state *projection.State, fired *eventlog.TriggerFired, of *proj
 	switch {
 	case state.UserOrSuccessor(of.Runner) != fired.RunningUser:
 		return fmt.Sprintf("has finished steps as %s, and the rest would run as %s", of.Runner, fired.RunningUser)
-	case editOfData(fired.Data, of.Live.Data) != nil || editOfData(of.Live.Data, fired.Data) != nil:
+	case hasOtherData(fired, of):
 		return "has finished steps with other data, and the rest would get the schedule's"
 	}
 	return ""
+}
+
+func hasOtherData(fired *eventlog.TriggerFired, of *projection.Job) bool {
+	return editOfData(fired.Data, of.Live.Data) != nil || editOfData(of.Live.Data, fired.Data) != nil
 }
 
 // continueRun keeps what a rerun with keep_steps does.
@@ -129,6 +133,10 @@ func continueRun(state *projection.State, fired *eventlog.TriggerFired, of *proj
 	}
 	if err != nil {
 		return api.InField(err, "missing")
+	}
+
+	if hasOtherData(fired, of) && keptApproval(state, of, rerun.New.Steps) != "" {
+		return fmt.Errorf("%w, as one is an approval for other data", ErrStepsLost)
 	}
 
 	continued := *fired

@@ -15,14 +15,21 @@ import (
 
 // Call runs a function or an automation at once, as its caller.
 //
-// With New.RetryOf it repeats a run and keeps its name. For an operator, a maintainer or a superuser it also
-// keeps the user that the run ran as.
+// With New.RetryOf it reruns a run, and keeps its name and its user.
 type Call struct {
 	By
 	Run string
 	New eventlog.RunCreated // with the references that the caller wrote
 	// Once says that nothing happens if another run repeats New.RetryOf already. It refuses work that is otherwise taken care of.
 	Once bool
+	// OnlyUndone refuses work that is known to be done.
+	OnlyUndone bool
+	// Done says why the work is done although no run of it has completed, or is "". It counts for OnlyUndone.
+	Done string
+	// OnlyWithoutSteps refuses a run with finished steps, since the request neither keeps nor restarts them.
+	OnlyWithoutSteps bool
+	// RunAs is the user that the request names for a rerun, or "".
+	RunAs string
 	// Again says what happens while a job with New.Key is open.
 	Again eventlog.Again
 	// DoneIn is the version of the code in which the kept steps leave nothing to do; 0 if they leave something: see KeepSteps.
@@ -44,11 +51,8 @@ func NewCall(by By, in api.Call, of eventlog.Entity, run string) (Call, error) {
 	if in.ID == "" {
 		return c, api.Errorf(api.Invalid, "id", "id is missing: give the id or the name of what to run")
 	}
-	if in.Once {
-		return c, api.Errorf(api.Invalid, "once", "only run.retry takes once: leave it out")
-	}
-	if in.KeepSteps {
-		return c, api.Errorf(api.Invalid, "keep_steps", "only run.retry takes keep_steps: leave it out")
+	if err := refuseRerunOptions(in); err != nil {
+		return c, err
 	}
 	if of == eventlog.EntityAutomation {
 		c.New.Automation.Name = in.ID
@@ -61,10 +65,31 @@ func NewCall(by By, in api.Call, of eventlog.Entity, run string) (Call, error) {
 	return c, cmp.Or(err, checkKey(in.Key), checkAgain(c.Again, in.Key))
 }
 
+func refuseRerunOptions(in api.Call) error {
+	refuse := func(field string, isSet bool) error {
+		return must(!isSet, api.Invalid, field, "only run.retry takes %s: leave it out", field)
+	}
+	return cmp.Or(refuse("once", in.Once), refuse("keep_steps", in.KeepSteps), refuse("restart", in.Restart),
+		refuse("repeat", in.Repeat), refuse("run_as", in.RunAs != ""))
+}
+
+// CheckRerunOptions refuses the options of a rerun that contradict each other.
+func CheckRerunOptions(in api.Call) error {
+	return cmp.Or(
+		must(!in.Once || !in.Repeat, api.Invalid, "once", "once and repeat contradict each other: leave one out"),
+		must(!in.KeepSteps || !in.Restart, api.Invalid, "restart", "keep_steps and restart contradict each other: leave one out"))
+}
+
 // NewRetry makes the command of a request to repeat a run, whose whole record is of. The
 // request's data replaces that of the run.
 func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) {
-	c := Call{By: by, Run: run, Once: in.Once, OnlyLatest: in.KeepSteps}
+	c := Call{
+		By: by, Run: run, Once: !in.Repeat, OnlyUndone: !in.Repeat, OnlyLatest: in.KeepSteps, RunAs: in.RunAs,
+		OnlyWithoutSteps: !in.KeepSteps && !in.Restart && !in.Repeat,
+	}
+	if err := CheckRerunOptions(in); err != nil {
+		return c, err
+	}
 	if in.Again != "" {
 		return c, api.Errorf(api.Invalid, "again", "run.retry does not take again: leave it out")
 	}
@@ -125,6 +150,9 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, nil
 	}
 	if err := c.checkWork(state, of); err != nil {
+		return nil, err
+	}
+	if err := c.checkApprovals(state, of); err != nil {
 		return nil, err
 	}
 

@@ -20,17 +20,16 @@ import (
 // chooseUser sets as whom a new run runs, and which user its code sees. created must have its kept work.
 func (c Call) chooseUser(state *projection.State, created *eventlog.RunCreated) error {
 	caller := c.caller(state)
-	user := cmp.Or(state.UserOrSuccessor(created.RunningUser), created.RunningUser)
+	user, err := UserOfRerun(state, caller, created.RunningUser, c.RunAs)
+	if err != nil {
+		return err
+	}
 
-	if user == "" || !access.OperatesFor(caller, user) {
-		created.RunningUser = caller.ID
+	isSame := user == state.UserOrSuccessor(created.RunningUser)
+	created.RunningUser = user
+	if !isSame {
 		return nil
 	}
-	if state.UserByRef(user, true) == nil {
-		return api.Errorf(api.NotFound, "id", "the run ran as %s, who was deleted: use function.run to run the function as yourself", user)
-	}
-
-	created.RunningUser = user
 
 	of := state.Run(created.RetryOf)
 	keepsWork := len(created.Steps)+len(created.KeptCalls)+len(created.Answers) > 0 || created.Partial != nil || created.CopyFrom != ""
@@ -44,6 +43,35 @@ func (c Call) chooseUser(state *projection.State, created *eventlog.RunCreated) 
 		created.InheritedUser = departed
 	}
 	return nil
+}
+
+// UserOfRerun returns the id of the user as whom a rerun runs. original is the user of the old run, or "" for the caller.
+// runAs is the user that the request names, or "". The user changes only on request, since code acts for its current_user.
+func UserOfRerun(state *projection.State, caller *projection.User, original, runAs string) (string, error) {
+	user := cmp.Or(state.UserOrSuccessor(original), original, caller.ID)
+
+	if runAs != "" {
+		named := state.UserByRef(runAs, false)
+		if named == nil {
+			return "", api.Errorf(api.NotFound, "run_as", "there is no user %s: see user.list", show(runAs))
+		}
+		if named.ID != user {
+			_, err := access.Check(state, access.Request{
+				User: caller.ID, Entity: eventlog.EntityRun, Verb: "retry", For: []string{named.ID}, Field: "run_as",
+				Edit: &access.Edit{Field: "run_as", Does: "change the user of a run", Instead: "leave run_as out"},
+			})
+			return named.ID, err
+		}
+	}
+
+	if !access.OperatesFor(caller, user) {
+		return "", api.Errorf(api.Forbidden, "run_as",
+			"the work runs as %s, so its rerun needs an operator or a maintainer: ask one, or set run_as to %s to run it as yourself", user, caller.ID)
+	}
+	if state.UserByRef(user, true) == nil {
+		return "", api.Errorf(api.NotFound, "id", "the run ran as %s, who was deleted: set run_as to another user", user)
+	}
+	return user, nil
 }
 
 // worksForCaller reports whether a job is a call or handles a failure, also as a rerun.

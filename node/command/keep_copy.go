@@ -48,7 +48,7 @@ func prunedWork(job *projection.Job) *eventlog.Error {
 		return nil
 	}
 	return &eventlog.Error{Type: ErrorInvalidStep, Message: "retention has pruned finished work of " + job.Live.Progress.Copy.From +
-		" before this run could copy it: rerun without keep_steps, which repeats that work"}
+		" before this run could copy it: rerun with restart, which repeats that work"}
 }
 
 // copier gathers one portion. It walks all the work in a fixed order, and passes over what earlier portions have.

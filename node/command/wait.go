@@ -105,7 +105,8 @@ func checkApprovers(field string, users []string) error {
 
 // waited is the step for which the job waits, as it ends if nothing comes.
 func (s *steps) waited() eventlog.RunStep {
-	return eventlog.RunStep{Name: s.have.Wait.Step, Kind: s.have.Wait.Kind, Started: s.have.Since, Result: jsontext.Value("null")}
+	wait := s.have.Wait
+	return eventlog.RunStep{Name: wait.Step, Kind: wait.Kind, Started: s.have.Since, Result: jsontext.Value("null"), Approval: len(wait.By) > 0}
 }
 
 func (s *steps) awaits(signal projection.Signal) bool {

@@ -34,7 +34,7 @@ func explainPackages(p *present, job *projection.Job, cause string, a *api.Atten
 	}
 	if pinned != 0 { // a new lock does not reach this run
 		effects = append(effects, fmt.Sprintf("cancels %s to continue it in the newest version, with its finished steps", job.RunID()))
-		commands = append(commands, fmt.Sprintf("belfry run cancel %[1]s && belfry run retry %[1]s --keep-steps --once", job.RunID()))
+		commands = append(commands, fmt.Sprintf("belfry run cancel %[1]s && belfry run retry %[1]s --keep-steps", job.RunID()))
 	}
 
 	a.Message = "the lock does not suit the executors' Python, platform or package index; the remedy " + strings.Join(effects, ", and ")

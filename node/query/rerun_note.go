@@ -11,8 +11,8 @@ import (
 	"github.com/belfryhq/belfry/projection/work"
 )
 
-// CompleteRerun gives the command of a rerun its SameDay. It returns warnings about the work that the rerun does again.
-func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call, of *projection.Job) (warnings []string, _ error) {
+// CompleteRerun gives the command of a rerun its SameDay and its Done. It returns warnings about the work that the rerun does again.
+func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call, of *projection.Job, restart bool) (warnings []string, _ error) {
 	var kept *projection.Job
 	if c.OnlyLatest {
 		kept = of
@@ -24,9 +24,16 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 		row = samework.In(st).Work(of)
 		doubts = samework.In(st).Doubts(row, kept)
 		notes = lostSignals(row, samework.In(st).Get)
-		if doubt := chordsIn(st).doubtOf(of); doubt != "" {
+		c.Done = returnedCode(st, samework.In(st).Doubts(row.Beside(of.RunID()), kept), c.OnlyLatest)
+
+		doubt := chordsIn(st).doubtOf(of)
+		if doubt != "" {
 			notes = append(notes, api.Doubt{Run: of.RunID(), Reason: doubt})
 		}
+		if doubt == reasonDoneChord {
+			c.Done = "another run has done the work of its chord, whose body would run again"
+		}
+
 		if kept != nil {
 			notes = append(notes, handledFailures(row, st.Run, st.Job)...)
 		}
@@ -40,11 +47,30 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 		})
 	}
 
+	if restart {
+		doubts = samework.AfterRestart(doubts)
+	}
+
 	warnings = rerunWarnings(row, doubts)
 	for _, note := range notes {
 		warnings = append(warnings, note.Run+" "+note.Reason)
 	}
 	return warnings, err
+}
+
+// returnedCode names a doubtful run whose work is certainly done, or is "".
+func returnedCode(st *projection.State, doubts []api.Doubt, keepsSteps bool) string {
+	for _, doubt := range doubts {
+		job := st.Run(doubt.Run)
+		if job == nil {
+			continue
+		}
+
+		if errorType := samework.Returned(job, keepsSteps); errorType != "" {
+			return "the code of " + doubt.Run + " had returned when it failed with " + errorType
+		}
+	}
+	return ""
 }
 
 func rerunWarnings(row work.Row, doubts []api.Doubt) (warnings []string) {

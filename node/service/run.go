@@ -74,7 +74,7 @@ func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) 
 		return nil, err
 	}
 
-	warnings, err := h.reader.CompleteRerun(ctx, r.caller(), &c, &job)
+	warnings, err := h.reader.CompleteRerun(ctx, r.caller(), &c, &job, in.Restart)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +102,7 @@ func errRepeated(ctx context.Context, rd *query.Reader, r *request, of string) e
 	if err != nil {
 		return err
 	}
-	return api.Errorf(api.Conflict, "once", "%s has run it again already, and %s is %s: to run it once more all the same, leave once out", run.CreatedBy, run.ID, run.Status)
+	return api.Errorf(api.Conflict, "repeat", "%s has run it again already, and %s is %s: %s", run.CreatedBy, run.ID, run.Status, command.RemedyForRepeated(run.Status))
 }
 
 // resolves makes the verb by which somebody is done with a failure, or takes that back.

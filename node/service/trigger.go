@@ -133,8 +133,8 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 		if err := h.changer.dryRun(ctx, r, see); err != nil {
 			return nil, err
 		}
-		span, err := c.Occurrences(t)
-		return withSpan(plan, span), err
+		_, err := c.Occurrences(t)
+		return plan, err
 	}
 	answer, past, err := h.changer.do(ctx, r, see, c)
 	switch {
@@ -144,10 +144,10 @@ func (h *triggers) backfill(ctx context.Context, r *request, in api.TriggerBackf
 		return h.backfilledBy(ctx, past)
 	case answer.Results[0].Err != nil:
 		return nil, answer.Results[0].Err
-	case in.Missing:
-		return withSpan(plan, c.Missing.Span()), nil
+	case in.Cancel, in.Repeat && !in.Missing:
+		return withSpan(plan, t.Backfill.Span), nil
 	}
-	return withSpan(plan, t.Backfill.Span), nil
+	return plan, nil
 }
 
 // planBackfill reads the ledger outside of the scheduler's loop. A duplicate request gets its first response without that.
@@ -178,8 +178,16 @@ func (h *triggers) backfilledBy(ctx context.Context, past []pastEvent) (any, err
 	if err != nil {
 		return nil, err
 	}
-	if t, ok := rec.(*api.Trigger); ok && t.Backfill != nil {
-		return t.Backfill.Backfilled, nil
+
+	t, ok := rec.(*api.Trigger)
+	if !ok || t.Backfill == nil {
+		return nil, idReused(past[0])
 	}
-	return nil, idReused(past[0])
+
+	first := t.Backfill.Backfilled
+	if started, ok := past[0].event.Data.(*eventlog.BackfillStarted); ok && started.OnlyNeeded != nil {
+		first.LeftOut = started.OnlyNeeded.LeftOut
+		first.Count -= first.LeftOut
+	}
+	return first, nil
 }

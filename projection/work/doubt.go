@@ -11,9 +11,11 @@ import (
 //
 // For libraries this is a guess by name. It only ever causes a question.
 func DoubtOf(errorType string) string {
-	switch errorType {
-	case "InvalidResult", "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData":
+	if FollowsReturn(errorType) {
 		return "its code had returned when it failed with " + errorType
+	}
+
+	switch errorType {
 	case "Timeout", "ExecutorLost", "WorkerCrashed", "MemoryLimitExceeded", "CPULimitExceeded", "SoftTimeLimitExceeded":
 		return "its code was cut off by " + errorType
 	case "RemoteDisconnected", "ServerDisconnectedError", "RemoteProtocolError", "ConnectionResetError", "IncompleteRead":
@@ -24,6 +26,15 @@ func DoubtOf(errorType string) string {
 		return "it got no response in time: " + errorType
 	}
 	return ""
+}
+
+// FollowsReturn says that a type of error occurs only after the code has returned, so the code has had its effect.
+func FollowsReturn(errorType string) bool {
+	switch errorType {
+	case "InvalidResult", "ResultNotJSON", "ResultTooLarge", "StepRefused", "SecretInData":
+		return true
+	}
+	return false
 }
 
 // DoubtfulType returns the type of an error, or of one of its causes, for which DoubtOf has a reason; else "".

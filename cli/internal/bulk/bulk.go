@@ -81,7 +81,7 @@ func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 		term.Note("%s left out: completed in the newest code, so --keep-steps leaves nothing to do", render.Count(a.Done, "run"))
 	}
 	if a.StepsGone > 0 {
-		term.Note("%s left out: the steps that --keep-steps needs were pruned from history; without that flag, all steps run again", render.Count(a.StepsGone, "run"))
+		term.Note("%s left out: the steps that --keep-steps needs were pruned from history; with --restart in its place, all steps run again", render.Count(a.StepsGone, "run"))
 	}
 	if a.Repeated > 0 {
 		see := ""
@@ -90,7 +90,7 @@ func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 		}
 		term.Note("%s left out: already rerun or backfilled%s", render.Count(a.Repeated, "run"), see)
 		term.Note("a failure stays listed if its rerun was canceled or ran as another user: for a schedule, backfill its time with --missing")
-		term.Note("to continue a canceled rerun: belfry run retry-many --status Canceled --keep-steps --skip-doubtful --ids RUN")
+		term.Note("to continue a canceled rerun: belfry run retry-many --status Canceled --keep-steps --ids RUN")
 	}
 	if a.Settled > 0 {
 		term.Note("%s left out, see --status: a later run has completed, the failure was resolved or settled, or it was a test run or was called by a step", render.Count(a.Settled, "run"))
@@ -104,10 +104,10 @@ func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 	}
 
 	for line := range strings.Lines(describe.Doubts(a.Doubts) + a.Note) {
-		term.Note("%s", line)
+		term.Note("%s", cmdkit.WithRerunFlags(line))
 	}
 	if a.Doubtful > 0 {
-		term.Note("%s left out: check the reason of each; to rerun the work all the same, leave out --skip-doubtful", render.Count(a.Doubtful, "run"))
+		term.Note("%s left out: check the reason of each; to rerun the work all the same, select it with --ids and add --repeat", render.Count(a.Doubtful, "run"))
 	}
 
 	term.NoteHistory(a.HistorySince)
@@ -175,7 +175,7 @@ func (b Change) ask(ctx context.Context, conn *connection.Connection, dryRun boo
 	}
 	raw, err := c.Ask(ctx, b.Entity, strings.ReplaceAll(b.Name, "-", "_"), b.Request(dryRun, counted))
 	if err != nil {
-		return bulkResponse{}, err
+		return bulkResponse{}, cmdkit.RerunError(err)
 	}
 	response, err := lenient.Decode[bulkResponse](raw)
 	response.raw = raw

@@ -69,6 +69,6 @@ func PrintResponse[A any](s *Session, raw jsontext.Value, print func(A) error) e
 // NoteWarnings prints each line of a response's note to standard error.
 func NoteWarnings(s *Session, note string) {
 	for warning := range strings.Lines(note) {
-		s.Term.Note("%s", strings.Replace(warning, "cancel it, then retry it with keep_steps", "belfry run cancel RUN, then belfry run retry RUN --keep-steps", 1))
+		s.Term.Note("%s", WithRerunFlags(warning))
 	}
 }

@@ -1,6 +1,7 @@
 package celery
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -47,6 +48,30 @@ func PlanOf(data []byte) (plan Plan, isReadable bool) {
 
 	plan.addBody(m.Headers["group"], m.Canvas["chord"])
 	return plan, true
+}
+
+// TasksAfterSuccess names each task that a success leads to, once.
+func (p *Plan) TasksAfterSuccess() []string {
+	tasks := p.Next.appendTasks(nil)
+	for _, callback := range p.Callbacks {
+		tasks = callback.appendTasks(tasks)
+	}
+	for _, group := range slices.Sorted(maps.Keys(p.Bodies)) {
+		tasks = p.Bodies[group].appendTasks(tasks)
+	}
+	return tasks
+}
+
+func (c Chain) appendTasks(tasks []string) []string {
+	for _, link := range c {
+		if link.Task != "" && !slices.Contains(tasks, link.Task) {
+			tasks = append(tasks, link.Task)
+		}
+		for _, part := range slices.Concat(link.Members, link.Callbacks) {
+			tasks = part.appendTasks(tasks)
+		}
+	}
+	return tasks
 }
 
 func (p *Plan) addBody(group, body any) {

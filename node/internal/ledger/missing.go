@@ -3,15 +3,12 @@ package ledger
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/samework"
-	"github.com/belfryhq/belfry/projection/work"
 )
 
 // Missing is what a backfill with missing would run.
@@ -108,46 +105,4 @@ func (l *Ledger) doubtsAround(ctx context.Context, missing []*slot, period api.L
 		doubts = append(doubts, l.doubtsOfUnplanned(ctx, period)...)
 	}
 	return doubts
-}
-
-// Repeats returns warnings, one to a line, about the work that a plain backfill of some due times does again, or "".
-func (l *Ledger) Repeats(ctx context.Context, span eventlog.Span) string {
-	var doubts []api.Doubt
-	for s := range l.slots(ctx, l.rowsOf(span)) {
-		switch state := s.work.State(); state {
-		case work.StateDone, work.StateOpen, work.StateWaived:
-			doubts = append(doubts, api.Doubt{Time: s.time, Run: s.work.Evidence(), Reason: string(state)})
-		default:
-			own := l.doubtsOfRuns(s.time, s.work, nil)
-			doubts = append(doubts, own[:min(len(own), 1)]...)
-		}
-	}
-
-	var warnings []string
-	if len(doubts) > 0 {
-		warnings = append(warnings, fmt.Sprintf("this backfill does work again: %s; with missing, it would run only what is left", samework.Describe(doubts, l.zone)))
-	}
-	if deleted := l.namesakes(span.From); len(deleted) > 0 {
-		warnings = append(warnings, "a deleted schedule of the same name may have run these times: see the ledger of "+deleted[len(deleted)-1])
-	}
-	return strings.Join(warnings, "\n")
-}
-
-// rowsOf returns the period of the rows for which some due times of the current schedule count.
-func (l *Ledger) rowsOf(span eventlog.Span) api.LedgerPeriod {
-	current := &l.past.phases[len(l.past.phases)-1]
-	timesOfRows := func(due eventlog.Time) []eventlog.Time {
-		_, movedFrom := current.timetable.Next(due - 1)
-		at := cmp.Or(movedFrom, due)
-		if current.deleted || !l.past.retimed {
-			return []eventlog.Time{at}
-		}
-
-		d := l.dayAt(current.dateOf(at))
-		if times := slices.Concat(d.planned, d.backfilled); len(times) > 0 && current.timetable.CountNamed(current.bounds(current.dateOf(at))) == 1 {
-			return times
-		}
-		return []eventlog.Time{at}
-	}
-	return api.LedgerPeriod{From: slices.Min(timesOfRows(span.From)), To: slices.Max(timesOfRows(span.To))}
 }

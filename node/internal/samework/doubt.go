@@ -16,7 +16,10 @@ import (
 // doubtsNamed is how many doubts a sentence names. It counts the rest.
 const doubtsNamed = 5
 
-const reasonPruned = "follows a run that retention has pruned"
+const (
+	reasonPruned = "follows a run that retention has pruned"
+	reasonSteps  = "has finished steps, which would run again"
+)
 
 // Doubts lists the runs whose effects a further run of some work may repeat. kept is the run whose steps it keeps, or nil.
 func (r Runs) Doubts(row work.Row, kept *projection.Job) (doubts []api.Doubt) {
@@ -46,13 +49,44 @@ func (r Runs) doubtOf(job *projection.Job, row work.Row, kept *projection.Job) s
 	case job.Status == projection.Completed:
 		return "completed"
 	case HasProgress(job) && !r.keepsStepsOf(job, row, kept):
-		return "has finished steps, which would run again"
+		return reasonSteps
 	case r.followsPruned(job):
 		return reasonPruned
 	case hasPassed(kept, job):
 		return ""
 	}
 	return interruption(job)
+}
+
+// Continuation returns the run whose steps a further run of some work keeps, or nil, and the doubts about that further run.
+func (r Runs) Continuation(row work.Row, restart bool) (kept *projection.Job, _ []api.Doubt) {
+	if restart {
+		return nil, AfterRestart(r.Doubts(row, nil))
+	}
+
+	kept = r.ToContinue(row)
+	return kept, r.Doubts(row, kept)
+}
+
+// AfterRestart removes the doubts that a user accepts by asking to do the finished steps again.
+func AfterRestart(doubts []api.Doubt) []api.Doubt {
+	return slices.DeleteFunc(doubts, func(d api.Doubt) bool { return d.Reason == reasonSteps })
+}
+
+// Returned says how a job has failed after its code had returned, if a rerun would execute that code again; else "".
+// For a job with steps only a step counts, since the code around steps runs in each replay anyway.
+func Returned(job *projection.Job, keepsSteps bool) string {
+	attempt := job.Live.Run
+
+	switch {
+	case attempt == nil, HasProgress(job) && !keepsSteps:
+		return ""
+	case work.FollowsReturn(attempt.DoubtfulStepError):
+		return attempt.DoubtfulStepError
+	case work.FollowsReturn(attempt.DoubtfulError) && !HasProgress(job):
+		return attempt.DoubtfulError
+	}
+	return ""
 }
 
 func (r Runs) followsPruned(job *projection.Job) bool {

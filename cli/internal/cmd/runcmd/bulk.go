@@ -56,15 +56,14 @@ func (o *cancelManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 }
 
 type retryManyOptions struct {
-	filter       filterOptions
-	ids          []string
-	keepSteps    bool
-	skipDoubtful bool
-	bulk         bulk.Options
+	filter  filterOptions
+	request api.RetryMany // without the filter
+	bulk    bulk.Options
 }
 
 func retryRuns() cmdkit.Command {
 	var opts retryManyOptions
+	in := &opts.request
 	return opts.bulk.Command("run", cmdkit.Command{
 		Name: "retry-many", Usage: "rerun the failed runs that match a filter and need attention, each as a new run with the same input",
 		Example: `belfry run retry-many --ended-since 12h --dry-run
@@ -72,9 +71,12 @@ belfry run retry-many --function mail --since 2d
 belfry run retry-many --ids run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE,run_01KAQ3V9M2Z8Y4T6R1W5X7C0DF`,
 		Flags: append(opts.filter.flags(),
 			bind.Status(&opts.filter.request.Status, "status", "all runs with this `STATUS`: Failed, Canceled or Completed; by default, failed ones that need attention"),
-			bind.List(&opts.ids, "ids", "only the runs `ID,ID,…`"),
-			bind.Bool(&opts.keepSteps, "keep-steps", "keep the finished steps of each run, and continue where it failed"),
-			bind.Bool(&opts.skipDoubtful, "skip-doubtful", "leave out and name the runs whose work may have been done, such as after a timeout"),
+			bind.List(&in.IDs, "ids", "only the runs `ID,ID,…`"),
+			bind.Bool(&in.KeepSteps, "keep-steps", "keep the finished steps of each run, and continue where it failed"),
+			bind.Bool(&in.Restart, "restart", "do the finished steps of each run again"),
+			bind.Bool(&in.Repeat, "repeat", "also rerun work that is done or may have been done, such as after a timeout"),
+			bind.Bool(&in.SkipDoubtful, "skip-doubtful", "leave out completed runs and those with finished steps, instead of refusing"),
+			bind.String(&in.RunAs, "run-as", "run them as the user `NAME_OR_ID` (default: the same users as before)"),
 		),
 		Run: opts.run,
 	})
@@ -85,7 +87,9 @@ func (o *retryManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	in := api.RetryMany{RunList: o.filter.request, IDs: o.ids, KeepSteps: o.keepSteps, SkipDoubtful: o.skipDoubtful}
+	in := o.request
+	in.RunList = o.filter.request
+
 	return o.bulk.Run(ctx, s, bulk.Change{
 		Entity: "run", Name: "retry-many", Verb: "retry", Done: "retried",
 		HasFilter: in.HasFilter(), Filters: "--function or --since", All: "failed run, give --status Failed",

@@ -116,7 +116,7 @@ func noteRemedies(term *terminal.Terminal, first api.Failure, since string) {
 	if first.HasSteps {
 		keep = " --keep-steps"
 	}
-	term.Note("to rerun them: belfry run retry-many --failure %s%s%s --skip-doubtful", first.Run, since, keep)
+	term.Note("to rerun them: belfry run retry-many --failure %s%s%s", first.Run, since, keep)
 	term.Note("if nothing is left to do: belfry run resolve %s", first.Run)
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
@@ -35,13 +34,14 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 	in := &opts.request
 	return cmdkit.Command{
 		Name: "backfill", ChangesMany: true, Usage: "run a schedule for the due times of a past period, oldest first, one at a time", Argument: n.Argument, Example: n.Example("backfill"),
-		Notes: "Times without an offset are in the schedule's time zone. Both ends are inclusive.",
+		Notes: "It leaves out the due times that are done, may be done, are open or are waived. Times without an offset are in the schedule's time zone. Both ends are inclusive.",
 		Flags: bind.Flags{
 			bind.Time(&in.From, "from", "the first `TIME` or date, or a duration ago such as 30d"),
 			bind.Time(&in.To, "to", "the last `TIME`, or a duration ago; a date includes that whole day (default: now)"),
-			bind.Bool(&in.Missing, "missing", "only the due times that trigger ledger shows as missing; their finished steps are kept"),
-			bind.Bool(&in.IgnoreOtherRuns, "ignore-other-runs", "with --missing: start although other runs may have done the work; --dry-run names them"),
-			bind.Bool(&in.Restart, "restart", "with --missing: run each time from its beginning, without its finished steps"),
+			bind.Bool(&in.Missing, "missing", "only the due times that trigger ledger shows as missing"),
+			bind.Bool(&in.Repeat, "repeat", "also run the times whose work is done or may be done; with --missing, only the latter"),
+			bind.Bool(&in.IgnoreOtherRuns, "ignore-other-runs", "with --missing: the same as --repeat"),
+			bind.Bool(&in.Restart, "restart", "run each time from its beginning, without its finished steps"),
 			bind.Bool(&in.DryRun, "dry-run", "only count the due times"),
 			bind.Bool(&in.IfMissed, "if-missed", "start only if --from and --to still name the expired times, or the rest of an ended backfill"),
 			bind.Bool(&in.Cancel, "cancel", "cancel the backfill that is in progress"),
@@ -53,7 +53,7 @@ func backfillTrigger(n crud.Entity[api.Trigger]) cmdkit.Command {
 
 func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error) {
 	in := o.request
-	ranged := in.From != "" || in.To != "" || in.Missing || in.IgnoreOtherRuns || in.Restart
+	ranged := in.From != "" || in.To != "" || in.Missing || in.IgnoreOtherRuns || in.Restart || in.Repeat
 	switch {
 	case in.Cancel && (ranged || in.DryRun || o.wait):
 		return cmderr.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
@@ -90,15 +90,15 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 			return cmdkit.PrintResponse(s, raw, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
 		}
 
-		noteBackfilled(s, started)
+		noteBackfilled(s, in, started)
 	}
 	return awaitBackfill(ctx, s, in.ID)
 }
 
 // explainRefusal lists all the work that a confirmation would cover, and names the flag for it. Other errors stay as they are.
 func explainRefusal(ctx context.Context, s *cmdkit.Session, in api.TriggerBackfill, refusal error) error {
-	if !api.Is(refusal, api.Conflict) || api.FieldOf(refusal) != "ignore_other_runs" {
-		return refusal
+	if !api.Is(refusal, api.Conflict) || api.FieldOf(refusal) != "repeat" {
+		return cmdkit.RerunError(refusal)
 	}
 
 	in.DryRun = true
@@ -107,11 +107,16 @@ func explainRefusal(ctx context.Context, s *cmdkit.Session, in api.TriggerBackfi
 		cmdkit.NoteWarnings(s, describe.Doubts(plan.Doubts))
 		s.Term.Note("if a time is done: belfry trigger settle %s --time TIME, with --run RUN or --waive REASON", render.ShellWord(s.Arg()))
 	}
-	return fmt.Errorf("%w with --ignore-other-runs", refusal)
+	return cmdkit.RerunError(refusal)
 }
 
-func noteBackfilled(s *cmdkit.Session, b api.Backfilled) {
-	cmdkit.NoteWarnings(s, cmp.Or(describe.Doubts(b.Doubts), strings.Replace(b.Note, "with missing,", "with --missing,", 1)))
+func noteBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled) {
+	note := b.Note
+	if in.Missing { // its note names only the first doubts
+		note = cmp.Or(describe.Doubts(b.Doubts), note)
+	}
+
+	cmdkit.NoteWarnings(s, note)
 	if b.Continued > 0 {
 		s.Term.Note("the finished steps of %s are kept; if their results cause the failure, add --restart", render.Count(b.Continued, "due time"))
 	}
@@ -123,14 +128,17 @@ func printBackfilled(s *cmdkit.Session, in api.TriggerBackfill, b api.Backfilled
 		return s.Term.Print("the backfill starts no more runs\n")
 	case b.Count == 0 && in.Missing:
 		return s.Term.Print("nothing is missing in that period\n")
+	case b.Count == 0 && b.LeftOut > 0:
+		defer noteBackfilled(s, in, b)
+		return s.Term.Print("no due time in that period gets a run\n")
 	case b.Count == 0:
 		return s.Term.Print("no due times in that period\n")
 	case in.DryRun:
-		defer noteBackfilled(s, b)
+		defer noteBackfilled(s, in, b)
 		return s.Term.Print("would run ", occurrences(b), "\n")
 	}
 	defer s.Term.Note("to see its progress: belfry trigger backfill %s --wait", render.ShellWord(s.Arg()))
-	defer noteBackfilled(s, b)
+	defer noteBackfilled(s, in, b)
 	return s.Term.Print("runs ", occurrences(b), "\n")
 }
 
