@@ -41,8 +41,10 @@ func TestRunAgainKeepsTheDataAndNamesTheUser(t *testing.T) {
 	u := visit(t, n.Process, "/runs/"+run)
 	u.logIn("eve", token)
 	u.click("Rerun…")
-	u.sees("runs as you (eve), not as admin")
+	u.click("Run it as me (eve), not as admin")
 	u.click("Rerun")
+	u.sees("The run has completed.")
+	u.click("Rerun anyway")
 	u.sees("Rerun of", "Runs as eve", "got [20.0, {'2': 0, '1': 0}]")
 }
 

@@ -35,11 +35,13 @@ func TestAnOperatorSettlesDueTimes(t *testing.T) {
 	u.sees("may have been done: its code was cut off by Timeout", "09:00 to 09:00:02")
 	u.screenshot("missing")
 
-	// Only a backfill of missing times needs a confirmation.
+	// A backfill of missing times needs a confirmation. A plain one leaves out what may be done.
 	u.click("Backfill the missing…")
 	u.sees("Sat 2 Nov 2024, 09:00: its code was cut off by Timeout", manual, "These times still need their runs")
 	u.screenshot("doubts")
 	u.click("Only missing times")
+	u.sees("1 due time left out, since the work may have been done")
+	u.click("Also run the times that are done or may be done")
 	u.sees("this backfill does work again")
 	u.until("the form needs no confirmation", `document.querySelector("dialog form").checkValidity()`)
 	u.screenshot("plain backfill")

@@ -1,11 +1,11 @@
 // Runs many runs again, on the server: those that are selected, or all that match the filters.
 import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
-import { ApiError, ask, type Page, requestId, type Run } from "../api"
+import { ApiError, ask, failure, type Page, requestId, type Run } from "../api"
 import { refresh, useAnswer } from "../live"
 import { askFirst, count, type Fields, say } from "../parts"
 import { go } from "../route"
-import { actsForOthers, me } from "../session"
+import { me } from "../session"
 import type { RetriedMany } from "../records"
 import { Doubts, Warnings } from "./doubts"
 
@@ -53,10 +53,8 @@ function sayNone(found: RetriedMany, status: string): void {
 export async function askRunAgain(which: Which, done?: () => void, what?: ComponentChildren): Promise<void> {
   const status = (which.status ?? "Failed").toLowerCase()
   const isUndone = status !== "completed" // users rerun completed runs to do all their work again
-  const request = { ...which, keep_steps: isUndone }
-  const cautious = { ...request, ...(isUndone && { skip_doubtful: true }) }
-
-  const found = await ask<RetriedMany>("run.retry_many", { ...cautious, dry_run: true })
+  const { cautious, found } = await countRuns({ ...which, ...(isUndone ? { keep_steps: true } : { repeat: true }) })
+  const request = { ...cautious, repeat: true }
   if (!found.matched && !found.doubtful) return sayNone(found, status)
 
   const all = found.doubtful ? await ask<RetriedMany>("run.retry_many", { ...request, seq: found.seq, dry_run: true }) : found
@@ -73,10 +71,25 @@ export async function askRunAgain(which: Which, done?: () => void, what?: Compon
     title: `Rerun ${found.doubtful && found.matched ? "up to " : ""}${count(all.matched, status + " run")}?`, yes: "Rerun", act,
     says: <>
       <p>{what ?? (which.ids ? "These are selected." : filtered ? "These match the filters." : "No filter is set, so this includes all of them.")}</p>
-      <p>Each gets its own data again, and the newest code runs as {actsForOthers() ? "the same user as before" : `you (${me()})`}.{isUndone && " Steps that have finished are kept."}</p>
+      <p>Each gets its own data again, and the newest code runs{!cautious.run_as && " as the same user as before"}. {isUndone
+        ? "Steps that have finished are kept."
+        : "All their work is done again, and so is that of the tasks which follow them in a chain."}</p>
     </>,
-    fields: () => <Plan cautious={found} all={all} />,
+    fields: () => <>
+      <Plan cautious={found} all={all} />
+      {!!cautious.run_as && <p><label><input type="checkbox" required /> Run them as me ({me()}), also those of other users</label></p>}
+    </>,
   })
+}
+
+/** Sends a dry run. If the role cannot rerun the work as its own users, the returned request names the present user. */
+async function countRuns(cautious: Which): Promise<{ cautious: Which; found: RetriedMany }> {
+  try {
+    return { cautious, found: await ask<RetriedMany>("run.retry_many", { ...cautious, dry_run: true }) }
+  } catch (error) {
+    if (failure(error).field !== "run_as" || cautious.run_as) throw error
+    return countRuns({ ...cautious, run_as: me() })
+  }
 }
 
 /** What the dry runs say, without and with the runs whose work may have been done. */

@@ -8,7 +8,7 @@ import { momentIn, toInput } from "../time"
 import { cityOf, shownZone, showsUTC } from "../zones"
 import { Doubts, Warnings } from "./doubts"
 
-type Times = Pick<Backfill, "count" | "first" | "last" | "note" | "doubts" | "continued">
+type Times = Pick<Backfill, "count" | "first" | "last" | "left_out" | "note" | "doubts" | "continued">
 
 /** "12 runs, for Sat 31 Jan, 09:00 to Thu 31 Dec, 09:00", by the clocks of the schedule. */
 function timesWords({ count: n, first, last }: Times, { time_zone: zone }: Trigger): string {
@@ -23,30 +23,33 @@ export function BackfillDialog({ trigger: t, missingIn, close }: { trigger: Trig
   const [from, setFrom] = useState(missingIn?.from ?? ""), [to, setTo] = useState(missingIn?.to ?? today)
   const [missing, setMissing] = useState(!!missingIn)
   const [restart, setRestart] = useState(false)
-  const input = { id: t.id, from, ...(to && { to }), ...(missing && { missing }), ...(missing && restart && { restart }) }
+  const [repeat, setRepeat] = useState(false)
+  const repeats = repeat && !missing
+  const input = { id: t.id, from, ...(to && { to }), ...(missing && { missing }), ...(restart && !repeats && { restart }), ...(repeats && { repeat }) }
   const typed = from >= "1970" && to >= "1970" // while somebody types the year, it is 0002, 0020 and 0202
   const counted = useAnswer<Times>("trigger.backfill", typed ? { ...input, dry_run: true } : undefined), n = counted.value?.count
   const status = useRef<HTMLParagraphElement>(null), refusal = counted.error && withLabels(counted.error, status.current?.closest("form"))
-  const { note, doubts, continued } = counted.value ?? {}
+  const { note, doubts, continued, left_out: leftOut } = counted.value ?? {}
   const otherRuns = missing && !!note // a leader of an older release sends the note without doubts
   const send = async () => {
     // The form requires the checkbox of OtherRuns. After a refusal, the preview names the runs that have begun since.
-    const started = await ask<Times>("trigger.backfill", { ...input, ...(otherRuns && { ignore_other_runs: true }) }).finally(() => counted.reload())
+    const started = await ask<Times>("trigger.backfill", { ...input, ...(otherRuns && { repeat: true }) }).finally(() => counted.reload())
     say(started.count ? "The backfill has begun" : "There is nothing to run")
     close()
   }
   return <Dialog title={`Backfill ${t.name}`} close={close}>
-    <p>It runs once for each of its times on these days{missing ? " that has no success, unfinished run or settlement" : ", also for those that have run before"}. The runs go one after the other, and their effects are real.</p>
+    <p>It runs once for each of its times on these days{repeats ? ", also for those that are done" : missing ? " that the ledger shows as missing" : " that has no success, unfinished run or settlement"}. The runs go one after the other, and their effects are real.</p>
     <Form manual="missed-runs#backfill-a-past-period" send={send} submit={n ? `Start ${count(n, "run")}` : "Start"} close={close}>{error => <>
       <div class="pair">
         <InputField label="First day" name="from" error={error} hint={`${cityOf(t.time_zone)} time`} type="date" required min="1970-01-01" value={from} onInput={event => setFrom(event.currentTarget.value)} />
         <InputField label="Last day" name="to" error={error} type="date" required value={to} onInput={event => setTo(event.currentTarget.value)} />
       </div>
       <p class="first"><label><input type="checkbox" name="missing" checked={missing} onChange={event => setMissing(event.currentTarget.checked)} /> Only missing times</label></p>
-      <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? `It has no ${missing ? "missing" : "past"} time on these days.` : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
+      <p role="status" ref={status}>{n ? <b>{timesWords(counted.value!, t)}.</b> : n === 0 ? leftOut ? "No time on these days gets a run." : `It has no ${missing ? "missing" : "past"} time on these days.` : !counted.error && <span class="soft">{typed ? "Counting…" : "Choose the days to see how many runs they have."}</span>}</p>
       {!!continued && <p>{count(continued, "run")} {continued === 1 ? "continues" : "continue"} after the finished steps of an earlier run.</p>}
-      {missing && (restart || !!continued) && <p><label><input type="checkbox" name="restart" checked={restart} onChange={event => setRestart(event.currentTarget.checked)} /> Run the finished steps again</label></p>}
-      {otherRuns ? <OtherRuns key={JSON.stringify([from, to, note, doubts])} of={counted.value!} zone={t.time_zone} /> : <Warnings note={note} />}
+      {!missing && (repeat || !!leftOut) && <p><label><input type="checkbox" name="repeat" checked={repeat} onChange={event => setRepeat(event.currentTarget.checked)} /> Also run the times that are done or may be done</label></p>}
+      {!repeats && (restart || !!continued) && <p><label><input type="checkbox" name="restart" checked={restart} onChange={event => setRestart(event.currentTarget.checked)} /> Run the finished steps again</label></p>}
+      {otherRuns ? <OtherRuns key={JSON.stringify([from, to, note, doubts])} of={counted.value!} zone={t.time_zone} /> : <Warnings note={note?.replace(/; [^;\n]*set repeat$/gm, "")} />}
       {refusal?.message !== error?.message && <ErrorNote error={refusal} />}
     </>}</Form>
   </Dialog>
