@@ -13,7 +13,7 @@ import (
 func TestAColdStartHasItsTimeAndItsReason(t *testing.T) {
 	t.Parallel()
 	r := open(t, python.Config{RunsMax: 2})
-	j := job(t, "import time\ntime.sleep(0.05)\n"+execute("pass"))
+	j := job(t, "import time\ntime.sleep(0.05)\n"+execute("time.sleep(0)"))
 
 	if o, _ := run(t, r, j); coldReason(o) != wire.ColdFirst || o.ColdStart.LoadMS < 50 {
 		t.Fatalf("got %+v, want a first start that includes the 50 ms of the top level", o.ColdStart)

@@ -207,6 +207,10 @@ func TestAHiddenModuleIsExplained(t *testing.T) {
 	if err := failed(t, r, j, "ModuleNotFoundError"); !strings.Contains(err.Message, "--read "+dir) {
 		t.Errorf("got error %q, want the hint --read %s", err.Message, dir)
 	}
+	j = job(t, execute("import glob\nglob.glob('"+dir+"/*')"))
+	if err := failed(t, r, j, "DirectoryHidden"); strings.Count(err.Message, "--read "+dir) != 1 {
+		t.Errorf("got error %q for a search in its directory, want the hint --read %s", err.Message, dir)
+	}
 	j = job(t, execute("import no_such_module"))
 	if err := failed(t, r, j, "ModuleNotFoundError"); strings.Contains(err.Message, "sandbox") || !strings.Contains(err.Message, "dependency block") {
 		t.Errorf("got error %q for a module that does not exist, want no hint", err.Message)

@@ -147,7 +147,8 @@ func TestNoThreadOutlivesItsRun(t *testing.T) {
 	t.Parallel()
 	r, jobFor := borrow(t), warmJobs(t)
 	for _, daemon := range []string{"True", "False"} {
-		outcome, lines := run(t, r, jobFor(`import os, threading, time
+		outcome, lines := run(t, r, jobFor(`import os, threading, time, valstorm
+valstorm.run._spec["deadline"] = "2020-01-01T00:00:00Z" # until which the run waits for its threads
 def work():
     while True:
         print("at work")

@@ -144,7 +144,7 @@ func TestAThreadThatStillSchedulesCostsTheWorker(t *testing.T) {
 	jobFor := warmJobs(t)
 	before := pidOf(t, r, jobFor("import os; return os.getpid()"))
 	j := jobFor("import ctypes, signal, threading\nfrom valstorm import schedule\nsignal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])\n" +
-		"threading.Thread(target=schedule, args=('f',), kwargs={'after': 1}).start()\nsignal.sigwait([signal.SIGALRM])\nctypes.CDLL(None).puts(b'ended')")
+		"threading.Thread(target=schedule, args=('f',), kwargs={'after': 1}, daemon=True).start()\nsignal.sigwait([signal.SIGALRM])\nctypes.CDLL(None).puts(b'ended')")
 	if outcome := runWithLateAnswer(t, r, j, before); outcome.Kind != wire.Completed {
 		t.Fatalf("got outcome %s, want completed: %+v", outcome.Kind, outcome.Error)
 	}

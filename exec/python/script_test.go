@@ -10,35 +10,47 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-// A script that works outside of execute does so only once for each process. If its execute is empty, the output warns
-// of that.
-func TestAScriptWithAnEmptyExecuteGetsAWarning(t *testing.T) {
-	setting.Long(t)
+const emptyExecute = "def execute(current_user, **kwargs): pass\n"
+
+func TestAPastedScriptWorksInEachRun(t *testing.T) {
 	t.Parallel()
-	const empty = "def execute(current_user, **kwargs): pass\n"
 	r := borrow(t)
+	const late = "import threading\nthreading.Timer(0.05, print, ['work']).start()\n"
+
 	for name, c := range map[string]struct {
-		code  string
-		warns bool
+		code          string
+		keepWorker    bool
+		runsPerWorker int
 	}{
-		"a script":                        {"print('work')\n" + empty, true},
-		"a script with main":              {"def main(): print('work')\nif __name__ == '__main__':\n    main()\n" + empty, true},
-		"only an empty execute":           {empty, false},
-		"an empty execute after a logger": {"\"\"\"Later.\"\"\"\nimport logging\nlogger = logging.getLogger()\n" + empty, false},
-		"ordinary code":                   {"import logging\nlogging.captureWarnings(True)\n" + execute("return 1"), false},
-		"an execute that returns a value": {"print('work')\n" + execute("return 'x'"), false},
+		"with a thread":        {code: late + emptyExecute},
+		"with keep_worker":     {code: late + emptyExecute, keepWorker: true},
+		"with runs_per_worker": {code: "done = print('work')\nasync " + emptyExecute, runsPerWorker: 2},
 	} {
-		j := job(t, c.code)
-		for n := range 2 {
-			outcome, lines := run(t, r, j)
-			if warned := strings.Contains(outputText(lines), "execute does nothing"); outcome.Kind != wire.Completed || warned != c.warns {
-				t.Errorf("%s, run %d: got outcome %s, output %q, want a warning: %t", name, n+1, outcome.Kind, outputText(lines), c.warns)
+		t.Run(name, func(t *testing.T) {
+			j := job(t, c.code)
+			j.KeepWorker = c.keepWorker
+			j.RunsPerWorker = c.runsPerWorker
+
+			for range 2 {
+				if output := outputText(completed(t, r, j, new(any))); output != "stdout|work\n" {
+					t.Errorf("got the output %q", output)
+				}
 			}
-		}
+		})
+	}
+}
+
+func TestAStoredScriptWhoseGuardNeverRunsFails(t *testing.T) {
+	t.Parallel()
+	j := job(t, "print('work')\nif __name__ == '__main__': main()\n"+emptyExecute)
+
+	o, lines := run(t, borrow(t), j)
+
+	if !o.Final || !strings.Contains(o.Error.Message, "move that code into execute") || len(lines) > 0 {
+		t.Errorf("got %+v with the output %q", o.Error, outputText(lines))
 	}
 }
 

@@ -104,7 +104,7 @@ func TestWhichThreadsKeepTheWorkerWarm(t *testing.T) {
 	}{
 		"an idle pool":       {pool, "pool.submit(print, 'work').result()", ""},
 		"a writer of logs":   {listener, "logging.info('work')", ""},
-		"a busy pool":        {pool, "print('work')\ne = threading.Event()\npool.submit(e.wait)\nthreading._register_atexit(e.set)", wire.ColdLeftovers},
+		"a busy pool":        {pool, "pool.submit(lambda: [time.sleep(0.05), print('work')])", ""},
 		"the function's own": {"", "print('work')\nthreading.Thread(target=time.sleep, args=(999,), daemon=True).start()", wire.ColdLeftovers},
 		"a library's that runs the function's code": {
 			"", "print('work')\ne = threading.Event()\nlib.begin()\nlib.jobs.put(lambda: [e.set(), time.sleep(999)])\ne.wait()", wire.ColdLeftovers},
@@ -116,6 +116,33 @@ func TestWhichThreadsKeepTheWorkerWarm(t *testing.T) {
 				if output := wantRun(t, r, j, "null", cold); output != "stdout|work\n" {
 					t.Errorf("got the output %q", output)
 				}
+			}
+		})
+	}
+}
+
+func TestARunWaitsForItsOwnThreadsAndJobs(t *testing.T) {
+	t.Parallel()
+	r := open(t, python.Config{Sandbox: python.LevelProcess})
+
+	// Only a run that is under way can use a step.
+	const top = "import concurrent.futures as f, threading, time, valstorm\n" +
+		"def work():\n    time.sleep(0.05)\n    print(valstorm.step('s', str, 'work'))\n"
+	const heartbeat = "def beat():\n    if not ends.is_set(): threading.Timer(0.01, beat).start()\n" +
+		"ends = threading.Event()\nthreading._register_atexit(ends.set)\nbeat()\n"
+
+	for name, c := range map[string]struct{ top, body string }{
+		"a thread":                   {"", "threading.Thread(target=work).start()"},
+		"a job that starts a thread": {"", "f.ThreadPoolExecutor().submit(threading.Thread(target=work, daemon=False).start)"},
+		"a job of a process pool":    {"pool = f.ProcessPoolExecutor(1)\n", "pool.submit(time.sleep, 0.05)\npool.submit(print, 'work', flush=True)"},
+		"none of the top level":      {heartbeat, "work()"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLasting(t, r, top+c.top+execute(c.body))
+			l.TimeoutMS = 0 // so a wait for the wrong thread hangs
+
+			if got := l.finish(); got != "work | completed null" {
+				t.Error(got)
 			}
 		})
 	}

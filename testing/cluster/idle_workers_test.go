@@ -34,7 +34,7 @@ func TestIdleWorkersHoldAsManyConnectionsAsTheFlagsAllow(t *testing.T) {
 		defer server.Close()
 
 		const functions = 4
-		code := fmt.Sprintf("import socket\nheld = socket.create_connection(%q.split(':'))\ndef execute(current_user, **kwargs):\n    pass\n", server.Listener.Addr())
+		code := fmt.Sprintf("import socket\nheld = socket.create_connection(%q.split(':'))\ndef execute(current_user, **kwargs):\n    held.fileno()\n", server.Listener.Addr())
 		for n := range functions {
 			f := must[api.Function](t)(c.Functions().Create(wait.Context(t), api.FunctionInput{Name: new(fmt.Sprint(pool, n)), Pool: &pool, Code: &code}))
 			must[api.Run](t)(c.RunFunction(wait.Context(t), api.Call{ID: f.ID, Wait: "1m"}))

@@ -36,9 +36,15 @@ func runErrors() []runError {
 			guide:   "retries.md",
 		},
 		{
+			name:    "DirectoryHidden",
+			meaning: "The code has searched a directory that the sandbox hides, with `glob`, `pathlib` or `os.walk`. These would have found nothing there.",
+			remedy:  "Start the executor with `--read` for that directory. If the code can do without it, list it with `os.listdir`, and catch `PermissionError`.",
+			guide:   "executors.md",
+		},
+		{
 			name:    "ExecuteMissing",
-			meaning: "After Belfry loaded the code, the name `execute` was missing or was not a function.",
-			remedy:  "Define `execute(current_user, **kwargs)` at the top level, and do not assign another value to that name.",
+			meaning: "After Belfry loaded the code, the name `execute` was missing or was not a function. Or `execute` is empty, and the work is under `if __name__ == \"__main__\"`, which Belfry never runs.",
+			remedy:  "Define `execute(current_user, **kwargs)` at the top level, put the work into it, and do not assign another value to that name.",
 			guide:   "functions.md",
 		},
 		{

@@ -14,7 +14,7 @@ var words = map[wire.ColdReason]string{
 	wire.ColdFirst:       "no worker had loaded this version with these settings yet: later runs reuse this worker",
 	wire.ColdUser:        `the warm workers belonged to other users: isolation = "shared" lets users share workers`,
 	wire.ColdBusy:        "the warm workers were busy with other runs: later runs reuse this worker, too",
-	wire.ColdFresh:       `the function asks for a new worker for each run: isolation = "warm" reuses workers`,
+	wire.ColdFresh:       `the function asks for a new worker for each run, or has an empty execute: isolation = "warm" reuses workers if execute does the work`,
 	wire.ColdFailure:     "an exception, a timeout, a cancel or a crash retired the last worker: keep_worker = true keeps it after an exception",
 	wire.ColdWait:        "the last worker ended at a wait inside try or with, or with an open connection: leave the block and close the connection first, or set keep_worker = true, with which only a skipped finally or with ends it",
 	wire.ColdLeftovers:   "an earlier run left processes, threads or open files behind, or changed its process: clean up before execute returns, or set keep_worker = true",

@@ -34,7 +34,6 @@ func TestForkedWorkersShareNeitherConnectionsNorRandomNumbers(t *testing.T) {
 			"the parent has its connections": 1,
 			"a transaction of SQLAlchemy":    1,
 			"the import keeps a connection":  2,
-			"all workers share":              0,
 			"Traceback":                      0,
 		} {
 			if got := strings.Count(log, text); got != want {

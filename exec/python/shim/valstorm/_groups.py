@@ -10,7 +10,8 @@ _NAME = "BaseExceptionGroup"
 
 def is_group(error: BaseException) -> bool:
     """Before Python 3.11, anyio and Trio raise the groups of the package exceptiongroup."""
-    return isinstance(error, getattr(builtins, _NAME, None) or getattr(sys.modules.get("exceptiongroup"), _NAME, ()))
+    home = builtins if hasattr(builtins, _NAME) else sys.modules.get("exceptiongroup")
+    return isinstance(error, getattr(home, _NAME, ()))
 
 
 def members(error: BaseException) -> list[BaseException]:

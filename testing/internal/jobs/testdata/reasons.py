@@ -21,6 +21,11 @@ CLEAN_DIRECTORY = Reason(
     "Belfry removes the files that a run leaves in its working directory. Other code finds them in later runs.",
     "A script may expect that a file or folder does not exist yet.",
 )
+THREADS_CONTINUE = Reason(
+    WORKERS,
+    "A run completes without waiting for its threads and its jobs of pools, which continue. Other code waits for them.",
+    "The worker stays, and such a thread may serve later runs.",
+)
 HOOK_STAYS = Reason(
     WORKERS,
     "A hook that a task registers while it runs stays for all later runs of its worker. "

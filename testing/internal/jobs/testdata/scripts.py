@@ -44,6 +44,11 @@ def looks_for_the_secret(cell: NodeCell) -> None:
     cell.note([FILE_SECRET in text for text in (cell.output, cell.traceback) if "key=" in text])
 
 
+def awaits_mail(cell: NodeCell) -> None:
+    cell.run()
+    until(lambda: "mailed" in cell.story())
+
+
 def signaled(cell: NodeCell) -> None:
     """Sends "go" by key once the run waits for it. These rows also wait through an upgrade."""
     cell.run(signal=True)

@@ -5,6 +5,8 @@ import sys
 from importlib import invalidate_caches
 from importlib.util import find_spec
 
+from valstorm._script import GUARD_NEVER_RUNS, idle_guard, is_script
+
 from belfry_shim.checks.modules import MAIN, once, parse, reached
 from belfry_shim.checks.names import STEPS, call_names
 
@@ -24,6 +26,9 @@ def check(code, files=None):
     found = list(definitions(tree.body))
     if not found:
         return _flaw("there is no function execute; %s and put your code inside it, indented" % WRITE, 0, 0)
+    guard = idle_guard(tree)
+    if guard:
+        return _flaw(GUARD_NEVER_RUNS, guard.lineno, guard.col_offset + 1)
     if found[-1] is None:
         return None  # its arguments are known only when it runs
     for node in found:
@@ -43,6 +48,10 @@ def check_async(code: str) -> "dict[str, object] | None":
     found = list(definitions(module.tree.body))
     if all(isinstance(node, ast.FunctionDef) for node in found):
         message = "runs_per_worker needs async code; write async def execute, or set runs_per_worker to 0"
+        return _flaw(message, found[-1].lineno, found[-1].col_offset + 1)
+
+    if is_script(module.tree):
+        message = "execute is empty, and with runs_per_worker the top level runs only once: move the work into execute"
         return _flaw(message, found[-1].lineno, found[-1].col_offset + 1)
 
     steps = [(call.lineno, call.col_offset + 1, name) for call, name in call_names(module).items() if name in STEPS]
@@ -115,15 +124,6 @@ def _found(name):
         return name in sys.modules or find_spec(name) is not None
     except (ImportError, ValueError):  # such as a module without a spec
         return True
-
-
-def works(code):
-    """Whether the top level of a module does more than import, define and assign."""
-    setup = (ast.Import, ast.ImportFrom, ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef, ast.Assign, ast.AnnAssign)
-    return any(
-        not isinstance(node, setup) and not (isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant))
-        for node in ast.parse(code).body
-    )
 
 
 def definitions(body):

@@ -25,7 +25,7 @@ class Job(Protocol):
     name: str
     module: str  # the name of a stored function's module, or ""
     is_loaded: bool
-    idle: bool  # only its top level does work
+    is_script: bool  # only its top level does work, so each run needs a new worker
     seed: Any  # the state of `random` with which each run begins, or None
     reports_aborts: bool  # see Application
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 import traceback
 from typing import Any, Callable, Protocol
 
-from belfry_shim.fork import sockets
 from belfry_shim.fork.django_connections import DjangoConnections
 from belfry_shim.fork.engines import Engines
 from belfry_shim.fork.objects import Objects
 from belfry_shim.fork.seeds import Seeds
+from belfry_shim.fork.sockets import Sockets
 
 
 class Pools(Protocol):
@@ -27,11 +27,12 @@ class Inheritance:
     """Make it before the import. A fork must keep it: a driver that frees a connection may end it for the parent."""
 
     def __init__(self) -> None:
+        self.sockets = Sockets()
         self._seeds = Seeds()
         self._pools: list[Pools] = []
 
     def search(self) -> list[str]:
-        """Call it before the first fork. A later search replaces it. Returns warnings about what stays shared."""
+        """Call it before the first fork. A later search replaces it. Returns warnings about what workers miss."""
         objects = Objects()
         self._seeds.search(objects)
 
@@ -39,18 +40,22 @@ class Inheritance:
         for library in _LIBRARIES:
             try:
                 self._pools.append(library(objects))
-            except Exception:  # of an unknown version, whose sockets get the warning
+            except Exception:  # of an unknown version, whose sockets each fork ends
                 traceback.print_exc()
 
         dropped = [connection for pools in self._pools for connection in pools.connections]
-        return [text for pools in self._pools for text in pools.warnings] + sockets.warnings(objects, dropped)
+        self.sockets.search(objects, dropped)
+        return [text for pools in self._pools for text in pools.warnings]
 
     def settle(self) -> None:
         """Call it after the last search."""
         self._seeds.stop()
 
-    def drop(self) -> None:
-        """Call it in each fork, before the application's code."""
+    def drop(self, is_alone: bool) -> None:
+        """Call it in each fork, before the application's code. One that `is_alone` may use the import's sockets."""
         self._seeds.renew()
+        if not is_alone:
+            self.sockets.end()
+
         for pools in self._pools:
             pools.drop()

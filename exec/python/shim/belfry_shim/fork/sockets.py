@@ -1,22 +1,27 @@
-"""Finds the connections on which workers could read each other's responses."""
+"""Ends, for one fork, the connections on which workers could read each other's responses."""
 
 from __future__ import annotations
 
 import _socket
 import os
+import re
 import select
 import socket
+import traceback
 from contextlib import suppress
 from typing import Any
 
 from belfry_shim.fork.objects import Objects
 
-PEERS_MAX = 10  # that the warning names
+PEERS_MAX = 10  # that the hint names
 
-_SHARED = (
-    "all workers share the connections to %s, and may read each other's responses: close them during the import, "
-    "or connect in a valstorm.lifespan or in Celery's worker_process_init"
+_HINT = (
+    "the import has connected to %s, and workers find that closed since they cannot share it: "
+    "if this is the cause, connect in a valstorm.lifespan or in Celery's worker_process_init"
 )
+
+# How drivers describe a connection that has ended. Few of them keep the error of the system.
+_ENDED = r"(?i)broken pipe|\beof|gone away|lost connection|connection\b.{0,30}\b(closed|lost)|closed the connection"
 
 # These connect again after a fork, or never read.
 _HARMLESS = (
@@ -30,15 +35,49 @@ _TO_SOCKET = ("_sock", "sock", "_usock", "socket", "_socket", "_transport", "_wr
 _DEPTH_MAX = 4
 
 
-def warnings(objects: Objects, dropped: list[Any]) -> list[str]:
-    """`dropped` are connections that no fork uses."""
-    peers = {fd: _peer_of(fd) for fd in map(int, os.listdir("/dev/fd")) if fd > 2}
-    if not any(peers.values()):
-        return []
+class Sockets:
+    def __init__(self) -> None:
+        self._harmless: list[Any] = []
+        self._ended: set[str] = set()  # their peers
 
-    harmless = set(map(_descriptor_of, dropped + _harmless(objects)))
-    shared = sorted({peer for fd, peer in peers.items() if peer and fd not in harmless})
-    return [_SHARED % ", ".join(shared[:PEERS_MAX])] if shared else []
+    def search(self, objects: Objects, dropped: list[Any]) -> None:
+        """`dropped` are connections that no fork uses."""
+        self._harmless = dropped + _harmless(objects)
+
+    def end(self) -> None:
+        """Makes each look as if its server had closed it, so that a pool connects again.
+
+        The fork looks for them itself, because a thread of the parent may have connected since the search."""
+        peers = _peers()
+        kept = set(map(_descriptor_of, self._harmless)) if peers else set()
+
+        for fd, peer in peers.items():
+            if fd not in kept and not _is_output(fd):
+                _end(fd)
+                self._ended.add(peer)
+
+    def hint(self, error: BaseException) -> str:
+        """Returns what to do about an error that may come from an ended connection, or ""."""
+        if not self._ended:
+            return ""
+
+        text = "".join(traceback.format_exception_only(type(error), error))
+        return _HINT % ", ".join(sorted(self._ended)[:PEERS_MAX]) if re.search(_ENDED, text) else ""
+
+
+def _end(fd: int) -> None:
+    """Its number stays taken. After a close, the driver would write to the next file that gets it."""
+    ended, other = _socket.socketpair()
+    other.close()
+
+    ended.setblocking(os.get_blocking(fd))
+    os.dup2(ended.fileno(), fd, inheritable=False)
+    ended.close()
+
+
+def _is_output(fd: int) -> bool:
+    """Under systemd, a copy of standard output is a connection to the journal."""
+    return any(os.path.sameopenfile(fd, stream) for stream in (1, 2))
 
 
 def _harmless(objects: Objects) -> list[Any]:
@@ -59,10 +98,19 @@ def _descriptor_of(connection: Any) -> int | None:
     return None
 
 
+def _peers() -> dict[int, str]:
+    """Returns the peer of each connection, by descriptor."""
+    timeout = _socket.getdefaulttimeout()
+    _socket.setdefaulttimeout(None)  # with one, a probe would make the socket non-blocking, also for the parent
+    try:
+        return {fd: peer for fd in map(int, os.listdir("/dev/fd")) if fd > 2 and (peer := _peer_of(fd))}
+    finally:
+        _socket.setdefaulttimeout(timeout)
+
+
 def _peer_of(fd: int) -> str:
     """Returns "" for a file, a listener, a pair of sockets, datagrams, and a connection that its peer has closed."""
     try:
-        is_blocking = os.get_blocking(fd)
         probe = _socket.socket(fileno=fd)
     except OSError:
         return ""
@@ -73,7 +121,6 @@ def _peer_of(fd: int) -> str:
         return ""
     finally:
         probe.detach()
-        os.set_blocking(fd, is_blocking)  # after socket.setdefaulttimeout, the probe has changed that
 
     return "%s port %s" % peer[:2] if isinstance(peer, tuple) else os.fsdecode(peer).replace("\0", "@")
 

@@ -9,5 +9,6 @@ user     the name of a worker's user
 killer   kills all processes of a user
 ipc      removes the shared memory of a user
 hints    what to do about errors that come from sandboxes
+listing  keeps a hidden directory from looking empty
 libc     calls of the C library
 """

@@ -58,6 +58,12 @@ class Hints:
             return _DEPENDENCY_BLOCK
         return hint
 
+    def of_directory(self, directory: str) -> str:
+        """Returns how to open a directory that cannot be listed, or "" if only its mode protects it."""
+        if any(contains(allowed, directory) for allowed in (*self._readable, *self._writable)):
+            return ""
+        return self._advise_flag(directory, "start the executor with --read %s" % directory)
+
     def _of_protected(self, causes: list[BaseException]) -> str:
         """Explains a denied path among Belfry's own files, at the level process."""
         names = [name for cause in causes if isinstance(cause, PermissionError) for name in (cause.filename, cause.filename2)]

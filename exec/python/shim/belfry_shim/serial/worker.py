@@ -4,6 +4,7 @@ import os
 import signal
 import sys
 import threading
+from _thread import _count as thread_count
 from time import time_ns
 
 from valstorm import _attempt, _host, _json, _large, _sentry_support
@@ -18,7 +19,7 @@ from belfry_shim.code.scope import Scope
 from belfry_shim.process import outcome
 from belfry_shim.process.imported import now
 from belfry_shim.process.service_signals import ServiceSignals
-from belfry_shim.process.shutdown import shut_down
+from belfry_shim.process.shutdown import await_threads, shut_down
 from belfry_shim.reporting import tracing
 from belfry_shim.reporting.capture import NoInput
 from belfry_shim.reporting.progress import Reporter, Timer
@@ -27,6 +28,9 @@ from belfry_shim.serial.event_loop import loop_is_busy
 
 # The runtime asks a run to end with one of these signals. The code then gets the exception.
 STOPS = {signal.SIGUSR1: TimedOut, signal.SIGUSR2: Canceled}
+
+# How long before its timeout a run stops waiting for its threads, in seconds, so that its result arrives in time.
+ANSWER_MARGIN = 1.0
 
 
 class Worker:
@@ -187,10 +191,28 @@ class Worker:
             elif not isinstance(error, Leave):
                 done = self.failure(error, is_failed_step(error))
 
+        if result is not None and thread_count():
+            self.await_threads()
+
         self.life.end_code()
         ending = self.steps.end(result is not None, done)
         self.end_progress()
         return (result, done) if ending is None else (None, ending)
+
+    def await_threads(self):
+        """Call it when the code has returned. The end of the worker would kill the work that it has left."""
+        if not self.channel.is_ours():  # a fork has the jobs of pools, but not their threads
+            return
+
+        if self.function.is_script or not self.function.is_loaded:  # then its top level has called sys.exit
+            await_threads(self.must_answer)
+        else:
+            self.life.await_work(self.must_answer)
+
+    def must_answer(self):
+        deadline = run.deadline
+        is_late = deadline is not None and deadline.timestamp() - time_ns() / 1e9 < ANSWER_MARGIN
+        return is_late or self.stop is not None
 
     def prepare(self):
         """Returns whether it has renewed the connections."""
@@ -229,7 +251,7 @@ class Worker:
         if alone:
             self.capture.warn(alone)
 
-        may_report = _sentry_support.is_active() and not self.function.idle  # a report loads the function again
+        may_report = _sentry_support.is_active() and not self.function.is_script  # a report loads the function again
         self.channel.send(loaded=time_ns(), alone=bool(alone), sentry=may_report)
 
     def ask_for_new_worker(self, reason):
@@ -249,8 +271,6 @@ class Worker:
 
         self.span = tracing.begin(spec, function.seed is not None)
         self.life.begin_run(function)
-        if function.idle:
-            self.capture.warn("execute does nothing: code outside of it runs once for each process, not once for each run; put it inside execute")
 
         spec["began"] = time_ns()
         self.scope.open(is_renewed)
@@ -270,7 +290,7 @@ class Worker:
             self.exit()
 
         answered = self.answered()
-        if self.spec.get("fresh"):
+        if self.spec.get("fresh") or self.function.is_script:
             return "fresh"
         if self.stop or not self.function.is_loaded or not self.life.survives(self.errors, "error" in done):
             return "failure"

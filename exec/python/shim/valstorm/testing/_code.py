@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import codecs
 import os
 import sys
@@ -13,6 +14,7 @@ from typing import Any, Callable
 
 from valstorm._own_code import declare
 from valstorm._retry_classes import SETTINGS, names_of
+from valstorm._script import GUARD_NEVER_RUNS, idle_guard
 from valstorm._tasks.definition import Definition
 from valstorm.testing._helpers import Helpers
 from valstorm.testing._library_tasks import LibraryTask
@@ -33,7 +35,11 @@ class Code:
             self.path = Path(function).resolve()
             self.name, source = self.path.stem, self.path.read_bytes()
             wide = source.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-            self.compiled = compile(source.decode("utf-16") if wide else source, self.path, "exec", dont_inherit=True)
+            tree = ast.parse(source.decode("utf-16") if wide else source, self.path)
+            if idle_guard(tree):
+                raise TypeError("%s: %s" % (self.path.name, GUARD_NEVER_RUNS))
+
+            self.compiled = compile(tree, self.path, "exec", dont_inherit=True)
             self.helpers = Helpers(self.path)
             self.set_retry_classes(self.helpers.project.settings())
         elif isinstance(function, (Definition, LibraryTask)):

@@ -9,7 +9,7 @@ const ownTypes = [
   "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RuleFailed",
   "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepCanceled",
   "StepFailed", "StepRefused", "StepsUnavailable", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing",
-  "WorkerCrashed", "WorkerStartFailed", "ChordResultsLost", "SuccessorNotSent",
+  "WorkerCrashed", "WorkerStartFailed", "ChordResultsLost", "SuccessorNotSent", "DirectoryHidden",
 ]
 
 /** Libraries such as requests have a class Timeout, too. Only then does the traceback contain the error's own line. */
