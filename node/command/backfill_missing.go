@@ -25,7 +25,7 @@ func (c BackfillTrigger) startMissing(s series) ([]eventlog.Event, error) {
 		return nil, nil
 	}
 	if c.OtherRuns != "" && !c.Request.Repeat && !c.Request.IgnoreOtherRuns {
-		return nil, api.Errorf(api.Conflict, "repeat", "%s; check them, settle the times that are done, and for the rest set repeat", c.OtherRuns)
+		return nil, api.Errorf(api.Conflict, "ignore_other_runs", "%s; check them, settle the times that are done, and for the rest set repeat", c.OtherRuns)
 	}
 
 	s.add(&eventlog.BackfillStarted{Span: span, Missing: c.Missing})

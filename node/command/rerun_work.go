@@ -60,7 +60,7 @@ func checkOnce(state *projection.State, row work.Row, of *projection.Job) error 
 // RemedyForRepeated is the remedy for a run whose work another run with some status has taken over.
 func RemedyForRepeated(status api.Status) string {
 	if status == api.Failed || status == api.Canceled {
-		return "rerun that run instead, or set repeat to do the work once more from this one"
+		return "rerun that run instead; to do the work once more from this one, set repeat"
 	}
 	return "to do the work once more, set repeat"
 }

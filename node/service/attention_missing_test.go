@@ -43,7 +43,7 @@ func TestASkippedTimeNeedsAttentionWhileTheLedgerMissesIt(t *testing.T) {
 			trigger.backfill {"id":"t","from":"1999-12-29"} => {"count":3}
 			wait 1s
 			trigger.update {"id":"t","function":"hello"}
-			trigger.backfill {"id":"t","from":"1999-12-29"} => {"count":3}
+			trigger.backfill {"id":"t","from":"1999-12-29","repeat":true} => {"count":3}
 			wait 1s
 			trigger.update {"id":"t","cron_schedule":"0 4 * * *"} => {"backfill":{"reason":"the schedule was changed"}}
 			` + nothing,

@@ -25,12 +25,12 @@ func TestKeepStepsStartsNoRunThatHasNothingToDo(t *testing.T) {
 				before(r)
 				_ = r.store(1)
 				r.completeRun()
-				r.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
-				r.tell(`run.retry_many {"status":"Completed","keep_steps":true} => ={"matched":0,"retried":0,"done":1}`)
-				r.tell(`run.retry {"id":"$r","keep_steps":true,"data":{"more":true}} => {"status":"Queued"}`)
+				r.tell(`run.retry {"id":"$r","keep_steps":true,"repeat":true} => illegal_transition keep_steps`)
+				r.tell(`run.retry_many {"status":"Completed","keep_steps":true,"repeat":true} => ={"matched":0,"retried":0,"done":1}`)
+				r.tell(`run.retry {"id":"$r","keep_steps":true,"data":{"more":true},"repeat":true} => {"status":"Queued"}`)
 				r.tell(`run.cancel_many {"function":"hello"}`)
 				r.tell(`function.update {"id":"hello","code":"pass # mended"}`)
-				r.tell(`run.retry {"id":"$r","keep_steps":true} => {"status":"Queued"}`)
+				r.tell(`run.retry {"id":"$r","keep_steps":true,"repeat":true} => {"status":"Queued"}`)
 			})
 		})
 	}
@@ -42,7 +42,7 @@ func TestKeepStepsRepeatsTheLastFailureOfACompletedRun(t *testing.T) {
 		r.fail()
 		r.claim()
 		r.completeRun()
-		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"status":"Queued","steps":null}`)
+		r.tell(`run.retry {"id":"$r","keep_steps":true,"repeat":true} => {"status":"Queued","steps":null}`)
 	})
 }
 
@@ -78,7 +78,7 @@ func TestARepetitionHasTheKeyOfARunThatFailedBeforeItsSteps(t *testing.T) {
 			r.tell(`run.failures {} => {"failures":[{"has_steps":true}]}`)
 			r.tell(retry)
 			r.tell(`run.get {"key":"ann"} => {"status":"Queued","retry_of":"$r"}`)
-			r.tell(`run.retry {"id":"$r"} => {"key":null}`)
+			r.tell(`run.retry {"id":"$r","repeat":true} => {"key":null}`)
 		})
 	}
 }

@@ -21,7 +21,7 @@ func TestARerunWarnsOfASignalThatItsRunNeverTook(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.failAfterReply()
 
-		r.wantPart("a", "run.retry", `{"id":"`+r.id+`"}`, r.id+" never took these signals, and a rerun inherits none: replied;")
+		r.wantPart("a", "run.retry", `{"id":"`+r.id+`","restart":true}`, r.id+" never took these signals, and a rerun inherits none: replied;")
 	})
 }
 
@@ -31,7 +31,7 @@ func TestACautiousBulkRerunLeavesOutARunThatNeverTookASignal(t *testing.T) {
 
 		r.wantPart("a", "run.retry_many", `{"function":"hello","keep_steps":true,"dry_run":true}`, "replied; if they still apply, send them to the rerun")
 		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"skip_doubtful":true} => {"retried":0,"doubtful":1}`)
-		r.tellf(`run.retry_many {"function":"hello","keep_steps":true} => {"retried":1}`)
+		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"repeat":true} => {"retried":1}`)
 	})
 }
 
@@ -42,6 +42,6 @@ func TestAFailedRerunDoesNotHideALostSignal(t *testing.T) {
 		r.finish(rerun, command.FinishAttempt{Ending: command.EndedFailed})
 
 		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"skip_doubtful":true} => {"retried":0,"doubtful":1}`)
-		r.wantPart("a", "run.retry", `{"id":"`+rerun+`"}`, r.id+" never took these signals")
+		r.wantPart("a", "run.retry", `{"id":"`+rerun+`","restart":true}`, r.id+" never took these signals")
 	})
 }

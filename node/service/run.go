@@ -80,6 +80,9 @@ func (h *runs) retry(ctx context.Context, r *request, in api.Call) (any, error) 
 	}
 
 	answer, err := h.changer.startRun(ctx, r, c, c.Run)
+	if in.Once && api.FieldOf(err) == "repeat" { // an error names the field that the request has
+		return nil, api.Errorf(api.Conflict, "once", "%s in place of once", api.AsError(err).Message)
+	}
 	if rerun, ok := answer.(*api.Run); ok && err == nil {
 		rerun.Note = strings.Join(append(warnings, h.warnOfOtherUser(rerun.ID)...), "\n")
 	}

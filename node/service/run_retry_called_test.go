@@ -19,20 +19,20 @@ func TestABulkRerunLeavesACalledRunToItsCaller(t *testing.T) {
 		"the caller has failed": func(order, charge *byHand) {
 			order.failForGood()
 			charge.tell(leftOut)
-			order.tell(`run.retry_many#1 {"status":"Failed"} => {"retried":1,"called":1}`)
-			order.tell(`run.retry_many#1 {"status":"Failed"} => ={"retried":1,"called":1}`)
+			order.tell(`run.retry_many#1 {"status":"Failed","restart":true} => {"retried":1,"called":1}`)
+			order.tell(`run.retry_many#1 {"status":"Failed","restart":true} => ={"retried":1,"called":1}`)
 			order.tell(`run.count {"retry_of":"$r"} => {"count":1}`)
 			charge.tell(leftOut)
 		},
 		"the caller has completed and is rerun": func(order, charge *byHand) {
 			order.succeed()
-			order.tell(`run.retry_many {"status":"Completed"} => {"retried":1,"called":1}`)
+			order.tell(`run.retry_many {"status":"Completed","repeat":true} => {"retried":1,"called":1}`)
 			charge.tell(leftOut)
 		},
 		"a rerun of the called run has failed": func(order, charge *byHand) {
 			order.failForGood()
 			order.startBy("run.retry", `{"id":"`+charge.id+`"}`).failForGood()
-			order.tell(`run.retry_many {"function":"hello"} => {"retried":1,"called":1}`)
+			order.tell(`run.retry_many {"function":"hello","restart":true} => {"retried":1,"called":1}`)
 		},
 		"only callers that have completed leave the call free": func(order, charge *byHand) {
 			order.succeed()

@@ -188,7 +188,7 @@ func TestRetryManyRunsAsTheRightUser(t *testing.T) {
 			if user == api.Admin {
 				want = "ann"
 			}
-			batch := c.retryMany(user, "b", "", fmt.Sprintf(`{"ids":[%q,%q]}`, runs[0], runs[1]), `{"matched":2,"retried":2,"repeated":0,"deleted":0}`)
+			batch := c.retryMany(user, "b", "", fmt.Sprintf(`{"ids":[%q,%q],"run_as":%q}`, runs[0], runs[1], want), `{"matched":2,"retried":2,"repeated":0,"deleted":0}`)
 			for _, run := range c.listRuns("a", fmt.Sprintf(`"batch":%q`, batch)) {
 				if run.RunningUser.ID != want || run.CreatedBy != user {
 					t.Errorf("repeated by %s, the run runs as %s and was created by %s, want %s and %s", user, run.RunningUser.ID, run.CreatedBy, want, user)
@@ -263,7 +263,7 @@ func TestRetryManyNeedsAValidFilter(t *testing.T) {
 			}
 		}
 		c.retryMany(api.Admin, "a", "", `{"ids":[]}`, `{"matched":0,"retried":0,"repeated":0,"deleted":0}`)
-		c.retryMany(api.Admin, "a", "", `{"status":"Completed"}`, `{"matched":1,"retried":1,"repeated":0,"deleted":0}`)
+		c.retryMany(api.Admin, "a", "", `{"status":"Completed","repeat":true}`, `{"matched":1,"retried":1,"repeated":0,"deleted":0}`)
 		c.retryMany(api.Admin, "a", "", `{"function":"hello"}`, `{"matched":2,"retried":2,"repeated":0,"deleted":0}`)
 	})
 }
@@ -332,7 +332,7 @@ func TestRetryManyGoesOnWithASlowLog(t *testing.T) {
 				requests, refusals := 0, 0
 				for done := (api.RetriedMany{}); done.Retried < tt.failures; requests++ {
 					before := done.Retried
-					answer, refusal := c.ask("a", "run.retry_many", "once", `{"function":"hello","keep_steps":true}`)
+					answer, refusal := c.ask("a", "run.retry_many", "once", `{"function":"hello","keep_steps":true,"repeat":true}`)
 					if api.Is(refusal, api.Unavailable) && refusals < tt.refusals {
 						refusals++
 					} else if refusal != nil || json.Unmarshal(answer, &done) != nil || done.Matched != tt.failures || done.Retried <= before {

@@ -58,7 +58,7 @@ func TestRetryRepeatsAnEndedRun(t *testing.T) {
 			for n, again := range []struct{ data, want string }{
 				{``, `{"n":1}`}, {`,"data":null`, `{"n":1}`}, {`,"data":{"m":2}`, `{"m":2}`}, {`,"data":{}`, `{}`},
 			} {
-				body, id := fmt.Sprintf(`{"id":%q%s}`, of.ID, again.data), fmt.Sprint(of.ID, n)
+				body, id := fmt.Sprintf(`{"id":%q,"repeat":true%s}`, of.ID, again.data), fmt.Sprint(of.ID, n)
 				run, err := c.askRun(api.Admin, "c", "run.retry", id, body)
 				if err != nil {
 					t.Fatalf("%s: %v", body, err)
@@ -86,7 +86,7 @@ func TestRetryRepeatsAnEndedRun(t *testing.T) {
 	})
 }
 
-// A repeated run runs as the user who repeats it. If that is a superuser, it runs as the user of the old run. The
+// A repeated run runs as the user of the old run, unless the request names another. The
 // repetition fails if that user, or the function, was deleted.
 func TestARepeatedRunRunsAsTheRightUser(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -97,13 +97,15 @@ func TestARepeatedRunRunsAsTheRightUser(t *testing.T) {
 			c.must("a", "user.create", "", fmt.Sprintf(`{"id":%q}`, user))
 		}
 		of := c.canceledRun("ann", "function.run", `{"id":"hello"}`)
-		body := fmt.Sprintf(`{"id":%q}`, of.ID)
+		body := fmt.Sprintf(`{"id":%q,"repeat":true}`, of.ID)
 		for _, user := range []string{"ann", "bob", api.Admin} {
-			want := user
-			if user == api.Admin {
-				want = "ann"
+			want := "ann"
+			request := body
+			if user == "bob" {
+				want = user
+				request = strings.Replace(body, "{", `{"run_as":"bob",`, 1)
 			}
-			run, err := c.askRun(user, "b", "run.retry", "", body)
+			run, err := c.askRun(user, "b", "run.retry", "", request)
 			if err != nil || run.RunningUser.ID != want || run.CreatedBy != user {
 				t.Errorf("repeated by %s, the run runs as %s and was created by %s (%v), want %s and %s", user, run.RunningUser.ID, run.CreatedBy, err, want, user)
 			}
@@ -152,9 +154,10 @@ func TestRetryOnce(t *testing.T) {
 		defer c.stop()
 		for _, user := range []string{"ann", "bob"} {
 			c.must("a", "user.create", "", fmt.Sprintf(`{"id":%q}`, user))
+			c.must("a", "user.set_role", "", fmt.Sprintf(`{"id":%q,"role":"operator"}`, user))
 		}
 		for _, of := range c.calledRuns(api.Admin, 6, command.EndedFailed) {
-			once, again := fmt.Sprintf(`{"id":%q,"once":true}`, of), fmt.Sprintf(`{"id":%q}`, of)
+			once, again := fmt.Sprintf(`{"id":%q,"once":true}`, of), fmt.Sprintf(`{"id":%q,"repeat":true}`, of)
 			first, err := c.askRun("ann", "a", "run.retry", "ann"+of, once)
 			if err != nil {
 				t.Fatal(err)
@@ -167,7 +170,7 @@ func TestRetryOnce(t *testing.T) {
 				t.Errorf("the second request ends with %v, want conflict: %s", err, want)
 			}
 			if _, err := c.askRun("bob", "b", "run.retry", "", again); err != nil {
-				t.Errorf("without once: %v", err)
+				t.Errorf("with repeat: %v", err)
 			}
 			if made := c.listRuns("a", fmt.Sprintf(`"retry_of":%q`, of)); len(made) != 2 {
 				t.Errorf("%d runs repeat %s, want 2", len(made), of)

@@ -7,11 +7,17 @@ import (
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-// rerun reruns a run without its steps, a moment later.
+// rerun reruns a run without its steps, a moment later, even if that repeats work.
 func (r *byHand) rerun() *byHand {
 	r.t.Helper()
 	time.Sleep(time.Second)
-	return &byHand{testCluster: r.testCluster, id: r.must("a", "run.retry", "", `{"id":"`+r.id+`"}`)}
+	return &byHand{testCluster: r.testCluster, id: r.must("a", "run.retry", "", `{"id":"`+r.id+`","repeat":true}`)}
+}
+
+// repeatWithSteps is rerunWithSteps for a run that has a rerun already.
+func (r *byHand) repeatWithSteps() *byHand {
+	r.t.Helper()
+	return &byHand{testCluster: r.testCluster, id: r.must("b", "run.retry", "", `{"id":"`+r.id+`","keep_steps":true,"repeat":true}`)}
 }
 
 func TestABulkRerunRerunsOneOfTwoSiblings(t *testing.T) {
@@ -45,7 +51,7 @@ func TestABulkRerunChecksMoreSiblingsThanItsSelectionDoes(t *testing.T) {
 			original := r.startBy("function.run", `{"id":"hello"}`)
 			original.failForGood()
 			for range 2 {
-				r.startBy("run.retry", `{"id":"`+original.id+`"}`).failForGood()
+				r.startBy("run.retry", `{"id":"`+original.id+`","repeat":true}`).failForGood()
 			}
 		}
 
@@ -61,8 +67,8 @@ func TestAFailedRerunStaysBesideOtherWork(t *testing.T) {
 		failed.raises()
 
 		r.rerun().tell(`run.cancel {"id":"$r"}`)
-		r.startBy("run.retry", `{"id":"`+r.id+`","data":{"other":1}}`).succeed()
-		r.startBy("run.retry", `{"id":"`+r.id+`","try":true}`).failForGood()
+		r.startBy("run.retry", `{"id":"`+r.id+`","data":{"other":1},"repeat":true}`).succeed()
+		r.startBy("run.retry", `{"id":"`+r.id+`","try":true,"repeat":true}`).failForGood()
 
 		failed.tell(`run.list {"unresolved":true} => {"records":[{"id":"$r"}]}`)
 		r.tell(`run.retry_many {"function":"hello"} => {"retried":1}`)
@@ -81,7 +87,7 @@ func TestACallThatItsCallerMadeAgainIsNotOfferedForARerun(t *testing.T) {
 
 				wantRefusals := func() {
 					for _, run := range []*byHand{alone, old} {
-						run.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
+						run.tell(`run.retry {"id":"$r","keep_steps":true,"repeat":true} => illegal_transition keep_steps`)
 						run.tell(`run.retry {"id":"$r","once":true} => conflict once`)
 						run.tell(`run.retry_many {"ids":["$r"]} => ={"matched":0}`)
 					}
@@ -94,7 +100,7 @@ func TestACallThatItsCallerMadeAgainIsNotOfferedForARerun(t *testing.T) {
 
 				r.tell(`run.list {"unresolved":true} => {"records":[{"id":"$r"}]}`)
 				alone.tell(`run.count {"retry_of":"$r"} => {"count":0}`)
-				old.tell(`run.retry {"id":"$r"} => {"status":"Queued"}`)
+				old.tell(`run.retry {"id":"$r","repeat":true} => {"status":"Queued"}`)
 			})
 		})
 	}
@@ -104,7 +110,7 @@ func TestTheRerunOfASiblingsCallCounts(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.failsInACall((*byHand).raises)
 		call := r.rerunWithSteps().failsInACall((*byHand).raises)
-		second := r.rerunWithSteps()
+		second := r.repeatWithSteps()
 		second.raises()
 		call.rerun().returns("1")
 
@@ -122,7 +128,7 @@ func TestTheRerunOfAPrunedCallIsLeftToItsCaller(t *testing.T) {
 		r.raises()
 		r.cut()
 
-		r.tell(`run.retry_many {"function":"hello"} => {"retried":1,"called":1}`)
+		r.tell(`run.retry_many {"function":"hello","repeat":true} => {"retried":1,"called":1}`)
 	})
 }
 

@@ -240,8 +240,8 @@ func TestKeepStepsDropsOnlyTheFailureAtTheEnd(t *testing.T) {
 		r.tell(`run.retry_many {"function":"hello","keep_steps":true} => {"retried":1}`)
 		r.tell(`run.get {"id":"` + r.newest() + `"} => {"retry_of":"$r","steps":[{"name":"1"},{"name":"2","result":"x"}]}`)
 		r.tell(`run.cancel {"id":"` + r.newest() + `"}`)
-		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"steps":[{"name":"1","status":"Failed"},{"name":"2","result":"x"}]}`)
-		r.tell(`run.retry {"id":"$r"} => {"steps":null}`)
+		r.tell(`run.retry {"id":"$r","keep_steps":true,"repeat":true} => {"steps":[{"name":"1","status":"Failed"},{"name":"2","result":"x"}]}`)
+		r.tell(`run.retry {"id":"$r","repeat":true} => {"steps":null}`)
 	})
 }
 
@@ -252,7 +252,7 @@ func TestARepeatedRunWithStepsTakesSignalsByItsKey(t *testing.T) {
 		r.sleep()
 		r.tell(`run.cancel {"id":"$r"} => {"status":"Canceled"}`)
 		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"key":"ann"}`)
-		r.tell(`run.retry {"id":"$r"} => {"key":null}`) // it is taken
+		r.tell(`run.retry {"id":"$r","repeat":true} => {"key":null}`) // it is taken
 		r.tell(`run.signal {"key":"ann","name":"yes"} => {"status":"Queued"}`)
 	})
 }
@@ -314,7 +314,7 @@ func TestTheFailureOfACallIsThatOfItsCaller(t *testing.T) {
 		r.tell(`run.failures {} => {"failures":[]}`)
 		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "StepFailed"}})
 		r.tell(`run.failures {} => {"failures":[{"run":"$r"}]}`)
-		r.tell(`run.retry_many {"function":"hello"} => {"retried":1,"settled":1}`)
+		r.tell(`run.retry_many {"function":"hello","restart":true} => {"retried":1,"settled":1}`)
 	})
 }
 

@@ -137,7 +137,7 @@ func TestThePoolAndTheTimeoutOfAnItemSurvivePruningAndARerun(t *testing.T) {
 		r.tellAll(`
 			run.cancel {"id":"` + rerun + `"}
 			function.update {"id":"mail","task":null,"code":"pass"}
-			run.retry {"id":"$r"} => {"pool":null}`)
+			run.retry {"id":"$r","repeat":true} => {"pool":null}`)
 	})
 }
 

@@ -97,7 +97,7 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 
 // explainRefusal lists all the work that a confirmation would cover, and names the flag for it. Other errors stay as they are.
 func explainRefusal(ctx context.Context, s *cmdkit.Session, in api.TriggerBackfill, refusal error) error {
-	if !api.Is(refusal, api.Conflict) || api.FieldOf(refusal) != "repeat" {
+	if !api.Is(refusal, api.Conflict) || api.FieldOf(refusal) != "ignore_other_runs" {
 		return cmdkit.RerunError(refusal)
 	}
 
