@@ -65,7 +65,7 @@ type ItemInput struct {
 	Name        *string `json:"name,omitzero"`
 	Description *string `json:"description,omitzero"`
 	RunDateTime *string `json:"run_date_time,omitzero"`
-	TimeZone    *string `json:"time_zone,omitzero"` // the zone of a RunDateTime without an offset; default: UTC
+	TimeZone    *string `json:"time_zone,omitzero"` // the zone of a RunDateTime without an offset; default: the item's, or UTC
 	After       *string `json:"after,omitzero"`     // a duration from now, in place of RunDateTime
 	// Key names the item in an update, in place of ID. Again is for a create.
 	Key         *string        `json:"key,omitzero"`
@@ -174,7 +174,7 @@ type UpdateMany struct {
 // ItemMove is the new time of items. Set one of the fields.
 type ItemMove struct {
 	RunDateTime string `json:"run_date_time,omitzero"` // the new time of all selected items
-	TimeZone    string `json:"time_zone,omitzero"`     // the zone of a RunDateTime without an offset, which the items then keep
+	TimeZone    string `json:"time_zone,omitzero"`     // the zone of a RunDateTime without an offset, which the items then keep; default: each item's
 	By          string `json:"by,omitzero"`            // moves each item by a duration, such as 1h or -30m
 }
 

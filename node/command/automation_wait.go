@@ -209,7 +209,9 @@ func (r AutomationRun) fillWait(w *eventlog.StepWait, language expression.Langua
 		wait.After = text
 	} else if field = "until"; err == nil {
 		var at eventlog.Time
-		at, err = splitUntil(text).moment(r.Zones, r.Job.Live.Run.Claimed)
+		end := splitUntil(text)
+		end.zone = cmp.Or(end.zone, r.Job.Live.TimeZone)
+		at, err = end.moment(r.Zones, r.Job.Live.Run.Claimed)
 		wait.At = at.String()
 	}
 	if err != nil {

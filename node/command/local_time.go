@@ -106,3 +106,25 @@ func (z Zones) itemInUTC(request Body) (Body, error) {
 	_, err := z.choose("time_zone", ReadZone(zone))
 	return request.With(map[string]string{"time_zone": ReadZone(zone)}), err
 }
+
+// moveInUTC replaces the local time in a request that moves an item and names no zone. kept is the item's zone.
+func (z Zones) moveInUTC(request Body, kept string) (Body, error) {
+	text, _ := request.Text("run_date_time")
+	if kept == "" || !IsLocal(text) { // if the request names a zone, itemInUTC has added the offset
+		return request, nil
+	}
+
+	at, err := z.timeInKept(kept, text)
+	return request.With(map[string]string{"run_date_time": at.String()}), err
+}
+
+// timeInKept reads the new time of an item in the zone that the item keeps.
+func (z Zones) timeInKept(zone, text string) (eventlog.Time, error) {
+	location, err := z.Find("time_zone", zone)
+	if err != nil {
+		return 0, err
+	}
+
+	at, _, err := timeIn(location, "run_date_time", text)
+	return at, err
+}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -14,6 +15,9 @@ type Shift struct {
 	to   eventlog.Time
 	by   eventlog.Time // if to is 0
 	zone string        // as the request has it; "" keeps the zone of each item
+
+	local string // the time as the request has it, if it is in the zone of each item
+	zones Zones
 }
 
 // NewShift reads a request.
@@ -27,7 +31,11 @@ func NewShift(in api.ItemMove, zones Zones) (Shift, error) {
 		return Shift{}, api.Errorf(api.Invalid, "set.time_zone", "time_zone is that of run_date_time: leave it out beside by")
 	case in.RunDateTime != "":
 		to, _, err := zones.LocalTime("set.run_date_time", in.RunDateTime, in.TimeZone)
-		return Shift{to: to, zone: in.TimeZone}, err
+		shift := Shift{to: to, zone: in.TimeZone, zones: zones}
+		if in.TimeZone == "" && IsLocal(in.RunDateTime) {
+			shift.local = in.RunDateTime
+		}
+		return shift, err
 	}
 	text, earlier := strings.CutPrefix(in.By, "-")
 	d, wrong := eventlog.ParseDuration(text)
@@ -41,8 +49,18 @@ func NewShift(in api.ItemMove, zones Zones) (Shift, error) {
 	return Shift{by: by}, nil
 }
 
-// From is the new time of an item that is due at a time.
-func (s Shift) From(at eventlog.Time) eventlog.Time {
+// Moves reports whether an item that is due at a time gets another one. zone returns the item's zone, which costs a read.
+func (s Shift) Moves(at eventlog.Time, zone func() string) bool {
+	if s.local == "" {
+		return s.from(at) != at
+	}
+
+	to, err := s.zones.timeInKept(zone(), s.local)
+	return err != nil || to != at // the item's command reports the error
+}
+
+// from is the new time of an item that is due at a time, unless the request has a local time.
+func (s Shift) from(at eventlog.Time) eventlog.Time {
 	if s.to != 0 {
 		return s.to
 	}
@@ -52,7 +70,7 @@ func (s Shift) From(at eventlog.Time) eventlog.Time {
 // Item makes the command that moves an item. The command fails if the item has changed since the
 // revision, so no item is moved twice.
 func (s Shift) Item(by By, id string, revision uint64, at eventlog.Time) Command {
-	fields := map[string]string{"run_date_time": s.From(at).String()}
+	fields := map[string]string{"run_date_time": cmp.Or(s.local, s.from(at).String())}
 	if s.zone != "" {
 		fields["time_zone"] = ReadZone(s.zone)
 	}

@@ -60,9 +60,17 @@ func NewUpdate(by By, entity eventlog.Entity, request Body, run string) (Update,
 // which is nil if nothing has changed.
 func (c Update) revise(old draft, who runner, state *projection.State) (draft, eventlog.Payload, error) {
 	next, fields := old.copy(), c.Fields
-	if t, ok := old.(*triggerDraft); ok {
-		fields = c.Zones.boundsInUTC(c.Entity, fields, t.TimeZone)
+	switch was := old.(type) {
+	case *triggerDraft:
+		fields = c.Zones.boundsInUTC(c.Entity, fields, was.TimeZone)
+	case *itemDraft:
+		var err error
+		fields, err = c.Zones.moveInUTC(fields, was.TimeZone)
+		if err != nil {
+			return nil, nil, err
+		}
 	}
+
 	rest := takeFiles(next, fields)
 	if err := fill(next, c.Entity, rest); err != nil {
 		return nil, nil, err

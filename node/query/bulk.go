@@ -59,8 +59,8 @@ func (v *snapshot) find(s selection, of ordered, dryRun bool, see func(*projecti
 }
 
 // EachQueued calls see for the queued items that match a filter, the newest first, and returns those that see accepts.
-// The jobs lack Live.
-func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, dryRun bool, see func(*projection.Job) bool) (found Found, _ error) {
+// The jobs lack Live. zone reads the item's time zone, and works only during that call of see.
+func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, dryRun bool, see func(job *projection.Job, zone func() string) bool) (found Found, _ error) {
 	in.Status = api.Queued
 	s, err := rd.selectItems(ctx, by, in)
 	if err == nil {
@@ -69,7 +69,12 @@ func (rd *Reader) EachQueued(ctx context.Context, by Caller, in api.ItemFilter, 
 	if err != nil {
 		return found, err
 	}
-	err = rd.query(ctx, by, func(v *snapshot) { found = v.find(s, v.newestFirst(s, projection.Cursor{}), dryRun, see) })
+
+	err = rd.query(ctx, by, func(v *snapshot) {
+		found = v.find(s, v.newestFirst(s, projection.Cursor{}), dryRun, func(job *projection.Job) bool {
+			return see(job, func() string { return v.Job(job.ID).Live.TimeZone })
+		})
+	})
 	return found, err
 }
 

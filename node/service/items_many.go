@@ -19,7 +19,7 @@ func (h *items) cancelMany(ctx context.Context, r *request, in api.CancelMany) (
 	left, _ := h.reader.CountOpenRuns(ctx, r.caller(), in.ItemFilter) // the cancel meets the same errors
 	matched, changed, err := h.changeMany(ctx, &itemChange{
 		items: h, r: r, dryRun: in.DryRun, filter: in.ItemFilter,
-		applies: func(*projection.Job, *projection.User) bool { return true },
+		applies: func(*projection.Job, func() string, *projection.User) bool { return true },
 		command: func(of query.Selected) command.Command {
 			return command.CancelJob{By: h.changer.by(r), ID: of.ID, Reason: in.Reason}
 		},
@@ -34,8 +34,8 @@ func (h *items) updateMany(ctx context.Context, r *request, in api.UpdateMany) (
 	}
 	matched, changed, err := h.changeMany(ctx, &itemChange{
 		items: h, r: r, dryRun: in.DryRun, filter: in.ItemFilter,
-		applies: func(job *projection.Job, caller *projection.User) bool {
-			return job.FirstClaimed == 0 && shift.From(job.RunDateTime) != job.RunDateTime && access.ActsFor(caller, job.Runner)
+		applies: func(job *projection.Job, zone func() string, caller *projection.User) bool {
+			return job.FirstClaimed == 0 && shift.Moves(job.RunDateTime, zone) && access.ActsFor(caller, job.Runner)
 		},
 		command: func(of query.Selected) command.Command {
 			return shift.Item(h.changer.by(r), of.ID, of.Revision, of.Due)
@@ -71,7 +71,7 @@ type itemChange struct {
 	dryRun bool
 	filter api.ItemFilter
 	// applies leaves out items that the change does not concern.
-	applies func(job *projection.Job, caller *projection.User) bool
+	applies func(job *projection.Job, zone func() string, caller *projection.User) bool
 	command func(query.Selected) command.Command
 	done    map[string]bool // the items that the request has changed, as of the last count
 }
@@ -85,8 +85,9 @@ func (c *itemChange) selected(ctx context.Context, until uint64) (query.Found, e
 		return query.Found{}, err
 	}
 	var later []projection.Job // changed by others after the commit until
-	found, err := rd.EachQueued(ctx, by, c.filter, c.dryRun, func(job *projection.Job) bool {
-		applies, old := c.applies(job, caller), job.Seq <= until || c.dryRun
+	found, err := rd.EachQueued(ctx, by, c.filter, c.dryRun, func(job *projection.Job, zone func() string) bool {
+		applies := c.applies(job, zone, caller)
+		old := job.Seq <= until || c.dryRun
 		if applies && !old && job.Revision > 1 && !c.done[job.ID] && len(later) < bulkChunk { // the rest comes next time
 			later = append(later, *job)
 		}

@@ -195,7 +195,7 @@ func (c *testCluster) checkThatAScanEnds() {
 	c.t.Helper()
 	ctx, cancel := context.WithCancel(c.t.Context())
 	defer cancel()
-	found, err := c.leader.changer.reader.EachQueued(ctx, query.Caller{User: api.Admin, Verb: "item.list"}, api.ItemFilter{}, false, func(*projection.Job) bool {
+	found, err := c.leader.changer.reader.EachQueued(ctx, query.Caller{User: api.Admin, Verb: "item.list"}, api.ItemFilter{}, false, func(*projection.Job, func() string) bool {
 		cancel()
 		return true
 	})

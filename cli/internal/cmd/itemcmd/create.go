@@ -30,8 +30,8 @@ func bindForm(form *crud.Form) {
 
 	form.Bind("key") // only a create sets it
 	form.Bind("run_date_time",
-		bind.OptionalString(&opts.at, "at", "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in UTC unless it has an offset"),
-		opts.due.zoneFlag("--at"),
+		bind.OptionalString(&opts.at, "at", "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in the item's time zone unless it has an offset"),
+		opts.due.zoneFlag("--at", "the item's, or UTC"),
 		form.Into("after", bind.StringFlag("in", "when to run, from now: a `DURATION` such as 90s, 1h30m or 3d"), parseDelay),
 		opts.due.overdueFlag(),
 	)

@@ -22,8 +22,8 @@ type dueOptions struct {
 	overdue   bool
 }
 
-func (o *dueOptions) zoneFlag(whose string) bind.Flag {
-	return bind.String(&o.zone, "time-zone", "the `ZONE` of "+whose+", such as Europe/Berlin (default: UTC)").Given(&o.zoneGiven).NoFilter()
+func (o *dueOptions) zoneFlag(whose, byDefault string) bind.Flag {
+	return bind.String(&o.zone, "time-zone", "the `ZONE` of "+whose+", such as Europe/Berlin (default: "+byDefault+")").Given(&o.zoneGiven).NoFilter()
 }
 
 func (o *dueOptions) overdueFlag() bind.Flag {
