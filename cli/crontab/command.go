@@ -23,10 +23,12 @@ var (
 
 	usesHome   = regexp.MustCompile(`(?:^|[\s=:>])~(?:[/\s]|$)|\$\{?HOME\b`)
 	relative   = regexp.MustCompile(`^(?:\S+ +)?\.{0,2}\w*[\w.]/|^(?:\S+ +)?\w+\.(?:sh|py|php)\b|> *[\w.]`)
-	changesDir = regexp.MustCompile(`\bcd\s+["']?[/$]`)
-	background = regexp.MustCompile(`(?:^|[^&\\>])&[\s)]*(?:\s#.*)?$`)
-	hidesError = regexp.MustCompile(`\|\|\s*(?:echo|true|logger|:)(?:\s|$)`)
-	otherUser  = regexp.MustCompile(`(?:^|[\s;&|/(])(?:sudo|su|runuser)\s`)
+	changesDir = regexp.MustCompile(`\bcd\s+["']?[/$~]`)
+	// relativeWord matches the beginning of a relative path.
+	relativeWord = regexp.MustCompile(`^[\w.]`)
+	background   = regexp.MustCompile(`(?:^|[^&\\>])&[\s)]*(?:\s#.*)?$`)
+	hidesError   = regexp.MustCompile(`\|\|\s*(?:echo|true|logger|:)(?:\s|$)`)
+	otherUser    = regexp.MustCompile(`(?:^|[\s;&|/(])(?:sudo|su|runuser)\s`)
 	// readable matches the paths that the sandbox opens anyway, or that say nothing.
 	readable = regexp.MustCompile(`^/(?:(?:usr|s?bin|lib\w*|opt|nix|etc|dev)(?:/|$)|$)`)
 	pathPart = regexp.MustCompile(`^(?:[\w-]+=)?(/[\pL\pN_ .+@/-]*)(.?)`)
@@ -103,10 +105,6 @@ func (r *reader) name(l *line) {
 // inspect warns of what works differently in Belfry, and notes the paths that a command names.
 func (r *reader) inspect(l line) {
 	command := l.command.String()
-	home, hasHome := l.variables["HOME"]
-	if !hasHome && (usesHome.MatchString(command) || relative.MatchString(command) && !changesDir.MatchString(command)) {
-		r.warn("~, $HOME and relative paths refer to the run's empty working directory: write absolute paths, or add HOME to the variables in %s", l.File)
-	}
 	if l.input.String() != "" {
 		r.warn(`crons differ: %% ends the command, and the rest is its input, but BusyBox (Alpine) keeps it: for a plain %%, write \%% in the crontab`)
 	}
@@ -119,17 +117,27 @@ func (r *reader) inspect(l line) {
 	if otherUser.MatchString(command) {
 		r.warn("sudo and su do not work in the sandbox: remove them from %s", l.File)
 	}
-	list := words(command)
+
+	r.notePaths(command, l.withHome()["HOME"].String())
+}
+
+// notePaths notes the paths that a command names. It starts in home.
+func (r *reader) notePaths(command, home string) {
+	staysInHome := !changesDir.MatchString(command)
+	if usesHome.MatchString(command) || staysInHome && relative.MatchString(command) {
+		r.notePath(home, false, true)
+	}
+
+	list := words(strings.ReplaceAll(command, "${HOME}", "$HOME"))
 	for n, word := range list {
-		if hasHome {
-			word = strings.NewReplacer("~/", home.String()+"/", "$HOME", home.String()).Replace(word)
-		}
 		before := path.Base(strings.Join(list[max(0, n-1):n], ""))
 		writes := strings.Contains(before, ">") || before == "tee" || before == "-o" || slices.Contains(list[max(0, n-3):n], "flock") && strings.Contains(word, "lock")
+
+		word = strings.NewReplacer("~/", home+"/", "$HOME", home).Replace(word)
+		if staysInHome && strings.HasSuffix(before, ">") && relativeWord.MatchString(word) {
+			word = home + "/" + word
+		}
 		r.notePath(word, writes, before == "cd")
-	}
-	if hasHome {
-		r.notePath(home.String(), false, true)
 	}
 }
 

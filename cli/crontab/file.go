@@ -39,11 +39,18 @@ def execute(current_user: object, **kwargs: object) -> None:
     command = %s
     variables = {
 %s    }
+
+    # As in cron, relative paths begin at HOME. If the command may not enter it, they must fail.
+    directory = variables["HOME"]
+    if not os.path.isdir(directory + "/."):
+        directory = "no-access-to-HOME"
+        os.makedirs(directory, mode=0o100, exist_ok=True)
+
     subprocess.run(
         [variables["SHELL"], "-c", command],
         input=%s.encode(),
         env={**os.environ, **variables},
-        cwd=variables.get("HOME"),
+        cwd=directory,
         check=True,
     )
 `
@@ -59,13 +66,21 @@ func (l line) origin() string {
 	return fmt.Sprintf("# Imported from a crontab (%x).", sum[:4])
 }
 
+// withHome returns the variables as cron sets them. The run's own HOME would vanish with the files that a command writes there.
+func (l line) withHome() map[string]text {
+	variables := map[string]text{"HOME": plain(l.home)}
+	maps.Copy(variables, l.variables)
+	return variables
+}
+
 // code is the file of a line. The block's strings have only printable characters and joiners, for which Go's quoting is TOML's.
 func (l line) code() (string, error) {
 	var variables, b strings.Builder
 	all := slices.Concat(l.command, l.input)
-	for _, name := range slices.Sorted(maps.Keys(l.variables)) {
-		fmt.Fprintf(&variables, "        %q: %s,\n", name, l.variables[name].python())
-		all = append(all, l.variables[name]...)
+	values := l.withHome()
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		fmt.Fprintf(&variables, "        %q: %s,\n", name, values[name].python())
+		all = append(all, values[name]...)
 	}
 	var env []string
 	for _, p := range all {

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"math/rand/v2"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -56,6 +58,7 @@ func TestTextStaysText(t *testing.T) {
 	in, _ := json.Marshal(codes) // texts always have JSON
 	python := exec.CommandContext(t.Context(), "python3", "-c", record)
 	python.Stdin = bytes.NewReader(in)
+	python.Dir = t.TempDir()
 	out, err := python.CombinedOutput()
 	var got [][3]string
 	if err != nil || json.Unmarshal(out, &got) != nil || len(got) != len(want) {
@@ -65,6 +68,37 @@ func TestTextStaysText(t *testing.T) {
 		if got[n] != want[n] {
 			t.Fatalf("got %q, want %q from\n%s", got[n], want[n], codes[n])
 		}
+	}
+}
+
+func TestACommandRunsInTheHomeOfItsUser(t *testing.T) {
+	homes := t.TempDir()
+	if err := os.Mkdir(filepath.Join(homes, "ann"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	o := options()
+	o.System = true
+	o.HomeOf = func(user string) string { return filepath.Join(homes, user) }
+
+	for written, succeeds := range map[string]bool{
+		"ann date > ~/a && date > b && test -f ~/b": true,
+		"gone date":       true,
+		"gone date > ~/a": false,
+	} {
+		imported, err := crontab.Read("@daily "+written, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		python := exec.CommandContext(t.Context(), "python3", "-c", imported.Jobs[0].Code+"execute(None)")
+		python.Dir = t.TempDir()
+		if out, err := python.CombinedOutput(); (err == nil) != succeeds {
+			t.Errorf("%s: got %v: %s", written, err, out)
+		}
+	}
+
+	if _, err := os.Stat(filepath.Join(homes, "ann", "a")); err != nil {
+		t.Error(err)
 	}
 }
 

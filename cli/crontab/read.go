@@ -31,6 +31,8 @@ type Options struct {
 	Zone   string // of the machine on which cron runs it
 	// CheckZone refuses a value of CRON_TZ that Belfry would refuse.
 	CheckZone func(name string) error
+	// HomeOf returns the home directory of a user. "" stands for the owner of a crontab without a user column.
+	HomeOf func(user string) string
 	// Existing has the texts of the Python files in the project's directory, by their names.
 	Existing map[string]string
 	// NoUsers says that no line has a user, even if it seems so. It overrides System.
@@ -59,6 +61,7 @@ type Job struct {
 type line struct {
 	Job
 	name, description, jitter string
+	home                      string // of its user. HOME in variables replaces it
 	command, input            text
 	variables                 map[string]text
 }
@@ -179,7 +182,8 @@ func (r *reader) job(written, comment string) error {
 	if err != nil {
 		return err
 	}
-	if rest, err = r.withoutUser(rest); err != nil {
+	user, rest, err := r.cutUser(rest)
+	if err != nil {
 		return err
 	}
 	command, input := splitInput(mailOptions.ReplaceAllString(rest, ""))
@@ -188,7 +192,7 @@ func (r *reader) job(written, comment string) error {
 	}
 	l := line{
 		Job:    Job{Line: r.number, Schedule: schedule, Zone: cmp.Or(r.cronZone, r.Zone)},
-		jitter: r.jitter, description: describe(comment), variables: maps.Clone(r.variables),
+		jitter: r.jitter, description: describe(comment), variables: maps.Clone(r.variables), home: r.HomeOf(user),
 	}
 	l.command, l.input = findSecrets(trimCommand(command)), findSecrets(input)
 	r.name(&l)

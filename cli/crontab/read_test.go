@@ -1,6 +1,7 @@
 package crontab_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +14,7 @@ import (
 func options() crontab.Options {
 	return crontab.Options{
 		File: "tab", Zone: "Asia/Tokyo",
+		HomeOf: func(user string) string { return "/home/" + cmp.Or(user, "owner") },
 		CheckZone: func(name string) error {
 			if !strings.Contains(name, "/") {
 				return errors.New("unknown zone")
@@ -88,15 +90,31 @@ func TestLikelyPaths(t *testing.T) {
 	}
 }
 
+func TestTheLikelyPathsIncludeTheHomeOfACommandThatUsesIt(t *testing.T) {
+	for command, want := range map[string]string{
+		"dump > ~/backup.sql":       "[] [/home/owner]",
+		"dump > ${HOME}/backup.sql": "[] [/home/owner]",
+		"dump >> logs/dump.log":     "[/home/owner] [/home/owner/logs]",
+		"bin/dump 2>&1":             "[/home/owner] []",
+		"cd /srv && ./dump > a.sql": "[/srv] []",
+		"date":                      "[] []",
+	} {
+		imported := read(t, "@daily "+command)
+		if got := fmt.Sprint(imported.Read, imported.Write); got != want {
+			t.Errorf("%s: got %s, want %s", command, got, want)
+		}
+	}
+}
+
 func TestWarnings(t *testing.T) {
 	for written, want := range map[string]string{
-		"MAILTO=ann": "MAILTO", "TZ=Europe/Paris": "set CRON_TZ", "@reboot a": "@reboot", "@daily ~/a": "$HOME", "@daily a $HOME": "$HOME", "@daily bin/a": "relative",
-		"@daily a > a.log": "relative", "@daily a &": "final &", "@daily a >/dev/null 2>&1 & # b": "final &", "@daily a || echo no": "hides a failure",
+		"MAILTO=ann": "MAILTO", "TZ=Europe/Paris": "set CRON_TZ", "@reboot a": "@reboot",
+		"@daily a &": "final &", "@daily a >/dev/null 2>&1 & # b": "final &", "@daily a || echo no": "hides a failure",
 		"@daily date +%F": "% ends", "@daily sudo a": "sudo", "~ * * * * a": "random", "*/90 * * * * a": "longer than its field",
 		"CRON_TZ=Europe/Berlin": "crons differ", "RANDOM_DELAY=5": "crons differ", "@daily a %b": "crons differ", "0 0 */2 * * a": "crons differ",
 		"@daily a\u00a0b": "no-break space", "@daily a –b": "long dash", "A=“b”": "curly quote",
 		"CRON_TZ=Asia/Tokyo": "", "0 0 */1 * * a": "", "0 0 1-31/2 * * a": "",
-		`MAILTO=""`: "", "@daily a && b 2>&1": "", `@daily date +\%F`: "", "@daily cd /a && ./b > c": "", "HOME=/a\n@daily ~/a": "",
+		`MAILTO=""`: "", "@daily a && b 2>&1": "", `@daily date +\%F`: "", "@daily cd /a && ./b > c": "", "@daily ~/a > b": "",
 		// These only say where a password is.
 		`@daily mysqldump -p"$PW" --password=$(cat /a/b) --token-file /a/b`: "", "@daily mkdir -p /a; ssh -p 22 b": "", "SSH_KEY=/home/ann/key": "",
 	} {

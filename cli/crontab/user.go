@@ -6,6 +6,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 var (
@@ -35,21 +36,21 @@ type userCandidate struct {
 	likely bool // a command follows it
 }
 
-// withoutUser returns what follows the user column. It notices a missing or a needless --system where it can.
-func (r *reader) withoutUser(rest string) (string, error) {
+// cutUser returns the user column or "", and what follows it. It notices a missing or a needless --system where it can.
+func (r *reader) cutUser(rest string) (user, after string, _ error) {
 	first, command := cutField(rest)
 	switch {
 	case timeField.MatchString(first):
-		return "", errors.New("the schedule has more than five fields: write minute, hour, day of month, month and day of week")
+		return "", "", errors.New("the schedule has more than five fields: write minute, hour, day of month, month and day of week")
 	case r.NoUsers:
-		return rest, nil
+		return "", rest, nil
 	case !r.System && command != "" && commonUser.MatchString(first):
-		return "", fmt.Errorf("the user %s stands before the command: add --system", first)
+		return "", "", fmt.Errorf("the user %s stands before the command: add --system", first)
 	case !r.System:
 		r.guess.add(r.number, first, command)
-		return rest, nil
+		return "", rest, nil
 	case !userColumn.MatchString(first) || first == "cd":
-		return "", errors.New("the line has no user before its command: add one, or write --system=false")
+		return "", "", errors.New("the line has no user before its command: add one, or write --system=false")
 	case r.users[first]:
 	case isProgram(first):
 		r.warn("%s was read as a user name, and removed from the command: if it is the program, delete the new files and import with --system=false", first)
@@ -58,7 +59,8 @@ func (r *reader) withoutUser(rest string) (string, error) {
 	}
 
 	r.users[first] = true
-	return command, nil
+	user, _, _ = strings.Cut(first, ":") // the BSDs allow a group
+	return user, command, nil
 }
 
 func isProgram(word string) bool {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/user"
 	"path/filepath"
 	"runtime"
 	"strconv"
@@ -102,6 +103,10 @@ func (o *importOptions) crontabOptions(file string) (crontab.Options, error) {
 	}
 
 	isSystemFile := strings.HasSuffix(filepath.ToSlash(file), "etc/crontab") || filepath.Base(filepath.Dir(file)) == "cron.d"
+	owner := ""
+	if strings.Contains(filepath.ToSlash(file), "var/spool/cron/") { // cron names these files after their users
+		owner = filepath.Base(file)
+	}
 	if file == "-" {
 		file = "standard input"
 	}
@@ -111,8 +116,26 @@ func (o *importOptions) crontabOptions(file string) (crontab.Options, error) {
 		NoUsers:   o.systemGiven && !o.system,
 		Zone:      cmp.Or(command.ReadZone(cronZone), "UTC"),
 		CheckZone: checkZone,
+		HomeOf:    homes(owner),
 		Existing:  pythonFiles(o.dir),
 	}, nil
+}
+
+// homes returns a crontab.Options.HomeOf. owner is "" for the caller. A crontab may come from another machine, so an unknown user
+// gets the usual path. If that is wrong, a command that needs its home fails.
+func homes(owner string) func(name string) string {
+	return func(name string) string {
+		name = cmp.Or(name, owner)
+		if name == "" {
+			home, _ := os.UserHomeDir() // "" without HOME
+			return cmp.Or(home, "/nonexistent")
+		}
+
+		if known, err := user.Lookup(name); err == nil {
+			return known.HomeDir
+		}
+		return "/home/" + name
+	}
 }
 
 // pythonFiles returns the texts of the Python files in a directory. A file that cannot be read still has its name, and so has
