@@ -154,7 +154,7 @@ func (p *Project) ImportApp(ctx context.Context, python string, env []string) er
 		p.addOfApp(&entry{entity: eventlog.EntityTrigger, name: textOf(fields["name"]), fields: fields})
 	}
 
-	p.app.warnings = append(p.app.warnings, p.zoneWarnings(described.DjangoZone)...)
+	p.inheritZone(described.DjangoZone)
 	p.checkTaskTables()
 	p.checkNames()
 	p.app.imported = len(p.faults) == 0

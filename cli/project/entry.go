@@ -31,6 +31,8 @@ type entry struct {
 	shared  bool // another application may own the function of this task
 	task    eventlog.Task
 
+	inheritsZone bool // a schedule has its time_zone from Django
+
 	// Of a function:
 	settings  *settings
 	inherited []string // the keys that it has from the defaults

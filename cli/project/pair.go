@@ -97,6 +97,7 @@ func newPairing(p *Project, rs *records) *pairing {
 	m.addSuperseded()
 	for _, x := range m.pairs {
 		x.wanted = m.resolve(x.entry)
+		m.checkInheritedZone(x)
 	}
 	m.limitSuperseded()
 	return m

@@ -75,11 +75,9 @@ func TestTheBackendOfDjangoTasks(t *testing.T) {
 	applied := u.types("DJANGO_SETTINGS_MODULE=shop.settings belfry apply . --app shop.jobs")
 
 	for text, want := range map[string]bool{
-		`"unzoned" uses UTC, but Django's TIME_ZONE is Asia/Tokyo`: true,
-
-		"its time zone is UTC":           true,
+		"its time zone is Asia/Tokyo":    true,
 		"its time zone is Europe/Berlin": true,
-		`"zoned" uses UTC`:               false,
+		"its time zone is UTC":           false,
 		"no executor serves":             false,
 	} {
 		if strings.Contains(applied, text) != want {
