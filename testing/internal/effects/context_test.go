@@ -69,16 +69,16 @@ func TestCodeGivesAnItemItsTimeZone(t *testing.T) {
 	t.Parallel()
 	n := startNode(t)
 	n.function("mail", `note(valstorm.run.time_zone)`)
-	n.function("plan", `for at, zone in ("2020-01-01 09:00", "Asia/Tokyo"), ("2020-01-01T09:00Z", "Mars"), ("2020-01-01T09:00-06:00", valstorm.run.time_zone):
+	n.function("plan", `for at, zone in ("2020-01-01T09:00Z", "Mars"), ("2020-01-01T09:00-06:00", valstorm.run.time_zone):
     try:
         valstorm.schedule("mail", at=at, time_zone=zone)
     except Exception as error:
         note(type(error).__name__)`)
 
 	n.awaitEnd(n.item("plan", nil, fields{"time_zone": "America/Chicago"}))
-	wait.Until(t, "each call has an outcome", func() bool { return len(n.notes()) == 3 })
+	wait.Until(t, "each call has an outcome", func() bool { return len(n.notes()) == 2 })
 
-	if got, want := n.notes(), []string{"ValueError", "ScheduleRefused", "America/Chicago"}; !slices.Equal(got, want) {
+	if got, want := n.notes(), []string{"ScheduleRefused", "America/Chicago"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

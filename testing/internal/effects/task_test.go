@@ -65,21 +65,14 @@ func TestARunThatEnqueuesUnderItsOwnKeyIsToldToSchedule(t *testing.T) {
 	n := startTask(t, `if n == 1:
     job.using(key="shop.job", again="keep").enqueue(2)
     job.using(key="shop.job").schedule(3)
+    job.using(key="shop.job").enqueue(1)
 else:
     note(n)`)
-	n.function("serial", `from valstorm.client import Client
-Client().schedule("serial", key="serial", again="keep")`)
-	n.do("function.create", fields{"name": "loop", "runs_per_worker": 2, "code": `from valstorm.client import AsyncClient
-async def execute(current_user, **kwargs):
-    await AsyncClient().schedule("loop", key="loop", again="keep")`})
 
-	for _, name := range []string{"shop.job", "serial", "loop"} {
-		run := n.awaitEnd(n.item(name, 1, fields{"key": name}))
+	run := n.awaitEnd(n.item("shop.job", 1, fields{"key": "shop.job"}))
 
-		output := fmt.Sprint(ask[any](n, "run.logs", fields{"id": run.ID}))
-		if run.Status != api.Completed || strings.Count(output, "use valstorm.schedule") != 1 {
-			t.Errorf("%s ends with %+v and the output %s, want one warning", name, run.Error, output)
-		}
+	if run.Status != api.Failed || !strings.Contains(run.Error.Message, "use valstorm.schedule") {
+		t.Errorf("the run is %s with %+v, want a failure with the remedy", run.Status, run.Error)
 	}
 	wait.Until(t, "only the scheduled successor has run", func() bool { return strings.Join(n.notes(), " ") == "3" })
 }

@@ -1,16 +1,16 @@
-import io
 import unittest
 import uuid
-from contextlib import redirect_stderr
+from typing import Any
 
 import valstorm
 from valstorm import run
+from valstorm.client import Client
 from valstorm.testing import inline, play
 
 
 @valstorm.task
-def poll(method: str, key: str) -> None:
-    getattr(poll.using(key=key, after="1h"), method)(method, key)
+def poll(method: str, key: str, again: Any) -> None:
+    getattr(poll.using(key=key, after="1h", again=again), method)(method, key, again)
 
 
 @valstorm.task
@@ -19,15 +19,42 @@ def work_id() -> str:
 
 
 class OwnKey(unittest.TestCase):
-    def test_enqueue_warns_and_schedule_makes_a_successor(self) -> None:
-        cases = ("enqueue", "own", 1, 1), ("enqueue", "new", 2, 0), ("schedule", "own", 2, 0)
-        for method, key, jobs, warnings in cases:
-            with self.subTest(method=method, key=key):
-                with redirect_stderr(io.StringIO()) as output, inline() as tasks:
-                    poll.using(key="own").enqueue(method, key)
+    def test_enqueue_raises_unless_again_keeps_the_run_and_schedule_makes_a_successor(self) -> None:
+        for method, key, again, statuses in (
+            ("enqueue", "own", None, ["Failed"]),
+            ("enqueue", "own", "refuse", ["Failed"]),
+            ("enqueue", "own", "replace", ["Failed"]),
+            ("enqueue", "own", "keep", ["Completed"]),
+            ("enqueue", "new", None, ["Completed", "Queued"]),
+            ("schedule", "own", None, ["Completed", "Queued"]),
+        ):
+            with self.subTest(method=method, key=key, again=again):
+                with inline(check=False) as tasks:
+                    poll.using(key="own").enqueue(method, key, again)
 
-                self.assertEqual(len(tasks.jobs), jobs)
-                self.assertEqual(output.getvalue().count("use valstorm.schedule"), warnings)
+                self.assertEqual([job.status for job in tasks.jobs], statuses)
+
+    def test_each_way_to_enqueue_names_the_remedies(self) -> None:
+        def in_batch(current_user: object) -> None:
+            with valstorm.batch():
+                Client().schedule("poll", key="own")
+
+        item = {"name": "poll", "function": "poll", "after": "1h", "key": "own"}
+        for code in (
+            in_batch,
+            lambda _: Client().item.create_many(items=[item]),
+            lambda _: Client().function.run("poll", key="own"),
+            lambda _: poll.using(key="own", transaction=object()).enqueue("enqueue", "own", None),
+        ):
+            self.assertRegex(str(play(code, key="own").error), 'valstorm.schedule.*again="keep"')
+
+    def test_a_replay_passes_what_an_earlier_attempt_has_passed(self) -> None:
+        def execute(current_user: object) -> str:
+            Client().schedule("poll", key="own", again="keep" if run.attempt == 1 else None)
+            valstorm.sleep(1)
+            return "woken"
+
+        self.assertEqual(play(execute, key="own").result, "woken")
 
 
 class WorkID(unittest.TestCase):

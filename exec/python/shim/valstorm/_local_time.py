@@ -1,36 +1,32 @@
-"""Warns about a datetime without a time zone, such as datetime.now(): Python means local time, and Belfry UTC."""
+"""Refuses a due time without a time zone, unless the process is in UTC.
+
+Elsewhere, datetime.now() means local time and datetime.utcnow() means UTC, and nothing tells the two apart.
+"""
 
 from __future__ import annotations
 
-import sys
-import warnings
+import time
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
+from valstorm._excused import is_excused
+
+_AMBIGUOUS = (
+    "%s has no time zone, and this process is not in UTC: "
+    "add .astimezone() for local time, or .replace(tzinfo=timezone.utc) for UTC"
+)
 
 
-def warn_if_local(name: str, time: Any) -> None:
+def is_naive(value: object) -> bool:
     from datetime import datetime
 
-    if not isinstance(time, datetime) or time.tzinfo is not None:
-        return
-
-    try:
-        offset = datetime.combine(time.date(), time.time()).astimezone().utcoffset()  # pandas has another astimezone
-    except (ValueError, OverflowError, OSError):  # such as datetime.min
-        return
-
-    if offset:
-        message = "%s has no time zone, and Belfry's default is UTC, not local time: add .astimezone() for local time"
-        warnings.warn(message % name, RuntimeWarning, _caller_level())
+    return isinstance(value, datetime) and value.tzinfo is None
 
 
-def _caller_level() -> int:
-    """The stacklevel of the first caller outside of valstorm."""
-    level = 1
-    frame = sys._getframe(1)
-    while frame.f_back and frame.f_globals.get("__name__", "").startswith("valstorm."):
-        level += 1
-        frame = frame.f_back
-    return level
+def is_ambiguous(value: object) -> bool:
+    """It tests the zone, and not the offset at that time. Otherwise code in London would begin to fail in summer."""
+    return bool(time.timezone or time.altzone) and is_naive(value)
+
+
+def check_due_time(name: str, value: object) -> None:
+    """Raises ValueError."""
+    if is_ambiguous(value) and not is_excused("local time"):
+        raise ValueError(_AMBIGUOUS % name)

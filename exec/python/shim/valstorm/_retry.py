@@ -4,7 +4,7 @@ import re
 from math import ceil, isnan
 from time import time
 
-from valstorm._local_time import warn_if_local
+from valstorm._local_time import check_due_time
 from valstorm._times import parse_duration, parse_time
 
 AFTER_MAX = 30 * 24 * 3600  # seconds; the node has the same limit
@@ -84,7 +84,7 @@ def _milliseconds(after):
     elif hasattr(after, "timestamp"):
         from datetime import timezone
 
-        warn_if_local("after", after)
+        check_due_time("after", after)
         after = after.replace(tzinfo=after.tzinfo or timezone.utc).timestamp() - time()
     elif hasattr(after, "total_seconds"):
         after = after.total_seconds()

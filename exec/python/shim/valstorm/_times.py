@@ -41,7 +41,7 @@ _AFTER_DATE = "(?:(?:,? at |,? |T)(?P<clock>.*))?"
 _TWELVE_HOURS = r"(0?[1-9]|1[0-2])(:[\d:.]+)? ?([ap])\.?m\.?( .*)?"
 _CLOCK = (
     r"(?P<hour>[01]?\d|2[0-3]):(?P<minute>[0-5]\d)(?::(?P<second>[0-5]\d)(?:[.,](?P<fraction>\d+))?)?"
-    r"(?:Z|UTC|GMT|(?P<sign>[+-])(?P<hours>[01]\d|2[0-4])(?::?(?P<minutes>[0-5]\d|60))?)?"
+    r"(?P<offset>Z|UTC|GMT|(?P<sign>[+-])(?P<hours>[01]\d|2[0-4])(?::?(?P<minutes>[0-5]\d|60))?)?"
 )
 
 
@@ -103,8 +103,9 @@ def _sum(parts: str) -> int:
     return total
 
 
-def parse_time(text: str) -> datetime:
-    """Returns a time in UTC, rounded up to the millisecond. Raises ValueError."""
+def parse_time(text: str, zone: str | None = None) -> datetime:
+    """Returns a time in UTC, rounded up to the millisecond. `zone` is that of a text without an offset. Raises
+    ValueError."""
     from datetime import timedelta
 
     midnight, rest = _split_date(text)
@@ -127,7 +128,23 @@ def parse_time(text: str) -> datetime:
 
     nanoseconds = int(part["fraction"][:9].ljust(9, "0"))
     elapsed += timedelta(milliseconds=-(-nanoseconds // 10**6))
-    return midnight + min(elapsed, elapsed_max)
+    time = midnight + min(elapsed, elapsed_max)
+    return _from_zone(time, zone) if zone and not clock["offset"] else time
+
+
+def _from_zone(shown: datetime, name: str) -> datetime:
+    """Returns when the clocks of a zone first show a time. If they skip it, that is the end of the gap."""
+    from datetime import timedelta, timezone
+    from zoneinfo import ZoneInfo
+
+    try:
+        local = shown.replace(tzinfo=ZoneInfo(name))
+    except KeyError:
+        raise ValueError("there is no time zone %.100r: write it like Europe/Berlin" % name) from None
+
+    while local.timestamp() > local.replace(fold=1).timestamp():  # only within a gap
+        local = local.replace(second=0, microsecond=0) + timedelta(minutes=1)
+    return local.astimezone(timezone.utc)
 
 
 def _split_date(text: str) -> tuple[datetime | None, str]:

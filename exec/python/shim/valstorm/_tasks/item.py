@@ -8,7 +8,7 @@ from typing import Any
 from valstorm.client._item import item_request
 from valstorm.client._request import Record, Request
 
-_OPTIONS_OF_SCHEDULE = ("after", "at", "key", "again", "user", "priority", "request_id")
+_OPTIONS_OF_SCHEDULE = ("after", "at", "key", "again", "user", "priority", "request_id", "time_zone")
 
 
 def build(function: str, data: Record, **options: Any) -> Record:

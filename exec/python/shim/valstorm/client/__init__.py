@@ -94,8 +94,8 @@ class Client(_Client, Entities):
 
     Each operation is a method, and its fields are keywords: `client.item.create(name=…)` sends `item.create` and
     returns the response. The first positional argument is the `id`. Write `try_` and `from_` for the fields `try` and
-    `from`. `None` is sent as `null`, which resets a field in an update. A datetime without a time zone is in UTC,
-    unless the record has a `time_zone`.
+    `from`. `None` is sent as `null`, which resets a field in an update. A due time without a time zone raises,
+    unless the process is in UTC or the request has a `time_zone`.
 
     Each request has an id, so Belfry applies it once. After a lost connection, `timeout` or `unavailable`, the client
     retries at the next address. It retries `resolving` for up to six minutes. Every failure raises `BelfryError`. The
@@ -126,7 +126,8 @@ class Client(_Client, Entities):
         """Like `enqueue`, with options. `data` contains the arguments of the function.
 
         - `after`: a delay, as seconds, a timedelta or a duration such as "3d".
-        - `at`: a time, in UTC unless it has a zone. Without `after` and `at`, the item is due now.
+        - `at`: a time. A string without an offset is in UTC, and a datetime needs a `tzinfo` unless the process is in
+          UTC. Without `after` and `at`, the item is due now.
         - `key`: an idempotency key for the item.
         - `again`: "refuse", "keep" or "replace", if an unfinished item has that key.
         - `user`: the id of the user as whom the function runs.

@@ -17,6 +17,7 @@ DEPTH_MAX = 100  # of data; the node has the same limit
 def item_request(
     function: str, data: object, *, after: str | float | timedelta | None, at: datetime | str | None,
     key: str | None, again: str | None, user: str | None, priority: int | None, request_id: str | None,
+    time_zone: str | None = None,
 ) -> Request:
     if not isinstance(function, str) or not function:
         raise BelfryError("invalid", 'name the function like "send_mail", not %.100r' % (function,), "function")
@@ -30,7 +31,7 @@ def item_request(
 
     fields = {
         "name": function, "function": function, "data": data, "after": delay, "run_date_time": at, "key": key,
-        "again": again, "running_user": user, "priority": priority, "request_id": request_id,
+        "again": again, "running_user": user, "priority": priority, "request_id": request_id, "time_zone": time_zone,
     }
     request = Request("item.create", {name: value for name, value in fields.items() if value is not None})
 

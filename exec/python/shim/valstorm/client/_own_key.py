@@ -1,35 +1,39 @@
-"""Warns a run that enqueues under its own key. Belfry takes the run itself for the duplicate, so a poller stops."""
+"""Refuses a run that enqueues under its own key. The run would count as the duplicate, so a poller would stop."""
 
 from __future__ import annotations
 
 from typing import Any
 
-from valstorm import _host
+from valstorm._excused import is_excused
 from valstorm._run import run
+from valstorm.client._error import BelfryError
 
 _ENQUEUES = ("item.create", "item.create_many", "function.run", "automation.run")
 
-_WARNING = (
-    "this run enqueues under its own key %r, which creates nothing while the run has that key: "
-    "for a successor, use valstorm.schedule(…, key=…), or task.using(key=…).schedule(…)"
+_OWN_KEY = (
+    "this run has the key %r itself, so enqueuing under it creates nothing: for a successor, use "
+    'valstorm.schedule(…, key=…) or task.using(key=…).schedule(…); if this run is enough, add again="keep"'
 )
 
 
-def warn_of_own_key(verb: str, fields: dict[str, Any]) -> None:
-    """Warns once in an attempt. It reads the request, since the outbox gives no response."""
-    if not run.key or verb not in _ENQUEUES or "warned_of_own_key" in run._spec:
+def refuse_own_key(verb: str, fields: dict[str, Any]) -> None:
+    """It reads the request, since the outbox and a batch give no response. The node refuses again="replace" itself."""
+    if not run.key or verb not in _ENQUEUES:
         return
 
     items = fields.get("items")
     if not isinstance(items, (list, tuple)):
         items = [fields]
 
-    if any(isinstance(item, dict) and item.get("key") == run.key for item in items):
-        run._spec["warned_of_own_key"] = True
-        _host.current.warn(_WARNING % run.key)
+    if any(map(_is_lost, items)) and not is_excused("own key"):
+        raise BelfryError("already_exists", _OWN_KEY % run.key, "key")
+
+
+def _is_lost(item: object) -> bool:
+    return isinstance(item, dict) and item.get("key") == run.key and item.get("again") in (None, "", "refuse")
 
 
 def explain(error: dict[str, Any], fields: dict[str, Any]) -> str:
-    """Returns the message of a refusal. For the run's own key, the node's advice to set `again` would not help."""
+    """Returns the message of a refusal. For the run's own key, the node's advice to wait for its end would not help."""
     is_own = run.key and fields.get("key") == run.key and error["code"] in ("already_exists", "illegal_transition")
-    return _WARNING % run.key if is_own else str(error["message"])
+    return _OWN_KEY % run.key if is_own else str(error["message"])

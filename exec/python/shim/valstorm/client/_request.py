@@ -6,17 +6,17 @@ import json
 import keyword
 import os
 import re
-from datetime import datetime, timedelta
+from datetime import timedelta
 from math import inf
 from typing import Any
 
 from valstorm._forms import json_form
-from valstorm._local_time import warn_if_local
 from valstorm._times import parse_duration
 from valstorm._trace import current_context
+from valstorm.client import _naive_times
 from valstorm.client._error import BelfryError
 from valstorm.client._filters import refuse_empty_filters
-from valstorm.client._own_key import warn_of_own_key
+from valstorm.client._own_key import refuse_own_key
 from valstorm.client._settings import header
 
 Record = dict[str, Any]
@@ -37,32 +37,21 @@ class Request:
         self.has_own_id = own is not None
         if not self.id:
             raise BelfryError("invalid", "request_id is empty: give one, or leave it out", "request_id")
+
+        sent = _naive_times.with_offset(fields) if verb in ("item.update", "item.update_many") else fields
         try:
-            self.body = json.dumps(fields, ensure_ascii=False, allow_nan=False, default=_form).encode()
+            self.body = json.dumps(sent, ensure_ascii=False, allow_nan=False, default=_form).encode()
         except (TypeError, ValueError, RecursionError) as error:
             raise BelfryError("invalid", "%s cannot be written as JSON: %s" % (verb, error)) from None
         refuse_empty_filters(verb, fields)
-        _warn_of_local_times("", fields)
-        warn_of_own_key(verb, fields)
+        _naive_times.check(verb, "", fields)
+        refuse_own_key(verb, fields)
 
         self.fields = fields
         self.trace = current_context()
         self.wait = _wait(fields.get("wait"))
         self.deadline = inf  # a time.monotonic() at which even a try in progress ends
         self.executor_timeout = 0.0  # seconds for which the executor of a run retries; 0 for as long as it can
-
-
-def _warn_of_local_times(name: str, value: object) -> None:
-    """Looks at the times that Belfry reads. Those within data only pass through."""
-    if isinstance(value, datetime):
-        warn_if_local(name, value)
-    elif isinstance(value, (list, tuple)):
-        for element in value:
-            _warn_of_local_times(name, element)
-    elif isinstance(value, dict) and name not in ("data", "where") and not value.get("time_zone"):
-        for field, inner in value.items():
-            if not isinstance(inner, (str, int)):  # saves a call for nearly all fields
-                _warn_of_local_times(field, inner)
 
 
 def _form(value: object) -> Any:

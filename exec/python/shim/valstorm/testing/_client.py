@@ -68,7 +68,7 @@ class _Recorder(Session):
         sent = json.loads(request.body)
         try:
             after = _length(sent.get("after", "0s"))
-            at = _moment(sent["run_date_time"]) if "run_date_time" in sent else None
+            at = _moment(sent["run_date_time"], sent.get("time_zone")) if "run_date_time" in sent else None
         except PlayFailed as error:
             if "after" in sent:
                 raise BelfryError("invalid", str(error), "after") from None

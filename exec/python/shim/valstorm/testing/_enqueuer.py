@@ -45,6 +45,7 @@ class Enqueuer:
 
         item = {"request_id": request_id, "name": fields["name"], "function": function, "key": fields.get("key")}
         item["after" if due == "after" else "at"] = fields[due]
+        item["time_zone"] = fields.get("time_zone")
         answer = self._schedule(item, fields.get("data"))
         if "error" in answer:
             return {"error": {**answer["error"], "field": due}}

@@ -121,7 +121,7 @@ def _is_duplicate(job: Job, other: Job) -> bool:
 def _due_time(body: Record) -> datetime:
     try:
         if "run_date_time" in body:
-            return _moment(body["run_date_time"])
+            return _moment(body["run_date_time"], body.get("time_zone"))
         return datetime.now(timezone.utc) + _length(body["after"])
     except PlayFailed as error:
         if "run_date_time" in body:

@@ -108,6 +108,9 @@ class _Leader(Leader):
 
     def new_item(self, function: str, item: Message, data: Message | None) -> str:
         due = {"run_date_time": item["at"]} if "at" in item else {"after": item["after"]}
+        if item.get("time_zone"):
+            due["time_zone"] = item["time_zone"]
+
         body = {"function": function, "data": data, "key": item["key"] or None, "again": item.get("again"), **due}
         return self._queue.add({**body, "running_user": self.user, "scheduled_by": self.run}).id
 

@@ -98,7 +98,7 @@ class Leader:
         identity = scope, item["name"]
         if identity not in self.items:
             try:
-                at = _moment(item["at"]) if "at" in item else self.now + _length(item["after"])
+                at = _moment(item["at"], item.get("time_zone")) if "at" in item else self.now + _length(item["after"])
             except PlayFailed as error:
                 field = "at" if "at" in item else "after"
                 return {"error": {"code": REFUSALS[field], "message": str(error), "field": field}}
@@ -220,9 +220,9 @@ def _length(text: str) -> timedelta:
     return timedelta(milliseconds=milliseconds)
 
 
-def _moment(text: str) -> datetime:
+def _moment(text: str, zone: str | None = None) -> datetime:
     try:
-        return parse_time(text)
+        return parse_time(text, zone)
     except ValueError as error:
         raise PlayFailed(str(error)) from None
 

@@ -1,9 +1,9 @@
 from valstorm import aio, run
-from valstorm.client import Client
+from valstorm.client import BelfryError, Client
 
 from journal import FOLDER, cell
 from reasons import NEEDS_NODE
-from scripts import reads_output, rerun, runs
+from scripts import rerun, runs
 from table import completed, row
 
 
@@ -34,11 +34,16 @@ async def schedules_once_despite_a_retry():
     return len(ids)
 
 
-@row(
-    [completed(), ["schedule"]],
-    script=reads_output(r"WARNING belfry.*(schedule)"),
-)
+@row([completed(True)], new=True)
 async def enqueues_under_its_own_key():
+    try:
+        Client().schedule(run.function, after="30d", key=run.key)
+    except BelfryError as error:
+        return 'again="keep"' in error.message
+
+
+@row([completed()])
+async def enqueues_under_its_own_key_with_keep():
     Client().schedule(run.function, after="30d", key=run.key, again="keep")
 
 
