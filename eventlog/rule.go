@@ -61,6 +61,22 @@ type CancelOn struct {
 	Holds *Duration `json:"holds,omitzero"`
 }
 
+// FieldFormerKeys is the field of a rule's Updated that replaces its list of FormerKey. It comes with a new key.
+const FieldFormerKeys = "former_keys"
+
+// FormerKey lets cancel_on find the items that a rule made before its key changed.
+type FormerKey struct {
+	Key      string     `json:"key"`
+	CancelOn []CancelOn `json:"cancel_on,omitzero"` // of that time, whose entries may have keys of their own
+	Until    Time       `json:"until"`              // when the key changed
+}
+
+// setsFormerKeys says whether an event has FieldFormerKeys. An older leader would not cancel the items of these keys.
+func (e *Event) setsFormerKeys() bool {
+	d, ok := e.Data.(*Updated)
+	return ok && e.Entity == EntityRule && d.Has(FieldFormerKeys)
+}
+
 // DefaultHolds is longer than messages usually overtake each other.
 const DefaultHolds = Duration(time.Minute)
 

@@ -143,11 +143,20 @@ func SectionEnd(key []byte) []byte {
 
 // scan visits rows in ascending order.
 func scan(rows Reader, from, to string) iter.Seq2[[]byte, []byte] {
+	return scanRange(rows, from, to, false)
+}
+
+// scanBackward is scan from the last row to the first.
+func scanBackward(rows Reader, from, to string) iter.Seq2[[]byte, []byte] {
+	return scanRange(rows, from, to, true)
+}
+
+func scanRange(rows Reader, from, to string, reverse bool) iter.Seq2[[]byte, []byte] {
 	return func(yield func(key, value []byte) bool) {
 		if rows == nil {
 			return
 		}
-		it, err := rows.Range([]byte(from), []byte(to), false)
+		it, err := rows.Range([]byte(from), []byte(to), reverse)
 		check(err)
 		defer func() { check(it.Close()) }()
 		for it.Next() {

@@ -16,6 +16,8 @@ type Rule struct {
 	PauseReason string `json:"pause_reason"`
 	// KeepMessages says that the rule is paused, and still makes items.
 	KeepMessages bool `json:"keep_messages" cbor:"keep_messages,omitempty"`
+	// FormerKeys are the earlier keys that had open items when the key last changed, the oldest first.
+	FormerKeys []eventlog.FormerKey `json:"former_keys,omitzero" cbor:"former_keys,omitempty"`
 	// SetRevision is that of the last event that changed a field callers set.
 	SetRevision uint64 `json:"set_revision"`
 	// Unread is the place before which the rule has triggers left to read; zero if it has none.
@@ -142,15 +144,20 @@ func (s *State) RulesOfEvents() []*Rule { return s.rules.own }
 func (s *State) RulesReading() []*Rule { return s.rules.reading }
 
 // ItemsOf lists the open items that a rule has made, by id.
-func (s *State) ItemsOf(rule string) []*Job {
+func (s *State) ItemsOf(rule string) []*Job { return s.itemsOf(rule, Queued, Processing) }
+
+// ClaimedItemsOf lists the items of a rule that have an open attempt, by id.
+func (s *State) ClaimedItemsOf(rule string) []*Job { return s.itemsOf(rule, Processing) }
+
+func (s *State) itemsOf(rule string, statuses ...Status) []*Job {
 	var stored []string
-	for _, status := range []Status{Queued, Processing} {
+	for _, status := range statuses {
 		prefix := listPrefix(ItemsByCreation, OfRule(rule), status)
 		for key := range scan(s.backing.rows, prefix, after(prefix)) {
 			stored = append(stored, parseTimeKey(key[len(prefix):]).ID)
 		}
 	}
-	return s.jobsAmong(stored, func(job *Job) bool { return job.Rule == rule && !job.Status.Final() })
+	return s.jobsAmong(stored, func(job *Job) bool { return job.Rule == rule && slices.Contains(statuses, job.Status) })
 }
 
 // UnbegunItemsOf lists the queued items of a rule that have not begun, by id. If there are more than atLeast, it may omit some.

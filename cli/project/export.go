@@ -201,6 +201,10 @@ func inFile(r *record) api.Fields {
 	defaults := api.SettableOf(r.entity, api.JSON(command.Defaults(r.entity)))
 	fields := maps.Clone(r.fields)
 	maps.DeleteFunc(fields, func(name string, value jsontext.Value) bool { return string(value) == string(defaults[name]) })
+	if r.needsAgain() {
+		fields["again"] = r.fields["again"]
+	}
+
 	var steps []api.Fields
 	if json.Unmarshal(fields["steps"], &steps) == nil {
 		for _, step := range steps {
@@ -259,6 +263,10 @@ func (x *exporter) takeEdits(p *pair, overwrite bool) {
 			edited = append(edited, field)
 		}
 	}
+	if len(edited) > 0 && r.needsAgain() && p.wanted["again"] == nil { // the edit may have added the key, or removed the delay
+		edited = append(edited, "again")
+	}
+
 	if p.function != nil {
 		x.takeVersion(p, edited)
 	}

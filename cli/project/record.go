@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/command"
 )
 
 // Belfry answers requests. Its errors are an *api.Error. Several goroutines ask at once.
@@ -68,6 +69,12 @@ func (r *record) complete(ctx context.Context, belfry Belfry) error {
 }
 
 func (r *record) isTask() bool { return r.Task.Name != "" }
+
+// needsAgain says that the file of a rule must name again, although that has its default.
+func (r *record) needsAgain() bool {
+	var rule api.Rule
+	return r.entity == eventlog.EntityRule && json.Unmarshal(api.JSON(r.fields), &rule) == nil && command.ReplacesWithoutDelay(&rule.RuleSpec)
+}
 
 func (r *record) changedByHand(field string) bool { return slices.Contains(r.ChangedByHand, field) }
 

@@ -147,10 +147,10 @@ var operations = []Operation{
 	row[RuleInput, Rule]("rule.update", editor, byName|planned,
 		"Changes the given fields of a rule.").
 		notNull("name", "subject", "active"),
-	row[plannedDelete, Deleted]("rule.delete", editor, byName|planned,
-		"Deletes a rule, and cancels its queued items."),
+	row[plannedRuleDelete, Deleted]("rule.delete", editor, byName|planned,
+		"Deletes a rule that is not in use, or cancels its queued items on request."),
 	row[Pause, Rule]("rule.pause", editor, byName|operates,
-		"Pauses a rule, which then keeps or drops its messages.").
+		"Pauses a rule, which keeps its messages until it is resumed.").
 		without("until"),
 	row[Pause, Rule]("rule.resume", editor, byName|operates,
 		"Resumes a paused rule.").

@@ -15,8 +15,7 @@ type Rule struct {
 	PauseReason string       `json:"pause_reason,omitzero"`
 	// KeepMessages says that the rule is paused, and still makes items.
 	KeepMessages bool `json:"keep_messages,omitzero"`
-	// Note says what a pause does with messages, one sentence to a line. After a change, it also warns of missing data,
-	// and of items that cancel_on no longer finds.
+	// Note says what a pause does with messages, one sentence to a line. After a change, it also warns of missing data.
 	Note string `json:"note,omitzero"`
 
 	// The counts are those of now, also in audit.at.
@@ -57,6 +56,20 @@ type RuleInput struct {
 	Signal        *string             `json:"signal,omitzero"`
 	CancelOnPrune *bool               `json:"cancel_on_prune,omitzero"`
 	Options
+}
+
+// RuleDelete is the request of rule.delete.
+type RuleDelete struct {
+	Delete
+	// CancelItems cancels the rule's items that have not begun. Without it, a rule with such items is in use.
+	CancelItems bool `json:"cancel_items,omitzero"`
+}
+
+// plannedRuleDelete is RuleDelete with the fields of a dry run.
+type plannedRuleDelete struct {
+	plannedDelete
+	// CancelItems cancels the rule's items that have not begun. Without it, a rule with such items is in use.
+	CancelItems bool `json:"cancel_items,omitzero"`
 }
 
 // RuleTest tests a rule without storing anything. It names a stored rule by ID, or has the fields of one. It brings a
@@ -149,8 +162,8 @@ func ruleKind() Kind {
 			"belfry rule list",
 			"belfry rule count --name follow",
 			`belfry rule update "follow up" --when 'event.country == "DE"'`,
-			`belfry rule delete "follow up"`,
-			`belfry rule pause "follow up" --keep-messages --reason "the text is wrong"`,
+			`belfry rule delete "follow up" --cancel-items`,
+			`belfry rule pause "follow up" --reason "the text is wrong"`,
 			`belfry rule resume "follow up"`,
 			`belfry rule messages "follow up"`,
 			`belfry rule replay "follow up" --since 2d --dry-run`,
@@ -188,17 +201,17 @@ func ruleFields() []Field {
 			Example: `[{"subject": "crm.lead.closed"}]`,
 		},
 		{
-			Name: "again", Means: "what a message does while an item with its key waits: replace that item, keep it, or add another",
-			Help: "`WHAT` to do while an item with the key waits: replace, keep or add (default: replace)",
+			Name: "again", Means: "what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it",
+			Help: "`WHAT` to do while an item with the key waits: replace, keep or add; --key needs it, unless the rule has a delay (default: replace)",
 		},
 		{Name: "at_most_every", Means: "the least time between the starts of two items with the same key", Help: "start items with the same key at least this `DURATION` apart"},
 		{Name: "one_at_a_time", Means: "makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended", Help: "start an item only when the earlier ones of its key have ended"},
 		startWithinField("an item"),
 		{Name: "cancel_on_prune", Means: "makes a deploy that prunes the rule cancel its items, such as alerts on missing messages", Help: "cancel the rule's items when apply --prune removes it"},
-		{Name: "active", Means: "`false` while it is paused", Help: "activate the rule; --active=false pauses it"},
+		{Name: "active", Means: "`false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages", Help: "activate the rule; --active=false turns it off, so that it drops messages"},
 		{Name: "pause_reason", Means: "why it is paused"},
 		{Name: "keep_messages", Means: "`true` during a pause that keeps messages as queued items; set by `rule.pause`"},
-		{Name: "note", Means: "warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds"},
+		{Name: "note", Means: "warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing"},
 		{Name: "matched", Means: "how many messages asked for an item or a signal"},
 		{Name: "created", Means: "how many items it has created"},
 		{Name: "canceled", Means: "how many items `cancel_on` has canceled"},

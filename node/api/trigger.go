@@ -59,8 +59,8 @@ type Pause struct {
 	Reason     string  `json:"reason,omitzero"`
 	// Until is when Belfry resumes a paused schedule. Without an offset it is local to the schedule.
 	Until string `json:"until,omitzero"`
-	// KeepMessages lets a paused rule continue to create items, which wait for the resume. Defaults to false,
-	// which drops the messages. For a rule that is already paused, it defaults to the present value.
+	// KeepMessages lets a paused rule continue to create items, which wait for the resume. Defaults to true,
+	// and false drops the messages. For a rule that is already paused, it defaults to the present value.
 	KeepMessages *bool `json:"keep_messages,omitzero"`
 }
 

@@ -16,8 +16,8 @@ func (c *Client) SendMessages(ctx context.Context, in api.Messages) (api.SentMan
 	return call[api.SentMany](ctx, c, "message", "send_many", in)
 }
 
-// PauseRule stops a rule. After it has returned, none of its items starts. The rule drops its messages unless
-// in.KeepMessages is true.
+// PauseRule stops a rule. After it has returned, none of its items starts. The rule keeps its messages as
+// queued items, unless in.KeepMessages is false.
 func (c *Client) PauseRule(ctx context.Context, in api.Pause) (api.Rule, error) {
 	return call[api.Rule](ctx, c, "rule", "pause", in)
 }
@@ -25,6 +25,11 @@ func (c *Client) PauseRule(ctx context.Context, in api.Pause) (api.Rule, error) 
 // ResumeRule ends the pause. Items that became due meanwhile start now.
 func (c *Client) ResumeRule(ctx context.Context, in api.Pause) (api.Rule, error) {
 	return call[api.Rule](ctx, c, "rule", "resume", in)
+}
+
+// DeleteRule deletes a rule. Unlike Rules().Delete, it can cancel the rule's queued items.
+func (c *Client) DeleteRule(ctx context.Context, in api.RuleDelete) (api.Deleted, error) {
+	return call[api.Deleted](ctx, c, "rule", "delete", in)
 }
 
 // TestRule says what a rule would make of a message or a past event. It stores nothing.

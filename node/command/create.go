@@ -20,6 +20,8 @@ type Create struct {
 	ID     string
 	record draft // as the caller wrote it: decide resolves the references
 
+	namesAgain bool // in the request of a rule, whose draft has the default otherwise
+
 	// StoresMerge stores the id if an open item with the same key stands for the new one.
 	StoresMerge bool
 }
@@ -64,6 +66,7 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 	if f, ok := c.record.(*functionDraft); ok {
 		f.setDefaults(request, false)
 	}
+	c.namesAgain = entity == eventlog.EntityRule && namesAgain(request)
 	if i, ok := c.record.(*itemDraft); ok {
 		i.sender = senderOf(i.Data)
 	}

@@ -13,6 +13,8 @@ type Delete struct {
 	Entity     eventlog.Entity
 	ID         string
 	IfRevision *uint64
+	// CancelItems allows the deletion of a rule to cancel its items that have not begun.
+	CancelItems bool
 }
 
 // Target implements Command.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/rulekey"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -165,17 +164,13 @@ func (d *deployment) impactOfRule(old *projection.Rule) {
 		return
 	}
 
-	if warning := rulekey.Warning(&old.RuleSpec, &next.RuleSpec, open); warning != "" {
-		d.impact(old.ID, "", "%s", warning)
-	}
-
 	switch {
 	case !bool(next.Active) && d.isPruned(old.ID):
 		d.impact(old.ID, "", "it is paused, so its items wait for belfry rule resume %s", old.ID)
 	case d.isPruned(old.ID) && d.cancelsAlerts(old):
-		d.impact(old.ID, "", "a deploy cancels at most %d items of a rule; cancel them with belfry rule delete %s", api.RuleCancelsMax, old.ID)
+		d.impact(old.ID, "", "a deploy cancels at most %d items of a rule; cancel them with belfry rule delete %s --cancel-items", api.RuleCancelsMax, old.ID)
 	case d.isPruned(old.ID) && postponesItems(old):
-		d.impact(old.ID, "", "it no longer postpones its items; if they are alarms, cancel them with belfry rule delete %s", old.ID)
+		d.impact(old.ID, "", "it no longer postpones its items; if they are alarms, cancel them with belfry rule delete %s --cancel-items", old.ID)
 	case bool(old.Active && !next.Active):
 		d.impact(old.ID, "", "the pause blocks its %s", countOf(open, "unfinished item"))
 	case bool(!old.Active && next.Active):

@@ -20,7 +20,9 @@ import (
 func (d *deployment) pruneRule(c *deployChange) error {
 	open := d.before.CountItemsOf(c.id)
 	if open == 0 || open <= api.RuleCancelsMax && d.cancelsAlerts(d.before.Rule(c.id)) {
-		return d.decide(c.command)
+		deletion := c.command.(Delete)
+		deletion.CancelItems = true
+		return d.decide(deletion)
 	}
 
 	reason := fmt.Sprintf("it has %s, and makes no new ones; see belfry item list --rule %s", countOf(open, "unfinished item"), c.id)

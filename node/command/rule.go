@@ -116,6 +116,10 @@ func (c Create) rule(state *projection.State, created eventlog.Event, spec *even
 	if len(state.Rules()) >= api.RulesMax {
 		return nil, api.Errorf(api.TooLarge, "", "there are %d rules: delete some, or let one rule serve many records by its key", api.RulesMax)
 	}
+	if ReplacesWithoutDelay(spec) && !c.namesAgain {
+		return nil, errAgainMissing()
+	}
+
 	s := ruleSeries{by: c.By, id: c.ID, revision: created.Revision, events: []eventlog.Event{created}}
 	if spec.Active {
 		s.read(state, spec.Subject, projection.Cursor{})
@@ -135,6 +139,9 @@ func (c Update) rule(state *projection.State) ([]eventlog.Event, error) {
 		return nil, err
 	}
 	next := revised.(*ruleDraft)
+	if ReplacesWithoutDelay(&next.RuleSpec) && !ReplacesWithoutDelay(&r.RuleSpec) && !namesAgain(c.Fields) {
+		return nil, errAgainMissing()
+	}
 	if next.Name != r.Name {
 		if err := freeName(state, c.Entity, next.Name); err != nil {
 			return nil, err
@@ -142,7 +149,11 @@ func (c Update) rule(state *projection.State) ([]eventlog.Event, error) {
 	}
 	old.Active = next.Active                              // a pause and a resume are events of their own
 	if changed, _ := changes(old, next); changed != nil { // revise has written the same
-		s.add(changed)
+		update, err := keepingFormerKey(state, r, changed.(*eventlog.Updated), c.Now)
+		if err != nil {
+			return nil, err
+		}
+		s.add(update)
 	}
 	switch {
 	case bool(r.Active && !next.Active):

@@ -8,8 +8,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// rule deletes a rule, and cancels its items that have not begun. It fails with in_use if these exceed one commit: see
-// CancelItemsFirst.
+// rule deletes a rule, and cancels its items that have not begun. It fails with in_use if the caller has not allowed that,
+// or if these items exceed one commit: see CancelItemsFirst.
 func (c Delete) rule(state *projection.State) ([]eventlog.Event, error) {
 	r, s, err := c.findRule(state, c.ID, c.IfRevision)
 	if err != nil {
@@ -17,6 +17,10 @@ func (c Delete) rule(state *projection.State) ([]eventlog.Event, error) {
 	}
 
 	items := itemsAtDeletion(state, r.ID)
+	if !c.CancelItems && (slices.ContainsFunc(items, c.cancels) || slices.ContainsFunc(state.ClaimedItemsOf(r.ID), mayBeUnstarted)) {
+		return nil, api.Errorf(api.InUse, "", "the rule %s has unfinished items (%d): wait for them, or add cancel_items (--cancel-items) to cancel those that have not begun",
+			show(r.Name), state.CountItemsOf(r.ID))
+	}
 	if len(items) > api.RuleCancelsMax {
 		return nil, api.Errorf(api.InUse, "", "the rule %s has more than %d queued items: cancel them, then delete it", show(r.Name), api.RuleCancelsMax)
 	}
@@ -42,6 +46,9 @@ func itemsAtDeletion(state *projection.State, rule string) []*projection.Job {
 func (c Delete) cancels(job *projection.Job) bool {
 	return job != nil && job.Rule == c.ID && job.Status == projection.Queued && !job.HasSteps() && !job.WaitsForRetry()
 }
+
+// mayBeUnstarted says that an executor may still hand a claimed item back. Without its rule, the item would then be canceled.
+func mayBeUnstarted(job *projection.Job) bool { return job.Live.Run.Attempts() == 1 && !job.HasSteps() }
 
 // CancelItemsFirst returns the commands that cancel some items of a rule ahead of its deletion. They are refused whenever the
 // deletion would be. Their events have no request id, so a duplicate request does not take them for the deletion.

@@ -167,12 +167,17 @@ func (m *ruleMatch) cancels(r *projection.Rule) (matches bool) {
 			continue
 		}
 		matches = true
+
+		reason := "rule " + show(r.Name) + ": " + m.subject
+		foundFormer := m.cancelFormer(r, c, reason)
+
 		key, err := m.keyToCancel(r, c)
 		switch {
 		case err != nil:
 			m.fail(r, err)
 		case slices.ContainsFunc(m.state.KeyedJobs(key), func(job projection.KeyedJob) bool { return !m.isNewer(job) }):
-			m.cancel(r, key, eventlog.DidCancel, "rule "+show(r.Name)+": "+m.subject)
+			m.cancel(r, key, eventlog.DidCancel, reason)
+		case foundFormer: // the cancel has overtaken nothing
 		case len(m.state.KeyedJobs(key)) > 0:
 			m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidNothing, Key: key})
 		case !m.own: // events of Belfry are never out of order

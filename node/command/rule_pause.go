@@ -11,8 +11,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// PauseRule stops a rule: its queued items wait until it is resumed. It makes new items only with keep_messages. Its cancel_on
-// continues, so that no item runs after the pause whose reason has gone meanwhile.
+// PauseRule stops a rule: its queued items wait until it is resumed. It makes new items unless keep_messages is false.
+// Its cancel_on continues, so that no item runs after the pause whose reason has gone meanwhile.
 type PauseRule struct {
 	By
 	Request api.Pause
@@ -56,7 +56,7 @@ func (c PauseRule) decide(state *projection.State) ([]eventlog.Event, error) {
 		return nil, err
 	}
 
-	keep := *cmp.Or(c.Request.KeepMessages, &r.KeepMessages)
+	keep := *cmp.Or(c.Request.KeepMessages, new(r.MakesItems())) // a second pause leaves the choice of the first
 	if !bool(r.Active) && keep == r.KeepMessages {
 		return nil, nil
 	}

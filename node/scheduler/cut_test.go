@@ -275,7 +275,7 @@ func TestNoStepOutlastsItsRun(t *testing.T) {
 func TestAnErasureLeavesNoKeyOrGroupThatHoldsNothing(t *testing.T) {
 	withRules(t, false, func(h *harness, _ *executor) {
 		h.createLimit(`"functions":["ok"],"group_by":"data.shop","group_concurrency":1`)
-		h.do(h.newRule("once", `"subject":"a","key":"customer/ann"`), h.newRule("rarely", `"subject":"b","key":"{{ event.id }}","at_most_every":"24h"`))
+		h.do(h.newRule("once", `"subject":"a","key":"customer/ann","again":"add"`), h.newRule("rarely", `"subject":"b","key":"{{ event.id }}","at_most_every":"24h"`))
 		pause, err := command.NewPauseLimit(h.by("admin"), api.LimitPause{ID: limitID, Group: new("customer/bob"), Until: time.Now().Add(time.Second).Format(time.RFC3339)})
 		if err != nil {
 			t.Fatal(err)

@@ -109,7 +109,7 @@ func TestAResumedRuleReplacesItsAlarmBeforeThatStarts(t *testing.T) {
 	withRules(t, false, func(h *harness, e *executor) {
 		h.do(h.newTrigger("backup", "@yearly", "ok"))
 		h.do(h.newRule("r", `"subject":"belfry.feed.trigger.*.created","when":"event.name == 'backup'","key":"k","after":"3s"`))
-		pause := api.Pause{ID: ruleID("r")}
+		pause := api.Pause{ID: ruleID("r"), KeepMessages: new(false)}
 		h.do(command.PauseRule{By: h.by("admin"), Request: pause})
 		time.Sleep(5 * time.Second)
 		for n := range 60 {

@@ -118,7 +118,7 @@ func TestAPauseHoldsTheItemsOfARule(t *testing.T) {
 	withRules(t, false, func(h *harness, e *executor) {
 		h.do(h.newRule("r", `"subject":"a","after":"2s"`))
 		h.send("a")
-		pause := api.Pause{ID: ruleID("r")}
+		pause := api.Pause{ID: ruleID("r"), KeepMessages: new(false)}
 		h.do(command.PauseRule{By: h.by("admin"), Request: pause})
 		h.send("a")
 		time.Sleep(5 * time.Second)
@@ -200,7 +200,7 @@ func TestARepetitionOfAFailedRunHasNotRecovered(t *testing.T) {
 
 func TestCancelOnLeavesARunAlone(t *testing.T) {
 	withRules(t, false, func(h *harness, e *executor) {
-		h.do(h.newRule("r", `"subject":"a","key":"k","cancel_on":[{"subject":"b"}]`))
+		h.do(h.newRule("r", `"subject":"a","key":"k","again":"replace","cancel_on":[{"subject":"b"}]`))
 		time.Sleep(time.Second)
 		h.send("a")
 		time.Sleep(500 * time.Millisecond)
@@ -215,7 +215,7 @@ func TestCancelOnLeavesARunAlone(t *testing.T) {
 // The cancel is stored, so it holds through a restart.
 func TestNoAttemptFollowsTheOneThatARuleHasCanceled(t *testing.T) {
 	setting.Long(t)
-	const cancelOn, replace = `"subject":"a","key":"k","cancel_on":[{"subject":"b"}]`, `"subject":"b","key":"k","after":"1d"`
+	const cancelOn, replace = `"subject":"a","key":"k","again":"replace","cancel_on":[{"subject":"b"}]`, `"subject":"b","key":"k","after":"1d"`
 	for name, c := range map[string]struct{ rule, script, want string }{
 		"it would wait":           {cancelOn, "valstorm.step hello 5s\nvalstorm.sleep 1s\nvalstorm.step reminder", "Canceled: hello Completed, wait 2 Canceled"},
 		"it would be tried again": {cancelOn, "5s\nvalstorm.step hello raises", "Canceled:"},

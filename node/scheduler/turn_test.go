@@ -81,7 +81,7 @@ func TestTheLogTellsOfASlowTurnAndOfARuleThatFails(t *testing.T) {
 		h.logger = slog.New(slog.NewTextHandler(&log, nil))
 		h.boot()
 		h.createFunction("slack", "code")
-		h.do(h.newRule("broken", `"subject":"a","key":"{{ event.id }}"`))
+		h.do(h.newRule("broken", `"subject":"a","key":"{{ event.id }}","again":"add"`))
 		h.send("a")
 		for _, took := range []time.Duration{time.Second, 2 * time.Second} {
 			_, _ = h.Do(t.Context(), scheduler.Request{View: func(*projection.State) { time.Sleep(took) }})

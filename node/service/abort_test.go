@@ -35,12 +35,12 @@ func TestAbortReports(t *testing.T) {
 			run.cancel_many {"status":"Queued"} => {"matched":0}
 			item.count {"function":"aborted","status":"Queued"} => {"count":5}`,
 		"a cancel by a rule has one": tasks + `item.create {"name":"i","key":"k","function":"mail","after":"1d"}
-			rule.create {"name":"r","subject":"s","key":"k","function":"hello","cancel_on":[{"subject":"belfry.feed.user.*.created"}]}
+			rule.create {"name":"r","subject":"s","key":"k","again":"replace","function":"hello","cancel_on":[{"subject":"belfry.feed.user.*.created"}]}
 			user.create {"id":"ann"}
 			item.count {"function":"aborted"} => {"count":1}`,
 		"queued jobs of rules and schedules have none": tasks + `rule.create {"name":"r","subject":"s","after":"1d","function":"mail"}
 			message.send {"subject":"s"}
-			rule.delete {"id":"r"}
+			rule.delete {"id":"r","cancel_items":true}
 			trigger.create {"name":"t","cron_schedule":"@every 1s","function":"mail"}
 			wait 2s
 			trigger.pause {"id":"t"}

@@ -54,7 +54,7 @@ func TestARunWaitsForSignals(t *testing.T) {
 			run.signal {"id":"$r","name":"other","data":"`+strings.Repeat("x", 60_000)+`"} => too_large
 			run.signal {"id":"$r","name":"yes","data":"`+strings.Repeat("x", 60_000)+`"} => {"id":"$r"}
 			wait 1s`),
-		"it goes on when its rule is paused and deleted": ask + `rule.create {"name":"r","subject":"lead","key":"k","automation":"ask"} => {"id":"$rule"}
+		"it goes on when its rule is paused and deleted": ask + `rule.create {"name":"r","subject":"lead","key":"k","again":"replace","automation":"ask"} => {"id":"$rule"}
 			message.send {"subject":"lead"}
 			wait 1s
 			rule.pause {"id":"$rule"}

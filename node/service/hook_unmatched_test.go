@@ -12,9 +12,9 @@ func TestASubjectThatHasLostItsRuleNeedsAttention(t *testing.T) {
 	for name, given := range map[string]struct{ change, want string }{
 		"a typo in the rule":    {`rule.update {"id":"all","subject":"shop.order.payd"}`, "unmatched 1"},
 		"a typo in the webhook": {`hook.update {"id":"shop","subject":"shpo"}`, "unmatched 1"},
-		"a deleted rule":        {`rule.delete {"id":"all"}`, "unmatched 1"},
+		"a deleted rule":        {`rule.delete {"id":"all","cancel_items":true}`, "unmatched 1"},
 		"a false condition":     {`rule.update {"id":"all","when":"event.id == 1"}`, ""},
-		"a pause":               {`rule.pause {"id":"all"}`, "paused 1"},
+		"a pause":               {`rule.pause {"id":"all","keep_messages":false}`, "paused 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -75,7 +75,7 @@ func TestAnotherRuleWithAFalseConditionHidesNoLostSubject(t *testing.T) {
 	for name, given := range map[string]struct{ change, want string }{
 		"a typo":            {`rule.update {"id":"all","subject":"shop.order.payd"}`, "unmatched 1"},
 		"a false condition": {`rule.update {"id":"all","when":"event.id == 1"}`, ""},
-		"a replaced rule":   {`rule.delete {"id":"all"}`, ""},
+		"a replaced rule":   {`rule.delete {"id":"all","cancel_items":true}`, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -15,7 +15,7 @@ func TestDroppedMessagesNeedAttention(t *testing.T) {
 	setting.Long(t)
 	tell(t, map[string]story{
 		"they stay after the resume, until a user dismisses them": orders + `}
-			rule.pause {"id":"orders"}
+			rule.pause {"id":"orders","keep_messages":false}
 			message.send_many {"messages":[{"subject":"order"},{"subject":"order"},{"subject":"other"}]}
 			rule.resume {"id":"orders"}
 			run.failures {} => {"attention":[{"id":"$lost","kind":"dropped","reason":"paused","rule":{"name":"orders"},"count":2}]}
@@ -23,7 +23,7 @@ func TestDroppedMessagesNeedAttention(t *testing.T) {
 			bob:run.resolve {"id":"$lost"} => forbidden
 			run.resolve {"id":"$lost"} => {"rule":{"name":"orders"},"resolved_by":"admin"}
 			run.failures {} => {"attention":[]}
-			rule.pause {"id":"orders"}
+			rule.pause {"id":"orders","keep_messages":false}
 			message.send {"subject":"order"}
 			run.failures {} => {"attention":[{"count":1}]}
 			run.reopen {"id":"$lost"}
@@ -33,7 +33,7 @@ func TestDroppedMessagesNeedAttention(t *testing.T) {
 			run.resolve {"id":"$lost"} => not_found id`,
 		"a message counts if it matches, also when another rule acts": orders + `,"when":"event.sum > 1"}
 			rule.create {"name":"all","subject":">","function":"hello","after":"1d"}
-			rule.pause {"id":"orders"}
+			rule.pause {"id":"orders","keep_messages":false}
 			message.send {"subject":"order"}
 			message.send {"subject":"order","data":{"sum":1}}
 			message.send {"subject":"order","data":{"sum":2},"id":1}
@@ -62,7 +62,7 @@ func TestEachNodeListsTheLossesOfAllNodes(t *testing.T) {
 			return view
 		}
 
-		c.must("a", "rule.pause", "", `{"id":"all"}`)
+		c.must("a", "rule.pause", "", `{"id":"all","keep_messages":false}`)
 		c.must("b", "message.send", "", `{"subject":"order"}`)
 		c.elect("b")
 		c.must("b", "message.send", "", `{"subject":"order"}`)

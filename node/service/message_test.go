@@ -67,10 +67,10 @@ func TestRulesTurnMessagesIntoItems(t *testing.T) {
 			rule.get {"name":"follow up"} => {"matched":2,"created":1,"failed":1,"last_error":"data: the message has no event.email"}`,
 		"two rules do not get the same key": followUp + `}
 			wait 1ms
-			rule.create {"name":"other","subject":">","key":"lead/42","function":"hello"}
+			rule.create {"name":"other","subject":">","key":"lead/42","again":"replace","function":"hello"}
 			message.send ` + leadCreated + ` => {"created":[{}],"other":[{"error":"the rule \"follow up\" has the key…"}]}`,
 		"broken characters reach all nodes alike": `
-			rule.create {"name":"key","subject":"a","key":"{{ fromBase64('/w==') }}","function":"hello"}
+			rule.create {"name":"key","subject":"a","key":"{{ fromBase64('/w==') }}","again":"replace","function":"hello"}
 			rule.create {"name":"when","subject":"a","when":"int(fromBase64('/w==')) > 0","function":"hello"}
 			rule.create {"name":"data","subject":"a","data":{"a":"{{ fromBase64('/w==') }}","b":"{{ event }}"},"function":"hello"}
 			message.send {"subject":"a","data":{"a": "\u00e9<\/", "n": 1.50}} => {"created":[{}],"other":[{"did":"failed"},{"did":"failed"}]}`,
@@ -79,7 +79,7 @@ func TestRulesTurnMessagesIntoItems(t *testing.T) {
 			rule.get {"name":"follow up"} => {"open":500,"failed":1}
 			message.send {"subject":"crm.lead.created","data":{"id":1}}
 			item.cancel_many {"rule":"follow up","key":"lead/1"} => {"canceled":1}
-			rule.delete {"id":"follow up"} => {"deleted":true}
+			rule.delete {"id":"follow up","cancel_items":true} => {"deleted":true}
 			item.count {"status":"Queued"} => {"count":0}`),
 	})
 }

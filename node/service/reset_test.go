@@ -28,7 +28,7 @@ func TestNullResetsEachField(t *testing.T) {
 		"trigger": {`"function":"hello","cron_schedule":"@yearly"`, job + `,"retry":{"max_attempts":3},"time_zone":"Asia/Tokyo","overlap":"allow","catch_up":"none",
 			"catch_up_window":"1h","jitter":"1s","starts_at":"2090-01-01T00:00:00Z","ends_at":"2099-01-01T00:00:00Z"`},
 		"item":       {`"function":"hello","run_date_time":"2099-01-01T00:00:00Z"`, job + `,"retry":{"max_attempts":3},"priority":5`},
-		"rule":       {`"function":"hello","subject":"a","key":"k"`, job + `,"when":"true","after":"1h","again":"keep","at_most_every":"1h","cancel_on":[{"subject":"b"}]`},
+		"rule":       {`"function":"hello","subject":"a","key":"k","after":"1h"`, job + `,"when":"true","again":"keep","at_most_every":"1h","cancel_on":[{"subject":"b"}]`},
 		"automation": {`"steps":[{"name":"s","function":"hello"}]`, `"description":"d"`},
 	} {
 		t.Run(kind, func(t *testing.T) {

@@ -16,11 +16,11 @@ const ruleItemsAtOnce = 20_000
 
 // deleteRule deletes a rule. It first cancels the items that would not fit the commit of the deletion.
 // Clients continue after a timeout with the field open.
-func (h *records) deleteRule(ctx context.Context, r *request, in api.Delete) (any, error) {
-	c := command.Delete{By: h.changer.by(r), Entity: eventlog.EntityRule, ID: in.ID, IfRevision: in.IfRevision}
+func (h *records) deleteRule(ctx context.Context, r *request, in api.RuleDelete) (any, error) {
+	c := command.Delete{By: h.changer.by(r), Entity: eventlog.EntityRule, ID: in.ID, IfRevision: in.IfRevision, CancelItems: in.CancelItems}
 
 	answer, err := h.changer.change(ctx, r, c)
-	if !api.Is(err, api.InUse) {
+	if !api.Is(err, api.InUse) || !c.CancelItems {
 		return answer, err
 	}
 	if r.dryRun {

@@ -42,7 +42,7 @@ func TestARuleSignalsTheRunOfItsKey(t *testing.T) {
 			message.send {"subject":"reply","data":{"id":1}} => {"created":[{}],"other":[{"did":"no_run"}]}
 			` + leadReplies + ` => {"other":[{"did":"kept"},{"did":"signaled"}]}
 			item.get {"key":"k/1"} => {"revision":3}`,
-		"a cancel by the same message wins": askedLead + `rule.create {"name":"start","subject":"lead","key":"k/1","automation":"ask","cancel_on":[{"subject":"reply"}]}
+		"a cancel by the same message wins": askedLead + `rule.create {"name":"start","subject":"lead","key":"k/1","again":"replace","automation":"ask","cancel_on":[{"subject":"reply"}]}
 			` + leadReplies + ` => {"canceled":[{}],"other":[{"did":"no_run"}]}`,
 		"it cannot approve, early or late": replyRule + `automation.create {"name":"pay","steps":[{"name":"a","wait":{"signal":["yes"],"by":["admin"]}}]}
 			item.create {"name":"i","key":"k/1","after":"1s","automation":"pay"}
@@ -50,7 +50,7 @@ func TestARuleSignalsTheRunOfItsKey(t *testing.T) {
 			wait 2s
 			` + leadReplies + ` => {"other":[{"did":"failed"}]}
 			run.get {"key":"k/1"} => {"waiting":{"step":"a"}}`,
-		"a pause drops or keeps the message": askedLead + `rule.pause {"id":"replies"}
+		"a pause drops or keeps the message": askedLead + `rule.pause {"id":"replies","keep_messages":false}
 			` + leadReplies + ` => ={"id":null}
 			rule.pause {"id":"replies","keep_messages":true} => {"note":"messages are kept as failed…"}
 			` + leadReplies + ` => {"other":[{"did":"failed"}]}
@@ -72,7 +72,7 @@ func TestARuleSignalsTheRunOfItsKey(t *testing.T) {
 			wait 1s
 			run.get {"id":"$r"} => {"status":"Completed","result":{"name":"no"}}
 			rule.get {"id":"own"} => {"matched":1}`,
-		"an update changes what the rule does": replyRule + `rule.update {"id":"replies","function":"hello"} => {"signal":null,"function":{"name":"hello"}}
+		"an update changes what the rule does": replyRule + `rule.update {"id":"replies","function":"hello","again":"replace"} => {"signal":null,"function":{"name":"hello"}}
 			rule.update {"id":"replies","signal":" no "} => {"signal":"no","function":null}
 			rule.update {"id":"replies","signal":"no"} => ={"revision":3}`,
 		"wrong rules are refused": replyRule + `rule.create {"name":"x","subject":"x","signal":"s"} => invalid key

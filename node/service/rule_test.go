@@ -42,8 +42,8 @@ func TestRulesCanBeChanged(t *testing.T) {
 		"a deletion cancels the queued items, once": given + `
 			message.send ` + leadCreated + `
 			function.delete {"id":"hello"} => in_use
-			rule.delete#r {"id":"follow up"} => {"deleted":true}
-			rule.delete#r {"id":"follow up"} => ={"deleted":true}
+			rule.delete#r {"id":"follow up","cancel_items":true} => {"deleted":true}
+			rule.delete#r {"id":"follow up","cancel_items":true} => ={"deleted":true}
 			item.get {"key":"lead/42"} => {"status":"Canceled","rule":{"id":"$rule"}}`,
 		"a create with an id can be repeated": followUp + `,"id":"rul_1234567890123456","data":{"a":1,"b":2}}
 			` + followUp + `,"id":"rul_1234567890123456","data":{"b":2,"a":1}} => ={"revision":1}
@@ -59,7 +59,7 @@ func TestARuleReadsThePresentTriggers(t *testing.T) {
 		rule.create {"name":"late","subject":["belfry.feed.trigger.*.created","belfry.feed.run.*.completed"],"when":"event.trigger.name == 'backup'","key":"backup","after":"26h","function":"hello"} => {"id":"$rule","created":1}
 		item.get {"key":"backup"} => {"run_date_time":"2000-01-02T02:00:00.000Z","data":{"type":"belfry.trigger.created","trigger":{"id":"$t"},"function":{"name":"hello"}}}
 		rule.update {"id":"$rule","after":"27h"} => {"created":1}
-		rule.pause {"id":"$rule"}
+		rule.pause {"id":"$rule","keep_messages":false}
 		rule.resume#r {"id":"$rule"} => {"created":2,"open":1}
 		rule.resume#r {"id":"$rule"} => ={"created":2}
 		rule.update {"id":"$rule","when":"event.trigger.name == 'report'"} => {"created":3}
@@ -97,7 +97,7 @@ func TestARuleRunsAsAnotherUserOnlyForASuperuser(t *testing.T) {
 }
 
 func TestARuleSeesOtherRulesOnlyIfItNamesTheirKind(t *testing.T) {
-	const broken = `rule.create {"name":"broken","subject":"a","key":"{{ event.id }}","function":"hello"} => {"id":"$broken"}
+	const broken = `rule.create {"name":"broken","subject":"a","key":"{{ event.id }}","again":"replace","function":"hello"} => {"id":"$broken"}
 		`
 	const watch = `rule.create {"after":"1d","function":"hello","name":`
 	tell(t, map[string]story{
@@ -171,14 +171,4 @@ func TestATrialStoresNothing(t *testing.T) {
 			rule.test {"id":"follow up","run":"run_1"} => not_found run
 			rule.test {"id":"follow up","run":"$1","event":{}} => invalid event`,
 	})
-}
-
-func TestANewKeyWarnsOfItemsThatCancelOnLoses(t *testing.T) {
-	tell(t, map[string]story{"and the remedy finds them again": followUp + `} => {"id":"$rule"}
-		message.send ` + leadCreated + `
-		project.deploy {"dry_run":true,"changes":[{"kind":"rule","update":{"id":"$rule","key":"new"}}]} => ={"impacts":[{"message":"cancel_on…"}]}
-		rule.update {"id":"follow up","key":"new/{{ event.id }}","dry_run":true} => ={"note":"cancel_on…"}
-		rule.update {"id":"follow up","key":"new/{{ event.id }}"} => {"note":"cancel_on no longer finds the items with the former key (1 unfinished)…"}
-		rule.update {"id":"follow up","cancel_on":[{"subject":"crm.lead.closed"},{"subject":"crm.lead.closed","key":"lead/{{ event.id }}"}]} => {"note":null}
-		message.send ` + leadClosed + ` => {"canceled":[{}]}`})
 }

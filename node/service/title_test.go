@@ -54,9 +54,9 @@ func TestTheSubjectsOfACancelOnDecideWhetherItReadsTheTitle(t *testing.T) {
 		r.tell(`item.create {"name":"kept","key":"kept","function":"hello","after":"1h"}`)
 		r.tell(`item.create {"name":"gone","key":"gone","function":"hello","after":"1h"}`)
 
-		r.tell(`rule.create {"name":"own","subject":"belfry.feed.trigger.*.deleted","function":"hello","key":"kept",` +
+		r.tell(`rule.create {"name":"own","subject":"belfry.feed.trigger.*.deleted","function":"hello","key":"kept","again":"replace",` +
 			`"cancel_on":[{"subject":["news",` + failed + `],"when":"event.title != nil"}]}`)
-		r.tell(`rule.create {"name":"other","subject":"news","function":"hello","key":"gone",` +
+		r.tell(`rule.create {"name":"other","subject":"news","function":"hello","key":"gone","again":"replace",` +
 			`"cancel_on":[{"subject":` + failed + `,"when":"event.title != nil"}]}`)
 
 		item := r.must("a", "item.create", "", `{"name":"t1","function":"mail","after":"0s","data":{"order":4711}}`)

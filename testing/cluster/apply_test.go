@@ -315,7 +315,7 @@ func TestPruneLosesNothingThatWasDoneByHand(t *testing.T) {
 	r.run(0, "message send a.b")
 	r.write("a.py", inBlock(""))
 	r.run(0, "apply . --prune", `retained rule "a"`, "1 unfinished item")
-	r.run(0, "rule delete a")
+	r.run(0, "rule delete a --cancel-items")
 	r.write("b.py", "")
 	r.write("a.py", inBlock(`was = "b"`))
 	r.refuses("apply . --prune", `both "a" and "b" exist`)

@@ -97,7 +97,7 @@ func TestTheDrillOfTheManual(t *testing.T) {
 	c := m.Client(api.Admin)
 	create(t, c, "waits", "import valstorm\ndef execute(current_user, **kwargs):\n    return valstorm.wait_for('go', timeout='3d').name\n")
 	create(t, c, "prints", "def execute(current_user, **kwargs):\n    print('line\\n' * 4000)\n")
-	mustRun(t, live, "rule", "create", "--name", "on lead", "--subject", "lead.created", "--key", "lead/{{ event.id }}", "--function", "prints")
+	mustRun(t, live, "rule", "create", "--name", "on lead", "--subject", "lead.created", "--key", "lead/{{ event.id }}", "--again", "replace", "--function", "prints")
 	mustRun(t, live, "item", "create", "--name", "waits", "--key", "waits", "--in", "0s", "--function", "waits")
 	mustRun(t, live, "message", "send", "lead.created", "--data", `{"id": 1}`)
 	printed := runOfKey(t, live, "lead/1", "has ended", runHasEnded)

@@ -106,7 +106,7 @@ func TestAnExportGivesTheSameFields(t *testing.T) {
 		`trigger.create {"name": "twice", "cron_schedule": "0 9 1 1 *", "automation": "flow", "running_user": "ann", "active": false, "calendar": "office", "on_closed": "next",
 			"time_zone": "Asia/Tokyo", "starts_at": "2098-01-01T00:00:00", "data": {"z": 1.0, "a": [1e5, 12345678901234567890123]}}`,
 		`trigger.create {"name": "twice", "cron_schedule": "@every 1000h", "function": "send it", "jitter": "1m", "data": {"z": 1.0, "a b": {"": [0.5, "it's \"so\""]}}}`,
-		`rule.create {"name": "empty data", "subject": ["a.b", "c.*"], "function": "report", "data": {}, "key": "k/{{ event.id }}", "cancel_on": [{"subject": "d.e", "holds": "0s"}]}`,
+		`rule.create {"name": "empty data", "subject": ["a.b", "c.*"], "function": "report", "data": {}, "key": "k/{{ event.id }}", "again": "replace", "cancel_on": [{"subject": "d.e", "holds": "0s"}]}`,
 		`rule.create {"name": "no data", "subject": "a.b", "function": "报告", "when": "event.x == \"1\"", "one_at_a_time": true}`,
 	} {
 		verb, body, _ := strings.Cut(request, " ")

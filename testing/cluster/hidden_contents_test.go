@@ -91,7 +91,7 @@ func (n *markedNode) addDefinitions() {
 	n.must("rule.create", `{"name":"later","subject":"lead","when":"event.a != 'xyzzy'","key":"xyzzy/{{ event.id }}","after":"1d",
 		"function":"marked","data":{"a":"xyzzy"},"cancel_on":[{"subject":"gone","when":"event.a != 'xyzzy'","key":"xyzzy/{{ event.id }}"}]}`)
 	n.must("hook.create", `{"name":"shop","subject":"xyzzy","subject_from":"body.xyzzy"}`)
-	n.must("rule.create", `{"name":"broken","subject":"lead","key":"{{ event.xyzzy }}","function":"marked"}`)
+	n.must("rule.create", `{"name":"broken","subject":"lead","key":"{{ event.xyzzy }}","again":"replace","function":"marked"}`)
 }
 
 func (n *markedNode) addRuns() {

@@ -58,6 +58,7 @@ func newCRM(t *testing.T, url string, messages int) *crm {
 		// It has no condition, so it ends only because it never matches its own items.
 		{Name: new("then"), Subject: eventlog.Subjects{"belfry.feed.item.*.completed"}, Key: new("after/{{ event.key }}")},
 	} {
+		rule.Again = new("replace")
 		rule.Function = &api.RefInput{IDOrName: "nothing"}
 		if _, err := c.clients[0].Rules().Create(wait.Context(t), rule); err != nil {
 			t.Fatal(err)

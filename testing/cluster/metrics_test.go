@@ -124,7 +124,7 @@ func TestMetricsCountWhatRan(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if _, err := c.Rules().Create(t.Context(), api.RuleInput{Name: new("broken"), Subject: []string{"a"}, Key: new("{{ event.id }}"), Function: &api.RefInput{IDOrName: "good"}}); err != nil {
+	if _, err := c.Rules().Create(t.Context(), api.RuleInput{Name: new("broken"), Subject: []string{"a"}, Key: new("{{ event.id }}"), Again: new("add"), Function: &api.RefInput{IDOrName: "good"}}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := c.SendMessage(t.Context(), api.Message{Subject: "a"}); err != nil {

@@ -27,7 +27,7 @@ func TestARunKnowsWhoChoseItsDataAfterItsRuleChanges(t *testing.T) {
 	}
 
 	belfry("function", "pause", "tells")
-	belfry("rule", "create", "--name", "form", "--subject", "form.sent", "--function", "tells", "--key", "{{ event.id }}")
+	belfry("rule", "create", "--name", "form", "--subject", "form.sent", "--function", "tells", "--key", "{{ event.id }}", "--again", "add")
 	send := func(id string) (run string) {
 		t.Helper()
 		sent, err := c.SendMessage(t.Context(), api.Message{Subject: "form.sent", Data: []byte(`{"id":"` + id + `"}`)})

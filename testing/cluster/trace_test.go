@@ -40,7 +40,7 @@ func TestWorkInheritsItsTraceAndWhoStartedIt(t *testing.T) {
 
 	for _, args := range [][]string{
 		{"api", "user.create", `{"id":"ann","is_superuser":true}`},
-		{"rule", "create", "--name", "form", "--subject", "form.sent", "--function", "passes", "--key", "ruled"},
+		{"rule", "create", "--name", "form", "--subject", "form.sent", "--function", "passes", "--key", "ruled", "--again", "add"},
 	} {
 		if _, stderr, status := p.Belfry(args...); status != 0 {
 			t.Fatalf("%q fails: %s", args, stderr)

@@ -35,12 +35,15 @@ func send(t *testing.T, c *client.Client, subject, data string) api.Sent {
 func TestFollowUpALeadWithARule(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
-	createRule(t, c, `{"name": "Other", "subject": "other", "key": "taken", "function": "greets"}`)
+	createRule(t, c, `{"name": "Other", "subject": "other", "key": "taken", "again": "replace", "function": "greets"}`)
 	u := visit(t, p, "/rules")
 	u.click("New rule")
 	u.fill("Name", "follow <b>up</b>")
 	u.fill("With the subject", "crm.lead.created")
 	u.fill("Run", "greets")
+	u.fill("Key", "lead")
+	u.click("Create")
+	u.sees("with a key and no delay")
 	u.fill("After", "1d")
 	u.fill("Unless this comes first", "crm.lead.closed")
 	u.fill("Key", "taken")
@@ -176,7 +179,7 @@ func TestTheFormOfARuleLosesNothing(t *testing.T) {
 		if after := must(c.Rules().Get(patient(t), "Renamed"))(t); !reflect.DeepEqual(after.RuleSpec, before.RuleSpec) {
 			t.Errorf("got %+v, want %+v", after.RuleSpec, before.RuleSpec)
 		}
-		must(c.Rules().Delete(patient(t), api.Delete{ID: before.ID}))(t)
+		must(c.DeleteRule(patient(t), api.RuleDelete{Delete: api.Delete{ID: before.ID}, CancelItems: true}))(t)
 		u.click("Rules")
 		u.sees("There is no rule yet")
 	}

@@ -54,7 +54,7 @@ func TestASenderSendsAMessageToAllRules(t *testing.T) {
 	n := startClosed(t)
 	n.ask("function.create", `{"name": "mail", "code": "def execute(current_user, **kwargs): pass"}`)
 	rule := n.ask("rule.create", `{"name": "Follow up", "subject": "lead", "after": "1d", "function": "mail"}`)
-	n.ask("rule.create", `{"name": "Strict", "subject": "lead", "key": "{{ event.id }}", "function": "mail"}`)
+	n.ask("rule.create", `{"name": "Strict", "subject": "lead", "key": "{{ event.id }}", "again": "replace", "function": "mail"}`)
 
 	u := visit(t, n.Process, "/rules/"+rule.ID)
 	u.logIn("sam", n.addUser("sam", "sender"))

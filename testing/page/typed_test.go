@@ -42,7 +42,7 @@ func TestAnInvitationTakesAPersonsName(t *testing.T) {
 func TestASubjectWithASpaceIsNotSplit(t *testing.T) {
 	p, c := startNode(t)
 	createGreets(t, c)
-	rule := createRule(t, c, `{"name": "Follow up", "subject": ["lead", "deal"], "key": "k", "function": "greets"}`)
+	rule := createRule(t, c, `{"name": "Follow up", "subject": ["lead", "deal"], "key": "k", "again": "replace", "function": "greets"}`)
 
 	u := visit(t, p, "/rules/"+rule.ID+"?edit=1")
 	u.fill("With the subject", "lead created")

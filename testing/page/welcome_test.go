@@ -88,7 +88,7 @@ func TestRemovingTheExamplesEndsTheirWorkAndKeepsThatOfUsers(t *testing.T) {
 
 	u := visit(t, p, "/")
 	u.loadExamples()
-	ask("rule", "pause", `{"id": "Example: lead follow-up"}`)
+	ask("rule", "pause", `{"id": "Example: lead follow-up", "keep_messages": false}`)
 	ask("message", "send", `{"subject": "example.lead.created", "data": {"email": "dropped@example.com"}}`)
 
 	// The user adopts one example, gives its name to another function, and schedules a second example.

@@ -75,9 +75,12 @@ func (c *client) changeRule() {
 	case dice < 8:
 		x.verb, x.in = "rule.resume", api.Pause{ID: id}
 	case dice < 11:
-		x.verb, x.in = "rule.update", api.RuleInput{ID: id, Name: text(c.w.nextName("rule")), Function: c.function(), After: text(rng.between(0, 20*c.w.plan.scale))}
+		in := api.RuleInput{ID: id, Name: text(c.w.nextName("rule")), Function: c.function()}
+		in.After = text(max(time.Millisecond, rng.between(0, 20*c.w.plan.scale))) // without a delay, it would have to name again
+		x.verb = "rule.update"
+		x.in = in
 	default:
-		x.verb, x.in = "rule.delete", api.Delete{ID: id}
+		x.verb, x.in = "rule.delete", api.RuleDelete{Delete: api.Delete{ID: id}, CancelItems: true}
 	}
 	if _, ok := c.ask(x); ok && x.verb == "rule.delete" {
 		c.rules = slices.DeleteFunc(c.rules, func(r string) bool { return r == id })

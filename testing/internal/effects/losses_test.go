@@ -161,7 +161,7 @@ func TestKeptMessagesRunInOrderAfterARestartAndARestore(t *testing.T) {
 	shop := n.hook("shop")
 	deliver := func(number int) { post(n.process.HTTP, shop, fmt.Sprintf(`{"n":%d}`, number)) }
 
-	if said := n.paste("belfry rule pause ship"); !strings.Contains(said, "messages will be dropped") {
+	if said := n.paste("belfry rule pause ship --keep-messages=false"); !strings.Contains(said, "messages will be dropped") {
 		t.Errorf("the pause says: %s", said)
 	}
 	deliver(0)

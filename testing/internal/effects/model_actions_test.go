@@ -197,6 +197,6 @@ func (m *model) recreateRule() {
 		return w.rule == rule && !slices.ContainsFunc(journal, func(l journalLine) bool { return l.Work == w.name })
 	})
 
-	m.do("rule.delete", fields{"id": rule})
+	m.do("rule.delete", fields{"id": rule, "cancel_items": true})
 	m.do("rule.create", m.setup.records[rule])
 }

@@ -46,7 +46,7 @@ func TestTheAdviceAfterAPauseRunsEachDroppedMessageOnce(t *testing.T) {
 	n.do("rule.create", fields{"name": "other", "subject": "shop", "function": "ship", "after": "1d"})
 	shop := n.hook("shop", fields{"each": "body", "id_from": "body.n"})
 
-	n.paste("belfry rule pause ship")
+	n.paste("belfry rule pause ship --keep-messages=false")
 	post(n.process.HTTP, shop, `[{"n":1},{"n":2}]`)
 	n.paste("belfry rule resume ship")
 	if said := n.paste("belfry rule replay ship --since 1h"); !strings.Contains(said, "replayed 0 messages") {

@@ -183,9 +183,9 @@ const manualOf = {
 } satisfies Record<string, ManualPage>
 
 /** Asks, deletes a record, and goes back to its list. */
-export function askToDelete(entity: keyof typeof manualOf, { id, name }: Meta, says: ComponentChildren): void {
+export function askToDelete(entity: keyof typeof manualOf, { id, name }: Meta, says: ComponentChildren, options?: object): void {
   const act = async () => {
-    await ask(entity + ".delete", { id })
+    await ask(entity + ".delete", { id, ...options })
     say(`${name} is deleted`)
     goBack("/" + addressOf(id).split("/")[1])
   }

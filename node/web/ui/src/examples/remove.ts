@@ -9,7 +9,7 @@ export async function removeExamples(): Promise<void> {
   for (const kind of ["rule", "trigger"] as const) {
     for (const { id } of await listExamples(kind)) {
       await ask("run.cancel_many", { [kind]: id, reason })
-      await ask(kind + ".delete", { id })
+      await ask(kind + ".delete", { id, ...(kind === "rule" && { cancel_items: true }) })
     }
   }
 

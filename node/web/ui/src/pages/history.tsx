@@ -79,7 +79,7 @@ function sentence(event: Event): string {
     case "updated":
       if (d.resumed && !d.version && event.entity === "function") return "ended its snooze" + (d.resumed.reason ? `: “${d.resumed.reason}”` : "")
       if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `resolved the failure “${d.resolved.error}”` : `reopened the failure “${d.resolved.error}”`
-      return Object.keys(d).filter(name => !["version", "next_run", "anchor", "applied", "resumed"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
+      return Object.keys(d).filter(name => !["version", "next_run", "anchor", "applied", "resumed", "former_keys"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
     case "retry_advanced": return "the wait for the next attempt was skipped"

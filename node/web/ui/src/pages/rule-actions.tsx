@@ -17,7 +17,7 @@ export async function askPause(rule: Rule): Promise<void> {
   const n = await queued(rule)
   const kept = onlyKept(rule)
   const pause = async ({ reason, keep_messages }: Fields) => {
-    await ask("rule.pause", { id: rule.id, reason, ...(keep_messages && { keep_messages: true }) })
+    await ask("rule.pause", { id: rule.id, reason, keep_messages: !!keep_messages })
     say(`${rule.name} is paused, and ${keep_messages ? "keeps" : "drops"} its messages`)
   }
   const fields = (error?: ApiError) => <>
@@ -51,5 +51,5 @@ export async function askResume(rule: Rule): Promise<void> {
 
 export async function askDelete(rule: Rule): Promise<void> {
   const n = await queued(rule)
-  askToDelete("rule", rule, `${n ? `This cancels its ${count(n, "queued item")}, unless ${n === 1 ? "it has" : "they have"} begun.` : "It has no queued items."} Runs that have started continue, including waiting ones. Past runs stay in the lists.`)
+  askToDelete("rule", rule, `${n ? `This cancels its ${count(n, "queued item")}, unless ${n === 1 ? "it has" : "they have"} begun.` : "It has no queued items."} Runs that have started continue, including waiting ones. Past runs stay in the lists.`, { cancel_items: n > 0 || rule.open > 0 })
 }

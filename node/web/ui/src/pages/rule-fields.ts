@@ -6,6 +6,10 @@ import { readJSON } from "../json-text"
 import { type Fields, json, readData } from "../parts"
 import { readSubjects } from "../subjects"
 
+/** Without a delay, "replace" drops messages only during a backlog. The user has to choose it then. */
+export const needsAgain = (rule: { key?: string; after?: unknown; at_most_every?: unknown; signal?: string }) =>
+  !!rule.key && !rule.signal && ![rule.after, rule.at_most_every].some(length => /[1-9]/.test(String(length ?? "")))
+
 /** What the form shows of a rule. cancel_on is JSON if it says more than subjects. */
 export function fieldsOfRule(rule: Rule): Fields {
   const { kind, name, condition } = happeningOf(rule), cancels = cancelsOf(rule)
@@ -13,7 +17,7 @@ export function fieldsOfRule(rule: Rule): Fields {
     name: rule.name, description: rule.description, happens: kind, [kind === "completes" ? "completed" : "schedule"]: name,
     subject: kind === "message" ? listOf(rule.subject).join(", ") : "", when: condition, function: (rule.function ?? rule.automation)?.id ?? "", after: rule.after ?? "",
     cancel_on: cancels.some(entry => entry.when || entry.key || entry.holds) ? json(cancels) : cancels.flatMap(entry => entry.subject).join(", "),
-    key: rule.key ?? "", again: rule.again, at_most_every: rule.at_most_every ?? "", data: rule.data ? json(rule.data) : "",
+    key: rule.key ?? "", again: rule.again === "replace" && !needsAgain(rule) ? "" : rule.again, at_most_every: rule.at_most_every ?? "", data: rule.data ? json(rule.data) : "",
     one_at_a_time: rule.one_at_a_time ? "yes" : "", action: rule.signal ? "signal" : "", signal: rule.signal ?? "",
   }
 }
@@ -50,7 +54,7 @@ export function readRule(fields: Fields, alarmKey: string) {
   return {
     ...common, after: after || null, ...readTarget(fields),
     cancel_on: [...readCancels(fields.cancel_on), ...canEndAlarm(happening.kind, key) ? [alarmEnds] : []],
-    again: late ? "replace" : fields.again, at_most_every: !late && fields.at_most_every!.trim() || null,
+    again: late ? "replace" : fields.again || null, at_most_every: !late && fields.at_most_every!.trim() || null,
     one_at_a_time: !!fields.one_at_a_time, start_within: fields.start_within!.trim() || null,
   }
 }

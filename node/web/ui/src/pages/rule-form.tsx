@@ -10,7 +10,7 @@ import { missingIn, useParameters } from "../parameters"
 import { count, Field, type Fields, fieldsOf, Form, say, useHeading } from "../parts"
 import { goBack, replace, setQuery } from "../route"
 import { subjectsIn } from "../subjects"
-import { fieldsOfRule, happeningIn, readRule, signalsIn } from "./rule-fields"
+import { fieldsOfRule, happeningIn, needsAgain, readRule, signalsIn } from "./rule-fields"
 import { TryRule } from "./rule-try"
 import { agains } from "./rule-words"
 import { askCopy, sendsAlerts, SendTest, type Template, titleOf, useTemplates } from "./templates"
@@ -29,20 +29,10 @@ function dataHint(signals: boolean, required: string): string {
   return `Strings may contain expressions, such as {{ event.email }}. Without any data, ${otherwise}.`
 }
 
-/** The warnings that a change adds to a rule with open items, such as that cancel_on would miss them. */
-async function newWarnings(rule: Rule, change: object): Promise<string> {
-  const { note } = await ask<Rule>("rule.update", { ...change, id: rule.id, dry_run: true })
-  const added = note?.split("\n").filter(line => line && !rule.note?.includes(line)) ?? []
-  return added.map(line => `After this change, ${line}.`).join(" ")
-}
-
-/** Asks before a rule gets the key of another one, or a key of which the node warns. */
-async function checkKey(key: string, rule: Rule | undefined, change: () => object): Promise<void> {
-  const warning = rule?.open ? await newWarnings(rule, change()) : ""
-
+/** Asks before a rule gets the key of another one. */
+async function checkKey(key: string, rule?: Rule): Promise<void> {
   const other = key && (await askAll<Rule>("rule.list", {})).records.find(r => r.key === key && !r.signal && r.id !== rule?.id)
-  if (other) throw new Question(`The rule “${other.name}” has this key, too. Each would replace, count in or cancel the items of the other. Choose another key. ${warning}`.trim(), "Share the key", "key")
-  if (warning) throw new Question(warning, "Change the key", "key")
+  if (other) throw new Question(`The rule “${other.name}” has this key, too. Each would replace, count in or cancel the items of the other. Choose another key.`, "Share the key", "key")
 }
 
 export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?: string }) {
@@ -56,6 +46,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
   const runs = typed.function ?? (example && functions?.find(f => sendsAlerts(f, templates))?.id) ?? "", chosen = functions?.find(f => f.id === runs)
   const happening = happeningIn(typed), late = happening.kind === "late"
   const signals = signalsIn(typed)
+  const again = typed.again || (needsAgain({ ...typed, signal: "" }) ? "" : "replace")
   const loaded = useParameters(functions && !chosen ? runs : "")
   const parameters = signals ? undefined : chosen ? chosen.data_fields : loaded
   const title = rule ? `Change ${rule.name}` : example?.title ?? "New rule"
@@ -65,9 +56,10 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
   const close = () => rule ? setQuery({ edit: "" }) : goBack("/rules")
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const input = read(fields)
-    if (!sure && !signals && input.key !== rule?.key) await checkKey(input.key, latest, () => changed(read(before), input))
+    if (!sure && !signals && input.key !== rule?.key) await checkKey(input.key, rule)
     if (rule) {
-      await update(changed(read(before), input))
+      const choice = needsAgain(input) && !needsAgain(rule) && { again: input.again } // the node asks for it, even if it stays the same
+      await update({ ...changed(read(before), input), ...choice })
       say("Saved")
       return close()
     }
@@ -109,7 +101,7 @@ export function RuleForm({ rule: latest, starter = "" }: { rule?: Rule; starter?
         {!signals && <Field label="Unless this comes first" name="cancel_on" error={error} hint={<>Subjects such as <code>crm.lead.closed</code>, or <code>cancel_on</code> as JSON. Such a message cancels the items of its key.</>}><textarea {...lines("cancel_on")} /></Field>}
         <Field label="Key" name="key" error={error} hint={signals ? <>The key of the run that gets the signal, such as <code class="whole">{"lead/{{ event.id }}"}</code>.</>
           : late ? "Leave it empty, and each schedule gets an alarm of its own." : <>An idempotency key that says what an item is about, such as <code class="whole">{"lead/{{ event.id }}"}</code>. Give each rule keys of its own.</>}><input {...code("key")} /></Field>
-        {!late && !signals && <Field label="If an item with that key waits" name="again" error={error}><select {...bind("again")} value={typed.again ?? "replace"}><Options of={agains} chosen={typed.again ?? "replace"} /></select></Field>}
+        {!late && !signals && <Field label="If an item with that key waits" name="again" error={error}><select {...bind("again")} value={again}><Options of={again ? agains : { "": "choose…", ...agains }} chosen={again} /></select></Field>}
         <DataEditor text={typed.data ?? ""} change={text => set("data", text)} parameters={parameters} templates optional error={error} hint={dataHint(signals, missingIn([], parameters))} />
         <More error={error} names={["one_at_a_time", "start_within", "description", "running_user"]}>
           {!signals && <div class="pair">

@@ -134,7 +134,7 @@ class WithoutMessage(unittest.TestCase):
         self.assertEqual(shop.app.AsyncResult("expired").result, 3)
 
     def test_the_sender_of_a_rule_gives_only_keyword_arguments(self):
-        belfry.rule.create(name="add", subject=["add"], function="shop.add", key="{{ event.x }}/rule")
+        belfry.rule.create(name="add", subject=["add"], function="shop.add", key="{{ event.x }}/rule", again="add")
         belfry.message.send(subject="add", data={"x": "plain", "y": "!"})
         belfry.message.send(subject="add", data={"x": "enveloped", "y": "!", "_celery": {}})
 
