@@ -133,7 +133,7 @@ func (d declaration) differenceFrom(stored declaration) (difference string, isOt
 	return "", false
 }
 
-// checkIdentity keeps an application out of the project of another one. It refuses only a name that the user has not chosen.
+// checkIdentity keeps an application out of the project of another one. A caller overrules it by naming the project.
 func (p *Project) checkIdentity(rs *records) (warnings []string, _ error) {
 	if p.app.module == "" {
 		return nil, nil
@@ -152,13 +152,13 @@ func (p *Project) checkIdentity(rs *records) (warnings []string, _ error) {
 	}
 
 	switch {
-	case isOther && p.app.namesProject:
+	case difference != "" && p.app.namesProject:
 		return nil, Faults{faultf(p.app.file(), 0, api.Conflict,
 			"the project %s has an application with %s: give this one %s; if it is a new release of that application, add --project %[1]s",
 			p.Name, difference, remedy)}
-	case isOther, difference != "" && p.app.namesProject:
+	case isOther:
 		warnings = append(warnings, fmt.Sprintf(
-			"the last apply of the project %s had %s: if that was another application, apply it again with --prune, and then this one with --project NAME",
+			"the last apply of the project %s had %s: if that was another application, apply it again with --prune, and then this one with another --project",
 			p.Name, difference))
 	}
 	return warnings, nil
