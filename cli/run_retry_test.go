@@ -10,37 +10,22 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 )
 
-// In a terminal, run retry asks before it repeats a run that somebody has repeated already. A script is not asked: it
-// repeats the run, or is refused with --once.
-func TestRetryAsksBeforeItRepeatsARunOnceMore(t *testing.T) {
+func TestRetryNamesTheFlagThatRepeatsWork(t *testing.T) {
 	b := startBelfry(t)
 	b.onRequest = func(_ string, request []byte) string {
-		if bytes.Contains(request, []byte(`"once":true`)) {
-			return `{"error":{"code":"conflict","field":"once","message":"ann has run it again already"}}`
+		if bytes.Contains(request, []byte(`"repeat":true`)) {
+			return `{"id":"run_2"}`
 		}
-		return `{"id":"run_2"}`
+		return `{"error":{"code":"conflict","field":"repeat","message":"the run has completed: to do the work once more, set repeat"}}`
 	}
-	const once, again = `admin run.retry {"id":"run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE","once":true}`, `admin run.retry {"id":"run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE"}`
-	for _, test := range []struct {
-		flags, answer string
-		terminal      bool
-		asked         bool
-		requests      []string
-	}{
-		{"", "y\n", true, true, []string{once, again}},
-		{"", "\n", true, true, []string{once}},
-		{" --yes", "", true, false, []string{again}},
-		{" --once", "y\n", true, false, []string{once}},
-		{"", "", false, false, []string{again}},
-		{" --once", "", false, false, []string{once}},
-	} {
-		b.takeRequests()
+
+	for flags, isRefused := range map[string]bool{"": true, " --yes": true, " --once": true, " --repeat": false} {
 		var out, errs bytes.Buffer
-		term := &terminal.Terminal{In: strings.NewReader(test.answer), Out: &out, Errs: &errs, IsTerminal: func(any) bool { return test.terminal }}
-		status := cmdkit.Report(term, execute(t.Context(), term, words("belfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE"+test.flags)))
-		requests, asked := rerunsOf(b.takeRequests()), strings.Contains(errs.String(), "run it once more? [y/N]")
-		if started := requests[len(requests)-1] == again; !slices.Equal(requests, test.requests) || asked != test.asked || started != (status == cmdkit.ExitDone) {
-			t.Errorf("%+v: got status %d, asked %t, the requests %q: %s", test, status, asked, requests, &errs)
+		term := &terminal.Terminal{In: strings.NewReader("y\n"), Out: &out, Errs: &errs, IsTerminal: func(any) bool { return true }}
+		status := cmdkit.Report(term, execute(t.Context(), term, words("belfry run retry run_01KAQ3V9M2Z8Y4T6R1W5X7C0DE"+flags)))
+
+		if (status != cmdkit.ExitDone) != isRefused || strings.Contains(errs.String(), "add --repeat") != isRefused {
+			t.Errorf("%q: got the status %d and %q, want a refusal that names the flag: %t", flags, status, &errs, isRefused)
 		}
 	}
 }

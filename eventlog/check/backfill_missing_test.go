@@ -6,6 +6,28 @@ import (
 	"github.com/belfryhq/belfry/eventlog/check"
 )
 
+func TestTheJudgeOfABackfillThatSkipsFinishedWork(t *testing.T) {
+	// The time -7200 has a success, and -3600 has no run.
+	started := func(fields ...any) *logBuilder {
+		return backfilling().runs(0, -7200, 1, 2).write("trigger.backfill_ended", triggerID, 2, with("reason", "canceled")).
+			write("trigger.backfill_started", triggerID, 3, with(append(fields, "from", at(-7200), "to", at(-3600), "count", 2)...))
+	}
+	skip := func(b *logBuilder, due float64, fields ...any) *logBuilder {
+		return b.write("trigger.backfill_skipped", triggerID, 3, with(append(fields, "scheduled_for", at(due))...))
+	}
+	sparing := func() *logBuilder { return started("only_needed", with()) }
+
+	for name, c := range map[string]triggerCase{
+		"it skips the success, and runs the rest": {skip(sparing(), -7200, "next", at(-3600)).backfill(1, -3600, 4, with()), ""},
+		"it runs the success again":               {sparing().backfill(1, -7200, 4, with("next", at(-3600))), "C8"},
+		"it skips out of order":                   {skip(sparing(), -3600), "C8"},
+		"with repeat, it runs the success again":  {started().backfill(1, -7200, 4, with("next", at(-3600))), ""},
+		"with repeat, it skips a time":            {skip(started(), -7200, "next", at(-3600)), "C8"},
+	} {
+		t.Run(name, func(t *testing.T) { wantViolation(t, check.Log(c.log.render()), c.want) })
+	}
+}
+
 func TestTheJudgeOfMissingTimes(t *testing.T) {
 	// The time -7200 has a success. -100 has no run, and is no time of the current schedule.
 	listed := func() *logBuilder {

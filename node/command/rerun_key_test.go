@@ -44,7 +44,7 @@ func TestTheRerunOfATaskInheritsItsKeyOnceTheTaskHasUsedSteps(t *testing.T) {
 			keyed := item(func(i *eventlog.ItemCreated) { i.Key = "k" })
 			s := given(keyed.Function.ID, task, "sci_other", item(), claimed(1), c.ofOtherRun, itemID, keyed, claimed(1), &eventlog.Failed{})
 
-			rerun, err := command.NewRetry(by("admin"), api.Call{}, s.Job(itemID), "run_again")
+			rerun, err := command.NewRetry(by("admin"), api.Call{Repeat: true}, s.Job(itemID), "run_again")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -45,7 +45,7 @@ func TestARerunFailsBeforeItsCodeIfItsKeptCallsArePruned(t *testing.T) {
 		h.do(h.edit(eventlog.EntityFunction, `{"id":"fun_f","code":"valstorm.call_each child 4\nvalstorm.step more"}`))
 
 		of := h.job("sci_one")
-		rerun, err := command.NewRetry(h.by("admin"), api.Call{}, of, "run_again")
+		rerun, err := command.NewRetry(h.by("admin"), api.Call{Repeat: true}, of, "run_again")
 		if err == nil {
 			h.see(func(s *projection.State) { err = rerun.KeepWork(s, of, s.Journal(of)) })
 		}

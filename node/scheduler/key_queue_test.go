@@ -186,7 +186,7 @@ func TestRerunsJoinTheEndOfTheQueueOfTheirKey(t *testing.T) {
 				want = append(want, h.enqueue("a", ""))
 			}
 
-			rerun, _ := command.NewRetry(h.by("admin"), api.Call{}, h.job(failed), h.NewRunID(eventlog.PartitionOf(eventlog.EntityRun, failed)))
+			rerun, _ := command.NewRetry(h.by("admin"), api.Call{Repeat: true}, h.job(failed), h.NewRunID(eventlog.PartitionOf(eventlog.EntityRun, failed)))
 			h.do(rerun)
 			failed = rerun.Run
 			want = append(want, eventlog.Suffix(rerun.Run), h.enqueue("a", ""))

@@ -51,7 +51,7 @@ func TestRunsKnowTheTimeZoneOfTheirTrigger(t *testing.T) {
 		h.do(update)
 		time.Sleep(2 * time.Minute)
 
-		again, refused := command.NewRetry(by, api.Call{}, &job, newRun())
+		again, refused := command.NewRetry(by, api.Call{Repeat: true}, &job, newRun())
 		if refused != nil {
 			t.Fatal(refused)
 		}
@@ -63,7 +63,7 @@ func TestRunsKnowTheTimeZoneOfTheirTrigger(t *testing.T) {
 		time.Sleep(time.Second)
 		repeated := read(again.Run)
 		time.Sleep(2 * time.Minute)
-		third, refused := command.NewRetry(by, api.Call{}, &repeated, newRun())
+		third, refused := command.NewRetry(by, api.Call{Repeat: true}, &repeated, newRun())
 		if refused != nil {
 			t.Fatal(refused)
 		}

@@ -104,7 +104,7 @@ func (k *kin) rerun(name string) string {
 	k.t.Helper()
 	time.Sleep(time.Millisecond)
 
-	k.ids[name+"'"] = k.must("a", "run.retry", "", `{"id":"`+eventlog.RunOfItem(k.ids[name])+`"}`)
+	k.ids[name+"'"] = k.must("a", "run.retry", "", `{"id":"`+eventlog.RunOfItem(k.ids[name])+`","repeat":true}`)
 	return name + "'"
 }
 

@@ -200,7 +200,7 @@ func TestRetryManyRunsAsTheRightUser(t *testing.T) {
 		c.calledRuns("bob", 3, command.EndedFailed)
 		c.must("a", "user.delete", "", `{"id":"ann"}`)
 		c.retryMany(api.Admin, "b", "", `{"status":"Failed","dry_run":true}`, `{"matched":3,"retried":0,"repeated":4,"deleted":2}`)
-		c.retryMany("bob", "b", "", `{"status":"Failed","dry_run":true}`, `{"matched":5,"retried":0,"repeated":4,"deleted":0}`)
+		c.retryMany("bob", "b", "", `{"status":"Failed","run_as":"bob","dry_run":true}`, `{"matched":5,"retried":0,"repeated":4,"deleted":0}`)
 		c.must("a", "function.delete", "", `{"id":"hello"}`)
 		c.retryMany("bob", "b", "", `{"status":"Failed"}`, `{"matched":0,"retried":0,"repeated":4,"deleted":5}`)
 		c.checkLog()

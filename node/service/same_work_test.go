@@ -71,7 +71,7 @@ func TestAFailedRerunStaysBesideOtherWork(t *testing.T) {
 		r.startBy("run.retry", `{"id":"`+r.id+`","try":true,"repeat":true}`).failForGood()
 
 		failed.tell(`run.list {"unresolved":true} => {"records":[{"id":"$r"}]}`)
-		r.tell(`run.retry_many {"function":"hello"} => {"retried":1}`)
+		r.tell(`run.retry_many {"function":"hello","repeat":true} => {"retried":1}`)
 	})
 }
 

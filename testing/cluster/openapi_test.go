@@ -222,7 +222,7 @@ func (c *schemaCaller) changeMany() {
 	}
 
 	c.call("item.cancel_many", `{"name":"many"}`)
-	c.call("run.retry_many", `{"status":"Failed"}`)
+	c.call("run.retry_many", `{"status":"Failed","keep_steps":true}`)
 	c.call("run.cancel_many", `{"name":"blocked"}`)
 }
 

@@ -48,7 +48,7 @@ func TestRetryOfARun(t *testing.T) {
 		}
 		failed := must[api.Run](t)(c.RetryRun(t.Context(), api.Call{ID: of, Wait: "1m"}))
 		done := must[api.Run](t)(c.RetryRun(t.Context(), api.Call{ID: failed.ID, Data: []byte(`{"to":"ann"}`), Wait: "1m"}))
-		again := must[api.Run](t)(c.RetryRun(t.Context(), api.Call{ID: done.ID, Wait: "1m"}))
+		again := must[api.Run](t)(c.RetryRun(t.Context(), api.Call{ID: done.ID, Wait: "1m", Repeat: true}))
 		if failed.Status != api.Failed || failed.Name != name || failed.RetryOf != of || string(failed.Data) != string(data) {
 			t.Errorf("the repeated run of %s is %+v, want Failed, with the same data and a link to the first run", name, failed)
 		}

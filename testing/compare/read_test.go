@@ -172,7 +172,7 @@ func (r *reads) lists(entity string, filters []fields) {
 			r.ask("item.update_many", dry.with("set", fields{"by": "1h"}))
 		} else {
 			r.pages("run.list", "cursor", list.with("data", n%2 == 0))
-			r.ask("run.retry_many", dry)
+			r.ask("run.retry_many", dry.with("skip_doubtful", true))
 		}
 	}
 	for _, wrong := range []fields{{"cursor": "x"}, {"limit": 0}, {"limit": 1001}, {"order": "x"}, {"colour": "red"}} {

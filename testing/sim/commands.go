@@ -154,7 +154,7 @@ func (c *client) cancelItems() {
 
 // retryRuns repeats all runs that have failed so far, also those of other clients.
 func (c *client) retryRuns() {
-	c.ask(command{verb: "run.retry_many", entity: "run", in: api.RetryMany{RunList: api.RunList{Status: api.Failed}}})
+	c.ask(command{verb: "run.retry_many", entity: "run", in: api.RetryMany{RunList: api.RunList{Status: api.Failed}, Repeat: true}})
 }
 
 func (c *client) changeTrigger() {
@@ -173,7 +173,7 @@ func (c *client) changeTrigger() {
 		x.verb = "trigger.backfill"
 		x.in = api.TriggerBackfill{ID: id, From: c.timeIn(-rng.between(0, 200*c.w.plan.scale)), Missing: true, IgnoreOtherRuns: true}
 	case dice > 13:
-		x.verb, x.in = "trigger.backfill", api.TriggerBackfill{ID: id, From: c.timeIn(-rng.between(0, 20*c.w.plan.scale))}
+		x.verb, x.in = "trigger.backfill", api.TriggerBackfill{ID: id, From: c.timeIn(-rng.between(0, 20*c.w.plan.scale)), Repeat: rng.oneIn(2)}
 	case dice < 7:
 		x.verb, x.in = "trigger.resume", api.Pause{ID: id}
 	case dice < 10:

@@ -318,6 +318,9 @@ func (d *drawer) draw() (verb string, in body) {
 		if verb == "run.retry" && d.random.oneIn(2) {
 			in["keep_steps"] = true
 		}
+		if verb == "run.retry" && !d.random.oneIn(4) {
+			in["repeat"] = true
+		}
 		if verb != "run.retry" && entity != "trigger" && d.random.oneIn(2) {
 			in["id"] = map[string]string{"function": lastingFunction, "automation": flowAutomation}[entity]
 		}

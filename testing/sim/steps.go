@@ -169,7 +169,7 @@ func (c *client) steer() {
 	case dice < 9:
 		c.cancel(run)
 	case dice < 11:
-		c.ask(command{verb: "run.retry", entity: "run", in: api.Call{ID: run, KeepSteps: true}})
+		c.ask(command{verb: "run.retry", entity: "run", in: api.Call{ID: run, KeepSteps: true, Repeat: dice == 10}})
 	default:
 		c.ask(command{verb: "automation.update", entity: "automation", id: c.w.flow, in: api.AutomationInput{ID: c.w.flow, Steps: drawFlow(rng, c.w.plan.scale)}})
 	}

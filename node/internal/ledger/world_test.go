@@ -155,7 +155,7 @@ func (w *world) end(run string, fails bool) {
 
 func (w *world) rerun(of string) string {
 	run := w.newRun()
-	w.do(command.NewRetry(w.by(), api.Call{}, w.state.Job(of), run))
+	w.do(command.NewRetry(w.by(), api.Call{Repeat: true}, w.state.Job(of), run))
 	return run
 }
 

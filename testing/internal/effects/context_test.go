@@ -25,7 +25,7 @@ func TestCallsAndRerunsInheritTheContextOfABackfill(t *testing.T) {
 
 	for _, filter := range []fields{{"function": "report"}, {"trigger": "t"}} {
 		newest := n.awaitEnd(ask[api.Page[api.Run]](n, "run.list", filter).Records[0].ID)
-		n.awaitEnd(ask[api.Run](n, "run.retry", fields{"id": newest.ID}).ID)
+		n.awaitEnd(ask[api.Run](n, "run.retry", fields{"id": newest.ID, "repeat": true}).ID)
 	}
 
 	const first, second = "2025-06-01 Europe/Berlin", "2025-06-02 Europe/Berlin"

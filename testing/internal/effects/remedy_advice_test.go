@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	confirmFlag    = " --ignore-other-runs"
+	confirmFlag    = " --repeat"
 	rerunAllFailed = "belfry run retry-many --status Failed --keep-steps --yes"
 	usageStatus    = 2
 )
@@ -126,9 +126,9 @@ func (o *operator) followStale() {
 
 // followManual types a command that the manual calls safe to repeat.
 func (o *operator) followManual() {
-	commands := []string{rerunAllFailed, "belfry run retry-many --ended-since 12h --keep-steps --yes"}
+	commands := []string{rerunAllFailed, "belfry run retry-many --ended-since 12h --keep-steps --yes", "belfry run retry-many --ended-since 12h --yes"}
 	if run := o.drawRun(pick(o.model, api.Failed, api.Canceled)); run != "" {
-		commands = append(commands, "belfry run retry "+run+" --once --keep-steps")
+		commands = append(commands, "belfry run retry "+run+" --keep-steps")
 	}
 
 	o.follow(pick(o.model, commands...))
@@ -139,13 +139,13 @@ func (o *operator) follow(command string) {
 	command = strings.ReplaceAll(command, confirmFlag, "")
 	output, succeeded := o.enter(command)
 
-	if batch := batchID.FindStringSubmatch(output); batch != nil && strings.Contains(command, "--skip-doubtful") {
+	if batch := batchID.FindStringSubmatch(output); batch != nil {
 		for _, rerun := range o.listRuns(fields{"batch": batch[1]}) {
 			o.note(noteCautious, rerun.ID)
 		}
 	}
 
-	if !succeeded && strings.Contains(output, confirmFlag) && o.chance(50) {
+	if !succeeded && strings.Contains(command, "trigger backfill") && strings.Contains(output, confirmFlag) && o.chance(50) {
 		o.confirm(command)
 	}
 }

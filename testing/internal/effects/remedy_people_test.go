@@ -83,8 +83,8 @@ func (o *operator) settle(s *schedule, row api.LedgerRow, note string, flags ...
 
 func (o *operator) rerunAsEditor() {
 	if run := o.drawRun(api.Failed); run != "" {
-		command := pick(o.model, "retry --once ", "retry-many --failure ")
-		o.enter("belfry --user " + editor + " run " + command + run + " --keep-steps")
+		command := pick(o.model, "retry ", "retry-many --failure ")
+		o.enter("belfry --user " + editor + " run " + command + run + " --keep-steps --run-as " + editor)
 	}
 }
 
@@ -96,7 +96,7 @@ func (o *operator) rerunCompleted() {
 		return
 	}
 
-	rerun, _ := change[api.Run](o.model, "run.retry", fields{"id": run})
+	rerun, _ := change[api.Run](o.model, "run.retry", fields{"id": run, "repeat": true})
 	o.note(noteDeliberate, rerun.ID)
 	o.awaitIdle()
 }

@@ -59,14 +59,14 @@ func TestADueTimeKeepsItsWorkIDInBackfills(t *testing.T) {
 
 	for round := range 2 {
 		wait.Until(t, "the backfill starts", func() bool {
-			_, err := try[any](n, "trigger.backfill", fields{"id": "t", "from": "2025-06-01", "to": "2025-06-02"})
+			_, err := try[any](n, "trigger.backfill", fields{"id": "t", "from": "2025-06-01", "to": "2025-06-02", "repeat": true})
 			return err == nil
 		})
 		wait.Until(t, "both days have run", func() bool { return len(n.notes()) == 4*(round+1) })
 	}
 
 	newest := n.awaitEnd(ask[api.Page[api.Run]](n, "run.list", fields{"trigger": "t"}).Records[0].ID)
-	n.finish("run.retry", fields{"id": newest.ID})
+	n.finish("run.retry", fields{"id": newest.ID, "repeat": true})
 	n.finish("trigger.run", fields{"id": "t"})
 	n.finish("trigger.run", fields{"id": "t"})
 
@@ -87,7 +87,7 @@ for id in valstorm.call_each("pay", calls) + valstorm.call_each("pay", calls[-1:
     note(id)`, padding))
 
 			first := n.awaitEnd(n.item("all", []int{1, 2, 2, 3})).ID
-			n.finish("run.retry", fields{"id": first, "data": fields{"n": []int{2, 4, 2, 3}}})
+			n.finish("run.retry", fields{"id": first, "data": fields{"n": []int{2, 4, 2, 3}}, "repeat": true})
 			n.awaitEnd(n.item("all", []int{1}))
 
 			n.wantPattern("abcde bfcde gh")

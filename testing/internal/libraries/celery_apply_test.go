@@ -121,7 +121,7 @@ func (a *celeryApp) checkWaitForSuccessors() {
 	}
 
 	must(a.t, os.Remove(a.path("open")))
-	for _, command := range []string{"function run " + call, "item create --name x --in 0s --function " + call, "run retry --wait " + run[1]} {
+	for _, command := range []string{"function run " + call, "item create --name x --in 0s --function " + call, "run retry --repeat --wait " + run[1]} {
 		a.typesAndSees("! belfry "+command, "FileNotFoundError")
 	}
 }

@@ -75,7 +75,7 @@ class Large(unittest.TestCase):
     def test_a_rerun_has_the_arguments(self):
         (run,) = ended_runs(shop.digest.delay(TEXT))
 
-        self.assertEqual(belfry.wait(belfry.run.retry(run["id"]), PATIENCE)["result"], DIGEST)
+        self.assertEqual(belfry.wait(belfry.run.retry(run["id"], repeat=True), PATIENCE)["result"], DIGEST)
 
     def test_a_cancel_ends_a_large_chain(self):
         result = (shop.add.s(1, 2).set(countdown=3600) | shop.digest.si(TEXT)).delay()

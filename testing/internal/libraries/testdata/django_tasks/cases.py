@@ -82,7 +82,7 @@ class Results(unittest.TestCase):
 
     def test_plain_data_and_reruns_have_results_of_their_own(self):
         item = belfry.wait(belfry.enqueue("shop.jobs.succeed_in", attempt=1))
-        rerun = belfry.wait(belfry.run.retry(item["run"]))
+        rerun = belfry.wait(belfry.run.retry(item["run"], repeat=True))
         for record in item, rerun:
             self.assertEqual(jobs.succeed_in.get_result(record["id"]).return_value, record["id"])
 
