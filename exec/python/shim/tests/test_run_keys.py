@@ -42,6 +42,7 @@ class OwnKey(unittest.TestCase):
         item = {"name": "poll", "function": "poll", "after": "1h", "key": "own"}
         for code in (
             in_batch,
+            lambda _: Client().schedule("poll", key="own", again="replace"),
             lambda _: Client().item.create_many(items=[item]),
             lambda _: Client().function.run("poll", key="own"),
             lambda _: poll.using(key="own", transaction=object()).enqueue("enqueue", "own", None),

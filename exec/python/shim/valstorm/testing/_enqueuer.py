@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import Callable
 
+from valstorm._run import run
 from valstorm.testing._files import upload_part
 from valstorm.testing._leader import Message
 
@@ -38,6 +39,9 @@ class Enqueuer:
         for name in ("name", "function", due):
             if not fields.get(name):
                 return {"error": {"code": "invalid", "message": "%s is missing: give it" % name, "field": name}}
+
+        if run.key and fields.get("key") == run.key and fields.get("again") == "replace":
+            return {"error": {"code": "illegal_transition", "message": "the run itself has the key", "field": "key"}}
 
         function = fields["function"]
         if isinstance(function, dict):
