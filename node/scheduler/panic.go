@@ -61,6 +61,11 @@ func (d *decider) runCommand(c command.Command) (events []eventlog.Event, failed
 			d.cfg.Zones(t.TimeZone) // now it is loaded, so Decide reads no file
 		}
 	}
+	if update, ok := c.(command.Update); ok && update.Entity == eventlog.EntityItem {
+		if job := d.state.Job(update.ID); job != nil && job.Live != nil {
+			d.cfg.Zones(job.Live.TimeZone) // likewise
+		}
+	}
 	if events, failed = command.Decide(d.state, c); failed != nil {
 		return nil, failed
 	}
