@@ -89,6 +89,7 @@ export interface Backfill {
   count: number
   first?: string
   last?: string
+  left_out?: number
   note?: string
   doubts?: Doubt[]
   continued?: number
@@ -1439,6 +1440,7 @@ export interface RunStep {
   logs?: LogLine[]
   choices?: boolean
   fingerprint?: number
+  approval?: boolean
   in_place_of?: string[]
   masks?: Mask[]
   fan_out?: FanOut

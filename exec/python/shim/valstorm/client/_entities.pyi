@@ -647,11 +647,12 @@ class TriggerOperations:
         cancel: bool | None = ...,
         if_missed: bool | None = ...,
         missing: bool | None = ...,
+        repeat: bool | None = ...,
         ignore_other_runs: bool | None = ...,
         restart: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
-        """Runs a schedule for its due times in a past period, or cancels such a backfill.
+        """Runs a schedule for the due times of a past period that are not done, or cancels such a backfill.
 
         Args:
             id: the id or the name of the schedule
@@ -661,8 +662,9 @@ class TriggerOperations:
             cancel: ends the backfill that is in progress, in place of `from` and `to`
             if_missed: refuses the request unless `from` and `to` name exactly the latest expired times, or the rest of a backfill that a change has ended. So a duplicate runs nothing twice
             missing: runs only the rows of trigger.ledger that are neither done, open nor waived, and keeps their finished steps. If there is none, the count is 0
-            ignore_other_runs: lets `missing` start although runs, such as manual or timed-out ones, may have done the work. A dry run names them
-            restart: lets `missing` run each time from its beginning. If a time has finished steps, it needs `ignore_other_runs`
+            repeat: runs all due times from their beginning, even those that are done. With `missing`, it starts although runs, such as manual or timed-out ones, may have done the work. A dry run names them
+            ignore_other_runs: needs `missing`, and then means the same as `repeat`
+            restart: runs each time from its beginning, without its finished steps. With `missing`, such steps need `repeat` too
         """
     def settle(
         self, id: _String, *,
@@ -2745,6 +2747,9 @@ class RunOperations:
         once: bool | None = ...,
         key: _String = ...,
         keep_steps: bool | None = ...,
+        restart: bool | None = ...,
+        repeat: bool | None = ...,
+        run_as: _String | None = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Reruns a run that has ended, as a new run.
@@ -2754,9 +2759,12 @@ class RunOperations:
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
-            once: makes run.retry refuse a run that already has a rerun, or whose work another run or a user has taken care of
+            once: the opposite of `repeat`, and so the default
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
             keep_steps: lets a rerun keep the steps that the old run has finished
+            restart: lets a rerun do the finished steps again. After such steps, run.retry needs `keep_steps`, `restart` or `repeat`
+            repeat: lets run.retry repeat work that is done, or that another run or a user has taken care of. Without `keep_steps`, all steps run again
+            run_as: the id or the name of the user as whom a rerun runs. Defaults to the user of the old run
         """
     def retry_many(
         self, *,
@@ -2792,6 +2800,9 @@ class RunOperations:
         ids: Sequence[_String] | None = ...,
         dry_run: bool | None = ...,
         keep_steps: bool | None = ...,
+        restart: bool | None = ...,
+        repeat: bool | None = ...,
+        run_as: _String | None = ...,
         seq: int | None = ...,
         skip_doubtful: bool | None = ...,
         request_id: str | None = ...,
@@ -2831,8 +2842,11 @@ class RunOperations:
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
             keep_steps: each new run keeps the steps that the old one has finished
+            restart: lets each new run do the finished steps again. If a run has such steps, the request needs `keep_steps`, `restart` or `repeat`
+            repeat: also reruns the runs whose work is done or may have been done, such as after a timeout. Without `keep_steps`, all steps run again
+            run_as: the id or the name of the user as whom the new runs run. Defaults to the user of each old run
             seq: comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out those that another request has rerun meanwhile
-            skip_doubtful: leaves out the runs whose work may have been done, such as after a timeout. The response names them
+            skip_doubtful: also leaves out completed runs and those with finished steps, where the request would otherwise be refused
         """
 
 class MessageOperations:
@@ -4062,11 +4076,12 @@ class AsyncTriggerOperations:
         cancel: bool | None = ...,
         if_missed: bool | None = ...,
         missing: bool | None = ...,
+        repeat: bool | None = ...,
         ignore_other_runs: bool | None = ...,
         restart: bool | None = ...,
         request_id: str | None = ...,
     ) -> Backfilled:
-        """Runs a schedule for its due times in a past period, or cancels such a backfill.
+        """Runs a schedule for the due times of a past period that are not done, or cancels such a backfill.
 
         Args:
             id: the id or the name of the schedule
@@ -4076,8 +4091,9 @@ class AsyncTriggerOperations:
             cancel: ends the backfill that is in progress, in place of `from` and `to`
             if_missed: refuses the request unless `from` and `to` name exactly the latest expired times, or the rest of a backfill that a change has ended. So a duplicate runs nothing twice
             missing: runs only the rows of trigger.ledger that are neither done, open nor waived, and keeps their finished steps. If there is none, the count is 0
-            ignore_other_runs: lets `missing` start although runs, such as manual or timed-out ones, may have done the work. A dry run names them
-            restart: lets `missing` run each time from its beginning. If a time has finished steps, it needs `ignore_other_runs`
+            repeat: runs all due times from their beginning, even those that are done. With `missing`, it starts although runs, such as manual or timed-out ones, may have done the work. A dry run names them
+            ignore_other_runs: needs `missing`, and then means the same as `repeat`
+            restart: runs each time from its beginning, without its finished steps. With `missing`, such steps need `repeat` too
         """
     async def settle(
         self, id: _String, *,
@@ -6160,6 +6176,9 @@ class AsyncRunOperations:
         once: bool | None = ...,
         key: _String = ...,
         keep_steps: bool | None = ...,
+        restart: bool | None = ...,
+        repeat: bool | None = ...,
+        run_as: _String | None = ...,
         request_id: str | None = ...,
     ) -> Run:
         """Reruns a run that has ended, as a new run.
@@ -6169,9 +6188,12 @@ class AsyncRunOperations:
             data: the arguments; in run.retry they replace those of the old run
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
-            once: makes run.retry refuse a run that already has a rerun, or whose work another run or a user has taken care of
+            once: the opposite of `repeat`, and so the default
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
             keep_steps: lets a rerun keep the steps that the old run has finished
+            restart: lets a rerun do the finished steps again. After such steps, run.retry needs `keep_steps`, `restart` or `repeat`
+            repeat: lets run.retry repeat work that is done, or that another run or a user has taken care of. Without `keep_steps`, all steps run again
+            run_as: the id or the name of the user as whom a rerun runs. Defaults to the user of the old run
         """
     async def retry_many(
         self, *,
@@ -6207,6 +6229,9 @@ class AsyncRunOperations:
         ids: Sequence[_String] | None = ...,
         dry_run: bool | None = ...,
         keep_steps: bool | None = ...,
+        restart: bool | None = ...,
+        repeat: bool | None = ...,
+        run_as: _String | None = ...,
         seq: int | None = ...,
         skip_doubtful: bool | None = ...,
         request_id: str | None = ...,
@@ -6246,8 +6271,11 @@ class AsyncRunOperations:
             ids: selects these runs; an empty list selects none
             dry_run: stores nothing, and shows what the request would do
             keep_steps: each new run keeps the steps that the old one has finished
+            restart: lets each new run do the finished steps again. If a run has such steps, the request needs `keep_steps`, `restart` or `repeat`
+            repeat: also reruns the runs whose work is done or may have been done, such as after a timeout. Without `keep_steps`, all steps run again
+            run_as: the id or the name of the user as whom the new runs run. Defaults to the user of each old run
             seq: comes from the response to a dry run. With it, the request reruns only runs that the dry run counted, and leaves out those that another request has rerun meanwhile
-            skip_doubtful: leaves out the runs whose work may have been done, such as after a timeout. The response names them
+            skip_doubtful: also leaves out completed runs and those with finished steps, where the request would otherwise be refused
         """
 
 class AsyncMessageOperations:

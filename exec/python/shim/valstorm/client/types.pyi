@@ -253,17 +253,19 @@ class AutomationUpdateRequest(TypedDict):
 class Backfill(TypedDict):
     """Backfill is the progress of a schedule's last backfill."""
     count: int
-    """how many due times there are"""
+    """how many due times get a run"""
     first: NotRequired[str]
     """the first due time"""
     last: NotRequired[str]
     """the last due time"""
+    left_out: NotRequired[int]
+    """counts the due times that get no run, since their work is done, may be done, is open or is waived"""
     note: NotRequired[str]
-    """warns of times that are done already, or that other runs may have done"""
+    """names the times that are left out or run again, and the runs that may have done missing times"""
     doubts: NotRequired[list[Doubt]]
-    """say why missing times may have been done. It lists at most `1000`"""
+    """say why times may have been done. It lists at most `1000`"""
     continued: NotRequired[int]
-    """counts the missing times that continue after the finished steps of an earlier run"""
+    """counts the times that continue after the finished steps of an earlier run"""
     started: int
     """how many runs it has started"""
     ended: int
@@ -281,22 +283,24 @@ class Backfill(TypedDict):
     reason: NotRequired[str]
     """`finished_date` is when it has ended. `reason` is set if that was before the last due time"""
     skipped: NotRequired[int]
-    """counts the times of a backfill with missing that got another run or were settled before their turn"""
+    """counts the times that needed no run at their turn. `count` includes them"""
 
 class Backfilled(TypedDict):
     """Backfilled describes the due times of a backfill."""
     count: int
-    """how many due times there are"""
+    """how many due times get a run"""
     first: NotRequired[str]
     """the first due time"""
     last: NotRequired[str]
     """the last due time"""
+    left_out: NotRequired[int]
+    """counts the due times that get no run, since their work is done, may be done, is open or is waived"""
     note: NotRequired[str]
-    """warns of times that are done already, or that other runs may have done"""
+    """names the times that are left out or run again, and the runs that may have done missing times"""
     doubts: NotRequired[list[Doubt]]
-    """say why missing times may have been done. It lists at most `1000`"""
+    """say why times may have been done. It lists at most `1000`"""
     continued: NotRequired[int]
-    """counts the missing times that continue after the finished steps of an earlier run"""
+    """counts the times that continue after the finished steps of an earlier run"""
 
 class Backup(TypedDict):
     """Backup is the request of cluster.backup, and its response. The node sends the stream to the subject `to`, in chunks. It sends the next one when the caller has published an empty message on the reply subject of the last. The last message has no reply subject, and is JSON with id, settings, closed, has_files and error. A node on an external NATS also accepts an empty `to`, since only responses pass between accounts. `to` of the response is then the subject at which the caller requests each chunk. Each request is a random key of 32 bytes. Its response is a nonce of 12 bytes, and the chunk encrypted with AES-GCM. The last response has the header Belfry-Backup-End, and that JSON in plain."""
@@ -1476,7 +1480,7 @@ class ItemMoveInput(TypedDict):
     run_date_time: NotRequired[_String | None]
     """the new time of all selected items"""
     time_zone: NotRequired[_String | None]
-    """the zone of a `run_date_time` without an offset, which the items then keep"""
+    """the zone of a `run_date_time` without an offset, which the items then keep; default: each item's"""
     by: NotRequired[_String | None]
     """moves each item by a duration, such as 1h or -30m"""
 
@@ -2585,9 +2589,9 @@ class RetriedMany(TypedDict):
     seq: NotRequired[int]
     """set in a dry run: the last commit that it looked at. Pass it to the real request"""
     doubtful: NotRequired[int]
-    """counts the runs that `skip_doubtful` leaves out"""
+    """counts the runs that are left out because their work may have been done"""
     doubts: NotRequired[list[Doubt]]
-    """say why work may have been done. Without `skip_doubtful`, they cover the first `1000` runs"""
+    """say why work may have been done. With Repeat, they cover the first `1000` runs"""
     note: NotRequired[str]
     """has warnings, one to a line"""
 
@@ -3119,6 +3123,8 @@ class RunStep(TypedDict):
     """true if this is no step of the code, and `result` has the outcomes of its races; only events have it"""
     fingerprint: NotRequired[int]
     """a checksum of the step's arguments"""
+    approval: NotRequired[bool]
+    """true if the step was a wait with By. Its answer is valid only for the data of the run"""
     in_place_of: NotRequired[list[str]]
     """has the approvers that the code named, if a stand-in has answered for them after a hand-over"""
     masks: NotRequired[list[Mask]]
