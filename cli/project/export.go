@@ -253,11 +253,12 @@ func (x *exporter) takeEdits(p *pair, overwrite bool) {
 	sent, written := essentials(p.wanted), essentials(inFile(r))
 	var edited []string
 	for _, field := range api.Settable(r.entity) {
+		mayInherit := field == zoneKey && sent[field] == "" // export does not import Django's settings
 		switch {
 		case !r.changedByHand(field), sent[field] == written[field]:
 		case field == "active" && isPaused(r.fields):
 			x.notef(pausedByHandNote, r)
-		case sent[field] != r.Applied.Sent[field] && !overwrite:
+		case sent[field] != r.Applied.Sent[field] && !mayInherit && !overwrite:
 			x.faults = append(x.faults, p.fault(field, api.Conflict, changedTwice, field, r))
 		default:
 			edited = append(edited, field)
