@@ -191,7 +191,7 @@ func TestARepetitionOfAFailedRunHasNotRecovered(t *testing.T) {
 		}
 		time.Sleep(2 * time.Second)
 		whole.Status = projection.Failed
-		retry, _ := command.NewRetry(h.by("admin"), api.Call{}, whole, h.NewRunID(eventlog.PartitionOf(eventlog.EntityRun, whole.ID)))
+		retry, _ := command.NewRetry(h.by("admin"), api.Call{Repeat: true}, whole, h.NewRunID(eventlog.PartitionOf(eventlog.EntityRun, whole.ID)))
 		h.do(retry)
 		time.Sleep(25 * time.Second)
 		h.wantTold(e, "21x1")
@@ -275,7 +275,7 @@ func TestARuleKnowsWhatItsRunsHaveStarted(t *testing.T) {
 		}
 		time.Sleep(2 * time.Second)
 		whole.Status = projection.Failed
-		retry, err := command.NewRetry(h.by("admin"), api.Call{}, whole, h.NewRunID(eventlog.PartitionOf(eventlog.EntityItem, whole.ID)))
+		retry, err := command.NewRetry(h.by("admin"), api.Call{Repeat: true}, whole, h.NewRunID(eventlog.PartitionOf(eventlog.EntityItem, whole.ID)))
 		if err != nil {
 			h.t.Fatal(err)
 		}
@@ -340,7 +340,7 @@ func TestARepeatedRunHasTheTriggerOfTheFirst(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		whole.Status = projection.Completed
-		retry, _ := command.NewRetry(h.by("admin"), api.Call{}, whole, h.NewRunID(eventlog.PartitionOf(eventlog.EntityRun, whole.ID)))
+		retry, _ := command.NewRetry(h.by("admin"), api.Call{Repeat: true}, whole, h.NewRunID(eventlog.PartitionOf(eventlog.EntityRun, whole.ID)))
 		h.do(retry)
 		time.Sleep(5 * time.Second)
 		if told, want := e.told(), `{"of":"call `+triggerID+`"}`; len(told) != 2 || string(told[1].Data) != want {

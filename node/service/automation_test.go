@@ -132,7 +132,7 @@ func TestAnAutomationRunsItsSteps(t *testing.T) {
 			automation.delete {"id":"$a"} => in_use
 			wait 20s
 			run.get {"id":"$r"} => {"status":"Completed","steps":[{"name":"a"},{"name":"b"}]}
-			run.retry {"id":"$r","keep_steps":true} => {"id":"$again"}
+			run.retry {"id":"$r","keep_steps":true,"repeat":true} => {"id":"$again"}
 			wait 1s
 			run.get {"id":"$again"} => {"status":"Failed","error":{"type":"ReplayDiffers"}}`,
 		"keep_steps repeats only the calls that failed, in the newest steps": fails +

@@ -56,7 +56,7 @@ func TestARunKnowsWhoChoseItsDataAfterItsRuleChanges(t *testing.T) {
 
 	belfry("rule", "delete", "form")
 	for id, want := range wanted {
-		rerun, err := c.RetryRun(wait.Context(t), api.Call{ID: id, Wait: "1m"})
+		rerun, err := c.RetryRun(wait.Context(t), api.Call{ID: id, Wait: "1m", Repeat: true})
 		if err != nil || string(rerun.Result) != want {
 			t.Errorf("after the deletion, a rerun has its data from %s, want %s: %v", rerun.Result, want, err)
 		}

@@ -32,7 +32,7 @@ func (r *manualReader) hearsOfTheBackup() {
 	r.mu.Lock()
 	r.received = slices.DeleteFunc(r.received, func(text string) bool { return strings.Contains(text, "backup late") })
 	r.mu.Unlock()
-	r.types("belfry run logs --key backup --follow && belfry run retry --key backup --wait", "")
+	r.types("belfry run logs --key backup --follow && belfry run retry --key backup --repeat --wait", "")
 	r.hears(`"backup late: backup has not succeeded for 1s\\nLast success: `) // a repetition says the same
 }
 

@@ -64,7 +64,7 @@ func TestWorkInheritsItsTraceAndWhoStartedIt(t *testing.T) {
 	}
 
 	for want, ctx := range map[string]context.Context{`"admin a=1"`: wait.Context(t), `"admin b=2"`: traced("b=2")} {
-		rerun, err := admin.RetryRun(ctx, api.Call{ID: item.Run, Wait: "1m"})
+		rerun, err := admin.RetryRun(ctx, api.Call{ID: item.Run, Wait: "1m", Repeat: true})
 		if err != nil || string(rerun.Result) != want {
 			t.Errorf("a rerun sees %s, want %s: %v", rerun.Result, want, err)
 		}

@@ -69,7 +69,7 @@ func TestAnEditorLoadsPlaysAndRemovesTheExamples(t *testing.T) {
 	u.click("Rerun")
 	u.sees("send the invoice to bob@example.com")
 
-	n.ask("run.retry", `{"key": "example/lead/ann@example.com"}`)
+	n.ask("run.retry", `{"key": "example/lead/ann@example.com", "repeat": true}`)
 	u.click("Timeline")
 	u.seesExamples("Waiting")
 	u.click("Remove the examples")

@@ -115,7 +115,7 @@ func (m *model) wasRerun(run api.Run) bool {
 }
 
 func (m *model) rerunAll() {
-	answer, _ := change[api.RetriedMany](m, "run.retry_many", fields{"status": api.Failed, "keep_steps": true})
+	answer, _ := change[api.RetriedMany](m, "run.retry_many", fields{"status": api.Failed, "keep_steps": true, "repeat": true})
 	if answer.StepsGone > 0 {
 		m.finding(ruleFinished, "pruning has removed the steps of %d runs that it kept", answer.StepsGone)
 	}

@@ -106,7 +106,7 @@ function sentence(event: Event): string {
     case "skipped": return `${d.count > 1 ? d.count + " runs" : "a run"} skipped: ${skips[d.reason] ?? d.reason}`
     case "settled": return settledWords(d, moment(d.scheduled_for, now.peek()))
     case "backfill_started": return `began a backfill of ${count(d.count, "run")}, for ${moment(d.from, now.peek())} to ${moment(d.to, now.peek())}`
-    case "backfill_skipped": return `the backfill left out ${moment(d.scheduled_for, now.peek())}: ${d.run ? "it has another run" : "it was settled or tried again meanwhile, or its history is pruned"}`
+    case "backfill_skipped": return `the backfill left out ${moment(d.scheduled_for, now.peek())}: ${d.run ? "it has another run" : "it is settled, its work may have been done, or its history is pruned"}`
     case "backfill_ended": return d.reason ? `the backfill ended early${reason}` : "the backfill is done"
     case "rescheduled": return `its calendar or the rules of its time zone changed: it runs ${d.next_run ? "next " + moment(d.next_run, now.peek()) : "never again"}`
     case "paused": return `paused${group}${until}${reason}`

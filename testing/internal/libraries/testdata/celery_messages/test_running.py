@@ -130,7 +130,7 @@ class WithoutMessage(unittest.TestCase):
         run = run_directly(shop.add, {"x": 1, "y": 2, "_celery": envelope})
         self.assertEqual(shop.app.AsyncResult("expired").state, "REVOKED")
 
-        self.assertEqual(belfry.wait(belfry.run.retry(run["id"]), PATIENCE)["result"], 3)
+        self.assertEqual(belfry.wait(belfry.run.retry(run["id"], repeat=True), PATIENCE)["result"], 3)
         self.assertEqual(shop.app.AsyncResult("expired").result, 3)
 
     def test_the_sender_of_a_rule_gives_only_keyword_arguments(self):
