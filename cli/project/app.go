@@ -47,6 +47,7 @@ type app struct {
 	warnings []string
 
 	namesProject bool // the project is named after the package, which another application may have too
+	givenProject bool // the caller has named the project for this apply, in place of a manifest that may be a copy
 }
 
 func (a *app) file() string { return appFilePrefix + a.module }
@@ -64,6 +65,7 @@ func (p *Project) SetName(name string) error {
 
 	p.Name = name
 	p.app.namesProject = false
+	p.app.givenProject = true
 	return nil
 }
 

@@ -152,7 +152,7 @@ func (p *Project) checkIdentity(rs *records) (warnings []string, _ error) {
 	}
 
 	switch {
-	case difference != "" && p.app.namesProject:
+	case isOther && !p.app.givenProject, difference != "" && p.app.namesProject:
 		return nil, Faults{faultf(p.app.file(), 0, api.Conflict,
 			"the project %s has an application with %s: give this one %s; if it is a new release of that application, add --project %[1]s",
 			p.Name, difference, remedy)}

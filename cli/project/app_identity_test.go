@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 // declare reads tasks of the form NAME/POOL/HASH/CELERY_NAME.
@@ -53,6 +54,34 @@ func TestAReleaseIsToldFromAnotherApplication(t *testing.T) {
 
 		if got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestApplyRefusesAnotherApplicationUnlessTheCallerNamesTheProject(t *testing.T) {
+	const unsure, other = "app.b/p/2", "app.b/q/2"
+
+	for _, c := range []struct {
+		name    string
+		app     app
+		now     string
+		refuses bool
+	}{
+		{"a name from the package, and a weak sign", app{namesProject: true}, unsure, true},
+		{"a name from the package, and new code", app{namesProject: true}, "app.a/p/2", false},
+		{"a name from the manifest, and a weak sign", app{}, unsure, false},
+		{"a name from the manifest, and a clear sign", app{}, other, true},
+		{"a name from the caller", app{givenProject: true}, other, false},
+	} {
+		p := &Project{Name: "app", app: c.app}
+		p.app.module = "app.tasks"
+		task := declare(c.now)[0]
+		p.entries = []*entry{{task: task.Task, fields: api.Fields{"pool": api.JSON(task.pool)}}}
+
+		stored := &record{Task: declare("app.a/p/1")[0].Task, Applied: &api.Applied{Project: "app"}, fields: api.Fields{"pool": api.JSON("p")}}
+		_, err := p.checkIdentity(&records{all: []*record{stored}})
+		if (err != nil) != c.refuses {
+			t.Errorf("%s: got the error %v, want a refusal: %t", c.name, err, c.refuses)
 		}
 	}
 }

@@ -125,6 +125,19 @@ func TestAnExportGivesTheSameFields(t *testing.T) {
 	}
 }
 
+func TestExportNamesAgainAfterAManualChangeOfTheKey(t *testing.T) {
+	setting.Long(t)
+	r := shop(t)
+	r.manifest("[[rule]]\nname = 'paid'\nsubject = 'paid'\nfunction = 'bill'")
+	r.run(0, "apply .")
+	r.run(0, "rule update paid --key k --again replace")
+	r.run(0, "export .")
+
+	r.run(0, "apply .")
+	r.run(0, "rule delete paid")
+	r.run(0, "apply .", "1 created")
+}
+
 func TestExportWritesNoHiddenFile(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
