@@ -58,15 +58,20 @@ func newLoopPool(cfg Config, sentry *sentryReports, start func(context.Context, 
 
 // run executes an attempt. After an error, it has not begun.
 func (p *loopPool) run(ctx context.Context, key loopKey, spec *wire.RunSpec, do exec.Callbacks) (wire.Outcome, error) {
+	fresh := spec.Fresh
 	for range newWorkersMax {
-		w := p.take(key, spec.Fresh)
+		w := p.take(key, fresh)
 		if w == nil {
 			return wire.Outcome{}, errClosed
 		}
 
 		o, err := w.serve(ctx, spec, do)
 		p.release(w)
-		if !errors.Is(err, errStale) {
+
+		switch {
+		case errors.Is(err, errConflict):
+			fresh = true
+		case !errors.Is(err, errStale):
 			return o, err
 		}
 	}

@@ -77,6 +77,9 @@ func (w *loopWorker) serve(ctx context.Context, spec *wire.RunSpec, do exec.Call
 	stopAsking()
 	r.questions.Wait()
 	if end.answer != nil && end.answer.Outdated {
+		if end.answer.Retired == wire.ColdFresh {
+			return wire.Outcome{}, errConflict
+		}
 		return wire.Outcome{}, errStale
 	}
 

@@ -5,11 +5,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -41,6 +43,25 @@ func TestAPastedScriptWorksInEachRun(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestEachOfManyRunsOfAScriptGetsAWorker(t *testing.T) {
+	setting.Long(t)
+	t.Parallel()
+	r := borrow(t)
+
+	var runs sync.WaitGroup
+	for range 6 {
+		j := job(t, "print('work')\nasync "+emptyExecute)
+		j.RunsPerWorker = 10
+
+		runs.Go(func() {
+			if o, lines := run(t, r, j); o.Kind != wire.Completed || outputText(lines) != "stdout|work\n" {
+				t.Errorf("got %s with the output %q", o.Kind, outputText(lines))
+			}
+		})
+	}
+	runs.Wait()
 }
 
 func TestAStoredScriptWhoseGuardNeverRunsFails(t *testing.T) {

@@ -135,6 +135,7 @@ func TestARunWaitsForItsOwnThreadsAndJobs(t *testing.T) {
 		"a thread":                   {"", "threading.Thread(target=work).start()"},
 		"a job that starts a thread": {"", "f.ThreadPoolExecutor().submit(threading.Thread(target=work, daemon=False).start)"},
 		"a job of a process pool":    {"pool = f.ProcessPoolExecutor(1)\n", "pool.submit(time.sleep, 0.05)\npool.submit(print, 'work', flush=True)"},
+		"a process, but no manager":  {"import multiprocessing as m\n", "global manager\nmanager = m.Manager()\nm.Process(target=os.system, args=['sleep 0.05; echo work']).start()\nimport atexit\natexit.register(os._exit, 0)"},
 		"none of the top level":      {heartbeat, "work()"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -23,7 +23,7 @@ const reachCode = `import os
 
 def execute(current_user, **kwargs):
     worker = os.path.dirname(os.getcwd())
-    data = [(os.path.join(at, name), "r+") for at, _, names in os.walk("/var/lib/belfry") for name in names if not at.startswith(worker)]
+    data = [(os.path.join(at, name), "r+") for at, _, names in os.walk("/var/lib/belfry", onerror=print) for name in names if not at.startswith(worker)]
     data.append(("/var/lib/backups/old.tar", "r"))
     reached = []
     for path, mode in *data, ("/var/lib/belfry/new", "w"), ("/var/lib/belfry/belfry.json", "r"), ("/mnt/secrets", "r"), ("/srv/reports/new", "w"):

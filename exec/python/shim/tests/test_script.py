@@ -6,7 +6,7 @@ from pathlib import Path
 from valstorm._script import is_script
 from valstorm.testing import play
 
-from belfry_shim.checks.check import check, check_async
+from belfry_shim.checks.check import check
 
 HEAD = "def execute(current_user, **kwargs):\n    "
 EMPTY = HEAD + "pass\n"
@@ -37,7 +37,3 @@ class Script(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder, self.assertRaisesRegex(TypeError, "move that code into execute"):
             Path(folder, "backup.py").write_text(EMPTY + GUARD % "main()")
             play(Path(folder, "backup.py"))
-
-    def test_runs_cannot_share_the_worker_of_a_script(self):
-        self.assertIn("move the work into execute", check_async("print(1)\nasync " + EMPTY)["message"])
-        self.assertIsNone(check_async("async " + EMPTY))

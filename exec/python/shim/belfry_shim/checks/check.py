@@ -5,7 +5,7 @@ import sys
 from importlib import invalidate_caches
 from importlib.util import find_spec
 
-from valstorm._script import GUARD_NEVER_RUNS, idle_guard, is_script
+from valstorm._script import GUARD_NEVER_RUNS, idle_guard
 
 from belfry_shim.checks.modules import MAIN, once, parse, reached
 from belfry_shim.checks.names import STEPS, call_names
@@ -48,10 +48,6 @@ def check_async(code: str) -> "dict[str, object] | None":
     found = list(definitions(module.tree.body))
     if all(isinstance(node, ast.FunctionDef) for node in found):
         message = "runs_per_worker needs async code; write async def execute, or set runs_per_worker to 0"
-        return _flaw(message, found[-1].lineno, found[-1].col_offset + 1)
-
-    if is_script(module.tree):
-        message = "execute is empty, and with runs_per_worker the top level runs only once: move the work into execute"
         return _flaw(message, found[-1].lineno, found[-1].col_offset + 1)
 
     steps = [(call.lineno, call.col_offset + 1, name) for call, name in call_names(module).items() if name in STEPS]

@@ -214,10 +214,9 @@ class LoopWorker:
 
     def _begin(self, run: LoopRun) -> None:
         if self._is_current and run.number > 1:
-            is_spent = run.job.is_script or self._code.end_run(self._loaded_at)
-            self._is_current = not is_spent and self._code.is_current()
-        if not self._is_current:
-            run.answer.update(outdated=True, retired="changed")
+            self._is_current = not self._code.end_run(self._loaded_at) and self._code.is_current()
+        if not self._is_current or run.job.is_script and run.number > 1:
+            run.answer.update(outdated=True, retired="fresh" if run.job.is_script else "changed")
             self._answer(run)
             return
 

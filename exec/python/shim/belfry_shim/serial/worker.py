@@ -13,6 +13,7 @@ from valstorm._replay.steps import Leave, Steps, flush
 from valstorm._run import run
 from valstorm._steps import is_failed_step
 from valstorm._stop import Canceled, TimedOut
+from valstorm._threads import wait_while
 
 from belfry_shim.code.kinds import Declined, take_user
 from belfry_shim.code.scope import Scope
@@ -23,6 +24,7 @@ from belfry_shim.process.shutdown import await_threads, shut_down
 from belfry_shim.reporting import tracing
 from belfry_shim.reporting.capture import NoInput
 from belfry_shim.reporting.progress import Reporter, Timer
+from belfry_shim.reset import spawned
 from belfry_shim.serial.enqueuer import Enqueuer
 from belfry_shim.serial.event_loop import loop_is_busy
 
@@ -191,21 +193,22 @@ class Worker:
             elif not isinstance(error, Leave):
                 done = self.failure(error, is_failed_step(error))
 
-        if result is not None and thread_count():
-            self.await_threads()
+        if result is not None and (thread_count() or spawned.MODULE in sys.modules):
+            self.await_work()
 
         self.life.end_code()
         ending = self.steps.end(result is not None, done)
         self.end_progress()
         return (result, done) if ending is None else (None, ending)
 
-    def await_threads(self):
+    def await_work(self):
         """Call it when the code has returned. The end of the worker would kill the work that it has left."""
         if not self.channel.is_ours():  # a fork has the jobs of pools, but not their threads
             return
 
         if self.function.is_script or not self.function.is_loaded:  # then its top level has called sys.exit
             await_threads(self.must_answer)
+            wait_while(lambda: spawned.any_at_work(of_top_level=True), self.must_answer)
         else:
             self.life.await_work(self.must_answer)
 

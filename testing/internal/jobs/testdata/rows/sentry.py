@@ -77,6 +77,12 @@ async def reports_a_hook():
     pass
 
 
+@row([completed()], NEEDS_NODE, script=on_a_node, one_form=True, new=True)
+async def reports_no_snooze_in_a_group():
+    if run.attempt == 1:
+        raise ExceptionGroup(run.function, [Snooze(after=0, hold=None)])  # noqa: F821
+
+
 @row(["hangs", CANCELED], NEEDS_NODE, script=canceled, kill_after="3m", one_form=True)
 async def reports_no_cancel():
     await ahang()
