@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -32,18 +31,6 @@ func refusing(widens func(fields map[string]any, field string) bool, do verb) ve
 func emptyBulkFilter(fields map[string]any, field string) bool {
 	options := []string{"reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data"}
 	return !slices.Contains(options, field) && isEmpty(fields[field])
-}
-
-// warningOfNull logs a change that has taken its widest scope because a field is null. The field may come from an optional
-// argument or from an unset variable, and Belfry cannot tell which.
-func (ch *changer) warningOfNull(field string, do verb) verb {
-	return func(ctx context.Context, r *request) (any, error) {
-		response, err := do(ctx, r)
-		if err == nil && r.body.Kind(field) == jsontext.KindNull {
-			ch.logger.Warn("a field of a change is null, and counts as not given: leave it out if that is intended", "verb", r.verb, "field", field, "user", r.user)
-		}
-		return response, err
-	}
 }
 
 func emptyBackfillEnd(fields map[string]any, field string) bool {

@@ -24,7 +24,7 @@ func (h *triggers) verbs() map[string]verb {
 		"update": h.update, "delete": changes(h.changer, h.records.newDelete),
 		"pause": changes(h.changer, command.NewPauseTrigger), "resume": changes(h.changer, command.NewResumeTrigger),
 		"run": decoded(h.reader, h.run), "preview": decoded(h.reader, h.preview),
-		"backfill": refusing(emptyBackfillEnd, h.changer.warningOfNull("to", decoded(h.reader, h.backfill))),
+		"backfill": refusing(emptyBackfillEnd, decoded(h.reader, h.backfill)),
 		"settle":   decoded(h.reader, h.settle),
 		"ledger":   queries(h.reader, h.reader.Ledger),
 	}
