@@ -26,9 +26,11 @@ var (
 	changesDir = regexp.MustCompile(`\bcd\s+["']?[/$~]`)
 	// relativeWord matches the beginning of a relative path.
 	relativeWord = regexp.MustCompile(`^[\w.]`)
-	background   = regexp.MustCompile(`(?:^|[^&\\>])&[\s)]*(?:\s#.*)?$`)
-	hidesError   = regexp.MustCompile(`\|\|\s*(?:echo|true|logger|:)(?:\s|$)`)
-	otherUser    = regexp.MustCompile(`(?:^|[\s;&|/(])(?:sudo|su|runuser)\s`)
+	background   = regexp.MustCompile(`(?:^|[^&\\>])&\s*(?:\s#.*)?$`)
+	// detached matches a final & in parentheses, for which the shell cannot wait.
+	detached   = regexp.MustCompile(`[^&\\>]&\s*\)[\s)]*(?:\s#.*)?$`)
+	hidesError = regexp.MustCompile(`\|\|\s*(?:echo|true|logger|:)(?:\s|$)`)
+	otherUser  = regexp.MustCompile(`(?:^|[\s;&|/(])(?:sudo|su|runuser)\s`)
 	// readable matches the paths that the sandbox opens anyway, or that say nothing.
 	readable = regexp.MustCompile(`^/(?:(?:usr|s?bin|lib\w*|opt|nix|etc|dev)(?:/|$)|$)`)
 	pathPart = regexp.MustCompile(`^(?:[\w-]+=)?(/[\pL\pN_ .+@/-]*)(.?)`)
@@ -47,6 +49,12 @@ func words(command string) (list []string) {
 		list = append(list, strings.NewReplacer(`"`, "", `'`, "").Replace(word))
 	}
 	return list
+}
+
+// endsInBackground says that the shell would exit while the command still runs. Belfry kills what a run leaves.
+func endsInBackground(command string) bool {
+	list := words(command)
+	return background.MatchString(command) && len(list) > 0 && list[len(list)-1] == "&"
 }
 
 // Slug returns a name of small letters, digits and hyphens.
@@ -108,7 +116,7 @@ func (r *reader) inspect(l line) {
 	if l.input.String() != "" {
 		r.warn(`crons differ: %% ends the command, and the rest is its input, but BusyBox (Alpine) keeps it: for a plain %%, write \%% in the crontab`)
 	}
-	if background.MatchString(command) {
+	if detached.MatchString(command) {
 		r.warn("with the final &, the run completes at once and Belfry kills the command: remove the & from %s", l.File)
 	}
 	if hidesError.MatchString(command) {

@@ -109,7 +109,13 @@ func (l line) code() (string, error) {
 	if len(l.input) > 1 {
 		input = "(" + input + ")"
 	}
-	fmt.Fprintf(&b, body, "\n"+l.origin(), l.command.python(), &variables, input)
+
+	command := l.command.python()
+	if endsInBackground(l.command.String()) {
+		command += ` + "\nwait $!"  # the run lasts until the command has ended`
+	}
+
+	fmt.Fprintf(&b, body, "\n"+l.origin(), command, &variables, input)
 	return b.String(), nil
 }
 

@@ -81,7 +81,10 @@ func TestACommandRunsInTheHomeOfItsUser(t *testing.T) {
 	o.HomeOf = func(user string) string { return filepath.Join(homes, user) }
 
 	for written, succeeds := range map[string]bool{
-		"ann date > ~/a && date > b && test -f ~/b": true,
+		"ann date > ~/a && date > b && test -f ~/b":       true,
+		"ann (sleep 0.1; false) >/dev/null 2>&1 & # late": false,
+		"ann true &":      true,
+		"ann false # a &": false,
 		"gone date":       true,
 		"gone date > ~/a": false,
 	} {

@@ -109,7 +109,7 @@ func TestTheLikelyPathsIncludeTheHomeOfACommandThatUsesIt(t *testing.T) {
 func TestWarnings(t *testing.T) {
 	for written, want := range map[string]string{
 		"MAILTO=ann": "MAILTO", "TZ=Europe/Paris": "set CRON_TZ", "@reboot a": "@reboot",
-		"@daily a &": "final &", "@daily a >/dev/null 2>&1 & # b": "final &", "@daily a || echo no": "hides a failure",
+		"@daily (a &)": "final &", "@daily a || echo no": "hides a failure",
 		"@daily date +%F": "% ends", "@daily sudo a": "sudo", "~ * * * * a": "random", "*/90 * * * * a": "longer than its field",
 		"CRON_TZ=Europe/Berlin": "crons differ", "RANDOM_DELAY=5": "crons differ", "@daily a %b": "crons differ", "0 0 */2 * * a": "crons differ",
 		"@daily a\u00a0b": "no-break space", "@daily a –b": "long dash", "A=“b”": "curly quote",
