@@ -31,7 +31,7 @@ func bindForm(form *crud.Form) {
 	form.Bind("key") // only a create sets it
 	form.Bind("run_date_time",
 		bind.OptionalString(&opts.at, "at", "when to run: a `TIME` such as 2099-12-24T18:00:00Z, in the item's time zone unless it has an offset"),
-		opts.due.zoneFlag("--at", "the item's, or UTC"),
+		opts.due.zoneFlag("--at", "the item's, or UTC on a machine in UTC"),
 		form.Into("after", bind.StringFlag("in", "when to run, from now: a `DURATION` such as 90s, 1h30m or 3d"), parseDelay),
 		opts.due.overdueFlag(),
 	)
@@ -93,6 +93,11 @@ func create(ctx context.Context, s *cmdkit.Session, n crud.Entity[api.Item], wai
 	}
 	if !n.Form.HasAny("run_date_time", "after") {
 		return cmderr.Usagef("create needs --at or --in: see belfry item create --help")
+	}
+
+	at, _ := n.Form.Fields["run_date_time"].(string) // with --time-zone, it has an offset by now
+	if err := checkZoneOfNew(at, s.Term.Now()); err != nil {
+		return err
 	}
 
 	raw, err := s.Conn.Ask(ctx, "item", "create", n.Form.Fields)
