@@ -186,14 +186,16 @@ func (p *Project) addTask(task *wire.Task, declared api.Fields) *entry {
 	return e
 }
 
-// addRate adds the limit of a task with a rate. A function has at most one limit, so one in the files replaces it.
+// addRate adds the limit of a task with a rate. A function has at most one limit, so one in the files replaces it,
+// and needs a rate too.
 func (p *Project) addRate(task *entry, declared api.Fields, inFiles *entry) {
 	switch {
 	case declared == nil:
 	case inFiles == nil:
 		p.addOfApp(&entry{entity: eventlog.EntityLimit, name: task.name, was: task.was, fields: declared})
 	case inFiles.fields["rate"] == nil:
-		p.app.warnings = append(p.app.warnings, fmt.Sprintf("%v replaces the rate limit of %s: add rate = %s to it in %s", inFiles, task.name, declared["rate"], manifest))
+		p.faults = append(p.faults, inFiles.fault("", api.Conflict,
+			"%v would remove the rate limit of %s: add rate = %s to it, or take the rate out of the task", inFiles, task.name, declared["rate"]))
 	}
 }
 

@@ -168,5 +168,8 @@ func replacesStoredCode(r *repo, apply string) {
 
 func replacesARateLimit(r *repo, apply string) {
 	r.write("belfry.toml", r.read("belfry.toml")+"[[limit]]\nname = 'smtp'\nfunctions = ['shop.mail', 'report']\nconcurrency = 1\n")
-	r.run(0, apply+" --prune", `add rate = "10/1m"`, `deleted limit "shop.mail"`, `created limit "smtp"`)
+	r.refuses(apply+" --prune", `add rate = "10/1m"`)
+
+	r.write("belfry.toml", r.read("belfry.toml")+"rate = '10/1m'\n")
+	r.run(0, apply+" --prune", `deleted limit "shop.mail"`, `created limit "smtp"`)
 }
