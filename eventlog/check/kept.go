@@ -27,6 +27,7 @@ func (j *jobs) judgeKept(l *Job, e *Event) {
 
 	if id == "" {
 		j.steps.keep(l, j.get(e.Data.RetryOf), e)
+		l.mayInherit(j.get(e.Data.RetryOf))
 		return
 	}
 

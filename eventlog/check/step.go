@@ -12,12 +12,13 @@ const kindStep = "step"
 
 // progress is what steps and signals add to an item or a run. Other jobs have none, which saves memory.
 type progress struct {
-	version int                   // of the code, from the first step or wait on
-	steps   map[string]storedStep // by name
-	wait    *wait                 // nil if none is open
-	signals []signal              // those that no step has taken, the oldest first
-	caller  *Job                  // the run whose step has created this one
-	depth   int                   // how many callers it has above it
+	version  int                   // of the code, from the first step or wait on
+	steps    map[string]storedStep // by name
+	wait     *wait                 // nil if none is open
+	signals  []signal              // those that no step has taken, the oldest first
+	heritage *heritage             // nil unless it is the rerun of a run with such signals
+	caller   *Job                  // the run whose step has created this one
+	depth    int                   // how many callers it has above it
 
 	staged   []Call // for the next wait
 	stagedIn int    // their attempt

@@ -67,6 +67,7 @@ func (g *validLog) addSteps() *stepLog {
 	s.addCalls()
 	s.addAutomation()
 	s.addSuccessor()
+	s.addHeir()
 	return s
 }
 
@@ -169,6 +170,20 @@ func (g *stepLog) addSuccessor() {
 	g.of(run, "predecessor ends", "completed", fields{"function_version": 2})
 	g.put("passed on", "item.signaled", next, fields{"name": "done", "data": 1, "passed_on": fields{"run": run, "user": "bob", "time": iso(g.now)}}).sameCommit = true
 	g.put("successor canceled", "item.canceled", next, fields{}).envelope["actor"] = "bob"
+}
+
+// addHeir adds a run that is canceled before it takes its signal, and a rerun that inherits it.
+func (g *stepLog) addHeir() {
+	run := runID(71)
+	g.create(run, "canceled early", nil)
+	g.put("left over", "run.signaled", run, fields{"name": "paid"}).envelope["actor"] = "bob"
+	passedOn := fields{"run": run, "user": "bob", "time": iso(g.now)}
+	g.of(run, "early cancel", "canceled", nil).envelope["actor"] = "bob"
+
+	heir := runID(72)
+	g.create(heir, "heir", fields{"retry_of": run})
+	g.put("inherited", "run.signaled", heir, fields{"name": "paid", "passed_on": passedOn}).sameCommit = true
+	g.of(heir, "heir canceled", "canceled", nil).envelope["actor"] = "bob"
 }
 
 // waitOverDeletion lets the last run of the trigger sleep while the trigger is deleted.

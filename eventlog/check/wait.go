@@ -70,22 +70,46 @@ func (s *steps) signaled(l, scheduler *Job, e *Event) {
 	s.touched = append(s.touched, l)
 }
 
-// passOn judges S4: with its end, a run passes a signal that it has kept to the successor under its key, once.
+// heritage has the signals that a rerun may still get from the run that it repeats.
+type heritage struct {
+	run     string
+	signals []signal
+}
+
+// mayInherit notes the kept signals of the run that a new one repeats. of may be nil.
+func (l *Job) mayInherit(of *Job) {
+	if of != nil && len(of.made().signals) > 0 {
+		l.ensureProgress().heritage = &heritage{of.run, slices.Clone(of.made().signals)}
+	}
+}
+
+// passOn judges S4: a kept signal goes once to the successor under its run's key, with that run's end, or to a rerun, with
+// its creation.
 func (s *steps) passOn(from, to *Job, e *Event, x signal) {
+	if h := to.made().heritage; h != nil && h.run == e.Data.PassedOn.Run && to.born == e.Seq {
+		h.signals = s.withoutPassed(h.signals, to, e, x)
+		return
+	}
+
 	if from == nil || from.run != e.Data.PassedOn.Run || from.ends != e.Seq || to.Key() == "" || familyOf(from.Key()) != familyOf(to.Key()) {
 		s.findings.fail("S4", e.place(), "%s %s gets a signal of %s at %d, and is not the successor of a run that ends there", to.Kind, to.ID, e.Data.PassedOn.Run, e.Seq)
 		return
 	}
 	p := from.ensureProgress()
-	n := slices.IndexFunc(p.signals, func(kept signal) bool {
+	p.signals = s.withoutPassed(p.signals, to, e, x)
+}
+
+// withoutPassed takes a signal that a job gets out of those that were kept.
+func (s *steps) withoutPassed(signals []signal, to *Job, e *Event, x signal) []signal {
+	n := slices.IndexFunc(signals, func(kept signal) bool {
 		kept.Name, x.Name = strings.TrimSpace(kept.Name), strings.TrimSpace(x.Name)
 		return kept.equal(&x)
 	})
 	if n < 0 {
-		s.findings.fail("S4", e.place(), "%s %s gets the signal %q at %d, which %s has not kept", to.Kind, to.ID, x.Name, e.Seq, from.run)
-		return
+		s.findings.fail("S4", e.place(), "%s %s gets the signal %q at %d, which %s has not kept", to.Kind, to.ID, x.Name, e.Seq, e.Data.PassedOn.Run)
+		return signals
 	}
-	p.signals = slices.Delete(p.signals, n, n+1)
+	return slices.Delete(signals, n, n+1)
 }
 
 // awaited returns the place of the oldest kept signal that ends the open wait; -1 if there is none.

@@ -189,7 +189,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 		}
 
 		created.Key = key
-		return []eventlog.Event{c.event(eventlog.EntityRun, c.Run, 1, &created)}, nil
+		return c.withSignals(state, of, &created), nil
 	}
 	events, _, err := c.freeKey(state, keyed{id: c.Run, key: created.Key, again: c.Again, differs: func(open *projection.Job) []string {
 		asked := draftOfItem(open)

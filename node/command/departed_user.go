@@ -32,8 +32,7 @@ func (c Call) chooseUser(state *projection.State, created *eventlog.RunCreated) 
 	}
 
 	of := state.Run(created.RetryOf)
-	keepsWork := len(created.Steps)+len(created.KeptCalls)+len(created.Answers) > 0 || created.Partial != nil || created.CopyFrom != ""
-	if of == nil || !keepsWork && !worksForCaller(of) {
+	if of == nil || !keepsWork(created) && !worksForCaller(of) {
 		return nil
 	}
 
@@ -133,4 +132,9 @@ func idOfUser(state *projection.State, ref string) string {
 		return ref
 	}
 	return named[0]
+}
+
+// keepsWork says that a new run begins with finished work of another.
+func keepsWork(created *eventlog.RunCreated) bool {
+	return len(created.Steps)+len(created.KeptCalls)+len(created.Answers) > 0 || created.Partial != nil || created.CopyFrom != ""
 }

@@ -166,10 +166,9 @@ func spelled(name string, known []string, otherwise string) string {
 }
 
 // passSignalsOn adds to the events that end a job those that give its kept signals to its successor: the open item that its
-// code has scheduled under its key. The events must fit one commit, so the newest of very many signals end with the job.
+// code has scheduled under its key.
 func (by By) passSignalsOn(state *projection.State, job *projection.Job, ending []eventlog.Event) []eventlog.Event {
-	signals := job.Progress().Signals
-	if len(signals) == 0 {
+	if len(job.Progress().Signals) == 0 {
 		return ending
 	}
 
@@ -178,12 +177,19 @@ func (by By) passSignalsOn(state *projection.State, job *projection.Job, ending 
 	if n < 0 {
 		return ending
 	}
-	room := eventlog.EventBytesMax - storedSize(ending)
-	events, all := by.passOn(job, family[n], signals, room)
+	return by.passSignalsTo(job, family[n], ending)
+}
+
+// passSignalsTo adds the kept signals of a job to a commit. They must fit it, so the newest of very many are left out.
+func (by By) passSignalsTo(from, to *projection.Job, commit []eventlog.Event) []eventlog.Event {
+	signals := from.Progress().Signals
+	room := eventlog.EventBytesMax - storedSize(commit)
+
+	events, all := by.passOn(from, to, signals, room)
 	if !all {
-		events, _ = by.passOn(job, family[n], inTurns(signals), room)
+		events, _ = by.passOn(from, to, inTurns(signals), room)
 	}
-	return append(ending, events...)
+	return append(commit, events...)
 }
 
 // passOn returns the events for as many signals as fit room, in bytes, and whether all fit.

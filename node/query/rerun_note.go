@@ -23,7 +23,7 @@ func (rd *Reader) CompleteRerun(ctx context.Context, by Caller, c *command.Call,
 	err := rd.scheduler.Look(func(st *projection.State) {
 		row = samework.In(st).Work(of)
 		doubts = samework.In(st).Doubts(row, kept)
-		notes = lostSignals(row, samework.In(st).Get)
+		notes = lostSignals(row, samework.In(st).Get, continuedBy(of, c.OnlyLatest, c.New.Data))
 		c.Done = returnedCode(st, samework.In(st).Doubts(row.Beside(of.RunID()), kept), c.OnlyLatest)
 
 		doubt := chordsIn(st).doubtOf(of)

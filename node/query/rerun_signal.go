@@ -1,22 +1,36 @@
 package query
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"
 )
 
-// lostSignals lists the runs of some work that have ended before they took a signal. Without its reply, the rerun
-// of a campaign sends reminders. Such work may not have begun, so the ledger has no doubt about it.
-func lostSignals(row work.Row, get func(run string) *projection.Job) (doubts []api.Doubt) {
+// lostSignals lists the runs of some work whose signals no rerun gets. Without its reply, the rerun of a campaign sends
+// reminders. Such work may not have begun, so the ledger has no doubt about it. The next rerun inherits those of the
+// job continued, which may be nil.
+func lostSignals(row work.Row, get func(run string) *projection.Job, continued *projection.Job) (doubts []api.Doubt) {
 	_, due := work.DueTime(row.ID)
 
 	for _, run := range row.Runs {
 		job := get(run.ID)
 		if job == nil || !job.Status.Final() || len(job.Progress().Signals) == 0 {
+			continue
+		}
+
+		hasInherited := func(other work.Run) bool {
+			if other.RetryOf != job.RunID() {
+				return false
+			}
+			rerun := get(other.ID)
+			return rerun != nil && continuedBy(job, rerun.Live.KeepsSteps, rerun.Live.Data) != nil
+		}
+		if continued != nil && continued.ID == job.ID || slices.ContainsFunc(row.Runs, hasInherited) {
 			continue
 		}
 
@@ -27,9 +41,17 @@ func lostSignals(row work.Row, get func(run string) *projection.Job) (doubts []a
 			}
 		}
 
-		reason := "never took these signals, and a rerun inherits none: " + strings.Join(names, ", ") +
+		reason := "never took these signals, and this rerun does not inherit them: " + strings.Join(names, ", ") +
 			"; if they still apply, send them to the rerun with run.signal"
 		doubts = append(doubts, api.Doubt{Time: due, Run: run.ID, Reason: reason})
 	}
 	return doubts
+}
+
+// continuedBy returns the job if such a rerun inherits its signals, and else nil.
+func continuedBy(of *projection.Job, keepsSteps bool, data []byte) *projection.Job {
+	if !bytes.Equal(data, of.Live.Data) || !command.InheritsSignals(of, keepsSteps) {
+		return nil
+	}
+	return of
 }

@@ -17,31 +17,60 @@ func (r *byHand) failAfterReply() {
 	r.end(command.EndedFailed, command.Reported{Error: eventlog.Error{Type: "ValueError", Message: "no template"}})
 }
 
-func TestARerunWarnsOfASignalThatItsRunNeverTook(t *testing.T) {
+func TestARerunThatKeepsStepsInheritsTheSignalsThatItsRunNeverTook(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.failAfterReply()
 
-		r.wantPart("a", "run.retry", `{"id":"`+r.id+`","restart":true}`, r.id+" never took these signals, and a rerun inherits none: replied;")
+		first := r.must("a", "run.retry", "", `{"id":"`+r.id+`","keep_steps":true}`)
+		r.tellf(`run.get {"id":%q} => {"signals":["replied"]}`, first)
+		r.finish(first, command.FinishAttempt{Ending: command.EndedFailed})
+
+		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"dry_run":true} => {"matched":1,"doubts":null}`)
+		second := &byHand{testCluster: r.testCluster, id: r.must("a", "run.retry", "", `{"id":"`+first+`","keep_steps":true}`)}
+		second.waitFor("reply", "replied")
+		second.tell(`run.get {"id":"$r"} => {"signals":null,"steps":[{},{"result":{"name":"replied","user":"admin"}}]}`)
 	})
 }
 
-func TestACautiousBulkRerunLeavesOutARunThatNeverTookASignal(t *testing.T) {
+func TestARerunOfARunWithoutStepsInheritsItsEarlySignal(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
-		r.failAfterReply()
+		r.claim()
+		r.tell(`run.signal {"id":"$r","name":"paid"}`)
+		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "E"}})
 
-		r.wantPart("a", "run.retry_many", `{"function":"hello","keep_steps":true,"dry_run":true}`, "replied; if they still apply, send them to the rerun")
-		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"skip_doubtful":true} => {"retried":0,"doubtful":1}`)
-		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"repeat":true} => {"retried":1}`)
+		r.tell(`run.retry {"id":"$r"} => {"signals":["paid"],"note":null}`)
 	})
 }
 
-func TestAFailedRerunDoesNotHideALostSignal(t *testing.T) {
+func TestARerunThatBeginsAgainOrHasOtherDataInheritsNoSignal(t *testing.T) {
+	for _, fields := range []string{`"restart":true`, `"keep_steps":true,"data":{"amount":8000}`} {
+		withRunByHand(t, func(r *byHand) {
+			r.failAfterReply()
+
+			r.tell(`run.retry {"id":"$r",` + fields + `} => {"signals":null,"note":"` + r.id + ` never took these signals…"}`)
+		})
+	}
+}
+
+func TestARerunDoesNotGetTheSignalsOfASuccessor(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.withKey("k")
+		r.schedule("k")
+		r.tell(`run.signal {"key":"k","name":"done"}`)
+		r.end(command.EndedFailed, command.Reported{Final: true, Error: eventlog.Error{Type: "E"}})
+
+		r.tell(`run.retry {"id":"$r","keep_steps":true} => {"signals":null}`)
+	})
+}
+
+func TestABulkRerunLeavesOutARunWhoseSignalWouldBeLost(t *testing.T) {
 	withRunByHand(t, func(r *byHand) {
 		r.failAfterReply()
-		rerun := r.must("a", "run.retry", "", `{"id":"`+r.id+`","keep_steps":true}`)
+		r.tellf(`run.retry_many {"function":"hello","restart":true} => {"retried":0,"doubtful":1}`)
+
+		rerun := r.must("a", "run.retry", "", `{"id":"`+r.id+`","restart":true}`)
 		r.finish(rerun, command.FinishAttempt{Ending: command.EndedFailed})
 
-		r.tellf(`run.retry_many {"function":"hello","keep_steps":true,"skip_doubtful":true} => {"retried":0,"doubtful":1}`)
-		r.wantPart("a", "run.retry", `{"id":"`+rerun+`","restart":true}`, r.id+" never took these signals")
+		r.wantPart("a", "run.retry_many", `{"function":"hello","keep_steps":true}`, r.id+`","reason":"never took these signals`)
 	})
 }

@@ -1,0 +1,45 @@
+package command
+
+import (
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/internal/samework"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// InheritsSignals says that a rerun with the same data gets the signals which a run has not taken. A rerun that does
+// finished steps again gets none, since an earlier wait would take the signal of a later one.
+func InheritsSignals(of *projection.Job, keepsSteps bool) bool {
+	return keepsSteps || !samework.HasProgress(of)
+}
+
+// withSignals returns the event that creates a rerun, and those of the signals that it inherits. of may be nil.
+func (c Call) withSignals(state *projection.State, of *projection.Job, created *eventlog.RunCreated) []eventlog.Event {
+	events := []eventlog.Event{c.event(eventlog.EntityRun, c.Run, 1, created)}
+	if of == nil || len(of.Progress().Signals) == 0 {
+		return events
+	}
+	if c.edit != nil || !InheritsSignals(of, keepsWork(created)) || hasKeySuccessor(state, of) {
+		return events
+	}
+
+	rerun := &projection.Job{ID: c.Run, Kind: projection.KindCall, Revision: 1, Live: &projection.LiveJob{}}
+	return c.passSignalsTo(of, rerun, events)
+}
+
+// hasKeySuccessor says that a run has scheduled an item under its own key, which has got its signals.
+func hasKeySuccessor(state *projection.State, of *projection.Job) bool {
+	if of.Key == "" {
+		return false
+	}
+
+	family := projection.FamilyOf(of.Key)
+	succeeds := func(item *projection.Job) bool {
+		return item != nil && item.Live.ScheduledBy == of.RunID() && projection.FamilyOf(item.Key) == family
+	}
+
+	// A finished step keeps no answers, so the key finds what it has scheduled.
+	return succeeds(state.ByKey(family, projection.Queued)) ||
+		slices.ContainsFunc(of.Live.Answers, func(a eventlog.ScheduleAnswer) bool { return succeeds(state.Job(a.Item)) })
+}
