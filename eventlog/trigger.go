@@ -25,7 +25,7 @@ const (
 // TriggerOpenRunsMax bounds the runs of one trigger that have not ended.
 const TriggerOpenRunsMax = 500
 
-// TriggerSpec holds the fields of a trigger. Callers set all but Anchor and NextRun.
+// TriggerSpec holds the fields of a trigger. Callers set all but Anchor, ServedUntil and NextRun.
 type TriggerSpec struct {
 	Description   string         `json:"description"`
 	CronSchedule  string         `json:"cron_schedule"`
@@ -49,6 +49,8 @@ type TriggerSpec struct {
 	Calendar      Ref            `json:"calendar,omitzero"`
 	OnClosed      OnClosed       `json:"on_closed,omitzero"` // set with Calendar; an Updated that empties it removes the calendar
 	Anchor        Time           `json:"anchor"`             // @every counts from here
+	// ServedUntil is the end of a day that had had its run when the times changed. Occurrences up to it get no run.
+	ServedUntil Time `json:"served_until,omitzero" cbor:"served_until,omitempty"`
 	// NextRun is the first undecided occurrence. It is 0 if there is none, or while the
 	// trigger is paused. Every event that may change it states it, so that folding the log
 	// needs no cron expressions.
@@ -155,7 +157,7 @@ const (
 	SkipPaused  Skip = "paused"  // the trigger was paused before they were decided
 	SkipDeleted Skip = "deleted" // the trigger was deleted before they were decided
 	SkipChanged Skip = "changed" // they waited for a run, and an update changed the schedule
-	// SkipRepeated: a change of the calendar has moved an occurrence that had had its run.
+	// SkipRepeated: the occurrence had had its run before a change of the times or of the calendar moved it.
 	SkipRepeated Skip = "repeated"
 	// SkipRestored: they were overdue after a restore. The operator chose to skip them, or changed the schedule during the hold.
 	SkipRestored Skip = "restored"

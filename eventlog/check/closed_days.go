@@ -145,12 +145,12 @@ func (c *calendar) movesTo(p plan, date time.Time) bool {
 	return true
 }
 
-// judgeAhead judges C2 of a run: the schedule starts no second one for a time that has moved back.
+// judgeAhead judges C2 of a run: the schedule starts no second one for a time that has moved back, or on a served day.
 func (s *schedules) judgeAhead(t *Trigger, e *Event) {
 	d := &e.Data
 	named := later(d.MovedFrom, d.ScheduledFor)
 	if !d.Manual && !named.After(t.ranAhead) {
-		s.findings.fail("C2", e.place(), "trigger %s fires at %d for %s, which has had its run on an earlier day", t.ID, e.Seq, timeText(named))
+		s.findings.fail("C2", e.place(), "trigger %s fires at %d for %s, which has had its run already", t.ID, e.Seq, timeText(named))
 	}
 
 	if d.MovedFrom.After(e.Time) || !d.Manual && d.MovedFrom.After(d.ScheduledFor) {

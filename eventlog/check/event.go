@@ -93,6 +93,7 @@ type Facts struct {
 	StartsAt      *time.Time      `json:"starts_at"`
 	EndsAt        *time.Time      `json:"ends_at"`
 	Anchor        *time.Time      `json:"anchor"`
+	ServedUntil   *time.Time      `json:"served_until"`
 	NextRun       *time.Time      `json:"next_run"`
 	DecidedUpTo   *time.Time      `json:"decided_up_to"`
 	Calendar      *Reference      `json:"calendar"`

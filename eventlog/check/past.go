@@ -155,7 +155,7 @@ func (p *past) adoptTrigger(e *Event, r *restatement) {
 	t.content.change(e)
 	t.plan.change(d)
 	t.plan.after = t.decided
-	t.ranAhead = r.Served
+	t.ranAhead = later(r.Served, t.plan.servedUntil)
 	p.schedules.triggers[t.ID], p.judged[t.ID] = t, ofOldTriggers()
 	if d.Calendar != nil && d.Calendar.ID != "" { // it may have changed since the trigger's last event
 		p.judged[t.ID] = nil

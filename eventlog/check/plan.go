@@ -14,6 +14,7 @@ func timeMax() time.Time { return time.Date(9999, 12, 31, 23, 59, 59, 999_999_99
 type plan struct {
 	expression, zone            string      // no zone: UTC
 	anchor, after, starts, ends time.Time   // no bound: zero
+	servedUntil                 time.Time   // occurrences up to it get no run, since their day has had one
 	days                        *closedDays // nil without a calendar
 	moves, back                 bool        // on_closed is next or previous; it is previous
 
@@ -53,6 +54,9 @@ func (p *plan) change(d *Facts) {
 	}
 	if d.Anchor != nil {
 		p.anchor = *d.Anchor
+	}
+	if d.ServedUntil != nil {
+		p.servedUntil = bound(*d.ServedUntil)
 	}
 	if d.StartsAt != nil {
 		p.starts = bound(*d.StartsAt)

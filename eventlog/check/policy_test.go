@@ -38,7 +38,14 @@ func TestTheJudgeOfPolicies(t *testing.T) {
 			runs(0, 6*day+1, 6*day+2, 6*day+3).write("calendar.updated", "cal_1", 6*day+4, with("dates", []string{today})).
 			write("trigger.rescheduled", triggerID, 6*day+4, with("next_run", at(7*day+1)))
 	}
+	retimed := func(until float64) *logBuilder {
+		return trigger().write("trigger.updated", triggerID, 0.6, with("time_zone", "Etc/GMT", "served_until", at(until), "next_run", at(1)))
+	}
 	for name, c := range map[string]triggerCase{
+		"a served day is skipped": {retimed(1.5).write("trigger.skipped", triggerID, 1.001, skip(1, 1, 1, "repeated", 2)), ""},
+		"a served day runs again": {retimed(1.5).fire(0, 1, 1.001), "C2"},
+		"a later day is skipped":  {retimed(0.9).write("trigger.skipped", triggerID, 1.001, skip(1, 1, 1, "repeated", 2)), "C2"},
+
 		"queue runs the newest after the run": {queued().runs(0, 1, 1.1, 3.5).write("trigger.skipped", triggerID, 3.5, skip(2, 2, 1, "overlap", 3)).
 			sameCommit("trigger.fired", triggerID, 3.5, fired(1, 3)), ""},
 		"queue fires beside a run":     {queued().fire(1, 2, 2.001), "C9"},

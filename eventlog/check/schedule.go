@@ -155,6 +155,11 @@ func (s *schedules) changePlan(t *Trigger, e *Event) {
 	if d.CronSchedule != nil || d.TimeZone != nil || d.DecidedUpTo != nil {
 		t.ranAhead = time.Time{}
 	}
+	if d.DecidedUpTo != nil {
+		t.plan.servedUntil = time.Time{}
+	}
+	t.ranAhead = later(t.ranAhead, t.plan.servedUntil)
+
 	if target := d.target(); target != "" {
 		if d.Function != nil && d.Automation != nil && d.Function.ID != "" && d.Automation.ID != "" {
 			s.findings.fail("C6", e.place(), "trigger %s at %d has a function and an automation", t.ID, e.Seq)

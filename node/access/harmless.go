@@ -38,7 +38,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.FunctionCaller]():  "function target in_code in_unfinished_runs last_call on_failure",
 
 		reflect.TypeFor[api.Trigger](): job + owned + `description cron_schedule time_zone active overlap catch_up catch_up_window jitter
-			starts_at ends_at retry anchor next_run words note last_run decided_up_to priority start_within calendar on_closed
+			starts_at ends_at retry anchor served_until next_run words note last_run decided_up_to priority start_within calendar on_closed
 			pool timeout paused_until backfill seam`,
 		reflect.TypeFor[api.Seam]():       "last next warning",
 		reflect.TypeFor[api.Backfill]():   "count first last left_out note doubts continued started ended failed canceled skipped next run finished_date",

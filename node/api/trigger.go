@@ -32,7 +32,7 @@ type Trigger struct {
 type Seam struct {
 	Last eventlog.Time `json:"last,omitzero"` // the last due time that got a run before the change
 	Next eventlog.Time `json:"next,omitzero"` // the first due time after the change; during a pause without an end, as if it ended now
-	// Warning is set if a schedule that is due at most daily now runs twice on a day, or not at all.
+	// Warning is set if a schedule that is due at most daily now has a day without a run.
 	Warning string `json:"warning,omitzero"`
 }
 
@@ -152,6 +152,7 @@ func triggerKind() Kind {
 		Field{Name: "calendar", Means: "a calendar of closed days, which are local in `time_zone`", Help: "leave out the closed days of this calendar, by `NAME_OR_ID`; '' removes it"},
 		Field{Name: "on_closed", Means: "whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`", Help: "`WHAT` to do on a closed day: skip, next or previous (default: skip)"},
 		Field{Name: "anchor", Means: "the time from which `@every` counts"},
+		Field{Name: "served_until", Means: "the end of a day that had had its run when the times changed; due times up to then are skipped as `repeated`"},
 		Field{Name: "next_run", Means: "the next due time; absent while it is paused"},
 		Field{Name: "words", Means: "the cron expression in English"},
 		Field{Name: "note", Means: "possible surprises: how Belfry reads an unusual expression, and which due times of the next year do not exist or come twice; after a change, also the required parameters that `data` is missing"},

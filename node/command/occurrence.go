@@ -223,9 +223,9 @@ func (s *series) occurrences(state *projection.State, run string) {
 	s.add(fired)
 }
 
-// isServed says that an occurrence has had its run on another day, before the calendar or on_closed changed.
+// isServed says that an occurrence has had its run before the times, the calendar or on_closed changed.
 func isServed(t *projection.Trigger, fired *eventlog.TriggerFired) bool {
-	return cmp.Or(fired.MovedFrom, fired.ScheduledFor) <= t.Served
+	return cmp.Or(fired.MovedFrom, fired.ScheduledFor) <= t.Served || fired.ScheduledFor <= t.ServedUntil
 }
 
 // oldest decides for catch_up "all". It skips the occurrences before the window, or else fires the first one. It never looks

@@ -133,9 +133,9 @@ func (p plan) offset(at time.Time) eventlog.Time {
 // NextOccurrence is a trigger's next run. During a pause with an end, it is the first occurrence after that pause.
 func NextOccurrence(t *projection.Trigger, zones Zones) eventlog.Time {
 	if t.PausedUntil == 0 {
-		return t.NextRun
+		return NextRun(&t.TriggerSpec, t.Days(), zones)
 	}
-	return planOf(t, zones).next(max(t.PausedUntil-1, t.DecidedUpTo))
+	return planOf(t, zones).next(max(t.PausedUntil-1, t.DecidedUpTo, t.ServedUntil))
 }
 
 // Steps counts the future occurrences of a trigger from one moment on and before another, as

@@ -108,6 +108,9 @@ func (p *Preview) Of(state *projection.State, t *projection.Trigger) error {
 		_, p.from, _ = previewFrom(zone, p.local) // it was read before
 	}
 	p.plan, _ = newPlan(&spec, calendar, p.zones)
+	if p.local == "" && spec.TimeZone == t.TimeZone {
+		p.from = max(p.from, t.ServedUntil)
+	}
 	return nil
 }
 

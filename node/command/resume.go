@@ -91,6 +91,7 @@ func planFrom(t eventlog.TriggerSpec, calendar *projection.Calendar, now eventlo
 type progress struct {
 	Anchor      eventlog.Time `json:"anchor"`
 	DecidedUpTo eventlog.Time `json:"decided_up_to"`
+	ServedUntil eventlog.Time `json:"served_until,omitzero"`
 }
 
 // resume starts the schedule again. If the clock was ahead, occurrences that were decided then are
@@ -113,7 +114,7 @@ func (s *series) resume(state *projection.State, spec eventlog.TriggerSpec, reas
 		return (job.FirstClaimed != 0 || job.Live.Manual) && waitsAhead(job, now)
 	})
 	p := planFrom(spec, calendar, now, s.by.Zones)
-	back, _ := eventlog.Changes(&progress{spec.Anchor, t.DecidedUpTo}, &progress{p.anchor, now}) // times can be written
+	back, _ := eventlog.Changes(&progress{spec.Anchor, t.DecidedUpTo, spec.ServedUntil}, &progress{p.anchor, now, 0}) // times can be written
 	s.add(back)
 	s.add(&eventlog.TriggerResumed{Reason: reason, NextRun: p.next(now)})
 }
@@ -126,7 +127,7 @@ func (s *series) endPause(obstacle string) {
 	case obstacle != "":
 		s.add(&eventlog.TriggerPaused{Reason: obstacle})
 	default:
-		next := NextOccurrence(t, s.by.Zones)
+		next := planOf(t, s.by.Zones).next(max(t.PausedUntil-1, t.DecidedUpTo))
 		s.add(&eventlog.TriggerResumed{Reason: "the pause is over", Since: t.PausedUntil, NextRun: next})
 		s.t = new(t.Copy())
 		s.t.Active, s.t.NextRun = true, next

@@ -38,48 +38,78 @@ func (c Update) StoredSeam(events []eventlog.Event, seqs []uint64, state *projec
 	return c.seamOf(old, changed, state)
 }
 
-// seamOf compares a trigger before and after a change. state has the calendar of the latter. Either trigger may be nil.
+// joint has the plans of a trigger before and after a change of its times.
+type joint struct {
+	before, after plan
+	last          eventlog.Time // the last due time that has had a run
+	first         eventlog.Time // of the new plan
+	old, changed  *projection.Trigger
+}
+
+// joint compares a trigger before and after a change. state has the calendar of the latter.
+func (by By) joint(old, changed *projection.Trigger, state *projection.State) joint {
+	j := joint{old: old, changed: changed}
+	j.before, _ = newPlan(&old.TriggerSpec, cmp.Or(old.Days(), state.Calendar(old.Calendar.ID)), by.Zones)
+	j.after, _ = newPlan(&changed.TriggerSpec, state.Calendar(changed.Calendar.ID), by.Zones) // the update has checked the fields
+
+	// The old expression may not name the last run's time: users change a schedule twice in a row.
+	j.last = max(j.before.afterMove(changed.Served), changed.Backfill.Latest)
+	j.first = j.after.next(max(by.Now, changed.DecidedUpTo, changed.PausedUntil-1))
+	return j
+}
+
+// isDaily says that a day is the unit of work on both sides.
+func (j joint) isDaily() bool {
+	return j.first != 0 && j.before.isAtMostDaily() && j.after.isAtMostDaily()
+}
+
+// repeatsUntil is the end of the day whose run the new plan would repeat, or 0.
+func (j joint) repeatsUntil() eventlog.Time {
+	if !j.isDaily() {
+		return 0
+	}
+	if j.last != 0 && j.after.date(j.first) <= j.before.date(j.last) {
+		return j.after.endOf(j.before.date(j.last))
+	}
+
+	// A run that has moved back counts for a later day, and a new expression or zone may name that day again.
+	_, movedFrom := Timetable{j.after}.Next(j.first - 1)
+	named := cmp.Or(movedFrom, j.first)
+	if named > j.changed.Served && j.after.date(named) == j.before.date(j.old.Served) {
+		return j.after.endOf(j.after.date(j.first))
+	}
+	return 0
+}
+
+// seamOf is nil if the times are the same. Either trigger may be nil.
 func (by By) seamOf(old, changed *projection.Trigger, state *projection.State) *api.Seam {
 	if old == nil || changed == nil || sameTimes(&old.TriggerSpec, &changed.TriggerSpec) {
 		return nil
 	}
 
-	before, _ := newPlan(&old.TriggerSpec, cmp.Or(old.Days(), state.Calendar(old.Calendar.ID)), by.Zones)
-	after, _ := newPlan(&changed.TriggerSpec, state.Calendar(changed.Calendar.ID), by.Zones) // the update has checked the fields
-
-	// The old expression may not name the last run's time: users change a schedule twice in a row.
-	seam := &api.Seam{
-		Last: max(before.afterMove(changed.Served), changed.Backfill.Latest),
-		Next: after.next(max(by.Now, changed.DecidedUpTo, changed.PausedUntil-1)),
+	j := by.joint(old, changed, state)
+	seam := &api.Seam{Last: j.last, Next: j.first}
+	if j.first != 0 && j.first <= changed.ServedUntil {
+		seam.Next = j.after.next(changed.ServedUntil)
+		return seam
 	}
-	if seam.Next == 0 || !before.isAtMostDaily() || !after.isAtMostDaily() {
+	if !j.isDaily() {
 		return seam
 	}
 
-	replaced := cmp.Or(old.NextRun, before.next(by.Now))
-	if replaced <= seam.Last { // the update itself has started its run
-		replaced = before.next(seam.Last)
+	replaced := cmp.Or(old.NextRun, j.before.next(by.Now))
+	if served := max(seam.Last, old.ServedUntil); replaced <= served { // the update itself may have started its run
+		replaced = j.before.next(served)
 	}
 
-	day := before.date(replaced)
+	day := j.before.date(replaced)
 	staysActive := bool(old.Active && changed.Active)
-	losesDay := staysActive && before.date(seam.Last) < day && day < after.date(seam.Next)
-
-	// A run that has moved back counts for a later day, and a new expression or zone may name that day again.
-	_, movedFrom := Timetable{after}.Next(seam.Next - 1)
-	named := cmp.Or(movedFrom, seam.Next)
-	repeatsDay := named > changed.Served && after.date(named) == before.date(old.Served)
+	losesDay := staysActive && j.before.date(seam.Last) < day && day < j.after.date(seam.Next)
 
 	switch {
-	case seam.Last != 0 && after.date(seam.Next) <= before.date(seam.Last):
-		start := after.startAfter(before.date(seam.Last))
-		seam.Warning = fmt.Sprintf("the schedule runs twice on %s: to avoid that, set starts_at to %s", after.date(seam.Next), start)
-	case repeatsDay:
-		start := after.startAfter(after.date(seam.Next))
-		seam.Warning = fmt.Sprintf("the schedule runs twice for %s: to avoid that, set starts_at to %s", after.date(named), start)
-	case losesDay && after.hasTimeOn(day):
+	case losesDay && j.after.hasTimeOn(day):
 		seam.Warning = fmt.Sprintf("the schedule does not run on %s, because its new time has passed: run it manually if that day needs a run", day)
-	case losesDay && day == before.date(by.Now):
+	case losesDay && day == j.before.date(by.Now):
 		seam.Warning = fmt.Sprintf("the schedule does not run on %s, although it was still due today: run it manually if that day needs a run", day)
 	}
 	return seam
@@ -101,14 +131,14 @@ func (p plan) afterMove(named eventlog.Time) eventlog.Time {
 // date is the local day of a time. Dates compare as strings, also between zones.
 func (p plan) date(at eventlog.Time) string { return at.Std().In(p.zone).Format(time.DateOnly) }
 
-// startAfter is the value of starts_at for the beginning of the day after a date.
-func (p plan) startAfter(date string) string {
+// endOf is the last moment of a date.
+func (p plan) endOf(date string) eventlog.Time {
 	day, _ := time.Parse(time.DateOnly, date) // plan.date wrote it
 	start := time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, p.zone)
 	if start.Day() == day.Day() { // the clocks skip this midnight
 		_, start = start.ZoneBounds()
 	}
-	return start.Format(time.RFC3339)
+	return eventlog.TimeOf(start) - 1
 }
 
 // hasTimeOn says that the plan has an occurrence on a date, or would have had one if it had applied then.

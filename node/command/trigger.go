@@ -29,6 +29,7 @@ func (t *triggerDraft) load(r projection.Record) { t.TriggerSpec = r.(*projectio
 func (t *triggerDraft) normalize(creator string) {
 	normalizeJob(&t.Function, &t.Automation, &t.Data, &t.RunningUser, creator)
 	t.Anchor, t.NextRun, t.Calendar.Name = 0, 0, ""
+	t.ServedUntil = 0
 }
 
 func (t *triggerDraft) created() eventlog.Payload {
@@ -39,6 +40,7 @@ func (t *triggerDraft) check(by By, old draft) []error {
 	was := before[triggerDraft](old)
 	return []error{
 		readOnly("anchor", t.Anchor, was.Anchor),
+		readOnly("served_until", t.ServedUntil, was.ServedUntil),
 		readOnly("next_run", t.NextRun, was.NextRun),
 		t.checkSchedule(was.CronSchedule),
 		t.checkZone(by, was.TimeZone),
@@ -172,6 +174,10 @@ func (c Update) trigger(state *projection.State) ([]eventlog.Event, error) {
 	if !same {
 		s.followSchedule(state, &next.TriggerSpec)
 	}
+	if !same && changed != nil {
+		next.ServedUntil = s.servedUntil(state, &next.TriggerSpec, changed)
+		changed = changeOfTrigger(old, next)
+	}
 	if changed != nil {
 		s.add(changed)
 	}
@@ -221,15 +227,22 @@ func (c Update) reschedule(state *projection.State, t *projection.Trigger, old, 
 			return nil, err
 		}
 	}
-	before := *old
-	before.NextRun, next.NextRun = 0, 0 // so that the event has it even if it stays the same
+	next.NextRun = 0
 	if active && postponed {
 		next.NextRun = t.NextRun
 	} else if active {
 		next.NextRun = p.next(max(c.Now, t.DecidedUpTo))
 	}
-	changed, _ = changes(&before, next) // as before
-	return changed, nil
+	return changeOfTrigger(old, next), nil
+}
+
+// changeOfTrigger is the event of a change. It has the next run even if that stays the same.
+func changeOfTrigger(old, next *triggerDraft) eventlog.Payload {
+	before := *old
+	before.NextRun = 0
+
+	changed, _ := changes(&before, next) // reschedule has written the same fields
+	return changed
 }
 
 // NewPauseTrigger makes the command of a request.

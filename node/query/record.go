@@ -66,6 +66,7 @@ func (rd *Reader) InWords(rec record.Record) record.Record {
 			_ = rd.scheduler.Look(func(st *projection.State) { calendar = st.Calendar(t.Calendar.ID) }) // else the words lack it
 		}
 		t.Words, t.Note = command.Describe(&spec, calendar, eventlog.TimeOf(time.Now()), rd.scheduler.Zone)
+		t.NextRun = command.NextRun(&spec, calendar, rd.scheduler.Zone)
 	}
 	if c, ok := rec.(*api.Calendar); ok {
 		c.Note = command.CalendarNote(c.Name, c.Dates, eventlog.TimeOf(time.Now()))

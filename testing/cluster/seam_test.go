@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-func TestApplyAndUpdateWarnOfADayWithTwoRuns(t *testing.T) {
+func TestApplyGivesADayNoSecondRun(t *testing.T) {
 	r := shop(t)
-	zone := fmt.Sprintf("Etc/GMT%+d", time.Now().UTC().Hour()-12) // it is noon there
+	now := time.Now().UTC()
+	zone := fmt.Sprintf("Etc/GMT%+d", now.Hour()-12) // it is noon there
 	release := func(hour int) {
 		r.manifest(fmt.Sprintf("trigger = [{name = 'pay', function = 'bill', cron_schedule = '0 %d * * *', time_zone = '%s'}]", hour, zone))
 	}
@@ -17,8 +18,9 @@ func TestApplyAndUpdateWarnOfADayWithTwoRuns(t *testing.T) {
 	r.run(0, "apply .")
 	r.run(0, "trigger backfill pay --from 6h --wait")
 
+	next := now.Add(29 * time.Hour).Format(time.DateOnly) // 17:00 tomorrow
 	release(17)
-	r.run(0, "apply . --dry-run", "effect: its last run was due at", "effect: the schedule runs twice on")
+	r.run(0, "apply . --dry-run", "effect: its last run was due at", "the next is due at "+next)
 	r.run(0, "apply .")
-	r.run(0, "trigger update pay --ends-at 2999-01-01T00:00:00Z", "last run before the change", "warning: the schedule runs twice on")
+	r.run(0, "trigger update pay --ends-at 2999-01-01T00:00:00Z", "last run before the change", "first after it: "+next)
 }

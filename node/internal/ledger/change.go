@@ -40,7 +40,7 @@ func (s step) change() api.LedgerChange {
 	slices.Sort(names)
 
 	for _, name := range slices.Compact(names) {
-		if name == "anchor" { // it follows from the other fields
+		if name == "anchor" || name == "served_until" { // they follow from the other fields
 			continue
 		}
 		if name == fieldApplied {

@@ -66,30 +66,22 @@ func TestNoChangeOfDaysRepeatsARunThatMovedBack(t *testing.T) {
 func TestANewExpressionRunsBeforeATimeThatMovedBack(t *testing.T) {
 	w := newWorld(t, onThe8th)
 	w.until("03-06 12:00")
-	w.change(`"cron_schedule":"0 15 * * *"`)
+	w.change(`"cron_schedule":"0 15,16 * * *"`)
 	w.until("03-07 00:00")
-	w.wantAllFired("03-06 09:00, 03-06 15:00")
+	w.wantAllFired("03-06 09:00, 03-06 15:00, 03-06 16:00")
 }
 
-func TestNewTimesWarnIfTheyRepeatARunThatMovedBack(t *testing.T) {
-	for fields, want := range map[string]string{
-		`"cron_schedule":"0 17 8 * *"`:                   "twice on 2026-03-06",
-		`"cron_schedule":"0 8 8 * *","on_closed":"next"`: "twice for 2026-03-08",
-		`"time_zone":"Europe/Berlin","calendar":null`:    "twice for 2026-03-08",
-		`"cron_schedule":"0 8 8 * *"`:                    "",
-		`"on_closed":"next"`:                             "",
+func TestNewTimesDoNotRepeatARunThatMovedBack(t *testing.T) {
+	for _, fields := range []string{
+		`"cron_schedule":"0 17 8 * *"`,
+		`"cron_schedule":"0 8 8 * *","on_closed":"next"`,
+		`"time_zone":"Europe/Berlin","calendar":null`,
+		`"cron_schedule":"0 8 8 * *"`,
+		`"on_closed":"next"`,
 	} {
 		w := newWorld(t, onThe8th)
 		w.until("03-06 12:00")
-		c, err := command.NewUpdate(w.by(), eventlog.EntityTrigger, command.ReadBody([]byte(`{"id":"`+triggerID+`",`+fields+`}`)), "")
-		w.must(err)
-
-		warning, start, _ := strings.Cut(c.Seam(w.state).Warning, ": to avoid that, set starts_at to ")
-		if strings.TrimPrefix(warning, "the schedule runs ") != want {
-			t.Errorf("%s: got the warning %q, want %q", fields, warning, want)
-		}
-
-		w.change(fields + `,"starts_at":"` + start + `"`)
+		w.change(fields)
 		w.until("03-20 00:00")
 		w.wantAllFired("03-06 09:00")
 	}

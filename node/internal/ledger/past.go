@@ -26,9 +26,10 @@ type phase struct {
 	zone         *time.Location    // nil while the trigger is deleted
 	times        string            // the fields that name its times
 	zoneName     string
-	calendarSeq  uint64 // of the calendar's last change
-	pause        *pause // nil while the trigger is active
-	seq          uint64 // of the change that began it
+	servedUntil  eventlog.Time // its times up to this one are on a day that has had its run
+	calendarSeq  uint64        // of the calendar's last change
+	pause        *pause        // nil while the trigger is active
+	seq          uint64        // of the change that began it
 	deleted      bool
 }
 
@@ -209,6 +210,7 @@ func (b *pastBuilder) beginPhase(after eventlog.Time) {
 
 	zone, _ := b.replay.ledger.zones.Find("", spec.TimeZone) // the timetable has reported that
 	next := phase{after: after, timetable: timetable, times: times, zone: zone, zoneName: cmp.Or(spec.TimeZone, "UTC"), pause: b.pause, seq: b.seq}
+	next.servedUntil = field[eventlog.Time](trigger, "served_until")
 	if calendar != nil {
 		next.calendarSeq = calendar.Seq
 	}

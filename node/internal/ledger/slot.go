@@ -69,6 +69,10 @@ func (s *slot) outcome() string {
 }
 
 func (s *slot) isMissing(now eventlog.Time) bool {
+	if len(s.runs) == 0 && s.phase != nil && s.due <= s.phase.servedUntil {
+		return false
+	}
+
 	switch s.outcome() {
 	case api.LedgerFailed, api.LedgerCanceled, api.LedgerPaused:
 		return s.due <= now && s.planned != api.LedgerOpen

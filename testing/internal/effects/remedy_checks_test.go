@@ -14,7 +14,7 @@ const (
 	ruleStep    = "a finished step is not repeated"
 	ruleSuccess = "successful work is not repeated"
 	ruleDoubt   = "work that may be done needs a confirmation"
-	ruleDay     = "a day runs twice only after a warning"
+	ruleDay     = "a day runs twice only after a confirmation"
 	ruleSettled = "a settled time does not run"
 	ruleOverdue = "skipped overdue work does not run"
 	ruleLedger  = "the ledger agrees with the journal"
@@ -28,7 +28,6 @@ const (
 	noteCautious   = "cautious"   // a rerun of a command that promises to leave out doubtful work
 	noteDeliberate = "deliberate" // a run that the operator has started without advice
 	noteManual     = "manual"     // a manual run that does the work of a due time
-	noteWarned     = "warned"     // the work of a day that a change makes due twice
 	noteSettled    = "settled"    // a dueTimeName
 	noteUnsettled  = "unsettled"  // a dueTimeName
 	noteBackup     = "backup"
@@ -133,18 +132,18 @@ func (o *operator) checkRepeats() {
 				o.finding(ruleSettled, "%s: %s", e.Task, e.describe())
 			}
 
-			o.checkEffect(e, effects, hasNote(journal, noteWarned, e.Work), hasNote(journal[:n], noteSameDay, e.dueTime))
+			o.checkEffect(e, effects, hasNote(journal[:n], noteSameDay, e.dueTime))
 			effects = append(effects, e)
 		}
 	}
 }
 
-func (o *operator) checkEffect(e *effect, earlier []*effect, isWarned, isDayConfirmed bool) {
+func (o *operator) checkEffect(e *effect, earlier []*effect, isDayConfirmed bool) {
 	for _, first := range earlier {
 		if first.Task != e.Task || e.round != "" && e.round != first.round {
 			continue
 		}
-		if rule := ruleAgainst(first, e, isWarned, isDayConfirmed); rule != "" {
+		if rule := ruleAgainst(first, e, isDayConfirmed); rule != "" {
 			o.finding(rule, "%s: %s, then %s", e.Task, first.describe(), e.describe())
 			return
 		}
@@ -152,7 +151,7 @@ func (o *operator) checkEffect(e *effect, earlier []*effect, isWarned, isDayConf
 }
 
 // ruleAgainst returns the rule that forbids the second effect of a task, or "".
-func ruleAgainst(first, second *effect, isWarned, isDayConfirmed bool) string {
+func ruleAgainst(first, second *effect, isDayConfirmed bool) string {
 	isSameTime := first.dueTime == second.dueTime
 	isOtherUser := first.User == editor && (second.User != editor || first.isConfirmed) // the operator has said that it does not count
 	isDone := first.isFinished && isSameTime && !isOtherUser
@@ -168,10 +167,8 @@ func ruleAgainst(first, second *effect, isWarned, isDayConfirmed bool) string {
 		return ""
 	case first.isConfirmed, isSeam && isDayConfirmed:
 		return ""
-	case isSeam && !isWarned:
+	case isSeam:
 		return ruleDay
-	case isSeam && !hasSucceeded: // the operator has accepted two due times, and neither is done
-		return ""
 	case second.isCautious:
 		return ruleDoubt
 	default: // a plain rerun repeats what its failed run has not finished
@@ -211,12 +208,18 @@ func (o *operator) checkLedgers() {
 	}
 
 	for _, s := range o.schedules() {
+		var lastWithRuns time.Time
 		for _, row := range o.ledger(s).Rows {
+			if len(row.Runs) > 0 {
+				lastWithRuns = row.Time.Std()
+			}
+			isServedDay := s == o.daily && len(row.Runs) == 0 && row.Time.Std().Sub(lastWithRuns) < 12*time.Hour
+
 			name := dueTimeName(s.name, row.Time.Std())
 			switch {
 			case row.Missing:
 				o.finding(ruleLedger, "%s stays missing after a confirmed backfill: %s %s", name, row.Outcome, row.Note)
-			case !done[name] && !settled[name]:
+			case !done[name] && !settled[name] && !isServedDay:
 				o.finding(ruleLedger, "%s has the outcome %s, but its owner's work was never done", name, row.Outcome)
 			}
 		}

@@ -3,7 +3,6 @@ package effects_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -95,7 +94,7 @@ func (o *operator) backfillNewDays() {
 	}
 }
 
-// moveToNow makes the daily schedule due once more today.
+// moveToNow makes the daily schedule due once more today. It must not run if the day has had its run.
 func (o *operator) moveToNow() {
 	if !o.daily.hasMoved {
 		o.changeDaily("--cron", dailySoon(o.daily.home))
@@ -116,11 +115,6 @@ func (o *operator) changeDaily(flag, value string) {
 	output, succeeded := o.belfry("trigger", "update", dailyName, flag, value)
 	if !succeeded {
 		o.t.Fatal(output)
-	}
-
-	today := time.Now().In(o.daily.home).Format(time.DateOnly)
-	if strings.Contains(output, "twice on "+today) {
-		o.note(noteWarned, dailyName+"@"+today)
 	}
 }
 

@@ -46,14 +46,18 @@ func explainSchedule(ctx context.Context, s *cmdkit.Session, t api.Trigger) {
 	}
 }
 
-// noteSeam prints where the old times end and the new ones begin. seam may be nil.
-func noteSeam(term *terminal.Terminal, seam *api.Seam) {
+// noteSeam prints where the old times end and the new ones begin, if they have changed.
+func noteSeam(term *terminal.Terminal, t api.Trigger) {
+	seam := t.Seam
 	if seam == nil {
 		return
 	}
 
 	if seam.Last != 0 {
 		term.Note("last run before the change: %s; first after it: %s", render.Time(seam.Last), cmp.Or(render.Time(seam.Next), "none"))
+	}
+	if t.ServedUntil > t.ModifiedDate {
+		term.Note("a day that has had its run gets no second one: to start one, use belfry trigger run %s", t.ID)
 	}
 	if seam.Warning != "" {
 		term.Note("warning: %s", seam.Warning)

@@ -97,7 +97,7 @@ func triggerEntity() crud.Entity[api.Trigger] {
 		} else if n.Form.HasAny("data", "function") {
 			cmdkit.NoteWarnings(s, t.Note)
 		}
-		noteSeam(s.Term, t.Seam)
+		noteSeam(s.Term, t)
 	}
 	n.InWords = func(t api.Trigger) map[string]string {
 		if t.Backfill == nil {

@@ -7,7 +7,7 @@ type Values = Record<string, unknown>
 
 /** What Belfry itself sets: it follows from other fields, or says who changed them. */
 const derived = [
-  "id", "created_date", "created_by", "modified_date", "modified_by", "revision", "seq", "version", "words", "next_run", "last_run", "anchor", "decided_up_to",
+  "id", "created_date", "created_by", "modified_date", "modified_by", "revision", "seq", "version", "words", "next_run", "last_run", "anchor", "served_until", "decided_up_to",
   "matched", "created", "canceled", "failed", "open", "last_matched_date", "last_error", "last_error_date", "led_by",
   "held", "use", "paused", "paused_groups", "backfill", "note", "seam", "applied", "changed_by_hand",
   "status", "run", "started_date", "attempt", // of an item that starts in the commit of its change

@@ -18,7 +18,7 @@ export const skips: Record<string, string> = {
   overlap: "another run had not ended", missed: "they were missed", expired: "they were missed for too long",
   backlog: "too many runs had not ended", paused: "the schedule was paused", deleted: "the schedule was deleted",
   restored: "it was overdue after a restore", changed: "the schedule was changed while they waited",
-  repeated: "it had run already, before a change of the calendar moved it",
+  repeated: "it had run already, before a change of the times or the calendar moved it",
 }
 
 /** Why something was canceled. Belfry's own reason "expired" is a code. */
@@ -79,7 +79,7 @@ function sentence(event: Event): string {
     case "updated":
       if (d.resumed && !d.version && event.entity === "function") return "ended its snooze" + (d.resumed.reason ? `: “${d.resumed.reason}”` : "")
       if (d.resolved && event.entity !== "user") return d.resolved.until_seq ? `resolved the failure “${d.resolved.error}”` : `reopened the failure “${d.resolved.error}”`
-      return Object.keys(d).filter(name => !["version", "next_run", "anchor", "applied", "resumed", "former_keys"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
+      return Object.keys(d).filter(name => !["version", "next_run", "anchor", "served_until", "applied", "resumed", "former_keys"].includes(name)).join(", ").replaceAll("_", " ").replace(/^./, "changed $&")
     case "claimed": return `an attempt started${d.executor ? " on " + d.executor : ""}`
     case "retry_scheduled": return `an attempt failed, the next begins ${moment(d.retry_at, now.peek(), true)}${error}`
     case "retry_advanced": return "the wait for the next attempt was skipped"

@@ -21,9 +21,6 @@ export function useSeam(id: string, change: object): Seam | undefined {
   return useAnswer<Trigger>("trigger.update", asked === "{}" ? undefined : { ...JSON.parse(asked), id, dry_run: true }).value?.seam
 }
 
-/** Names the field of a warning as the form does. */
-export const seamWarning = (warning: string) => sentenceOf(warning.replace("starts_at", "“Not before”"))
-
 /** zone is the schedule's after the change. */
 export function SeamNote({ trigger: t, change, zone }: { trigger: Trigger; change: object; zone: string }) {
   const seam = useSeam(t.id, change)
@@ -32,6 +29,6 @@ export function SeamNote({ trigger: t, change, zone }: { trigger: Trigger; chang
   const shown = (at: string | undefined, of: string) => at ? `${momentIn(shownZone(of), at, now.peek())} (${cityOf(shownZone(of))})` : "none"
   return <>
     <p class="soft">Last run before this change: {shown(seam.last, t.time_zone)}. First run after it: {shown(seam.next, zone)}.</p>
-    {seam.warning && <div class="warning" role="alert"><p>{seamWarning(seam.warning)}</p></div>}
+    {seam.warning && <div class="warning" role="alert"><p>{sentenceOf(seam.warning)}</p></div>}
   </>
 }

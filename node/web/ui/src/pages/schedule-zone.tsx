@@ -3,13 +3,13 @@ import { useState } from "preact/hooks"
 import { ApiError, ask, each, type Trigger } from "../api"
 import { Options, ZoneField } from "../fields"
 import { now, useAnswer } from "../live"
-import { askFirst, count, Field, type Fields, say } from "../parts"
+import { askFirst, count, Field, type Fields, say, sentenceOf } from "../parts"
 import { shifted } from "../shift"
 import { useShowMore } from "../show-more"
 import { fromInput, moment, toInput } from "../time"
 import { aheadOfUTC, changeBetween, cityOf, zone } from "../zones"
 import { fromStart } from "./schedule-form"
-import { seamWarning, useSeam } from "./schedule-seam"
+import { useSeam } from "./schedule-seam"
 
 const listedMax = 12
 const previewsAtOnce = 50 // each row sends two requests
@@ -87,8 +87,8 @@ function Next({ at, cron, of }: { at?: string; cron: string; of: string }) {
 function Then({ trigger: t, cron, of, starts }: { trigger: Trigger; cron: string; of: string; starts?: string }) {
   const which = cron.startsWith("@every") ? { id: t.id } : { cron_schedule: cron, calendar: t.calendar?.id, on_closed: t.on_closed, ...fromStart(cron, starts) }
   const answer = useAnswer<{ times: string[] }>("trigger.preview", { ...which, time_zone: of, count: 1 })
-  const warning = useSeam(t.id, { cron_schedule: cron, time_zone: of, starts_at: starts })?.warning
+  const seam = useSeam(t.id, { cron_schedule: cron, time_zone: of, starts_at: starts })
   if (!answer.value) return <>…</>
 
-  return <><Next at={answer.value.times[0]} cron={cron} of={of} />{warning && <div class="bad">{seamWarning(warning)}</div>}</>
+  return <><Next at={seam?.next ?? answer.value.times[0]} cron={cron} of={of} />{seam?.warning && <div class="bad">{sentenceOf(seam.warning)}</div>}</>
 }
