@@ -1199,7 +1199,7 @@ export interface Rule extends Meta {
   data?: Record<string, unknown>
   /** up to 20 kinds of messages that cancel the items of a key */
   cancel_on: CancelOn[]
-  /** what a message does while an item with its key waits: replace that item, keep it, or add another */
+  /** what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it */
   again: string
   /** the least time between the starts of two items with the same key */
   at_most_every?: string
@@ -1207,7 +1207,7 @@ export interface Rule extends Meta {
   one_at_a_time?: boolean
   /** a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit */
   start_within?: string
-  /** `false` while it is paused */
+  /** `false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages */
   active: boolean
   /** in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key` */
   signal?: string
@@ -1221,7 +1221,7 @@ export interface Rule extends Meta {
   pause_reason?: string
   /** `true` during a pause that keeps messages as queued items; set by `rule.pause` */
   keep_messages?: boolean
-  /** warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds */
+  /** warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing */
   note?: string
   /** how many messages asked for an item or a signal */
   matched: number
@@ -1754,6 +1754,8 @@ export interface Trigger extends Meta {
   on_closed?: string
   /** the time from which `@every` counts */
   anchor: string
+  /** the end of a day that had had its run when the times changed; due times up to then are skipped as `repeated` */
+  served_until?: string
   /** the next due time; absent while it is paused */
   next_run?: string
   /** the project and the file that own the record; `null` detaches it from the project */

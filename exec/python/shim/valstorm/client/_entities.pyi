@@ -503,6 +503,7 @@ class TriggerOperations:
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
         anchor: _Time | None = ...,
+        served_until: _Time | None = ...,
         next_run: _Time | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
@@ -537,6 +538,7 @@ class TriggerOperations:
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
             anchor: read-only: only its current value is accepted
+            served_until: read-only: only its current value is accepted
             next_run: read-only: only its current value is accepted
         """
     def delete(
@@ -1078,11 +1080,11 @@ class RuleOperations:
             data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 kinds of messages that cancel the items of a key
-            again: what a message does while an item with its key waits: replace that item, keep it, or add another
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it
             at_most_every: the least time between the starts of two items with the same key
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
-            active: `false` while it is paused
+            active: `false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -1176,11 +1178,11 @@ class RuleOperations:
             data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 kinds of messages that cancel the items of a key
-            again: what a message does while an item with its key waits: replace that item, keep it, or add another
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it
             at_most_every: the least time between the starts of two items with the same key
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
-            active: `false` while it is paused
+            active: `false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -1192,15 +1194,17 @@ class RuleOperations:
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        cancel_items: bool | None = ...,
         request_id: str | None = ...,
     ) -> Deleted:
-        """Deletes a rule, and cancels its queued items.
+        """Deletes a rule that is not in use, or cancels its queued items on request.
 
         Args:
             id: the id or the name of the rule
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            cancel_items: cancels the rule's items that have not begun. Without it, a rule with such items is in use
         """
     def pause(
         self, id: _String, *,
@@ -1209,13 +1213,13 @@ class RuleOperations:
         keep_messages: bool | None = ...,
         request_id: str | None = ...,
     ) -> Rule:
-        """Pauses a rule, which then keeps or drops its messages.
+        """Pauses a rule, which keeps its messages until it is resumed.
 
         Args:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
-            keep_messages: lets a paused rule continue to create items, which wait for the resume. Defaults to false, which drops the messages. For a rule that is already paused, it defaults to the present value
+            keep_messages: lets a paused rule continue to create items, which wait for the resume. Defaults to true, and false drops the messages. For a rule that is already paused, it defaults to the present value
         """
     def resume(
         self, id: _String, *,
@@ -1272,11 +1276,11 @@ class RuleOperations:
             data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 kinds of messages that cancel the items of a key
-            again: what a message does while an item with its key waits: replace that item, keep it, or add another
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it
             at_most_every: the least time between the starts of two items with the same key
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
-            active: `false` while it is paused
+            active: `false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             event: the data of the message
@@ -3932,6 +3936,7 @@ class AsyncTriggerOperations:
         assume: Sequence[_String] | None = ...,
         applied: AppliedInput | _Object | None = ...,
         anchor: _Time | None = ...,
+        served_until: _Time | None = ...,
         next_run: _Time | None = ...,
         request_id: str | None = ...,
     ) -> Trigger:
@@ -3966,6 +3971,7 @@ class AsyncTriggerOperations:
             assume: lists ids of functions, automations and calendars that a dry run treats as existing
             applied: the project and the file that own the record; `null` detaches it from the project
             anchor: read-only: only its current value is accepted
+            served_until: read-only: only its current value is accepted
             next_run: read-only: only its current value is accepted
         """
     async def delete(
@@ -4507,11 +4513,11 @@ class AsyncRuleOperations:
             data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 kinds of messages that cancel the items of a key
-            again: what a message does while an item with its key waits: replace that item, keep it, or add another
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it
             at_most_every: the least time between the starts of two items with the same key
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
-            active: `false` while it is paused
+            active: `false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -4605,11 +4611,11 @@ class AsyncRuleOperations:
             data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 kinds of messages that cancel the items of a key
-            again: what a message does while an item with its key waits: replace that item, keep it, or add another
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it
             at_most_every: the least time between the starts of two items with the same key
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
-            active: `false` while it is paused
+            active: `false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             dry_run: checks the request and stores nothing. The response is the record as it would be
@@ -4621,15 +4627,17 @@ class AsyncRuleOperations:
         if_revision: int | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
+        cancel_items: bool | None = ...,
         request_id: str | None = ...,
     ) -> Deleted:
-        """Deletes a rule, and cancels its queued items.
+        """Deletes a rule that is not in use, or cancels its queued items on request.
 
         Args:
             id: the id or the name of the rule
             if_revision: refuses the request if the record has changed since this revision
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
+            cancel_items: cancels the rule's items that have not begun. Without it, a rule with such items is in use
         """
     async def pause(
         self, id: _String, *,
@@ -4638,13 +4646,13 @@ class AsyncRuleOperations:
         keep_messages: bool | None = ...,
         request_id: str | None = ...,
     ) -> Rule:
-        """Pauses a rule, which then keeps or drops its messages.
+        """Pauses a rule, which keeps its messages until it is resumed.
 
         Args:
             id: the id or the name of the rule
             if_revision: the request is a `conflict` if the record has changed since this revision
             reason: the reason, for people
-            keep_messages: lets a paused rule continue to create items, which wait for the resume. Defaults to false, which drops the messages. For a rule that is already paused, it defaults to the present value
+            keep_messages: lets a paused rule continue to create items, which wait for the resume. Defaults to true, and false drops the messages. For a rule that is already paused, it defaults to the present value
         """
     async def resume(
         self, id: _String, *,
@@ -4701,11 +4709,11 @@ class AsyncRuleOperations:
             data: the arguments of the function, whose strings may have `{{ expressions }}`; without it, the function gets the message
             running_user: the user as whom it runs; default: its creator. Only maintainers and superusers may choose another user
             cancel_on: up to 20 kinds of messages that cancel the items of a key
-            again: what a message does while an item with its key waits: replace that item, keep it, or add another
+            again: what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it
             at_most_every: the least time between the starts of two items with the same key
             one_at_a_time: makes each key a FIFO queue: an item starts when the earlier ones and their calls have ended
             start_within: a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit
-            active: `false` while it is paused
+            active: `false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages
             signal: in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`
             cancel_on_prune: makes a deploy that prunes the rule cancel its items, such as alerts on missing messages
             event: the data of the message

@@ -2660,7 +2660,7 @@ class Rule(TypedDict):
     cancel_on: list[CancelOn]
     """up to 20 kinds of messages that cancel the items of a key"""
     again: Literal["replace", "keep", "add"]
-    """what a message does while an item with its key waits: replace that item, keep it, or add another"""
+    """what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it"""
     at_most_every: NotRequired[str]
     """the least time between the starts of two items with the same key"""
     one_at_a_time: NotRequired[bool]
@@ -2668,7 +2668,7 @@ class Rule(TypedDict):
     start_within: NotRequired[str]
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     active: bool
-    """`false` while it is paused"""
+    """`false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages"""
     signal: NotRequired[str]
     """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
     cancel_on_prune: NotRequired[bool]
@@ -2684,7 +2684,7 @@ class Rule(TypedDict):
     keep_messages: NotRequired[bool]
     """`true` during a pause that keeps messages as queued items; set by `rule.pause`"""
     note: NotRequired[str]
-    """warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing, and items that `cancel_on` no longer finds"""
+    """warnings, one to a line: during a pause, whether messages are kept or dropped; after a change, also the required parameters that `data` is missing"""
     matched: int
     """how many messages asked for an item or a signal"""
     created: int
@@ -2735,7 +2735,7 @@ class RuleCreateRequest(TypedDict):
     cancel_on: NotRequired[Sequence[CancelOnInput | _Object] | None]
     """up to 20 kinds of messages that cancel the items of a key"""
     again: NotRequired[Literal["replace", "keep", "add"] | _String | None]
-    """what a message does while an item with its key waits: replace that item, keep it, or add another"""
+    """what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it"""
     at_most_every: NotRequired[_Duration | None]
     """the least time between the starts of two items with the same key"""
     one_at_a_time: NotRequired[bool | None]
@@ -2743,7 +2743,7 @@ class RuleCreateRequest(TypedDict):
     start_within: NotRequired[_Duration | None]
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     active: NotRequired[bool | None]
-    """`false` while it is paused"""
+    """`false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages"""
     signal: NotRequired[_String | None]
     """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
     cancel_on_prune: NotRequired[bool | None]
@@ -2842,7 +2842,7 @@ class RuleUpdateRequest(TypedDict):
     cancel_on: NotRequired[Sequence[CancelOnInput | _Object] | None]
     """up to 20 kinds of messages that cancel the items of a key"""
     again: NotRequired[Literal["replace", "keep", "add"] | _String | None]
-    """what a message does while an item with its key waits: replace that item, keep it, or add another"""
+    """what a message does while an item with its key waits: replace that item, keep it, or add another. A rule with `key`, and with neither `after` nor `at_most_every`, must name it"""
     at_most_every: NotRequired[_Duration | None]
     """the least time between the starts of two items with the same key"""
     one_at_a_time: NotRequired[bool | None]
@@ -2850,7 +2850,7 @@ class RuleUpdateRequest(TypedDict):
     start_within: NotRequired[_Duration | None]
     """a run that has not begun this long after its due time is canceled as `expired`; `0s` for no limit"""
     active: NotRequired[bool]
-    """`false` while it is paused"""
+    """`false` while it is paused. Setting it to `false` turns the rule off, so that it drops messages"""
     signal: NotRequired[_String | None]
     """in place of `function` or `automation`: the signal that the rule sends, with `data`, to the unfinished run with `key`"""
     cancel_on_prune: NotRequired[bool | None]
@@ -3146,7 +3146,7 @@ class Seam(TypedDict):
     next: NotRequired[str]
     """the first due time after the change; during a pause without an end, as if it ended now"""
     warning: NotRequired[str]
-    """set if a schedule that is due at most daily now runs twice on a day, or not at all"""
+    """set if a schedule that is due at most daily now has a day without a run"""
 
 class Secret(TypedDict):
     """Secret describes a stored secret. It never has the value."""
@@ -3708,6 +3708,8 @@ class Trigger(TypedDict):
     """whether a due time on a closed day is skipped, or moves to the next or the previous open day; default with a calendar: `skip`"""
     anchor: str
     """the time from which `@every` counts"""
+    served_until: NotRequired[str]
+    """the end of a day that had had its run when the times changed; due times up to then are skipped as `repeated`"""
     next_run: NotRequired[str]
     """the next due time; absent while it is paused"""
     applied: NotRequired[Applied]
@@ -3860,6 +3862,8 @@ class TriggerUpdateRequest(TypedDict):
     applied: NotRequired[AppliedInput | _Object | None]
     """the project and the file that own the record; `null` detaches it from the project"""
     anchor: NotRequired[_Time | None]
+    """read-only: only its current value is accepted"""
+    served_until: NotRequired[_Time | None]
     """read-only: only its current value is accepted"""
     next_run: NotRequired[_Time | None]
     """read-only: only its current value is accepted"""
