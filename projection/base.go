@@ -28,6 +28,7 @@ func Base(life []eventlog.Event) (Record, *Job) {
 	if job != nil && job.Progress().Calls != nil {
 		calls := job.Live.Progress.Calls
 		calls.Asked.List, calls.Open = nil, len(calls.Results)
+		calls.HandedOn = nil
 	}
 	return r, job
 }

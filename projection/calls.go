@@ -38,6 +38,9 @@ type Calls struct {
 	// Ranks counts, for each call, the earlier ones with the same data. It is nil once all calls are started, and in a row that an
 	// earlier release has restated. An event replaces it.
 	Ranks []int `json:"ranks,omitzero" cbor:"113,keyasint,omitempty"`
+
+	// HandedOn has the open calls that have sent a successor, in the order of their indexes.
+	HandedOn []HandedCall `json:"handed_on,omitzero" cbor:"114,keyasint,omitempty"`
 }
 
 const (
@@ -148,7 +151,7 @@ func (job *Job) HasCallsToStart() bool {
 
 // tellCaller changes the run that waits for a job, after an event of the job.
 func (s *State) tellCaller(job *Job, e *eventlog.Event) {
-	by := job.Live.CalledBy
+	by := job.awaitedBy()
 	if by == nil || !e.Creates() && !job.Status.Final() {
 		return
 	}
@@ -163,15 +166,18 @@ func (s *State) tellCaller(job *Job, e *eventlog.Event) {
 		return
 	}
 	caller = s.jobs.edit(caller.ID)
+	news := caller.Live.Progress.Calls.follow(by.Index, job, e)
+
 	switch calls := caller.Live.Progress.Calls; {
+	case news == nil:
 	case calls.FanOut.Calls > 0:
-		s.updateCallRow(caller, by.Index, e)
-	case e.Creates():
+		s.updateCallRow(caller, by.Index, news)
+	case news.Creates():
 		calls.Open++
 		calls.setRun(by.Index, job.ID)
 		calls.advance(by.Index + 1)
 	default:
-		calls.ended(by.Index, e)
+		calls.ended(by.Index, news)
 		s.spillCalls(caller)
 	}
 

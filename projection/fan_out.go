@@ -122,6 +122,7 @@ func (s *State) spillCalls(job *Job) {
 
 	spilled := &Calls{Asked: c.Asked, Open: c.Open, Ranks: c.Ranks, FanOut: eventlog.FanOut{First: l.CallRows + 1, Calls: len(c.Results)}}
 	spilled.Asked.List = nil
+	spilled.HandedOn = c.HandedOn
 
 	failures := map[int]*eventlog.CallFailure{}
 	for _, failure := range c.Failures {
@@ -183,7 +184,7 @@ func (s *State) readsOfCall(e *eventlog.Event, need func(statedTable, string)) {
 		by = d.CalledBy
 	case *eventlog.Completed, *eventlog.Failed, *eventlog.Canceled:
 		if job := s.Job(e.Subject); job != nil {
-			by = job.Live.CalledBy
+			by = job.awaitedBy()
 		}
 	}
 	if by == nil {

@@ -107,7 +107,8 @@ func (s *State) Overdue(at eventlog.Time) (jobs, triggers int, waiting []string)
 			waiting = append(waiting, d.ID)
 		}
 
-		if !d.OfTrigger && strings.HasPrefix(d.ID, eventlog.PrefixRun) { // a backlog of items needs no reads
+		mayBeCalled := !d.OfTrigger && strings.HasPrefix(d.ID, eventlog.PrefixRun) || s.open.successors.runOf[d.ID] != ""
+		if mayBeCalled { // a backlog of items needs no reads
 			for _, caller := range s.WaitingCallers(s.Job(d.ID)) {
 				callers[caller.ID] = true
 			}
@@ -142,11 +143,11 @@ func (s *State) Overdue(at eventlog.Time) (jobs, triggers int, waiting []string)
 
 // WaitingCallers returns the unfinished runs that wait for a job, directly or through each other. The outermost comes first.
 func (s *State) WaitingCallers(job *Job) []*Job {
-	if hasEnded(job) || job.Live.CalledBy == nil {
+	if hasEnded(job) || job.awaitingRun() == "" {
 		return nil
 	}
 
-	caller := s.Run(job.Live.CalledBy.Run)
+	caller := s.Run(job.awaitingRun())
 	if hasEnded(caller) {
 		return nil
 	}

@@ -103,9 +103,7 @@ func indexOf(job *Job) []indexRow {
 	if at := retryTime(job); at != 0 {
 		rows = append(rows, indexRow{key: timeKey(prefixRetry, at, job.ID)})
 	}
-	if job.Status == Processing || job.Status == Queued && job.owner() != "" {
-		rows = append(rows, indexRow{prefixOpen + job.ID, string(rune(job.Status)) + job.owner()})
-	}
+	rows = appendOpenRow(rows, job)
 	rows = appendFileUseRows(rows, job)
 	rows = appendLineageRows(rows, job)
 	return appendAttentionRow(rows, job, entry)

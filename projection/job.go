@@ -108,6 +108,8 @@ type LiveJob struct {
 	Timeout  eventlog.Duration  `json:"timeout" cbor:"timeout,omitempty"` // 0: the function's
 	// Successor is the first item to which the last attempt has handed its work on.
 	Successor string `json:"successor,omitzero" cbor:"successor,omitempty"`
+	// PartOf is that of the item's eventlog.Succession, or nil. Its value never changes.
+	PartOf *eventlog.PartOf `json:"part_of,omitzero" cbor:"part_of,omitempty"`
 	// Continues, FirstCaller and CallerKey are those of the run's eventlog.RunCreated. An item continues Succession.FirstRun.
 	Continues   string            `json:"continues,omitzero" cbor:"continues,omitempty"`
 	FirstCaller string            `json:"first_caller,omitzero" cbor:"first_caller,omitempty"`
@@ -202,6 +204,7 @@ func (job *Job) Copy() Job {
 				live.Progress.Calls = new(*live.Progress.Calls)
 				live.Progress.Calls.Results = slices.Clone(live.Progress.Calls.Results)
 				live.Progress.Calls.Runs = slices.Clone(live.Progress.Calls.Runs)
+				live.Progress.Calls.HandedOn = slices.Clone(live.Progress.Calls.HandedOn)
 			}
 		}
 		c.Live = &live

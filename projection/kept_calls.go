@@ -160,7 +160,7 @@ func (s *State) StoppingCall(run string) string {
 			continue
 		}
 
-		caller := s.Job(id).Caller
+		caller := s.Job(id).awaitingRun()
 		if s.descendsFrom(caller, run) {
 			return id
 		}
@@ -178,7 +178,7 @@ func (s *State) descendsFrom(run, ancestor string) bool {
 		if job == nil {
 			return false
 		}
-		run = job.Caller
+		run = job.awaitingRun()
 	}
 	return true
 }

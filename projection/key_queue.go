@@ -154,8 +154,8 @@ func (s *State) keepQueue(job *Job) {
 	if job.Status.Final() && job.HasSteps() {
 		s.keepDraining(job.RunID())
 	}
-	if job.Caller != "" {
-		s.keepDraining(job.Caller)
+	if caller := job.awaitingRun(); caller != "" {
+		s.keepDraining(caller)
 	}
 
 	if job.Key == "" {
@@ -210,11 +210,7 @@ func (s *State) keepDraining(run string) {
 		s.advanceQueue(name)
 
 	case !noted && drains:
-		var top eventlog.RuleKey
-		for call := range calls { // all have the same key
-			top = s.TopKey(s.Job(call))
-			break
-		}
+		top := s.topKeyOfCalls(run)
 		if top.Key == "" {
 			return
 		}
@@ -227,6 +223,16 @@ func (s *State) keepDraining(run string) {
 		q.drains[run] = name
 		s.advanceQueue(name)
 	}
+}
+
+// topKeyOfCalls is the TopKey of the open calls of a run, which all have the same one. That run may be pruned.
+func (s *State) topKeyOfCalls(run string) eventlog.RuleKey {
+	for id := range s.open.byOwner[run] {
+		if call := s.Job(id); call.Caller != "" { // a successor has a key of its own
+			return s.TopKey(call)
+		}
+	}
+	return s.TopKey(s.Run(run))
 }
 
 // TopKey returns the key for which a job works: its own, or that of its topmost caller. It is zero if there is none.

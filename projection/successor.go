@@ -9,6 +9,7 @@ import (
 
 // succeed makes a new item a part of the work of an earlier run.
 func (job *Job) succeed(s eventlog.Succession) {
+	job.Live.PartOf = s.PartOf
 	if s.FirstRun == "" {
 		return
 	}

@@ -1,6 +1,7 @@
 package projection
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -46,15 +47,18 @@ func (s *State) hasRoom(t *Trigger) bool {
 	return open == 0 || t.Overlap == eventlog.OverlapAllow && open < eventlog.TriggerOpenRunsMax
 }
 
-// wakeTrigger lets what has waited for a run go on, if that run has just ended.
+// wakeTrigger lets what has waited for a run go on, if that run or one of its successors has just ended.
 func (s *State) wakeTrigger(job *Job) {
 	if !job.Status.Final() {
 		return
 	}
 
 	first, last := s.endOfWork(job)
-	id := job.Trigger
-	if first != nil {
+	part := job.partOf()
+	ownTrigger := cmp.Or(job.Trigger, part.Trigger)
+
+	id := ownTrigger
+	if id == "" && first != nil {
 		id = first.Trigger
 	}
 
@@ -65,7 +69,8 @@ func (s *State) wakeTrigger(job *Job) {
 
 	t = s.triggers.edit(t.ID)
 	endsBackfillRun := first != nil && t.Backfill.Run == first.ID && (t.Backfill.Open || first == last)
-	if t.Overlap != eventlog.OverlapAllow && (t.queues() && job.Trigger != "" || endsBackfillRun) {
+	wasAwaited := t.queues() && ownTrigger != "" || endsBackfillRun || t.Backfill.Open && t.Backfill.Run == part.Run
+	if t.Overlap != eventlog.OverlapAllow && wasAwaited {
 		t.Freed = job.Live.Modified
 	}
 	if endsBackfillRun {

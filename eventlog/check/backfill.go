@@ -1,6 +1,7 @@
 package check
 
 import (
+	"slices"
 	"strings"
 	"time"
 )
@@ -21,7 +22,14 @@ type backfill struct {
 	onlyNeeded *onlyNeeded
 }
 
-func (b *backfill) isOpen() bool { return b.run != nil && !b.run.ended() }
+func (b *backfill) isOpen() bool {
+	if b.run == nil || b.run.workEnded() {
+		return false
+	}
+
+	decides := func(l *Job) bool { return l.ended() && !l.handsOn }
+	return !b.run.ended() || b.run.handsOn && !slices.ContainsFunc(b.run.successors, decides)
+}
 
 // backfillPlan is the trigger's plan for a past time: an interval without a start also counts backwards from its anchor.
 func (s *schedules) backfillPlan(t *Trigger, from time.Time) plan {

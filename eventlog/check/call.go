@@ -81,9 +81,9 @@ func (c *calls) count() (missing, open, unsuccessful int) {
 		case c.asked.List[n].Result != nil:
 		case run == nil:
 			missing++
-		case !run.ended():
+		case !run.workEnded():
 			open++
-		case run.Status != completed:
+		case !run.hasResult():
 			unsuccessful++
 		}
 	}
@@ -134,9 +134,9 @@ func (s *steps) judgeCancel(l *Job, e *Event) {
 	}
 }
 
-// judgeOrphan judges S6: no call stays queued after its caller has ended. One that runs may need time to stop.
+// judgeOrphan judges S6: no call or successor of it stays queued after its caller has ended. One that runs may need time to stop.
 func (s *steps) judgeOrphan(l *Job) {
-	if caller := l.made().caller; caller != nil && caller.ended() && l.Status == queued {
+	if caller := l.firstOfWork().made().caller; caller != nil && caller.ended() && l.Status == queued {
 		s.findings.fail("S6", l.place(caller.ends), "run %s is still queued, and its caller %s has ended at %d", l.ID, caller.ID, caller.ends)
 	}
 }

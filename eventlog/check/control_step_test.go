@@ -130,9 +130,27 @@ func callControls() []stepControl {
 		{"S6", "a call with other data", setIn("second call", "data", fields{"n": 0})},
 		{"S6", "a call after the end of its caller", move("orphan", "canceled")},
 		{"S6", "a step that ends before its call", move("second call ends", "each")},
+		{"S6", "a step that ends before the successor of its call", func(g *stepLog) { g.handOn(0) }},
+		{"S6", "a successor that names another call", func(g *stepLog) {
+			g.handOn(2)
+			g.moveAfter(g.put("replacement canceled", "item.canceled", "sci_replacement", fields{}), g.named["first call ends"]).envelope["actor"] = "bob"
+		}},
 		{"S6", "a step that ends without a call", func(g *stepLog) { g.drop("second call", "second call claimed", "second call ends") }},
 		{"S6", "a step that hides a failed call", setIn("each", "error", nil)},
 		{"S6", "a call that stays queued after its caller", func(g *stepLog) { g.drop("orphan canceled") }},
 		{"S6", "a call that is canceled while its caller waits", move("orphan canceled", "orphan")},
 	}
+}
+
+// handOn lets the first call complete with a successor that names the call with an index.
+func (g *stepLog) handOn(index int) {
+	part := fields{"run": firstCall, "called_by": fields{"run": lastingRun, "step": "each", "index": index, "depth": 1}, "decides": true}
+	created := g.put("replacement", "item.created", "sci_replacement", fields{
+		"name": "next", "scheduled_by": firstCall, "function": fields{"id": "fun_s"}, "run_date_time": iso(1000), "running_user": "admin", "part_of": part,
+	})
+	created.envelope["actor"] = "admin"
+	created.envelope["cause"] = "replace"
+
+	g.moveAfter(created, g.named["first call claimed"])
+	g.named["first call ends"].data["successor"] = "sci_replacement"
 }

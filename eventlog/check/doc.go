@@ -71,6 +71,7 @@
 //	    assigns only a completed run. A run that hands its work on is no success, and has created its successor.
 //	C9  With overlap "skip" or "queue" one run is open, including runs by hand. Occurrences that
 //	    must wait are not skipped. A backfill has one open run, and lets live occurrences go first.
+//	    A run is open until the last item has ended that is part of it. Such an item names the work of its sender.
 //
 // Of runs, judged by Commit unless another function is named:
 //
@@ -130,7 +131,7 @@
 //	S6  The calls of a step are created once each, with its target, data and user. The step
 //	    ends after all of them, and fails if one has. Belfry cancels a call only after its
 //	    caller has ended. AllResolved: no such call is still queued. A call continues only a
-//	    failed or canceled run of its target.
+//	    failed or canceled run of its target. The items that are part of a call count as that call.
 //	S7  Lines: no step runs again after its end was stored, or twice in an attempt. A step
 //	    with a result ran in the attempt that has stored it.
 //	S8  A wait that names users takes only a signal that one of them has sent. S4 holds among

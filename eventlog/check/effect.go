@@ -187,8 +187,12 @@ func (f *effects) judgeOneAtATime(l *Job, e *Event) {
 	}
 }
 
-// isCancelOfRule says that Belfry itself cancels a queued item, which only rules, a resume and an expiry do. Rules may have asked for it earlier.
+// isCancelOfRule says that Belfry itself cancels a queued item, which only rules, a resume, an expiry and the end of a caller
+// do. Rules may have asked for it earlier.
 func (f *effects) isCancelOfRule(l *Job, was before, e *Event) bool {
+	if caller := l.firstOfWork().made().caller; caller != nil && caller.ended() {
+		return false
+	}
 	return len(f.rules.byID) > 0 && e.verb == "canceled" && l.Kind == "item" && was.queued && !was.overdue && e.Actor == system && !expires(e) && !l.stopping && !f.succeedsStopped(l, e)
 }
 

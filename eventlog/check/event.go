@@ -72,6 +72,7 @@ type Facts struct {
 	RetryOf           string    `json:"retry_of"`
 	FirstRun          string    `json:"first_run"`
 	Successor         string    `json:"successor"`
+	PartOf            *PartOf   `json:"part_of"`
 	FirstScheduledFor time.Time `json:"first_scheduled_for"`
 	Priority          *int      `json:"priority"`
 

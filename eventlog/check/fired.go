@@ -68,7 +68,7 @@ func (s *schedules) judgeOverlap(t *Trigger, e *Event) {
 	}
 }
 
-// runEnded notes the end of a run for which occurrences may have waited.
+// runEnded notes the end of a run for which occurrences may have waited, or of one of its successors.
 func (s *schedules) runEnded(r *Run, e *Event) {
 	if t := s.triggers[r.Trigger]; t.queues() || t.backfill.run == r {
 		t.freed = e.Time

@@ -24,6 +24,7 @@ func (j *jobs) item(e *Event) {
 			firstRun: e.Data.FirstRun,
 		}}
 		j.judgeScheduled(i, e)
+		j.joinWork(&i.Job, e)
 		if failed := j.get(e.Data.AbortOf); failed != nil {
 			j.judgeKeptUser(&i.Job, failed, e)
 		}

@@ -49,6 +49,7 @@ type Job struct {
 	priority    int
 	origin      *origin   // nil without a key, and if no rule led to it
 	progress    *progress // nil without steps, signals and a caller
+	handover    *handover // nil unless it is a successor with a PartOf, or has one
 }
 
 // Claim is an attempt.

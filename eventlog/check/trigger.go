@@ -78,11 +78,11 @@ type outcome struct {
 	catchUp string
 }
 
-// openRuns returns the runs that have not ended.
+// openRuns returns the runs whose work has not ended.
 func (t *Trigger) openRuns() []*Run {
 	open := t.open[:0]
 	for _, r := range t.open {
-		if !r.ended() {
+		if !r.workEnded() {
 			open = append(open, r)
 		}
 	}

@@ -265,7 +265,7 @@ func (v *Verdict) job(e *Event, effect *promise) (ledBy []string) {
 		return nil // jobs has reported it
 	}
 	l.changed = e.Seq
-	if r := v.jobs.runs[e.Subject]; r != nil && r.Trigger != "" && r.ended() {
+	if r := v.jobs.runs[l.firstOfWork().ID]; r != nil && r.Trigger != "" && l.ended() {
 		v.schedules.runEnded(r, e)
 	}
 	if v.keys.judge(l, e); v.past.isLost() {

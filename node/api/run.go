@@ -73,7 +73,7 @@ type Run struct {
 
 	// Successor is the first item to which a completed task has handed its work on, as by Celery's replace.
 	Successor string `json:"successor,omitzero"`
-	// Outcome says how far the successors have come with the work. Only run.get has it, beside Successor.
+	// Outcome says how far the successors have come with the work. Only run.get and run.cancel have it, beside Successor.
 	Outcome *WorkOutcome `json:"outcome,omitzero"`
 	// FirstRun is the run whose work it continues as a successor.
 	FirstRun string `json:"first_run,omitzero"`

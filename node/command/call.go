@@ -146,7 +146,7 @@ func (c Call) asks(*projection.State) access.Request {
 
 func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	of := state.Run(c.New.RetryOf)
-	if c.Once && of != nil && of.Repeated {
+	if c.Once && of != nil && of.Repeated && !isContinuedByItem(state, of) {
 		return nil, nil
 	}
 	if err := c.checkWork(state, of); err != nil {

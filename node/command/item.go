@@ -230,6 +230,10 @@ func (c CancelJob) decide(state *projection.State) ([]eventlog.Event, error) {
 			return nil, err
 		}
 	}
+	if job.Status.Final() && len(state.OpenSuccessors(job)) > 0 {
+		return nil, api.Errorf(api.IllegalTransition, "", "the item's successors have not ended: run.cancel stops them with its run, %s", job.RunID())
+	}
+
 	switch job.Status {
 	case projection.Canceled:
 		return nil, nil

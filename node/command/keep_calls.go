@@ -77,6 +77,17 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 			continue
 		}
 
+		first := state.Run(call.Run)
+		isHandedOn := first != nil && first.HandsOn
+		if isHandedOn && state.Work(first).Success().ID == "" {
+			if err := checkCallAgain(state, first); err != nil {
+				return nil, err
+			}
+
+			calls[n].Run = ""
+			continue
+		}
+
 		job := runOfCall(state, call.Run)
 		switch {
 		case job == nil: // history has lost it
@@ -86,7 +97,7 @@ func updateCalls(state *projection.State, calls []eventlog.Call) ([]eventlog.Cal
 		case job.Status == projection.Completed && size+len(job.Live.Run.Result)+job.Live.Run.Masks.Size() <= projection.CallBytesMax:
 			calls[n] = eventlog.Call{Kept: call.Kept, Result: orNull(job.Live.Run.Result), Masks: job.Live.Run.Masks}
 			size += len(job.Live.Run.Result) + job.Live.Run.Masks.Size()
-		default:
+		case !isHandedOn: // a successor has another target, so keepCall would start the call again
 			calls[n].Run = job.ID
 		}
 	}

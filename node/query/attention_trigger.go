@@ -72,7 +72,7 @@ func (s *survey) readDurationsOfOpenRuns(ctx context.Context, triggers []string)
 	var targets []string
 	err := inPortions(ctx, s, triggers, func(p *present, id string) {
 		if open := p.state.OpenRuns(id); len(open) > 0 {
-			targets = append(targets, p.state.Job(open[0]).Target)
+			targets = append(targets, p.state.OpenJobOf(open[0]).Target)
 		}
 	})
 	if err != nil {
@@ -92,7 +92,7 @@ func (s *survey) newSuspect(p *present, of *projection.Trigger) *suspect {
 	case drain.Remedy != "":
 		t.waiting = drain
 	case len(open) > 0:
-		job := p.state.Job(open[0])
+		job := p.state.OpenJobOf(open[0])
 		t.openSince = job.Created
 		t.waiting, _ = s.waitingFor(p, job)
 		t.waiting.Reason = string(eventlog.SkipOverlap)
@@ -150,7 +150,7 @@ func (s *survey) causeOfBackfill(p *present, t *projection.Trigger) (a api.Atten
 		return a
 	}
 
-	job := p.state.Job(open[0])
+	job := p.state.OpenJobOf(open[0])
 	if job != nil && job.HandsOn {
 		job = p.state.Run(p.state.Work(job).Open().ID)
 	}

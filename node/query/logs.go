@@ -76,7 +76,7 @@ func (rd *Reader) GetRun(ctx context.Context, by Caller, in api.Get) (*api.Run, 
 	err = rd.readRun(ctx, by, id, func(job *projection.Job, st *projection.State) {
 		run = record.RunWithSteps(job, st)
 		linkFailure(run, job, st, by)
-		run.Outcome = workOutcome(st, job)
+		run.Outcome = WorkOutcome(st, job)
 		if doubt := chordsIn(st).doubtOf(job); doubt != "" {
 			run.RerunWarning = "it " + doubt
 		}

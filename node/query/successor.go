@@ -34,8 +34,8 @@ func (v *snapshot) asRunOfTrigger(e *projection.Entry) *projection.Entry {
 	return e
 }
 
-// workOutcome is nil unless a run has handed its work on.
-func workOutcome(st *projection.State, job *projection.Job) *api.WorkOutcome {
+// WorkOutcome is nil unless a run has handed its work on.
+func WorkOutcome(st *projection.State, job *projection.Job) *api.WorkOutcome {
 	if !job.HandsOn {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
@@ -18,8 +19,11 @@ type cancelRequest struct {
 	since  time.Time // of the first request for this run
 }
 
-// CancelRun stops a run, and returns when its end is stored. It returns illegal_transition if
-// the run ended by itself before.
+// successorCancelsMax bounds the queued successors that one turn cancels. A chord may have thousands of members.
+const successorCancelsMax = 100
+
+// CancelRun stops a run and its successors, and returns when their ends are stored. It returns illegal_transition if
+// the work ended by itself before.
 //
 // If the log has other commits with the request's id than those in known, the request is a
 // repetition: CancelRun does nothing, and returns the commits in Answer.Repeated.
@@ -39,6 +43,7 @@ func (s *Scheduler) CancelRuns(ctx context.Context, by command.By, runs []string
 // cancelRun does nothing if repeated returns some of the commits that have the request's id.
 func (s *Scheduler) cancelRun(ctx context.Context, by command.By, run, reason string, repeated func([]uint64) []uint64) (Answer, error) {
 	d := s.decider
+	hadSuccessors := false
 	for first := true; ; first = false { // later rounds would find the commits of this very request
 		var answer Answer
 		var result Result
@@ -50,11 +55,27 @@ func (s *Scheduler) cancelRun(ctx context.Context, by command.By, run, reason st
 			}
 			answer.leader = d.state.Cluster().Leader
 			own := d.commits.nextPlace()
-			if first {
+			job := d.state.JobOf(run)
+			hasSuccessors := job != nil && len(d.state.OpenSuccessors(job)) > 0
+			if first && !hasSuccessors { // a failover may have cut the first request short
 				answer.Repeated = repeated(d.state.Request(by.Cause))
 			}
+
+			request := cancelRequest{by: by, reason: reason, since: time.Now()}
+			switch {
+			case answer.Repeated != nil:
+			case hasSuccessors && job.Status.Final():
+				hadSuccessors = true
+				over, result = s.attempts.cancelSuccessors(request, job)
+			case hadSuccessors && job != nil && d.state.Work(job).SuccessFor(run).ID == "": // all are canceled
+			default:
+				over, result = s.attempts.cancel(request, run)
+			}
+			if hasSuccessors && over == nil && result.Err == nil {
+				over = closed()
+			}
+
 			if answer.Repeated == nil {
-				over, result = s.attempts.cancel(cancelRequest{by: by, reason: reason, since: time.Now()}, run)
 				answer.Results = []Result{result}
 			}
 			answer.Open = OpenCommits{d.commits.open, own}
@@ -82,7 +103,7 @@ func (s *Scheduler) cancelRun(ctx context.Context, by command.By, run, reason st
 		if err := s.loop.wait(ctx, over); err != nil {
 			return Answer{}, api.Errorf(api.Timeout, "", "the run was told to stop and has not ended yet: see run.get")
 		}
-		// The attempt has ended: look how. If a retry waits, cancel that.
+		// The attempt has ended: look how. If a retry or a successor waits, cancel that.
 	}
 }
 
@@ -113,6 +134,38 @@ func (t *attempts) cancel(request cancelRequest, run string) (over <-chan struct
 	return a.over, Result{}
 }
 
+// cancelSuccessors is cancel for the open successors of a job that has ended. It may leave queued ones for another call,
+// and then over is nil.
+func (t *attempts) cancelSuccessors(request cancelRequest, job *projection.Job) (over <-chan struct{}, result Result) {
+	state := t.decider.state
+	if err := access.CheckWork(state, request.by.Functions, job); err != nil {
+		return nil, Result{Err: err}
+	}
+
+	queued := 0
+	for _, id := range state.OpenSuccessors(job) {
+		stopped, one := t.cancel(request, eventlog.RunOfItem(id))
+		result.Events += one.Events
+		result.Err = one.Err
+
+		if stopped != nil {
+			over = stopped
+		} else {
+			queued++
+		}
+		if one.Err != nil || queued == successorCancelsMax {
+			return nil, result
+		}
+	}
+	return over, result
+}
+
+func closed() <-chan struct{} {
+	done := make(chan struct{})
+	close(done)
+	return done
+}
+
 // stop has the executor stop an open attempt.
 func (t *attempts) stop(a *attempt, request cancelRequest) {
 	if before := t.cancels[a.run]; before != nil {
@@ -124,13 +177,13 @@ func (t *attempts) stop(a *attempt, request cancelRequest) {
 	}
 }
 
-// cancelOrphans cancels the runs whose caller has ended, and then their own calls.
+// cancelOrphans cancels the runs whose caller has ended, with their successors, and then their own calls.
 func (t *attempts) cancelOrphans() {
 	for more := true; more; {
 		more = false
 		for _, id := range t.decider.state.Orphans() {
 			request := cancelRequest{by: command.BySystem(t.decider.now()), reason: "the run that called it has ended", since: time.Now()}
-			switch a := t.open[id]; {
+			switch a := t.open[eventlog.RunOfItem(id)]; {
 			case t.decider.overloaded():
 				return
 			case a == nil:

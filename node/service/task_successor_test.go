@@ -296,8 +296,9 @@ func TestTheMemberOfAChordIsDoubtfulOnceItsDueTimeIsDone(t *testing.T) {
 		r.id = eventlog.RunOfItem(member)
 		r.tell(`run.retry_many {"trigger":"t","dry_run":true} => {"matched":1,"doubts":null}`)
 
-		r.testCluster.end(r.must("a", "run.retry", "", `{"id":"`+first+`"}`), command.EndedCompleted)
+		r.tell(`run.retry {"id":"` + first + `"} => conflict repeat`)
+		r.testCluster.end(r.must("a", "run.retry", "", `{"id":"`+first+`","repeat":true}`), command.EndedCompleted)
 		r.tell(`run.retry_many {"trigger":"t","dry_run":true} => {"matched":0}`)
-		r.tell(`run.retry_many {"function":"mail","dry_run":true} => {"matched":1,"doubts":[{"run":"$r"}]}`)
+		r.tell(`run.retry_many {"function":"mail","dry_run":true} => {"matched":0,"doubts":[{"run":"$r"}]}`)
 	})
 }

@@ -25,7 +25,7 @@ func runErrors() []runError {
 		},
 		{
 			name:    "ChordResultsLost",
-			meaning: "A Celery chord has failed, and its result backend is missing the result of a member. That member ignores its result, or the result has expired.",
+			meaning: "A Celery chord has failed, and its result backend is missing the result of a member. That member ignores its result or was canceled, or the result has expired.",
 			remedy:  "Send the chord again, and resolve this failure.",
 			guide:   "celery.md",
 		},

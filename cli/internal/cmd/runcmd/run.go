@@ -1,6 +1,7 @@
 package runcmd
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -41,9 +42,18 @@ func Command() cmdkit.Command {
 		skipWait(n),
 		retryRun(n.Argument),
 		retryRuns(),
-		n.Cancel("stop one run"),
+		cancelRun(n),
 		cancelRuns(),
 	)
+}
+
+func cancelRun(n crud.Entity[api.Run]) cmdkit.Command {
+	n.AfterChange = func(_ context.Context, s *cmdkit.Session, r api.Run) {
+		if r.Successor != "" {
+			s.Term.Note("the run had handed its work on, and its successors are canceled")
+		}
+	}
+	return n.Cancel("stop one run")
 }
 
 func runEntity() crud.Entity[api.Run] {

@@ -19,12 +19,12 @@ from valstorm import _sentry_support
 from valstorm._attempt import CRASHES
 from valstorm._retry import Fail
 from valstorm._run import run
-from valstorm.celery._chords import with_id
+from valstorm.celery._chords import list_unpolled, with_id
 from valstorm.celery._item import NAME_LENGTH_MAX
 from valstorm.celery._message import ARGUMENTS_ONLY, ENVELOPE, bare_request, name_of, request_of
 from valstorm.celery._request import call_timeout_handlers, stores_errors
 from valstorm.celery._retries import WORK_ID, latest_message
-from valstorm.celery._successors import mark_redelivery, speak_for
+from valstorm.celery._successors import end_for, mark_redelivery, speak_for
 from valstorm.client._executor import create_in_run
 from valstorm.client._request import Record
 
@@ -78,9 +78,10 @@ def _handle(app: Any, report: Record) -> Record:
     context = Context(_request(app, report), hostname=app.current_task.request.hostname, called_directly=False)
     error = _exception(report)
     speak_for(task.name, None if report.get("unstarted") else report["run"])
+    end_for(vars(context))
 
     if task.name == "celery.chord_unlock":
-        return _fail_chord(app, with_id(app.signature(context.args[1])), error)
+        return _fail_chord(app, context.args[0], with_id(app.signature(context.args[1])), error)
 
     state = _recorded_state(task.backend, context.id, error)
     if state:
@@ -188,7 +189,7 @@ def announce_failure(task: Any, context: Any, error: Exception) -> None:
         raise Fail("%s of %s has raised %r" % (what, task.name, first)) from first
 
 
-def _fail_chord(app: Any, body: Any, cause: Exception) -> Record:
+def _fail_chord(app: Any, group_id: str, body: Any, cause: Exception) -> Record:
     """Without the task that polls its header, a chord would never send its body."""
     error = ChordError("celery.chord_unlock has ended with %r" % cause)
     state = _recorded_state(app.backend, body.id, error)
@@ -199,6 +200,8 @@ def _fail_chord(app: Any, body: Any, cause: Exception) -> Record:
         raise error
     except ChordError:
         app.backend.chord_error_from_stack(body, error)
+
+    list_unpolled(app.backend, group_id, body)
     return {"task_id": body.id, "state": states.FAILURE}
 
 

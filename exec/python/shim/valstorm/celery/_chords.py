@@ -52,6 +52,7 @@ _SENT = "the body %s is sent already, by the item %s: rerun the body if it has f
 _NO_RESULT = "the result backend has no result of the member %s"
 _IGNORED = "the member %s (%s) has ignore_result, which a chord cannot have on this result backend"
 _UNSTARTED = "the member %s (%s) was canceled or has expired before it started"
+_UNPOLLED = "celery.chord_unlock was canceled or has crashed"
 _UNKNOWN = "Belfry does not know its members, as after a failure on an executor of 0.6.0"
 
 _logger = logging.getLogger("valstorm.celery")
@@ -107,6 +108,14 @@ def list_older_failure(backend: Any, request: Record) -> None:
         with _listing(body):
             if body.id and isinstance(backend.get_task_meta(body.id, cache=False)["result"], ChordError):
                 _record(backend, options["group_id"], body, lost=_UNKNOWN)
+
+
+def list_unpolled(backend: Any, group_id: str, body: Any) -> None:
+    """Call it after the abort of celery.chord_unlock. The work that was handed on to its chord would stay open."""
+    work = _successors.current()
+    with _listing(body):
+        if work and work.ended_by(body):
+            _record(backend, group_id, body, lost=_UNPOLLED)
 
 
 def _is_polled(backend: Any) -> bool:

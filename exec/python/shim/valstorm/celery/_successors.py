@@ -29,9 +29,7 @@ class Work:
 
     def __init__(self, request: Record) -> None:
         self.request = request
-        self.inherited: Record | None = None if run.failure else request["properties"].get(WORK)
-        if self.inherited:
-            self.inherited = {**self.inherited, "until": self.inherited["until"] or request["id"]}
+        self.inherited = None if run.failure else _inherited_by(request)
 
         self.is_sender = False
         self.has_served_chord = False  # it has counted itself in a chord, or has sent a task that will
@@ -56,6 +54,11 @@ class Work:
         decides = is_last or task != UNLOCK and not is_in_chord(canvas)
         succeeds = work["decides"] or task_id == own_id and not is_polling
         return {"run": work["run"], "until": work["until"], "decides": decides, "succeeds": succeeds}
+
+
+def _inherited_by(request: Mapping[str, Any]) -> Record | None:
+    work = request["properties"].get(WORK)
+    return {**work, "until": work["until"] or request["id"]} if work else None
 
 
 _current: ContextVar[Work | None] = ContextVar("work", default=None)
@@ -87,6 +90,13 @@ def speak_for(task: str, run_id: str | None) -> None:
     work = _current.get()
     if work:
         work.origin = {"task": task, "run": run_id}
+
+
+def end_for(request: Mapping[str, Any]) -> None:
+    """Says that the running task ends the chord of an aborted one. The failure of that chord then ends its work."""
+    work = _current.get()
+    if work:
+        work.inherited = _inherited_by(request)
 
 
 def mark(message: Record, body: Any) -> None:

@@ -31,6 +31,7 @@ export function RunFacts({ run }: { run: Run }) {
     <Fact label="Task id">{taskIDOf(run) && <span class="mono">{run.name}</span>}</Fact>
     <Fact label="Key">{keyOf(run) && <KeyLink to="runs" name={run.key!} />}</Fact>
     <Fact label="Rerun of">{run.retry_of && <a href={"/runs/" + run.retry_of}>an earlier run</a>}</Fact>
+    <Fact label="Its successors">{run.outcome && (run.outcome.run ? <a href={"/runs/" + run.outcome.run}>{run.outcome.status}</a> : run.outcome.status)}</Fact>
     <Fact label="Continues the work of">{run.first_run && <a href={"/runs/" + run.first_run}>an earlier run</a>}</Fact>
     <Fact label="Trace">{traceID(run)}</Fact>
     <Fact label="Canceled" wide>{run.cancel_reason && `by ${run.canceled_by}: ${cancelReason(run)}`}</Fact>

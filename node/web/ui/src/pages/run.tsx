@@ -47,7 +47,7 @@ export function RunPage({ id }: { id: string }) {
   return <>
     <div class="head">
       <StatusMark status={statusOf(run)} /><h1>{titleOf(run)}</h1>{run.about && !replacesName(run) && <span class="soft words">{run.about}</span>}<span class="grow" />
-      {open && <Action needs="run.cancel" shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
+      {(open || run.outcome?.status === "Processing") && <Action needs="run.cancel" shortcut="c" act={() => askCancel(run)}>Cancel…</Action>}
       {!open && !run.draft && <Action needs="run.retry" shortcut="r" act={() => setAgain(true)}>Rerun…</Action>}
       <Action act={async () => { await copy(location.href); say("The link is copied") }}>Copy link</Action>
     </div>
@@ -95,9 +95,11 @@ export const cancelWords = (run: { waiting?: object }) => run.waiting ? "It ends
 function askCancel(run: Run): void {
   const cancel = async ({ reason }: Fields) => {
     await ask("run.cancel", { id: run.id, reason })
-    say("It is canceled")
+    say(run.successor ? "Its successors are canceled" : "It is canceled")
   }
-  askFirst({ manual: "failures#cancel-a-run", title: `Cancel ${titleOf(run)}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says: cancelWords(run) })
+
+  const says = run.successor ? "The run has handed its work on. Its unfinished successors are stopped, and are not retried." : cancelWords(run)
+  askFirst({ manual: "failures#cancel-a-run", title: `Cancel ${titleOf(run)}?`, yes: "Cancel the run", no: "Let it run", act: cancel, fields: reasonField, says })
 }
 
 /** What tells a run from others in a narrow tab: how it ended, and when it was due. */

@@ -220,6 +220,17 @@ def hand_on(self, how, vendor):
     }[how])
 
 
+@app.task
+def calls_hand_on(vendor):
+    ways = ("queue", "task", "chain", "group")
+    return valstorm.call_each(hand_on.name, [{"how": how, "vendor": vendor} for how in ways])
+
+
+@app.task(bind=True)
+def hand_on_to_gates(self, running_id, queued_id):
+    return self.replace(group(gate.s().set(task_id=running_id), gate.s().set(task_id=queued_id, countdown=86400)))
+
+
 class Guarded(Task):
     def apply_async(self, args=None, *rest, **options):
         Path(args[0]).read_text()

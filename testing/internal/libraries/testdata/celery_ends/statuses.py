@@ -84,6 +84,20 @@ class Successors(unittest.TestCase):
         for (how, want), trigger in fired.items():
             self.assertEqual(self.outcome(trigger), want, how)
 
+    def test_a_caller_gets_the_result_of_the_last_successor(self):
+        name = vendor()
+        repair(name)
+        self.assertEqual(get(shop.calls_hand_on.delay(name)), ["ok", "ok", "ok", [1, "ok"]])
+
+    def test_a_cancel_stops_the_members_and_ends_the_work(self):
+        members = [app.AsyncResult(str(uuid4())) for _ in range(2)]
+        run = ended(shop.hand_on_to_gates.delay(members[0].id, members[1].id))
+        until(lambda: notes(members[0]))
+
+        belfry.run.cancel(run["id"])
+        self.assertEqual([item_of(member)["status"] for member in members], ["Canceled", "Canceled"])
+        until(lambda: belfry.run.get(run["id"])["outcome"]["status"] != "Processing")
+
     def test_a_bulk_rerun_of_the_schedule_takes_the_members_of_its_chord(self):
         name = vendor()
         trigger = self.fire("group", name)
