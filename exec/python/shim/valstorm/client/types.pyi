@@ -2981,7 +2981,7 @@ class Run(_RunKeywords):
     successor: NotRequired[str]
     """the first item to which a completed task has handed its work on, as by Celery's replace"""
     outcome: NotRequired[WorkOutcome]
-    """says how far the successors have come with the work. Only run.get has it, beside `successor`"""
+    """says how far the successors have come with the work. Only run.get and run.cancel have it, beside `successor`"""
     first_run: NotRequired[str]
     """the run whose work it continues as a successor"""
     rerun_warning: NotRequired[str]
