@@ -147,7 +147,7 @@ var operations = []Operation{
 	row[RuleInput, Rule]("rule.update", editor, byName|planned,
 		"Changes the given fields of a rule.").
 		notNull("name", "subject", "active"),
-	row[plannedRuleDelete, Deleted]("rule.delete", editor, byName|planned,
+	row[RuleDelete, Deleted]("rule.delete", editor, byName|planned,
 		"Deletes a rule that is not in use, or cancels its queued items on request."),
 	row[Pause, Rule]("rule.pause", editor, byName|operates,
 		"Pauses a rule, which keeps its messages until it is resumed.").

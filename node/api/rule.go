@@ -62,14 +62,9 @@ type RuleInput struct {
 type RuleDelete struct {
 	Delete
 	// CancelItems cancels the rule's items that have not begun. Without it, a rule with such items is in use.
-	CancelItems bool `json:"cancel_items,omitzero"`
-}
-
-// plannedRuleDelete is RuleDelete with the fields of a dry run.
-type plannedRuleDelete struct {
-	plannedDelete
-	// CancelItems cancels the rule's items that have not begun. Without it, a rule with such items is in use.
-	CancelItems bool `json:"cancel_items,omitzero"`
+	CancelItems bool     `json:"cancel_items,omitzero"`
+	DryRun      bool     `json:"dry_run,omitzero"` // checks the request, and stores nothing
+	Assume      []string `json:"assume,omitzero"`  // ids of functions, automations and calendars that a dry run treats as existing
 }
 
 // RuleTest tests a rule without storing anything. It names a stored rule by ID, or has the fields of one. It brings a

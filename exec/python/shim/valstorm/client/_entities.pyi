@@ -1192,9 +1192,9 @@ class RuleOperations:
     def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
+        cancel_items: bool | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
-        cancel_items: bool | None = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a rule that is not in use, or cancels its queued items on request.
@@ -1202,9 +1202,9 @@ class RuleOperations:
         Args:
             id: the id or the name of the rule
             if_revision: refuses the request if the record has changed since this revision
+            cancel_items: cancels the rule's items that have not begun. Without it, a rule with such items is in use
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
-            cancel_items: cancels the rule's items that have not begun. Without it, a rule with such items is in use
         """
     def pause(
         self, id: _String, *,
@@ -4625,9 +4625,9 @@ class AsyncRuleOperations:
     async def delete(
         self, id: _String, *,
         if_revision: int | None = ...,
+        cancel_items: bool | None = ...,
         dry_run: bool | None = ...,
         assume: Sequence[_String] | None = ...,
-        cancel_items: bool | None = ...,
         request_id: str | None = ...,
     ) -> Deleted:
         """Deletes a rule that is not in use, or cancels its queued items on request.
@@ -4635,9 +4635,9 @@ class AsyncRuleOperations:
         Args:
             id: the id or the name of the rule
             if_revision: refuses the request if the record has changed since this revision
+            cancel_items: cancels the rule's items that have not begun. Without it, a rule with such items is in use
             dry_run: checks the request, and stores nothing
             assume: ids of functions, automations and calendars that a dry run treats as existing
-            cancel_items: cancels the rule's items that have not begun. Without it, a rule with such items is in use
         """
     async def pause(
         self, id: _String, *,
