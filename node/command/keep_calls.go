@@ -175,7 +175,7 @@ func keepCall(state *projection.State, caller *projection.Job, calls *eventlog.C
 	case job == nil || job.Target != target:
 		return call, nil
 	case job.Status == projection.Completed:
-		return call, fmt.Errorf("call %d has completed as %s, and the results are too large to keep: retry that run by itself with a smaller result, or its caller without keep_steps", n, job.ID)
+		return call, fmt.Errorf("call %d has completed as %s, and the results are too large to keep: rerun that run by itself with repeat and a smaller result, or its caller with restart", n, job.ID)
 	case len(call.Data)+keptBytes(job)+inheritedBytes(state.DepartedUser(job)) > keptBytesMax || !state.HasJournal(job) || hasLostCallRerun(state, job):
 		return call, fmt.Errorf("the finished steps of call %d are too large or too old to keep: retry %s by itself, then retry its caller", n, job.ID)
 	}
@@ -206,7 +206,7 @@ func checkNoneLeft(state *projection.State, rest []eventlog.KeptCalls, step stri
 
 	if left := countResults(calls); left > 0 {
 		return fmt.Errorf("%d of the calls that had completed may come with other data now, and would run twice: "+
-			"give them the same data, or run it again without keep_steps", left)
+			"give them the same data, or rerun it with restart", left)
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ func runErrors() []runError {
 		{
 			name:    "InvalidResult",
 			meaning: "A typed task returned a value that does not fit its annotation. The code has already done its work, so the run is not retried.",
-			remedy:  "Correct the value or the annotation. A rerun does the work again.",
+			remedy:  "Correct the value or the annotation. A rerun does the work again, so it needs `--repeat`.",
 			guide:   "tasks.md",
 		},
 		{
@@ -122,13 +122,13 @@ func runErrors() []runError {
 		{
 			name:    "ResultNotJSON",
 			meaning: "The function or a step returned a value that cannot be stored as JSON. The code has already done its work.",
-			remedy:  "Convert the value to dictionaries, lists, strings, numbers, booleans or `None`. A rerun does the work again.",
+			remedy:  "Convert the value to dictionaries, lists, strings, numbers, booleans or `None`. A rerun does the work again, so it needs `--repeat`.",
 			guide:   "functions.md",
 		},
 		{
 			name:    "ResultTooLarge",
 			meaning: "The result of the function or of a step exceeds a [size limit](size-limits.md), or is nested too deeply. The results of all steps of a run count together. The code has already done its work.",
-			remedy:  "Store large values elsewhere, and return a reference such as an id or a URL. A rerun does the work again.",
+			remedy:  "Store large values elsewhere, and return a reference such as an id or a URL. A rerun does the work again, so it needs `--repeat`.",
 			guide:   "functions.md",
 		},
 		{
@@ -176,7 +176,7 @@ func runErrors() []runError {
 		{
 			name:    "StepCanceled",
 			meaning: "The run's own code has canceled a step, as `asyncio.wait_for` does at its timeout. The step is not retried. If a replay no longer cancels it, the step raises `StepFailed` with this type.",
-			remedy:  "None, if you meant to cancel it. Otherwise rerun without `--keep-steps`.",
+			remedy:  "None, if you meant to cancel it. Otherwise rerun with `--restart`.",
 			guide:   "steps.md",
 		},
 		{
@@ -188,7 +188,7 @@ func runErrors() []runError {
 		{
 			name:    "StepRefused",
 			meaning: "The leader did not store a step, because the run has reached its size limit or another attempt has taken over. The message says which.",
-			remedy:  "If the run is too large, split the work as for [TooManySteps](#toomanysteps). The step's code has already run, so a rerun executes it again.",
+			remedy:  "If the run is too large, split the work as for [TooManySteps](#toomanysteps). The step's code has already run, so a rerun executes it again, and needs `--repeat`.",
 			guide:   "steps.md",
 		},
 		{

@@ -6,7 +6,7 @@ import { copy } from "../copy"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
 import { Action, askFirst, Dialog, Empty, Field, type Fields, Form, Hidden, json, readData, reasonField, say, sentenceOf, StatusMark, statusOf, tryRead, useHeading } from "../parts"
 import { go } from "../route"
-import { actsForOthers, changesData, may, me } from "../session"
+import { actsFor, changesData, may, me } from "../session"
 import { age, dayAndTime, relative } from "../time"
 import { replacesName, titleOf } from "../title"
 import { Approvals } from "./approvals"
@@ -105,10 +105,11 @@ function askCancel(run: Run): void {
 /** What tells a run from others in a narrow tab: how it ended, and when it was due. */
 const headingOf = (run: Run) => `${run.finished_date ? run.status === "Completed" ? "✓ " : "✕ " : ""}${dayAndTime(run.scheduled_for)} ${titleOf(run)}`
 
-/** Says why once has refused a rerun. The refusal has the id of the run that does the same work, if there is one. */
+/** Says what a rerun would repeat. If another run does the same work, the refusal has its id. */
 async function refusalWords(id: string, refused: ApiError): Promise<string> {
-  const otherId = refused.message.split(runId).find((part, n) => n % 2 && part !== id)
-  if (!otherId) return "A user has settled its due time: see the ledger of its schedule."
+  const reason = refused.message.slice(0, refused.message.lastIndexOf(": ")) // the rest names a field of the API
+  const otherId = reason.split(runId).find((part, n) => n % 2 && part !== id)
+  if (!otherId || !/ is \w+$/.test(reason)) return /^(the|another) /.test(reason) ? sentenceOf(reason) : reason + "."
 
   const other = await ask<Run>("run.get", { id: otherId })
   const did = other.retry_of ? `${other.created_by} has already rerun it` : `${other.backfill ? "A backfill" : "Another run"} has already begun the same work`
@@ -116,35 +117,43 @@ async function refusalWords(id: string, refused: ApiError): Promise<string> {
   return `${did}, ${relative(other.created_date, now.peek())}: that run is ${other.status}.${advice}`
 }
 
-/** As whom a rerun runs, in words. */
-function rerunUser({ running_user: { id } }: Run): string {
-  return id === me() || actsForOthers() ? `the same user (${id})` : `you (${me()}), not as ${id}`
-}
-
 /** Runs the same function again, with other data if wanted. */
 export function RunAgain({ id, name, close }: { id: string; name: string; close: () => void }) {
   const answer = useAnswer<Run>("run.get", { id })
-  const [differs, setDiffers] = useState(false), [chosen, setChosen] = useState<string>()
-  const keep = chosen ?? (differs ? "" : "on") // an approval holds only for the data that its sender saw
-  const compare = (text: string) => setDiffers(json(tryRead(readData, text)) !== json(answer.value!.data ?? {}))
+  const run = answer.value
+  const [differs, setDiffers] = useState(false)
+  const [keep, setKeep] = useState("on")
+  const [hasOtherWork, setHasOtherWork] = useState(false) // such as scheduled items, which only the refusal tells
+
+  const asksSteps = !!run && run.status !== "Completed" && (stepsOf(run).length > 0 || run.has_steps || hasOtherWork)
+  const changesUser = !!run && !actsFor(run.running_user)
+  const compare = (text: string) => setDiffers(json(tryRead(readData, text)) !== json(run!.data ?? {}))
+
+  const explain = async (error: unknown) => {
+    const refused = failure(error)
+    if (refused.field === "keep_steps") setHasOtherWork(true)
+    throw refused.field === "repeat" ? new Question(await refusalWords(id, refused), "Rerun anyway") : error
+  }
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
     const data = fields.data === before.data ? undefined : readData(fields.data!) // without data, the node copies it byte for byte
-    const next = await ask<Run>("run.retry", { id, data, once: !sure, ...(fields.keep_steps && { keep_steps: true }) }).catch(async error => { throw failure(error).field === "once" ? new Question(await refusalWords(id, failure(error)), "Rerun anyway") : error })
+    const steps = asksSteps && (keep ? { keep_steps: true } : { restart: true })
+    const next = await ask<Run>("run.retry", { id, data, ...steps, ...(sure && { repeat: true }), ...(changesUser && { run_as: me() }) }).catch(explain)
     lastRerun.value = next
     say("The rerun is queued")
     close()
     go("/runs/" + next.id)
   }
+
   return <Dialog title={`Rerun ${name}`} close={close}>
-    {answer.value ? <Form manual="failures#rerun-a-run" send={send} submit="Rerun" close={close}>{error => <>
-      {answer.value!.rerun_warning && <p class="bad" role="alert">{sentenceOf(answer.value!.rerun_warning)}</p>}
-      <DataField data={answer.value!.data} target={(answer.value!.function ?? answer.value!.automation)?.id} readOnly={!changesData()} changed={compare} error={error}
-        hint={`This is the data of the earlier run. The newest code runs as ${rerunUser(answer.value!)}, and its effects are real.`} />
-      {answer.value!.status !== "Completed" && (stepsOf(answer.value!).length > 0 || answer.value!.has_steps) && <Field label="Its steps" name="keep_steps" error={error} hint={differs && (keep
-        ? <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their approvals, answers and results are those for the earlier data.</b>
-        : "You have changed the data, so all steps run again, and people are asked again.")}>
-        <select name="keep_steps" value={keep} onInput={event => setChosen(event.currentTarget.value)}><option value="on">Keep the finished steps, and continue where it {answer.value!.status === "Failed" ? "failed" : "was canceled"}</option><option value="">Run all steps again</option></select>
+    {run ? <Form manual="failures#rerun-a-run" send={send} submit="Rerun" close={close}>{error => <>
+      {run.rerun_warning && <p class="bad" role="alert">{sentenceOf(run.rerun_warning)}</p>}
+      <DataField data={run.data} target={(run.function ?? run.automation)?.id} readOnly={!changesData()} changed={compare} error={error}
+        hint={`This is the data of the earlier run. The newest code runs${changesUser ? "" : ` as the same user (${run.running_user.id})`}, and its effects are real.`} />
+      {asksSteps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && keep &&
+        <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their answers and results are those for the earlier data.</b>}>
+        <select name="keep_steps" value={keep} onInput={event => setKeep(event.currentTarget.value)}><option value="on">Keep the finished steps, and continue where it {run.status === "Failed" ? "failed" : "was canceled"}</option><option value="">Run all steps again</option></select>
       </Field>}
+      {changesUser && <p><label><input type="checkbox" required /> Run it as me ({me()}), not as {run.running_user.id}</label></p>}
     </>}</Form>
       : <Empty answer={answer} what="" />}
   </Dialog>

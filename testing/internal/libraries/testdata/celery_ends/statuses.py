@@ -29,8 +29,8 @@ def ended(result):
     return belfry.run.get(belfry.wait(item_of(result), PATIENCE)["run"])
 
 
-def rerun(run):
-    return belfry.wait(belfry.run.retry(run["id"], once=True), PATIENCE)
+def rerun(run, **options):
+    return belfry.wait(belfry.run.retry(run["id"], **options), PATIENCE)
 
 
 def needs_attention(run):
@@ -138,7 +138,7 @@ class Chords(unittest.TestCase):
         self.assertEqual(succeeds(joined), [1, "ok", "ok"])
         until(lambda: not needs_attention(failure))
 
-        again = belfry.wait(belfry.run.retry(failure["id"]), PATIENCE)
+        again = belfry.wait(belfry.run.retry(failure["id"], repeat=True), PATIENCE)
         self.assertIn("is sent already", again["error"]["message"])  # a success would hide a failure of the body
         self.assertEqual(notes(joined), ["began"])
 
@@ -182,7 +182,7 @@ class Chords(unittest.TestCase):
 
         if not has_redis:
             poll = belfry.run.get(belfry.item.get("sci_" + stand_in["id"].partition("_")[2])["scheduled_by"])
-            self.assertEqual(rerun(belfry.wait(poll, PATIENCE))["result"]["state"], "IGNORED")
+            self.assertEqual(rerun(belfry.wait(poll, PATIENCE), repeat=True)["result"]["state"], "IGNORED")
         self.assertEqual(notes(begins), ["began"])
 
     def test_a_body_that_is_a_group_was_perhaps_never_revoked(self):
@@ -286,6 +286,7 @@ class Unsent(unittest.TestCase):
 
         self.assertRaisesRegex(TaskError, "shop.guarded was not sent: FileNotFoundError", get, app.AsyncResult(last.id))
         self.assertEqual(ended(first)["status"], "Completed")
+        self.assertRaisesRegex(Exception, "also sends shop.guarded, shop.echo: .* set repeat", rerun, ended(first))
 
         failure = self.failure_of(last.parent)
         again = rerun(failure)
