@@ -237,6 +237,7 @@ func samples() []eventlog.Event {
 	}
 	payloads = append(payloads, successorSamples(head)...)
 	payloads = append(payloads, writerSample())
+	payloads = append(payloads, checksumSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

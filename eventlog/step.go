@@ -47,6 +47,8 @@ type RunStep struct {
 	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"`
 	// Approval says that the step was a wait with By. Its answer is valid only for the data of the run.
 	Approval bool `json:"approval,omitzero" cbor:"approval,omitempty"`
+	// Checksums are those of its arguments. A step of a thread or from a release up to 0.7.0 has none.
+	Checksums Checksums `json:"checksums,omitzero" cbor:"checksums,omitempty"`
 	// InPlaceOf has the approvers that the code named, if a stand-in has answered for them after a hand-over.
 	InPlaceOf []string `json:"in_place_of,omitzero" cbor:"in_place_of,omitempty"`
 	// Masks are those of Result. Only events have them.
@@ -141,7 +143,8 @@ type Calls struct {
 	Timeout    Duration `json:"timeout,omitzero"`
 	List       []Call   `json:"list"`
 
-	Fingerprint int64 `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"` // for the RunStep
+	Fingerprint int64     `json:"fingerprint,omitzero" cbor:"fingerprint,omitempty"` // for the RunStep
+	Checksums   Checksums `json:"checksums,omitzero" cbor:"checksums,omitempty"`     // likewise
 	// Trace is the W3C trace context of the span that calls. Without it, the calls get that of their caller.
 	Trace *Trace `json:"trace,omitzero" cbor:"trace,omitempty"`
 

@@ -70,6 +70,17 @@ func fingerprintSamples(head eventlog.RunAttempt) (all []payloadOf) {
 	return append(all, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: head.Run, Steps: []eventlog.RunStep{step}}})
 }
 
+func checksumSamples(head eventlog.RunAttempt) (all []payloadOf) {
+	step := eventlog.RunStep{Name: "bill", Kind: eventlog.StepCall, Checksums: eventlog.Checksums{"customer": 7}}
+	calls := &eventlog.Calls{List: []eventlog.Call{}, Checksums: step.Checksums}
+	for _, entity := range []eventlog.Entity{eventlog.EntityItem, eventlog.EntityRun} {
+		all = append(all,
+			payloadOf{entity, &eventlog.Suspended{RunAttempt: head, Calls: calls}},
+			payloadOf{entity, &eventlog.StepEnded{RunAttempt: head, Number: 1, RunStep: step}})
+	}
+	return append(all, payloadOf{eventlog.EntityRun, &eventlog.RunCreated{Run: head.Run, Steps: []eventlog.RunStep{step}}})
+}
+
 func choiceSamples(head eventlog.RunAttempt) []payloadOf {
 	step := eventlog.RunStep{Name: "choices\t1", Kind: eventlog.StepWork, Thread: true, Choices: true, Result: jsontext.Value(`{"q1":{"asked":1}}`)}
 	return []payloadOf{

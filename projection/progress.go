@@ -46,6 +46,8 @@ type Progress struct {
 	TaskRetries int `json:"task_retries,omitzero" cbor:"82,keyasint,omitempty"`
 	// MaskBytes is the stored size of the masks of the steps that have ended.
 	MaskBytes int `json:"mask_bytes,omitzero" cbor:"70,keyasint,omitempty"`
+	// ChecksumBytes is the size of their checksums.
+	ChecksumBytes int `json:"checksum_bytes,omitzero" cbor:"120,keyasint,omitempty"`
 
 	// FanOutBytes is the part of Bytes that call_each has returned. It does not count towards the limit of other steps.
 	FanOutBytes int `json:"fan_out_bytes,omitzero" cbor:"110,keyasint,omitempty"`
@@ -180,6 +182,7 @@ func (job *Job) countKeptSteps(steps []eventlog.RunStep, partial *eventlog.Parti
 }
 
 func (l *Progress) countKind(step *eventlog.RunStep) {
+	l.ChecksumBytes += step.Checksums.Size()
 	if step.Kind == eventlog.StepCallEach {
 		returned := eventlog.RunStep{Result: step.Result, Failures: step.Failures, Masks: step.Masks}
 		l.FanOutBytes += returned.Size()

@@ -115,7 +115,10 @@ func (s *steps) log(line wire.LogLine) {
 
 // begin notes a step in progress.
 func (s *steps) begin(step wire.Step) {
-	step = wire.Step{Name: cut(step.Name, wire.MessageBytesMax), Thread: step.Thread, Started: time.Now(), Inputs: step.Inputs, Fingerprint: step.Fingerprint}
+	step = wire.Step{
+		Name: cut(step.Name, wire.MessageBytesMax), Thread: step.Thread, Started: time.Now(), Inputs: step.Inputs,
+		Fingerprint: step.Fingerprint, Checksums: step.Checksums,
+	}
 	if !s.rehearsal {
 		step.Inputs = nil // forged
 	}

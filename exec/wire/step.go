@@ -37,6 +37,8 @@ type Step struct {
 	Inputs map[string]string `json:"inputs,omitzero"`
 	// Fingerprint is a checksum of what the step was given, for replays.
 	Fingerprint int64 `json:"fingerprint,omitzero"`
+	// Checksums has one for each argument, by its name. They tell a replay whether a loop has shifted.
+	Checksums map[string]int64 `json:"checksums,omitzero"`
 	// FanOut stands in place of Result and Failures of a large call_each: see CallsRequest.
 	FanOut FanOut `json:"fan_out,omitzero"`
 }
@@ -84,8 +86,9 @@ type Wait struct {
 	Function string `json:"function,omitzero"`
 	Calls    []Call `json:"calls,omitzero"`
 
-	Fingerprint int64 `json:"fingerprint,omitzero"` // of Calls, as in Step
-	Trace       Trace `json:"trace,omitzero"`       // of the span that calls
+	Fingerprint int64            `json:"fingerprint,omitzero"` // of Calls, as in Step
+	Checksums   map[string]int64 `json:"checksums,omitzero"`   // likewise
+	Trace       Trace            `json:"trace,omitzero"`       // of the span that calls
 
 	// Spills says that the code can read results with a CallsRequest.
 	Spills bool `json:"spills,omitzero"`

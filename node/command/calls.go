@@ -171,6 +171,7 @@ func calledID(state *projection.State, caller string, have projection.Progress, 
 func calledStep(step eventlog.RunStep, calls *projection.Calls) eventlog.RunStep {
 	step.Result = nil
 	step.Fingerprint = calls.Asked.Fingerprint
+	step.Checksums = calls.Asked.Checksums
 
 	switch {
 	case calls.FanOut.Calls > 0:

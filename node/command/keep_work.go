@@ -1,7 +1,6 @@
 package command
 
 import (
-	"bytes"
 	"cmp"
 
 	"github.com/go-json-experiment/json"
@@ -23,10 +22,6 @@ func (c *Call) KeepWork(state *projection.State, of *projection.Job, journal eve
 	err := keepWork(state, &c.New, of, journal)
 	if err != nil {
 		return err
-	}
-
-	if !bytes.Equal(c.New.Data, of.Live.Data) {
-		dropFingerprints(c.New.Steps)
 	}
 
 	for n, kept := range c.New.KeptCalls {
@@ -64,9 +59,6 @@ func gatherWork(state *projection.State, created *eventlog.RunCreated, of *proje
 	created.Steps = kept.Steps
 	created.Partial = nil
 	created.Answers = of.Live.Answers
-	if ran := versionThatRan(of); ran != 0 && ran != VersionOf(state.Target(of)) {
-		dropFingerprints(created.Steps)
-	}
 
 	last, known := lastCalls(state, of, kept.Partial)
 	if !known {
@@ -82,21 +74,6 @@ func gatherWork(state *projection.State, created *eventlog.RunCreated, of *proje
 		}
 	}
 	return nil
-}
-
-// versionThatRan is the version of the code of a run that has ended; 0 if no code has run.
-func versionThatRan(job *projection.Job) int {
-	if job.Pinned() != 0 || job.Live.Run == nil {
-		return job.Pinned()
-	}
-	return job.Live.Run.Ended.FunctionVersion
-}
-
-// dropFingerprints is for steps that continue with other code or data. A replay would warn of their new arguments.
-func dropFingerprints(steps []eventlog.RunStep) {
-	for n := range steps {
-		steps[n].Fingerprint = 0
-	}
 }
 
 // lastCalls returns the calls in which a run was canceled or has failed; nil if it has ended elsewhere. failed is what its
@@ -163,11 +140,11 @@ func keptBytes(job *projection.Job) int {
 	have := job.Progress()
 
 	if needsCopy(job) {
-		return have.Bytes + have.MaskBytes + have.Steps*(stepBytes+len(`"fan_out":{"first":9999999,"calls":10000},`))
+		return have.Bytes + have.MaskBytes + have.ChecksumBytes + have.Steps*(stepBytes+len(`"fan_out":{"first":9999999,"calls":10000},`))
 	}
 
 	rest, _ := json.Marshal([]any{job.Live.Answers, keptCallsOf(have), have.FailedCalls}) // they were read from JSON
-	size := len(rest) + have.Bytes + have.MaskBytes + have.Steps*stepBytes
+	size := len(rest) + have.Bytes + have.MaskBytes + have.ChecksumBytes + have.Steps*stepBytes
 	if have.Calls != nil {
 		size += min(have.Calls.Bytes, projection.CallBytesMax) + have.Calls.Masks.StoredSize() + len(have.Calls.Results)*callBytes
 	}

@@ -30,6 +30,10 @@ const (
 	choiceBytesMax = 72 << 10
 )
 
+// checksumBytesMax bounds the checksums of a run, which travel with each attempt. It suffices for about 1,000 rounds
+// of a plain loop, and a list that shrinks shows in the first. Later steps have only their fingerprint.
+const checksumBytesMax = 64 << 10
+
 // steps gathers the events that one command causes for a job. It counts along, as the state does not have them yet.
 type steps struct {
 	by      By
@@ -119,12 +123,16 @@ func (s *steps) end(step eventlog.RunStep) {
 	if step.Result == nil {
 		step.Masks = nil
 	}
+	if s.have.ChecksumBytes+step.Checksums.Size() > checksumBytesMax {
+		step.Checksums = nil
+	}
 	if step.Error != nil {
 		short := bounded(*step.Error)
 		short.Message = cut(short.Message, stepMessageMax)
 		step.Error = &short
 	}
 	s.have.Steps, s.have.Bytes = s.have.Steps+1, s.have.Bytes+step.Size()
+	s.have.ChecksumBytes += step.Checksums.Size()
 	s.add(&eventlog.StepEnded{RunAttempt: attemptOf(s.job), Number: s.have.Steps, Version: s.version, RunStep: step})
 }
 
@@ -143,7 +151,7 @@ func (s *steps) failForGood(failed *eventlog.Failed, trying []eventlog.RunStep) 
 	for _, step := range trying[:min(len(trying), tryingMax)] {
 		s.end(eventlog.RunStep{
 			Name: step.Name, Kind: eventlog.StepWork, Thread: step.Thread, Tries: s.job.Live.Run.Failures + 1, Started: step.Started,
-			Error: cmp.Or(step.Error, &failed.Error), Logs: step.Logs,
+			Error: cmp.Or(step.Error, &failed.Error), Logs: step.Logs, Checksums: step.Checksums,
 		})
 	}
 }

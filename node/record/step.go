@@ -66,7 +66,8 @@ func Steps(job *projection.Job, ended []projection.Step) (steps []api.RunStep) {
 			continue
 		}
 
-		step.Fingerprint = 0 // only replays need it
+		step.Fingerprint = 0 // only replays need it, and the checksums
+		step.Checksums = nil
 		step.Masks = nil
 		steps = append(steps, api.RunStep{Status: StatusOf(&step.RunStep), Attempt: step.Attempt, RunStep: step.RunStep})
 	}

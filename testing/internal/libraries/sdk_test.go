@@ -7,8 +7,18 @@ import (
 
 func TestTheSDKWorksWithNumpyPydanticAndDjango(t *testing.T) {
 	begin(t)
-	cmd := exec.CommandContext(t.Context(), interpreter(t), "-B", "-m", "unittest", "tests.with_libraries", "tests.tasks_with_libraries", "tests.test_task_values",
+	runSDKTests(t, "tests.with_libraries", "tests.tasks_with_libraries", "tests.test_task_values",
 		"tests.real_runs_with_libraries")
+}
+
+func TestReplaysWorkWithDjangoSQLAlchemyAndCelery(t *testing.T) {
+	begin(t)
+	runSDKTests(t, "tests.replays_with_libraries")
+}
+
+func runSDKTests(t *testing.T, modules ...string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), interpreter(t), append([]string{"-B", "-m", "unittest"}, modules...)...)
 	cmd.Dir = "../../../exec/python/shim"
 
 	out, err := cmd.CombinedOutput()

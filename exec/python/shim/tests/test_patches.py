@@ -190,8 +190,12 @@ class Releases(unittest.TestCase):
         with self.assertRaisesRegex(PlayFailed, 'ReplayDiffers.*argument 1.*has the patch "terms"'):
             self.deploy(lambda: signup(True, "terms"), invite)
 
+        def greet(language):
+            step("mail", self.effect, language)
+            sleep(1)
+
         with self.subTest("a name that the run has used once is unambiguous"):
-            self.assertEqual(self.deploy(lambda: signup(True, "en"), lambda: signup(False, "de")), "en")
+            self.assertEqual(self.deploy(lambda: [patched("terms"), greet("en")], lambda: greet("de")), "en")
 
     def test_a_result_of_another_type_is_left_to_another_version(self):
         def quote() -> int:

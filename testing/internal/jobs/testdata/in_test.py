@@ -45,7 +45,10 @@ class TestCell(Cell):
     def run(self, signal: bool = False, **data: Any) -> None:
         output = io.StringIO()
         with redirect_stdout(output), redirect_stderr(output):
-            error, result = self._play(data, signal) if self.way.name == "play" else self._inline(data)
+            try:
+                error, result = self._play(data, signal) if self.way.name == "play" else self._inline(data)
+            except PlayFailed as failure:
+                error = failure
 
         self.output = output.getvalue()
         self.traceback = "".join(traceback.format_exception(error))
@@ -77,5 +80,7 @@ class TestCell(Cell):
 
 
 def _type_of(error: BaseException) -> str:
-    """A test gets the group itself, where a node names its exception."""
+    """A test gets the group itself, or a PlayFailed, where a node names the cause."""
+    if isinstance(error, PlayFailed) and str(error).startswith("ReplayDiffers"):
+        return "ReplayDiffers"
     return _type_of(error.exceptions[0]) if hasattr(error, "exceptions") else type(error).__name__

@@ -1,5 +1,7 @@
 """Finds database transactions around steps and waits. A failed step or a wait ends the attempt, so the database rolls
-back what finished steps have written, and the replay skips those steps."""
+back what finished steps have written, and the replay skips those steps.
+
+It leaves out Django and SQLAlchemy, for which valstorm/_replay/transactions.py fails such a step."""
 
 from __future__ import annotations
 
@@ -17,12 +19,12 @@ WARNING = (
     "open the transaction inside one step"
 )
 
-# The context managers and decorators of Django, peewee, SQLAlchemy, psycopg, asyncpg, Tortoise and Pony.
-TRANSACTIONS = {"atomic", "begin", "begin_nested", "transaction", "in_transaction", "db_session"}
+# The context managers and decorators of peewee, psycopg, asyncpg, Tortoise and Pony.
+TRANSACTIONS = {"atomic", "transaction", "in_transaction", "db_session"}
 # These begin a transaction with their first statement.
 CONNECTIONS = {
     "psycopg.connect", "psycopg.Connection.connect", "psycopg.AsyncConnection.connect", "psycopg2.connect",
-    "pymysql.connect", "sqlite3.connect", "sqlalchemy.orm.Session", "sqlalchemy.ext.asyncio.AsyncSession",
+    "pymysql.connect", "sqlite3.connect",
 }
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 
@@ -49,6 +51,9 @@ class Transactions:
                 continue
 
             for opener in openers:
+                if imported.get(_first_name(opener), "").partition(".")[0] == "django":
+                    continue
+
                 name = _last_name(opener)
                 explicit = not TRANSACTIONS.isdisjoint((name, imported.get(name, "").rpartition(".")[2]))
                 if explicit or _is_connection(opener, module) and not self._commits_outside(body):
@@ -115,6 +120,13 @@ def _connects(value: ast.expr, module: Module) -> bool:
 def _autocommits(call: ast.Call) -> bool:
     options = [given.value for given in call.keywords if given.arg in ("autocommit", "isolation_level")]
     return any(getattr(option, "value", True) is not False for option in options)
+
+
+def _first_name(node: ast.expr) -> str:
+    """Gives "transaction" for transaction.atomic()."""
+    while isinstance(node, (ast.Call, ast.Attribute)):
+        node = node.func if isinstance(node, ast.Call) else node.value
+    return getattr(node, "id", "")
 
 
 def _last_name(node: ast.expr) -> str:

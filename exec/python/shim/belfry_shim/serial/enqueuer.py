@@ -9,7 +9,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-REPLAYED = "the client enqueues outside of a step, so each replay enqueues again: move that call into a step"
+REPLAYED = "this enqueue matches none of an earlier attempt: unless it is new work, move that call into a step"
 ENDED = "the run that started this code has ended: enqueue before the function returns"
 
 

@@ -74,6 +74,7 @@ class Attempt:
         self.optional: dict[str, Message] = {}  # likewise, but a replay may pass them by: see expiries and matching
         self.canceled: set[str] = set()  # the names of stored steps that the code has canceled
         self.names: dict[str, int] = {}  # see next_name
+        self.rounds: dict[Any, Any] = {}  # the last Round at each site
         self.now: str = spec["scheduled_for"]
         self.warnings: list[str] = []  # they wait while it is muted
 

@@ -58,10 +58,10 @@ class Choices:
         if not fields.items() <= self.journaled.get(topic, {}).items():
             self.note(asker, topic, fields)
 
-    def has_room(self, topics: Topics) -> bool:
-        """Whether one more entry can store all these topics, beside the counts of tries."""
-        fits = self._bytes + len(compact(topics)) + SPARE_BYTES <= BYTES_MAX
-        return fits and self._number < ENTRIES_MAX and self._lost.isdisjoint(topics)
+    def has_room(self, topics: Topics, share: float = 1) -> bool:
+        """Whether one more entry can store these topics beside the counts of tries, within a share of all room."""
+        fits = self._bytes + len(compact(topics)) + SPARE_BYTES <= share * BYTES_MAX
+        return fits and self._number < share * ENTRIES_MAX and self._lost.isdisjoint(topics)
 
     def is_half_empty(self) -> bool:
         return self._bytes < BYTES_MAX // 2 and self._number < ENTRIES_MAX // 2
@@ -98,6 +98,14 @@ class Choices:
         self._new = {}
         self._askers = set()
         return entry
+
+
+def topics_of(journal: Iterable[dict[str, Any]]) -> Topics:
+    topics: Topics = {}
+    for entry in journal:
+        if entry["name"].startswith(PREFIX):
+            _merge(topics, entry.get("result") or {})
+    return topics
 
 
 def _merge(topics: Topics, later: Topics) -> None:

@@ -12,6 +12,8 @@ from zlib import crc32
 
 from valstorm._own_code import is_own_file
 
+Form = Callable[[Any], Any]  # replaces each part of a value
+
 # All inputs of a step fit one message.
 INPUTS_MAX = 50
 TEXT_MAX = 2000  # characters
@@ -22,7 +24,7 @@ SAMPLE = 8  # the first parts of a longer collection
 PRIME = 65521
 FINGERPRINT = 1 << 32  # marks them; 0.5.0 ignores these, and its own are larger
 
-_VALUES = {"datetime", "decimal", "fractions", "uuid"}  # their objects have their whole value in their repr
+VALUE_MODULES = {"datetime", "decimal", "fractions", "uuid"}  # their objects have their whole value in their repr
 
 
 def inputs(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, str]:
@@ -39,7 +41,7 @@ def inputs(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str
         for name, value in _variables(used).items():
             found.setdefault(name, value)
             waiting.append(value)
-    texts = {name[:TEXT_MAX]: _short(value, 1 << 62) for name, value in found.items() if not callable(value)}
+    texts = {name[:TEXT_MAX]: _short(value, 1 << 62, _itself) for name, value in found.items() if not callable(value)}
     return dict(list(texts.items())[:INPUTS_MAX])
 
 
@@ -57,8 +59,8 @@ def given(function: Callable[..., Any], args: Any, kwargs: Any, variables: bool)
 
 def fingerprint(values: dict[str, Any]) -> int:
     """Has the sum of the values' checksums, and that sum weighted by their places. 0 if there are no values."""
-    checksums = [crc32(_short(value, PARTS_MAX).encode()) for value in values.values()]
-    weighted = sum(place * checksum for place, checksum in enumerate(checksums, 1))
+    checksums = [checksum(value, _itself) for value in values.values()]
+    weighted = sum(place * one for place, one in enumerate(checksums, 1))
     return FINGERPRINT | sum(checksums) % PRIME << 16 | weighted % PRIME if values else 0
 
 
@@ -71,6 +73,14 @@ def changed(values: dict[str, Any], now: int, stored: int) -> str:
     weighted = now % (1 << 16) - stored % (1 << 16)
     names = (name for place, name in enumerate(values, 1) if (place * total - weighted) % PRIME == 0)
     return "" if now == stored else next(names, "two or more of " + ", ".join(values))
+
+
+def checksum(value: Any, form: Form) -> int:
+    return crc32(_short(value, PARTS_MAX, form).encode())
+
+
+def _itself(value: Any) -> Any:
+    return value
 
 
 def _arguments(args: Any, kwargs: Any) -> dict[str, Any]:
@@ -111,9 +121,9 @@ def _variables(function: FunctionType) -> dict[str, Any]:
     return found
 
 
-def _short(value: Any, parts: int) -> str:
+def _short(value: Any, parts: int, form: Form) -> str:
     try:
-        text = _text(value, (), parts).encode(errors="replace")
+        text = _text(value, (), parts, form).encode(errors="replace")
     except Exception:  # such as a dict that another thread changes
         return "<%s>" % type(value).__name__
     if len(text) <= TEXT_MAX:
@@ -121,25 +131,26 @@ def _short(value: Any, parts: int) -> str:
     return "%s… (checksum %08x)" % (text[:TEXT_MAX].decode(errors="ignore"), crc32(text))
 
 
-def _text(value: Any, within: tuple[int, ...], parts: int) -> str:
+def _text(value: Any, within: tuple[int, ...], parts: int, form: Form) -> str:
     """Shows about `parts` parts of data. Of other objects, such as a connection, it shows only the type: each process
     has its own. isinstance would load a lazy object."""
+    value = form(value)
     kind = type(value)
     if issubclass(kind, (str, bytes)):
         return repr(value[:max(parts, 10) * 10])
-    if value is None or issubclass(kind, (int, float)) or kind.__module__ in _VALUES:
+    if value is None or issubclass(kind, (int, float)) or kind.__module__ in VALUE_MODULES:
         return repr(value)
 
     if len(within) == DEPTH_MAX or id(value) in within:
         return "<%s>" % kind.__name__
     within += (id(value),)
     if hasattr(kind, "__dataclass_fields__") and not any(_is_lazy(kind, name) for name in kind.__dataclass_fields__):
-        return _text({name: getattr(value, name) for name in value.__dataclass_fields__}, within, parts)
+        return _text({name: getattr(value, name) for name in value.__dataclass_fields__}, within, parts, form)
     if not issubclass(kind, (list, tuple, set, frozenset, dict)):
         return "<%s>" % kind.__name__
 
     shown = len(value) if len(value) <= parts // 2 else min(SAMPLE, parts, len(value))
-    show = partial(_text, within=within, parts=parts // (shown or 1))
+    show = partial(_text, within=within, parts=parts // (shown or 1), form=form)
     rest = ", … %d in all" % len(value) if len(value) > shown else ""
     if issubclass(kind, dict):
         return "{%s%s}" % (", ".join(sorted(show(k) + ": " + show(v) for k, v in islice(value.items(), shown))), rest)

@@ -9,6 +9,7 @@ from typing import Any, Iterator
 from weakref import WeakKeyDictionary
 
 KEY_PRIME = (1 << 47) - 115
+MAIN = "main"  # the name of the first job
 
 
 def key_of(*parts: object) -> str:
@@ -32,6 +33,7 @@ class Job:
         self.key = self.origin  # that of its first step, once it has one: code may start jobs in any order
 
         self.position = self.origin  # the key of the last step that the job itself has come to
+        self.after: str = parent.after if parent else name  # the same, or else of the last step before its start
         self.counts: dict[str, Iterator[int]] = {}
 
         self.last = 0  # the number of its last stored step
@@ -55,7 +57,7 @@ class Jobs:
     """The jobs of one attempt."""
 
     def __init__(self, main: threading.Thread) -> None:
-        self.main = Job(None, "main", 0)
+        self.main = Job(None, MAIN, 0)
         self.started = 0
         self.by_step: dict[str, Job] = {}  # by the key that a step gives to each job of its lineage
         self.in_pools: dict[int, Job] = {}  # by the thread that does it
@@ -78,6 +80,7 @@ class Jobs:
         """Notes that the caller has come to a step, and returns its job."""
         current = self.current()
         current.position = key_of("position", step)
+        current.after = current.position
         current.counts = {}
 
         for job in current.lineage():

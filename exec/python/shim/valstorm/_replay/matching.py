@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
+from valstorm._forms import is_of
 from valstorm._replay.attempt import Attempt
 from valstorm._replay.failures import Message, final_failure
 from valstorm._replay.patches import Place
@@ -35,10 +36,18 @@ def follow_rename(attempt: Attempt, name: str, function: Any) -> str:
     if not stored:
         return name
 
-    callee = function if isinstance(function, str) else getattr(getattr(function, "__self__", None), "name", None)
-    if callee != name:
+    if callee_of(function) != name:
         return name
     return attempt.renames.setdefault(name, stored if attempt.has_step(stored) else name)
+
+
+def callee_of(function: Any) -> str | None:
+    """The name of the function of a call, or of the task that runs as a step."""
+    if isinstance(function, str):
+        return function
+
+    owner = getattr(function, "__self__", None)
+    return getattr(owner, "name") if is_of(owner, "valstorm", "Definition") else None
 
 
 def take(attempt: Attempt, name: str, kind: str, main: bool) -> tuple[Message | None, Message | None]:

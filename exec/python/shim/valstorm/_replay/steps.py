@@ -92,7 +92,7 @@ class Steps:
                 do = self._start(work, function, args, kwargs)
                 with work:
                     value = do()
-                    work.value = self.loops.finish(value) if hasattr(value, "__await__") else value
+                    work.take_result(self.loops.finish(value) if hasattr(value, "__await__") else value)
             return self._take_turn(work)
         except Leave:
             self._leave(attempt)
@@ -122,7 +122,7 @@ class Steps:
                 with work:
                     work.ended = asyncio.Event()
                     value = do()
-                    work.value = await value if hasattr(value, "__await__") else value
+                    work.take_result(await value if hasattr(value, "__await__") else value)
 
             await pause.suspend(self._turn(work, pause))
             return work.stored
@@ -161,6 +161,8 @@ class Steps:
             if not stored:
                 self._store_before(work)
                 wait.update(name=work.name, fingerprint=work.fields["fingerprint"])
+                if "checksums" in work.fields:
+                    wait["checksums"] = work.fields["checksums"]
                 self._end(attempt, {"wait": fan_out.prepare(self.worker, attempt, wait)})
 
             fan_out.load(self.worker, stored, partial(self._fail, attempt))
@@ -177,6 +179,16 @@ class Steps:
         """The attempt, if a replay would run the caller's code again."""
         attempt = self._attempt() if self.worker.is_in_run() and not in_hook.get() else None
         return None if attempt is None or attempt.outer() else attempt
+
+    def is_replayed(self) -> bool:
+        """Whether the caller works for the run, outside of its steps. It begins no attempt."""
+        attempt = self.begun_attempt()
+        return self.worker.is_in_run() and not (attempt and attempt.outer())
+
+    def begun_attempt(self) -> Attempt | None:
+        """None until the code of this attempt uses steps."""
+        attempt = self.attempt
+        return attempt if attempt and attempt.spec is self.worker.spec else None
 
     def give_up(self, attempt: Attempt, reason: str = STUCK) -> NoReturn:
         """Fails a replay. By default, the reason is that all threads and tasks are blocked."""
@@ -195,7 +207,7 @@ class Steps:
     def end(self, returned: bool, outcome: Message) -> Message | None:
         """Forgets the attempt. Returns how it ends, if that is not by the code's own result or exception. It may amend
         `outcome`, which Worker.failure has made of that exception."""
-        attempt = self.attempt if self.attempt and self.attempt.spec is self.worker.spec else None
+        attempt = self.begun_attempt()
         if attempt is None and returned and "steps" in self.worker.spec:
             attempt = Attempt(self.worker, self.thread)
         if attempt is None:
@@ -248,6 +260,7 @@ class Steps:
         if attempt.ending is not None and not outer:
             raise Leave
 
+        name_in_code = name
         name = matching.follow_rename(attempt, name, function)
         fingerprint = inputs.fingerprint(given)
         use = attempt.expiries.use_of(kind, name, function, given, fingerprint)
@@ -276,7 +289,25 @@ class Steps:
                 if difference := matching.taken_from_patch(attempt, stored, changed):
                     self._fail(attempt, DIFFERS, difference)
             attempt.warn(CHANGED % (kind, name, changed))
+
+        if main and function is not None:
+            self._check_round(work, name_in_code, function, given)
         return work
+
+    def _check_round(self, work: Work, name: str, function: Any, given: Message) -> None:
+        """Fails a replay in which a round of a loop would get the result of another."""
+        from valstorm._replay.rounds import Round  # a run without steps does not need it
+
+        attempt = work.attempt
+        this = Round(name, function, given, work.stored)
+        before = attempt.rounds.get(this.site)
+        attempt.rounds[this.site] = this
+        if this.checksums:
+            work.fields["checksums"] = this.checksums
+
+        has_other_code = attempt.spec.get("changes", {}).get("deploy")  # it may pass the same elements in another form
+        if not has_other_code and (reason := this.shifted(before)):
+            self._fail(attempt, DIFFERS, reason)
 
     def _after_replay(self, work: Work, pause: Pause) -> Pauses:
         """A new step of a thread waits until the stored ones have returned: one of them may make the code cancel it."""
@@ -388,7 +419,16 @@ class Steps:
             for step in attempt.failures.take_canceled(work.jobs[0]):
                 self._send(step)
                 attempt.canceled.add(step["name"])
+
+        if enqueues := attempt.spec.get("enqueues"):
+            enqueues.note_choices(attempt, work.jobs[0])
         self._store_choices(attempt, work.jobs[0])
+
+    def store_enqueues(self, attempt: Attempt) -> None:
+        """Stores those that no step has followed."""
+        enqueues = attempt.spec.get("enqueues")
+        if enqueues and (topics := enqueues.note_choices(attempt, attempt.jobs.main)):
+            self._store_choices(attempt, attempt.jobs.main, topics)
 
     def _send(self, step: Message, result: bytes | None = None) -> Message:
         """Has the leader store a step with its result or its error. That starts the timeout again."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import threading
-from typing import Any, Protocol
+from typing import Any, Callable, Protocol
 
 from valstorm._replay.attempt import Attempt, within
 from valstorm._replay.failures import Message
@@ -38,6 +38,17 @@ class Work:
         self.value: Any = None
         self.jobs = attempt.come_to(name)
 
+        # See transactions.py.
+        self.is_refused = False  # it has tried to write inside a transaction of Django that encloses it
+        self.writes: dict[int, Callable[[], bool]] = {}  # with SQLAlchemy; each says whether it is still uncommitted
+
+    def take_result(self, value: Any) -> None:
+        """Its function has returned."""
+        from valstorm._replay import transactions
+
+        transactions.check_end(self)
+        self.value = value
+
     def note_return(self) -> None:
         """The step has had its turn, and the code gets its result."""
         attempt = self.attempt
@@ -50,6 +61,9 @@ class Work:
             attempt.failures.replayed.add(self.name)
 
     def __enter__(self) -> None:
+        from valstorm._replay import transactions  # a run without steps does not need it
+
+        transactions.follow()
         within.set(self)
         if not asyncio._get_running_loop():  # else the thread runs other tasks meanwhile
             self.attempt.order.in_step.add(threading.current_thread())

@@ -8,7 +8,7 @@ from pathlib import Path
 from types import ModuleType
 
 from valstorm._own_code import is_own_file
-from valstorm._replay import completion
+from valstorm._replay import completion, rounds, transactions  # noqa: F401  each fork would compile the last two
 
 
 def record_choices() -> None:

@@ -82,15 +82,15 @@ class Task(Generic[P, R, T]):
         """Stores an item that runs the task, and returns its handle. It fails as `Client.enqueue` does."""
         transaction = self._options.get("transaction")
         body = body_of(self.name, self._definition.contract.data_of_call(args, kwargs), **self._options)
-        id = send(body, self._options.get("client"), transaction)
-        return self.handle(id, pending=transaction is not None)
+        sent = send(body, self._options.get("client"), transaction)
+        return self.handle(sent.id, pending=transaction is not None)
 
     async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Like `enqueue`."""
         transaction = self._options.get("transaction")
         body = await abody_of(self.name, self._definition.contract.data_of_call(args, kwargs), **self._options)
-        id = await asend(body, self._options.get("client"), transaction)
-        return self.handle(id, pending=transaction is not None)
+        sent = await asend(body, self._options.get("client"), transaction)
+        return self.handle(sent.id, pending=transaction is not None)
 
     def handle(self, id: str, *, pending: bool = False) -> TaskHandle[T]:
         """Returns the handle of an item of this task. Any other id leads to a `BelfryError` with the code "not_found".

@@ -45,18 +45,18 @@ def hold(route: Hashable, send: Send, request: Request) -> bool:
 
 
 def install() -> None:
-    _wrap(Celery, "send_task", _send_task)
-    _wrap(canvas.group, "_apply_tasks", _apply_in_batch)
+    wrap(Celery, "send_task", _send_task)
+    wrap(canvas.group, "_apply_tasks", _apply_in_batch)
 
     for signal in (signals.after_task_publish, signals.task_sent):
-        _wrap(signal, "send", _send_once_stored)
+        wrap(signal, "send", _send_once_stored)
 
     for name in ("get", "wait", "_get_task_meta"):
-        _wrap(AsyncResult, name, _read_once_stored)
-    _wrap(ResultSet, "iter_native", _read_once_stored)
+        wrap(AsyncResult, name, _read_once_stored)
+    wrap(ResultSet, "iter_native", _read_once_stored)
 
 
-def _wrap(owner: object, name: str, around: Method) -> None:
+def wrap(owner: object, name: str, around: Method) -> None:
     method = getattr(owner, name)
 
     @wraps(method)

@@ -8,6 +8,7 @@ from typing import Callable
 
 from valstorm import _batch
 from valstorm._batch import Entry
+from valstorm._replay.enqueues import Enqueue
 from valstorm.client import _executor
 from valstorm.client._entity import _finish
 from valstorm.client._error import BelfryError
@@ -18,6 +19,9 @@ from valstorm.client._session import Session
 Send = Callable[[Request], Record]
 
 _ADDED_BYTES_MAX = 1000  # an id, a trace and separators
+
+# They make two enqueues the same. Times may differ in a replay.
+_IDENTIFYING = ("function", "data", "key", "id", "running_user")
 
 
 class ItemEntry(Entry):
@@ -49,7 +53,27 @@ class ItemEntry(Entry):
         return self._send(Request("item.create", self.fields))
 
 
-async def enqueue(session: Session, request: Request, explain: Callable[[BelfryError], None] | None = None) -> Record:
+def content_of(fields: Record) -> bytes:
+    """Takes the body of item.create, as plain JSON. See Enqueue."""
+    return json.dumps([fields.get(name) for name in _IDENTIFYING], sort_keys=True).encode()
+
+
+async def enqueue(session: Session, request: Request) -> Record:
+    """Like `create`, except that a replay gets the item of an earlier attempt."""
+    with Enqueue(lambda: content_of(json.loads(request.body))) as once:
+        if once.first is None:
+            item = await create(session, request)
+            if "id" in item:
+                once.remember([item["id"], item.get("run_date_time")])
+            return item
+
+    id, due = once.first
+    fields = json.loads(request.body)
+    item = {name: fields[name] for name in ("name", "data", "key", "priority") if name in fields}
+    return {**item, "id": id, "function": {"name": fields["function"]}, "status": "Pending", "run_date_time": due}
+
+
+async def create(session: Session, request: Request, explain: Callable[[BelfryError], None] | None = None) -> Record:
     """Sends an item.create, or adds it to the caller's batch. `explain` may change its error."""
 
     async def send(through: Session, sent: Request) -> Record:

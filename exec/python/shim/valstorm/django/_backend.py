@@ -62,19 +62,19 @@ class Backend(BaseTaskBackend):
 
     def enqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
         call = self._call(task, args, kwargs)
-        item_id = send(body_of(**call), call["client"], call["transaction"])
+        sent = send(body_of(**call), call["client"], call["transaction"])
 
-        result = ready_result(task, item_id, call["data"], timezone.now())
-        if not self._defer_signal(result):
+        result = ready_result(task, sent.id, call["data"], timezone.now())
+        if sent.is_new and not self._defer_signal(result):
             task_enqueued.send(type(self), task_result=result)
         return result
 
     async def aenqueue(self, task: Any, args: Any, kwargs: Any) -> Any:
         call = self._call(task, args, kwargs)
-        item_id = await asend(await abody_of(**call), call["client"], call["transaction"])
+        sent = await asend(await abody_of(**call), call["client"], call["transaction"])
 
-        result = ready_result(task, item_id, call["data"], timezone.now())
-        if not self._defer_signal(result):
+        result = ready_result(task, sent.id, call["data"], timezone.now())
+        if sent.is_new and not self._defer_signal(result):
             await task_enqueued.asend(type(self), task_result=result)
         return result
 

@@ -141,8 +141,7 @@ class Leader:
         """Ends a wait, and stores it as a step."""
         self.attempt += 1
         step, until = {"name": wait["name"], "kind": wait["kind"]}, None
-        if "fingerprint" in wait:
-            step["fingerprint"] = wait["fingerprint"]
+        step.update((field, wait[field]) for field in ("fingerprint", "checksums") if field in wait)
         if "at" in wait or "after" in wait:
             until = max(self.now, _moment(wait["at"])) if "at" in wait else self.now + _length(wait["after"])
         if "function" in wait:

@@ -1,0 +1,134 @@
+"""Keeps a round of a loop from getting the result of another round.
+
+Steps with one name are matched by position. So what tells the rounds apart must be the same in a replay. An argument
+that all rounds share, such as a token, may change.
+"""
+
+from __future__ import annotations
+
+import sys
+from functools import partial
+from itertools import takewhile
+from types import FrameType, FunctionType, MethodType
+from typing import Any
+
+from valstorm._attempt import is_call
+from valstorm._frames import stack
+from valstorm._own_code import is_own_file
+from valstorm._replay import inputs
+from valstorm._replay.elements import elements_of
+from valstorm._replay.failures import Message
+from valstorm._replay.identity import UNKNOWN, identity_of
+from valstorm._replay.matching import callee_of
+
+CHECKSUMS_MAX = 30  # of one step; further arguments share one
+NAME_MAX = 40  # characters
+
+_OTHERS = "…"  # the name of that shared checksum
+_IS = " is "  # joins an argument and the loop's element that it gets, as in "1 is row.id"
+
+SHIFTED = (
+    'the finished %s "%s" of a loop now gets another value for %s, so it may have done the work of another round: '
+    "get the loop's list from a step, or put the element into the step's name"
+)
+
+
+class Round:
+    """A step of the main thread, as a possible round of a loop. Create it where the code has come to the step."""
+
+    def __init__(self, name: str, function: Any, given: Message, stored: Message | None) -> None:
+        frames = _own_frames()
+        self.site = (name, *((frame.f_code, frame.f_lineno) for frame in frames))
+
+        self._stored = stored or {}
+        self._values = _arguments(function, given)
+        self.checksums = _checksums(self._values)
+
+        has_rounds = self.checksums and _is_fixed(name, function, frames)
+        self._elements = _checksums(_given_elements(name, frames, self._values)) if has_rounds else {}
+        self._elements.pop(_OTHERS, None)
+        self.checksums.update(self._elements)
+
+    def shifted(self, before: Round | None) -> str:
+        """Describes a finished step that belongs to another round, or returns "". `before` has the same site."""
+        if reason := self._describe(set(self._elements)):
+            return reason
+        if before is None:
+            return ""
+
+        varying = {name for name in self.checksums if self._differs_from(before, name)}
+        return before._describe(varying) or self._describe(varying)
+
+    def _differs_from(self, other: Round, name: str) -> bool:
+        """Rounds may share one object, such as a list that their steps fill."""
+        is_shared = name in self._values and self._values[name] is other._values.get(name)
+        return not is_shared and self.checksums[name] != other.checksums.get(name)
+
+    def _describe(self, telling: set[str]) -> str:
+        stored = self._stored.get("checksums", {})
+        for name, checksum in self.checksums.items():
+            if name in telling and stored.get(name, checksum) != checksum:
+                shown = name.partition(_IS)[2] or "argument " + name
+                return SHIFTED % (self._stored["kind"], self._stored["name"], shown)
+        return ""
+
+
+def _own_frames() -> list[FrameType]:
+    frames = takewhile(lambda frame: not is_call(frame), stack(sys._getframe(1)))
+    return [frame for frame in frames if is_own_file(frame.f_code.co_filename)]
+
+
+def _arguments(function: Any, given: Message) -> Message:
+    """Names the values by their number or their keyword. Each field of a call's data counts as an argument."""
+    if isinstance(function, str):
+        return _fields([call["data"] or {} for call in given["its data"]])
+
+    while isinstance(function, partial):
+        function = function.func
+
+    values = {name.partition(" ")[2]: value for name, value in given.items()}
+    if isinstance(function, MethodType):
+        values["self"] = function.__self__
+    elif isinstance(function, FunctionType) and function.__name__ == "<lambda>":  # as in lambda c=c: bill(c)
+        code = function.__code__
+        values.update(zip(reversed(code.co_varnames[:code.co_argcount]), reversed(function.__defaults__ or ())))
+    return values
+
+
+def _fields(calls: list[Message]) -> Message:
+    if len(calls) == 1:
+        return {str(name): value for name, value in calls[0].items()}
+    return {str(name): [data.get(name) for data in calls] for data in calls[:1] for name in data}
+
+
+def _checksums(values: Message) -> dict[str, int]:
+    """Leaves out the values that a replay cannot compare, such as a connection."""
+    checksums: dict[str, int] = {}
+    for name in sorted(values):
+        if identity_of(values[name]) is UNKNOWN:
+            continue
+
+        key = name[:NAME_MAX].encode(errors="replace").decode() if len(checksums) < CHECKSUMS_MAX else _OTHERS
+        value = [checksums[key], values[name]] if key in checksums else values[name]
+        checksums[key] = inputs.checksum(value, identity_of)
+    return checksums
+
+
+def _is_fixed(name: str, function: Any, frames: list[FrameType]) -> bool:
+    """Whether further rounds would have the same name. A name that the code builds may contain the element."""
+    return name == callee_of(function) or any(name in frame.f_code.co_consts for frame in frames)
+
+
+def _given_elements(name: str, frames: list[FrameType], values: Message) -> Message:
+    """The elements of the enclosing for loops, or their parts, that the step gets. They tell the rounds apart even if
+    the loop has only one round left, as when a replay finds one of two customers unpaid."""
+    elements: Message = {}
+    for frame in reversed(frames):
+        elements.update(elements_of(frame))
+
+    if any(element is name for element in elements.values()):
+        return {}
+
+    # Small numbers may be identical by chance. So a replay compares only the same argument with the same element.
+    paths = {id(element): path for path, element in reversed(elements.items())}
+    return {argument + _IS + paths[id(value)]: value for argument, value in values.items() if id(value) in paths}
