@@ -58,3 +58,18 @@ func TestTheChecksumsOfARunHaveALimit(t *testing.T) {
 		}
 	})
 }
+
+func TestAStepKeepsNoChecksumsDuringAnUpgrade(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.eventLevel.Store(eventlog.LevelSafeDefaults - 1)
+		r.claim()
+		r.end(command.EndedCompleted, command.Reported{
+			Done: []eventlog.RunStep{{Name: "order", Kind: eventlog.StepWork, Checksums: eventlog.Checksums{"1": 9}}},
+		})
+
+		steps := r.journalSteps()
+		if len(steps) != 1 || steps[0].Checksums != nil {
+			t.Errorf("the run has %+v, want one step without checksums", steps)
+		}
+	})
+}

@@ -115,7 +115,7 @@ func runErrors() []runError {
 		},
 		{
 			name:    "ReplayDiffers",
-			meaning: "When a run resumes, Belfry replays its code with the stored results of its steps. This replay reached a different step than the first execution did, or is blocked before a future that had ended. The code is not deterministic, or its steps have changed since the run began.",
+			meaning: "When a run resumes, Belfry replays its code with the stored results of its steps. This replay reached a different step than the first execution did, gave a finished round of a [loop](../steps.md#loop-over-a-list) another element, or is blocked before a future that had ended. The code is not deterministic, or its steps have changed since the run began.",
 			remedy:  "Move clocks, random numbers and all reading of outside data into steps. `belfry function rehearse` [finds such code](../testing.md) before you deploy it. If you changed the steps on purpose, put the change under [`valstorm.patched`](../steps.md#change-the-steps-of-a-task), deploy it, and rerun with `--keep-steps`.",
 			guide:   "steps.md",
 		},

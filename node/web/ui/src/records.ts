@@ -1441,6 +1441,7 @@ export interface RunStep {
   choices?: boolean
   fingerprint?: number
   approval?: boolean
+  checksums?: Record<string, number>
   in_place_of?: string[]
   masks?: Mask[]
   fan_out?: FanOut

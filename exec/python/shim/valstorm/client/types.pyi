@@ -3125,6 +3125,8 @@ class RunStep(TypedDict):
     """a checksum of the step's arguments"""
     approval: NotRequired[bool]
     """true if the step was a wait with By. Its answer is valid only for the data of the run"""
+    checksums: NotRequired[dict[str, int]]
+    """a checksum of each argument, by its name; only events have them"""
     in_place_of: NotRequired[list[str]]
     """has the approvers that the code named, if a stand-in has answered for them after a hand-over"""
     masks: NotRequired[list[Mask]]
