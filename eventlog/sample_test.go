@@ -238,6 +238,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, successorSamples(head)...)
 	payloads = append(payloads, writerSample())
 	payloads = append(payloads, checksumSamples(head)...)
+	payloads = append(payloads, safeDefaultSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

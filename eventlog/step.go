@@ -202,7 +202,7 @@ type CalledBy struct {
 type Signaled struct {
 	Name string         `json:"name"`
 	Data jsontext.Value `json:"data,omitzero"`
-	// PassedOn is set if a run has ended without taking the signal, and this is its successor. Else the event's actor has sent it.
+	// PassedOn is set if a run has ended without taking the signal, and this is its successor or its rerun. Else the event's actor has sent it.
 	PassedOn *PassedOn `json:"passed_on,omitzero"`
 	// FromRule has the id of the rule that has sent the signal for a message.
 	FromRule Ref `json:"from_rule,omitzero"`

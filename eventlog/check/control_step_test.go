@@ -85,6 +85,8 @@ func waitControls() []stepControl {
 			move("in time", "timeout begins")(g)
 			g.named["timeout"].sameCommit = true
 		}},
+		{"S4", "a rerun that inherits a signal which was never sent", func(g *stepLog) { g.drop("left over") }},
+		{"S4", "a rerun that inherits a signal after its creation", func(g *stepLog) { g.named["inherited"].sameCommit = false }},
 		{"S4", "a signal that is passed on with other data", setIn("passed on", "data", 2)},
 		{"S4", "a signal that is passed on and was never sent", func(g *stepLog) { g.drop("untaken") }},
 		{"S4", "a signal that is passed on twice", func(g *stepLog) {

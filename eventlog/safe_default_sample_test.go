@@ -1,0 +1,16 @@
+package eventlog_test
+
+import "github.com/belfryhq/belfry/eventlog"
+
+// safeDefaultSamples have fields that keep work from running twice.
+func safeDefaultSamples(head eventlog.RunAttempt) []payloadOf {
+	approval := &eventlog.StepEnded{RunAttempt: head, RunStep: eventlog.RunStep{Name: "ask", Approval: true}}
+
+	return []payloadOf{
+		{eventlog.EntityTrigger, &eventlog.TriggerCreated{Name: "report", TriggerSpec: eventlog.TriggerSpec{CronSchedule: "@daily", ServedUntil: later}}},
+		{eventlog.EntityTrigger, &eventlog.BackfillStarted{OnlyNeeded: &eventlog.OnlyNeeded{LeftOut: 2, Restart: true}}},
+		{eventlog.EntityItem, &eventlog.ItemCreated{Name: "report", Succession: eventlog.Succession{PartOf: &eventlog.PartOf{Run: head.Run, Decides: true}}}},
+		{eventlog.EntityItem, approval},
+		{eventlog.EntityRun, approval},
+	}
+}
