@@ -239,6 +239,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, writerSample())
 	payloads = append(payloads, checksumSamples(head)...)
 	payloads = append(payloads, safeDefaultSamples(head)...)
+	payloads = append(payloads, partOfSample(head))
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

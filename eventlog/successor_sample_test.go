@@ -26,3 +26,9 @@ func successorSamples(head eventlog.RunAttempt) []payloadOf {
 	}
 	return all
 }
+
+// partOfSample is a successor for which a schedule and a caller wait.
+func partOfSample(head eventlog.RunAttempt) payloadOf {
+	part := &eventlog.PartOf{Run: head.Run, Trigger: "trg_01", CalledBy: &eventlog.CalledBy{Run: "run_02", Step: "report", Index: 1, Depth: 1}, Decides: true}
+	return payloadOf{eventlog.EntityItem, &eventlog.ItemCreated{Name: "report", Succession: eventlog.Succession{PartOf: part}}}
+}
