@@ -1,0 +1,1 @@
+import"./chunk-UERE5PAB.js";

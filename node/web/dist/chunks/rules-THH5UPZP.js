@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-D37QNTVG.js";import"./chunk-SIOCJARY.js";import"./chunk-ZKBVBBLG.js";import"./chunk-3OBHA5AT.js";import"./chunk-BX42T2P4.js";import"./chunk-N2V3RDGG.js";import"./chunk-GWXBOKFS.js";import"./chunk-XKMCGXU6.js";import"./chunk-34WOVFKP.js";import"./chunk-YKKJJYQV.js";export{r as Rules,m as counted};
