@@ -132,7 +132,7 @@ func TestTwoPeopleRunFailedRunsAgain(t *testing.T) {
 	u.sees("Rerun 2 failed runs?", "bills failed with ValueError: customer 1 has no address")
 	u.screenshot("asked")
 	must(c.Users().Create(patient(t), api.UserInput{ID: "ann"}))(t)
-	must(p.Client("ann").RetryRuns(patient(t), api.RetryMany{RunList: api.RunList{Status: api.Failed}}))(t)
+	must(p.Client("ann").RetryRuns(patient(t), api.RetryMany{RunList: api.RunList{Status: api.Failed}, RunAs: "ann"}))(t)
 	untilFailed(t, c, 4) // the repetitions, too
 	u.click("Rerun")
 	u.sees("Nothing is left to rerun", "ann has already rerun them")
