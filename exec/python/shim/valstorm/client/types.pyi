@@ -3124,7 +3124,7 @@ class RunStep(TypedDict):
     fingerprint: NotRequired[int]
     """a checksum of the step's arguments"""
     approval: NotRequired[bool]
-    """true if the step was a wait with By. Its answer is valid only for the data of the run"""
+    """true for a wait with `by`, which a rerun keeps only with the same data"""
     checksums: NotRequired[dict[str, int]]
     """a checksum of each argument, by its name; only events have them"""
     in_place_of: NotRequired[list[str]]
