@@ -1,11 +1,13 @@
 """A replay does not enqueue again."""
 
 import asyncio
+import pickle
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest.mock import patch
 
 import valstorm
+from belfry_shim.reset.spawned import _CurrentRun
 from valstorm import FileError, aio, batch, run, sleep, step
 from valstorm.client import AsyncClient, Client
 from valstorm.testing import PlayFailed, inline, play
@@ -38,6 +40,9 @@ def mailed(execute, **options):
 
 
 class Replays(unittest.TestCase):
+    def test_a_run_may_spawn_a_process_after_an_enqueue(self):
+        self.assertEqual(mailed(lambda _: [mail("ann"), len(pickle.dumps(_CurrentRun()))]), ["ann"])
+
     def test_a_replay_gets_the_first_item(self):
         def execute(_):
             items.append(mail("ann"))

@@ -44,7 +44,7 @@ class _CurrentRun:
     """Sets valstorm.run in the process that unpickles it."""
 
     def __getstate__(self) -> dict[str, Any]:
-        return {name: value for name, value in run._spec.items() if name != "steps"}
+        return {name: value for name, value in run._spec.items() if name not in ("steps", "enqueues")}
 
     def __setstate__(self, spec: dict[str, Any]) -> None:
         run._spec = spec
