@@ -6,6 +6,7 @@ from contextlib import redirect_stderr
 from enum import Enum
 from functools import partial
 from pathlib import Path
+from tempfile import gettempdir
 from types import SimpleNamespace
 from unittest.mock import patch
 from uuid import uuid4
@@ -52,7 +53,10 @@ class ShiftedRounds(Billing):
             "argument 2": lambda c: [step("bill", partial(self.bill, "a", Letter[c])), sleep(1)],
             "argument c": lambda c: [step("bill", lambda: self.bill(c)), sleep(1)],
             "argument one": lambda c: [step("bill", lambda one=c: self.bill(one)), sleep(1)],
-            "argument file": lambda c: [step("bill", self.bill, "a", file=Path(c)), sleep(1)],
+            "argument file": lambda c: [step("bill", self.bill, "a", file=Path("/in", c, "data.csv")), sleep(1)],
+            "argument row": lambda c: [step("bill", self.bill, "a", row=SimpleNamespace(id=c)), sleep(1)],
+            "argument form": lambda c: [step("bill", self.bill, "a", form={"id": 1, "to": c}), sleep(1)],
+            "argument sums": lambda c: [step("bill", self.bill, "a", sums={c: 1}), sleep(1)],
         }.items():
             with self.subTest(what):
                 self.assert_differs(lambda _: list(map(bill, self.unpaid("abcd"))), what)
@@ -94,6 +98,28 @@ class ShiftedRounds(Billing):
         self.assert_differs(of_objects, "row.id")
         self.assert_differs(of_dicts, r"row\['id'\]")
 
+    def test_a_loop_whose_variable_does_not_name_the_work(self):
+        def by_position(_):
+            customers = self.unpaid("abcd")
+            for number in range(len(customers)):
+                call("bill", {"number": number, "customer": customers[number]})
+
+        def with_an_inner_loop(_):
+            for region in ["north"]:
+                customers = self.unpaid("abcd")
+                while customers:
+                    call("bill", {"region": region, "customer": customers.pop()})
+
+        def with_an_outer_loop(_):
+            customers = self.unpaid("abcd")
+            while customers:
+                customer = customers.pop()
+                for channel in ["mail", "post"]:
+                    call("bill", {"channel": channel, "customer": customer})
+
+        for execute in (by_position, with_an_inner_loop, with_an_outer_loop):
+            self.assert_differs(execute, "argument customer")
+
     def test_an_argument_after_many_others(self):
         shared = {"a%d" % number: number for number in range(50)}
         self.assert_differs(
@@ -111,6 +137,50 @@ class SameRounds(Billing):
 
         self.play(execute)
         self.assertEqual(self.billed, [0, "a", "a", 1, "a", "a", 2, "a", "a"])
+
+    def test_a_field_that_all_rounds_share_may_change(self):
+        def execute(_):
+            token = uuid4().hex
+            for page in range(3):
+                step("fetch", self.bill, {"page": page, "token": token})
+                sleep(1)
+
+        self.play(execute)
+
+    def test_any_argument_may_change_at_the_same_element(self):
+        def execute(_):
+            for customer in ["a", 7]:
+                call("bill", {"customer": customer, "request": uuid4().hex})
+
+            for row in [{"id": one, "read": uuid4().hex} for one in "bc"]:
+                step("bill", lambda row: self.bill(row["id"]), row)
+                sleep(1)
+
+        self.play(execute)
+        self.assertEqual(self.billed, ["a", 7, "b", "c"])
+
+    def test_each_attempt_may_have_another_temporary_directory(self):
+        def execute(_):
+            folder = Path(gettempdir(), uuid4().hex)
+            for file in [folder / "a", str(folder / "b")]:
+                step("upload", self.bill, file)
+                sleep(1)
+
+        self.play(execute)
+
+    def test_a_loop_that_an_earlier_release_has_begun(self):
+        def execute(_):
+            for _ in range(4):
+                call("bill", {"customer": uuid4().hex})
+
+        def upgraded(leader, spec=Leader.spec):
+            given = spec(leader)
+            for stored in given["steps"][:1]:
+                stored.pop("checksums", None)
+            return given
+
+        with patch.object(Leader, "spec", upgraded):
+            self.play(execute)
 
     def test_steps_may_fill_a_list_that_all_rounds_share(self):
         def execute(_):

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import dis
 from functools import lru_cache
-from inspect import getattr_static
 from itertools import islice
-from types import CodeType, FrameType, GetSetDescriptorType, MemberDescriptorType
+from types import CodeType, FrameType
 from typing import Any, Iterator, NamedTuple
 
 from valstorm._frames import locals_of
+from valstorm._replay.identity import attributes_of
 
 PARTS_MAX = 100  # of one element
 
@@ -20,16 +20,19 @@ class _Loop(NamedTuple):
 
 
 def elements_of(frame: FrameType) -> dict[str, Any]:
-    """Returns the variables of the loops in progress and their direct parts, by names such as "row" and "row.id"."""
+    """Returns the variables of the loops in progress."""
     names = [name for loop in _loops(frame.f_code) if frame.f_lasti in loop.body for name in loop.variables]
     variables = locals_of(frame) if names else {}
+    return {name: variables[name] for name in names if name in variables}
 
-    elements = {}
-    for name in filter(variables.__contains__, names):
-        element = variables[name]
-        elements[name] = element
-        elements.update((name + path, part) for path, part in _parts(element))
-    return elements
+
+def with_parts(elements: dict[str, Any]) -> dict[str, Any]:
+    """Adds the direct parts of each, by names such as "row.id"."""
+    found = {}
+    for name, element in elements.items():
+        found[name] = element
+        found.update((name + path, part) for path, part in _parts(element))
+    return found
 
 
 def _parts(element: Any) -> list[tuple[str, Any]]:
@@ -39,11 +42,7 @@ def _parts(element: Any) -> list[tuple[str, Any]]:
         return [("[%d]" % index, part) for index, part in enumerate(islice(element, PARTS_MAX))]
     if issubclass(kind, dict):
         return [("[%r]" % key, part) for key, part in list(islice(dict.items(element), PARTS_MAX)) if type(key) is str]
-
-    attributes = getattr_static(element, "__dict__", None)
-    if issubclass(kind, type) or type(attributes) not in (GetSetDescriptorType, MemberDescriptorType):
-        return []
-    return [(".%s" % name, part) for name, part in list(islice(attributes.__get__(element).items(), PARTS_MAX))]
+    return [(".%s" % name, part) for name, part in list(islice(attributes_of(element).items(), PARTS_MAX))]
 
 
 @lru_cache(maxsize=256)
