@@ -155,11 +155,43 @@ class SQLAlchemyTransactions(Database):
     def test_a_step_that_leaves_a_write_uncommitted_fails(self):
         for name, write in self.WRITES.items():
             def execute(_):
-                with orm.Session(engine) as session, session.begin():
+                with orm.Session(engine) as session:
                     step("write", write, session)
+                    then(session)
+
+            for then in (
+                lambda session: None,
+                lambda session: [step("next", int), session.commit()],
+                lambda session: [sleep(1), session.commit()],
+                lambda session: [session.rollback(), session.commit()],
+            ):
+                with self.subTest(name):
+                    self.assert_fails(execute, "leaves its writes uncommitted")
+
+    def test_the_code_may_commit_after_the_step(self):
+        for name, write in self.WRITES.items():
+            def execute(_):
+                with orm.Session(engine) as session:
+                    result = step("write", lambda: write(session) or self.bill("a") or 7)
+                    session.commit()
+                sleep(1)
+                return result
 
             with self.subTest(name):
-                self.assert_fails(execute, "leaves its writes uncommitted")
+                self.setUp()
+                self.assertEqual(self.play(execute), 7)
+                self.assertEqual(self.billed, ["a"])
+
+    def test_a_retry_repeats_a_step_whose_commit_has_failed(self):
+        async def execute(_):
+            with orm.Session(engine) as session, session.begin():
+                await aio.step("write", session.add, Account(id=3 if self.billed else 1))
+                self.bill("a")
+
+            with orm.Session(engine) as session:
+                return session.query(Account).count()
+
+        self.assertEqual(play(execute, max_attempts=2).result, 3)
 
     def test_a_step_may_commit_a_transaction_that_a_read_has_begun(self):
         for name, write in self.WRITES.items():

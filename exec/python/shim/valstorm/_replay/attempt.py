@@ -79,6 +79,7 @@ class Attempt:
         self.warnings: list[str] = []  # they wait while it is muted
 
         self.working: set[Any] = set()
+        self.uncommitted: Any = None  # the step that has returned, and is stored after the code's commit
         self.ending: Message | None = None
         self.is_concluded = False  # only the hooks are left
 

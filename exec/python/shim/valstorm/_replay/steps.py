@@ -18,6 +18,7 @@ from valstorm._replay.loops import Loops
 from valstorm._replay.matching import DIFFERS, mismatch
 from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
 from valstorm._replay.work import Work, is_cancellation, other_tasks
+from valstorm._retry import Fail
 from valstorm._stop import Canceled, exits_well
 
 STEPS_MAX = 1000  # the node has the same limits
@@ -93,7 +94,7 @@ class Steps:
                 with work:
                     value = do()
                     work.take_result(self.loops.finish(value) if hasattr(value, "__await__") else value)
-            return self._take_turn(work)
+            return work.stored if work.transactions else self._take_turn(work)
         except Leave:
             self._leave(attempt)
 
@@ -124,7 +125,8 @@ class Steps:
                     value = do()
                     work.take_result(await value if hasattr(value, "__await__") else value)
 
-            await pause.suspend(self._turn(work, pause))
+            if not work.transactions:
+                await pause.suspend(self._turn(work, pause))
             return work.stored
         except Leave:
             await other_tasks(attempt)
@@ -221,6 +223,8 @@ class Steps:
                 while any(not work.ended and work.thread != threading.get_ident() for work in attempt.working):
                     self.lock.wait()
 
+            if returned:
+                self._fail_uncommitted(attempt)
             if "error" in outcome and attempt.ending is None and not self.worker.stop:
                 attempt.note_exception(self.worker.errors[-1], outcome)
             if attempt.ending is None and returned and (left := matching.left_at_return(attempt)):
@@ -257,6 +261,8 @@ class Steps:
         outer = attempt.outer()
         if outer and outer.thread == threading.get_ident():
             raise RuntimeError("a step cannot have steps or waits within it: call %s outside of it" % kind)
+
+        self._fail_uncommitted(attempt)
         if attempt.ending is not None and not outer:
             raise Leave
 
@@ -345,11 +351,11 @@ class Steps:
         done = error is None or exits_well(error)
         if done:
             try:
-                result = encode(work.value)
+                work.result = encode(work.value)
             except BaseException as flaw:
                 error = flaw
             else:
-                self._store(work, result)
+                self._store(work)
                 return True
 
         attempt = work.attempt
@@ -374,8 +380,40 @@ class Steps:
             attempt.ending = attempt.ending or dict(HANDED_BACK)  # until _conclude
         raise Leave
 
-    def _store(self, work: Work, result: bytes) -> None:
+    def store_committed(self, work: Work) -> None:
+        """The code has committed the writes of a step that has returned."""
+        work.attempt.uncommitted = None
+        if self.worker.stop:  # the runtime stores nothing more
+            return
+
+        try:
+            self._store(work)
+            self._take_turn(work)
+        except Leave:
+            self._leave(work.attempt)
+
+    def _fail_uncommitted(self, attempt: Attempt) -> None:
+        """Call it when the code continues past a step. After an exception, the retry runs that step again instead."""
+        work = attempt.uncommitted
+        if work is None:
+            return
+
+        from valstorm._replay.transactions import UNCOMMITTED
+
+        failure = self.worker.failure(Fail(UNCOMMITTED), final=True)
+        with self.lock:
+            attempt.uncommitted = None
+            attempt.failures.failed.append((work.fields, failure))
+            attempt.ending = attempt.ending or dict(HANDED_BACK)  # until _conclude
+
+    def _store(self, work: Work) -> None:
         attempt = work.attempt
+        result = work.result
+        if work.transactions:
+            attempt.uncommitted = work
+            work.stored = {"name": work.name, "result": decode(result.decode())}
+            return
+
         with attempt.storing:
             answer = self._send(work.fields, result)
             if "error" in answer:

@@ -1,4 +1,4 @@
-"""Fails a step that writes in a transaction which outlasts it. After a rollback, no replay would write its rows again.
+"""Keeps a step from finishing before its writes are committed. After a rollback, no replay would write them again.
 
 It imports no library. It follows one from the first step at which the code has imported it.
 """
@@ -22,7 +22,7 @@ ENCLOSED = (
 )
 UNCOMMITTED = (
     "the step leaves its writes uncommitted, and would not run again after a rollback: "
-    "open and commit the transaction inside the step"
+    "commit inside the step, or before the next step, wait or return"
 )
 
 _ORIGIN = "_valstorm_origin"  # an attribute of a library's connection
@@ -63,8 +63,11 @@ def check_end(work: Any) -> None:
     """Call it when the function of a step has returned. That may have caught the refusal of a write."""
     if work.is_refused:
         raise Fail(ENCLOSED)
-    if _has_uncommitted(work):
+
+    transactions = _open_transactions(work)
+    if transactions and (work.fields["thread"] or work.attempt.order.parallel):  # other steps may end meanwhile
         raise Fail(UNCOMMITTED)
+    work.transactions = transactions
 
 
 def _here() -> _Origin:
@@ -136,11 +139,12 @@ def _is_enclosed(database: Any, work: Any) -> bool:
 
 
 # SQLAlchemy begins a transaction at the first read, and a step may commit that. So only the step's end tells.
+# The code may still commit after it: the step is stored then, and fails if anything else follows.
 
 @cache
 def _follow_engines() -> None:
     from sqlalchemy import event
-    from sqlalchemy.engine import Engine
+    from sqlalchemy.engine import Engine, RootTransaction
 
     def note_begin(connection: Any) -> None:
         setattr(connection, _ORIGIN, _here())
@@ -154,21 +158,34 @@ def _follow_engines() -> None:
 
     event.listen(Engine, "begin", note_begin)
     event.listen(Engine, "after_cursor_execute", note_statement)
+    _after(RootTransaction, "commit", _note_commit)
 
 
-def _has_uncommitted(work: Any) -> bool:
+def _open_transactions(work: Any) -> set[Any]:
     """It forgets the committed writes, of which a long step may have millions."""
-    for key, is_uncommitted in list(work.writes.items()):
-        if not is_uncommitted():
+    transactions = set()
+    for key, find_transaction in list(work.writes.items()):
+        if transaction := find_transaction():
+            transactions.add(transaction)
+        else:
             work.writes.pop(key, None)
-    return bool(work.writes)
+    return transactions
+
+
+def _note_commit(transaction: Any, *_: Any) -> None:
+    attempt = getattr(_host.current.steps, "attempt", None)
+    work = attempt and attempt.uncommitted
+    if work and transaction in work.transactions:
+        work.transactions.remove(transaction)
+        if not work.transactions:
+            work.steps.store_committed(work)
 
 
 def _note_write(work: Any, connection: Any) -> None:
     transaction = connection.get_transaction()
     if transaction and id(transaction) not in work.writes and not _autocommits(connection):
-        _has_uncommitted(work)
-        work.writes[id(transaction)] = lambda: transaction.is_active
+        _open_transactions(work)
+        work.writes[id(transaction)] = lambda: transaction.is_active and transaction
 
 
 def _autocommits(connection: Any) -> bool:
@@ -181,13 +198,13 @@ def _autocommits(connection: Any) -> bool:
 def _follow_sessions() -> None:
     """A session sends no statement for a new, changed or deleted object until its next flush."""
     from sqlalchemy import event, inspect
-    from sqlalchemy.orm import Session
+    from sqlalchemy.orm import Session, SessionTransaction
     from sqlalchemy.orm.state import InstanceState
 
     def note_change(state: Any, *_: Any) -> None:
         work = _step_in_progress()
         if work and state.session_id:
-            work.writes[id(state)] = lambda: _is_unflushed(state)
+            work.writes[id(state)] = lambda: _is_unflushed(state) and state.session.get_transaction()
 
     def note_rows(_: Any, *rows: Any) -> None:
         for row in rows:
@@ -199,7 +216,7 @@ def _follow_sessions() -> None:
     def follow_flush(*args: Any, **kwargs: Any) -> Any:
         """A query of a step flushes the changes of the code around it too. A replay makes those again."""
         work = _step_in_progress()
-        token = _flushes_for_others.set(bool(work) and not _has_uncommitted(work))
+        token = _flushes_for_others.set(bool(work) and not _open_transactions(work))
         try:
             return flush(*args, **kwargs)
         finally:
@@ -207,6 +224,7 @@ def _follow_sessions() -> None:
 
     setattr(Session, "flush", follow_flush)
     event.listen(Session, "after_attach", note_rows)
+    _after(SessionTransaction, "commit", _note_commit)
     _after(Session, "delete", note_rows)
     _after(InstanceState, "_modified_event", note_change)
 

@@ -40,7 +40,9 @@ class Work:
 
         # See transactions.py.
         self.is_refused = False  # it has tried to write inside a transaction of Django that encloses it
-        self.writes: dict[int, Callable[[], bool]] = {}  # with SQLAlchemy; each says whether it is still uncommitted
+        self.writes: dict[int, Callable[[], Any]] = {}  # with SQLAlchemy; each gives its transaction until that ends
+        self.transactions: set[Any] = set()  # those that it has left to the code's commit
+        self.result = b""  # `value` as JSON
 
     def take_result(self, value: Any) -> None:
         """Its function has returned."""

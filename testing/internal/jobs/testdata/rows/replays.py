@@ -81,5 +81,20 @@ async def leaves_no_write_of_a_step_uncommitted():
         database.exec_driver_sql("create table books (side)")
         try:
             await aio.step("debit", lambda: database.exec_driver_sql("insert into books values (1)").rowcount)
+            await aio.step("credit", int)
         except StepFailed as error:
             return error.type
+
+
+@row(["debit", completed()], *NEEDS_STEPS, new=True)
+async def commits_after_a_step():
+    import sqlalchemy
+
+    def debit() -> None:
+        database.exec_driver_sql("insert into books values (1)")
+        note("debit")
+
+    with sqlalchemy.create_engine("sqlite://").begin() as database:
+        database.exec_driver_sql("create table books (side)")
+        await aio.step("debit", debit)
+    await aio.sleep(0.01)
