@@ -115,6 +115,12 @@ func (n Entity[R]) update(ctx context.Context, s *cmdkit.Session, opts updateOpt
 	if opts.revision != nil {
 		request["if_revision"] = *opts.revision
 	}
+
+	if n.CheckUpdate != nil {
+		if err := n.CheckUpdate(ctx, s, request); err != nil {
+			return err
+		}
+	}
 	return n.send(ctx, s, "update", request)
 }
 

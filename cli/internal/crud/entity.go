@@ -33,6 +33,8 @@ type Entity[R any] struct {
 	HeldOf func(R) *api.Held
 	// InWords returns texts that get shows in place of the JSON of some fields. Optional.
 	InWords func(R) map[string]string
+	// CheckUpdate may refuse the request of update before it is sent. Optional.
+	CheckUpdate func(context.Context, *cmdkit.Session, map[string]any) error
 	// AfterChange prints more about a record that a command has changed. Optional.
 	AfterChange func(context.Context, *cmdkit.Session, R)
 	// AfterGet prints more below the record that get shows, except with -o json. Optional.

@@ -60,7 +60,7 @@ belfry item update-many --name "christmas mail" --at 2099-12-23T18:00:00Z`,
 		Flags: append(filterFlags(&opts.filter),
 			bind.Status(&opts.filter.Status, "status", "the `STATUS` must be Queued; without other filters, this moves every queued item"),
 			bind.String(&opts.at, "at", "the new `TIME` of all of them").NoFilter(),
-			opts.due.zoneFlag("--at", "each item's, or UTC"),
+			opts.due.zoneFlag("--at", "each item's, or UTC on a machine in UTC"),
 			opts.due.overdueFlag(),
 			bind.String(&opts.by, "by", "move each one by a `DURATION` such as 1h; -1h moves it earlier").NoFilter(),
 		),
@@ -78,6 +78,9 @@ func (o *updateManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 	if err := o.due.check(s, at); err != nil {
 		return cmderr.Usagef("--at: %v", err)
+	}
+	if err := checkZoneOfMove(ctx, s, at, o.filter); err != nil {
+		return err
 	}
 
 	in := api.UpdateMany{ItemFilter: o.filter, Set: api.ItemMove{RunDateTime: at, TimeZone: o.due.zone, By: o.by}}

@@ -96,8 +96,8 @@ func create(ctx context.Context, s *cmdkit.Session, n crud.Entity[api.Item], wai
 	}
 
 	at, _ := n.Form.Fields["run_date_time"].(string) // with --time-zone, it has an offset by now
-	if err := checkZoneOfNew(at, s.Term.Now()); err != nil {
-		return err
+	if isAmbiguous(s, at) {
+		return errZoneMissing("--at")
 	}
 
 	raw, err := s.Conn.Ask(ctx, "item", "create", n.Form.Fields)

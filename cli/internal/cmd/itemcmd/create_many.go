@@ -50,7 +50,7 @@ items at once, add --overdue.
 To store the same file a second time, add --request-id with an id of your choice. Each id
 stores the file once.`,
 		Flags: append(opts.sheet.flags(),
-			opts.due.zoneFlag("times without an offset", "UTC"),
+			opts.due.zoneFlag("times without an offset", "UTC on a machine in UTC"),
 			bind.Bool(&opts.strictTypes, "strict-types", "store nothing if a cell does not fit the type of its parameter"),
 			bind.Bool(&opts.textCells, "text-cells", "pass the cells of data.KEY as strings, whatever the types of their parameters"),
 			opts.due.overdueFlag(),
@@ -73,6 +73,9 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 	if err := o.review(s, f); err != nil {
 		return err
+	}
+	if f.ReadAsUTC && !isInUTC(s.Term.Now()) {
+		return errZoneMissing("a time in " + f.path)
 	}
 	if o.dryRun {
 		return printPreview(s, f)

@@ -2,7 +2,6 @@ package itemcmd
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
@@ -52,16 +51,6 @@ func (o *dueOptions) inUTC(s *cmdkit.Session, text string) (string, error) {
 		s.Term.Note("%s", change)
 	}
 	return at.String(), nil
-}
-
-// checkZoneOfNew refuses the time of a new item if it could mean the machine's clock as well as UTC.
-func checkZoneOfNew(at string, now time.Time) error {
-	_, offset := now.Zone()
-	_, inOtherSeason := now.AddDate(0, 6, 0).Zone()
-	if !command.IsLocal(at) || offset == 0 && inOtherSeason == 0 {
-		return nil
-	}
-	return cmderr.Usagef("--at has no time zone, and this machine is not in UTC: add --time-zone, such as Europe/Berlin or UTC")
 }
 
 // check returns an error if a time is more than itemfile.OverdueMax ago.

@@ -16,6 +16,7 @@ import (
 // Command is belfry item. moveToBroker imports an application, as apply does, so it comes from that package.
 func Command(moveToBroker cmdkit.Command) cmdkit.Command {
 	n := Entity()
+	n.CheckUpdate = checkZoneOfUpdate
 	bindForm(n.Form)
 
 	return cmdkit.Group("item", n.Kind.About,
