@@ -29,7 +29,7 @@ func refusing(widens func(fields map[string]any, field string) bool, do verb) ve
 
 // emptyBulkFilter lists the options of bulk changes, so that a new filter is safe by default.
 func emptyBulkFilter(fields map[string]any, field string) bool {
-	options := []string{"reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data"}
+	options := []string{"reason", "set", "dry_run", "keep_steps", "restart", "repeat", "run_as", "skip_doubtful", "strong", "limit", "cursor", "data"}
 	return !slices.Contains(options, field) && isEmpty(fields[field])
 }
 

@@ -23,7 +23,7 @@ func TestEveryBulkChangeRefusesEveryEmptyFilter(t *testing.T) {
 
 		for verb, fields := range requests {
 			for _, name := range fields {
-				if slices.Contains(strings.Fields("reason dry_run keep_steps set strong limit cursor data"), name) {
+				if slices.Contains(strings.Fields("reason dry_run keep_steps restart repeat run_as skip_doubtful set strong limit cursor data"), name) {
 					continue
 				}
 
@@ -66,5 +66,6 @@ func TestAnEmptyValueWidensNoChange(t *testing.T) {
 		"an erasure":  `history.cut {"key":""} => invalid key`,
 		"zero":        `run.cancel_many {"batch":"0"} => invalid batch`,
 		"an option":   `item.cancel_many {"function":"hello","reason":"","dry_run":null} => {"matched":0}`,
+		"a rerun":     `run.retry_many {"function":"hello","restart":null,"repeat":null,"run_as":null,"skip_doubtful":null} => {"matched":0}`,
 	})
 }

@@ -32,5 +32,6 @@ class EmptyFilters(unittest.TestCase):
     def test_values_that_widen_no_change_are_sent(self) -> None:
         belfry = FakeClient()  # it raises NotImplementedError in place of sending
         self.assertRaises(NotImplementedError, belfry.item.cancel_many, ids=[], reason=None)
+        self.assertRaises(NotImplementedError, belfry.run.retry_many, ids=[], skip_doubtful=None, run_as=None)
         self.assertRaises(NotImplementedError, belfry.limit.pause, "crm", group="")
         self.assertRaises(NotImplementedError, belfry.item.list, name=None)

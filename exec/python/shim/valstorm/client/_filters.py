@@ -7,7 +7,10 @@ from typing import Any
 from valstorm.client._error import BelfryError
 from valstorm.client._operations import BULK
 
-OPTIONS = ("reason", "set", "dry_run", "keep_steps", "strong", "limit", "cursor", "data")
+OPTIONS = (
+    "reason", "set", "dry_run", "keep_steps", "restart", "repeat", "run_as", "skip_doubtful", "strong", "limit",
+    "cursor", "data",
+)
 
 
 def refuse_empty_filters(verb: str, fields: dict[str, Any]) -> None:
