@@ -186,6 +186,9 @@ func (d *deployment) impactOfSeam(id string) {
 		d.impact(id, "", "its last run was due at %v, and it has no further due time", seam.Last)
 	}
 
+	if d.after.Trigger(id).ServedUntil > d.by.Now {
+		d.impact(id, "", "a day that has had its run gets no second one: to start one, use belfry trigger run %s", id)
+	}
 	if seam.Warning != "" {
 		d.impact(id, "", "%s", seam.Warning)
 	}

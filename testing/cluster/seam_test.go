@@ -20,7 +20,7 @@ func TestApplyGivesADayNoSecondRun(t *testing.T) {
 
 	next := now.Add(29 * time.Hour).Format(time.DateOnly) // 17:00 tomorrow
 	release(17)
-	r.run(0, "apply . --dry-run", "effect: its last run was due at", "the next is due at "+next)
+	r.run(0, "apply . --dry-run", "effect: its last run was due at", "the next is due at "+next, "gets no second one")
 	r.run(0, "apply .")
 	r.run(0, "trigger update pay --ends-at 2999-01-01T00:00:00Z", "last run before the change", "first after it: "+next)
 }

@@ -45,7 +45,7 @@ export async function askResume(rule: Rule): Promise<void> {
     say(`${rule.name} is resumed`)
   }
   const due = n ? `${count(n, "item")} became due meanwhile, and will start at once.` : "None of its items is due yet."
-  const says = sendsSignal(rule) && !n ? "It sends signals for new messages again." : rule.keep_messages ? due : `It makes items again. ${due}${n ? " An alarm for a schedule is reset instead." : ""}`
+  const says = sendsSignal(rule) && !n ? `It sends signals for new messages again.${rule.keep_messages ? " Deliver the kept ones with belfry rule replay." : ""}` : rule.keep_messages ? due : `It makes items again. ${due}${n ? " An alarm for a schedule is reset instead." : ""}`
   askFirst({ manual: "rules#pause-a-rule", title: `Resume ${rule.name}?`, yes: "Resume", act: resume, says })
 }
 
