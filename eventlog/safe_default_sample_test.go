@@ -14,3 +14,11 @@ func safeDefaultSamples(head eventlog.RunAttempt) []payloadOf {
 		{eventlog.EntityRun, approval},
 	}
 }
+
+// strictSamples are the first step and the first wait of a run.
+func strictSamples(head eventlog.RunAttempt) []payloadOf {
+	step := &eventlog.StepEnded{RunAttempt: head, Strict: true, RunStep: eventlog.RunStep{Name: "order"}}
+	wait := &eventlog.Suspended{RunAttempt: head, Strict: true, Wait: eventlog.Wait{Step: "sleep", Kind: eventlog.StepSleep}}
+
+	return []payloadOf{{eventlog.EntityItem, step}, {eventlog.EntityRun, step}, {eventlog.EntityItem, wait}, {eventlog.EntityRun, wait}}
+}

@@ -240,6 +240,7 @@ func samples() []eventlog.Event {
 	payloads = append(payloads, checksumSamples(head)...)
 	payloads = append(payloads, safeDefaultSamples(head)...)
 	payloads = append(payloads, partOfSample(head))
+	payloads = append(payloads, strictSamples(head)...)
 	events := make([]eventlog.Event, len(payloads))
 	for i, p := range payloads {
 		events[i] = sample(i, p)

@@ -106,6 +106,8 @@ type StepEnded struct {
 	Number int `json:"number"` // of the step in its run, from 1
 	// Version is that of the function's code, or the revision of the automation. The run goes on with it from here on.
 	Version int `json:"version"`
+	// Strict is set on the first step or wait of a run that begins after release 0.7.0. Later checks of its code may fail it.
+	Strict bool `json:"strict,omitzero"`
 	RunStep
 }
 
@@ -133,6 +135,8 @@ type Suspended struct {
 	// PlainKey says that the expressions of an automation's run see run.key as Python does. In a run that began under an
 	// earlier release, the key keeps its number.
 	PlainKey bool `json:"plain_key,omitzero"`
+	// Strict is set on the first step or wait of a run that begins after release 0.7.0. Later checks of its code may fail it.
+	Strict bool `json:"strict,omitzero"`
 }
 
 // Calls are the runs that a step starts. Each is created by a RunCreated that follows, in their order.

@@ -48,6 +48,8 @@ type Progress struct {
 	MaskBytes int `json:"mask_bytes,omitzero" cbor:"70,keyasint,omitempty"`
 	// ChecksumBytes is the size of their checksums.
 	ChecksumBytes int `json:"checksum_bytes,omitzero" cbor:"120,keyasint,omitempty"`
+	// Strict is that of the run's first eventlog.StepEnded or eventlog.Suspended.
+	Strict bool `json:"strict,omitzero" cbor:"125,keyasint,omitempty"`
 
 	// FanOutBytes is the part of Bytes that call_each has returned. It does not count towards the limit of other steps.
 	FanOutBytes int `json:"fan_out_bytes,omitzero" cbor:"110,keyasint,omitempty"`
@@ -72,6 +74,9 @@ type Signal struct {
 
 // HasSteps says that a run has begun to store steps.
 func (job *Job) HasSteps() bool { return job.Pinned() != 0 }
+
+// BeganEarlier says that a run has stored its first step or wait under release 0.7.0, or before it.
+func (job *Job) BeganEarlier() bool { return job.HasSteps() && !job.Live.Progress.Strict }
 
 // Pinned is Progress.Version; 0 for a job without steps.
 func (job *Job) Pinned() int {
@@ -114,6 +119,7 @@ func (job *Job) suspended(e *eventlog.Event, d *eventlog.Suspended) {
 	l := job.progress()
 	l.Version, l.Wait, l.Since = d.FunctionVersion, new(d.Wait), e.Time
 	l.PlainKey = d.PlainKey
+	l.Strict = l.Strict || d.Strict
 	job.Status, job.Live.Due = Queued, cmp.Or(d.Wait.Until, Never)
 	if d.Calls != nil {
 		job.awaitCalls(d.Wait.Step, d.Calls)
@@ -135,6 +141,7 @@ func (job *Job) stepEnded(e *eventlog.Event, d *eventlog.StepEnded) {
 	}
 
 	l.Version = d.Version
+	l.Strict = l.Strict || d.Strict
 	l.Last = d.Finished
 	if n := slices.IndexFunc(l.Signals, func(s Signal) bool { return s.Name == d.Signal && (l.Wait == nil || l.Wait.Admits(s.User)) }); n >= 0 {
 		l.Signals = slices.Concat(l.Signals[:n], l.Signals[n+1:])

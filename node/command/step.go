@@ -133,7 +133,7 @@ func (s *steps) end(step eventlog.RunStep) {
 	}
 	s.have.Steps, s.have.Bytes = s.have.Steps+1, s.have.Bytes+step.Size()
 	s.have.ChecksumBytes += step.Checksums.Size()
-	s.add(&eventlog.StepEnded{RunAttempt: attemptOf(s.job), Number: s.have.Steps, Version: s.version, RunStep: step})
+	s.add(&eventlog.StepEnded{RunAttempt: attemptOf(s.job), Number: s.have.Steps, Version: s.version, Strict: !s.job.HasSteps(), RunStep: step})
 }
 
 func resultsTooLarge(size int) *eventlog.Error {

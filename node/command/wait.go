@@ -33,6 +33,7 @@ type WaitRequest struct {
 func (s *steps) suspend(state *projection.State, ended eventlog.Ended, in WaitRequest) {
 	suspended := &eventlog.Suspended{RunAttempt: attemptOf(s.job), Ended: ended, Wait: eventlog.Wait{Step: cut(in.Name, stepNameMax), Kind: in.Kind}}
 	suspended.PlainKey = seesPlainKey(s.job)
+	suspended.Strict = !s.job.HasSteps()
 	var err error
 	switch in.Kind {
 	case eventlog.StepSleep, eventlog.StepWaitFor:

@@ -93,6 +93,16 @@ class LocalTime(unittest.TestCase):
 
         self.assertEqual(play(execute).result, "woken")
 
+    def test_a_run_from_an_earlier_release_may_first_come_to_a_naive_time_after_its_wait(self) -> None:
+        def execute(current_user: object) -> str:
+            valstorm.sleep(1)
+            getattr(valstorm.run, "_spec")["began_earlier"] = True
+            valstorm.sleep(NAIVE)
+            return "woken"
+
+        self.move_to(CHICAGO)
+        self.assertEqual(play(execute).result, "woken")
+
     def test_a_filter_only_warns_at_the_callers_line(self) -> None:
         self.move_to(CHICAGO)
         with self.assertWarns(RuntimeWarning) as warned:

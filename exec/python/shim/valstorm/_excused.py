@@ -1,4 +1,4 @@
-"""Keeps a check from failing a replay for what an earlier attempt has done, as under an earlier release."""
+"""Keeps a check from failing a run that has begun under a release without that check."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ from valstorm._run import run
 
 
 def is_excused(check: str) -> bool:
-    """Call it when a check has failed. If a stored step is still ahead, an earlier attempt has passed this place.
+    """Call it when a check has failed. The leader knows whether the run has begun earlier, but not for a rerun.
 
-    The rest of the attempt is then excused too, so a loop that has waited across an upgrade continues."""
+    If a stored step is still ahead, an earlier attempt has passed this place. That excuses the rest of the attempt."""
     spec = run._spec
     if spec.get("steps") and _is_replaying():
         spec["excused " + check] = True
-    return "excused " + check in spec
+    return "began_earlier" in spec or "excused " + check in spec
 
 
 def _is_replaying() -> bool:
