@@ -18,6 +18,7 @@ import valstorm.celery
 from tests.test_rounds import Billing
 from valstorm import aio, batch, sleep, step
 from valstorm.testing import play
+from valstorm.testing._leader import Leader
 
 FOLDER = tempfile.TemporaryDirectory()
 unittest.addModuleCleanup(FOLDER.cleanup)
@@ -101,6 +102,19 @@ class Rows(Database):
 
 def create():
     Customer.objects.create()
+
+
+class EarlierRelease(Database):
+    def test_a_run_that_began_before_the_checks_keeps_its_transactions(self):
+        def execute(_):
+            with transaction.atomic(), engine.begin() as database:
+                step("create", create)
+                step("credit", lambda: database.execute(text("update accounts set balance = 1")).rowcount)
+                return step("last", int, 7)
+
+        spec = Leader.spec
+        with patch.object(Leader, "spec", lambda leader: {**spec(leader), "began_earlier": True}):
+            self.assertEqual(self.play(execute), 7)
 
 
 class DjangoTransactions(Database):

@@ -233,6 +233,7 @@ class SameRounds(Billing):
         for name, change in {
             "deploy": lambda given: given.update(changes={"deploy": "version 2"}),
             "release": lambda given: [stored.pop("checksums", None) for stored in given["steps"]],
+            "a wait before the loop": lambda given: given.update(began_earlier=True),
         }.items():
             def changed(leader):
                 given = spec(leader)

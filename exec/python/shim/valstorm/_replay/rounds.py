@@ -20,6 +20,7 @@ from valstorm._replay.elements import elements_of, with_parts
 from valstorm._replay.failures import Message
 from valstorm._replay.identity import UNKNOWN, id_of, identity_of
 from valstorm._replay.matching import callee_of
+from valstorm._run import run
 
 Loops = list[tuple[FrameType, Message]]  # the user's frames from the outermost on, with the variables of their loops
 
@@ -65,7 +66,9 @@ class Round:
 
     def shifted(self, before: Round | None) -> str:
         """Describes a finished step that belongs to another round, or returns "". `before` has the same site."""
-        if before and before._is_unchecked:  # a loop that has begun under 0.7.0 ends as it would have
+        if "began_earlier" in run._spec:  # a run from 0.7.0 ends as it would have
+            return ""
+        if before and before._is_unchecked:  # so does a loop of which a rerun keeps such steps
             self._is_unchecked = True
             return ""
 

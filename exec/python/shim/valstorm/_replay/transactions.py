@@ -84,9 +84,10 @@ def _is_write(sql: object) -> bool:
 
 
 def _step_in_progress() -> Any:
-    """A thread or a task may outlive the step that has started it."""
+    """A thread or a task may outlive the step that has started it. A run from 0.7.0 ends as it would have."""
     work = within.get()
-    return work if work and work in work.attempt.working else None
+    is_checked = work and work in work.attempt.working and "began_earlier" not in work.attempt.spec
+    return work if is_checked else None
 
 
 def _after(owner: Any, name: str, then: Callable[..., object]) -> None:
