@@ -9,7 +9,8 @@ from time import time_ns
 
 from valstorm import _attempt, _host, _json, _large, _sentry_support
 from valstorm._hooks import Hooks, registered
-from valstorm._replay.steps import Leave, Steps, flush
+from valstorm._replay.steps import Leave, Steps
+from valstorm._replay.storage import flush
 from valstorm._run import run
 from valstorm._steps import is_failed_step
 from valstorm._stop import Canceled, TimedOut

@@ -3,33 +3,29 @@
 from __future__ import annotations
 
 import asyncio
-import sys
 import threading
 from functools import partial
 from typing import Any, Awaitable, Callable, NoReturn
 
 from valstorm._hooks import in_hook
-from valstorm._json import decode, encode
+from valstorm._json import encode
 from valstorm._replay import fan_out, inputs, matching, starts, timeouts
 from valstorm._replay.attempt import Attempt, Worker, within
-from valstorm._replay.failures import CANCELED, TRIES, UNCAUGHT, Message, final_failure, outdated
-from valstorm._replay.jobs import Job
+from valstorm._replay.failures import CANCELED, Message, final_failure, outdated
 from valstorm._replay.loops import Loops
 from valstorm._replay.matching import DIFFERS, mismatch
 from valstorm._replay.pause import SLOW_POLL, Pause, Pauses
+from valstorm._replay.storage import HANDED_BACK, Storage
 from valstorm._replay.work import Work, is_cancellation, other_tasks
-from valstorm._retry import Fail
 from valstorm._stop import Canceled, exits_well
 
 STEPS_MAX = 1000  # the node has the same limits
-HANDED_BACK = {"kind": "handed_back"}  # the end of an attempt whose executor is being stopped
 
 CHANGED = (
     'the finished %s "%s" now gets another value for %s: it does not run again, so later steps may not match it; '
     "put clocks, random numbers and what the code reads into steps, and sort lists that threads fill"
 )
 STUCK = "the code waits for a future that had ended here, and now cannot end: put locks and events into steps"
-NO_ROOM = "the run has no room to store more races of futures, so a replay may see another order: put them into steps"
 
 
 class Leave(BaseException):
@@ -44,6 +40,7 @@ class Steps:
         self.loops = loops
         self.thread = threading.current_thread()  # it calls execute; not its number, which gevent changes
         self.lock = threading.Condition()
+        self.storage = Storage(worker, self.lock, self._fail)
         self.attempt: Attempt | None = None  # None until the code uses steps
         self.task: asyncio.Task[Any] | None = None  # that of an async execute
 
@@ -161,7 +158,7 @@ class Steps:
             work = self._find(attempt, name, wait["kind"], True, wait.get("function"), given)
             stored = work.stored
             if not stored:
-                self._store_before(work)
+                self.storage.store_before(work)
                 wait.update(name=work.name, fingerprint=work.fields["fingerprint"])
                 if "checksums" in work.fields:
                     wait["checksums"] = work.fields["checksums"]
@@ -224,13 +221,13 @@ class Steps:
                     self.lock.wait()
 
             if returned:
-                self._fail_uncommitted(attempt)
+                self.storage.fail_uncommitted(attempt)
             if "error" in outcome and attempt.ending is None and not self.worker.stop:
                 attempt.note_exception(self.worker.errors[-1], outcome)
             if attempt.ending is None and returned and (left := matching.left_at_return(attempt)):
                 attempt.ending = final_failure(DIFFERS, mismatch(attempt, left, "returns"))
 
-            self._conclude(attempt)
+            self.storage.conclude(attempt)
             self.attempt = None
             self.task = None
 
@@ -262,7 +259,7 @@ class Steps:
         if outer and outer.thread == threading.get_ident():
             raise RuntimeError("a step cannot have steps or waits within it: call %s outside of it" % kind)
 
-        self._fail_uncommitted(attempt)
+        self.storage.fail_uncommitted(attempt)
         if attempt.ending is not None and not outer:
             raise Leave
 
@@ -337,7 +334,7 @@ class Steps:
             attempt.working.add(work)
 
         try:
-            self._store_before(work)
+            self.storage.store_before(work)
             if self.worker.question(begin=begin).get("stopping") and not attempt.outer():
                 self._end(attempt, dict(HANDED_BACK))
         except BaseException:
@@ -355,7 +352,7 @@ class Steps:
             except BaseException as flaw:
                 error = flaw
             else:
-                self._store(work)
+                self.storage.store_result(work)
                 return True
 
         attempt = work.attempt
@@ -377,7 +374,7 @@ class Steps:
                 return False
 
             attempt.failures.failed.append((work.fields, failure))
-            attempt.ending = attempt.ending or dict(HANDED_BACK)  # until _conclude
+            attempt.ending = attempt.ending or dict(HANDED_BACK)  # until Storage.conclude
         raise Leave
 
     def store_committed(self, work: Work) -> None:
@@ -387,93 +384,10 @@ class Steps:
             return
 
         try:
-            self._store(work)
+            self.storage.store_result(work)
             self._take_turn(work)
         except Leave:
             self._leave(work.attempt)
-
-    def _fail_uncommitted(self, attempt: Attempt) -> None:
-        """Call it when the code continues past a step. After an exception, the retry runs that step again instead."""
-        work = attempt.uncommitted
-        if work is None:
-            return
-
-        from valstorm._replay.transactions import UNCOMMITTED
-
-        failure = self.worker.failure(Fail(UNCOMMITTED), final=True)
-        with self.lock:
-            attempt.uncommitted = None
-            attempt.failures.failed.append((work.fields, failure))
-            attempt.ending = attempt.ending or dict(HANDED_BACK)  # until _conclude
-
-    def _store(self, work: Work) -> None:
-        attempt = work.attempt
-        result = work.result
-        if work.transactions:
-            attempt.uncommitted = work
-            work.stored = {"name": work.name, "result": decode(result.decode())}
-            return
-
-        with attempt.storing:
-            answer = self._send(work.fields, result)
-            if "error" in answer:
-                self._fail(attempt, "StepRefused", answer["error"]["message"])
-
-            self.worker.spec["has_new_steps"] = True
-            work.stored = answer["step"]
-            if "error" not in work.stored:
-                work.stored["result"] = decode(result.decode())
-            attempt.turns[work.name] = attempt.order.add(main=not work.fields["thread"])
-            attempt.note_finished(work.fields)
-
-        if not work.fields["thread"]:
-            attempt.now = work.stored["finished"]
-
-    def _store_choices(self, attempt: Attempt, job: Job, topics: tuple[str, ...] = ()) -> bool:
-        """Stores the choices on which the next step of a job may depend, or else those of some topics."""
-        has_room = attempt.choices.store_before(job, self.store_entry, topics)
-        if not has_room:
-            attempt.warn(NO_ROOM)
-        return has_room
-
-    def store_entry(self, name: str, entry: Any) -> bool:
-        """Adds something to the journal that is no step of the code. Returns False if the leader refuses it."""
-        result = encode(entry)
-        self.worker.question(begin={"name": name, "thread": True})
-        answer = self._send({"name": name, "thread": True}, result)
-        return "error" not in answer.get("step", answer)
-
-    def _store_before(self, work: Work) -> None:
-        """Stores what timing has decided for the code that has come to a new step."""
-        if not work.jobs:
-            return
-
-        attempt = work.attempt
-        with self.lock:
-            if other := matching.replaced_by(attempt, work.name):
-                self._fail(attempt, DIFFERS, mismatch(attempt, other, 'comes to "%s"' % work.name))
-
-            attempt.patches.note_new_step(work.name, work.jobs[0], attempt.end_of_journal())
-            for step in attempt.failures.take_canceled(work.jobs[0]):
-                self._send(step)
-                attempt.canceled.add(step["name"])
-
-        if enqueues := attempt.spec.get("enqueues"):
-            enqueues.note_choices(attempt, work.jobs[0])
-        self._store_choices(attempt, work.jobs[0])
-
-    def store_enqueues(self, attempt: Attempt) -> None:
-        """Stores those that no step has followed."""
-        enqueues = attempt.spec.get("enqueues")
-        if enqueues and (topics := enqueues.note_choices(attempt, attempt.jobs.main)):
-            self._store_choices(attempt, attempt.jobs.main, topics)
-
-    def _send(self, step: Message, result: bytes | None = None) -> Message:
-        """Has the leader store a step with its result or its error. That starts the timeout again."""
-        flush()
-        answer = self.worker.question(step=step, raw=result and (b"result", result))
-        self.worker.spec["deadline"] = answer.get("deadline")
-        return answer
 
     def _take_turn(self, work: Work) -> Message:
         self._block(work.attempt, lambda pause: self._turn(work, pause))
@@ -520,30 +434,6 @@ class Steps:
             attempt.ending = attempt.ending or ending
         raise Leave
 
-    def _conclude(self, attempt: Attempt) -> None:
-        """Call it when no step is in progress. A failed step goes before a wait: it would else get a further try."""
-        if attempt.warnings:
-            attempt.unmute()
-
-        if self.worker.stop:  # the runtime stores nothing more
-            return
-
-        ending = attempt.ending or {}
-        if ending.get("error", {}).get("type") == DIFFERS:  # other code may continue the run, so no answer is stored
-            matching.try_other_answer(attempt, ending, partial(self._store_choices, attempt, attempt.jobs.main))
-            return
-
-        for step in attempt.failures.take_canceled(None):
-            self._send(step)
-
-        failure = attempt.failures.conclude(attempt.order.parallel, self._send)
-        topics = (TRIES, UNCAUGHT, *attempt.expiries.amended, *(attempt.patches.topics() if attempt.ending else ()))
-        has_room = self._store_choices(attempt, attempt.jobs.main, topics)
-        if failure and not has_room:
-            failure["tries"] = 0  # so the leader counts them
-        if failure and "error" not in (attempt.ending or {}):
-            attempt.ending = failure
-
     def _leave(self, attempt: Attempt) -> NoReturn:
         """Ends the attempt as a crash does: no finally, except or with of the code runs. Steps of other threads may
         end first, or else they would run again."""
@@ -561,15 +451,7 @@ class Steps:
             self.lock.notify_all()
             self.lock.wait_for(lambda: not attempt.working)
             if self.attempt is attempt:
-                self._conclude(attempt)
+                self.storage.conclude(attempt)
                 attempt.is_concluded = True
                 self.worker.leave(attempt.ending)
         raise Leave
-
-
-def flush() -> None:
-    for stream in (sys.stdout, sys.stderr):
-        try:
-            stream.flush()
-        except Exception:  # the code has closed or replaced it
-            pass

@@ -177,7 +177,7 @@ class Watch:
             if self._cutoff == math.inf:
                 yield from self._wait(lambda: bool(self._collect()))
                 if name and not self._collect() and self._needs_old_timeout():
-                    _steps._running().store_entry(name, None)
+                    _steps._running().storage.store_entry(name, None)
                     return
 
             since = time.monotonic()

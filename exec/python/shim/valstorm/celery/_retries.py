@@ -109,7 +109,7 @@ class Retries:
             entry["data"] = rest
 
         try:
-            return bool(_steps._running().store_entry(_STEP + str(self._count + 1), entry))
+            return bool(_steps._running().storage.store_entry(_STEP + str(self._count + 1), entry))
         except ResultTooLarge:
             return False
 

@@ -87,9 +87,11 @@ def _check_options(fields: Record) -> None:
 
 def _check_times(fields: Record) -> None:
     for name in fields.keys() & {"run_date_time", "after", "timeout", "start_within"}:
-        parse = parse_time if name == "run_date_time" else parse_duration
         try:
-            parse(str(fields[name]))
+            if name == "run_date_time":
+                parse_time(str(fields[name]))
+            else:
+                parse_duration(str(fields[name]))
         except ValueError as error:
             raise BelfryError("invalid", str(error), name) from None
 

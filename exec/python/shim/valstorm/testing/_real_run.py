@@ -8,7 +8,8 @@ from typing import Any
 from valstorm._json import compact, decode
 from valstorm._replay import choices, completion
 from valstorm._replay.pause import Pause, Pauses
-from valstorm._replay.steps import HANDED_BACK, Steps
+from valstorm._replay.steps import Steps
+from valstorm._replay.storage import HANDED_BACK
 from valstorm._replay.work import Work
 from valstorm._steps import StepFailed
 from valstorm._times import parse_time
