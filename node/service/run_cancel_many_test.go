@@ -110,7 +110,7 @@ func TestCancelManyByIDsAndWithoutItems(t *testing.T) {
 		function.run {"id":"hello"} => {"id":"$a"}
 		function.run {"id":"hello"}
 		run.cancel_many {"runs_only":true} => invalid
-		run.cancel_many {"ids":null,"runs_only":true} => invalid
+		run.cancel_many {"ids":null,"runs_only":true} => invalid ids
 		run.cancel_many {"ids":["later"]} => invalid ids
 		run.cancel_many {"ids":[]} => ={"matched":0}
 		run.cancel_many {"ids":["$a"]} => {"matched":1,"canceled":1}
