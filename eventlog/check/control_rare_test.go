@@ -69,7 +69,6 @@ func rareControls() []control {
 		{"L2", "a run that repeats an unknown run", setRepeated("retry_of", "run_none")},
 		{"L2", "a run that repeats a run that has not ended", func(g *validLog) { g.moveAfter(g.addRepeat(), g.find("item.claimed", 1)) }},
 		{"L2", "a run that repeats a run with another function", setRepeated("function", fields{"id": "fun_2"})},
-		{"L2", "a run that repeats a run as a third user", setRepeated("running_user", "zoe")},
 		{"L2", "a run that repeats a run and says that it was due at another time", setRepeated("first_scheduled_for", iso(9.3))},
 		{"L2", "a generated request id that no client got", func(g *validLog) {
 			e := g.add("A", "user.created", "eve", 9.1, fields{})

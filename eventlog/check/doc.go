@@ -27,7 +27,7 @@
 //	    commit, each once. A request for many records concerns each one once. In a partition, no other request of the same caller has its id.
 //	    An item that a run schedules: the run is under way, both run as the same user,
 //	    and without a request the item's id follows from the run, the step and the name. A run that repeats another:
-//	    that one has ended, and both have the same function and user, or the caller.
+//	    that one has ended, and both have the same function.
 //	    History: each request id in the log was sent, and not refused each time. A refused
 //	    create is not there.
 //	L3  Sequences are 1, 2, 3 …, and each commit is readable and has events. Finish: the log

@@ -60,17 +60,6 @@ func (j *jobs) userRestated(user string, state []byte) {
 	}
 }
 
-// userOrSuccessor returns who has the work of a user now.
-func (j *jobs) userOrSuccessor(user string) string {
-	for range len(j.successors) { // a damaged log may have a cycle
-		if j.successors[user] == "" {
-			break
-		}
-		user = j.successors[user]
-	}
-	return user
-}
-
 // keptUser is the record of a departed user that a run keeps.
 type keptUser struct {
 	ID string `json:"id"`

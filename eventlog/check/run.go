@@ -71,8 +71,8 @@ func (j *jobs) add(r *Run) bool {
 	return !known
 }
 
-// judgeRetry judges L2 of a run that repeats another one. That one has ended, both run the
-// same function, and the new one runs as its caller or as the same user. It knows when the first run was due.
+// judgeRetry judges L2 of a run that repeats another one. That one has ended, and both run the
+// same function. The new one knows when the first run was due. Its request may name any user.
 func (j *jobs) judgeRetry(l *Job, e *Event) {
 	of := e.Data.RetryOf
 	if of == "" {
@@ -84,8 +84,6 @@ func (j *jobs) judgeRetry(l *Job, e *Event) {
 		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s, which has not ended", l.ID, e.Seq, of)
 	case l.target != before.target:
 		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s and runs %s, that ran %s", l.ID, e.Seq, of, l.target, before.target)
-	case l.runner != e.Actor && l.runner != before.runner && l.runner != j.userOrSuccessor(before.runner):
-		j.findings.fail("L2", e.place(), "run %s at %d repeats run %s for %s and runs as %s, that ran as %s", l.ID, e.Seq, of, e.Actor, l.runner, before.runner)
 	default:
 		j.judgeContext("L2", l, before, e)
 	}

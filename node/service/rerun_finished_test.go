@@ -146,3 +146,13 @@ func TestARerunKeepsAWaitWithoutApproversForOtherData(t *testing.T) {
 		r.tell(`run.retry {"id":"$r","keep_steps":true,"data":{"to":"ann"}} => {"steps":[{"name":"reply"}]}`)
 	})
 }
+
+func TestASuperuserRerunsWorkAsAThirdUser(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.raises()
+
+		r.tellAll(`
+			user.create {"id":"eve"}
+			run.retry {"id":"$r","run_as":"eve"} => {"running_user":{"id":"eve"}}`)
+	})
+}
