@@ -36,6 +36,9 @@ func (j *jobs) judgeKept(l *Job, e *Event) {
 		j.findings.fail("S6", e.place(), "run %s at %d continues %s, which is not a failed or canceled run of its target", l.ID, e.Seq, id)
 	}
 	j.steps.keep(l, before, e)
+	if e.Data.Backfill != nil {
+		l.mayInherit(before)
+	}
 }
 
 func (j *jobs) keepAnswers(l *Job, from string, e *Event) {

@@ -196,16 +196,24 @@ func (s *series) backfill(state *projection.State, run string) {
 		s.backfillNeeded(state, fired, step)
 		return
 	}
-	s.fireBackfill(fired, step)
+	s.fireBackfill(state, fired, step)
 }
 
 // fireBackfill starts the run of an occurrence as a step of the backfill.
-func (s *series) fireBackfill(fired *eventlog.TriggerFired, step eventlog.BackfillStep) {
+func (s *series) fireBackfill(state *projection.State, fired *eventlog.TriggerFired, step eventlog.BackfillStep) {
 	fired.Manual = true
 	fired.Due = s.by.Now
 	fired.StartWithin = 0
 	fired.Backfill = &step
 	s.add(fired)
+
+	if fired.Continues == "" {
+		return
+	}
+	if of := state.Run(fired.Continues); !hasOtherData(fired, of) {
+		heir := &projection.Job{ID: fired.Run, Kind: projection.KindTrigger, Live: &projection.LiveJob{}}
+		s.events = s.by.inheritSignals(state, of, heir, s.events)
+	}
 }
 
 // endBackfill ends the backfill, if one is under way.

@@ -66,7 +66,7 @@ func (s *series) backfillMissing(state *projection.State, run string) {
 		s.add(&eventlog.BackfillSkipped{ScheduledFor: missing.ScheduledFor, Run: cmp.Or(row.Success(), row.Open()).ID, BackfillStep: step})
 		return
 	}
-	s.fireBackfill(fired, step)
+	s.fireBackfill(state, fired, step)
 }
 
 // continueWork gives the run of a missing time the finished steps of that time. It returns false if the run would need another

@@ -60,7 +60,7 @@ func (s *series) backfillNeeded(state *projection.State, fired *eventlog.Trigger
 		s.add(&eventlog.BackfillSkipped{ScheduledFor: fired.ScheduledFor, Run: cmp.Or(row.Success(), row.Open()).ID, BackfillStep: step})
 		return
 	}
-	s.fireBackfill(fired, step)
+	s.fireBackfill(state, fired, step)
 }
 
 // MayBePruned says that a schedule may have run a due time itself, and that retention has pruned the evidence.

@@ -17,15 +17,20 @@ func InheritsSignals(of *projection.Job, keepsSteps bool) bool {
 // withSignals returns the event that creates a rerun, and those of the signals that it inherits. of may be nil.
 func (c Call) withSignals(state *projection.State, of *projection.Job, created *eventlog.RunCreated) []eventlog.Event {
 	events := []eventlog.Event{c.event(eventlog.EntityRun, c.Run, 1, created)}
-	if of == nil || len(of.Progress().Signals) == 0 {
-		return events
-	}
-	if c.edit != nil || !InheritsSignals(of, keepsWork(created)) || hasKeySuccessor(state, of) {
+	if of == nil || c.edit != nil || !InheritsSignals(of, keepsWork(created)) {
 		return events
 	}
 
 	rerun := &projection.Job{ID: c.Run, Kind: projection.KindCall, Revision: 1, Live: &projection.LiveJob{}}
-	return c.passSignalsTo(of, rerun, events)
+	return c.inheritSignals(state, of, rerun, events)
+}
+
+// inheritSignals adds the signals that a run has not taken to the commit which creates its heir.
+func (by By) inheritSignals(state *projection.State, of, heir *projection.Job, commit []eventlog.Event) []eventlog.Event {
+	if len(of.Progress().Signals) == 0 || hasKeySuccessor(state, of) {
+		return commit
+	}
+	return by.passSignalsTo(of, heir, commit)
 }
 
 // hasKeySuccessor says that a run has scheduled an item under its own key, which has got its signals.

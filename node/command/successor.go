@@ -83,18 +83,24 @@ func isContinuedByItem(state *projection.State, run *projection.Job) bool {
 }
 
 // checkCallAgain says whether the rerun of a caller may start a call again that has handed its work on without success.
-// It may if that repeats no finished step, and no completed link or member.
+// It may after a cancel, if that repeats no finished step, and no completed link or member.
 func checkCallAgain(state *projection.State, call *projection.Job) error {
 	if len(state.OpenSuccessors(call)) > 0 || state.Work(call).Deciding().Status == work.Unfinished {
 		return api.Errorf(api.IllegalTransition, "keep_steps",
 			"a successor of %s still does the work of a call: wait until it has ended, or cancel it, then retry its caller", call.ID)
 	}
 
+	// That failure needs attention by itself, so its rerun would do the work a second time.
+	if last := state.Run(state.Work(call).Deciding().ID); last != nil && last.Status == projection.Failed {
+		return api.Errorf(api.IllegalTransition, "keep_steps",
+			"the call %s has handed its work on, and %s has failed: rerun that run, then retry the caller", call.ID, last.RunID())
+	}
+
 	next := state.Job(call.Live.Successor)
 	isOnlySuccessor := next != nil && !next.HandsOn && next.Live.Continues != ""
 	if !isOnlySuccessor || samework.HasProgress(call) || samework.HasProgress(next) {
 		return api.Errorf(api.IllegalTransition, "keep_steps",
-			"%s and its successors have done a part of a call: rerun the failed successor, or else that run, then retry its caller", call.ID)
+			"%s and its successors have done a part of a call: rerun the canceled successor, or else that run, then retry its caller", call.ID)
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func (rd *Reader) planPeriod(ctx context.Context, by Caller, c *command.Backfill
 
 	c.LastBackfillRun = t.Backfill.Run
 	err = rd.withLedger(ctx, by, t.ID, c.Now, func(l *ledger.Ledger, _ *projection.Snapshot) error {
-		times, err := l.DueTimes(ctx, c.DueTimes(t, span), c.Request.Restart || c.Request.Repeat)
+		times, err := l.DueTimes(ctx, c.DueTimes(t, span), c.Request)
 		if err != nil {
 			return err
 		}
@@ -151,7 +151,7 @@ func noteOfPeriod(l *ledger.Ledger, times []ledger.DueTime, repeats bool) string
 	}
 	if !repeats && len(doubtful) > 0 {
 		lines = append(lines, plural(len(doubtful), "due time")+" left out, since the work may have been done: "+l.Describe(doubtful)+
-			"; check each, and to run one from its beginning, backfill it alone and set repeat")
+			"; check each, then rerun its failed run, or to run it from its beginning, backfill it alone and set repeat")
 	}
 
 	if deleted := l.Namesake(times[0].Due); deleted != "" {

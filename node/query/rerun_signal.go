@@ -24,11 +24,11 @@ func lostSignals(row work.Row, get func(run string) *projection.Job, continued *
 		}
 
 		hasInherited := func(other work.Run) bool {
-			if other.RetryOf != job.RunID() {
+			heir := get(other.ID)
+			if heir == nil || heir.Original() != job.RunID() || heir.RetryOf == "" && !heir.Backfill {
 				return false
 			}
-			rerun := get(other.ID)
-			return rerun != nil && continuedBy(job, rerun.Live.KeepsSteps, rerun.Live.Data) != nil
+			return continuedBy(job, heir.Live.KeepsSteps || heir.Backfill, heir.Live.Data) != nil
 		}
 		if continued != nil && continued.ID == job.ID || slices.ContainsFunc(row.Runs, hasInherited) {
 			continue

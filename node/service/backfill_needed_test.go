@@ -86,3 +86,11 @@ func TestAnOlderMemberGetsOnlyBackfillsWithoutFinishedWork(t *testing.T) {
 		r.tell(`trigger.backfill {"id":"t","from":"1999-12-31","to":"1999-12-31"} => {"count":1}`)
 	})
 }
+
+func TestABackfillWithRepeatNamesTheStepsThatItDoesAgain(t *testing.T) {
+	withDueRun(t, func(r *byHand) {
+		r.finishesAStep()
+
+		r.wantPart("a", "trigger.backfill", `{"id":"t","from":"2000-01-01","repeat":true}`, "has finished steps")
+	})
+}

@@ -74,3 +74,17 @@ func TestABulkRerunLeavesOutARunWhoseSignalWouldBeLost(t *testing.T) {
 		r.wantPart("a", "run.retry_many", `{"function":"hello","keep_steps":true}`, r.id+`","reason":"never took these signals`)
 	})
 }
+
+func TestABackfillThatKeepsStepsInheritsTheSignals(t *testing.T) {
+	for _, request := range []string{backfillPlain, backfillMissing} {
+		withDueRun(t, func(r *byHand) {
+			r.failAfterReply()
+
+			continued := r.backfills(request)
+			continued.tell(`run.get {"id":"$r"} => {"signals":["replied"]}`)
+
+			continued.raises()
+			r.tell(`run.retry_many {"function":"hello","keep_steps":true,"dry_run":true} => {"matched":1,"doubts":null}`)
+		})
+	}
+}

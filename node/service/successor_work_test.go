@@ -253,23 +253,42 @@ func TestTheRerunOfACallerRepeatsNoFinishedSuccessor(t *testing.T) {
 	}
 
 	withCaller(t, func(caller *byHand) {
-		failsAfter(caller, 1)
+		call := caller.callsMail(eventlog.StepCall)
+		call.replacesItself(call.id).tell(`item.cancel {"id":"$r"}`)
+		caller.raises()
+
 		if caller.rerunWithSteps().callsMail(eventlog.StepCall) == nil {
 			t.Error("the call has not started again")
 		}
 	})
 
-	withCaller(t, func(caller *byHand) {
-		last := failsAfter(caller, 2)
-		caller.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
+	for _, links := range []int{1, 2} {
+		withCaller(t, func(caller *byHand) {
+			last := failsAfter(caller, links)
+			caller.tell(`run.retry {"id":"$r","keep_steps":true} => illegal_transition keep_steps`)
 
-		caller.job(caller.must("a", "run.retry", "", `{"id":"`+eventlog.RunOfItem(last.id)+`"}`)).returns("42")
-		rerun := caller.rerunWithSteps()
-		if rerun.callsMail(eventlog.StepCall) != nil {
-			t.Error("the call has started again")
-		}
-		rerun.wantSteps(`[{"result":42}]`)
-	})
+			caller.job(caller.must("a", "run.retry", "", `{"id":"`+eventlog.RunOfItem(last.id)+`"}`)).returns("42")
+			rerun := caller.rerunWithSteps()
+			if rerun.callsMail(eventlog.StepCall) != nil {
+				t.Error("the call has started again")
+			}
+			rerun.wantSteps(`[{"result":42}]`)
+		})
+	}
+}
+
+func TestABackfillRepeatsNoFinishedLinkOrMemberUnasked(t *testing.T) {
+	for _, isChain := range []bool{true, false} {
+		withScheduledTask(t, func(r *byHand, first string) {
+			part := r.job(r.handsOn(first, isChain))
+			part.replacesItself(first).raises()
+
+			r.tellAll(`
+				trigger.backfill {"id":"t","from":"2000-01-01T01:00:00Z"} => {"count":0,"left_out":1}
+				trigger.backfill {"id":"t","from":"2000-01-01","missing":true} => conflict ignore_other_runs
+				trigger.backfill {"id":"t","from":"2000-01-01T01:00:00Z","restart":true} => {"count":1}`)
+		})
+	}
 }
 
 func TestNothingWaitsForASuccessorFromBeforeAnUpgrade(t *testing.T) {

@@ -107,7 +107,7 @@ func noteLeftOut(term *terminal.Terminal, a bulkResponse) {
 		term.Note("%s", cmdkit.WithRerunFlags(line))
 	}
 	if a.Doubtful > 0 {
-		term.Note("%s left out: check the reason of each; to rerun the work all the same, select it with --ids and add --repeat", render.Count(a.Doubtful, "run"))
+		term.Note("%s left out: check the reason of each; to rerun the work all the same, select it with --ids and add --repeat --keep-steps", render.Count(a.Doubtful, "run"))
 	}
 
 	term.NoteHistory(a.HistorySince)

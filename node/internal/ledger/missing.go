@@ -58,6 +58,11 @@ func (l *Ledger) Missing(ctx context.Context, from, to string) (*Missing, error)
 			m.Continues[s.due] = kept.ID
 		}
 		m.Doubts = append(m.Doubts, l.doubtsOfTime(s.time, s.work, kept)...)
+
+		for _, doubt := range l.runs.DoubtsOfParts(s.work) {
+			doubt.Time = s.time
+			m.Doubts = append(m.Doubts, doubt)
+		}
 	}
 
 	m.Doubts = append(m.Doubts, l.doubtsAround(ctx, slots, period)...)

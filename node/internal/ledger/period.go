@@ -30,20 +30,20 @@ func (t *DueTime) NeedsRun() bool { return t.Taken.Reason == "" && len(t.Doubts)
 
 // DueTimes looks up the work of occurrences, as command.BackfillTrigger.DueTimes gives them. Unlike Missing, it covers times
 // without a row.
-func (l *Ledger) DueTimes(ctx context.Context, occurrences iter.Seq2[eventlog.Time, eventlog.Time], restart bool) (times []DueTime, _ error) {
+func (l *Ledger) DueTimes(ctx context.Context, occurrences iter.Seq2[eventlog.Time, eventlog.Time], in api.TriggerBackfill) (times []DueTime, _ error) {
 	for due, named := range occurrences {
 		if ctx.Err() != nil {
 			break
 		}
 
 		t := DueTime{Due: due, Named: named, Also: l.othersOfCurrent(named)}
-		l.lookUp(&t, restart)
+		l.lookUp(&t, in)
 		times = append(times, t)
 	}
 	return times, checkDeadline(ctx)
 }
 
-func (l *Ledger) lookUp(t *DueTime, restart bool) {
+func (l *Ledger) lookUp(t *DueTime, in api.TriggerBackfill) {
 	row := l.store.DueWork(l.id, t.Named)
 	for _, other := range t.Also {
 		row = row.Merge(l.store.DueWork(l.id, other))
@@ -58,7 +58,12 @@ func (l *Ledger) lookUp(t *DueTime, restart bool) {
 		return
 	}
 
-	kept, doubts := l.runs.Continuation(row, restart)
+	if in.Repeat {
+		t.Doubts = l.doubtsOfRuns(t.Named, row, nil)
+		return
+	}
+
+	kept, doubts := l.runs.Continuation(row, in.Restart)
 	for _, doubt := range doubts {
 		doubt.Time = t.Named
 		t.Doubts = append(t.Doubts, doubt)

@@ -19,6 +19,7 @@ const doubtsNamed = 5
 const (
 	reasonPruned = "follows a run that retention has pruned"
 	reasonSteps  = "has finished steps, which would run again"
+	reasonParts  = "has handed its work on to several tasks, and the finished ones would run again"
 )
 
 // Doubts lists the runs whose effects a further run of some work may repeat. kept is the run whose steps it keeps, or nil.
@@ -65,7 +66,24 @@ func (r Runs) Continuation(row work.Row, restart bool) (kept *projection.Job, _ 
 	}
 
 	kept = r.ToContinue(row)
-	return kept, r.Doubts(row, kept)
+	return kept, append(r.Doubts(row, kept), r.DoubtsOfParts(row)...)
+}
+
+// DoubtsOfParts names a run whose work a chain or a chord may have done in part. Only a backfill repeats that part: a rerun
+// continues at the failed task.
+func (r Runs) DoubtsOfParts(row work.Row) []api.Doubt {
+	for _, run := range row.Runs {
+		job := r.Get(run.ID)
+		if job == nil || !job.HandsOn {
+			continue
+		}
+
+		next := r.Get(eventlog.RunOfItem(job.Live.Successor))
+		if next != nil && (next.HandsOn || next.Live.Continues == "") { // a member of a chord continues no run
+			return []api.Doubt{{Run: run.ID, Reason: reasonParts}}
+		}
+	}
+	return nil
 }
 
 // AfterRestart removes the doubts that a user accepts by asking to do the finished steps again.

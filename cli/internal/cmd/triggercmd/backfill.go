@@ -194,7 +194,7 @@ func backfillCounts(b *api.Backfill) string {
 		counts += fmt.Sprintf(", %d canceled", b.Canceled)
 	}
 	if b.Skipped > 0 {
-		counts += fmt.Sprintf(", %d left out for another run or a settlement", b.Skipped)
+		counts += fmt.Sprintf(", %d left out", b.Skipped)
 	}
 	return counts
 }
