@@ -64,6 +64,8 @@ func TestApproveARunThatWaits(t *testing.T) {
 	u.click("Rerun…")
 	u.sees("Keep the finished steps")
 	u.fill("Data", `{"amount": 7000}`)
+	u.sees("people have answered for the earlier data")
+	u.choose("Its steps", "Keep the finished steps, and continue where it failed")
 	u.sees("are those for the earlier data")
 	u.screenshot("other data")
 	u.click("Rerun")

@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals"
 import { useState } from "preact/hooks"
-import { type ApiError, ask, failure, Question, type Run } from "../api"
+import { ApiError, ask, failure, Question, type Run } from "../api"
 import { DataField } from "../data-form"
 import { copy } from "../copy"
 import { isLive, now, refresh, useAnswer, useReloading } from "../live"
@@ -122,16 +122,23 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
   const answer = useAnswer<Run>("run.get", { id })
   const run = answer.value
   const [differs, setDiffers] = useState(false)
-  const [keep, setKeep] = useState("on")
+  const [chosen, setChosen] = useState<string>()
   const [hasOtherWork, setHasOtherWork] = useState(false) // such as scheduled items, which only the refusal tells
 
   const asksSteps = !!run && run.status !== "Completed" && (stepsOf(run).length > 0 || run.has_steps || hasOtherWork)
+  // A wait without by may be an approval too, which the node cannot tell. With other data, only the user knows.
+  const mustChoose = differs && !!run && stepsOf(run).some(step => step.kind === "wait_for")
+  const choice = chosen ?? (mustChoose ? "" : "on")
+  const keep = choice === "on"
   const changesUser = !!run && !actsFor(run.running_user)
   const compare = (text: string) => setDiffers(json(tryRead(readData, text)) !== json(run!.data ?? {}))
 
   const explain = async (error: unknown) => {
     const refused = failure(error)
     if (refused.field === "keep_steps") setHasOtherWork(true)
+    if (refused.code === "conflict" && refused.field === "data") {
+      throw new ApiError(refused.code, "A kept step is an approval of the earlier data. Undo your change, or run all steps again to ask anew.", "keep_steps")
+    }
     throw refused.field === "repeat" ? new Question(await refusalWords(id, refused), "Rerun anyway") : error
   }
   const send = async (fields: Fields, before: Fields, sure: boolean) => {
@@ -151,7 +158,7 @@ export function RunAgain({ id, name, close }: { id: string; name: string; close:
         hint={`This is the data of the earlier run. The newest code runs${changesUser ? "" : ` as the same user (${run.running_user.id})`}, and its effects are real.`} />
       {asksSteps && <Field label="Its steps" name="keep_steps" error={error} hint={differs && keep &&
         <b class="bad" role="alert">You have changed the data. The kept steps do not run again: their answers and results are those for the earlier data.</b>}>
-        <select name="keep_steps" value={keep} onInput={event => setKeep(event.currentTarget.value)}><option value="on">Keep the finished steps, and continue where it {run.status === "Failed" ? "failed" : "was canceled"}</option><option value="">Run all steps again</option></select>
+        <select name="keep_steps" required value={choice} onInput={event => setChosen(event.currentTarget.value)}>{!choice && <option value="">Choose: people have answered for the earlier data</option>}<option value="on">Keep the finished steps, and continue where it {run.status === "Failed" ? "failed" : "was canceled"}</option><option value="off">Run all steps again</option></select>
       </Field>}
       {changesUser && <p><label><input type="checkbox" required /> Run it as me ({me()}), not as {run.running_user.id}</label></p>}
     </>}</Form>
