@@ -1,0 +1,1 @@
+import"./chunk-GP7PYHRR.js";

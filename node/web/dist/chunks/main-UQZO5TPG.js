@@ -1,1 +1,0 @@
-import"./chunk-UERE5PAB.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-MKTX6J4Y.js";import"./chunk-7DZJC3CJ.js";import"./chunk-VWNX4EQY.js";import"./chunk-6B52NFKK.js";import"./chunk-CIMIANBT.js";import"./chunk-RCNOEGRU.js";import"./chunk-GWXBOKFS.js";import"./chunk-GQK7EL26.js";import"./chunk-6TEROSO2.js";import"./chunk-UERE5PAB.js";export{r as Rules,m as counted};
