@@ -187,7 +187,7 @@ func (d *deployment) impactOfSeam(id string) {
 	}
 
 	if d.after.Trigger(id).ServedUntil > d.by.Now {
-		d.impact(id, "", "a day that has had its run gets no second one: to start one, use belfry trigger run %s", id)
+		d.impact(id, "", "a day that has had its run gets no second one; a manual run would repeat its work")
 	}
 	if seam.Warning != "" {
 		d.impact(id, "", "%s", seam.Warning)

@@ -57,7 +57,7 @@ func noteSeam(term *terminal.Terminal, t api.Trigger) {
 		term.Note("last run before the change: %s; first after it: %s", render.Time(seam.Last), cmp.Or(render.Time(seam.Next), "none"))
 	}
 	if t.ServedUntil > t.ModifiedDate {
-		term.Note("a day that has had its run gets no second one: to start one, use belfry trigger run %s", t.ID)
+		term.Note("a day that has had its run gets no second one; a manual run would repeat its work")
 	}
 	if seam.Warning != "" {
 		term.Note("warning: %s", seam.Warning)
