@@ -7,18 +7,19 @@ import (
 
 func TestTheSDKWorksWithNumpyPydanticAndDjango(t *testing.T) {
 	begin(t)
-	runSDKTests(t, "tests.with_libraries", "tests.tasks_with_libraries", "tests.test_task_values",
+	runSDKTests(t, interpreter(t), "tests.with_libraries", "tests.tasks_with_libraries", "tests.test_task_values",
 		"tests.real_runs_with_libraries")
 }
 
 func TestReplaysWorkWithDjangoSQLAlchemyAndCelery(t *testing.T) {
 	begin(t)
-	runSDKTests(t, "tests.replays_with_libraries")
+	runSDKTests(t, interpreter(t), "tests.replays_with_libraries")
+	runSDKTests(t, debiansCelery(t), "tests.replays_with_old_django")
 }
 
-func runSDKTests(t *testing.T, modules ...string) {
+func runSDKTests(t *testing.T, python string, modules ...string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), interpreter(t), append([]string{"-B", "-m", "unittest"}, modules...)...)
+	cmd := exec.CommandContext(t.Context(), python, append([]string{"-B", "-m", "unittest"}, modules...)...)
 	cmd.Dir = "../../../exec/python/shim"
 
 	out, err := cmd.CombinedOutput()

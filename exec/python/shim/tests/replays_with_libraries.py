@@ -1,5 +1,6 @@
 """testing/internal/libraries runs these in a process of their own, since they give Django a database."""
 
+import asyncio
 import tempfile
 import unittest
 from contextlib import suppress
@@ -195,6 +196,14 @@ class SQLAlchemyTransactions(Database):
                 self.setUp()
                 self.assertEqual(self.play(execute), 7)
                 self.assertEqual(self.billed, ["a"])
+
+    def test_a_run_with_concurrent_steps_must_commit_inside_the_step(self):
+        async def execute(_):
+            await asyncio.gather(aio.step("a", int), aio.step("b", int))
+            with orm.Session(engine) as session, session.begin():
+                await aio.step("write", session.add, Account())
+
+        self.assert_fails(execute, "concurrent steps, so commit inside the step$")
 
     def test_a_retry_repeats_a_step_whose_commit_has_failed(self):
         async def execute(_):

@@ -20,10 +20,10 @@ ENCLOSED = (
     "the step writes inside a transaction that encloses it, and would not run again after a rollback: "
     "open the transaction inside the step"
 )
-UNCOMMITTED = (
-    "the step leaves its writes uncommitted, and would not run again after a rollback: "
-    "commit inside the step, or before the next step, wait or return"
-)
+
+_AT_RISK = "the step leaves its writes uncommitted, and would not run again after a rollback: "
+UNCOMMITTED = _AT_RISK + "commit inside the step, or before the next step, wait or return"
+UNCOMMITTED_IN_PARALLEL = _AT_RISK + "the run has concurrent steps, so commit inside the step"
 
 _ORIGIN = "_valstorm_origin"  # an attribute of a library's connection
 
@@ -66,7 +66,7 @@ def check_end(work: Any) -> None:
 
     transactions = _open_transactions(work)
     if transactions and (work.fields["thread"] or work.attempt.order.parallel):  # other steps may end meanwhile
-        raise Fail(UNCOMMITTED)
+        raise Fail(UNCOMMITTED_IN_PARALLEL)
     work.transactions = transactions
 
 
@@ -123,19 +123,20 @@ def _follow_django() -> None:
 
     def note_block(block: Any) -> None:
         database = transaction.get_connection(block.using)
-        vars(database).setdefault(_ORIGIN, {})[len(_blocks(database))] = _here()
+        vars(database).setdefault(_ORIGIN, {})[_depth(database)] = _here()
 
     _after(transaction.Atomic, "__enter__", note_block)
     CursorWrapper._execute_with_wrappers = check
 
 
-def _blocks(database: Any) -> list[Any]:
-    return getattr(database, "atomic_blocks", [])  # from Django 4.1 on
+def _depth(database: Any) -> int:
+    """Counts the open blocks, which Django lists only from 4.1 on. Each has a savepoint, or else commits at its end."""
+    return len(database.savepoint_ids) + int(database.commit_on_exit) if database.in_atomic_block else 0
 
 
 def _is_enclosed(database: Any, work: Any) -> bool:
     known = vars(database).get(_ORIGIN, {})
-    origins = (known.get(depth, _Origin()) for depth, _ in enumerate(_blocks(database), 1))
+    origins = (known.get(depth, _Origin()) for depth in range(1, _depth(database) + 1))
     return any(origin.work is not work and not _is_of_test(origin, work) for origin in origins)
 
 
