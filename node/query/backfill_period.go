@@ -119,8 +119,12 @@ func (rd *Reader) doubtContinued(trigger string, t *ledger.DueTime) error {
 	var reason string
 	var refusal error
 	err := rd.scheduler.Look(func(st *projection.State) { reason, refusal = command.CheckContinue(st, trigger, t.Continues) })
-	if errors.Is(refusal, command.ErrStepsLost) {
+	switch {
+	case errors.Is(refusal, command.ErrStepsLost):
 		reason = refusal.Error()
+		refusal = nil
+	case api.Is(refusal, api.IllegalTransition): // it concerns this time alone, so the others still run
+		reason = api.AsError(refusal).Message
 		refusal = nil
 	}
 

@@ -1,6 +1,9 @@
 package query
 
-import "github.com/belfryhq/belfry/projection"
+import (
+	"github.com/belfryhq/belfry/projection"
+	"github.com/belfryhq/belfry/projection/work"
+)
 
 // callers tells a bulk rerun which runs it must leave to the runs that called them.
 type callers struct {
@@ -26,6 +29,23 @@ func (c *callers) own(job *projection.Job) bool {
 		c.known[caller] = owns
 	}
 	return owns
+}
+
+// restart reports whether a caller makes the call again that has handed on some work. With keep_steps it does not: it takes
+// the result of the successor's rerun.
+func (c *callers) restart(row work.Row, keepsSteps bool) bool {
+	if len(row.Runs) < 2 {
+		return false
+	}
+
+	runs := c.v.works()
+	id := runs.Caller(runs.Get(row.Runs[0].ID))
+	if id == "" {
+		return false
+	}
+
+	caller := runs.Get(id)
+	return caller != nil && (caller.Repeated || !keepsSteps && c.selected.has(caller.Entry()))
 }
 
 // mayCallAgain is false only for a completed caller without a rerun. A failed caller counts even outside the filter, since

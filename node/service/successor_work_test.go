@@ -277,6 +277,36 @@ func TestTheRerunOfACallerRepeatsNoFinishedSuccessor(t *testing.T) {
 	}
 }
 
+// failsInASuccessor lets the run fail after the successor of its call has failed.
+func (r *byHand) failsInASuccessor() {
+	r.t.Helper()
+	call := r.callsMail(eventlog.StepCall)
+	call.replacesItself(call.id).raises()
+	r.raises()
+}
+
+func TestABulkRestartLeavesASuccessorToItsCaller(t *testing.T) {
+	withCaller(t, func(caller *byHand) {
+		caller.failsInASuccessor()
+
+		caller.tellAll(`
+			run.retry_many {"function":"mail","dry_run":true} => {"matched":1}
+			run.retry_many {"status":"Failed","keep_steps":true,"dry_run":true} => {"matched":2}
+			run.retry_many {"status":"Failed","restart":true} => {"retried":1,"called":1}
+			run.retry_many {"status":"Failed","keep_steps":true} => {"retried":0,"called":1}`)
+	})
+}
+
+func TestABackfillLeavesOutATimeThatNeedsTheRerunOfASuccessor(t *testing.T) {
+	withDueRun(t, func(caller *byHand) {
+		caller.tell(createMailTask)
+		caller.failsInASuccessor()
+
+		caller.wantPart("a", "trigger.backfill", `{"id":"t","from":"2000-01-01","dry_run":true}`, `"reason":"the call `)
+		caller.tell(`trigger.backfill {"id":"t","from":"1999-12-31"} => {"left_out":1}`)
+	})
+}
+
 func TestABackfillRepeatsNoFinishedLinkOrMemberUnasked(t *testing.T) {
 	for _, isChain := range []bool{true, false} {
 		withScheduledTask(t, func(r *byHand, first string) {
