@@ -20,7 +20,7 @@ async def reads_its_key():
     return run.key == run.function
 
 
-@row([completed(True)] * 2, NEEDS_NODE, script=rerun(repeat=True))
+@row([completed(True)] * 2, NEEDS_NODE, script=rerun(repeat=True), new=True)
 async def reads_its_key_in_a_rerun():
     return run.key == run.function
 
@@ -47,7 +47,7 @@ async def enqueues_under_its_own_key_with_keep():
     Client().schedule(run.function, after="30d", key=run.key, again="keep")
 
 
-@row([completed(1), completed(1)], NEEDS_NODE, script=rerun(repeat=True), attempts=2)
+@row([completed(1), completed(1)], NEEDS_NODE, script=rerun(repeat=True), attempts=2, new=True)
 async def keeps_its_work_id_in_retries_and_reruns():
     ids = remember(run.work_id)
     if run.attempt == 1:

@@ -120,7 +120,7 @@ async def keeps_its_key_and_steps_in_a_rerun():
     Differs("stored_loop", [REFUSED], NO_STEPS),
     Differs("typed_loop", [failed("StepsUnavailable")] * 2, NO_STEPS),
     NEEDS_NODE,
-    script=rerun(signal=True, restart=True),
+    script=rerun(signal=True, restart=True), new=True,
 )
 async def keeps_its_key_in_a_rerun_from_the_start():
     await aio.step("pay", note, "paid")
@@ -134,7 +134,7 @@ async def keeps_its_key_in_a_rerun_from_the_start():
     Differs("stored_loop", [REFUSED], NO_STEPS),
     Differs("typed_loop", [failed("Fail"), failed("StepsUnavailable")], NO_STEPS),
     NEEDS_NODE,
-    script=rerun(signal=True, restart=True),
+    script=rerun(signal=True),
 )
 async def keeps_its_key_after_a_failure_before_its_first_step():
     if not is_rerun():
