@@ -11,5 +11,20 @@ type exception struct {
 
 // exceptions returns the exceptions by the name of their suite. Each release begins with none.
 func exceptions() map[string][]exception {
-	return map[string][]exception{}
+	const rules = "testing/cluster/rules_manual_test.go"
+	return map[string][]exception{
+		"guides": {{
+			test:        "TestTheManualOfRules",
+			file:        rules,
+			old:         `--function "follow up" 2>&1 --key `,
+			new:         `--function "follow up" --again add 2>&1 --key `,
+			wrongResult: "A rule with a key and no delay replaced waiting items unasked, and so dropped their messages.",
+		}, {
+			test:        "TestTheManualOfNotifications",
+			file:        rules,
+			old:         "belfry run retry --key backup --wait",
+			new:         "belfry run retry --key backup --repeat --wait",
+			wrongResult: "A plain rerun repeated the work of a completed run.",
+		}},
+	}
 }
