@@ -33,6 +33,8 @@ func (c Config) validateAccess() error {
 	switch {
 	case c.Login && c.Insecure:
 		return errors.New("--login turns authentication on, and --insecure leaves it off: keep one")
+	case c.Login && c.AllowLocalUsers:
+		return errors.New("--login makes every client need a token, and --allow-local-users admits clients without one: keep one")
 	case (c.TLSCert == "") != (c.TLSKey == ""):
 		return errors.New("--tls-cert and --tls-key belong together: give both")
 	}
@@ -56,6 +58,9 @@ func (n *Node) openKey() (err error) {
 	credential.Protect(n.dir.Join(clusterkey.File), n.cfg.Logger)
 	if n.cfg.Insecure {
 		n.cfg.Logger.Warn("--insecure has no effect, because the cluster key closes this Belfry: leave the flag out")
+	}
+	if n.cfg.AllowLocalUsers {
+		n.cfg.Logger.Warn("--allow-local-users has no effect, because authentication is on: leave the flag out")
 	}
 	return n.dir.Update(func(i *datadir.Identity) { i.Closed = true })
 }

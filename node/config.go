@@ -53,6 +53,9 @@ type Config struct {
 	ExecutorsKey string
 	// Insecure lets other machines connect to a Belfry without a cluster key: without login and encryption. Defaults to false.
 	Insecure bool
+	// AllowLocalUsers lets every user of this machine connect without a token while authentication is off. Defaults to false:
+	// on Linux, only the node's own user, root and functions may.
+	AllowLocalUsers bool
 	// OIDC lets people log in to the page at a provider of OpenID Connect. It needs URL and a cluster key. Defaults to none.
 	OIDC *OIDCConfig
 	// TLSCert and TLSKey are PEM files with the certificate that a closed Belfry shows to callers on other machines. The node reads

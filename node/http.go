@@ -27,6 +27,7 @@ func (n *Node) openPorts() (err error) {
 		Addr: n.cfg.HTTPAddr, Hosts: n.cfg.ownHosts(), Ready: n.ready, Degraded: func() string { return n.health.Degraded() },
 		Status: n.Status, Metrics: n.metrics, Budget: n.budget, Logger: n.cfg.Logger,
 		URL: n.cfg.URL, Logins: n.logins, LocalSecret: n.localSecret, Losses: n.losses, Isolation: n.isolation, TrustedProxies: proxies,
+		AdmitPeer:      n.peerCheck(),
 		ConnectionsMax: broker.OpenFilesMax() / 4, // NATS may take half, and the streams must be able to open their files
 	}
 	if n.cfg.OIDC != nil {

@@ -60,6 +60,7 @@ func (n *Node) membership() membership.Config {
 	c := n.cfg
 	cfg := membership.Config{
 		Name: c.name(), Addr: c.RaftAddr, DontListen: c.DontListen, Dir: n.dir.Path, Bootstrap: c.Cluster == nil, TLS: n.nodeTLS,
+		AdmitPeer:        n.peerCheck(),
 		HeartbeatTimeout: c.scaled(timers.RaftSilence),
 		Logger:           c.Logger,
 	}

@@ -58,6 +58,7 @@ func (n *Node) startBroker(ctx context.Context) (err error) {
 		PingEvery:   max(n.cfg.scaled(timers.ClientPing), n.cfg.ExecutorTimeout),
 		Unsynced:    n.cfg.Cluster == nil && n.cfg.Restore != nil,
 		Logins:      n.logins,
+		AdmitPeer:   n.peerCheck(),
 		ServiceDeny: service.KnownSubjects(wire.Prefix(n.cfg.Prefix), n.cfg.serviceName()),
 	}
 	if err := n.storeExecutorsKey(); err != nil {

@@ -26,6 +26,9 @@ const (
 	usersGroup = usersFirst
 )
 
+// IsWorkerUser reports whether an executor that runs as root may have given a user id to a worker.
+func IsWorkerUser(uid int) bool { return uid >= usersFirst && uid-usersFirst < usersBlocks*usersBlock }
+
 // users gives each worker a user of its own.
 type users struct {
 	// lock is an abstract socket with the name of the block. The parent of workers keeps it open,

@@ -8,6 +8,8 @@ type Session struct {
 	OIDC   bool `json:"oidc"`   // people can log in with OpenID Connect
 	// Identity is that of this browser's refused single sign-on, for a few minutes. A superuser can link it to a user.
 	Identity string `json:"identity,omitzero"`
+	// Refusal says why this client must log in although authentication is off: it runs as another system user than the node.
+	Refusal string `json:"refusal,omitzero"`
 	// The other fields are absent unless a user is logged in.
 	User string `json:"user,omitzero"` // the id of the user
 	// LoggedIn says that the user has shown a token or a session. With authentication off, User may be only a name.

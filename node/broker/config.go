@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/tls"
 	"log/slog"
+	"net"
 	"regexp"
 	"time"
 
@@ -48,6 +49,9 @@ type Config struct {
 	ExecutorSecret credential.Secret
 	// Logins admits callers with a token, and says whether they need one. Defaults to an open Belfry that knows no tokens.
 	Logins Logins
+	// AdmitPeer checks a connection without credentials, while authentication is off. Addr must then be no wildcard.
+	// Only the error unauthorized is a refusal. Defaults to admitting all.
+	AdmitPeer func(local, remote net.Addr) error
 	// Logger receives the server's log. Defaults to discarding it.
 	Logger *slog.Logger
 }

@@ -3,12 +3,16 @@ package broker
 import (
 	"encoding/base64"
 	"fmt"
+	"net"
 	"slices"
 
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/belfryhq/belfry/node/api"
 )
+
+// clientNameMax is how many characters of a client's name the log shows.
+const clientNameMax = 60
 
 // gate admits or refuses connections, in place of the server's own check. That one must know all names at
 // its start, but executors with any name may connect later.
@@ -73,9 +77,30 @@ func (g *gate) identify(c server.ClientAuthentication) (identity, bool) {
 	case client.Username != "" || client.Password != "" || client.Token != "" || logins.Closed():
 		return g.tokens.admit(g.server, c, from)
 	}
+
 	id := c.GetID()
+	if !g.admitsPeer(id, addr, client.Name) {
+		return identity{}, false
+	}
+
 	logins.NoteTokenless(api.DoorNATS, from, client.Name, func() bool { return g.server.GetClient(id) != nil })
 	return g.local[userCaller], true
+}
+
+// admitsPeer applies Config.AdmitPeer. NATS sends a client no reason for a refusal, so only the log has it.
+func (g *gate) admitsPeer(id uint64, remote net.Addr, name string) bool {
+	if g.cfg.AdmitPeer == nil {
+		return true
+	}
+
+	err := g.cfg.AdmitPeer(g.server.Addr(), remote)
+	switch {
+	case api.Is(err, api.Unauthorized):
+		g.cfg.Logins.Refused(err, "from", remote.String(), "client", api.Cut(name, clientNameMax))
+	case err != nil:
+		_ = g.server.DisconnectClientByID(id) // before the server refuses it: a client gives up for good after two refusals
+	}
+	return err == nil
 }
 
 // isExecutor tells whether a client is an executor in another process. The client must have signed the nonce

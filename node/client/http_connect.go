@@ -109,14 +109,17 @@ func (t *httpTransport) probe(ctx context.Context, server *httpServer) (prefix s
 	}
 
 	var session struct { // of api.Session
-		Closed   *bool `json:"closed"`
-		LoggedIn bool  `json:"logged_in"`
+		Closed   *bool  `json:"closed"`
+		LoggedIn bool   `json:"logged_in"`
+		Refusal  string `json:"refusal"`
 	}
 	switch {
 	case response.StatusCode != http.StatusOK, json.Unmarshal(body, &session) != nil, session.Closed == nil:
 		return "", server.responseError(outgoing{}, response, body)
 	case t.cfg.Token != "" && !session.LoggedIn:
 		return "", api.Errorf(api.Unauthorized, "", `the token is wrong, expired or deleted at %s: get a new one with "belfry user token create", and run "belfry login %s"`, server.url, t.cfg.URL)
+	case session.Refusal != "":
+		return "", api.Errorf(api.Unauthorized, "", "%s: %s", server.url, session.Refusal)
 	case *session.Closed && !session.LoggedIn:
 		return "", api.Errorf(api.Unauthorized, "", `%s needs a login: run "belfry login %s", or give a token in BELFRY_TOKEN or Config.Token`, server.url, t.cfg.URL)
 	}

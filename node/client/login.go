@@ -123,7 +123,8 @@ func (how login) refusal(at string, err error) *api.Error {
 	case how == loginToken:
 		return api.Errorf(api.Unauthorized, "", `the token is wrong, expired or deleted at %s: get a new one with "belfry user token create", and run "belfry login"; an external NATS takes no token`, at)
 	case how == loginNone:
-		return api.Errorf(api.Unauthorized, "", `%s needs a login: run "belfry login", or give a token in BELFRY_TOKEN or Config.Token; an external NATS takes --nats-creds`, at)
+		return api.Errorf(api.Unauthorized, "", `%s needs a login: run "belfry login", or give a token in BELFRY_TOKEN or Config.Token; `+
+			`a node with authentication off admits other system users if it has --allow-local-users; an external NATS takes --nats-creds`, at)
 	}
 	return api.Errorf(api.Forbidden, "", "NATS at %s refuses these credentials: check them", at)
 }

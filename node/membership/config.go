@@ -25,6 +25,8 @@ type Config struct {
 	Advertise string
 	// TLS is for both ends of all connections between nodes, which then speak TLS only. Defaults to none.
 	TLS *tls.Config
+	// AdmitPeer checks each connection to the port. Only the error unauthorized is a refusal. Defaults to admitting all.
+	AdmitPeer func(local, remote net.Addr) error
 	// DontListen runs a single node without a port. Defaults to false.
 	DontListen bool
 

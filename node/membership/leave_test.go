@@ -53,7 +53,7 @@ func TestASingleNodeThatMovedAsksNobodyToJoin(t *testing.T) {
 	old, err := net.Listen("tcp", s.cfgs["n1"].Addr)
 	noError(t, err)
 	var asked atomic.Int64
-	p := newPort(old, old.Addr().String(), nil, slog.New(slog.DiscardHandler))
+	p := newPort(old, old.Addr().String(), Config{Logger: slog.New(slog.DiscardHandler)})
 	p.serve(func(greeting) error { return nil }, func(q request) response {
 		if q.Ask != askHello {
 			asked.Add(1)

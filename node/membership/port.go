@@ -37,6 +37,8 @@ type port struct {
 	logger   *slog.Logger
 	tls      *tls.Config // nil in an open Belfry
 
+	admitPeer func(local, remote net.Addr) error // Config.AdmitPeer
+
 	raft     chan net.Conn // connections for Raft
 	pending  chan struct{} // holds one for each pending connection
 	closed   chan struct{}
@@ -62,12 +64,12 @@ func listen(cfg Config) (*port, error) {
 		host = "127.0.0.1"
 	}
 	number := listener.Addr().(*net.TCPAddr).Port
-	return newPort(listener, net.JoinHostPort(cmp.Or(cfg.Advertise, host), strconv.Itoa(number)), cfg.TLS, cfg.Logger), nil
+	return newPort(listener, net.JoinHostPort(cmp.Or(cfg.Advertise, host), strconv.Itoa(number)), cfg), nil
 }
 
-func newPort(listener net.Listener, addr string, secure *tls.Config, logger *slog.Logger) *port {
+func newPort(listener net.Listener, addr string, cfg Config) *port {
 	return &port{
-		listener: listener, addr: addr, tls: secure, logger: logger,
+		listener: listener, addr: addr, tls: cfg.TLS, logger: cfg.Logger, admitPeer: cfg.AdmitPeer,
 		raft: make(chan net.Conn), pending: make(chan struct{}, pendingMax), closed: make(chan struct{}), conns: make(map[net.Conn]struct{}),
 	}
 }
@@ -125,6 +127,9 @@ func (p *port) receive(conn net.Conn, admit func(greeting) error, answer func(re
 	}
 	first := make([]byte, 1)
 	if _, err := conn.Read(first); err != nil {
+		return false, err
+	}
+	if err := p.checkPeer(conn); err != nil { // after the first byte, which a health check never sends
 		return false, err
 	}
 	switch first[0] {

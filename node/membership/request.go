@@ -129,6 +129,8 @@ func (c *client) ask(ctx context.Context, addr string, q request) (response, err
 		return response{}, fmt.Errorf("ask %s: no answer: %w", addr, err)
 	} else if first[0] == wrongMode[0] {
 		return response{}, fmt.Errorf("%w: %w", errNotSent, c.cfg.keysDiffer(addr, errNeedsKey))
+	} else if first[0] == wrongUser[0] {
+		return response{}, fmt.Errorf("%w: %w", errNotSent, c.cfg.usersDiffer(addr))
 	}
 	var a response
 	if err := json.NewDecoder(answer).Decode(&a); err != nil {

@@ -89,7 +89,7 @@ func namedOrAdmin(r *http.Request) string {
 	return api.Admin
 }
 
-// caller returns who has sent a request. On an open Belfry, the User is nil for a request without a token.
+// caller returns who has sent a request. On an open Belfry, the User is nil for a request that needs no token and has none.
 func (s *Server) caller(r *http.Request) (login.Caller, error) {
 	logins := s.cfg.Logins
 	named, token := credentials(r)
@@ -103,11 +103,11 @@ func (s *Server) caller(r *http.Request) (login.Caller, error) {
 	case cookie != nil:
 		caller, err := logins.Admit(r.Context(), "", cookie.Value)
 		if err != nil && !logins.Closed() {
-			err = nil // an old cookie must not lock a person out
+			err = admitPeer(r) // an old cookie must not lock a person out
 		}
 		return caller, err
 	case !logins.Closed() && !strings.HasPrefix(token, "belfry_"):
-		return login.Caller{}, nil
+		return login.Caller{}, admitPeer(r)
 	}
 	return logins.Admit(r.Context(), named, token)
 }

@@ -75,6 +75,10 @@ func (s *Server) showSession(w http.ResponseWriter, r *http.Request, opened *ses
 // describe answers with the session of a user. user is "" for a visitor. shown is empty without a login.
 func (s *Server) describe(w http.ResponseWriter, r *http.Request, user string, shown projection.Token) {
 	answer := api.Session{LoggedIn: shown.Hash != "", Closed: s.cfg.Logins.Closed(), OIDC: s.cfg.OIDC != nil, Identity: s.refusedIdentity(r)}
+	if !answer.LoggedIn {
+		answer.Refusal = peerRefusal(r)
+	}
+
 	_ = s.cfg.Logins.Look(func(st *projection.State) { // after a defect the answer names no user
 		u := st.UserByRef(user, true)
 		if u == nil {

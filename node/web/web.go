@@ -58,6 +58,8 @@ type Config struct {
 	URL string
 	// Logins checks tokens. Required.
 	Logins *login.Gate
+	// AdmitPeer checks the connection of a request without a token, while authentication is off. Defaults to admitting all.
+	AdmitPeer func(local, remote net.Addr) error
 	// Losses counts refused deliveries. Defaults to none.
 	Losses *losses.Ledger
 	// Isolation ends waits and streams while the node is cut off from its cluster. Defaults to none.
@@ -145,6 +147,7 @@ func (s *Server) newHTTPServer(handler http.Handler) *http.Server {
 		},
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			ctx = context.WithValue(ctx, meterKey{}, meterOf(conn))
+			ctx = s.withPeerCheck(ctx, conn)
 			return context.WithValue(ctx, connection{}, nuid.Next())
 		},
 		ErrorLog: slog.NewLogLogger(errorLog{s.cfg.Logger.Handler()}, slog.LevelWarn),
@@ -201,14 +204,16 @@ func isPortProbe(message string) bool {
 	return strings.Contains(message, "TLS handshake error") && (strings.HasSuffix(message, ": EOF") || strings.HasSuffix(message, "connection reset by peer"))
 }
 
-// ready answers everybody, so a closed Belfry gives no details.
-func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
-	switch err, closed := s.cfg.Ready(), s.cfg.Logins.Closed(); {
-	case err != nil && closed:
+// ready answers everybody, so a client that needs a token gets no details.
+func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
+	needsToken := s.cfg.Logins.Closed() || admitPeer(r) != nil
+
+	switch err := s.cfg.Ready(); {
+	case err != nil && needsToken:
 		say(w, http.StatusServiceUnavailable, "not ready")
 	case err != nil:
 		say(w, http.StatusServiceUnavailable, err.Error())
-	case closed:
+	case needsToken:
 		say(w, http.StatusOK, "ready")
 	default:
 		say(w, http.StatusOK, strings.TrimSuffix("ready; "+s.cfg.Degraded(), "; "))

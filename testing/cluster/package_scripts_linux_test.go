@@ -25,16 +25,22 @@ esac
 // The scripts of the Debian package enable the single node alone, restart what runs, and work while a unit is masked.
 func TestTheScriptsOfThePackage(t *testing.T) {
 	t.Parallel()
+	const starts = "enable belfry, start belfry, belfry: authentication is on; log in with: " +
+		"sudo -u belfry belfry user token create admin --data /var/lib/belfry | belfry login\n"
 	for _, c := range []struct{ name, call, masked, want string }{
-		{"an installation", "postinst configure", "", "enable belfry, start belfry, "},
+		{"an installation", "postinst configure", "", starts},
 		{"an installation for a member", "postinst configure", "belfry", ""},
-		{"an installation with a masked executor", "postinst configure", "belfry-exec", "enable belfry, start belfry, "},
+		{"an installation with a masked executor", "postinst configure", "belfry-exec", starts},
 		{"an upgrade", "postinst configure 0.1", "", "try-restart belfry, try-restart belfry-node, try-restart belfry-exec, "},
 		{"an upgrade of a member", "postinst configure 0.1", "belfry", "try-restart belfry-node, try-restart belfry-exec, "},
 		{"before an upgrade", "prerm upgrade 0.2", "", ""},
 		{"a removal", "prerm remove", "belfry", "stop belfry-exec, disable belfry-exec, stop belfry-node, disable belfry-node, stop belfry, "},
 	} {
-		if out := runPackageScript(t, t.TempDir(), c.call, c.masked); out != c.want {
+		root := t.TempDir()
+
+		out := runPackageScript(t, root, c.call, c.masked)
+
+		if out = strings.ReplaceAll(out, root, ""); out != c.want {
 			t.Errorf("%s does %q, want %q", c.name, out, c.want)
 		}
 	}
@@ -86,6 +92,32 @@ func TestOnlyANewInstallationOfThePackageGetsBackups(t *testing.T) {
 		dir := root + "/var/backups/belfry"
 		if on := strings.HasSuffix(string(text), "\n[Service]\nEnvironment=BELFRY_BACKUP_DIR="+dir+"\nReadWritePaths=-"+dir+"\n"); on != c.want {
 			t.Errorf("after %s the drop-in is %q, want backups: %t", c.name, text, c.want)
+		}
+	}
+}
+
+func TestOnlyANewInstallationOfThePackageGetsALogin(t *testing.T) {
+	t.Parallel()
+	const flags = "/etc/default/belfry"
+	for _, c := range []struct {
+		name, call, existing string
+		want                 bool
+	}{
+		{"an installation", "postinst configure", "/other", true},
+		{"an upgrade", "postinst configure 0.1", "/other", false},
+		{"an installation over earlier data", "postinst configure", "/var/lib/belfry/belfry.json", false},
+		{"an installation over the operator's flags", "postinst configure", flags, false},
+	} {
+		root := t.TempDir()
+		if err := errors.Join(os.MkdirAll(filepath.Dir(root+c.existing), 0o755), os.WriteFile(root+c.existing, nil, 0o644)); err != nil {
+			t.Fatal(err)
+		}
+
+		runPackageScript(t, root, c.call, "")
+
+		text, _ := os.ReadFile(root + flags)
+		if on := strings.HasSuffix(string(text), "\nBELFRY_FLAGS=--login\n"); on != c.want {
+			t.Errorf("after %s the flags are %q, want a login: %t", c.name, text, c.want)
 		}
 	}
 }

@@ -49,7 +49,7 @@ func TestTheDeployGuide(t *testing.T) {
 	tag("broken", "NEW_URL")
 
 	// 1. Prepare the server.
-	u.save("etc/default/belfry", "")
+	u.save("etc/default/belfry", "BELFRY_FLAGS=--login\n") // as the package writes it
 	u.types(g.next("apt install"))
 	startInTerminal(u, ". etc/default/belfry\nbelfry up $BELFRY_FLAGS --data "+u.node.Dir).sees("ready nats=")
 	u.types(g.next("belfry login"))

@@ -37,7 +37,7 @@ The node keeps its data in DIR/` + devDir + `, which git ignores. Delete that fo
 A save with an error keeps the last good code. No other Belfry is changed, whatever --nats, BELFRY_SERVER or belfry login name.`,
 		Example: "belfry dev\nbelfry dev --app shop.celery --python .venv/bin/python",
 		Flags: slices.Concat(
-			server.flags().Only("nats-addr", "http-addr", "raft-addr", "url", "allowed-host", "insecure", "app", "python", "sandbox", "slots"),
+			server.flags().Only("nats-addr", "http-addr", "raft-addr", "url", "allowed-host", "allow-local-users", "insecure", "app", "python", "sandbox", "slots"),
 			server.runtime.variables.Flags(),
 			bind.Flags{
 				bind.Duration(&server.cfg.Grace, "grace", "when stopped, wait `DURATION` for runs to end").Default("5s"),

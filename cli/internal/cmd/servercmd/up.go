@@ -81,6 +81,7 @@ func (o *serverOptions) flags() bind.Flags {
 		bind.Lists(&o.cfg.TrustedProxies, "trusted-proxy",
 			"IP `ADDRESS` or network of a reverse proxy, such as 10.0.0.0/24: logs then name the caller in its X-Forwarded-For; it grants nothing; repeat it, or use commas"),
 		bind.Bool(&o.cfg.Login, "login", "enable authentication, so that every caller needs a token; this creates cluster.key in the data directory if it is missing"),
+		bind.Bool(&o.cfg.AllowLocalUsers, "allow-local-users", "with authentication off, give every user of this machine full access (default on Linux: only the node's own user, root and functions)"),
 		bind.String(&o.cfg.ClusterKey, "cluster-key", "read the cluster key from `FILE`, such as a mounted secret (default: cluster.key in the data directory)"),
 		bind.String(&o.cfg.ExecutorsKey, "executors-key", "read the key of executors from `FILE`; give all nodes the same one (default: the nodes make one)"),
 		bind.String(&o.cfg.SecretsKey, "secrets-key", "read the key of stored secrets from `FILE`; give all nodes the same one (default: secrets.key in the data directory)"),

@@ -1489,6 +1489,7 @@ export interface Session {
   closed: boolean
   oidc: boolean
   identity?: string
+  refusal?: string
   user?: string
   logged_in?: boolean
   name?: string

@@ -9,8 +9,8 @@ export const loggedOut = signal(false)
 
 /** Whether the user's role allows a request, such as may("trigger.pause"). */
 export function may(verb: string): boolean {
-  const { closed = true, user, may: verbs = [] } = session.value ?? {}
-  return user ? verbs.includes(verb) : !closed // an open Belfry explains an unknown user in its errors
+  const { closed = true, refusal, user, may: verbs = [] } = session.value ?? {}
+  return user ? verbs.includes(verb) : !closed && !refusal // an open Belfry explains an unknown user in its errors
 }
 
 /** The id of the user. Without a login, the node takes the page for admin. */
@@ -33,7 +33,7 @@ let answers = 0
 /** Takes what the node has said of the session. */
 export function setSession(next: Session): void {
   answers++
-  const before = sessionStorage.getItem("user"), ended = next.closed && !next.user
+  const before = sessionStorage.getItem("user"), ended = (next.closed || !!next.refusal) && !next.user
   if (next.user && before && before !== next.user) { // the tab holds drafts and answers of another person
     sessionStorage.clear()
     if (session.peek()?.user) return location.reload()

@@ -67,7 +67,7 @@ const failures: Record<string, string> = {
 }
 
 function TokenLogin() {
-  const { oidc, user, identity } = session.value!, reason = place.value.query.get("failed") ?? ""
+  const { oidc, user, identity, refusal } = session.value!, reason = place.value.query.get("failed") ?? ""
   const failed = Object.hasOwn(failures, reason) && failures[reason]
   useEffect(() => {
     if (wanted() !== "/") localStorage.setItem(wantedKey, JSON.stringify({ to: wanted(), at: Date.now() }))
@@ -75,6 +75,7 @@ function TokenLogin() {
   const send = (fields: Fields) => logIn({ user: userIdOf(fields.user!) || fields.user!, token: fields.token!.trim() })
   return <>
     {user && loggedOut.value && <p role="alert">Your session has ended. Log in again to continue. {oidc ? "What you have typed is kept if you log in with a token, or in another tab." : "What you have typed is kept."}</p>}
+    {refusal && <p role="alert">Belfry has refused this browser: {refusal}.</p>}
     {failed && <p class="error" role="alert">{failed}</p>}
     {reason === "taken" && identity && <p>Your identity is <code>{identity}</code>.</p>}
     {oidc && <p><Action main act={() => location.assign("/oidc/login?next=" + encodeURIComponent(wanted()))}>Log in with your organization</Action></p>}
@@ -88,7 +89,7 @@ function TokenLogin() {
 
 /** Waits for a click: chat apps open links to preview them, and a link works once. */
 function LinkLogin() {
-  const invited = /^belfry_(.+)_/.exec(link.value)?.[1], current = !loggedOut.value && session.value!.closed && session.value!.user
+  const invited = /^belfry_(.+)_/.exec(link.value)?.[1], current = !loggedOut.value && session.value!.logged_in && session.value!.user
   const send = () => logIn({ link: link.value }).catch(error => {
     if (!["unauthorized", "invalid"].includes(failure(error).code)) throw error
     throw new ApiError("unauthorized", "This link was used already, is older than 24 hours, or is incomplete. Ask a superuser for a new one, or log in with your token.")

@@ -42,7 +42,7 @@ export async function setRole(id: string, role: string, before?: string): Promis
 }
 
 export function OpenNote() {
-  return session.value!.closed ? null : <p class="sheet pad warning">Authentication is off: Belfry needs no login, and each caller can act as any user. To enable authentication, start it with <code>--login</code>.</p>
+  return session.value!.closed ? null : <p class="sheet pad warning">Authentication is off: each caller that the node admits without a login can act as any user. To enable authentication, start it with <code>--login</code>.</p>
 }
 
 export function Users() {
