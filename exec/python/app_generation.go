@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/internal/secretmask"
+	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/exec/internal/secretmask"
+	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -27,10 +27,10 @@ func (w *worker) inherit(spec *wire.RunSpec) {
 
 func (w *worker) inheritFrom(step *wire.Step) {
 	for _, s := range step.Secrets {
-		addGuarded(&w.guard.mask, s.Name, s.Value)
+		w.guard.mask.AddGuarded(s.Name, s.Value)
 		w.mask.AddValue(s.Name, s.Value)
 		if step.Kind != "step" {
-			addGuarded(&w.guard.ofCalls, s.Name, s.Value)
+			w.guard.ofCalls.AddGuarded(s.Name, s.Value)
 		}
 	}
 	if len(step.Secrets) > 0 {
@@ -89,7 +89,7 @@ func (g guard) maskJSON(value jsontext.Value) jsontext.Value {
 		if err != nil {
 			break
 		}
-		if text := token.String(); len(text) >= guardedBytesMin && g.mask.Variables(text) != "" {
+		if text := token.String(); len(text) >= secretmask.GuardedBytesMin && g.mask.Variables(text) != "" {
 			token = jsontext.String(g.mask.Text(text))
 		}
 		if encoder.WriteToken(token) != nil {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/exec/internal/secretmask"
+	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/envlist"
-	"github.com/belfryhq/belfry/exec/internal/secretmask"
+	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

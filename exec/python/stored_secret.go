@@ -1,17 +1,11 @@
 package python
 
 import (
-	"strings"
-
 	"github.com/go-json-experiment/json"
 
-	"github.com/belfryhq/belfry/exec/internal/secretmask"
+	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
 )
-
-// guardedBytesMin is the length of the shortest stored secret that is kept out of data. Shorter values, such as a port or
-// "prod", occur there by chance.
-const guardedBytesMin = 8
 
 // mask masks the output and the errors of code.
 type mask = secretmask.Mask
@@ -28,20 +22,9 @@ type guard struct {
 
 func newGuard(stored storedSecrets) (g guard) {
 	for name, value := range stored.all {
-		if !isSetting(name, value) {
-			addGuarded(&g.mask, name, value)
-		}
+		g.mask.AddGuarded(name, value)
 	}
 	return g
-}
-
-func addGuarded(m *mask, name, value string) {
-	for _, text := range append(credentialsIn(value), value) {
-		text = strings.TrimSpace(text)
-		if len(text) >= guardedBytesMin {
-			m.AddForms(name, text)
-		}
-	}
 }
 
 // extend returns a mask for output that also finds all that the guard finds.

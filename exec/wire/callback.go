@@ -17,6 +17,9 @@ type CallbackRequest struct {
 	Outbox []OutboxRow `json:"outbox,omitzero"`
 
 	Calls *CallsRequest `json:"calls,omitzero"` // in place of Item
+
+	// Secrets occur in Item, Outbox or Calls. The leader encrypts them, as it does the stored ones.
+	Secrets []Secret `json:"secrets,omitzero"`
 }
 
 // CallbackReply answers a CallbackRequest. The item or step is stored, or Answer.Error says why it is not.

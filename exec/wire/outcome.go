@@ -97,6 +97,8 @@ type Outcome struct {
 	Wait     *Wait          `json:"wait,omitzero"`
 	// Unmasked is set if Result is masked.
 	Unmasked *Unmasked `json:"unmasked,omitzero"`
+	// Secrets occur in the calls of Wait. The leader encrypts them, as it does the stored ones.
+	Secrets []Secret `json:"secrets,omitzero"`
 	// Steps are those that were in progress when the attempt failed or timed out. For each it was a try.
 	Steps []Step `json:"steps,omitzero"`
 	// Sandbox is the level in which the attempt ran; "" if it never began.

@@ -22,6 +22,7 @@ type Own struct {
 	Count             int            `json:"count,omitzero"`
 	MaxAttempts       int            `json:"max_attempts,omitzero"`
 	Data              jsontext.Value `json:"data"`
+	DataSecrets       []Secret       `json:"data_secrets,omitzero"`
 	Steps             []Step         `json:"steps,omitzero"`
 	KeepsCalls        bool           `json:"keeps_calls,omitzero"`
 	Changes           Changes        `json:"changes,omitzero"`
@@ -36,13 +37,14 @@ type Own struct {
 
 // Own returns what the attempt has of its own.
 func (s *RunSpec) Own() Own {
-	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps, s.KeepsCalls, s.Changes, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace, s.WorkID, s.EventTitle}
+	return Own{s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone, s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.DataSecrets, s.Steps, s.KeepsCalls, s.Changes, s.UnstartedClaims, s.Group, s.Origins, s.OriginsLeftOut, s.Trace, s.WorkID, s.EventTitle}
 }
 
 // With returns an attempt that is like s, with these own fields and without code, files and lock.
 func (s RunSpec) With(o Own) RunSpec {
 	s.Run, s.Attempt, s.Source, s.ScheduledFor, s.FirstScheduledFor, s.TimeZone = o.Run, o.Attempt, o.Source, o.ScheduledFor, o.FirstScheduledFor, o.TimeZone
 	s.Key, s.Link, s.Count, s.MaxAttempts, s.Data, s.Steps = o.Key, o.Link, o.Count, o.MaxAttempts, o.Data, o.Steps
+	s.DataSecrets = o.DataSecrets
 	s.KeepsCalls = o.KeepsCalls
 	s.Changes = o.Changes
 	s.UnstartedClaims = o.UnstartedClaims
@@ -65,7 +67,7 @@ func (s *RunSpec) Like(other *RunSpec) bool {
 		s.ProcessLimit == other.ProcessLimit && s.FileLimit == other.FileLimit && s.FileSizeLimit == other.FileSizeLimit &&
 		s.OutputLimit == other.OutputLimit && s.HoldsOutput == other.HoldsOutput && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&
 		slices.Equal(s.Env, other.Env) && s.Rehearsal == other.Rehearsal && s.Shared == other.Shared && s.Slots == other.Slots &&
-		s.RunsPerWorker == other.RunsPerWorker && s.BeganEarlier == other.BeganEarlier &&
+		s.RunsPerWorker == other.RunsPerWorker && s.BeganEarlier == other.BeganEarlier && s.EncryptsData == other.EncryptsData &&
 		slices.Equal(s.RetryOn, other.RetryOn) && slices.Equal(s.NoRetryOn, other.NoRetryOn) && bytes.Equal(s.Failure, other.Failure) &&
 		s.MayRedeliver == other.MayRedeliver && s.AppDigest == other.AppDigest && slices.Equal(s.OtherVersions, other.OtherVersions) &&
 		s.KeepWorker == other.KeepWorker && s.StepTries == other.StepTries && s.KillAfterMS == other.KillAfterMS &&

@@ -14,7 +14,7 @@ func TestEachFieldOfAFurtherAttemptArrives(t *testing.T) {
 		value := map[reflect.Kind]string{
 			reflect.String: `"x"`, reflect.Int: `1`, reflect.Int64: `1`, reflect.Bool: `true`, reflect.Struct: `"2026-03-01T12:00:00Z"`, reflect.Slice: `["x"]`,
 		}[field.Type.Kind()]
-		if special, ok := map[string]string{"Source": `{"id":"x"}`, "Changes": `{"deploy":"x"}`, "OtherVersions": `[{"id":"x"}]`, "Trace": `{"traceparent":"x"}`, "Secrets": `[{"name":"x"}]`, "Steps": `[{"name":"x"}]`, "Files": `{"a.py":"x"}`}[field.Name]; ok {
+		if special, ok := map[string]string{"Source": `{"id":"x"}`, "Changes": `{"deploy":"x"}`, "OtherVersions": `[{"id":"x"}]`, "Trace": `{"traceparent":"x"}`, "Secrets": `[{"name":"x"}]`, "DataSecrets": `[{"name":"x"}]`, "Steps": `[{"name":"x"}]`, "Files": `{"a.py":"x"}`}[field.Name]; ok {
 			value = special
 		}
 		changed := RunSpec{User: []byte(`{}`), Data: []byte(`{}`)}

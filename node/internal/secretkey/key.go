@@ -5,11 +5,13 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hkdf"
+	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -34,6 +36,8 @@ var (
 type Key struct {
 	ID   string // names the key, and does not reveal it
 	aead cipher.AEAD
+	// nonces is the key from which EncryptAlike derives them.
+	nonces []byte
 }
 
 // NewText returns the line of a new random key.
@@ -72,28 +76,43 @@ func parse(content string) (keys []Key, _ error) {
 func newKey(raw []byte) Key {
 	id, _ := hkdf.Key(sha256.New, raw, nil, "belfry secrets id", idBytes)
 	derived, _ := hkdf.Key(sha256.New, raw, nil, "belfry secrets aes-256-gcm", keyBytes)
+	nonces, _ := hkdf.Key(sha256.New, raw, nil, "belfry secrets nonces", keyBytes)
 
 	block, _ := aes.NewCipher(derived)
-	aead, _ := cipher.NewGCMWithRandomNonce(block)
-	return Key{ID: hex.EncodeToString(id), aead: aead}
+	aead, _ := cipher.NewGCM(block)
+	return Key{ID: hex.EncodeToString(id), aead: aead, nonces: nonces}
 }
 
 // Encrypt returns another ciphertext at each call. The value must not end in a zero byte.
 func (k Key) Encrypt(name, value string) eventlog.EncryptedValue {
+	nonce := make([]byte, k.aead.NonceSize())
+	_, _ = rand.Read(nonce) // it never fails
+	return k.encrypt(nonce, name, value)
+}
+
+// EncryptAlike is Encrypt, but returns the same ciphertext for the same name and value. That reveals only that they are equal.
+func (k Key) EncryptAlike(name, value string) eventlog.EncryptedValue {
+	mac := hmac.New(sha256.New, k.nonces)
+	mac.Write([]byte(name + "\x00" + value))
+	return k.encrypt(mac.Sum(nil)[:k.aead.NonceSize()], name, value)
+}
+
+func (k Key) encrypt(nonce []byte, name, value string) eventlog.EncryptedValue {
 	padded := make([]byte, (len(value)/paddedBytes+1)*paddedBytes)
 	copy(padded, value)
 
-	ciphertext := k.aead.Seal(nil, nil, padded, []byte(name))
+	ciphertext := k.aead.Seal(slices.Clone(nonce), nonce, padded, []byte(name))
 	return eventlog.EncryptedValue{KeyID: k.ID, Ciphertext: base64.StdEncoding.EncodeToString(ciphertext)}
 }
 
 func (k Key) decrypt(name, encoded string) (string, error) {
 	ciphertext, err := base64.StdEncoding.DecodeString(encoded)
-	if err != nil {
+	size := k.aead.NonceSize()
+	if err != nil || len(ciphertext) < size {
 		return "", errDamaged
 	}
 
-	padded, err := k.aead.Open(nil, nil, ciphertext, []byte(name))
+	padded, err := k.aead.Open(nil, ciphertext[:size], ciphertext[size:], []byte(name))
 	if err != nil {
 		return "", errDamaged
 	}

@@ -1,5 +1,5 @@
-// Package unmask encrypts what masking has taken out of a result, and puts it back for code that reads the result.
+// Package unmask encrypts the secrets in results and data, and puts them back for code.
 //
-// It encrypts only the difference between the masked and the true result, because one commit cannot hold both at their
-// largest size.
+// A result is stored masked, beside the encrypted difference to the true one, because one commit cannot hold both at their
+// largest size. Data has references in its strings instead: see package encrypted.
 package unmask

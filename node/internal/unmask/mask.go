@@ -58,23 +58,29 @@ func Restore(masked jsontext.Value, masks eventlog.Masks, ring *secretkey.Ring) 
 		return restoreList(masked, masks, ring)
 	}
 
-	mask := masks[0]
-	if mask.Ciphertext == "" {
-		return nil, nil, ErrLost
-	}
-
-	plaintext, err := ring.Decrypt(AssociatedData, eventlog.EncryptedValue{KeyID: mask.KeyID, Ciphertext: mask.Ciphertext})
+	p, err := decryptPatch(eventlog.EncryptedValue{KeyID: masks[0].KeyID, Ciphertext: masks[0].Ciphertext}, ring)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	var p patch
-	if json.Unmarshal([]byte(plaintext), &p) != nil {
-		return nil, nil, errMisfit
-	}
-
 	actual, err := p.apply(masked)
 	return actual, p.secrets(), err
+}
+
+func decryptPatch(value eventlog.EncryptedValue, ring *secretkey.Ring) (p patch, _ error) {
+	if value.Ciphertext == "" {
+		return p, ErrLost
+	}
+
+	plaintext, err := ring.Decrypt(AssociatedData, value)
+	if err != nil {
+		return p, err
+	}
+
+	if json.Unmarshal([]byte(plaintext), &p) != nil {
+		return p, errMisfit
+	}
+	return p, nil
 }
 
 func restoreList(masked jsontext.Value, masks eventlog.Masks, ring *secretkey.Ring) (_ jsontext.Value, secrets []wire.Secret, _ error) {

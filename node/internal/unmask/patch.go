@@ -4,16 +4,13 @@ import (
 	"bytes"
 	"errors"
 	"io"
-	"regexp"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 )
-
-// stars matches a mask together with the asterisks beside it, since the masked string cannot tell them apart.
-var stars = regexp.MustCompile(`\*{3,}`)
 
 var errMisfit = errors.New("its ciphertext belongs to another result")
 
@@ -91,7 +88,7 @@ func (d *difference) addTokens(masked, actual jsontext.Value) {
 
 // addString finds a fill for each match of stars. Any fills are right if they give the true string.
 func (d *difference) addString(masked, actual string) {
-	pieces := stars.Split(masked, -1)
+	pieces := eventlog.MaskedPlace.Split(masked, -1)
 	last := len(pieces) - 1
 
 	rest := strings.TrimSuffix(strings.TrimPrefix(actual, pieces[0]), pieces[last])
@@ -147,7 +144,7 @@ func (p patch) apply(masked jsontext.Value) (jsontext.Value, error) {
 
 // fill writes the true value of a masked string, and uses up its fills.
 func (p *patch) fill(encoder *jsontext.Encoder, masked string) error {
-	pieces := stars.Split(masked, -1)
+	pieces := eventlog.MaskedPlace.Split(masked, -1)
 
 	var text strings.Builder
 	text.WriteString(pieces[0])

@@ -1,6 +1,7 @@
-package python
+package secretmask
 
 import (
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
@@ -23,8 +24,26 @@ var (
 	ordinaryWord = regexp.MustCompile(`^[a-z]{0,12}$`)
 )
 
-// isSetting says that both the name and the value are those of a plain setting, such as APP_ENV=production. People store
-// those as secrets, since the web UI has no other variables. The value alone cannot tell: a password may be a word, too.
+// GuardedBytesMin is the length of the shortest secret that is encrypted in results and data. Shorter values, such as a port
+// or "prod", occur there by chance.
+const GuardedBytesMin = 8
+
+// AddGuarded adds what is encrypted of a secret: its value and the credentials in it, unless it is only a setting.
+func (m *Mask) AddGuarded(name, value string) {
+	if isSetting(name, value) {
+		return
+	}
+
+	for _, text := range append(credentialsIn(value), value) {
+		text = strings.TrimSpace(text)
+		if len(text) >= GuardedBytesMin {
+			m.AddForms(name, text)
+		}
+	}
+}
+
+// isSetting says that both the name and the value are those of a plain setting, such as APP_ENV=production. People keep
+// those among their secrets. The value alone cannot tell: a password may be a word, too.
 func isSetting(name, value string) bool {
 	return settingName.MatchString(name) && !credentialName.MatchString(name) && settingValue.MatchString(value)
 }
@@ -48,8 +67,8 @@ func credentialsIn(value string) (parts []string) {
 }
 
 func credentialFields(object map[string]any) (values []string) {
-	for name, value := range object {
-		switch value := value.(type) {
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		switch value := object[name].(type) {
 		case map[string]any:
 			values = append(values, credentialFields(value)...)
 		case string:

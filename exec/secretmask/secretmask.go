@@ -22,8 +22,7 @@ const EncodedTimesMax = 6
 const Masked = "***"
 
 // Mask finds the secrets of a function in a text, even if they are encoded there. The zero mask has no
-// secrets. Output and errors are masked. Results and the data of items are not, because programs read
-// them. For stored secrets, see guard in exec/python.
+// secrets.
 type Mask struct {
 	secrets []secret
 	longest int // the most bytes that a secret can take when it is encoded
@@ -110,20 +109,33 @@ func (m Mask) None() bool { return len(m.secrets) == 0 }
 
 // Text masks the secrets in a text.
 func (m Mask) Text(s string) string {
+	return m.Replace(s, func(string, []Place) string { return Masked })
+}
+
+// Replace puts other text in place of each part of a text that has a secret, or several that overlap.
+func (m Mask) Replace(s string, with func(part string, found []Place) string) string {
 	found := m.Find(s)
 	if len(found) == 0 {
 		return s
 	}
+
 	var b strings.Builder
-	shown := 0
-	for _, f := range found {
-		if f.from >= shown {
-			b.WriteString(s[shown:f.from])
-			b.WriteString(Masked)
+	end := 0
+	for len(found) > 0 {
+		from := found[0].from
+		b.WriteString(s[end:from])
+
+		end = found[0].to
+		count := 1
+		for ; count < len(found) && found[count].from < end; count++ {
+			end = max(end, found[count].to)
 		}
-		shown = max(shown, f.to)
+
+		b.WriteString(with(s[from:end], found[:count]))
+		found = found[count:]
 	}
-	b.WriteString(s[shown:])
+
+	b.WriteString(s[end:])
 	return b.String()
 }
 
@@ -184,7 +196,7 @@ func (m Mask) Find(s string) (found []Place) {
 		return nil
 	}
 	m.search(view{text: s}, encodingsMax, &found)
-	slices.SortFunc(found, func(a, b Place) int { return cmp.Compare(a.from, b.from) })
+	slices.SortStableFunc(found, func(a, b Place) int { return cmp.Compare(a.from, b.from) })
 	return found
 }
 

@@ -1,0 +1,97 @@
+package unmask_test
+
+import (
+	"errors"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
+	"github.com/belfryhq/belfry/exec/secretmask"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
+	"github.com/belfryhq/belfry/node/internal/unmask"
+)
+
+func newEncrypter(t *testing.T) (unmask.Encrypter, *secretkey.Ring) {
+	t.Helper()
+
+	ring := &secretkey.Ring{Path: filepath.Join(t.TempDir(), secretkey.File), Own: true}
+	if _, err := ring.Ensure(); err != nil {
+		t.Fatal(err)
+	}
+
+	var secrets secretmask.Mask
+	secrets.AddGuarded("CRM_KEY", "key/4f9a27c1")
+	secrets.AddGuarded("ACCOUNT", "1234567890")
+	return unmask.Encrypter{Secrets: secrets, Key: func() (secretkey.Key, error) { return *ring.KeyAmong(nil), nil }}, ring
+}
+
+func TestCodeGetsTheDataThatPeopleSeeMasked(t *testing.T) {
+	encrypter, ring := newEncrypter(t)
+	many := `{"links":[` + strings.Repeat(`"a?k=key/4f9a27c1",`, 1000) + `""],"n":1}`
+
+	for data, shown := range map[string]string{
+		`{"b":"plain ***","a":1.50}`:                        `{"b":"plain ***","a":1.50}`,
+		`{"url":"a?k=key/4f9a27c1&l=key%2F4f9a27c1","n":1}`: `{"url":"a?k=***&l=***","n":1}`,
+		`{"rows":[{"account":1234567890,"n":1}]}`:           `{"rows":[{"account":"***","n":1}]}`,
+		`{"by":{"key/4f9a27c1":1},"n":1}`:                   `{"by":"***","n":1}`,
+		`{"code":"4938","n":1}`:                             `{"code":"***","n":1}`,
+		`{"code":{"digits":[49,38]}}`:                       `{"code":"***"}`,
+		`{"code":null}`:                                     `{"code":null}`,
+		`{"copied":"a ***[belfry:0:ab:AAAA]"}`:              `{"copied":"***"}`,
+		many:                                                `{"links":"***","n":1}`,
+	} {
+		stored, err := encrypter.Arguments([]byte(data), []string{"code"})
+		if got := string(encrypted.Mask(stored)); err != nil || got != shown {
+			t.Errorf("people see %.80s, want %s: %v", got, shown, err)
+		}
+
+		if again, _ := encrypter.Arguments([]byte(data), []string{"code"}); string(again) != string(stored) {
+			t.Errorf("%.80s is encrypted differently each time", data)
+		}
+
+		if actual, _, err := unmask.Decrypt(stored, ring); err != nil || string(actual) != data {
+			t.Errorf("code gets %.80s, want %.80s: %v", actual, data, err)
+		}
+	}
+}
+
+func TestAnEscapeDoesNotHideACopiedReference(t *testing.T) {
+	encrypter, ring := newEncrypter(t)
+	stored, _ := encrypter.Arguments([]byte(`{"a":"key/4f9a27c1"}`), nil)
+
+	copied, _ := encrypter.Arguments([]byte(strings.Replace(string(stored), "*", `\u002a`, 1)), nil)
+	copied, _ = eventlog.NormalizeJSON(copied)
+
+	if actual, _, err := unmask.Decrypt(copied, ring); err != nil || string(actual) != string(stored) {
+		t.Errorf("code gets %s, want the text that was sent: %v", actual, err)
+	}
+}
+
+func TestASecretCannotNameAnArgument(t *testing.T) {
+	encrypter, _ := newEncrypter(t)
+
+	if _, err := encrypter.Arguments([]byte(`{"key/4f9a27c1":1}`), nil); !errors.Is(err, unmask.ErrSecretInName) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAResultBecomesDataWithoutAKey(t *testing.T) {
+	_, ring := newEncrypter(t)
+	secrets := []wire.Secret{{Name: "CRM_KEY", Value: "key/4f9a27c1"}}
+
+	for masked, actual := range map[string]string{
+		`{"own":"***!","url":"a?k=***&l=***","n":"***"}`: `{"own":"***!","url":"a?k=key/4f9a27c1&l=key%2F4f9a27c1","n":1234567890}`,
+		`"***"`: `{"key/4f9a27c1":[1]}`,
+	} {
+		mask := unmask.NewMask([]byte(masked), &wire.Unmasked{Result: []byte(actual), Secrets: secrets}, ring.KeyAmong(nil))
+		data := eventlog.Masks{mask}.InList(1).AsData([]byte(`["***",` + masked + `]`))
+
+		got, found, err := unmask.Decrypt(data, ring)
+		if want := `["***",` + actual + `]`; err != nil || string(got) != want || len(found) != 1 || found[0] != secrets[0] {
+			t.Errorf("code gets %s with %v, want %s: %v", got, found, want, err)
+		}
+	}
+}
