@@ -1,9 +1,7 @@
 package cluster_test
 
 import (
-	"archive/tar"
 	"bytes"
-	"io"
 	"io/fs"
 	"net/http"
 	"os"
@@ -12,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klauspost/compress/s2"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/unpack"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -136,7 +134,7 @@ func TestNoTokenIsWrittenAnywhere(t *testing.T) {
 	if out, err := backup.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	places := map[string][]byte{"the backup": unpacked(t, file)}
+	places := map[string][]byte{"the backup": unpack.Backup(t, file)}
 	for _, c := range cluster.Commits(t, d.log) {
 		places["the log"] = append(places["the log"], c.Body...)
 	}
@@ -159,29 +157,5 @@ func TestNoTokenIsWrittenAnywhere(t *testing.T) {
 				t.Errorf("%s holds the token %s", name, secret)
 			}
 		}
-	}
-}
-
-// unpacked returns the content of all parts of a backup.
-func unpacked(t *testing.T, file string) (all []byte) {
-	t.Helper()
-	raw, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for parts := tar.NewReader(bytes.NewReader(raw)); ; {
-		header, err := parts.Next()
-		if err != nil {
-			return all
-		}
-		var part io.Reader = parts
-		if strings.HasSuffix(header.Name, ".s2") {
-			part = s2.NewReader(parts)
-		}
-		content, err := io.ReadAll(part)
-		if err != nil {
-			t.Fatal(err)
-		}
-		all = append(all, content...)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/unpack"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -107,7 +108,7 @@ func (v vault) wantNoValueOnDisk() {
 	seesEvents := false
 	err := filepath.WalkDir(v.node.Dir, func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.Type().IsRegular() {
-			_, plain := unpack(v.t, path, must[[]byte](v.t)(os.ReadFile(path)))
+			_, plain := unpack.File(v.t, path, must[[]byte](v.t)(os.ReadFile(path)))
 			content := string(plain)
 			v.wantNoValue(path, content)
 			seesEvents = seesEvents || strings.Contains(content, "belfry.secret.created")
@@ -169,7 +170,7 @@ func TestNoStoredSecretIsWrittenAnywhere(t *testing.T) {
 	_, notes, _ := v.node.Belfry("backup", file)
 	v.want(notes, "secrets.key")
 
-	saved := string(unpacked(t, file))
+	saved := string(unpack.Backup(t, file))
 	v.wantNoValue("the backup", saved)
 	if !strings.Contains(saved, "belfry.secret.created") || strings.Contains(saved, "belfry-secrets-key") {
 		t.Error("the backup has no readable events, or has the key")
