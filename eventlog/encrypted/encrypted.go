@@ -51,6 +51,15 @@ func Parse(text string) (v Value, ok bool) {
 	return Value{KeyID: fields[2], Ciphertext: fields[3], Part: part}, true
 }
 
+// Values returns what the references in a text say, in their order.
+func Values(text []byte) (values []Value) {
+	Replace(text, func(v Value) string {
+		values = append(values, v)
+		return ""
+	})
+	return values
+}
+
 // Replace returns a text with another text in place of each reference. It returns the same slice if there is none.
 func Replace(text []byte, with func(Value) string) []byte {
 	if !bytes.Contains(text, []byte(prefix)) {

@@ -1,12 +1,14 @@
 package command
 
 import (
+	"slices"
 	"time"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
@@ -136,7 +138,7 @@ func describeAbort(state *projection.State, end *eventlog.Event, job *projection
 func stepResults(state *projection.State, job *projection.Job) jsontext.Value {
 	var steps []eventlog.RunStep
 	for _, step := range state.Steps(job) {
-		steps = append(steps, eventlog.RunStep{Name: step.Name, Kind: step.Kind, Result: step.Result})
+		steps = append(steps, eventlog.RunStep{Name: step.Name, Kind: step.Kind, Result: stepAsData(&step.RunStep)})
 	}
 
 	encoded, err := json.Marshal(steps, jsontext.AllowInvalidUTF8(true))
@@ -144,4 +146,17 @@ func stepResults(state *projection.State, job *projection.Job) jsontext.Value {
 		return nil
 	}
 	return encoded
+}
+
+// stepAsData returns the result of a step with references to its secrets. Only a signal brings references of its own.
+func stepAsData(step *eventlog.RunStep) jsontext.Value {
+	if step.Kind == eventlog.StepWaitFor {
+		return step.Result
+	}
+
+	result := encrypted.Mask(step.Result)
+	if slices.ContainsFunc(step.Masks, func(m eventlog.Mask) bool { return m.Ciphertext == "" }) { // the report must still run
+		return result
+	}
+	return step.Masks.AsData(result)
 }

@@ -68,6 +68,10 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 	case api.HeldSecretsKey:
 		a.Message = "a secret of the function cannot be decrypted; set it again, or bring back secrets.key"
 		a.Remedy = "belfry secret list"
+		if p.live.HeldBySecrets(p.state.EffectiveFunction(job)) == nil {
+			a.Message = "a secret in the run's data or steps cannot be decrypted; add the missing key to secrets.key, and the run continues"
+			a.Remedy = "belfry cluster status"
+		}
 	case api.HeldPreparing:
 		explainPackages(p, job, held.Error, a)
 	case api.HeldFunctionPaused:

@@ -114,6 +114,9 @@ func (p *present) heldDue(job *projection.Job) *api.Held {
 	if held := p.live.HeldBySecrets(p.state.EffectiveFunction(job)); held != nil {
 		return held
 	}
+	if held := p.live.HeldByKey(job); held != nil {
+		return held
+	}
 	if held := p.live.HeldByPackages(f, job); held != nil {
 		return held
 	}

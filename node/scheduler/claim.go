@@ -91,7 +91,7 @@ func (d *dispatcher) claimNext(pool string, r round, at eventlog.Time, now time.
 	next = d.limitPrefetch(next)
 
 	unfit, waits := d.unfitExecutors(next, now)
-	if waits {
+	if waits || d.executors.waitsForKey(next) {
 		queue.ParkRun(next)
 		d.decider.holds++
 		return true

@@ -101,7 +101,7 @@ func (c *Config) unmaskStep(state *projection.State, step *wire.Step, masks even
 		return unreadable(step.Name, masks, "only its masked form is stored, because a node or an executor was of an earlier release or secrets.key was missing: "+
 			"correct that, then rerun with restart, which repeats the finished steps")
 	case err != nil:
-		return unreadable(step.Name, masks, fmt.Sprintf("node %s cannot decrypt it, because %v: add the former key to secrets.key on each node, then rerun with keep_steps", c.Node, err))
+		return unreadable(step.Name, masks, fmt.Sprintf("node %s cannot decrypt it, because %v: rerun with restart, which repeats the finished steps", c.Node, err))
 	}
 
 	step.Result = result

@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/scheduler/fair"
 	"github.com/belfryhq/belfry/projection"
 )
 
-// SecretKeys returns the ids of this node's keys, and of those that the stored secrets need. Both may be a second old. It
+// SecretKeys returns the ids of this node's keys, and of those that stored secrets and waiting runs need. Both may be a second old. It
 // waits for neither the state nor the disk, so heartbeats can call it.
 func (s *Scheduler) SecretKeys() (own, needed []string) {
 	if ids := s.dispatcher.neededKeys.Load(); ids != nil {
@@ -18,13 +19,59 @@ func (s *Scheduler) SecretKeys() (own, needed []string) {
 	return s.cfg.SecretsKey.LastIDs(), needed
 }
 
-// checkSecretKeys reads secrets.key once a second while a key is missing.
+// checkSecretKeys looks for new keys once a second, and lets the runs continue that have waited for one.
 func (d *dispatcher) checkSecretKeys() {
+	ring := d.cfg.SecretsKey
+	x := d.executors
+
 	needed := keysInUse(d.decider.state)
-	if slices.ContainsFunc(needed, d.cfg.SecretsKey.Misses) {
-		_, _ = d.cfg.SecretsKey.Read() // cluster.status reports the error
+	if slices.ContainsFunc(needed, ring.Misses) {
+		_, _ = ring.Read() // cluster.status reports the error
+	} else {
+		ring.Refresh()
+	}
+
+	missing := slices.DeleteFunc(slices.Clone(x.awaitedKeys), func(id string) bool { return !ring.Misses(id) })
+	if len(missing) < len(x.awaitedKeys) {
+		x.awaitedKeys = missing
+		d.decider.ready.UnparkRuns()
+	}
+
+	if len(missing) > 0 { // a successor must have this node's keys too, or it would hand back
+		needed = slices.Concat(needed, missing, ring.LastIDs())
 	}
 	d.neededKeys.Store(&needed)
+}
+
+func (x *executors) awaitKey(id string) {
+	if !slices.Contains(x.awaitedKeys, id) {
+		x.awaitedKeys = append(x.awaitedKeys, id)
+		x.cfg.Logger.Warn("runs wait, as this node cannot decrypt their secrets: add the missing key to secrets.key", "key", id)
+	}
+}
+
+// waitsForKey says that a due job needs a missing key. The first such job is claimed and handed back: see attempts.decrypt.
+func (x *executors) waitsForKey(next fair.Choice) bool {
+	if len(x.awaitedKeys) == 0 || next.StartsCalls {
+		return false
+	}
+
+	key := x.cfg.missingKey(x.decider.state, x.decider.state.Job(next.ID))
+	if key != "" {
+		x.awaitKey(key)
+	}
+	return key != ""
+}
+
+// HeldByKey says why a due job waits if its data or its steps need a key that this node is missing. Otherwise it is nil.
+func (l Live) HeldByKey(job *projection.Job) *api.Held {
+	x := l.dispatcher.executors
+
+	key := x.cfg.missingKey(x.decider.state, job)
+	if key == "" {
+		return nil
+	}
+	return &api.Held{Reason: api.HeldSecretsKey, Error: fmt.Sprintf("node %s cannot decrypt a secret in the run without the key %s", x.cfg.Node, key)}
 }
 
 // keysInUse returns the ids of the keys that the stored secrets need.

@@ -76,11 +76,12 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 		return
 	}
 	spec := specOf(t.decider.state, job, a.function, a.user.ID, user)
-	if failure := t.unmaskSteps(e, job, &spec); failure != nil {
-		t.end(a, command.EndedFailed, command.Reported{FunctionVersion: a.function.Version, Final: true, Error: *failure})
+	if !t.decrypt(e, a, &spec, withCode) {
 		return
 	}
-	spec.EncryptsResults = t.cfg.encryptsResults()
+	level, _ := t.cfg.EventLevel()
+	spec.EncryptsResults = level >= eventlog.LevelMasks
+	spec.EncryptsData = level >= eventlog.LevelSafeDefaults
 	spec.HoldsOutput = t.cfg.readsHeldOutput()
 	if !t.cfg.storesChoices() {
 		spec.StepTries = 0
@@ -101,7 +102,7 @@ func (t *attempts) pack(e *executor, a *attempt, withCode bool) {
 		spec.Group = t.decider.state.GroupOf(l, job.ID)
 	}
 	if withCode { // it is sent again, so a recall may have missed it
-		a.recalled = t.mustNotStart(a) || t.executors.unreadableSecret(e, a.function) != ""
+		a.recalled = spec.Recalled || t.mustNotStart(a) || t.executors.unreadableSecret(e, a.function) != ""
 		spec.Recalled = a.recalled
 	}
 	if e.knows.secrets && !spec.Recalled {
@@ -144,8 +145,10 @@ func bytesInBatch(s *wire.RunSpec) int {
 	for _, version := range s.OtherVersions {
 		bytes += 2*(len(version.Signature)+len(version.ModelFields)) + specBytes // with escapes
 	}
-	for _, secret := range s.Secrets {
-		bytes += len(`{"name":"","value":"","plain":true},`) + len(secret.Name) + len(secret.Error) + len(`\u0000`)*len(secret.Value)
+	for _, secrets := range [][]wire.Secret{s.Secrets, s.DataSecrets} {
+		for _, secret := range secrets {
+			bytes += len(`{"name":"","value":"","plain":true},`) + len(secret.Name) + len(secret.Error) + len(`\u0000`)*len(secret.Value)
+		}
 	}
 	return bytes
 }

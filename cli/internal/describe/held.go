@@ -61,7 +61,7 @@ func Held(h *api.Held) string {
 	case api.HeldOldExecutor:
 		return "the executors of its pool are too old for its steps, files, packages, secrets or settings: upgrade one"
 	case api.HeldSecretsKey:
-		return cmp.Or(render.Printable(h.Error), "a secret cannot be decrypted") + ": set it again, or bring back secrets.key"
+		return cmp.Or(render.Printable(h.Error), "a secret cannot be decrypted") + ": bring back secrets.key, or set a stored secret again"
 	case api.HeldRestored:
 		return "Belfry is in recovery mode: see belfry cluster resume --help"
 	case api.HeldDrained:

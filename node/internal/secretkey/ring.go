@@ -56,6 +56,16 @@ func (r *Ring) Peek() ([]Key, error) {
 	return keys, err
 }
 
+// Refresh adds the file's new keys to those in use, and drops none.
+func (r *Ring) Refresh() {
+	keys, _ := read(r.Path) // cluster.status reports the error
+
+	added := slices.DeleteFunc(keys, func(k Key) bool { return !r.Misses(k.ID) })
+	if len(added) > 0 {
+		r.last.Store(new(slices.Concat(r.lastKeys(), added)))
+	}
+}
+
 func read(path string) ([]Key, error) {
 	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil, ErrMissing

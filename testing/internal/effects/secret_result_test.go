@@ -243,7 +243,7 @@ func TestRulesAndAutomationsFailOnlyIfTheySelectAMaskedValue(t *testing.T) {
 	}
 }
 
-func TestARunWithoutTheKeyOfItsResultsFailsAndCanBeRerun(t *testing.T) {
+func TestARunWithoutTheKeyOfItsResultsWaitsForIt(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	n := startSite(t)
@@ -262,11 +262,11 @@ note(url)`)
 	n.client = n.process.Client(api.Admin)
 
 	n.do("run.signal", fields{"id": run, "name": "go"})
-	n.wantError(run, "SecretUnreadable", "the secret SITE", "secrets.key is missing", "keep_steps")
+	n.awaitRun(run, "waits for the key", func(r api.Run) bool { return r.Held != nil && r.Held.Reason == api.HeldSecretsKey })
 	n.wantNotes()
 
 	n.must(os.Rename(key+".old", key))
-	n.wantResult(n.rerun(run), "null")
+	n.wantResult(run, "null")
 	n.wantNotes(siteFirst + "/7")
 }
 
