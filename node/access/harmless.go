@@ -26,7 +26,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.User]():  meta + "first_name last_name is_superuser",
 		reflect.TypeFor[api.Roles](): "roles",
 
-		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry retry_on no_retry_on on_failure on_executor_loss pool isolation
+		reflect.TypeFor[api.Function](): meta + owned + `description version timeout memory_limit retry retry_on no_retry_on confidential on_failure on_executor_loss pool isolation
 			keep_worker runs_per_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused task built_in`,
 		reflect.TypeFor[eventlog.Task]():      "name app module async hash types_hash model_fields schema on_abort code_pool", // the defaults in a signature are code
 		reflect.TypeFor[api.FunctionPaused](): "since by",

@@ -237,6 +237,8 @@ const (
 	CPULimitMin = eventlog.Duration(100 * time.Millisecond)
 	// RetryClassesMax bounds retry_on and no_retry_on, which travel with each attempt.
 	RetryClassesMax = 50
+	// ConfidentialMax bounds the names in confidential, which the leader looks up in the data of each new job.
+	ConfidentialMax = 50
 	// KillAfterMin lets code receive its exception before it is killed.
 	KillAfterMin = eventlog.Duration(100 * time.Millisecond)
 	// KillAfterMax bounds how long a cancel may wait for code that ignores it.

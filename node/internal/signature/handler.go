@@ -16,7 +16,7 @@ func HandlerWarning(function string, given Signature, handler string, taken Sign
 
 	var problems []string
 	for _, p := range given.Fields {
-		if _, isTaken := taken.field(p.Name); !isTaken && !taken.hasKwargs {
+		if _, isTaken := taken.field(p.Name); !isTaken && taken.kwargs == "" {
 			problems = append(problems, fmt.Sprintf("does not take %q", p.Name))
 		}
 	}

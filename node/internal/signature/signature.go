@@ -27,8 +27,20 @@ type Signature struct {
 	// Annotated names the Fields whose Type comes from an annotation. A default only suggests a type.
 	Annotated []string
 	decorated bool
-	known     bool // execute was found, and no decorator may change it
-	hasKwargs bool
+	known     bool   // execute was found, and no decorator may change it
+	args      string // the name after *
+	kwargs    string // the name after **
+}
+
+// Names says whether the signature shows a parameter of this name, other than *args and **kwargs.
+func (s Signature) Names(name string) bool {
+	p, found := s.field(name)
+	return found && !p.FromKwargs
+}
+
+// MayTake is false if the function is known to take no argument of this name.
+func (s Signature) MayTake(name string) bool {
+	return !s.known || s.Names(name) || name == s.args || s.kwargs != "" && name != s.kwargs
 }
 
 // Named returns the named parameters, with only Name and Required. It returns nil if a decorator may change them.
@@ -75,7 +87,7 @@ func Read(code string) Signature {
 	}
 	return Signature{
 		Fields: last.parameters, Annotated: last.annotated, decorated: last.decorated,
-		known: last.code != "" && !last.decorated, hasKwargs: last.kwargs != "",
+		known: last.code != "" && !last.decorated, args: last.args, kwargs: last.kwargs,
 	}
 }
 
@@ -85,6 +97,7 @@ type definition struct {
 	decorated  bool
 	parameters []api.Parameter
 	annotated  []string
+	args       string // the name after *
 	kwargs     string // the name after **
 	indent     int    // of the body
 	// uncertain says that later statements may not run, or may see keys that the data does not have.
@@ -103,6 +116,8 @@ func (d *definition) readHead(head tokens) {
 		switch name := part.text(0); {
 		case name == "*" && part.text(1) == "*":
 			d.kwargs = part.text(2)
+		case name == "*":
+			d.args = part.text(1)
 		case n == 0, d.decorated && name == "current_user", name == "", !isWord(name[0]): // the user comes first, unless a decorator moves it
 		default:
 			declaration, value := part.cut("=")

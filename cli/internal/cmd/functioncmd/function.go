@@ -78,22 +78,23 @@ func bindForm(form *crud.Form) *formOptions {
 	form.Parse("lock", bind.StringFlag("lock", "the `FILE` with the exact versions of its packages; '' for the newest ones (default: Belfry keeps or makes one)"), readLock)
 	form.Parse("env", bind.StringsFlag("env", "`NAME` of a secret or a variable that the code gets in its environment, 'NAME?' if it is optional, or 'PREFIX*'; repeat it for more; '' for none"),
 		readNames)
-	form.Repeat("retry_on", readClasses)
-	form.Repeat("no_retry_on", readClasses)
+	form.Repeat("retry_on", readList)
+	form.Repeat("no_retry_on", readList)
+	form.Repeat("confidential", readList)
 	return opts
 }
 
 func readNames(v bind.Value) (any, error) { return v.Names(), nil }
 
-// readClasses also takes several names in one flag, with commas between them.
-func readClasses(v bind.Value) (any, error) {
-	classes := []string{}
+// readList also takes several names in one flag, with commas between them.
+func readList(v bind.Value) (any, error) {
+	list := []string{}
 	for _, names := range v.Names() {
 		for name := range strings.SplitSeq(names, ",") {
-			classes = append(classes, strings.TrimSpace(name))
+			list = append(list, strings.TrimSpace(name))
 		}
 	}
-	return classes, nil
+	return list, nil
 }
 
 func (o *formOptions) readCode(v bind.Value) (any, error) {

@@ -1,0 +1,126 @@
+package confidential
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/internal/signature"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// signatureField is in each signature that Celery has written.
+const signatureField = `"subtask_type"`
+
+func mayHaveOtherCalls(data jsontext.Value) bool {
+	isEncoded := bytes.Contains(data, []byte(`"content_encoding"`)) && bytes.Contains(data, []byte(signature.Envelope))
+	return isEncoded || bytes.Contains(data, []byte(signatureField))
+}
+
+func declaringTasks(state *projection.State) (tasks []*eventlog.FunctionSpec) {
+	for _, r := range state.Records(eventlog.EntityFunction) {
+		if f := r.(*projection.Function); f.IsTask() && len(f.Confidential) > 0 {
+			tasks = append(tasks, &f.FunctionSpec)
+		}
+	}
+	return tasks
+}
+
+// otherCalls finds the arguments in the signatures within a value: links, callbacks, the body of a chord, and signatures that
+// are arguments themselves.
+func (s *search) otherCalls(at jsontext.Pointer, value jsontext.Value) {
+	if len(s.tasks) == 0 || !bytes.Contains(value, []byte(signatureField)) {
+		return
+	}
+
+	members := membersOf(value)
+	called := textOf(members["task"])
+	mapped := textOf(membersOf(members["task"])["task"]) // the arguments of celery.map and celery.starmap are task and it
+
+	for _, f := range s.tasks {
+		switch f.Task.Name {
+		case called:
+			s.signature(f, at, members)
+		case mapped:
+			s.doubt(at.AppendToken("it"))
+		}
+	}
+
+	for name, member := range members {
+		s.otherCalls(at.AppendToken(name), member)
+	}
+	for n, member := range elementsOf(value) {
+		s.otherCalls(element(at, n), member)
+	}
+}
+
+// signature finds the arguments in a signature of f. Celery may put others before the positional ones, such as a result.
+func (s *search) signature(f *eventlog.FunctionSpec, at jsontext.Pointer, members map[string]jsontext.Value) {
+	s.named(f, at.AppendToken("kwargs"), membersOf(members["kwargs"]))
+
+	isImmutable := members["immutable"].Kind() == jsontext.KindTrue
+	parameters := len(signature.Positional(f.Task))
+
+	for n, value := range elementsOf(members["args"]) {
+		argument := element(at.AppendToken("args"), n)
+		if isImmutable {
+			s.positional(f, n, argument, value)
+			continue
+		}
+
+		for position := n; position <= max(n, parameters); position++ {
+			if HasPosition(f, position) {
+				s.doubt(argument)
+			}
+		}
+	}
+}
+
+// encoded adds the body of a message if it may have a confidential argument, and the sender's description of its arguments.
+func (s *search) encoded(f *eventlog.FunctionSpec, at jsontext.Pointer, envelope map[string]jsontext.Value) {
+	if envelope["body"] == nil {
+		return
+	}
+
+	var body []byte
+	_ = json.Unmarshal(envelope["body"], &body) // a large one is in a file
+	headers := membersOf(envelope["headers"])
+
+	isCompressed := textOf(headers["compression"]) != ""
+	mayCall := func(other *eventlog.FunctionSpec) bool {
+		return isCompressed && body != nil || bytes.Contains(body, []byte(other.Task.Name))
+	}
+	if len(f.Confidential) == 0 && !slices.ContainsFunc(s.tasks, mayCall) {
+		return
+	}
+
+	s.parts[at.AppendToken("body")] = argumentsInBody(f, body)
+	for _, name := range []string{"argsrepr", "kwargsrepr"} {
+		if text := textOf(headers[name]); text != "" && text != "()" && text != "[]" && text != "{}" {
+			s.doubt(at.AppendToken("headers").AppendToken(name))
+		}
+	}
+}
+
+// argumentsInBody returns the confidential arguments of the task itself, if the body is plain JSON.
+func argumentsInBody(f *eventlog.FunctionSpec, body jsontext.Value) (arguments []Argument) {
+	argsAndKwargs := elementsOf(body)
+	if len(argsAndKwargs) < 2 {
+		return nil
+	}
+
+	inner := search{parts: Parts{}}
+	inner.named(f, "/kwargs", membersOf(argsAndKwargs[1]))
+	for n, value := range elementsOf(argsAndKwargs[0]) {
+		inner.positional(f, n, element("/args", n), value)
+	}
+
+	for _, part := range slices.Sorted(maps.Keys(inner.parts)) { // equal data must give equal references
+		arguments = append(arguments, inner.parts[part]...)
+	}
+	return arguments
+}
