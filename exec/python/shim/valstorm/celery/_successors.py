@@ -8,6 +8,7 @@ crashed. Each message on that way has the property belfry_work, which node/comma
     until       the id of the task that ends it; null for the message's own, which may be the id of its run
     decides     its failure is that of the work; false for the members of a chord, whose failures come together
     succeeds    its sender has not done the work by completing
+    has_caller  a caller waits for the result of the task that ends it; absent if false
 """
 
 from __future__ import annotations
@@ -27,15 +28,22 @@ UNLOCK = "celery.chord_unlock"
 class Work:
     """The work of the running task."""
 
-    def __init__(self, request: Record) -> None:
+    def __init__(self, request: Record, has_caller: bool) -> None:
         self.request = request
         self.inherited = None if run.failure else _inherited_by(request)
+        self._has_caller = has_caller
 
         self.is_sender = False
         self.has_served_chord = False  # it has counted itself in a chord, or has sent a task that will
 
         # The task whose end is told to the result backend, and the run that repeats it. A queued item has no run.
         self.origin: Record = {"task": request["task"], "run": run.id}
+
+    def answers_caller(self) -> bool:
+        """Whether a caller gets the result of the running task from Belfry."""
+        if self.inherited:
+            return bool(self.inherited.get("has_caller")) and self.inherited["until"] == self.request["id"]
+        return self._has_caller
 
     def ended_by(self, signature: Record) -> Record | None:
         """Returns the inherited work if the signature leads to its end. A retried member inherits its own work."""
@@ -53,7 +61,10 @@ class Work:
 
         decides = is_last or task != UNLOCK and not is_in_chord(canvas)
         succeeds = work["decides"] or task_id == own_id and not is_polling
-        return {"run": work["run"], "until": work["until"], "decides": decides, "succeeds": succeeds}
+        handed = {"run": work["run"], "until": work["until"], "decides": decides, "succeeds": succeeds}
+        if work.get("has_caller", self._has_caller):
+            handed["has_caller"] = True
+        return handed
 
 
 def _inherited_by(request: Mapping[str, Any]) -> Record | None:
@@ -65,8 +76,8 @@ _current: ContextVar[Work | None] = ContextVar("work", default=None)
 
 
 @contextmanager
-def running(request: Record) -> Iterator[Work]:
-    work = Work(request)
+def running(request: Record, has_caller: bool) -> Iterator[Work]:
+    work = Work(request, has_caller)
     token = _current.set(work)
     try:
         yield work

@@ -18,7 +18,7 @@ from valstorm._attempt import has_next_attempt
 from valstorm._frames import locals_of
 from valstorm._retry import Fail, Snooze
 from valstorm._run import run
-from valstorm.celery import _chords, _successors, _unsent
+from valstorm.celery import _chords, _ignored_result, _successors, _unsent
 from valstorm.celery._aborted import announce_revoked
 from valstorm.celery._beat_hooks import add_headers
 from valstorm.celery._item import time_of
@@ -89,7 +89,7 @@ class Tracer:
         if WORK_ID in request["properties"]:
             run._spec["work_id"] = request["properties"][WORK_ID]
 
-        with _successors.running(request) as work:
+        with _successors.running(request, _ignored_result.has_caller(data)) as work:
             return self._run_request(task, data, retries, work)
 
     def _run_request(self, task: Any, data: Record, retries: Retries, work: _successors.Work) -> Any:
@@ -133,7 +133,7 @@ class Tracer:
         if info is None and is_rerun():
             _chords.list_older_failure(task.backend, request)
         if info is None:
-            return _storable(value, text)
+            return None if _ignored_result.is_ignored(task, work) else _storable(value, text)
         if isinstance(info.retried_error or info.retval, task.throws or ()):
             _sentry_support.skip(info.retried_error or info.retval)
 

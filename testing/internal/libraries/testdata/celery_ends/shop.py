@@ -191,6 +191,16 @@ def silent():
     pass
 
 
+@app.task(bind=True, ignore_result=True)
+def private(self, value, hands_on=False):
+    return self.replace(private.s(value)) if hands_on else value
+
+
+@app.task
+def calls_private(value):
+    return valstorm.call_each(private.name, [{"value": value}, {"value": value, "hands_on": True}])
+
+
 @app.task
 def join(values):
     return values

@@ -109,6 +109,20 @@ class Successors(unittest.TestCase):
         until(lambda: belfry.trigger.get(trigger)["last_run"]["status"] == "Completed")
 
 
+class IgnoredResults(unittest.TestCase):
+    def test_a_message_leaves_none(self):
+        for result in (
+            shop.private.delay("link"), app.send_task("shop.private", ["link"]),
+            echo.apply_async(["link"], ignore_result=True),
+        ):
+            run = ended(result)
+            self.assertEqual((run["status"], run.get("result")), ("Completed", None))
+
+    def test_the_next_link_and_a_caller_get_it(self):
+        self.assertEqual(get(app.AsyncResult((shop.private.s("link") | echo.s())().id)), "link")
+        self.assertEqual(get(shop.calls_private.delay("link")), ["link", "link"])
+
+
 class Chords(unittest.TestCase):
     def failure_of(self, joined):
         self.assertRaises(ChordError, get, app.AsyncResult(joined.id))
