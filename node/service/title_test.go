@@ -6,7 +6,6 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/projection"
 )
 
 func TestOnlyReadersOfContentsSeeArgumentsInATitle(t *testing.T) {
@@ -106,32 +105,6 @@ func TestOnlyARuleThatAsksPassesTheTitle(t *testing.T) {
 		r.tell(`item.list {"rule":"mixed"} => {"records":[{"data":{"t":"none"}}]}`)
 		r.tell(`item.list {"rule":"plain"} => {"records":[{"data":{"name":"t1","title":null}}]}`)
 		r.tell(`item.list {"rule":"whole"} => {"records":[{"data":{"e":{"name":"t1","title":null},"t":"mail(order=4711)"}}]}`)
-	})
-}
-
-func TestAFunctionAsksItsRunForTheTitleOfTheEvent(t *testing.T) {
-	withRunByHand(t, func(r *byHand) {
-		r.tell(createMailTask)
-		r.tell(`rule.create {"name":"plain","subject":"belfry.feed.item.*.failed","function":"hello"}`)
-		item := r.must("a", "item.create", "", `{"name":"t1","function":"mail","after":"0s","data":{"order":4711,"_celery":{"id":"t1"}}}`)
-		r.testCluster.end(item, command.EndedFailed)
-
-		alert := r.must("a", "item.get", "", `{"name":"plain"}`)
-		err := r.leader.cfg.Scheduler.Look(func(st *projection.State) {
-			job := *st.Job(alert)
-			if got := command.EventTitle(st, &job); got != "mail(order=4711)" {
-				t.Errorf("the title is %q", got)
-			}
-
-			job.Live = new(*job.Live)
-			job.Live.Origins = []string{"function hello"}
-			if got := command.EventTitle(st, &job); got != "" {
-				t.Errorf("an event of another function has the title %q", got)
-			}
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
 	})
 }
 

@@ -13,11 +13,15 @@ import (
 )
 
 const (
-	ofSync        = `{"name":"Sync","trigger":{"id":"sts_1"},"time":"2026-01-05T06:00:00.000Z","link":"http://belfry/runs/1","failures_in_a_row":1,`
+	ofSync        = `{"name":"Sync","trigger":{"id":"sts_1","name":"Sync"},"time":"2026-01-05T06:00:00.000Z","link":"http://belfry/runs/1","failures_in_a_row":1,`
 	syncFailed    = ofSync + `"type":"belfry.run.failed","error":{"type":"OSError","message":"[a](b)"}}`
 	syncRecovered = ofSync + `"type":"belfry.run.completed","recovered":true}`
 
-	payFailed = `{"run":"run_1","function":"pay","title":"pay(id=7)","attempts":1,"first_scheduled_for":"2026-01-05T06:00:00.000Z","error":{"type":"OSError","message":"down"}}`
+	// Each field that may have an argument or the result has the code 493817.
+	payCompleted = `{"type":"belfry.item.completed","name":"pay 493817","key":"pay/493817","result":"493817","function":{"name":"pay"},"trigger":null,` +
+		`"called_by":{"run":"run_2","name":"order 493817"},"time":"2026-01-05T06:00:00.000Z","link":"http://belfry/runs/1","failures_in_a_row":0}`
+
+	payFailed = `{"run":"run_1","function":"pay","title":"pay","attempts":1,"first_scheduled_for":"2026-01-05T06:00:00.000Z","error":{"type":"OSError","message":"down"}}`
 )
 
 // installWithReceiver returns a template whose requests go to a server of the test, and the body of the last one.
@@ -40,8 +44,8 @@ func installWithReceiver(t *testing.T, name string) (f ready, body *atomic.Value
 func TestWhatAnAlertSends(t *testing.T) {
 	t.Parallel()
 	merged := wire.RunSpec{Count: 9, Origins: []string{"schedule Sync", "function mail"}, OriginsLeftOut: 3}
-	ofPay := wire.RunSpec{EventTitle: "pay(id=7)", Origins: []string{"function pay"}}
-	paySilent := wire.RunSpec{EventTitle: "pay(id=7)", Key: "pay", AfterMS: 3000}
+	ofPay := wire.RunSpec{Origins: []string{"function pay"}}
+	paySilent := wire.RunSpec{Key: "pay", AfterMS: 3000}
 	handler := wire.RunSpec{Failure: []byte(payFailed)}
 
 	for name, cases := range map[string][]struct {
@@ -51,10 +55,10 @@ func TestWhatAnAlertSends(t *testing.T) {
 		"slack": {
 			{merged, syncFailed, `/runs/1\nAffected: schedule Sync, function mail (and 3 more from others)"`},
 			{merged, `{"text":"Look"}`, `"Look (and 8 more for this rule)\nAffected: schedule Sync, function mail`},
-			{ofPay, syncFailed, `"pay(id=7) failed\nOSError`},
-			{ofPay, syncFailed, `/runs/1"`},
-			{paySilent, `{"function":{"name":"pay"},` + syncRecovered[1:], `"pay has not succeeded for 3s`},
-			{handler, `{"text":"Hi","password":"x"}`, `"pay(id=7) failed with OSError: down\nRun: run_1"`},
+			{ofPay, payCompleted, `"pay completed\n2026-01-05 06:00:00 UTC\nhttp://belfry/runs/1"`},
+			{wire.RunSpec{Failure: []byte(payFailed), Link: "http://belfry/runs/run_2"}, `{}`, `\nRun: http://belfry/runs/run_1"`},
+			{paySilent, payCompleted, `"pay has not succeeded for 3s`},
+			{handler, `{"text":"Hi","password":"x"}`, `"pay failed with OSError: down\nRun: run_1"`},
 			{handler, syncFailed, `\nRun: run_1\nIt ran for an event of Sync\nOSError`},
 			{handler, `{"function":{"name":"pay"},` + syncRecovered[1:], `\nIt ran for an event of pay\nhttp`},
 			{wire.RunSpec{Origins: []string{"schedule Sync"}}, syncFailed, `/runs/1"`},
@@ -62,6 +66,8 @@ func TestWhatAnAlertSends(t *testing.T) {
 		},
 		"webhook": {
 			{handler, `{"password":"x"}`, `"data": {}`},
+			{wire.RunSpec{DataFrom: "rule"}, payCompleted, `"result": "493817"`},
+			{wire.RunSpec{DataFrom: "message"}, `{"name":"Ann","result":7}`, `"data": {"name": "Ann", "result": 7}`},
 			{handler, syncFailed, `It ran for an event of Sync\nOSError`},
 		},
 		"teams": {
@@ -85,6 +91,20 @@ func TestWhatAnAlertSends(t *testing.T) {
 			if outcome.Kind != wire.Completed || !strings.Contains(body.Load().(string), c.want) {
 				t.Errorf("%s sends %s with the error %+v, want %s", name, body.Load(), outcome.Error, c.want)
 			}
+		}
+	}
+}
+
+func TestAnAlertOmitsArgumentsAndResults(t *testing.T) {
+	t.Parallel()
+
+	for _, name := range []string{"slack", "teams", "pagerduty", "webhook"} {
+		f, body := installWithReceiver(t, name)
+		f.attemptOf(t, wire.RunSpec{Rule: "all", DataFrom: "message", Data: []byte(payCompleted), EventTitle: "pay(code=493817)"})
+
+		sent, _ := body.Load().(string)
+		if strings.Contains(sent, "493817") || !strings.Contains(sent, "pay completed") || !strings.Contains(sent, "http://belfry/runs/1") {
+			t.Errorf("%s sends %s, want only the function and the link", name, sent)
 		}
 	}
 }

@@ -61,7 +61,7 @@ func (f ready) attemptOf(t *testing.T, own wire.RunSpec) (outcome wire.Outcome, 
 		Run: "run_1", Attempt: max(own.Attempt, 1), MaxAttempts: *f.Retry.MaxAttempts, Function: "fun_1", FunctionName: f.Name, Version: 1, Code: f.Code, Env: f.Env,
 		User: []byte(`{"id":"ada"}`), UserID: "ada", TimeoutMS: wait.Timeout.Milliseconds(), MemoryLimit: 512 << 20,
 		Data: own.Data, DataFrom: own.DataFrom, Rule: own.Rule, AfterMS: own.AfterMS, Count: own.Count, Origins: own.Origins, OriginsLeftOut: own.OriginsLeftOut,
-		Failure: own.Failure, EventTitle: own.EventTitle, Key: own.Key,
+		Failure: own.Failure, EventTitle: own.EventTitle, Key: own.Key, Link: own.Link,
 	}
 
 	var mu sync.Mutex

@@ -38,22 +38,31 @@ def failure() -> str:
         return ""
 
     line = f"{failed.title} failed with {failed.type}: {failed.message[:1000]}".removesuffix(": ")
-    return f"{line}\nRun: {failed.run}"
+    runs, _, _ = (valstorm.run.link or "").rpartition("/")
+    return f"{line}\nRun: {runs}/{failed.run}" if runs else f"{line}\nRun: {failed.run}"
 
 
 def is_event(data: dict[str, Any]) -> bool:
     return str(data.get("type")).startswith("belfry.") and data.keys() >= {"time", "link", "failures_in_a_row"}
 
 
+def is_about_run(event: dict[str, Any]) -> bool:
+    return str(event["type"]).startswith(("belfry.item.", "belfry.run."))
+
+
 def title_of(event: dict[str, Any]) -> str:
-    title = getattr(valstorm.run, "event_title", None)  # an executor of an earlier release lacks it
-    return str(title or event.get("name") or event.get("id"))
+    """An item's own name may be made of its arguments, so its schedule or its function stands for it."""
+    if not is_about_run(event):
+        return str(event.get("name") or event.get("id"))
+
+    origins = [event.get(kind) or {} for kind in ("trigger", "function", "automation")]
+    return str(next((one[field] for field in ("name", "id") for one in origins if one.get(field)), "A run"))
 
 
 def origins(in_title: str = "") -> str:
     """The line that names the schedules and functions of all merged events, unless the title says as much."""
     names = getattr(valstorm.run, "origins", None) or []  # an executor of an earlier release lacks it
-    if not names or len(names) == 1 and f"{in_title}(".startswith(names[0].partition(" ")[2] + "("):
+    if not names or len(names) == 1 and in_title == names[0].partition(" ")[2]:
         return ""
 
     left_out = valstorm.run.origins_left_out
@@ -105,8 +114,6 @@ def describe(event: dict[str, Any]) -> list[str]:
     # An item with a key that its rule delays is an alarm: no newer event has replaced it.
     if verb in ("completed", "created") and run.key and run.count == 1 and run.after:
         span = f"{minutes // 60}h {minutes % 60}m" if minutes else f"{seconds}s"
-        if name != event.get("name"):  # its arguments are those of the run that did succeed
-            name = target_of(event)
         title = f"{name} has not succeeded for {span.removesuffix(' 0m').removeprefix('0h ')}"
         when = f"Last success: {when}" if verb == "completed" else f"Watched since: {when}"
     if event.get("status") == "Failed" and event.get("failures_in_a_row", 0) > 1:
