@@ -253,7 +253,7 @@ var operations = []Operation{
 		without("once", "keep_steps", "restart", "repeat", "run_as"),
 
 	row[UserInput, User]("user.create", superuser, 0,
-		"Creates a user, with the role editor until user.set_role changes it.").
+		"Creates a user, with the role in access_role, or else as an editor.").
 		requires("id").without("if_revision"),
 	row[Get, User]("user.get", viewer, read,
 		"Returns a user."),
@@ -263,7 +263,7 @@ var operations = []Operation{
 		"Counts the users that user.list would return."),
 	row[UserInput, User]("user.update", superuser, 0,
 		"Changes the given fields of a user.").
-		requires("id"),
+		requires("id").without("restore"),
 	row[UserDelete, UserDeleted]("user.delete", superuser, dryRun|trait.Slow,
 		"Deletes a user that is not in use, or first hands their work over to another user.").
 		requires("id").notNull("hand_over_to"),

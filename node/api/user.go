@@ -26,6 +26,10 @@ type UserInput struct {
 	ID         string  `json:"id,omitzero"` // lower-case letters, digits, _ and -
 	IfRevision *uint64 `json:"if_revision,omitzero"`
 	Name       *string `json:"name,omitzero"` // unique; default: the id
+	// AccessRole is the role, which is stored in the same commit. A new user without one is an editor.
+	AccessRole *eventlog.Role `json:"access_role,omitzero"`
+	// Restore says that the new user is the deleted user with this id, and answers the approvals that name it.
+	Restore bool `json:"restore,omitzero"`
 	// Fields are all other fields: email, first_name, … and any that the caller adds.
 	Fields map[string]jsontext.Value `json:",embed"`
 }
@@ -51,7 +55,7 @@ func userKind() Kind {
 			{Name: "is_superuser", Means: "`true` if the user may do everything", Flag: "superuser", Help: "may do everything; --superuser=false takes that right away"},
 		},
 		Examples: []string{
-			`belfry user create --id ann --email ann@example.com --first-name Ann --field 'plan="pro"'`,
+			`belfry user create --id ann --role viewer --email ann@example.com --first-name Ann --field 'plan="pro"'`,
 			"belfry user get ann",
 			"belfry user list",
 			"belfry user count --name ann",

@@ -22,6 +22,9 @@ type Create struct {
 
 	namesAgain bool // in the request of a rule, whose draft has the default otherwise
 
+	role     eventlog.Role // of a new user; "" if the request names none
+	restores bool          // the new user is the deleted one with that id
+
 	// StoresMerge stores the id if an open item with the same key stands for the new one.
 	StoresMerge bool
 }
@@ -41,6 +44,12 @@ func NewCreateOf(by By, entity eventlog.Entity, request Body, id string) (Create
 	request, err := by.Zones.applyZone(entity, request)
 	if err != nil {
 		return c, err
+	}
+	if entity == eventlog.EntityUser {
+		request, err = c.takeUserOptions(request)
+		if err != nil {
+			return c, err
+		}
 	}
 	request = by.Zones.boundsInUTC(entity, request, "")
 	rest := takeFiles(c.record, request)
@@ -141,6 +150,8 @@ func (c Create) create(state *projection.State) ([]eventlog.Event, error) {
 		return c.item(state, created, record)
 	case *ruleDraft:
 		return c.rule(state, created, &record.RuleSpec)
+	case *userDraft:
+		return c.user(created, record)
 	}
 	return []eventlog.Event{created}, nil
 }
@@ -171,6 +182,9 @@ func (c Create) Repeats(life []eventlog.Event, state *projection.State) (same bo
 	user := c.caller(state)
 	if user == nil || life[0].Entity != c.Entity {
 		return false, nil
+	}
+	if c.differsInRole(state) {
+		return false, []string{fieldAccessRole}
 	}
 	created, creator := life[0].Time, life[0].Actor
 	if r, job := projection.Base(life); r != nil {

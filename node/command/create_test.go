@@ -21,7 +21,7 @@ func TestADeletedRecordIsCreatedAgain(t *testing.T) {
 		version  int
 	}{
 		"a function": {given(functionID, function(), newCode, &eventlog.Deleted{}), eventlog.EntityFunction, functionID, `{"name":"f","code":"c"}`, 4, 3},
-		"a user":     {given("ann", &eventlog.UserCreated{Name: "ann"}, &eventlog.Deleted{}), eventlog.EntityUser, "ann", `{"id":"ann"}`, 3, 0},
+		"a user":     {given("ann", &eventlog.UserCreated{Name: "ann"}, &eventlog.Deleted{}), eventlog.EntityUser, "ann", `{"id":"ann","restore":true}`, 3, 0},
 		"an automation": {given(functionID, function(), automationID, &eventlog.AutomationCreated{Name: "a"}, &eventlog.Deleted{}), eventlog.EntityAutomation, automationID,
 			`{"name":"a","steps":[{"name":"one","function":"f"}]}`, 3, 0},
 		"a trigger": {given(functionID, function(), triggerID, trigger, &eventlog.Deleted{}), eventlog.EntityTrigger, triggerID,

@@ -26,6 +26,7 @@ type Update struct {
 	// fields, and one of them may become this run.
 	Run string
 
+	role    eventlog.Role // the new one of a user, or ""
 	impacts *[]api.Impact // of the deploy that the update is a part of: see hazard
 }
 
@@ -41,6 +42,12 @@ func NewUpdate(by By, entity eventlog.Entity, request Body, run string) (Update,
 	}
 	if len(request.JSON) == 0 {
 		c.Fields = ReadBody([]byte("{}"))
+	}
+	if entity == eventlog.EntityUser && request.Kind(fieldAccessRole) != jsontext.KindNull { // null removes a free field of that name
+		c.role, c.Fields, wrong = takeRole(c.Fields)
+		if wrong != nil {
+			return c, wrong
+		}
 	}
 	trial := newDraft(entity)
 	rest := takeFiles(trial, c.Fields)
@@ -150,12 +157,14 @@ func (c Update) decide(state *projection.State) ([]eventlog.Event, error) {
 		return c.item(state)
 	case eventlog.EntityRule:
 		return c.rule(state)
+	case eventlog.EntityUser:
+		return c.user(state)
 	default:
 		return c.definition(state)
 	}
 }
 
-// definition updates a function, an automation or a user.
+// definition updates a function, an automation or another record without rules of its own.
 func (c Update) definition(state *projection.State) ([]eventlog.Event, error) {
 	r, err := findDefinition(state, c.Entity, c.ID, c.IfRevision)
 	if err != nil {
@@ -186,9 +195,6 @@ func (c Update) definition(state *projection.State) ([]eventlog.Event, error) {
 		if err := c.hazard(api.ReleasePaused, limit.keepsPauses(state.Limit(m.ID), c.Now)); err != nil {
 			return nil, err
 		}
-	}
-	if u, ok := r.(*projection.User); ok && isLastSuperuser(state, u) && !next.(*userDraft).superuser() {
-		return nil, api.Errorf(api.Forbidden, projection.FieldSuperuser, "%s is the last superuser: make another one first", u.ID)
 	}
 	if f, ok := next.(*functionDraft); ok && !f.keepsTask(old) && state.Gate(m.ID, nil, c.Now).Snoozed != 0 {
 		changed = resumingNewCode(changed.(*eventlog.Updated))

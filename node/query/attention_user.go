@@ -80,7 +80,7 @@ func (s *survey) addStranded(p *present, waits *strandedWaits) {
 	case oldest.Since <= s.overdue: // an application may create the user just after the run
 		a.Reason = "approver_unknown"
 		a.Message = fmt.Sprintf("no user can approve %s, because there is no user %s; fix the name and cancel the runs, or create the user", plural(a.Count, "run"), named[0])
-		a.Remedy = fmt.Sprintf("belfry user create --id %s && belfry user set-role %[1]s none", named[0])
+		a.Remedy = fmt.Sprintf("belfry user create --id %s --role none", named[0])
 	default:
 		return
 	}

@@ -24,7 +24,7 @@ func TestADeletedRecordComesBack(t *testing.T) {
 			"function":   {"fun_0000000000000001", `"name":"deployed","code":"pass"`},
 			"automation": {"aut_0000000000000001", `"name":"deployed","steps":[{"name":"one","function":"hello"}]`},
 			"trigger":    {"sts_0000000000000001", `"name":"deployed","cron_schedule":"@yearly","function":"hello"`},
-			"user":       {"ann", `"name":"deployed"`},
+			"user":       {"ann", `"name":"deployed","restore":true`},
 		} {
 			create := fmt.Sprintf(`{"id":%q,%s}`, record.id, record.fields)
 			get := fmt.Sprintf(`{"id":%q}`, record.id)

@@ -28,6 +28,10 @@ func (h *records) verbs() map[string]verb {
 }
 
 func (h *records) create(ctx context.Context, r *request) (any, error) {
+	if err := h.checkUserOptions(r); err != nil {
+		return nil, err
+	}
+
 	c, err := h.changer.newCreate(h.changer.by(r), h.kind.Entity, r.body, h.scheduler.NewID(h.kind.Prefix))
 	if err != nil {
 		return nil, err
@@ -36,11 +40,23 @@ func (h *records) create(ctx context.Context, r *request) (any, error) {
 }
 
 func (h *records) update(ctx context.Context, r *request) (any, error) {
+	if err := h.checkUserOptions(r); err != nil {
+		return nil, err
+	}
+
 	c, err := command.NewUpdate(h.changer.by(r), h.kind.Entity, r.body, "")
 	if err != nil {
 		return nil, err
 	}
 	return h.changer.change(ctx, r, c)
+}
+
+// checkUserOptions keeps a request from a leader of 0.7.0, which would make an editor with a free field access_role.
+func (h *records) checkUserOptions(r *request) error {
+	if h.kind.Entity != eventlog.EntityUser || !command.HasUserOptions(r.body) {
+		return nil
+	}
+	return h.scheduler.CheckLevel(eventlog.LevelSafeDefaults)
 }
 
 func (h *records) newDelete(by command.By, in api.Delete) (command.Delete, error) {

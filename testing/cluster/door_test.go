@@ -190,7 +190,7 @@ func TestRequestsWithoutAValidTokenAreRefused(t *testing.T) {
 	d.do("user.token_delete", `{"token":"`+revoked+`"}`)
 	gone := d.user("carl", "editor")
 	d.do("user.delete", `{"id":"carl"}`)
-	d.do("user.create", `{"id":"carl"}`)
+	d.do("user.create", `{"id":"carl","restore":true}`)
 	_, link, _ := strings.Cut(d.do("user.link", `{"id":"ada"}`)["url"], "#")
 
 	cases := map[string][2]string{

@@ -187,7 +187,15 @@ func TestASuperuserManagesUsersThatExist(t *testing.T) {
 	u.fill("Name", "bob")
 	u.click("Create the link")
 	u.sees("bob exists: choose another name")
-	u.click("Cancel")
+
+	// A new person does not get the id of a deleted user, which approvals may name.
+	n.ask("user.delete", `{"id": "bob"}`)
+	u.click("Create the link")
+	u.sees("Is this the same person?")
+	u.click("Create the link")
+	u.sees("Login link for bob-2")
+	u.secret()
+	u.sees("bob-2 viewer")
 
 	u.click("vic")
 	u.sees("vic@example.com", "role superuser")

@@ -310,7 +310,7 @@ func (c *callers) handOver() {
 	users := pick(c.random, [][2]string{{"ann", "bob"}, {"bob", "ann"}})
 	for _, a := range []*sentRequest{
 		{verb: "user.delete", text: api.JSON(body{"id": users[0], "hand_over_to": users[1]})},
-		{verb: "user.create", text: api.JSON(body{"id": users[0], "is_superuser": true})},
+		{verb: "user.create", text: api.JSON(body{"id": users[0], "is_superuser": true, "restore": true})},
 	} {
 		a.user = api.Admin
 		a.node = pick(c.random, c.w.nodes).name

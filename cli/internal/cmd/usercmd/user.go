@@ -22,6 +22,7 @@ func Command() cmdkit.Command {
 	n := crud.Of[api.User](eventlog.EntityUser, nil)
 	n.Form.Parse("permissions", bind.StringFlag("permissions", "a comma-separated `LIST`, such as reports,mail"), func(v bind.Value) (any, error) { return v.List(), nil })
 	n.Form.Bind("is_superuser",
+		n.Form.Into("access_role", bind.StringFlag("role", "the `ROLE`: none, viewer, sender, auditor, operator, editor or maintainer; a new user is an editor by default"), crud.Text),
 		n.Form.Into("is_superuser", bind.BoolFlag("superuser", "make the user a superuser, who may do everything; --superuser=false takes that right away").Alias("is-superuser"), crud.Bool),
 		bind.StringsFlag("field", "any other field, `KEY=JSON`; repeat it for more: --field 'plan=\"pro\"' --field seats=5").
 			OnValue(func(v bind.Value) error { return addFields(n.Form.Fields, v.Texts) }),
@@ -31,11 +32,13 @@ func Command() cmdkit.Command {
 		if cfg, _ := s.Conn.Config(); cfg.Token != "" && u.Revision == 1 && !u.IsSuperuser {
 			s.Term.Note("%s is an editor, who may change all code: give less with belfry user set-role", u.ID)
 		}
-		if u.Further["role"] != nil {
-			s.Term.Note("the field role is for your functions, and gives no rights: see belfry user set-role")
-		}
 	}
-	return cmdkit.Group(n.Name, n.Kind.About, n.Create(nil), n.Get(), n.List(crud.ByName()), n.Count(crud.ByName()), n.Update(), deleteUser(n),
+
+	create := n.Create(nil)
+	restore := bind.BoolFlag("restore", "bring back the deleted user with this id, who then answers the approvals that name it")
+	create.Flags = append(create.Flags, n.Form.Into("restore", restore, crud.Bool))
+
+	return cmdkit.Group(n.Name, n.Kind.About, create, n.Get(), n.List(crud.ByName()), n.Count(crud.ByName()), n.Update(), deleteUser(n),
 		setRole(), listRoles(), tokenCommand(), linkCommand(), identityCommand())
 }
 

@@ -175,8 +175,8 @@ class Run:
 
     @property
     def event_title(self) -> "str | None":
-        """The title of the item or run whose event the rule has passed on, such as `shop.charge(order_id=4711)`.
-        `None` for other data, for the runs of a schedule, and in automations."""
+        """The name of the schedule, or else the function, of the item or run whose event is the data. It has no
+        arguments, so an alert may show it. `None` for other data, and in automations."""
         return self._spec.get("event_title")
 
     @property

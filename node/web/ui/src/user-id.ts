@@ -15,3 +15,9 @@ export function userIdOf(name: string): string {
   const words = plain.match(/[a-z0-9]+/g) ?? []
   return words.join("-").slice(0, lengthMax)
 }
+
+/** "ann-2" for "ann" and 2. */
+export function numberedId(id: string, number: number): string {
+  const suffix = `-${number}`
+  return id.slice(0, lengthMax - suffix.length) + suffix
+}

@@ -10,10 +10,11 @@ import { may, me, session } from "../session"
 import { UserIdentities } from "./identities"
 import { logOut } from "./login"
 import { NoAccess } from "./no-access"
+import { RoleField, setRole } from "./role"
 import { showLink, showSecret } from "./secret"
 import { readScope, ScopeFields } from "./token-scope"
 import { DeleteUser } from "./user-delete"
-import { OpenNote, RoleField, setRole, useRoles } from "./users"
+import { OpenNote, useRoles } from "./users"
 
 export function UserPage({ id }: { id: string }) {
   const { user, role: myRole, logged_in } = session.value!, own = id === user, manages = own || may("user.set_role")
