@@ -1945,6 +1945,8 @@ class UserOperations:
     def create(
         self, id: _String, *,
         name: _String | None = ...,
+        access_role: Literal["none", "viewer", "sender", "editor", "auditor", "operator", "maintainer"] | _String | None = ...,
+        restore: bool | None = ...,
         email: _String | None = ...,
         first_name: _String | None = ...,
         last_name: _String | None = ...,
@@ -1955,11 +1957,13 @@ class UserOperations:
         request_id: str | None = ...,
         **fields: Any,
     ) -> dict[str, Any]:
-        """Creates a user, with the role editor until user.set_role changes it.
+        """Creates a user, with the role in access_role, or else as an editor.
 
         Args:
             id: lower-case letters, digits, _ and -
             name: unique; default: the id
+            access_role: the role, which is stored in the same commit. A new user without one is an editor
+            restore: true if the new user is the deleted user with this id, and answers the approvals that name it
             email: the e-mail address; code reads it as `current_user.email`
             first_name: code reads it as `current_user.first_name`
             last_name: code reads it as `current_user.last_name`
@@ -2017,6 +2021,7 @@ class UserOperations:
         self, id: _String, *,
         if_revision: int | None = ...,
         name: _String | None = ...,
+        access_role: Literal["none", "viewer", "sender", "editor", "auditor", "operator", "maintainer"] | _String | None = ...,
         email: _String | None = ...,
         first_name: _String | None = ...,
         last_name: _String | None = ...,
@@ -2033,6 +2038,7 @@ class UserOperations:
             id: lower-case letters, digits, _ and -
             if_revision: the request is a `conflict` if the record has changed since this revision
             name: unique; default: the id
+            access_role: the role, which is stored in the same commit. A new user without one is an editor
             email: the e-mail address; code reads it as `current_user.email`
             first_name: code reads it as `current_user.first_name`
             last_name: code reads it as `current_user.last_name`
@@ -5378,6 +5384,8 @@ class AsyncUserOperations:
     async def create(
         self, id: _String, *,
         name: _String | None = ...,
+        access_role: Literal["none", "viewer", "sender", "editor", "auditor", "operator", "maintainer"] | _String | None = ...,
+        restore: bool | None = ...,
         email: _String | None = ...,
         first_name: _String | None = ...,
         last_name: _String | None = ...,
@@ -5388,11 +5396,13 @@ class AsyncUserOperations:
         request_id: str | None = ...,
         **fields: Any,
     ) -> dict[str, Any]:
-        """Creates a user, with the role editor until user.set_role changes it.
+        """Creates a user, with the role in access_role, or else as an editor.
 
         Args:
             id: lower-case letters, digits, _ and -
             name: unique; default: the id
+            access_role: the role, which is stored in the same commit. A new user without one is an editor
+            restore: true if the new user is the deleted user with this id, and answers the approvals that name it
             email: the e-mail address; code reads it as `current_user.email`
             first_name: code reads it as `current_user.first_name`
             last_name: code reads it as `current_user.last_name`
@@ -5450,6 +5460,7 @@ class AsyncUserOperations:
         self, id: _String, *,
         if_revision: int | None = ...,
         name: _String | None = ...,
+        access_role: Literal["none", "viewer", "sender", "editor", "auditor", "operator", "maintainer"] | _String | None = ...,
         email: _String | None = ...,
         first_name: _String | None = ...,
         last_name: _String | None = ...,
@@ -5466,6 +5477,7 @@ class AsyncUserOperations:
             id: lower-case letters, digits, _ and -
             if_revision: the request is a `conflict` if the record has changed since this revision
             name: unique; default: the id
+            access_role: the role, which is stored in the same commit. A new user without one is an editor
             email: the e-mail address; code reads it as `current_user.email`
             first_name: code reads it as `current_user.first_name`
             last_name: code reads it as `current_user.last_name`
