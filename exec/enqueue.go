@@ -21,7 +21,7 @@ func (q *questions) enqueue(ctx context.Context, r *wire.Run, item wire.Item) (w
 		timeout = min(timeout, time.Duration(item.TimeoutMS)*time.Millisecond)
 	}
 
-	item = wire.Item{Operation: item.Operation, RequestID: item.RequestID, Data: item.Data, HasNetwork: item.HasNetwork, Trace: item.Trace}
+	item = wire.Item{Operation: item.Operation, RequestID: item.RequestID, Data: item.Data, HasNetwork: item.HasNetwork, Trace: item.Trace, Secrets: item.Secrets}
 
 	bytes := len(item.Operation) + len(item.RequestID) + len(item.Data)
 	if bytes > enqueueBytesMax {
@@ -40,7 +40,7 @@ func (q *questions) enqueue(ctx context.Context, r *wire.Run, item wire.Item) (w
 	}
 
 	number, answer := q.begin(map[string]bool{}, item.RequestID)
-	result, err := q.send(sending, r, wire.CallbackRequest{Number: number, Item: item}, answer)
+	result, err := q.send(sending, r, wire.CallbackRequest{Number: number, Item: item, Secrets: item.Secrets}, answer)
 
 	switch {
 	case err != nil && ctx.Err() == nil:

@@ -21,8 +21,8 @@ type OutboxSender interface {
 	// AwaitLeader returns when a leader is alive, or ctx has ended.
 	AwaitLeader(ctx context.Context)
 	// Send returns the reasons of the refused rows, by id. All other rows are stored. After an error, any of the rows may be
-	// stored. Sending a row again is harmless.
-	Send(ctx context.Context, rows []wire.OutboxRow) (refused map[string]string, err error)
+	// stored. Sending a row again is harmless. The leader encrypts the secrets, which occur in the rows.
+	Send(ctx context.Context, rows []wire.OutboxRow, secrets []wire.Secret) (refused map[string]string, err error)
 }
 
 type outboxSender struct {
@@ -42,18 +42,20 @@ func (s outboxSender) AwaitLeader(ctx context.Context) {
 }
 
 // Send implements OutboxSender.
-func (s outboxSender) Send(ctx context.Context, rows []wire.OutboxRow) (map[string]string, error) {
+func (s outboxSender) Send(ctx context.Context, rows []wire.OutboxRow, secrets []wire.Secret) (map[string]string, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, outboxTimeout, fmt.Errorf("the leader has not responded for %v", outboxTimeout))
 	defer cancel()
 
 	number, answer := s.questions.begin(map[string]bool{}, "")
-	result, err := s.questions.send(ctx, &wire.Run{Stream: s.leader().stream}, wire.CallbackRequest{Number: number, Outbox: rows}, answer)
+	result, err := s.questions.send(ctx, &wire.Run{Stream: s.leader().stream}, wire.CallbackRequest{Number: number, Outbox: rows, Secrets: secrets}, answer)
 
 	switch {
 	case err != nil:
 		return nil, err
 	case result.Error != nil:
 		return nil, errors.New(result.Error.Message)
+	case result.NeedsKey:
+		return nil, errors.New("the leader cannot encrypt a secret in a row: give each node the same secrets.key")
 	case result.Response == nil:
 		return nil, errors.New("the leader's release of Belfry has no outbox: upgrade all nodes")
 	}

@@ -50,7 +50,7 @@ func (q *questions) ask(ctx context.Context, r *wire.Run, names map[string]bool,
 	if answer == nil {
 		return refuse("too_large", "a run may schedule %d items: schedule one that schedules the rest", wire.ScheduledItemsMax), nil
 	}
-	return q.send(ctx, r, wire.CallbackRequest{Number: number, Item: item}, answer)
+	return q.send(ctx, r, wire.CallbackRequest{Number: number, Item: item, Secrets: item.Secrets}, answer)
 }
 
 // stepsOf returns what the code of an attempt calls to store a step.
@@ -65,7 +65,7 @@ func (q *questions) stepsOf(r *wire.Run) func(context.Context, wire.Step) (wire.
 func (q *questions) callsOf(r *wire.Run) func(context.Context, wire.CallsRequest) (wire.CallbackResult, error) {
 	return func(ctx context.Context, calls wire.CallsRequest) (wire.CallbackResult, error) {
 		number, answer := q.begin(map[string]bool{}, "") // the leader bounds the calls
-		return q.send(ctx, r, wire.CallbackRequest{Number: number, Calls: &calls}, answer)
+		return q.send(ctx, r, wire.CallbackRequest{Number: number, Calls: &calls, Secrets: calls.Secrets}, answer)
 	}
 }
 
@@ -76,6 +76,9 @@ func (q *questions) send(ctx context.Context, r *wire.Run, ask wire.CallbackRequ
 	body, err := json.Marshal(ask, jsontext.AllowInvalidUTF8(true))
 	if err != nil {
 		return refuse("invalid", "it cannot be written as JSON: %v", err), nil
+	}
+	if len(ask.Secrets) > 0 && len(body) > wire.RunBytesMax {
+		return refuse("too_large", "the request has more than %d bytes with its secrets: send less at a time", wire.RunBytesMax), nil
 	}
 
 	every := q.repeatEvery

@@ -39,7 +39,7 @@ func (n *Node) loadApp(ctx context.Context) (err error) {
 	app := n.cfg.App
 	app.Env = slices.Concat(n.addressVariables(), app.Env)
 
-	cfg := python.Config{Python: n.cfg.Python, Env: n.cfg.FunctionEnv, Secrets: n.cfg.FunctionSecrets, Logger: n.cfg.Logger}
+	cfg := python.Config{Python: n.cfg.Python, Env: n.cfg.FunctionEnv, Secrets: n.cfg.FunctionSecrets, MixedSecrets: n.cfg.MixedSecrets, Logger: n.cfg.Logger}
 	n.app, err = python.LoadApp(ctx, cfg, app, wire.AppExecutorName(n.cfg.name()), n.cfg.Slots)
 	if err != nil {
 		return err

@@ -107,6 +107,8 @@ type Config struct {
 	// FunctionEnv and FunctionSecrets are variables that functions can ask for by name. The values of
 	// secrets are masked in the output of functions. Hooks check signatures with secrets, also with NoExec.
 	FunctionEnv, FunctionSecrets map[string]string
+	// MixedSecrets is python.Config.MixedSecrets.
+	MixedSecrets bool
 	// ReadVariables gives a reload new values for FunctionEnv and FunctionSecrets. Defaults to keeping them.
 	ReadVariables func() (env, secrets map[string]string, err error)
 	// WaitsForCluster is called by Start in a member of a cluster: with true when it begins to wait for other machines, and

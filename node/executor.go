@@ -27,7 +27,7 @@ func (n *Node) startPython() (exec.Runtime, error) {
 	runtime, err := python.New(python.Config{
 		Python: n.cfg.Python, Sandbox: python.Level(n.cfg.Sandbox), Env: n.cfg.FunctionEnv, Secrets: n.cfg.FunctionSecrets,
 		Read: n.cfg.Read, Write: n.cfg.Write, Packages: n.cfg.Packages, Dir: n.dir.Join("python"), Logger: n.cfg.Logger,
-		IdleConnected: n.cfg.IdleConnected, NewInstallation: n.dir.Identity.Sandboxed, OnDemand: n.cfg.hasApp(),
+		MixedSecrets: n.cfg.MixedSecrets, IdleConnected: n.cfg.IdleConnected, NewInstallation: n.dir.Identity.Sandboxed, OnDemand: n.cfg.hasApp(),
 		Protected: append([]string{n.dir.Path, n.cfg.BackupDir, n.cfg.ClusterKey, n.cfg.SecretsKey, n.cfg.ExecutorsKey, n.cfg.TLSKey}, n.cfg.Protected...),
 	})
 	if err != nil {

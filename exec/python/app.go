@@ -46,7 +46,7 @@ type App struct {
 var _ exec.Runtime = (*App)(nil)
 
 // LoadApp imports an application for the executor with this name. With 0 slots, the application chooses their number, or
-// else there is one for each processor. Of cfg, only Python, Env, Secrets, StopMax, ExitMax and Logger apply.
+// else there is one for each processor. Of cfg, only Python, Env, Secrets, MixedSecrets, StopMax, ExitMax and Logger apply.
 //
 // After an exception, the traceback follows the first line of the error. So it does for Start and Reload.
 func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, slots int) (*App, error) {
@@ -63,7 +63,7 @@ func LoadApp(ctx context.Context, cfg Config, app AppConfig, executor string, sl
 	if err != nil {
 		return nil, err
 	}
-	first, err := loadGeneration(ctx, rel, app, &variables{cfg.Env, cfg.Secrets}, cfg.Logger)
+	first, err := loadGeneration(ctx, rel, app, &variables{cfg.Env, cfg.Secrets}, cfg.MixedSecrets, cfg.Logger)
 	if err != nil {
 		return nil, err
 	}
@@ -190,7 +190,7 @@ func (a *App) ReloadWith(ctx context.Context, variables *exec.Variables) error {
 // load imports and starts a further generation.
 func (a *App) load(rel release, vars *variables) (*generation, error) {
 	ctx := a.life.Context()
-	g, err := loadGeneration(ctx, rel, a.app, vars, a.cfg.Logger)
+	g, err := loadGeneration(ctx, rel, a.app, vars, a.cfg.MixedSecrets, a.cfg.Logger)
 	if err != nil {
 		return nil, err
 	}

@@ -74,6 +74,6 @@ func (g *generation) logLoaded(log *slog.Logger, number int64) {
 
 func (g *generation) logUnsupported(log *slog.Logger, warnings []string) {
 	for _, warning := range warnings {
-		log.Warn("Belfry does not support a setting of the application", "do", g.mask.Text(warning))
+		log.Warn("Belfry does not support a setting of the application", "do", g.secrets.mask.Text(warning))
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -25,7 +24,7 @@ type generation struct {
 	release   release
 	loaded    time.Time // when the import ended
 	variables *variables
-	mask      mask
+	secrets   environmentSecrets
 	offer     *wire.App
 	relays    []*relay
 
@@ -56,8 +55,8 @@ type appStarted struct {
 }
 
 // loadGeneration imports the application in a new parent process.
-func loadGeneration(ctx context.Context, rel release, cfg AppConfig, vars *variables, log *slog.Logger) (_ *generation, err error) {
-	g := &generation{release: rel, variables: vars, mask: secretmask.New(vars.secrets), replaced: make(chan struct{})}
+func loadGeneration(ctx context.Context, rel release, cfg AppConfig, vars *variables, mixedSecrets bool, log *slog.Logger) (_ *generation, err error) {
+	g := &generation{release: rel, variables: vars, secrets: newEnvironmentSecrets(vars.secrets, mixedSecrets, ""), replaced: make(chan struct{})}
 	g.dir, err = makeDir("")
 	if err != nil {
 		return nil, err
@@ -77,7 +76,7 @@ func loadGeneration(ctx context.Context, rel release, cfg AppConfig, vars *varia
 	cmd := exec.Command(python, entry, "3", cfg.Module, g.dir)
 	cmd.Dir = rel.dir
 	cmd.Env = rel.environment(append(vars.appEnvironment(), cfg.Env...))
-	cmd.Stdout = &parentOutput{lines: splitter{secrets: g.mask}, log: log}
+	cmd.Stdout = &parentOutput{lines: splitter{secrets: g.secrets.mask}, log: log}
 
 	g.parent, err = startParent(ctx, cmd, appLoadMax)
 	if err != nil {
@@ -110,7 +109,7 @@ func (g *generation) start(ctx context.Context, executor appExecutor, log *slog.
 	select {
 	case answer, answered := <-g.parent.started:
 		for _, warning := range answer.Warnings {
-			log.Warn("the import of the application has left connections open", "do", g.mask.Text(warning))
+			log.Warn("the import of the application has left connections open", "do", g.secrets.mask.Text(warning))
 		}
 		g.logUnsupported(log, answer.Unsupported)
 		g.serve(answer.Pools)
@@ -165,8 +164,8 @@ func (e *appError) Error() string { return strings.TrimSpace(e.line + "\n" + e.t
 func (e *appError) Traceback() string { return e.traceback }
 
 func (g *generation) errorOf(f appFailure, what, remedy string) error {
-	cause := strings.Join(strings.Fields(g.mask.ErrorText(f.Error)), " ")
-	return &appError{fmt.Sprintf("%s (%s): %s", what, cause, remedy), strings.TrimSpace(g.mask.ErrorText(f.Traceback))}
+	cause := strings.Join(strings.Fields(g.secrets.mask.ErrorText(f.Error)), " ")
+	return &appError{fmt.Sprintf("%s (%s): %s", what, cause, remedy), strings.TrimSpace(g.secrets.mask.ErrorText(f.Traceback))}
 }
 
 // has says whether this import has the task of an attempt, in the version that the leader expects.

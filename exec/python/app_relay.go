@@ -83,7 +83,7 @@ func (g *generation) outboxProblems() (problems []wire.OutboxProblem) {
 
 // statusText makes one short line without secrets.
 func (g *generation) statusText(text string) string {
-	words := strings.FieldsFunc(g.mask.ErrorText(text), func(c rune) bool { return c == ' ' || unicode.IsControl(c) })
+	words := strings.FieldsFunc(g.secrets.mask.ErrorText(text), func(c rune) bool { return c == ' ' || unicode.IsControl(c) })
 	line := strings.Join(words, " ")
 	return strings.ToValidUTF8(line[:min(len(line), wire.OutboxTextMax)], "")
 }
@@ -158,13 +158,21 @@ func (r *relay) handle(ctx context.Context, sender exec.OutboxSender, message re
 		return nil, errors.New(message.Failure)
 	}
 	if len(message.Rows) > 0 {
-		return sender.Send(ctx, message.Rows)
+		return sender.Send(ctx, message.Rows, r.secretsIn(message.Rows))
 	}
 
 	r.pause = relayRetryMin
 	r.report(message.Problem)
 	sender.AwaitLeader(ctx) // between transactions, so that an executor that is cut off blocks no other
 	return nil, nil
+}
+
+// secretsIn returns what the leader must encrypt.
+func (r *relay) secretsIn(rows []wire.OutboxRow) (secrets []wire.Secret) {
+	for _, row := range rows {
+		secrets = addSecretsIn(secrets, r.generation.secrets.guard, row.Item)
+	}
+	return secrets
 }
 
 func (r *relay) fail(err error) {

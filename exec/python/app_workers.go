@@ -93,7 +93,7 @@ func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey,
 
 	keepAlive := context.AfterFunc(ctx, proc.kill)
 	w := &worker{
-		key: key, proc: proc, watchdog: startWatchdog(proc, key.memory, 0), mask: g.mask, guard: newGuard(""),
+		key: key, proc: proc, watchdog: startWatchdog(proc, key.memory, 0), secrets: g.secrets,
 		stopMax: cfg.StopMax, exitMax: cfg.ExitMax, ready: true, loadedIn: 1,
 	}
 
@@ -106,7 +106,7 @@ func (g *generation) startWorker(ctx context.Context, cfg Config, key workerKey,
 
 	if hello.Hello != nil && *hello.Hello != "" {
 		w.exit() // it prints the traceback
-		return nil, errors.New(g.mask.ErrorText(*hello.Hello))
+		return nil, errors.New(g.secrets.mask.ErrorText(*hello.Hello))
 	}
 
 	proc.pipes.drain() // this output belongs to no run

@@ -95,8 +95,10 @@ type Config struct {
 	// ExitMax is how long a worker may take for sys.excepthook, threads and atexit handlers. Then it is killed. Defaults to 5s.
 	ExitMax time.Duration
 	// Env and Secrets are variables for functions. Each function gets those that its RunSpec names.
-	// The values of Secrets are masked in output and errors.
+	// The values of Secrets are masked in output and errors, and the leader encrypts them in results and data.
 	Env, Secrets map[string]string
+	// MixedSecrets says that Secrets may also have plain settings. They are then only masked in output and errors.
+	MixedSecrets bool
 	// Packages says where the packages of functions come from, and where they are kept.
 	Packages packages.Config
 	// Logger gets warnings, such as that a worker ended by itself, and the output that belongs to no run.

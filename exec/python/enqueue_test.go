@@ -66,18 +66,6 @@ except KeyboardInterrupt:
 	wantRun(t, borrow(t), j, `"rest"`, wire.ColdFirst)
 }
 
-func TestTheExecutorLeavesAStoredSecretToHTTP(t *testing.T) {
-	t.Parallel()
-	j := job(t, withClient+execute(`async def over_http(*_): return "http"
-_session.Session._repeat = over_http
-return belfry.enqueue("f", key=os.environ["KEY"])`))
-	j.Env = []string{"KEY"}
-	j.Secrets = []wire.Secret{{Name: "KEY", Value: "made-up-key-1234"}}
-	j.Schedule = echoRequest
-
-	wantRun(t, borrow(t), j, `"http"`, wire.ColdFirst)
-}
-
 func TestAReplayThatEnqueuesAgainWarns(t *testing.T) {
 	t.Parallel()
 	r := borrow(t)

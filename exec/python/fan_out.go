@@ -18,17 +18,19 @@ func (w *worker) moveCalls(ctx context.Context, s *steps, ask wire.CallsRequest)
 	if ctx.Err() != nil { // the run is being stopped, so the worker needs no answer
 		return nil
 	}
-	w.screen().warnOfCalls(ask.Stage)
 
-	var answer wire.CallbackResult
-	s.limit.after(func() { answer, err = s.do.Calls(ctx, ask) })
+	answer, err := untilEncrypted(ctx, s.limit, w.screen.out, func() (answer wire.CallbackResult, err error) {
+		s.limit.after(func() { answer, err = s.do.Calls(ctx, ask) })
+		return answer, err
+	})
 	if err != nil {
 		return nil // likewise
 	}
 
 	if answer.Step != nil {
-		w.inheritFrom(answer.Step)
-		w.proc.pipes.out.setMask(w.mask)
+		w.screen.inherit(answer.Step.Secrets)
+		w.recent.addOfStep(answer.Step)
+		w.proc.pipes.out.setMask(w.screen.mask)
 	}
 	return w.send(request{Scheduled: &stepAnswer{CallbackResult: answer, Deadline: s.limit.deadline}})
 }

@@ -10,10 +10,6 @@ import (
 // transferChunk has the leader store or read a chunk of a file, and answers the worker. Only the worker opens paths, so code
 // can attach nothing that its sandbox hides.
 func (w *worker) transferChunk(ctx context.Context, do exec.Callbacks, file wire.FileRequest) {
-	if file.Chunk == 0 {
-		w.screen().warn("the name of a file", file.Name)
-	}
-
 	asking, done := w.questionContext(ctx)
 	defer done()
 

@@ -33,7 +33,7 @@ func (b loopBlock) since(began time.Time) string {
 // reportBlock tells a run and the operator that code holds the event loop. r is nil if that code belongs to no run.
 func (w *loopWorker) reportBlock(r *loopRun, stack string) {
 	const remedy = "await an async library there, or use asyncio.to_thread"
-	stack = cut(w.base.mask.ErrorText(stack), wire.TracebackBytesMax)
+	stack = cut(w.base.secrets.mask.ErrorText(stack), wire.TracebackBytesMax)
 
 	by := "code outside of a run"
 	if r != nil {

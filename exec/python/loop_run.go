@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strconv"
 	"sync"
 	"time"
 
@@ -18,6 +17,7 @@ type loopRun struct {
 	spec   *wire.RunSpec
 	do     exec.Callbacks
 	screen screen
+	limit  *timeLimit
 	sent   time.Time
 	ended  chan loopEnd            // gets one value
 	abort  context.CancelCauseFunc // stops it
@@ -59,14 +59,18 @@ func (w *loopWorker) serve(ctx context.Context, spec *wire.RunSpec, do exec.Call
 	defer stopAsking()
 
 	out := newOutput(w.pool.cfg.Logger)
-	out.begin(spec.FunctionName, do, w.base.mask)
+	screen := w.base.secrets.screenFor(spec, out)
+	out.begin(spec.FunctionName, do, screen.mask)
 	defer out.end()
 	if spec.Warning != "" {
 		out.warn(spec.Warning)
 	}
 
+	forget := w.inherited.add(spec)
+	defer forget()
+
 	r := &loopRun{
-		spec: spec, do: do, screen: screen{w.base.mask, w.base.guard, out}, sent: time.Now(),
+		spec: spec, do: do, screen: screen, limit: limit, sent: time.Now(),
 		ended: make(chan loopEnd, 1), abort: abort, asking: asking,
 	}
 	if err := w.begin(r, limit.deadline); err != nil {
@@ -168,11 +172,12 @@ func (w *loopWorker) ask(r *loopRun, m *loopResponse) {
 		reply(wire.CallbackResult{Error: &wire.CallbackError{Code: code, Message: message}})
 	}
 
-	switch leak := w.base.guard.checkQuestion(&m.response); {
-	case r == nil, m.Schedule != nil && r.do.Schedule == nil, m.File != nil && r.do.File == nil:
+	if r == nil || m.Schedule != nil && r.do.Schedule == nil || m.File != nil && r.do.File == nil {
 		refuse("unavailable", "the run that started this code has ended: wait for its tasks and threads before you return")
-	case leak != nil && m.Schedule != nil && m.Schedule.Operation != "":
-		reply(r.screen.enqueueRefusal(leak))
+		return
+	}
+
+	switch leak := r.screen.guardQuestion(&m.response); {
 	case leak != nil:
 		r.abort(leak)
 		refuse("forbidden", leak.Error())
@@ -195,15 +200,8 @@ func (w *loopWorker) ask(r *loopRun, m *loopResponse) {
 
 func (r *loopRun) forward(m *loopResponse, level Level) (wire.CallbackResult, error) {
 	if item := m.Schedule; item != nil {
-		r.screen.warn("the name of an item that the run schedules", item.Name)
-		r.screen.warn("the data of the item "+strconv.Quote(item.Name), string(item.Data))
-
 		item.HasNetwork = item.Operation != "" && level != LevelIsolated
-		return r.do.Schedule(r.asking, *item)
-	}
-
-	if m.File.Chunk == 0 {
-		r.screen.warn("the name of a file", m.File.Name)
+		return untilEncrypted(r.asking, r.limit, r.screen.out, func() (wire.CallbackResult, error) { return r.do.Schedule(r.asking, *item) })
 	}
 
 	r.transfer.Lock()

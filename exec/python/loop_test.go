@@ -198,7 +198,7 @@ func TestAFailureOnALoopKeepsTheWorker(t *testing.T) {
 		"return object()":                                            "ResultNotJSON true",
 		"valstorm.step('a', print)":                                  "StepsUnavailable true",
 		"await valstorm.aio.sleep(1)":                                "StepsUnavailable true",
-		"valstorm.schedule(os.environ['STORED'], after=0)":           "SecretInData true",
+		"valstorm.schedule('f', after=0, key=os.environ['STORED'])":  "SecretInData true",
 		"async def f(): sys.exit(3)\nawait asyncio.create_task(f())": "SystemExit false",
 	} {
 		o := l.start(body).want(wire.Failed)

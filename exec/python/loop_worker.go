@@ -23,6 +23,7 @@ type loopWorker struct {
 	dismiss    func() // lets it exit, or kills it if it has runs
 	requests   requestQueue
 	questions  chan struct{} // a semaphore
+	inherited  loopSecrets
 
 	started  chan struct{} // closed once base or startErr is set
 	base     *worker       // has the process, its limits and its secrets
@@ -56,6 +57,7 @@ func (w *loopWorker) live(ctx context.Context) {
 	}
 
 	proc := w.base.proc
+	proc.pipes.out.maskOutsideOfRuns(func() mask { return w.base.secrets.mask.With(w.inherited.mask()) })
 	close(w.started)
 	go w.requests.writeUntil(proc.ended, proc.pipes.requests)
 	go w.watchSilence()
@@ -106,7 +108,7 @@ func (w *loopWorker) begin(r *loopRun, deadline time.Time) error {
 	}
 
 	if len(w.runs) == 0 {
-		w.base.proc.pipes.out.begin(r.spec.FunctionName, exec.Callbacks{}, w.base.mask)
+		w.base.proc.pipes.out.begin(r.spec.FunctionName, exec.Callbacks{}, w.base.secrets.mask)
 		w.base.watchdog.runBegins()
 		w.pool.memory.runBegins(w.base)
 	}
@@ -196,7 +198,7 @@ func (w *loopWorker) endAll(err error) {
 	w.mu.Unlock()
 
 	proc := w.base.proc
-	stacks := cut(w.base.mask.ErrorText(proc.pipes.traceback()), wire.TracebackBytesMax)
+	stacks := cut(w.base.secrets.mask.ErrorText(proc.pipes.traceback()), wire.TracebackBytesMax)
 	crash := w.base.crashed(err)
 	if w.key.generation != nil {
 		proc.killOrphans()

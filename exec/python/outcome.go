@@ -130,8 +130,8 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 			o.RetryByTask = answer.RetryByTask
 		}
 	case answer.Wait != nil:
-		o = wire.Outcome{Kind: wire.Waiting, Wait: answer.Wait}
-		if encoded, err := json.Marshal(answer.Wait); err != nil || len(encoded) > wire.WaitBytesMax {
+		o = wire.Outcome{Kind: wire.Waiting, Wait: answer.Wait, Secrets: answer.Secrets}
+		if encoded, err := json.Marshal(answer.Wait); err != nil || len(encoded) > wire.WaitBytesMax || secretBytes(o.Secrets) > wire.DataBytesMax {
 			o = failed(errorTooLarge, "the calls of the step cannot be stored: give them less data, which is JSON")
 			o.Final = true
 		}
@@ -146,6 +146,14 @@ func bounded(answer *wire.Outcome) wire.Outcome {
 	}
 	o.Signaled = answer.Signaled
 	return o
+}
+
+// secretBytes returns about the size of secrets in JSON. They must fit the message beside the data that has them.
+func secretBytes(secrets []wire.Secret) (size int) {
+	for _, secret := range secrets {
+		size += len(`{"name":"","value":""},`) + len(secret.Name) + len(secret.Value)
+	}
+	return size
 }
 
 func cut(s string, bytesMax int) string {

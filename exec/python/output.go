@@ -24,6 +24,7 @@ type output struct {
 	captured   map[string]*splitter // by stream: text that Python sends in messages
 	raw        [2]*splitter         // text that subprocesses write to the file descriptors 1 and 2
 	background splitter             // text that belongs to no run
+	outside    func() mask          // gives background its secrets, unless it is nil
 	stacks     []byte               // takes the text of rawBackground unless it is nil: see collectStacks
 	log        *slog.Logger
 	function   string // the name of the function that ran last
@@ -69,6 +70,13 @@ func (o *output) setMask(secrets mask) {
 	}
 }
 
+// maskOutsideOfRuns sets the source of the secrets for text that belongs to no run.
+func (o *output) maskOutsideOfRuns(secrets func() mask) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.outside = secrets
+}
+
 // lastOfPrograms returns the last line that a program of the run wrote to standard error. Call it after flush.
 func (o *output) lastOfPrograms() string {
 	o.mu.Lock()
@@ -106,7 +114,14 @@ func (o *output) end() {
 func (o *output) flushBackground() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.renewBackground()
 	o.background.flush(o.logBackground)
+}
+
+func (o *output) renewBackground() {
+	if o.outside != nil {
+		o.background.secrets = o.outside()
+	}
 }
 
 func (o *output) logBackground(line wire.LogLine) {
@@ -118,6 +133,7 @@ func (o *output) logBackground(line wire.LogLine) {
 // write adds text to a stream of the current run, if there is one.
 func (o *output) write(s *splitter, text []byte) {
 	if o.do.Log == nil || s == &o.background {
+		o.renewBackground()
 		o.background.write(time.Now(), text, o.logBackground)
 		return
 	}

@@ -79,7 +79,7 @@ func forkProcess(g *generation, kind *workerLimits, log *slog.Logger, cleanUp fu
 		return nil, fmt.Errorf("python: no pipes for a worker: %w", err)
 	}
 
-	pipes.out.background.secrets = g.mask // it may print before its first run
+	pipes.out.background.secrets = g.secrets.mask // it may print before its first run
 	return forkWith(g.parent, kind, pipes, childEnds, cleanUp)
 }
 

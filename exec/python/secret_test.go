@@ -5,10 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/go-json-experiment/json/jsontext"
-
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -80,41 +77,6 @@ func TestASecretAtACutIsMasked(t *testing.T) {
 		if err := failed(t, r, j, "ValueError"); strings.Contains(err.Message, "hunt") || strings.Contains(err.Message, "yzzy") {
 			t.Errorf("with %d bytes before the cut: got a part of the secret in %q", before, strings.Trim(err.Message, "abc"))
 		}
-	}
-}
-
-// Belfry never changes results and scheduled items. If they hold a secret, the output warns of it.
-func TestSecretsAreLeftInResultsAndItems(t *testing.T) {
-	setting.Long(t)
-	t.Parallel()
-	r, o := open(t, python.Config{
-		Env:     map[string]string{"FEATURE": "true", "REGION": "north"},
-		Secrets: map[string]string{"DOMAIN": "acme", "TOKEN": `hunter"2`, "DEBUG": "true"},
-	}), &fakeLeader{}
-	jobFor := warmJobs(t)
-	for name, c := range map[string]struct{ body, result, data, output string }{
-		"a flag that is a word of JSON": {`return {"ok": True}`, `{"ok":true}`, "", ""},
-		"plain configuration":           {`print("north"); return "north"`, `"north"`, "", "stdout|north\n"},
-		"a secret that is returned":     {`return {"t": os.environ["TOKEN"]}`, `{"t":"hunter\"2"}`, "", "log|WARNING belfry: the result contains the value of TOKEN and is stored with it: leave out what is secret\n"},
-		"a secret that is scheduled": {`schedule("g", after=1, name="mail", data={"to": "bob@acme.com"})`, `null`, `{"to":"bob@acme.com"}`,
-			"log|WARNING belfry: the data of the item \"mail\" contains the value of DOMAIN and is stored with it: leave out what is secret\n"},
-		"a secret in a name": {`return schedule("g", after=1, name="to acme", data={}).name`, `"to acme"`, `{}`,
-			"log|WARNING belfry: the name of an item that the run schedules contains the value of DOMAIN and is stored with it: leave out what is secret\n" +
-				"log|WARNING belfry: the result contains the value of DOMAIN and is stored with it: leave out what is secret\n"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			o.items = nil
-			j := jobFor("import os\nfrom valstorm import schedule\n" + c.body)
-			j.Schedule, j.Env, j.Run = o.schedule, []string{"FEATURE", "REGION", "DOMAIN", "TOKEN", "DEBUG"}, "run_"+name
-			outcome, lines := run(t, r, j)
-			var data jsontext.Value
-			if len(o.items) > 0 {
-				data = o.items[0].Data
-			}
-			if outcome.Kind != wire.Completed || string(outcome.Result) != c.result || string(data) != c.data || outputText(lines) != c.output {
-				t.Errorf("got outcome %s with %s %+v, item data %s, output %q, want %+v", outcome.Kind, outcome.Result, outcome.Error, data, outputText(lines), c)
-			}
-		})
 	}
 }
 

@@ -46,6 +46,7 @@ func (s *sentryReports) report(w *worker, spec *wire.RunSpec, o *wire.Outcome, h
 
 	short := *spec
 	short.Data = nil
+	short.DataSecrets = nil
 	short.Steps = nil
 	s.add(&short, &failureReport{Error: *o.Error, Final: o.Final, InStep: len(o.Steps) > 0, HasNewSteps: hasNewSteps})
 }
@@ -96,7 +97,8 @@ func (s *sentryReports) send(spec *wire.RunSpec, failure *failureReport) error {
 
 	w.watchdog.runBegins()
 	defer w.watchdog.runEnds()
-	w.proc.pipes.out.begin(spec.FunctionName, exec.Callbacks{}, w.mask)
+	w.inherit(spec)
+	w.proc.pipes.out.begin(spec.FunctionName, exec.Callbacks{}, w.screen.mask)
 
 	c := &call{spec: spec, steps: &steps{limit: new(timeLimit)}}
 	r := w.requestFor(c, nil)

@@ -105,7 +105,7 @@ func (s *series) advance(c *call, o wire.Outcome) bool {
 
 func (w *worker) beginOutput(c *call) {
 	w.inherit(c.spec)
-	w.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), w.mask)
+	w.proc.pipes.out.begin(c.spec.FunctionName, c.steps.callbacks(), w.screen.mask)
 	if c.spec.Warning != "" {
 		w.proc.pipes.out.warn(c.spec.Warning)
 	}

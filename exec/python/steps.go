@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -14,8 +13,10 @@ import (
 
 // timeLimit ends a run after its timeout. Each stored step starts it anew. The zero value is no limit.
 type timeLimit struct {
-	length   time.Duration
-	timer    *time.Timer
+	length time.Duration
+	timer  *time.Timer
+
+	mu       sync.Mutex // a run on an event loop may call after from several goroutines
 	deadline time.Time
 }
 
@@ -25,7 +26,7 @@ func withTimeLimit(ctx context.Context, length time.Duration) (_ context.Context
 		return ctx, new(timeLimit), func() {}
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
-	l := &timeLimit{length, time.AfterFunc(length, func() { cancel(errTimeout) }), time.Now().Add(length)}
+	l := &timeLimit{length: length, timer: time.AfterFunc(length, func() { cancel(errTimeout) }), deadline: time.Now().Add(length)}
 	return ctx, l, func() { l.timer.Stop(); cancel(nil) }
 }
 
@@ -37,6 +38,9 @@ func (l *timeLimit) after(f func()) {
 	}
 	l.timer.Stop()
 	f()
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	l.timer.Reset(l.length)
 	l.deadline = time.Now().Add(l.length)
 }
@@ -195,13 +199,13 @@ type stepAnswer struct {
 // beginStep notes a step in progress, or its error. It tells the worker whether the executor stops.
 func (w *worker) beginStep(s *steps, step *wire.Step) error {
 	for name, text := range step.Inputs {
-		step.Inputs[name] = w.mask.ErrorText(text)
+		step.Inputs[name] = w.screen.mask.ErrorText(text)
 	}
 
 	if step.Error == nil {
 		s.begin(*step)
 	} else {
-		s.fail(step.Name, shortError(step.Error, w.mask))
+		s.fail(step.Name, shortError(step.Error, w.screen.mask))
 	}
 
 	select {
@@ -218,7 +222,6 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	if errors.Is(context.Cause(ctx), errTimeout) { // the step has ignored TimedOut: it stays in progress, so that it counts as a try
 		return nil
 	}
-	w.screen().warn("the result of the step "+strconv.Quote(done.Name), string(done.Result))
 	w.proc.pipes.drain()
 	begun := s.take(func(name string) bool { return name == done.Name })
 	if len(begun) != 1 || s.do.Step == nil || len(done.Result) > wire.ResultBytesMax {
@@ -228,13 +231,14 @@ func (w *worker) storeStep(ctx context.Context, s *steps, done *wire.Step) error
 	step.Number, step.Result = s.stored+1, done.Result
 	step.Unmasked = done.Unmasked
 	if e := done.Error; e != nil {
-		step.Error = shortError(e, w.mask)
-		step.Error.Traceback = cut(w.mask.ErrorText(e.Traceback), wire.TracebackBytesMax)
+		step.Error = shortError(e, w.screen.mask)
+		step.Error.Traceback = cut(w.screen.mask.ErrorText(e.Traceback), wire.TracebackBytesMax)
 	}
 
-	var answer wire.CallbackResult
-	var err error
-	s.limit.after(func() { answer, err = s.do.Step(ctx, step) })
+	answer, err := untilEncrypted(ctx, s.limit, w.screen.out, func() (answer wire.CallbackResult, err error) {
+		s.limit.after(func() { answer, err = s.do.Step(ctx, step) })
+		return answer, err
+	})
 	if err != nil { // ctx has ended, so the run is being stopped
 		return nil // the worker needs no answer then
 	}

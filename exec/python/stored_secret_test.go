@@ -60,8 +60,8 @@ func TestAResultKeepsAllButItsStoredSecrets(t *testing.T) {
 		"{KEY: 1, PIN: 2}":              `"***"`,
 	} {
 		o, lines := run(t, r, j.with(`{"code":"`+code+`"}`))
-		if string(o.Result) != want || !strings.Contains(outputText(lines), "the result contains the secret") {
-			t.Errorf("%s gives %s, want %s and a warning: %+v\n%s", code, o.Result, want, o.Error, outputText(lines))
+		if string(o.Result) != want || len(lines) > 0 {
+			t.Errorf("%s gives %s, want %s and no output: %+v\n%s", code, o.Result, want, o.Error, outputText(lines))
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/go-json-experiment/json"
 )
@@ -27,6 +28,38 @@ var (
 // GuardedBytesMin is the length of the shortest secret that is encrypted in results and data. Shorter values, such as a port
 // or "prod", occur there by chance.
 const GuardedBytesMin = 8
+
+// inNameBytesMin is the length of the shortest secret that counts in a name. A PIN may equal a year or the number of a row.
+const inNameBytesMin = 6
+
+// NewGuard makes a mask for what is encrypted of these variables.
+func NewGuard(variables map[string]string) (m Mask) {
+	for _, name := range slices.Sorted(maps.Keys(variables)) {
+		m.AddGuarded(name, variables[name])
+	}
+	return m
+}
+
+// AddInherited adds a value that the leader has decrypted, and the credentials in it. It counts even if it is as short as
+// a reset code, or looks like a setting.
+func (m *Mask) AddInherited(name, value string) {
+	m.addText(name, value)
+	if strings.ContainsAny(value, ":{") { // only URLs and objects have parts
+		m.AddGuarded(name, value)
+	}
+}
+
+// InName is Variables for a text that must be refused if it has a secret, such as a key or the name of a step. A short
+// secret counts only as a whole word, since it occurs within ids by chance.
+func (m Mask) InName(name string) string {
+	isByChance := func(p Place) bool {
+		isInWord := p.from > 0 && isAlphanumeric(name[p.from-1]) || p.to < len(name) && isAlphanumeric(name[p.to])
+		return len(p.Plain) < inNameBytesMin || len(p.Plain) < GuardedBytesMin && isInWord
+	}
+	return variablesOf(slices.DeleteFunc(m.Find(name), isByChance))
+}
+
+func isAlphanumeric(c byte) bool { return unicode.IsLetter(rune(c)) || unicode.IsDigit(rune(c)) }
 
 // AddGuarded adds what is encrypted of a secret: its value and the credentials in it, unless it is only a setting.
 func (m *Mask) AddGuarded(name, value string) {

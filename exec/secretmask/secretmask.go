@@ -47,12 +47,26 @@ func New(variables map[string]string) (m Mask) {
 
 // AddValue adds the value of a variable. In a value of several lines, each line is a secret, too.
 func (m *Mask) AddValue(name, value string) {
-	// People write a value of several lines, such as a key, in one line with \n.
-	for _, text := range append(strings.Split(strings.ReplaceAll(value, `\n`, "\n"), "\n"), value) {
-		text = strings.TrimSpace(text)
-		if len(text) < secretBytesMin || strings.EqualFold(text, "true") || strings.EqualFold(text, "false") {
-			continue
-		}
+	m.AddLines(name, value)
+	m.addText(name, value)
+}
+
+// AddLines adds the lines of a value that has several.
+func (m *Mask) AddLines(name, value string) {
+	lines := strings.Split(strings.ReplaceAll(value, `\n`, "\n"), "\n") // people write a key in one line, with \n
+	if len(lines) == 1 {
+		return
+	}
+
+	for _, line := range lines {
+		m.addText(name, line)
+	}
+}
+
+// addText leaves out short texts and switches, which occur everywhere.
+func (m *Mask) addText(name, text string) {
+	text = strings.TrimSpace(text)
+	if len(text) >= secretBytesMin && !strings.EqualFold(text, "true") && !strings.EqualFold(text, "false") {
 		m.AddForms(name, text)
 	}
 }
@@ -93,8 +107,10 @@ func inBase64(text string) (parts []string) {
 	return parts
 }
 
-// With returns a mask that also finds the secrets of another one.
+// With returns a mask that also finds the secrets of another one. It changes neither, so goroutines may share them.
 func (m Mask) With(other Mask) Mask {
+	m.secrets = slices.Clip(m.secrets)
+	m.longest = max(m.longest, other.longest)
 	for _, s := range other.secrets {
 		m.add(s.origin, s.text)
 	}
@@ -173,9 +189,11 @@ func (m Mask) Begun(s string) string {
 }
 
 // Variables returns the names of the variables whose values are in a text, separated by commas.
-func (m Mask) Variables(s string) string {
+func (m Mask) Variables(s string) string { return variablesOf(m.Find(s)) }
+
+func variablesOf(found []Place) string {
 	var names []string
-	for _, f := range m.Find(s) {
+	for _, f := range found {
 		if !slices.Contains(names, f.Variable) {
 			names = append(names, f.Variable)
 		}

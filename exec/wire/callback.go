@@ -41,6 +41,8 @@ type CallbackResult struct {
 	// Step is the stored step, without its result. It has an error if that was too large.
 	Step  *Step          `json:"step,omitzero"`
 	Error *CallbackError `json:"error,omitzero"`
+	// NeedsKey says that nothing is stored, because the leader has no key for the secrets. The executor asks again later.
+	NeedsKey bool `json:"needs_key,omitzero"`
 	// Staged answers a CallsRequest with Stage: the leader has that many calls now, and expects the next ones.
 	Staged int `json:"staged,omitzero"`
 	// File answers a FileRequest, also beside an Error. Leaders without files leave it out.

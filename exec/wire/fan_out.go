@@ -11,6 +11,8 @@ type CallsRequest struct {
 	// Stage has the calls from the index Offset on, of the Wait with which the attempt is about to end.
 	Stage  *Wait `json:"stage,omitzero"`
 	Offset int   `json:"offset,omitzero"`
+	// Secrets occur in Stage, and travel like Item.Secrets.
+	Secrets []Secret `json:"-"`
 
 	// Read asks for results. CallbackResult.Step has those of the first rows, with their Failures and Secrets.
 	Read FanOut `json:"read,omitzero"`

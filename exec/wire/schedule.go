@@ -54,6 +54,9 @@ type Item struct {
 
 	// Trace is the context of the span that schedules the item, or that sends the request.
 	Trace Trace `json:"trace,omitzero"`
+
+	// Secrets occur in Data. The runtime sets them, and the executor sends them as CallbackRequest.Secrets.
+	Secrets []Secret `json:"-"`
 }
 
 // Identity is the same for two items of a run if they mean the same item.

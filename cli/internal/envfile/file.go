@@ -61,7 +61,7 @@ type Variables struct {
 func (f *Variables) Flags() bind.Flags {
 	return bind.Flags{
 		Bind(&f.Env, "env-file", "`FILE` with variables for functions, KEY=value"),
-		Bind(&f.Secrets, "secrets-file", "`FILE` with more variables, whose values are masked in output; without it, those of --env-file are masked"),
+		Bind(&f.Secrets, "secrets-file", "`FILE` with secrets for functions, which are masked in output and encrypted in results and data; without it, the values of --env-file are masked in output"),
 	}
 }
 

@@ -139,6 +139,7 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 	cfg.Packages = runtime.Packages
 	cfg.FunctionEnv = runtime.Env
 	cfg.FunctionSecrets = runtime.Secrets
+	cfg.MixedSecrets = runtime.MixedSecrets
 	cfg.ReadVariables = rereadVariables(o.runtime.variables, log)
 
 	if err := cfg.WithDefaults().Validate(); err != nil {
