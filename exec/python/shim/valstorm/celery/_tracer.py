@@ -9,7 +9,7 @@ from typing import Any
 from celery import signals, states
 from celery.app import trace
 from celery.app.task import Context
-from celery.exceptions import Reject, Retry
+from celery.exceptions import MaxRetriesExceededError, Reject, Retry
 from kombu.exceptions import EncodeError
 
 from valstorm import _json, _sentry_support
@@ -137,6 +137,7 @@ class Tracer:
         if isinstance(info.retried_error or info.retval, task.throws or ()):
             _sentry_support.skip(info.retried_error or info.retval)
 
+        _drop_arguments(info.retried_error or info.retval)
         if info.has_wrong_result:
             return _json.Unstorable(mark_recorded(_json.ResultNotJSON(_json.conversion_failure(info.retval))))
         if info.retried_error is not None:
@@ -184,6 +185,12 @@ def _is_about_result(error: Any) -> bool:
     if not (isinstance(error, EncodeError) or is_of_pickle) or error.__traceback__ is None:
         return False
     return bool(locals_of(error.__traceback__.tb_frame).get("state") == states.SUCCESS)
+
+
+def _drop_arguments(error: Any) -> None:
+    """Celery lists all arguments in the message of this error, and alerts show it. The backend has it whole."""
+    if isinstance(error, MaxRetriesExceededError) and str(error).startswith("Can't retry "):
+        error.args = (str(error).partition(" args:")[0],)
 
 
 def _discard(task: Any, request: Record, reason: str) -> Record:

@@ -196,6 +196,11 @@ def private(self, value, hands_on=False):
     return self.replace(private.s(value)) if hands_on else value
 
 
+@app.task(bind=True, max_retries=0)
+def exhausted(self, code):
+    self.retry()
+
+
 @app.task
 def calls_private(value):
     return valstorm.call_each(private.name, [{"value": value}, {"value": value, "hands_on": True}])

@@ -45,6 +45,10 @@ def succeeds(result):
 
 
 class Retries(unittest.TestCase):
+    def test_the_error_after_the_last_one_has_no_arguments(self):
+        result = shop.exhausted.delay("private")
+        self.assertEqual(ended(result)["error"]["message"], "Can't retry shop.exhausted[%s]" % result.id)
+
     def test_a_retry_has_its_error_and_its_count(self):
         item = item_of(shop.notify.delay())
 
