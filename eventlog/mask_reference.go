@@ -43,6 +43,10 @@ func (m *Mask) asData(result jsontext.Value) jsontext.Value {
 		return reference
 	}
 
+	if m.Whole {
+		return jsontext.Value(`"` + next.Reference() + `"`)
+	}
+
 	var out bytes.Buffer
 	decoder := jsontext.NewDecoder(bytes.NewReader(result))
 	encoder := jsontext.NewEncoder(&out)

@@ -37,7 +37,7 @@ func logFailedRun(log *slog.Logger, state *projection.State, id string, cause ev
 	// Any other text of an error may contain a secret or a payload, even its type.
 	switch cause.Type {
 	case command.ErrorTimeout, command.ErrorExecutorLost, command.ErrorResultTooLarge,
-		command.ErrorFunctionDeleted, command.ErrorAutomationDeleted, command.ErrorUserDeleted:
+		command.ErrorFunctionDeleted, command.ErrorAutomationDeleted, command.ErrorUserDeleted, command.ErrorSecretInGroup:
 		attrs = append(attrs, "error", cause.Type)
 	}
 

@@ -7,12 +7,15 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 )
 
 // GroupBytesMax bounds the name of a group. A longer value gives its beginning and a hash.
 const GroupBytesMax = 200
 
 // GroupOf returns the group of a job under a limit: the value at group_by as text. It is "" without such a value.
+// It is *** for an encrypted one, and the claim of that job fails it.
 func (s *State) GroupOf(l *Limit, id string) string {
 	if l.GroupBy == "" {
 		return ""
@@ -20,6 +23,9 @@ func (s *State) GroupOf(l *Limit, id string) string {
 	job := s.jobs.peek(id) // sorting a backlog must not load it into memory
 	if job == nil {
 		return ""
+	}
+	if l.HasEncryptedGroup(job) {
+		return encrypted.Masked
 	}
 	if path, ok := strings.CutPrefix(l.GroupBy, "data."); ok {
 		return groupName(textAt(job.Live.Data, path))
@@ -35,6 +41,24 @@ func (s *State) GroupOf(l *Limit, id string) string {
 	default:
 		return groupName(textAt(u.Fields[field], path))
 	}
+}
+
+// HasEncryptedGroup says that the value at group_by has a reference, or lies within one.
+func (l *Limit) HasEncryptedGroup(job *Job) bool {
+	path, ok := strings.CutPrefix(l.GroupBy, "data.")
+	if !ok || !encrypted.In(job.Live.Data) {
+		return false
+	}
+
+	for n, letter := range path {
+		if letter != '.' {
+			continue
+		}
+		if _, isWhole := encrypted.Parse(textAt(job.Live.Data, path[:n])); isWhole {
+			return true
+		}
+	}
+	return encrypted.InString(textAt(job.Live.Data, path))
 }
 
 // textAt returns the value at a path of names with dots between them. A string loses its quotes, so 5 and "5" are equal.

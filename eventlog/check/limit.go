@@ -1,8 +1,10 @@
 package check
 
 import (
+	"bytes"
 	"encoding/json"
 	"maps"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -293,7 +295,10 @@ func (s *limits) judgePause(e *Event, key holdKey) {
 	}
 }
 
-// groupIn returns the group that data has by a path. It knows only short texts, and values that are missing.
+// wholeReference matches a value that is all encrypted, so that its members are unknown.
+var wholeReference = regexp.MustCompile(`^"\*\*\*\[belfry:[^\]]*\]"$`)
+
+// groupIn returns the group that data has by a path. It knows only short texts, and values that are missing or encrypted.
 func groupIn(data json.RawMessage, groupBy string) (group string, known bool) {
 	const plainMax = 200
 	path, ofData := strings.CutPrefix(groupBy, "data.")
@@ -306,7 +311,14 @@ func groupIn(data json.RawMessage, groupBy string) (group string, known bool) {
 		if data = object[name]; data == nil {
 			return "", true
 		}
+		if wholeReference.Match(data) {
+			return "***", true
+		}
 	}
+	if bytes.Contains(data, []byte("***[belfry:")) {
+		return "***", true
+	}
+
 	known = json.Unmarshal(data, &group) == nil
 	return group, known && len(group) <= plainMax
 }

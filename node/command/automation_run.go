@@ -11,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/expression"
@@ -29,6 +30,7 @@ type AutomationRun struct {
 	Zones      Zones
 	Rule       *projection.Rule // of the job; nil without one
 	WorkID     string           // of the job
+	KeepsMasks bool             // see expression.Result.StaysMasked
 }
 
 // ErrorReplayDiffers is the type of the error of a run whose code comes to another step than it has stored.
@@ -39,9 +41,6 @@ const ErrorReplayDiffers = "ReplayDiffers"
 func (r AutomationRun) Execute() (Ending, Reported) {
 	what, steps := Reported{FunctionVersion: int(r.Automation.Revision), Result: jsontext.Value("null"), Final: true}, r.Automation.Spec.Steps
 	scope := r.scope()
-	if r.Job.Live.Warning != "" && len(r.Journal.Steps) == 0 {
-		r.warn(&what, r.Job.Live.Warning)
-	}
 
 	isCutOff := false // the result of the last step that has run is too large for the run
 	for n := range max(len(steps), len(r.Journal.Steps)) {
@@ -56,9 +55,6 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 			what.Wait = WaitRequest{Name: steps[n].Name}
 			runs, err := r.begin(&steps[n], steps[:n], scope, &what.Wait)
 			if runs && err == nil {
-				if warning := scope.TakeWarning(); warning != "" {
-					r.warn(&what, "the step "+show(steps[n].Name)+" "+warning)
-				}
 				return EndedWaiting, what
 			}
 			ended = eventlog.RunStep{Name: steps[n].Name, Kind: what.Wait.Kind, Skipped: err == nil}
@@ -76,13 +72,14 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 		if ended.Skipped = ended.Skipped && ended.Result == nil; !ended.Skipped { // a wait that was cut short counts as one whose time is over
 			what.Result = orNull(ended.Result)
 			what.Masks = ended.Masks
+			what.HasReferences = ended.Kind == eventlog.StepWaitFor && encrypted.In(ended.Result)
 			isCutOff = isUnread(&ended) || len(ended.Result)+ended.Masks.Size() > api.DataBytesMax
 		}
 		if isUnread(&ended) && n == len(r.Journal.Steps)-1 && n < len(steps)-1 {
 			r.warn(&what, unreadReason(ended.Name))
 		}
 		scope.Steps[ended.Name] = stepVariable(&steps[n], &ended)
-		scope.Withhold(ended.Name, ended.Masks)
+		scope.Withhold(ended.Name, expression.Result{Value: ended.Result, Masks: ended.Masks, StaysMasked: r.KeepsMasks})
 		if isUnread(&ended) {
 			scope.WithholdResult(ended.Name, unreadReason(ended.Name))
 		}
@@ -99,6 +96,7 @@ func (r AutomationRun) Execute() (Ending, Reported) {
 func (r AutomationRun) endWithoutResult(what Reported) (Ending, Reported) {
 	what.Result = jsontext.Value("null")
 	what.Masks = nil
+	what.HasReferences = false
 
 	if r.Job.Caller == "" && r.Job.Live.FirstCaller == "" {
 		r.warn(&what, "the results of the last step are too large, so the run has no result: read them from the runs that it has called")
@@ -135,7 +133,12 @@ func stepVariable(step *eventlog.Step, ended *eventlog.RunStep) any {
 	if waitsForSignal(step) {
 		fields[timedOut] = !ended.Skipped && ended.Error == nil && string(orNull(ended.Result)) == "null"
 	}
-	return valueOf(fields)
+
+	variable := valueOf(fields)
+	if ended.Kind == eventlog.StepWaitFor { // only a signal brings references of its own
+		variable.(map[string]any)["result"] = expression.ValueOfData(ended.Result)
+	}
+	return variable
 }
 
 func orNull(value jsontext.Value) jsontext.Value {
@@ -182,7 +185,9 @@ func (r AutomationRun) scope() *expression.Scope {
 	job := &r.Job
 	user, _ := record.UserJSON(r.User) // if it cannot be written, expressions find no user
 	scope := expression.NewScope("", nil)
-	scope.Data, scope.User, scope.Steps = expression.Value(jsontext.Value(cmp.Or(string(job.Live.Data), "{}"))), expression.Value(user), map[string]any{}
+	scope.Data = expression.ValueOfData(jsontext.Value(cmp.Or(string(job.Live.Data), "{}")))
+	scope.User = expression.Value(user)
+	scope.Steps = map[string]any{}
 	scope.Run = valueOf(r.variable())
 	return scope
 }
@@ -213,7 +218,6 @@ func (r AutomationRun) begin(step *eventlog.Step, before []eventlog.Step, scope 
 		}
 	}
 
-	_ = scope.TakeWarning() // conditions pass nothing on
 	if step.Wait != nil {
 		return true, r.fillWait(step.Wait, language, scope, wait)
 	}

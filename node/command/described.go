@@ -7,6 +7,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/node/record"
@@ -39,6 +40,8 @@ type described struct {
 	CalledBy       *caller         `json:"called_by"`
 	Seal           string          `json:"seal"`
 	Link           string          `json:"link"`
+
+	masks eventlog.Masks // of Result
 }
 
 // caller is the run whose step has started another one.
@@ -100,11 +103,14 @@ func describeFailure(state *projection.State, e *eventlog.Event, failure *eventl
 func (b *Rulebook) encode(d described) jsontext.Value {
 	d.Link = b.Site + d.Link
 	data, _ := json.Marshal(d, jsontext.AllowInvalidUTF8(true)) // the event has the same values, and was written
+	if d.Result == nil {                                        // an error that quotes a reference must not make an alert fail
+		return encrypted.Mask(data)
+	}
 	return data
 }
 
 // title is the value of event.title. It is missing in the JSON, whose fields become the arguments of stored functions.
-func (d *described) title() string { return cmp.Or(d.Title, d.Name) }
+func (d *described) title() string { return encrypted.MaskString(cmp.Or(d.Title, d.Name)) }
 
 func (d *described) job(state *projection.State, job *projection.Job) {
 	d.Name, d.Key, d.Source, d.ScheduledFor = job.Name, job.Key, new(record.SourceOf(job)), new(job.RunDateTime)
@@ -182,7 +188,9 @@ func (d *described) payload(data eventlog.Payload) {
 		d.Reason = p.Name
 	case *eventlog.Completed:
 		attempt(p.RunAttempt, projection.Completed)
-		d.Result, d.FailuresInARow = &p.Result, 0
+		d.Result = &p.Result
+		d.masks = p.Masks
+		d.FailuresInARow = 0
 	case *eventlog.Failed:
 		attempt(p.RunAttempt, projection.Failed)
 		d.Error, d.FailuresInARow = &p.Error, max(d.FailuresInARow, 1)

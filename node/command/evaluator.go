@@ -6,7 +6,6 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command/expression"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -29,8 +28,8 @@ type evaluator struct {
 	compiled *expression.Cache
 	subject  string
 	data     jsontext.Value
-	masks    eventlog.Masks // see message
-	title    string         // that the next expression reads: see ruleMatch.valuesFor
+	result   *expression.Result // nil unless it is an event of Belfry
+	title    string             // that the next expression reads: see ruleMatch.valuesFor
 
 	delivery    Delivery
 	hasDelivery bool // SetDelivery was called, perhaps with an empty one
@@ -48,18 +47,16 @@ type evaluator struct {
 type source struct{ kind, text, title string }
 
 type outcome struct {
-	value   any
-	err     error
-	warning string // see expression.Scope.TakeWarning
+	value any
+	err   error
 }
 
 func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error), run func(P, *expression.Scope) (V, error)) (V, error) {
 	o, known := e.known[of]
 	if !known {
 		if e.scope == nil {
-			e.scope, e.known = expression.NewScope(e.subject, e.data), map[source]outcome{}
-			e.scope.Delivery = e.delivery.value
-			e.scope.Withhold("", e.masks)
+			e.scope = e.newScope()
+			e.known = map[source]outcome{}
 			e.spent += len(e.data) / bytesPerStep
 		}
 		e.scope.Title = of.title
@@ -70,7 +67,6 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 		var program P
 		if program, o.err = compile(of.text); o.err == nil {
 			o.value, o.err = run(program, e.scope)
-			o.warning = e.scope.TakeWarning()
 			if e.spent += e.scope.Spent(); spare && o.err != nil && e.scope.Spent() == spareSteps {
 				o.err = errShared
 			}
@@ -79,6 +75,18 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 	}
 	value, _ := o.value.(V)
 	return value, o.err
+}
+
+func (e *evaluator) newScope() *expression.Scope {
+	if e.result != nil {
+		scope := expression.NewScopeOfEvent(e.subject, e.data)
+		scope.Withhold("", *e.result)
+		return scope
+	}
+
+	scope := expression.NewScope(e.subject, e.data)
+	scope.Delivery = e.delivery.value
+	return scope
 }
 
 func (e *evaluator) condition(text string) (bool, error) {
@@ -94,25 +102,6 @@ func (e *evaluator) key(text string) (string, error) {
 
 func (e *evaluator) fill(data jsontext.Value) (jsontext.Value, error) {
 	return evaluate(e, source{"data", string(data), e.title}, e.compiled.Data, (*expression.Data).Fill)
-}
-
-// warningOf names the masked fields that a rule passes on, or returns "".
-func (e *evaluator) warningOf(r *projection.Rule) string {
-	if len(e.masks) == 0 {
-		return ""
-	}
-
-	data := jsontext.Value(`"{{ event }}"`)
-	if r.Data != nil {
-		data = *r.Data
-	}
-	_, _ = e.fill(data) // the caller has the data
-
-	warning := cmp.Or(e.known[source{"data", string(data), e.title}].warning, e.known[source{"key", r.Key, e.title}].warning)
-	if warning == "" {
-		return ""
-	}
-	return "the rule " + show(r.Name) + " " + warning
 }
 
 // prepare evaluates what a ruleMatch of these rules may ask for. The ruleMatch reports the errors.

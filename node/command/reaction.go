@@ -142,7 +142,6 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 		m.read(failedSubject(f.Rule), seen, c.Spent)
 	} else {
 		seen = describeEvent(state, e)
-		m.masks = masksOf(e)
 		m.read(subjectOf(e), seen, c.Spent)
 	}
 	if isDeferred(e, &seen) {
@@ -161,6 +160,7 @@ func (c React) decide(state *projection.State) ([]eventlog.Event, error) {
 func (m *ruleMatch) read(subject string, seen described, spent int) {
 	m.subject = subject
 	m.data = m.book.encode(seen)
+	m.event = &seen
 	m.origin = seen.origin()
 	m.title = seen.title()
 
@@ -194,12 +194,4 @@ func (n NoRoom) Event(first *eventlog.Event) eventlog.Event {
 		})
 	}
 	return BySystem(first.Time).event(eventlog.EntityMessage, derivedID(eventlog.PrefixMessage, first.Time, first.ID), 1, sent)
-}
-
-// masksOf returns the masks of the result that rules see in an event.
-func masksOf(e *eventlog.Event) eventlog.Masks {
-	if d, ok := e.Data.(*eventlog.Completed); ok {
-		return d.Masks
-	}
-	return nil
 }

@@ -20,7 +20,10 @@ import (
 // Rulebook is what decisions about messages need besides the state. It is safe for concurrent use.
 type Rulebook struct {
 	// Site is the address of the web page without a slash at its end, for the links in events.
-	Site     string
+	Site string
+	// EventLevel is that of the scheduler. If it is nil, all members run this release.
+	EventLevel func() (level int, old []string)
+
 	compiled expression.Cache
 	steps    atomic.Int64
 }
@@ -38,8 +41,8 @@ type message struct {
 	data        jsontext.Value
 	own         bool            // an event of Belfry
 	ledBy       []string        // the rules that led to it
-	masks       eventlog.Masks  // of the result in an event of Belfry
-	origin      eventlog.Merged // of an event of Belfry
+	event       *described      // of an event of Belfry
+	origin      eventlog.Merged // likewise
 	title       string          // likewise
 
 	original   *projection.MissedMessage // of a resend or a replay
@@ -74,7 +77,9 @@ func (m *ruleMatch) apply(rules []*projection.Rule) {
 	defer func() { m.book.steps.Add(int64(len(rules) + m.values.spent - before)) }()
 	m.values.paused = nil
 	m.values.failed = nil
-	m.values.masks = m.masks
+	if m.event != nil {
+		m.values.result = &expression.Result{Value: *cmp.Or(m.event.Result, new(jsontext.Value)), Masks: m.event.masks, StaysMasked: m.book.KeepsMasks()}
+	}
 
 	var matched []*projection.Rule
 	for _, r := range rules {
@@ -265,7 +270,6 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	item.Merged = m.origin
 	item.Provenance = m.provenance
 	item.DataFrom = dataFrom(r)
-	item.Warning = m.valuesFor(r.Subject).warningOf(r)
 	if replacesItems(r) {
 		for _, job := range open {
 			if r.AtMostEvery > 0 && (waits(job) || m.state.Job(job.ID).WaitsForRetry()) { // a limit drops nothing
@@ -280,7 +284,7 @@ func (m *ruleMatch) makeItem(r *projection.Rule) error {
 	}
 	item.Key, item.RunDateTime = numbered(key, open), m.due(r, key, open)
 	m.events = append(m.events, m.by.event(eventlog.EntityItem, id, 1, item))
-	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime, Warning: item.Warning})
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidCreate, Key: item.Key, Item: id, Due: item.RunDateTime})
 	return nil
 }
 
@@ -301,28 +305,6 @@ func (m *ruleMatch) keyOf(r *projection.Rule) (key string, err error) {
 		}
 	}
 	return key, err
-}
-
-func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
-	if r.Data == nil && m.isLarge() {
-		return nil, errors.New("the message is too large for an item: pick fields with data")
-	}
-	if r.Data == nil {
-		return parseData(asArguments(m.data))
-	}
-	data, err := m.valuesFor(r.Subject).fill(*r.Data)
-	if err != nil {
-		return nil, fmt.Errorf("data: %w", err)
-	}
-	return parseData(data)
-}
-
-// dataFrom returns the eventlog.ItemCreated.DataFrom of a rule's next item.
-func dataFrom(r *projection.Rule) string {
-	if r.Data == nil {
-		return "message"
-	}
-	return "rule"
 }
 
 // countIn counts the message in an item that waits.

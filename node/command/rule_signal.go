@@ -114,7 +114,7 @@ func (m *ruleMatch) sendSignal(r *projection.Rule, receivers map[string]*steps) 
 	}
 
 	m.events = append(m.events, s.events[before:]...)
-	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidSignal, Key: job.Key, Item: job.ID, Warning: m.valuesFor(r.Subject).warningOf(r)})
+	m.effects = append(m.effects, eventlog.Effect{Rule: r.ID, Did: eventlog.DidSignal, Key: job.Key, Item: job.ID})
 	return nil
 }
 
@@ -163,7 +163,7 @@ func (m *ruleMatch) canReceive(job *projection.Job) bool {
 
 func (m *ruleMatch) signalData(r *projection.Rule) (data jsontext.Value, err error) {
 	if r.Data == nil {
-		data = m.data
+		data, err = m.passedOn(r)
 	} else {
 		data, err = m.dataOf(r)
 	}

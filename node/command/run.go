@@ -26,6 +26,7 @@ const (
 	ErrorFunctionDeleted   = "FunctionDeleted"
 	ErrorAutomationDeleted = "AutomationDeleted"
 	ErrorUserDeleted       = "UserDeleted"
+	ErrorSecretInGroup     = "SecretInGroup"
 	ErrorExecutorLost      = "ExecutorLost"
 	ErrorResultTooLarge    = "ResultTooLarge"
 	ErrorTimeout           = "Timeout" // executors give it, too
@@ -112,6 +113,8 @@ type Reported struct {
 	Trying []eventlog.RunStep
 	// Done are steps of an automation that have ended in this attempt, without a wait.
 	Done []eventlog.RunStep
+	// HasReferences says that the result of an automation is a signal with secrets. The leader must give it a mask first.
+	HasReferences bool
 }
 
 // Target implements Command.
@@ -137,12 +140,23 @@ func (c ClaimJob) decide(state *projection.State) ([]eventlog.Event, error) {
 	s := c.stepsOf(job, 0)
 	s.wake()
 	s.add(&eventlog.Claimed{RunAttempt: head, Incarnation: c.Incarnation, Pool: c.Pool, Limited: c.limited(state, job)})
-	if missing := cmp.Or(missingReference(job.Target, job.Live.Runner(), state), prunedWork(job)); missing != nil {
+	if missing := cmp.Or(missingReference(job.Target, job.Live.Runner(), state), prunedWork(job), encryptedGroup(state, job)); missing != nil {
 		// There is nothing to run. The attempt opens and fails in one commit, so that the job's events
 		// still follow the rules of the log.
 		s.add(&eventlog.Failed{RunAttempt: head, Ended: eventlog.Ended{Finished: c.Now}, Error: *missing})
 	}
 	return s.events, nil
+}
+
+// encryptedGroup is the error of a job whose limit would group it by an encrypted value; nil for other jobs.
+func encryptedGroup(state *projection.State, job *projection.Job) *eventlog.Error {
+	l := state.LimitOf(job.Target)
+	if l == nil || !l.HasEncryptedGroup(job) {
+		return nil
+	}
+
+	return &eventlog.Error{Type: ErrorSecretInGroup, Message: fmt.Sprintf(
+		"the limit %s groups by %s, which is encrypted in this run: group by a field without a secret, such as an id, then rerun", show(l.Name), l.GroupBy)}
 }
 
 // limited is what the claim of a job stores for its limit.

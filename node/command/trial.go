@@ -51,12 +51,12 @@ func NewTrial(by By, in api.RuleTest) (t Trial, err error) {
 }
 
 // Answer changes nothing. Its rulebook is its own, so that trials do not fill that of the leader.
-func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, error) {
+func (t Trial) Answer(state *projection.State, leaders *Rulebook) (api.RuleTested, error) {
 	rule, err := t.rule(state)
 	if err != nil {
 		return api.RuleTested{}, err
 	}
-	m := ruleMatch{state: state, book: &Rulebook{Site: site}, by: BySystem(t.by.Now)}
+	m := ruleMatch{state: state, book: &Rulebook{Site: leaders.Site, EventLevel: leaders.EventLevel}, by: BySystem(t.by.Now)}
 	if m.message, err = t.message(state, m.book, rule); err != nil {
 		return api.RuleTested{}, err
 	}
@@ -74,8 +74,6 @@ func (t Trial) Answer(state *projection.State, site string) (api.RuleTested, err
 	}
 
 	for n := range m.effects {
-		answer.Note = cmp.Or(answer.Note, m.effects[n].Warning)
-
 		switch effect := &m.effects[n]; effect.Did {
 		case eventlog.DidCreate:
 			created := m.events[len(m.events)-1].Data.(*eventlog.ItemCreated)
@@ -143,5 +141,5 @@ func (t Trial) message(state *projection.State, book *Rulebook, rule *projection
 	}
 
 	seen := describeEvent(state, t.Past)
-	return message{subject: subjectOf(t.Past), data: book.encode(seen), title: seen.title(), own: true, ledBy: t.LedBy, masks: masksOf(t.Past)}, nil
+	return message{subject: subjectOf(t.Past), data: book.encode(seen), title: seen.title(), own: true, ledBy: t.LedBy, event: &seen}, nil
 }

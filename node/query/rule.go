@@ -35,7 +35,7 @@ func (rd *Reader) TestRule(ctx context.Context, by Caller, author command.By, in
 	}
 	var answer api.RuleTested
 	var refusal error
-	err = rd.Read(ctx, by, func(st *projection.State) { answer, refusal = trial.Answer(st, rd.scheduler.Rulebook().Site) })
+	err = rd.Read(ctx, by, func(st *projection.State) { answer, refusal = trial.Answer(st, rd.scheduler.Rulebook()) })
 	return answer, cmp.Or(err, refusal)
 }
 

@@ -29,6 +29,7 @@ func (t *attempts) carryOut(a *attempt) {
 	run := command.AutomationRun{Job: job, Automation: a.automation, Journal: state.Journal(&job), User: a.user, Site: t.cfg.Site, Zones: t.cfg.Zones}
 	run.Rule = state.Rule(string(job.Live.Rule))
 	run.WorkID = state.WorkID(&job)
+	run.KeepsMasks = t.decider.rulebook.KeepsMasks()
 	if job.HasSteps() {
 		run.Automation = state.Version(job.Target, job.Pinned()).Automation
 	}
@@ -56,6 +57,9 @@ func (t *attempts) endAutomation(a *attempt, ending command.Ending, what command
 	switch {
 	case t.open[a.run] != a:
 	case t.decider.decides():
+		if ending == command.EndedCompleted && what.HasReferences {
+			ending, what = t.maskSignal(a, what)
+		}
 		t.end(a, ending, what)
 	default: // this node may go on after its handover
 		t.loop.life.Go(func(ctx context.Context) {

@@ -56,7 +56,7 @@ type decider struct {
 func newDecider(cfg *Config, stats *Stats, ids *idSource) *decider {
 	state := projection.NewState()
 	return &decider{
-		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site}, executors: map[string]*executor{},
+		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site, EventLevel: cfg.EventLevel}, executors: map[string]*executor{},
 		state: state, checkpoints: checkpoints{changed: make(chan struct{})}, ready: fair.New(state), watchers: runWatchers{},
 		clock: clockWatch{cfg: cfg, stats: stats}, leadership: newLeadership(cfg), deferred: deferredTriggers{},
 	}

@@ -108,10 +108,6 @@ func (c *Config) unreadableData(what string, err error) *eventlog.Error {
 
 // missingKey returns the id of a key that the next attempt of a job needs and this node has not found, or "".
 func (c *Config) missingKey(state *projection.State, job *projection.Job) (id string) {
-	if state.FunctionOf(job) == nil { // an automation passes references on
-		return ""
-	}
-
 	inData := func(data []byte) {
 		for _, value := range encrypted.Values(data) {
 			if value.KeyID != "" && c.SecretsKey.Misses(value.KeyID) {
@@ -120,16 +116,23 @@ func (c *Config) missingKey(state *projection.State, job *projection.Job) (id st
 		}
 	}
 
+	steps := state.Steps(job)
+	for _, step := range steps {
+		if signal, isEncrypted := encryptedSignal(step.Kind, step.Result); isEncrypted {
+			inData(signal.Data)
+		}
+	}
+	if state.FunctionOf(job) == nil { // an automation passes references on, except in maskSignal
+		return id
+	}
+
 	inData(job.Live.Data)
 	if calls := job.Progress().Calls; calls != nil {
 		id = cmp.Or(id, c.missingKeyOf(calls.Masks))
 	}
 
-	for _, step := range state.Steps(job) {
+	for _, step := range steps {
 		id = cmp.Or(id, c.missingKeyOf(step.Masks))
-		if signal, isEncrypted := encryptedSignal(step.Kind, step.Result); isEncrypted {
-			inData(signal.Data)
-		}
 	}
 	return id
 }

@@ -39,7 +39,9 @@ func (c *Config) masksOf(masked jsontext.Value, unmasked *wire.Unmasked, keysInU
 	if c.encryptsResults() {
 		key = c.SecretsKey.KeyAmong(keysInUse)
 	}
-	return eventlog.Masks{unmask.NewMask(masked, unmasked, key)}
+
+	level, _ := c.EventLevel()
+	return eventlog.Masks{unmask.NewMask(masked, unmasked, key, level)}
 }
 
 // masksOfReport returns the masks of the result with which an attempt has ended.

@@ -71,7 +71,9 @@ func pay(value any, left *int) {
 		}
 	case digits:
 		*left -= len(v.text) / bytesPerUnit
-	case nil, bool, int, float64, withheld:
+	case withheld:
+		*left -= len(v.text) / bytesPerUnit
+	case nil, bool, int, float64:
 	default:
 		payOther(reflect.ValueOf(value), left)
 	}

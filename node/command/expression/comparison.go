@@ -39,14 +39,18 @@ func equal(args ...any) (any, error) {
 
 func in(args ...any) (any, error) {
 	value := args[0]
-	if list, ok := args[1].([]any); ok {
-		if err := findWithheld(args); err != nil {
+	list, isList := args[1].([]any)
+
+	isSignal := func(element any) bool { _, is := signalName(element); return is }
+	if name, is := signalName(value); is && !slices.ContainsFunc(list, isSignal) { // its data may be withheld
+		value = name
+	}
+
+	if isList {
+		if err := findWithheld([]any{value, list}); err != nil {
 			return nil, err
 		}
 		return slices.ContainsFunc(list, func(element any) bool { return same(value, element) }), nil
-	}
-	if name, is := signalName(value); is {
-		value = name
 	}
 	return runtime.In(value, args[1]), nil
 }

@@ -14,10 +14,10 @@ import (
 // correction takes the place of a function of the library, which it may call.
 type correction func(library *builtin.Function, args []any) (any, error)
 
-// corrections are for the functions that lose digits, count bytes, or write values as Go does.
+// corrections are for the functions that lose digits, count bytes, write values as Go does, or read what is withheld.
 func corrections() map[string]correction {
 	return map[string]correction{
-		"fromJSON": fromJSON, "string": toString, "int": toInt,
+		"fromJSON": fromJSON, "fromPairs": fromPairs, "string": toString, "int": toInt,
 		"float": keepLarge, "round": keepLarge, "floor": keepLarge, "ceil": keepLarge,
 		"indexOf": indexInLetters, "lastIndexOf": indexInLetters, "first": letterOf, "last": letterOf, "get": letterOf,
 	}
@@ -40,6 +40,16 @@ func fromJSON(_ *builtin.Function, args []any) (any, error) {
 		return nil, errors.New("the string in fromJSON is not JSON")
 	}
 	return Value(jsontext.Value(text)), nil
+}
+
+func fromPairs(library *builtin.Function, args []any) (any, error) {
+	pairs, _ := args[0].([]any)
+	for _, element := range pairs {
+		if pair, _ := element.([]any); len(pair) > 0 && findWithheld(pair[0]) != nil {
+			return nil, findWithheld(pair[0])
+		}
+	}
+	return library.Func(args...)
 }
 
 func toString(_ *builtin.Function, args []any) (any, error) { return textOf(args[0], true) }

@@ -17,6 +17,7 @@ type Language struct {
 	CheckPath func(path []string) error
 
 	ofWhen     bool   // it compiles the condition of a rule
+	ofTemplate bool   // it compiles what stands between {{ and }}
 	onDelivery func() // is called for each use of the variable delivery; may be nil
 	// onDeliveryName is called for each name in a part of delivery, which is headers or body. It may be nil.
 	onDeliveryName func(part, name string)
@@ -81,7 +82,7 @@ func (l *List) Elements(s *Scope) ([]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if list, ok := value.([]any); ok && findWithheld(list) != nil { // as JSON, an item would give its masked fields
+	if list, ok := value.([]any); ok && findWithheld(list) != nil { // JSON cannot have them
 		return list, nil
 	}
 

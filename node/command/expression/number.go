@@ -77,6 +77,12 @@ func beside(value, other any) any {
 // calculate takes an operator and two values. Unlike the library, it neither rounds whole numbers nor lets them overflow.
 func calculate(args ...any) (any, error) {
 	operator, a, b := args[0].(string), beside(args[1], args[2]), beside(args[2], args[1])
+	_, aIsWithheld := a.(withheld)
+	_, bIsWithheld := b.(withheld)
+	if aIsWithheld || bIsWithheld { // only + passes them
+		return addWithheld(a, b)
+	}
+
 	result := operate(operator, a, b)
 	x, xWhole := a.(int)
 	y, yWhole := b.(int)

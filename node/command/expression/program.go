@@ -14,8 +14,6 @@ import (
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/parser"
 	"github.com/expr-lang/expr/vm"
-
-	"github.com/belfryhq/belfry/exec/wire"
 )
 
 // Scope is what expressions see. Make it with NewScope. It is for one goroutine.
@@ -37,8 +35,7 @@ type Scope struct {
 	limit  int  // see Limit
 	exact  any  // Event with all digits of its fractions; nil if Event has lost none
 
-	secrets []string          // the names of those in withheld values
-	passed  wire.MaskedFields // see TakeWarning
+	secrets []string // the names of those in withheld values
 }
 
 // MissingError says that the message lacks a field that an expression needs, or that the field is null.
@@ -70,6 +67,7 @@ const (
 	nameBudget      = "$budget"
 	callSpend       = "$spend"
 	callSpendUnread = "$unread"
+	callPass        = "$pass"
 	callField       = "$field"
 	callTitled      = "$titled"
 	callNeed        = "$need"
@@ -102,7 +100,7 @@ func newConfig() *conf.Config {
 		expr.Function(callSpend, use), expr.Function(callField, field), expr.Function("replace", replace), expr.Function("join", join),
 		expr.Function(callNeed, need), expr.Function(callEqual, equal), expr.Function(callIn, in), expr.Function(callSlice, slice),
 		expr.Function(callSum, sum), expr.Function(callCalculate, calculate), expr.Function(callSpendUnread, spend),
-		expr.Function(callTitled, titled),
+		expr.Function(callTitled, titled), expr.Function(callPass, pass),
 	} {
 		option(config)
 	}
@@ -127,6 +125,11 @@ func (l Language) compileNode(node ast.Node) (program, error) {
 	bindTitle(node)
 	if l.onRewritten != nil {
 		l.onRewritten(node)
+	}
+
+	allowPassing(node)
+	if l.ofTemplate {
+		allow(callPass, node)
 	}
 
 	tree, config := &parser.Tree{Node: node}, newConfig()

@@ -107,8 +107,6 @@ func (r *rewriter) binary(n *ast.BinaryNode) ast.Node {
 		}
 		if n.Operator == "==" || n.Operator == "!=" {
 			spareDelivery(n.Left, n.Right)
-			n.Left = unread(n.Left)
-			n.Right = unread(n.Right)
 		}
 		if n.Operator != "matches" {
 			return n

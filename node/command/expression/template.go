@@ -31,6 +31,8 @@ func NewTemplate(text string) (*Template, error) { return ofRules().Template(tex
 
 // Template compiles a text.
 func (l Language) Template(text string) (*Template, error) {
+	l.ofTemplate = true
+
 	t := new(Template)
 	for {
 		before, rest, found := strings.Cut(text, open)
@@ -70,28 +72,38 @@ func (l Language) firstExpression(text string) (p program, length int, first err
 // Key fills the template in. It refuses empty values: else all messages without the value would share a key.
 func (t *Template) Key(s *Scope) (string, error) {
 	s.refill()
-	return t.text(s, true)
+
+	key, err := t.text(s, true)
+	text, _ := key.(string)
+	return text, err
 }
 
-func (t *Template) text(s *Scope, needed bool) (string, error) {
-	var b strings.Builder
+// text returns a string. Unless it is needed for a key, it may return a withheld value instead.
+func (t *Template) text(s *Scope, needed bool) (any, error) {
+	var b joined
 	for n, p := range t.values {
-		value, err := p.runForText(s)
+		piece, err := p.runForText(s)
+		if _, isWithheld := piece.(withheld); err == nil && (!isWithheld || needed) {
+			piece, err = textOf(piece, needed)
+		}
 		if err != nil {
-			return "", err
+			return nil, err
 		}
-		text, err := textOf(value, needed)
-		if err != nil {
-			return "", err
+		if piece == "" && needed {
+			return nil, fmt.Errorf("%s is empty", withoutBreaks(t.sources[n]))
 		}
-		if text == "" && needed {
-			return "", fmt.Errorf("%s is empty", withoutBreaks(t.sources[n]))
+
+		b.WriteString(t.texts[n])
+		if err := b.add(piece); err != nil {
+			return nil, err
 		}
-		if b.WriteString(t.texts[n] + text); b.Len() > resultBytesMax {
-			return "", errBudget
+		if b.Len() > resultBytesMax {
+			return nil, errBudget
 		}
 	}
-	return b.String() + t.texts[len(t.values)], nil
+
+	b.WriteString(t.texts[len(t.values)])
+	return b.value(), nil
 }
 
 // runForText keeps all digits of a fraction that the program only passes on. It rounds them if the program calculates.
@@ -170,7 +182,7 @@ func (d *Data) Fill(s *Scope) (filled jsontext.Value, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		encoded, err := marshal(value)
+		encoded, err := encode(value)
 		if err != nil {
 			return nil, err
 		}

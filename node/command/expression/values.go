@@ -1,6 +1,7 @@
 package expression
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -36,13 +37,19 @@ func (l Language) Values(text string, s *Scope) (values []PathValue) {
 }
 
 func inWords(value any, err error) string {
+	_, isWithheld := errors.AsType[withheld](err)
+
 	switch name, signal := signalName(value); {
+	case isWithheld:
+		return "encrypted"
 	case err != nil:
 		return "missing"
 	case value == nil:
 		return "nil"
 	case signal:
 		return fmt.Sprintf("the signal %q", name)
+	case findWithheld(value) != nil:
+		return "partly encrypted"
 	}
 	encoded, _ := marshal(value) // it was read from JSON
 	return string(encoded)

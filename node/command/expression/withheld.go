@@ -7,122 +7,147 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/expr-lang/expr/ast"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 )
 
-// withheld stands for a masked value of a result. Expressions may compare it with nil, and pass on the lists and objects
-// around it, in which it stays masked. Selecting it is an error.
+// withheld stands for a value that is encrypted, wholly or in part. Expressions may compare it with nil, and pass it on: see
+// allowPassing. Any other use is an error, since Decide has no key.
 type withheld struct {
-	secrets string       // their names
-	whole   bool         // see eventlog.Mask.Whole
-	field   *maskedField // a pointer keeps the type comparable
-	reason  string       // see WithholdResult; "" for a masked value
+	*hidden // a pointer keeps the type comparable
 }
 
-type maskedField struct {
-	path   []string
-	value  any                // as people see it
-	passed *wire.MaskedFields // of its scope
+type hidden struct {
+	// text has references. With a mask it has *** instead, since the references of a whole result may be very large.
+	text   string
+	places int // how many references stand in text
+	mask   *eventlog.Mask
+	part   int  // of the mask, for the first place
+	whole  bool // it may be an object or a list
+
+	isName bool // text is the name of a field, which has the value member
+	member any
+
+	staysMasked bool   // see Result.StaysMasked
+	reason      string // why it cannot even be passed on: see WithholdResult
 }
 
 func (w withheld) Error() string {
-	if w.reason != "" {
+	const remedy = "use other fields, or let a function read it"
+
+	switch {
+	case w.reason != "":
 		return w.reason
+	case w.mask == nil:
+		return "the value is encrypted, so expressions can pass it on but not read it: " + remedy
 	}
-	return fmt.Sprintf("the result contains the secret %s, which only Python code can read: "+
-		"use other fields, or valstorm.call; if the value is not confidential, store it with belfry variable set", w.secrets)
+	return fmt.Sprintf("the result contains the secret %s, so expressions can pass it on but not read it: %s; "+
+		"if the value is not confidential, store it with belfry variable set", strings.Join(w.mask.Secrets, ", "), remedy)
 }
 
-// MarshalJSON implements json.Marshaler. A value leaves an expression only as JSON, so this notes the field for the warning.
+// MarshalJSON implements json.Marshaler. It fails, since JSON within a text would lack the escapes that the true value needs.
 func (w withheld) MarshalJSON() ([]byte, error) {
-	if w.reason != "" {
+	switch {
+	case !w.staysMasked:
 		return nil, w
+	case w.isName:
+		return marshal(w.member)
 	}
+	return marshal(w.text)
+}
 
-	w.field.passed.Add(w.field.path, w.secrets)
-	return marshal(w.field.value)
+// Result is that of a run or a step. Its own text never counts as a reference.
+type Result struct {
+	Value jsontext.Value
+	Masks eventlog.Masks
+	// StaysMasked is set while a member runs release 0.7.0, which would give code the references themselves. Lists and objects
+	// then pass with ***, and a value that an expression selects does not pass.
+	StaysMasked bool
 }
 
 // Withhold makes expressions fail if they read a masked value in the result of a step. With "", it is that of the event.
-func (s *Scope) Withhold(step string, masks eventlog.Masks) {
-	owners := []any{s.Event, s.exact}
-	path := []string{"result"}
-	if step != "" {
-		owners = []any{s.Steps[step]}
-		path = []string{"steps", step, "result"}
+func (s *Scope) Withhold(step string, result Result) {
+	if len(result.Masks) == 0 {
+		return
 	}
 
-	for n := range masks {
-		mask := &masks[n]
-		s.secrets = append(s.secrets, mask.Secrets...)
+	for n := range result.Masks {
+		s.secrets = append(s.secrets, result.Masks[n].Secrets...)
+	}
 
-		for _, owner := range owners {
-			if fields, ok := owner.(map[string]any); ok {
-				fields["result"] = s.withholdAt(fields["result"], path, mask.At, mask)
-			}
+	set := func(owner any, number func(string) any) {
+		if fields, ok := owner.(map[string]any); ok {
+			fields["result"] = result.read(decoderOf(result.Value), result.Masks, number)
 		}
 	}
+	if step != "" {
+		set(s.Steps[step], number)
+		return
+	}
+	set(s.Event, number)
+	set(s.exact, exactNumber)
+}
+
+// read counts the masked places as eventlog.Masks.AsData does.
+func (r Result) read(d *jsontext.Decoder, masks eventlog.Masks, number func(string) any) any {
+	switch {
+	case len(masks) == 0:
+		return reader{number: number}.read(d)
+	case len(masks[0].At) > 0:
+		return r.readList(d, masks.ByElement(), number)
+	case masks[0].Whole:
+		_ = d.SkipValue() // the JSON is valid
+		return withheld{&hidden{text: encrypted.Masked, places: 1, mask: &masks[0], whole: true, staysMasked: r.StaysMasked}}
+	}
+
+	next := 0
+	hide := func(text string) *hidden {
+		if !strings.Contains(text, encrypted.Masked) {
+			return nil
+		}
+
+		h := &hidden{text: text, places: len(eventlog.MaskedPlace.FindAllStringIndex(text, -1)), mask: &masks[0], part: next, staysMasked: r.StaysMasked}
+		next += h.places
+
+		if !h.mask.Hides(text) {
+			return nil
+		}
+		return h
+	}
+	return reader{number: number, hide: hide}.read(d)
+}
+
+func (r Result) readList(d *jsontext.Decoder, masks map[int]eventlog.Masks, number func(string) any) any {
+	if d.PeekKind() != jsontext.KindBeginArray {
+		return reader{number: number}.read(d)
+	}
+
+	return readElements(d, func(n int) any { return r.read(d, masks[n], number) })
+}
+
+// hideReferences is reader.hide for data. The leader has encrypted any other text that looks like a reference.
+func hideReferences(text string) *hidden {
+	if !encrypted.InString(text) {
+		return nil
+	}
+
+	_, whole := encrypted.Parse(text)
+	return &hidden{text: text, places: len(encrypted.Values([]byte(text))), whole: whole}
 }
 
 // WithholdResult makes expressions fail with reason if they read the result of a step, or pass it on. A default does not apply.
 func (s *Scope) WithholdResult(step, reason string) {
 	if fields, ok := s.Steps[step].(map[string]any); ok {
-		fields["result"] = withheld{whole: true, reason: reason}
+		fields["result"] = withheld{&hidden{whole: true, reason: reason}}
 	}
-}
-
-// TakeWarning names the masked fields that expressions have passed on since the last call. It is "" if there are none.
-func (s *Scope) TakeWarning() string {
-	warning := s.passed.Warning()
-	s.passed = wire.MaskedFields{}
-	return warning
-}
-
-func (s *Scope) withholdAt(value any, path []string, at []int, mask *eventlog.Mask) any {
-	if len(at) == 0 {
-		return s.withhold(value, path, mask)
-	}
-
-	if list, ok := value.([]any); ok && at[0] >= 0 && at[0] < len(list) {
-		list[at[0]] = s.withholdAt(list[at[0]], append(path, "[]"), at[1:], mask)
-	}
-	return value
-}
-
-// withhold changes lists and objects in place. A field with a masked name is withheld, whatever its value is.
-func (s *Scope) withhold(value any, path []string, mask *eventlog.Mask) any {
-	switch v := value.(type) {
-	case string:
-		if mask.Hides(v) {
-			return s.newWithheld(v, path, mask)
-		}
-	case []any:
-		for n := range v {
-			v[n] = s.withhold(v[n], append(path, "[]"), mask)
-		}
-	case map[string]any:
-		for name := range v {
-			if mask.Hides(name) {
-				v[name] = s.newWithheld(v[name], append(path, name), mask)
-			} else {
-				v[name] = s.withhold(v[name], append(path, name), mask)
-			}
-		}
-	}
-	return value
-}
-
-func (s *Scope) newWithheld(masked any, path []string, mask *eventlog.Mask) withheld {
-	field := &maskedField{path: slices.Clone(path), value: masked, passed: &s.passed}
-	return withheld{secrets: strings.Join(mask.Secrets, ", "), whole: mask.Whole, field: field}
 }
 
 // findWithheld returns the error for the withheld values within a value, or nil. It is the same in any order of a map.
 func findWithheld(value any) (found error) {
-	keepFirst := func(err error) {
+	keepFirst := func(element any) {
+		err := findWithheld(element)
 		if err != nil && (found == nil || err.Error() < found.Error()) {
 			found = err
 		}
@@ -133,11 +158,19 @@ func findWithheld(value any) (found error) {
 		return v
 	case []any:
 		for _, element := range v {
-			keepFirst(findWithheld(element))
+			keepFirst(element)
 		}
 	case map[string]any:
 		for _, element := range v {
-			keepFirst(findWithheld(element))
+			keepFirst(element)
+		}
+	case map[any]any: // of fromPairs
+		for _, element := range v {
+			keepFirst(element)
+		}
+	case map[any][]any: // of groupBy
+		for _, element := range v {
+			keepFirst(element)
 		}
 	}
 	return found
@@ -166,10 +199,15 @@ func (s *Scope) withheldError(err error) error {
 	if w, ok := errors.AsType[withheld](err); ok {
 		return w
 	}
-	if err == nil || len(s.secrets) == 0 || !strings.Contains(err.Error(), fmt.Sprintf("%T", withheld{})) {
+	if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("%T", withheld{})) {
 		return nil
 	}
-	return withheld{secrets: strings.Join(slices.Compact(slices.Sorted(slices.Values(s.secrets))), ", ")}
+
+	w := withheld{new(hidden)}
+	if len(s.secrets) > 0 {
+		w.mask = &eventlog.Mask{Secrets: slices.Compact(slices.Sorted(slices.Values(s.secrets)))}
+	}
+	return w
 }
 
 // use is spend for a value that the expression reads.
@@ -178,12 +216,4 @@ func use(args ...any) (any, error) {
 		return nil, w
 	}
 	return spend(args...)
-}
-
-// unread lets an operand be withheld, since its comparison with nil does not read it.
-func unread(n ast.Node) ast.Node {
-	if args := added(n, callSpend); args != nil {
-		return call(callSpendUnread, args...)
-	}
-	return n
 }

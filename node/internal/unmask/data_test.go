@@ -84,14 +84,33 @@ func TestAResultBecomesDataWithoutAKey(t *testing.T) {
 
 	for masked, actual := range map[string]string{
 		`{"own":"***!","url":"a?k=***&l=***","n":"***"}`: `{"own":"***!","url":"a?k=key/4f9a27c1&l=key%2F4f9a27c1","n":1234567890}`,
-		`"***"`: `{"key/4f9a27c1":[1]}`,
+		`["***9"]`: `[12345678909]`,
+		`"***"`:    `{"key/4f9a27c1":[1]}`,
 	} {
-		mask := unmask.NewMask([]byte(masked), &wire.Unmasked{Result: []byte(actual), Secrets: secrets}, ring.KeyAmong(nil))
+		mask := unmask.NewMask([]byte(masked), &wire.Unmasked{Result: []byte(actual), Secrets: secrets}, ring.KeyAmong(nil), eventlog.LevelSafeDefaults)
 		data := eventlog.Masks{mask}.InList(1).AsData([]byte(`["***",` + masked + `]`))
 
 		got, found, err := unmask.Decrypt(data, ring)
 		if want := `["***",` + actual + `]`; err != nil || string(got) != want || len(found) != 1 || found[0] != secrets[0] {
 			t.Errorf("code gets %s with %v, want %s: %v", got, found, want, err)
 		}
+	}
+}
+
+func TestTheReferencesToAResultDoNotGrowWithItsLinks(t *testing.T) {
+	_, ring := newEncrypter(t)
+	actual := `["key%2F4f9a27c1",` + strings.Repeat(`"a?k=key/4f9a27c1",`, 1000) + `0]`
+	masked := []byte(`["***",` + strings.Repeat(`"a?k=***",`, 1000) + `0]`)
+	unmasked := &wire.Unmasked{Result: []byte(actual), Secrets: []wire.Secret{{Name: "CRM_KEY", Value: "key/4f9a27c1"}}}
+
+	data := eventlog.Masks{unmask.NewMask(masked, unmasked, ring.KeyAmong(nil), eventlog.LevelSafeDefaults)}.AsData(masked)
+	if got, _, err := unmask.Decrypt(data, ring); string(got) != actual || len(data) > wire.ResultBytesMax {
+		t.Errorf("%d bytes give %.80s: %v", len(data), got, err)
+	}
+
+	old := unmask.NewMask(masked, unmasked, ring.KeyAmong(nil), eventlog.LevelSafeDefaults-1)
+	plaintext, err := ring.Decrypt(unmask.AssociatedData, eventlog.EncryptedValue{KeyID: old.KeyID, Ciphertext: old.Ciphertext})
+	if !strings.Contains(plaintext, `"f":[1,0,0,`) {
+		t.Errorf("release 0.7.0 cannot read %.80s: %v", plaintext, err)
 	}
 }

@@ -24,14 +24,19 @@ const (
 // ErrLost says that a mask has no ciphertext.
 var ErrLost = errors.New("the true result is not stored")
 
-// NewMask returns the mask of a result that an executor has masked. Without a key, the true result is lost.
-func NewMask(masked jsontext.Value, unmasked *wire.Unmasked, key *secretkey.Key) eventlog.Mask {
+// NewMask returns the mask of a result that an executor has masked. Without a key, the true result is lost. All members
+// read the events of level.
+func NewMask(masked jsontext.Value, unmasked *wire.Unmasked, key *secretkey.Key, level int) eventlog.Mask {
 	masked, _ = eventlog.NormalizeJSON(masked) // both were decoded before
 	actual, _ := eventlog.NormalizeJSON(unmasked.Result)
 
 	p, literal := compare(masked, actual, unmasked.Secrets)
 	mask := eventlog.Mask{Secrets: slices.Compact(slices.Sorted(slices.Values(p.Names))), Whole: p.Result != nil}
 	mask.SetLiteral(literal)
+
+	if level >= eventlog.LevelSafeDefaults {
+		p = p.packed()
+	}
 
 	plaintext, err := json.Marshal(p)
 	if key != nil && err == nil {
@@ -77,7 +82,7 @@ func decryptPatch(value eventlog.EncryptedValue, ring *secretkey.Ring) (p patch,
 		return p, err
 	}
 
-	if json.Unmarshal([]byte(plaintext), &p) != nil {
+	if json.Unmarshal([]byte(plaintext), &p) != nil || p.unpack() != nil {
 		return p, errMisfit
 	}
 	return p, nil

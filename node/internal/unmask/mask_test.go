@@ -23,7 +23,7 @@ func newRing(t *testing.T) *secretkey.Ring {
 
 func masksOf(masked, actual string, key *secretkey.Key) eventlog.Masks {
 	unmasked := &wire.Unmasked{Result: []byte(actual), Secrets: []wire.Secret{{Name: "KEY", Value: "12345678"}}}
-	return eventlog.Masks{unmask.NewMask([]byte(masked), unmasked, key)}
+	return eventlog.Masks{unmask.NewMask([]byte(masked), unmasked, key, eventlog.LevelSafeDefaults)}
 }
 
 func TestRestoreGivesTheTrueResult(t *testing.T) {
@@ -35,7 +35,8 @@ func TestRestoreGivesTheTrueResult(t *testing.T) {
 		whole                bool
 	}{
 		{"strings and names", `{"***":["a ***/é ***",1.50,null]}`, `{"12345678":["a 12345678/é %3112345678",1.50,null]}`, false},
-		{"a number", `["***9",18446744073709551616]`, `[123456789,18446744073709551616]`, false},
+		{"a number", `["***",18446744073709551616]`, `[12345678,18446744073709551616]`, false},
+		{"a part of a number", `["***9"]`, `[123456789]`, true},
 		{"asterisks of the code", `["*******","***","a***b***"]`, `["**12345678**","***","a***b12345678"]`, false},
 		{"text that also occurs in the secret", `"***4***"`, `"12345678412345678"`, false},
 		{"a result that is masked as a whole", `"***"`, `{"12345678":1,"%312345678":2}`, true},

@@ -9,6 +9,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -23,6 +24,8 @@ type patch struct {
 	// Fills has an index of Texts for each match of stars, in the order of the result's strings. A negative entry replaces
 	// a whole string by the number Texts[-entry-1].
 	Fills []int `json:"f,omitzero"`
+	// Packed is the JSON of Fills, compressed with DEFLATE. It stands in place of them from eventlog.LevelSafeDefaults on.
+	Packed []byte `json:"z,omitzero"`
 	// Result is the true result. It stands in place of Fills if the masked result has another structure.
 	Result jsontext.Value `json:"r,omitzero"`
 }
@@ -78,6 +81,9 @@ func (d *difference) addTokens(masked, actual jsontext.Value) {
 		text := shown.String()
 		d.changed[text] = d.changed[text] || text != token.String()
 
+		if token.Kind() == jsontext.KindNumber && text != encrypted.Masked { // a reference could not stand for a part of it
+			return
+		}
 		if token.Kind() == jsontext.KindNumber {
 			d.patch.Fills = append(d.patch.Fills, -d.indexOf(token.String())-1)
 		} else {
