@@ -157,8 +157,8 @@ func runErrors() []runError {
 		},
 		{
 			name:    "SecretInData",
-			meaning: "The name of a step, a call, a wait or a scheduled item contains the value of a stored secret. Until all nodes are upgraded, this also applies to the result of a step or a called run. Belfry refuses to write that value to the audit log, and does not retry the run.",
-			remedy:  "Leave the value out, and read it from `os.environ` where the code needs it. If the value is not confidential, store it as a plain [variable](../secrets.md#variables).",
+			meaning: "The name of a step, a call, a wait, a file or a scheduled item, or the key of that item, contains a secret. Until all nodes are upgraded, this also applies to a stored secret in the data of a call or a scheduled item. Belfry refuses to write that value to the audit log, and does not retry the run.",
+			remedy:  "Use an id in its place. If the value is not confidential, store it as a plain [variable](../secrets.md#variables), or move it to `--env-file`.",
 			guide:   "secrets.md",
 		},
 		{

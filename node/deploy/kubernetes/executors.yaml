@@ -41,6 +41,7 @@ spec:
             - --grace=60s
             - --health-addr=:8430
             # For the secrets of functions, create the Secret belfry-functions, and add this.
+            # Keep settings out of it: they belong in stored variables, or in an --env-file from a ConfigMap.
             # - --secrets-file=/secrets/secrets.env
           ports:
             - {name: health, containerPort: 8430}

@@ -40,7 +40,7 @@ func TestTheDeployGuide(t *testing.T) {
 
 	tag := func(name, variable string) {
 		u.save("shop/tasks.py", fmt.Sprintf(releasedTasks, variable, name))
-		u.save("release.env", "RELEASE="+name)
+		u.save("settings.env", "RELEASE="+name)
 		u.save("requirements.txt", "")
 		u.types("git init -q; git add shop *.env *.txt; git -c user.name=test -c user.email=test@example.com commit -qm release; git tag " + name)
 	}
@@ -55,7 +55,7 @@ func TestTheDeployGuide(t *testing.T) {
 	u.types(g.next("belfry login"))
 
 	u.types(g.next("useradd"))
-	u.save("etc/shop/env", "DATABASE_URL='postgresql:///shop'\nSECRET_KEY=k7(x$9z&q\nBELFRY_TOKEN=of-the-web-servers")
+	u.save("etc/shop/secrets", "DATABASE_URL='postgresql:///shop'\nSECRET_KEY=k7(x$9z&q\nBELFRY_TOKEN=of-the-web-servers")
 	u.types(g.next("--functions") + " >token")
 
 	runs := func(release string) {
@@ -69,7 +69,7 @@ func TestTheDeployGuide(t *testing.T) {
 	// 2. Deploy twice.
 	u.types(g.next("deploy.sh v1"))
 	u.types(g.next("systemctl enable"))
-	startExecutor(u, commandOf(u.types("cat etc/systemd/system/*"))+" --env-file release.env")
+	startExecutor(u, commandOf(u.types("cat etc/systemd/system/*")))
 	u.save("active", "")
 	runs("v1")
 
@@ -98,7 +98,7 @@ func TestTheDeployGuide(t *testing.T) {
 
 	// 4. Apply masks the secrets, like the executor.
 	u.save("leaky.py", "import os\nraise ValueError(os.environ['SECRET_KEY'])")
-	fails("belfry apply --app leaky --secrets-file etc/shop/env", "ValueError: ***")
+	fails("belfry apply --app leaky --secrets-file etc/shop/secrets", "ValueError: ***")
 
 	if len(g.blocks) > 0 {
 		t.Errorf("the test leaves out %d blocks of the guide", len(g.blocks))

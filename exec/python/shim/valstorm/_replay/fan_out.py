@@ -58,6 +58,8 @@ def load(worker: Worker, step: Message, fail: Callable[[str, str], NoReturn]) ->
 
         results += portion["result"]
         failures += portion.get("failures", ())
+        if "secrets" in portion:
+            step.setdefault("secrets", []).extend(portion["secrets"])
 
     step["result"] = results
     if failures:
