@@ -12,7 +12,7 @@ func TestARekeyThatChangesNothingAsksForTheOrderOfTheKeys(t *testing.T) {
 
 	const transcript = `$ belfry secret rekey
 > admin secret.rekey {}
-encrypted 0 secrets and 0 results with the key 9f86d081884c7d65
+encrypted 0 secrets and 0 other values with the key 9f86d081884c7d65
 ! belfry: nothing has changed, since all values already use the first key of secrets.key: make sure that the new key is the first line before you remove the others
 
 `

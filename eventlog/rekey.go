@@ -7,10 +7,10 @@ type ClusterRekeyed struct {
 	Values []RekeyedValue `json:"values"`
 }
 
-// RekeyedValue is the new ciphertext of a secret, or of a Mask.
+// RekeyedValue is the new ciphertext of a secret, a Mask, or the references in data.
 type RekeyedValue struct {
-	Record string `json:"record"`        // the id of a secret, an item or a run
-	Step   int    `json:"step,omitzero"` // the number of a step; 0 for the record itself
+	Record string `json:"record"`        // the id of a secret, an item, a run, a schedule, a rule, an automation or a message
+	Step   int    `json:"step,omitzero"` // the number of a step, or of an automation's former version; 0 for the record itself
 	Call   int    `json:"call,omitzero"` // in place of Step: the number of a CallRow
 	// Replaces is the Digest of the former ciphertext. If the record has lost that one meanwhile, nothing changes.
 	Replaces   string `json:"replaces"`

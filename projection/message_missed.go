@@ -8,6 +8,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 )
 
 // MissedMessage is a stored message that a rule has dropped or failed on. Resends and replays both ask this row, so a rule
@@ -17,6 +18,8 @@ type MissedMessage struct {
 	Time     eventlog.Time `json:"time" cbor:"2,keyasint"`
 	Position uint64        `json:"position" cbor:"3,keyasint"` // orders it among all messages, also within a millisecond
 	Digest   string        `json:"digest" cbor:"4,keyasint"`   // of its data
+	// Data is set only if it has references. A replay takes them from here, since a rekey cannot change the log.
+	Data jsontext.Value `json:"data,omitzero" cbor:"5,keyasint,omitempty"`
 }
 
 // Seq is the commit of the message.
@@ -68,7 +71,11 @@ func (s *State) evolveMissed(e *eventlog.Event, sent *eventlog.MessageSent) {
 
 	position := s.arrivals.lastMessage
 	if rules := sent.Missed(); len(rules) > 0 {
-		s.missedMessages.put(e.Subject, &MissedMessage{Rules: rules, Time: e.Time, Position: position, Digest: digestOfData(sent.Data)})
+		missed := &MissedMessage{Rules: rules, Time: e.Time, Position: position, Digest: digestOfData(sent.Data)}
+		if encrypted.In(sent.Data) {
+			missed.Data = sent.Data
+		}
+		s.missedMessages.put(e.Subject, missed)
 	}
 
 	for _, key := range canceledKeys(sent) {

@@ -4,7 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-json-experiment/json/jsontext"
+
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 )
 
 // replacer returns what takes the place of a ciphertext, which may be the same one.
@@ -43,18 +46,33 @@ func (s *State) rekeyRow(record string, number, call int, replace replacer) {
 			secrets.put(record, &secret)
 		}
 
+	case s.Trigger(record) != nil:
+		t := s.triggers.edit(record)
+		t.Data = replace.inData(t.Data)
+
+	case s.Rule(record) != nil:
+		s.definitions[eventlog.EntityRule].byID.put(record, replace.inRule(s.Rule(record)))
+		s.listRules()
+
+	case strings.HasPrefix(record, eventlog.PrefixAutomation):
+		s.rekeyAutomation(record, number, replace)
+
+	case strings.HasPrefix(record, eventlog.PrefixMessage):
+		if missed := s.missedMessages.get(record); missed != nil && missed.Data != nil {
+			s.missedMessages.put(record, replace.inMissed(missed))
+		}
+
 	case call > 0:
 		key := numberedKey(record, call)
-		if row := s.callRows.get(key); len(row.Masks) > 0 {
-			row.Masks = replace.inMasks(row.Masks)
+		if row := s.callRows.get(key); row.Number > 0 {
+			row.Call = replace.inCall(row.Call)
 			s.callRows.put(key, row)
 		}
 
 	case number > 0:
 		key := numberedKey(record, number)
-		if step := s.steps.get(key); len(step.Masks) > 0 {
-			step.Masks = replace.inMasks(step.Masks)
-			s.steps.put(key, step)
+		if step := s.steps.get(key); step.Result != nil {
+			s.steps.put(key, replace.inStep(step))
 		}
 
 	case s.Job(record) != nil:
@@ -62,10 +80,28 @@ func (s *State) rekeyRow(record string, number, call int, replace replacer) {
 	}
 }
 
+// rekeyAutomation changes a former version, or the present one for 0.
+func (s *State) rekeyAutomation(id string, number int, replace replacer) {
+	if number == 0 {
+		automations := s.definitions[eventlog.EntityAutomation].byID
+		if old, found := automations.get(id).(*Automation); found {
+			automations.put(id, replace.inAutomation(old))
+		}
+		return
+	}
+
+	key := numberedKey(id, number)
+	if version := s.versions.get(key); version.Automation != nil {
+		version.Automation = replace.inAutomation(version.Automation)
+		s.versions.put(key, version)
+	}
+}
+
 // inJob visits each ciphertext of a job's row that code may still get. It copies the parts that Job.Copy shares.
 func (replace replacer) inJob(job *Job) {
-	// Only a caller gets the result of a run: that of its call, or of a rerun of its call.
-	if run := job.Live.Run; run != nil && (job.Live.CalledBy != nil || job.Original() != "") {
+	job.Live.Data = replace.inData(job.Live.Data)
+	if run := job.Live.Run; run != nil {
+		run.Result = replace.inData(run.Result)
 		run.Masks = replace.inMasks(run.Masks)
 	}
 
@@ -75,6 +111,11 @@ func (replace replacer) inJob(job *Job) {
 	}
 
 	if have.Calls != nil {
+		have.Calls.Results = slices.Clone(have.Calls.Results)
+		for n, result := range have.Calls.Results {
+			have.Calls.Results[n] = replace.inData(result)
+		}
+
 		have.Calls.Masks = replace.inMasks(have.Calls.Masks)
 		have.Calls.Asked.List = replace.inCalls(have.Calls.Asked.List)
 	}
@@ -87,6 +128,11 @@ func (replace replacer) inJob(job *Job) {
 		have.FailedCalls.List = replace.inCalls(have.FailedCalls.List)
 	}
 
+	have.Signals = slices.Clone(have.Signals)
+	for n, signal := range have.Signals {
+		have.Signals[n].Data = replace.inData(signal.Data)
+	}
+
 	have.KeptCalls = slices.Clone(have.KeptCalls)
 	for n, kept := range have.KeptCalls {
 		have.KeptCalls[n].List = replace.inCalls(kept.List)
@@ -96,9 +142,57 @@ func (replace replacer) inJob(job *Job) {
 func (replace replacer) inCalls(calls []eventlog.Call) []eventlog.Call {
 	calls = slices.Clone(calls)
 	for n := range calls {
-		calls[n].Masks = replace.inMasks(calls[n].Masks)
+		calls[n] = replace.inCall(calls[n])
 	}
 	return calls
+}
+
+func (replace replacer) inCall(call eventlog.Call) eventlog.Call {
+	call.Data = replace.inData(call.Data)
+	call.Result = replace.inData(call.Result)
+	call.Masks = replace.inMasks(call.Masks)
+	return call
+}
+
+func (replace replacer) inStep(step Step) Step {
+	step.Result = replace.inData(step.Result) // of a signal, or of an automation
+	step.Masks = replace.inMasks(step.Masks)
+	return step
+}
+
+func (replace replacer) inRule(old *Rule) *Rule {
+	rule := *old
+	if old.Data != nil {
+		rule.Data = new(replace.inData(*old.Data))
+	}
+	return &rule
+}
+
+func (replace replacer) inAutomation(old *Automation) *Automation {
+	automation := *old
+	automation.Spec.Steps = slices.Clone(old.Spec.Steps)
+	for n, step := range old.Spec.Steps {
+		automation.Spec.Steps[n].Data = replace.inData(step.Data)
+	}
+	return &automation
+}
+
+func (replace replacer) inMissed(old *MissedMessage) *MissedMessage {
+	missed := *old
+	missed.Data = replace.inData(old.Data)
+	missed.Digest = digestOfData(missed.Data) // so that a resend under the new key is the same message
+	return &missed
+}
+
+func (replace replacer) inData(data jsontext.Value) jsontext.Value {
+	return encrypted.Replace(data, func(v encrypted.Value) string {
+		if v.Ciphertext != "" {
+			value := replace(eventlog.EncryptedValue{KeyID: v.KeyID, Ciphertext: v.Ciphertext})
+			v.KeyID = value.KeyID
+			v.Ciphertext = value.Ciphertext
+		}
+		return v.Reference()
+	})
 }
 
 func (replace replacer) inMasks(masks eventlog.Masks) eventlog.Masks {

@@ -57,6 +57,8 @@ func (x *exporter) add(added []*record) {
 
 // table writes a record for the manifest, with further keys.
 func (a *addition) table(r *record, further api.Fields) {
+	a.noteMasked(r, r.Masked)
+
 	fields := a.asText(r)
 	maps.DeleteFunc(fields, func(name string, _ jsontext.Value) bool { return isVersion(name) })
 	maps.Copy(fields, further)

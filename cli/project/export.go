@@ -45,6 +45,7 @@ type exporter struct {
 	user     string
 	notes    []string
 	faults   Faults
+	masked   []string // the fields with secrets that it would have to write
 }
 
 // Export writes the changes that were made by hand into the project in a directory. If the directory has no project, it writes
@@ -95,6 +96,10 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	}
 	x.takeApp(p, fresh, options.Overwrite)
 	x.add(x.lacking(p, fresh, options))
+	if len(x.masked) > 0 {
+		return Exported{}, fmt.Errorf("nothing was written, since a file would get *** in place of a secret in %s: remove it there, and give it to the function through env",
+			strings.Join(x.masked, ", "))
+	}
 	if err := x.faults.orNil(); err != nil {
 		return Exported{}, err
 	}
@@ -271,10 +276,19 @@ func (x *exporter) takeEdits(p *pair, overwrite bool) {
 	if p.function != nil {
 		x.takeVersion(p, edited)
 	}
+	x.noteMasked(r, edited)
 	x.setKeys(p.entry, r, edited)
 	if slices.Contains(edited, "name") { // other Belfrys still have the old one, and so may the references in the files
 		if x.set(p.entry, "was", api.JSON(p.name)); p.was != "" {
 			x.notef("%v had was = %q: apply the last commit to each Belfry that still has that name", p.entry, p.was)
+		}
+	}
+}
+
+func (x *exporter) noteMasked(r *record, written []string) {
+	for _, field := range r.Masked {
+		if slices.Contains(written, field) {
+			x.masked = append(x.masked, fmt.Sprintf("the %s of %v", field, r))
 		}
 	}
 }

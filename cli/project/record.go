@@ -32,6 +32,7 @@ type record struct {
 	Note         string         `json:"note"`
 	Task         eventlog.Task  `json:"task"`
 	Hidden       []string       `json:"hidden"`
+	Masked       []string       `json:"masked"`
 
 	entity eventlog.Entity
 	fields api.Fields // of api.SettableOf

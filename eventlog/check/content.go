@@ -73,5 +73,5 @@ func normalized(data []byte) []byte {
 	if s := string(data); s == "{}" || s == "null" {
 		return nil
 	}
-	return data
+	return withoutCiphertexts(data)
 }

@@ -25,7 +25,12 @@ func secretControls() []control {
 		}
 	}
 
+	referring := func(g *validLog) {
+		g.addSteps().named["one"].data["data"] = fields{"url": "https://x/***[belfry:0:0a:password]"}
+	}
+
 	return []control{
+		{"E1", "a reference with plain text", referring},
 		{"E1", "a rekey to plain text", rekeyed("digest", "password")},
 		{"E1", "a rekey that replaces nothing", rekeyed("", valid)},
 		{"E1", "a true result in plain text", masked("***", "password")},

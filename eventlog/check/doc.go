@@ -160,6 +160,7 @@
 //
 //	E1  Each value has the form of a ciphertext, and names its key. The id follows from the name.
 //	    The same holds for the mask of a result, which names its secrets and may be without a ciphertext.
+//	    It holds for each reference in data. Other properties compare data without these ciphertexts, which a rekey changes.
 //	    It also holds for each value of a rekey, which names the ciphertext that it replaces.
 //
 // Of history, judged by Commit:

@@ -3,6 +3,7 @@ package check
 import (
 	"bytes"
 	"encoding/base64"
+	"regexp"
 	"strings"
 )
 
@@ -47,7 +48,35 @@ func judgeMasks(e *Event, findings *Findings) {
 	}
 }
 
-// rekeyedValue is the new ciphertext of a secret or a mask.
+// reference stands for a secret in data. Its groups are its part, the id of its key, and its ciphertext.
+var reference = regexp.MustCompile(`\*\*\*\[belfry:(\d{1,9}):([0-9a-f]*):([A-Za-z0-9+/=]*)\]`)
+
+// withoutCiphertexts returns data in a form that a rekey does not change.
+func withoutCiphertexts(data []byte) []byte {
+	if !bytes.Contains(data, []byte("***[")) {
+		return data
+	}
+	return reference.ReplaceAll(data, []byte("***[$1]"))
+}
+
+// judgeReferences judges E1 of the data that an event stores. Like a mask, a reference is empty if the true value is lost.
+func judgeReferences(e *Event, findings *Findings) {
+	if !bytes.Contains(e.Data.Data, []byte("***[")) {
+		return
+	}
+
+	for _, found := range reference.FindAllSubmatch(e.Data.Data, -1) {
+		keyID := string(found[2])
+		ciphertext := string(found[3])
+
+		isLost := keyID == "" && ciphertext == ""
+		if !isLost && !isCiphertext(keyID, ciphertext) {
+			findings.fail("E1", e.place(), "%s has a reference at %d that is not a ciphertext with the id of its key", e.Subject, e.Seq)
+		}
+	}
+}
+
+// rekeyedValue is the new ciphertext of a secret, a mask or a reference.
 type rekeyedValue struct {
 	Record     string `json:"record"`
 	Replaces   string `json:"replaces"`

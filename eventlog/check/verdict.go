@@ -180,6 +180,7 @@ func (v *Verdict) event(e *Event) {
 	v.aborts.event(e, v.jobs)
 	entity := v.chains.judge(e)
 	effect := v.effects.take(e)
+	judgeReferences(e, v.Findings)
 	var ledBy []string
 	switch e.Entity {
 	case "item", "run":

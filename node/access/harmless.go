@@ -14,7 +14,7 @@ func harmless() map[reflect.Type]string {
 	const (
 		meta  = "id name created_date modified_date created_by modified_by revision seq "
 		owned = "applied changed_by_hand "
-		job   = meta + "function automation running_user "
+		job   = meta + "function automation running_user masked "
 	)
 	fields := map[reflect.Type]string{
 		reflect.TypeFor[eventlog.Ref]():     "id name",
@@ -30,7 +30,7 @@ func harmless() map[reflect.Type]string {
 			keep_worker runs_per_worker kill_after slots sandbox cpu_limit process_limit file_limit file_size_limit output_limit advice paused task built_in`,
 		reflect.TypeFor[eventlog.Task]():      "name app module async hash types_hash model_fields schema on_abort code_pool", // the defaults in a signature are code
 		reflect.TypeFor[api.FunctionPaused](): "since by",
-		reflect.TypeFor[api.Automation]():     meta + owned + "description steps",
+		reflect.TypeFor[api.Automation]():     meta + owned + "description steps masked",
 		reflect.TypeFor[eventlog.Step]():      "name function automation continue_on_error retry timeout wait",
 		reflect.TypeFor[eventlog.StepWait]():  "for timeout",
 

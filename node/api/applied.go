@@ -11,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/internal/fileset"
 )
 
@@ -148,7 +149,11 @@ func shortHash(sum [sha256.Size]byte) string { return hex.EncodeToString(sum[:8]
 func hashesOf(entity eventlog.Entity, record any) map[string]string {
 	f, isFunction := record.(*Function)
 	if !isFunction || len(f.Files) == 0 {
-		return SettableOf(entity, JSON(record)).Hashes()
+		shown := JSON(record)
+		if !isFunction { // a rekey changes references, and is no manual change
+			shown = encrypted.Mask(shown)
+		}
+		return SettableOf(entity, shown).Hashes()
 	}
 
 	rest := *f

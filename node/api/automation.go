@@ -17,6 +17,7 @@ type Automation struct {
 	// DataFields are the fields of the run's data that the steps read. Only get, create and update respond with them.
 	DataFields []Parameter `json:"data_fields,omitzero"`
 
+	Masked []string `json:"masked,omitzero"` // the fields that have *** in place of an encrypted value
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 

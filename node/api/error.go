@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 )
 
 // Code is a kind of error. Programs rely on codes; messages may change.
@@ -192,6 +193,8 @@ func (e *Error) Short(most int) *Error {
 
 // Cut keeps the first characters of a text, and makes it valid UTF-8, as JSON is.
 func Cut(s string, most int) string {
+	s = encrypted.MaskString(s)
+
 	n := 0
 	for at := range s {
 		if n == most {

@@ -54,6 +54,7 @@ type Item struct {
 	// ResultExcerpt is the beginning of the JSON of an omitted Result.
 	ResultExcerpt string `json:"result_excerpt,omitzero"`
 
+	Masked []string `json:"masked,omitzero"` // the fields that have *** in place of an encrypted value
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 

@@ -112,7 +112,7 @@ var operations = []Operation{
 		"Schedules many items, and returns a record or an error for each."),
 	row[Upload, Uploaded]("item.upload", editor, trait.Slow|scoped,
 		"Stores a part of a value that is too large for the data of an item."),
-	row[GetEnded, Item]("item.get", viewer, read|byName|byKey|waits|scoped,
+	row[ItemGet, Item]("item.get", viewer, read|byName|byKey|waits|scoped,
 		"Returns an item, or waits for its end."),
 	row[ItemList, Page[Item]]("item.list", viewer, list|scoped,
 		"Returns a page of the items that match the filters."),

@@ -16,6 +16,13 @@ type GetEnded struct {
 	Wait string `json:"wait,omitzero"`
 }
 
+// ItemGet is the request of item.get.
+type ItemGet struct {
+	GetEnded
+	// Decrypt asks for the true data and result of a task. Only the user who has created the item gets them.
+	Decrypt bool `json:"decrypt,omitzero"`
+}
+
 // Delete names the record to delete.
 type Delete struct {
 	ID         string  `json:"id,omitzero"`          // the id of the record

@@ -30,6 +30,7 @@ type Rule struct {
 	LastError       string        `json:"last_error,omitzero"`
 	LastErrorDate   eventlog.Time `json:"last_error_date,omitzero"`
 
+	Masked []string `json:"masked,omitzero"` // the fields that have *** in place of an encrypted value
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 

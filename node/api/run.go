@@ -90,6 +90,7 @@ type Run struct {
 	// ResultExcerpt is the beginning of the JSON of an omitted Result.
 	ResultExcerpt string `json:"result_excerpt,omitzero"`
 
+	Masked []string `json:"masked,omitzero"` // the fields that have *** in place of an encrypted value
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 	// HistorySince is when history begins. It is set if pruning has removed the first Steps, or may have removed Logs.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`

@@ -25,6 +25,7 @@ type Trigger struct {
 	// Seam is set only in the response to an update that changes the due times.
 	Seam *Seam `json:"seam,omitzero"`
 
+	Masked []string `json:"masked,omitzero"` // the fields that have *** in place of an encrypted value
 	Hidden []string `json:"hidden,omitzero"` // the fields that the role of the caller may not see
 }
 

@@ -1,9 +1,11 @@
 package command
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -46,6 +48,26 @@ func (c SendMessage) replayed(state *projection.State, sent *eventlog.MessageSen
 		return nil, api.Errorf(api.Invalid, "data", "the event was too large for the log, so it cannot be replayed: resend it from the vendor")
 	}
 	return original, nil
+}
+
+// HasMasks says whether the message is a replay in which *** may stand for secrets: see WithSecrets.
+func (c SendMessage) HasMasks() bool {
+	return c.Message.Rule != "" && bytes.Contains(c.Message.Data, []byte(encrypted.Masked))
+}
+
+// WithSecrets gives a replay the data of its original if that has references. The sender has read it with masks.
+func (c SendMessage) WithSecrets(state *projection.State) SendMessage {
+	rules, _ := c.audience(state) // the decision reports both errors
+	if len(rules) == 0 {
+		return c
+	}
+
+	original, _ := c.replayed(state, &eventlog.MessageSent{ID: c.Message.ID, Rule: rules[0].ID})
+	if original != nil && original.Data != nil {
+		c.Message.Data = original.Data
+		c.values = c.Book.evaluator(c.Message.Subject, original.Data)
+	}
+	return c
 }
 
 // checkReplay refuses a message on which its only rule fails. So its id stays free for the next attempt.

@@ -7,6 +7,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 )
 
 // Event is a stored event.
@@ -15,7 +16,7 @@ type Event struct {
 	Entity string
 	ID     string // of the record
 	Verb   string // what happened, in the past tense
-	// JSON is the CloudEvent with its place (see eventlog.Locate), in one line. Read-only.
+	// JSON is the CloudEvent with its place (see eventlog.Locate), in one line, and with its references masked. Read-only.
 	JSON jsontext.Value
 }
 
@@ -45,7 +46,8 @@ func split(seq uint64, body []byte) (Commit, error) {
 		if eventlog.Type(head.Type).Upkeep() {
 			continue
 		}
-		c.Events = append(c.Events, Event{Index: n, Entity: head.Entity, ID: head.Subject, Verb: eventlog.Type(head.Type).Verb(), JSON: eventlog.Locate(raw, eventlog.Place{Seq: seq, Index: n})})
+		shown := eventlog.Locate(encrypted.Mask(raw), eventlog.Place{Seq: seq, Index: n})
+		c.Events = append(c.Events, Event{Index: n, Entity: head.Entity, ID: head.Subject, Verb: eventlog.Type(head.Type).Verb(), JSON: shown})
 	}
 	return c, nil
 }

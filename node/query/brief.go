@@ -4,6 +4,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -24,7 +25,7 @@ func abridgeItem(item *api.Item) {
 	if fields.addIfLarge("description", len(item.Description)) {
 		item.Description = ""
 	}
-	if fields.addIfLarge("data", len(item.Data)) {
+	if fields.addIfLarge("data", len(encrypted.Mask(item.Data))) {
 		item.Data = jsontext.Value("{}") // clients rely on an object
 	}
 
@@ -35,7 +36,7 @@ func abridgeItem(item *api.Item) {
 
 func abridgeRun(run *api.Run) {
 	var fields omitted
-	if fields.addIfLarge("data", len(run.Data)) {
+	if fields.addIfLarge("data", len(encrypted.Mask(run.Data))) {
 		run.Data = nil
 	}
 	if fields.addIfLarge("logs", len(api.JSON(run.Logs))) {
@@ -57,6 +58,7 @@ func (o *omitted) addIfLarge(field string, bytes int) (added bool) {
 }
 
 func (o *omitted) ofResult(result jsontext.Value) (kept jsontext.Value, excerpt string) {
+	result = encrypted.Mask(result)
 	if o.addIfLarge("result", len(result)) {
 		return nil, api.Cut(string(result[:briefBytesMax]), excerptLengthMax)
 	}

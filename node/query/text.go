@@ -9,6 +9,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/textmatch"
@@ -102,7 +103,7 @@ func (t *textSearch) inArguments(job *projection.Job) *api.TextMatch {
 }
 
 func asArgument(data jsontext.Value, text string) *api.TextMatch {
-	path, found := title.FindArgument(data, text)
+	path, found := title.FindArgument(encrypted.Mask(data), text)
 	if !found {
 		return nil
 	}
@@ -173,7 +174,7 @@ func (t *textSearch) inLine(line string, extra jsontext.Value) *api.TextMatch {
 }
 
 func (t *textSearch) inString(field, s string) *api.TextMatch {
-	excerpt, found := t.pattern.Find(s)
+	excerpt, found := t.pattern.Find(encrypted.MaskString(s))
 	if !found {
 		return nil
 	}
@@ -181,7 +182,7 @@ func (t *textSearch) inString(field, s string) *api.TextMatch {
 }
 
 func (t *textSearch) inJSON(field string, value jsontext.Value) *api.TextMatch {
-	path, excerpt, found := t.pattern.FindInJSON(value)
+	path, excerpt, found := t.pattern.FindInJSON(encrypted.Mask(value))
 	if !found {
 		return nil
 	}

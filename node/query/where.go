@@ -7,10 +7,15 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 )
 
 func matches(where api.Where, data jsontext.Value) bool {
+	if len(where) > 0 {
+		data = encrypted.Mask(data)
+	}
+
 	for path, want := range where {
 		if found, _ := holds(jsontext.NewDecoder(bytes.NewBuffer(data)), "."+path, want); !found { // it fails for a job without data
 			return false

@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/signature"
 	"github.com/belfryhq/belfry/projection"
@@ -37,6 +38,8 @@ func about(l *projection.LiveJob) string {
 
 // Summary returns the first strings and numbers of the data of a job, in one line. It leaves out the envelope of a task.
 func Summary(data jsontext.Value) string {
+	data = encrypted.Mask(data)
+
 	var fields []string
 	for d := jsontext.NewDecoder(bytes.NewReader(data[:min(len(data), aboutBytesMax)])); len(fields) < aboutFieldsMax; {
 		token, err := d.ReadToken()

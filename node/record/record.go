@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/coldstart"
 	"github.com/belfryhq/belfry/node/internal/signature"
@@ -44,6 +45,9 @@ func Of(r projection.Record, last projection.Status, names *projection.State) Re
 		for n := range a.Steps {
 			step := &a.Steps[n]
 			step.Function, step.Automation, step.Data = present(names, step.Function), present(names, step.Automation), step.Arguments()
+			if encrypted.In(step.Data) {
+				a.Masked = []string{"steps"}
+			}
 		}
 		return a
 	case *projection.Rule:
@@ -83,6 +87,7 @@ func trigger(t *projection.Trigger, last projection.Status, names *projection.St
 		}
 	}
 	r.Function, r.Automation, r.Data = present(names, r.Function), present(names, r.Automation), orEmpty(r.Data)
+	r.Masked = maskedData(r.Data)
 	r.TimeZone = cmp.Or(r.TimeZone, UTC)
 	if t.LastRun != "" {
 		r.LastRun = &api.LastRun{ID: t.LastRun, Status: api.Status(last.String()), ScheduledFor: t.LastFor}
@@ -104,6 +109,9 @@ func rule(of *projection.Rule, state *projection.State) *api.Rule {
 		Signaled: did.Signaled, KeepMessages: of.KeepMessages, Note: pauseNote(of),
 	}
 	r.Function, r.Automation = Target(state, of.Target())
+	if r.Data != nil {
+		r.Masked = maskedData(*r.Data)
+	}
 	return r
 }
 
@@ -175,6 +183,7 @@ func Item(job *projection.Job, names *projection.State) *api.Item {
 	r.Title = title.Of(job, names)
 	r.TaskAliases = taskAliases(names, job.Target)
 	r.Data, r.Finished, r.Rule = orEmpty(l.Data), finished(job), ruleOf(job, names)
+	r.Masked = maskedFields(l)
 	r.TimeZone = l.TimeZone
 	r.Timeout = l.Timeout
 	r.Successor, r.FirstRun = succession(job)
@@ -213,6 +222,21 @@ func succession(job *projection.Job) (successor, firstRun string) {
 		firstRun = job.Live.Continues
 	}
 	return successor, firstRun
+}
+
+func maskedData(data jsontext.Value) []string {
+	if encrypted.In(data) {
+		return []string{"data"}
+	}
+	return nil
+}
+
+func maskedFields(l *projection.LiveJob) []string {
+	fields := maskedData(l.Data)
+	if l.Run != nil && len(l.Run.Masks) > 0 {
+		fields = append(fields, "result")
+	}
+	return fields
 }
 
 func orEmpty(d jsontext.Value) jsontext.Value {
@@ -292,7 +316,7 @@ func Run(job *projection.Job, names *projection.State) *api.Run {
 		FunctionVersion: cmp.Or(job.Pinned(), run.Ended.FunctionVersion), Data: orEmpty(l.Data),
 		RunningUser: userRef(names, l.Runner()), RetryOf: job.RetryOf, Try: job.Try, Key: job.Key, Rule: ruleOf(job, names), Executor: run.Executor,
 		Started: started(job, run), Finished: finished(job), LatenessMS: run.Lateness, RetryAt: run.RetryAt,
-		Result: run.Result, Error: run.Error,
+		Result: run.Result, Error: run.Error, Masked: maskedFields(l),
 		Logs: append([]eventlog.LogLine{}, run.Ended.Logs...), LogsTruncated: run.Ended.LogsTruncated,
 		CalledBy: l.CalledBy, About: about(l), Waiting: Waiting(job), Signals: keptSignals(job), HasSteps: job.HasStepsOfCode(), FileCount: len(l.Files),
 		Sandbox: run.Ended.Sandbox, Stopped: run.Ended.Stopped, ColdStart: coldStart(run, names.FunctionOf(job)),

@@ -1,7 +1,10 @@
 package record
 
 import (
+	"slices"
+
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -40,6 +43,10 @@ func RunWithSteps(job *projection.Job, state *projection.State) *api.Run {
 			run.HistorySince = state.History().First.Time
 		}
 		nameRules(run.Steps, state)
+
+		if slices.ContainsFunc(ended, func(step projection.Step) bool { return len(step.Masks) > 0 || encrypted.In(step.Result) }) {
+			run.Masked = append(run.Masked, "steps")
+		}
 
 		for _, step := range ended {
 			if step.Choices && step.Result != nil {

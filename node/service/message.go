@@ -97,6 +97,9 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 			c, err := h.newCommand(r, place, request)
 			c.Overtaken = place < lastStored
 			c.Resends = resends
+			if err == nil && c.HasMasks() {
+				err = h.scheduler.Look(func(st *projection.State) { c = c.WithSecrets(st) })
+			}
 			if err == nil {
 				err = h.addDelivery(ctx, r, c)
 			}

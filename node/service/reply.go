@@ -8,6 +8,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/fileset"
 )
@@ -40,20 +41,28 @@ func encodeError(err error) error {
 	return api.Errorf(api.Internal, "", "the response cannot be written: %v", err)
 }
 
-// encode writes an answer as JSON. It passes on what this node or the leader has written already.
+// encode writes an answer as JSON. It passes on what this node or the leader has written already. All responses pass here,
+// so it masks their references.
 func encode(answer any) (body []byte, err error) {
 	if written, ok := answer.(jsontext.Value); ok {
-		return written, nil
+		return encrypted.Mask(written), nil
 	}
 	defer func() {
 		if cause := recover(); cause != nil {
 			body, err = nil, fmt.Errorf("panic: %v", cause)
 		}
 	}()
-	if f, ok := answer.(*api.Function); ok && f != nil && len(f.Files) > 0 {
+
+	f, isFunction := answer.(*api.Function)
+	if f != nil && len(f.Files) > 0 {
 		return encodeFunction(*f)
 	}
-	return json.Marshal(answer, json.Deterministic(true))
+
+	body, err = json.Marshal(answer, json.Deterministic(true))
+	if !isFunction { // in code, a reference is only text
+		body = encrypted.Mask(body)
+	}
+	return body, err
 }
 
 func encodeFunction(f api.Function) ([]byte, error) {

@@ -71,7 +71,7 @@ func (s *Service) untilEnd(wait time.Duration, do verb) verb {
 		if strings.HasPrefix(id, eventlog.PrefixItem) {
 			show.verb = "item.get"
 		}
-		get, _ := json.Marshal(api.Get{ID: id}) // strings only
+		get, _ := json.Marshal(api.ItemGet{GetEnded: api.GetEnded{Get: api.Get{ID: id}}, Decrypt: r.body.Kind("decrypt") == jsontext.KindTrue}) // strings only
 		show.body = command.ReadBody(get)
 		ended, err := s.verbs[show.verb](ctx, &show)
 		if run, ok := ended.(*api.Run); ok && err == nil {

@@ -34,6 +34,6 @@ func TestARekeyRetiresTheOldKey(t *testing.T) {
 	u.sees("API_KEY needs the key " + secret.KeyID)
 
 	rekeyWith(next + old)
-	u.sees("Encrypted 1 secret and 0 results.")
+	u.sees("Encrypted 1 secret and 0 other values.")
 	u.sees(must(c.Secrets(patient(t)))(t).KeyID)
 }

@@ -12,7 +12,10 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-const handlesFailure = "it handles a failure in Belfry"
+const (
+	handlesFailure = "it handles a failure in Belfry"
+	hasSecret      = "it has a secret or a confidential argument, which the other broker would store in plain text"
+)
 
 // queued is an item or a run of the application.
 type queued struct {
@@ -72,8 +75,11 @@ func (m *Move) ofItem(item *api.Item) queued {
 		ScheduledFor: item.RunDateTime, Due: item.RunDateTime,
 	}}
 
-	if item.CreatedBy == eventlog.System && item.Rule.ID == "" {
+	switch {
+	case item.CreatedBy == eventlog.System && item.Rule.ID == "":
 		job.refusal = handlesFailure
+	case len(item.Masked) > 0:
+		job.refusal = hasSecret
 	}
 	return job
 }
@@ -105,6 +111,8 @@ func (m *Move) ofRun(ctx context.Context, run *api.Run) (queued, error) {
 		job.refusal = "another run has called it, and waits for its result"
 	case run.Waiting != nil:
 		job.refusal = "it waits in a step, which only Belfry can continue"
+	case len(run.Masked) > 0:
+		job.refusal = hasSecret
 	}
 	return job, nil
 }

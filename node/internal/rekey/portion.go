@@ -79,9 +79,16 @@ func (p *Portion) visit(v *projection.Snapshot, from string) string {
 func (p *Portion) encrypt(row projection.Ciphertexts) {
 	name := unmask.AssociatedData
 	count := &p.Progress.Results
-	owner := api.UnreadableValue{Run: eventlog.RunOfItem(row.Record), Step: row.Step}
+	encrypt := p.key.EncryptAlike // equal data stays equal, also to data that arrives later
+
+	owner := api.UnreadableValue{Record: row.Record}
+	if strings.HasPrefix(row.Record, eventlog.PrefixItem) || strings.HasPrefix(row.Record, eventlog.PrefixRun) {
+		owner = api.UnreadableValue{Run: eventlog.RunOfItem(row.Record), Step: row.Step}
+	}
+
 	if secret, isSecret := strings.CutPrefix(row.Record, eventlog.PrefixSecret); isSecret {
 		name = secret
+		encrypt = p.key.Encrypt
 		count = &p.Progress.Secrets
 		owner = api.UnreadableValue{Secret: secret}
 	}
@@ -94,7 +101,7 @@ func (p *Portion) encrypt(row projection.Ciphertexts) {
 		}
 
 		*count++
-		p.add(eventlog.RekeyedValue{Record: row.Record, Step: row.Step, Call: row.Call, Replaces: old.Digest(), Ciphertext: p.key.Encrypt(name, plaintext).Ciphertext})
+		p.add(eventlog.RekeyedValue{Record: row.Record, Step: row.Step, Call: row.Call, Replaces: old.Digest(), Ciphertext: encrypt(name, plaintext).Ciphertext})
 	}
 }
 

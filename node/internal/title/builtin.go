@@ -57,13 +57,13 @@ func hasPrefix(task eventlog.Task, prefixes ...string) bool {
 func ofHelper(job *projection.Job, to target, find targetFinder) string {
 	switch name := to.task().Name; {
 	case strings.HasPrefix(name, abortHandler):
-		return ofAbortReport(raw(job.Live.Data), find)
+		return ofAbortReport(dataOf(job), find)
 	case strings.HasPrefix(name, standIn):
-		return ofStandIn(raw(job.Live.Data), find)
+		return ofStandIn(dataOf(job), find)
 	case name == chordUnlock:
-		return ofChordUnlock(raw(job.Live.Data))
+		return ofChordUnlock(dataOf(job))
 	case name == mapTask, name == starmapTask:
-		return ofMap(raw(job.Live.Data), name == starmapTask, find)
+		return ofMap(dataOf(job), name == starmapTask, find)
 	}
 	return ""
 }

@@ -26,7 +26,7 @@ func (c *Calls) Of(job *projection.Job) string {
 	if text := ofHelper(job, to, c.targetNamed); text != "" {
 		return text
 	}
-	return readCall(raw(job.Live.Data)).of(to)
+	return readCall(dataOf(job)).of(to)
 }
 
 func (c *Calls) targetOf(job *projection.Job) target {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -30,12 +31,15 @@ func Of(job *projection.Job, state *projection.State) string {
 		return text
 	}
 
-	call := readCall(raw(job.Live.Data))
+	call := readCall(dataOf(job))
 	if !hasGeneratedName(job, to, call.taskID, state) {
 		return harmless(job.Name)
 	}
 	return call.of(to)
 }
+
+// dataOf returns the data of a job as people see it.
+func dataOf(job *projection.Job) raw { return encrypted.Mask(job.Live.Data) }
 
 // target is what a job runs.
 type target struct {

@@ -13,7 +13,7 @@ import (
 
 func rekeySecrets() cmdkit.Command {
 	return cmdkit.Command{
-		Name: "rekey", Usage: "encrypt all secrets and stored results with the first key of secrets.key", Example: "belfry secret rekey",
+		Name: "rekey", Usage: "encrypt all secrets, also those in results and data, with the first key of secrets.key", Example: "belfry secret rekey",
 		Run: rekey,
 	}
 }
@@ -66,7 +66,7 @@ func followRekey(ctx context.Context, s *cmdkit.Session) (last api.RekeyProgress
 }
 
 func encryptedSoFar(p api.RekeyProgress) string {
-	return "encrypted " + render.Count(p.Secrets, "secret") + " and " + render.Count(p.Results, "result")
+	return "encrypted " + render.Count(p.Secrets, "secret") + " and " + render.Count(p.Results, "other value")
 }
 
 func printRekeyed(s *cmdkit.Session, done api.RekeyProgress) error {
@@ -87,7 +87,9 @@ func describeUnreadable(v api.UnreadableValue) string {
 	case v.Step > 0:
 		owner = fmt.Sprintf("step %d of %s", v.Step, v.Run)
 	case v.Run != "":
-		owner = "a result of " + v.Run
+		owner = "a value of " + v.Run
+	case v.Record != "":
+		owner = "a value of " + v.Record
 	}
 
 	if v.Damaged {

@@ -76,7 +76,8 @@ class TaskHandle(Generic[T]):
     def result(self, timeout: str | float | timedelta | None = None) -> T:
         """Waits for the end of the run, and returns its result as the annotated type, or raises `TaskFailed`.
 
-        After `timeout`, it raises a `BelfryError` with the code "timeout", and the run continues.
+        After `timeout`, it raises a `BelfryError` with the code "timeout", and the run continues. A result with a
+        secret is only for the user who has enqueued the task: others get the code "forbidden".
         """
         return _finish(self._result(clients.blocking(self._client), timeout))
 
@@ -128,6 +129,8 @@ class TaskHandle(Generic[T]):
             raise TaskFailed(self.id, "Failed", *(error.get(name, "") for name in ("type", "message", "traceback")))
         if "result" in item.get("hidden", ()):
             raise BelfryError("forbidden", "your role may not see the result of %s: use another token" % self.id)
+        if "result" in item.get("masked", ()):
+            item = await session.ask("item.get", {"id": self.id, "decrypt": True})
         return cast(T, self._definition.contract.decode_result(item.get("result")))
 
     async def _arrival(self, session: Session, end: float) -> Record:

@@ -89,6 +89,8 @@ class Backend(BaseTaskBackend):
             raise TaskResultDoesNotExist(result_id)
         if {"data", "result"} & set(record.get("hidden", ())):
             raise BelfryError("forbidden", "your role may not see the result of %s: use another token" % result_id)
+        if {"data", "result"} & set(record.get("masked", ())):
+            record = {**record, **self._true_values(result_id)}
 
         return stored_result(changed(task, backend=self.alias), {**record, "id": result_id})
 
@@ -141,6 +143,14 @@ class Backend(BaseTaskBackend):
         if not run:
             return item
         return {**run, "created_date": item["created_date"], "run_date_time": item["run_date_time"]}
+
+    def _true_values(self, result_id: str) -> Record:
+        if result_id.startswith("run_"):
+            message = "%s contains a secret, which Belfry decrypts only for a task that you have enqueued: use run.get"
+            raise BelfryError("forbidden", message % result_id)
+
+        item = _finish(clients.blocking(self._client).ask("item.get", {"id": result_id, "decrypt": True}))
+        return {"data": item["data"], "result": item.get("result")}
 
     def _get(self, entity: str, record_id: str) -> Record:
         """Returns {} if Belfry has no such record."""

@@ -1,4 +1,4 @@
-// Encrypts all secrets and stored results with the current key, and says how far that is.
+// Encrypts all secrets with the current key, and says how far that is.
 import { useEffect, useState } from "preact/hooks"
 import { type ApiError, ask, failure } from "../api"
 import { askFirst, count, ErrorNote } from "../parts"
@@ -10,7 +10,7 @@ export function askRekey(start: () => void): void {
   askFirst({
     manual: "security#rotate-it",
     title: "Encrypt everything with the current key?", yes: "Rekey", act: start,
-    says: "Belfry encrypts all secrets and stored results with the first key of secrets.key. Their values stay the same, and runs continue.",
+    says: "Belfry encrypts all secrets, also those in results and data, with the first key of secrets.key. Their values stay the same, and runs continue.",
   })
 }
 
@@ -34,7 +34,7 @@ export function Rekey({ ended }: { ended: () => void }) {
   }, [])
   if (error) return <ErrorNote error={error} />
 
-  const encrypted = `Encrypted ${count(progress?.secrets ?? 0, "secret")} and ${count(progress?.results ?? 0, "result")}`
+  const encrypted = `Encrypted ${count(progress?.secrets ?? 0, "secret")} and ${count(progress?.results ?? 0, "other value")}`
   if (!progress || progress.next) {
     return <p role="status">Keep this page open… <progress aria-label="Rekey" /> {progress && `${encrypted}. Pass ${progress.pass} has checked ${count(progress.checked, "record")}.`}</p>
   }
@@ -58,7 +58,7 @@ export function Rekey({ ended }: { ended: () => void }) {
 
 function Unreadable({ value }: { value: UnreadableValue }) {
   return <li>
-    {value.secret ?? <>{value.step ? `Step ${value.step}` : "A result"} of <a class="text" href={"/runs/" + value.run}>{value.run}</a></>}
+    {value.secret ?? value.record ?? <>{value.step ? `Step ${value.step}` : "A value"} of <a class="text" href={"/runs/" + value.run}>{value.run}</a></>}
     {value.damaged ? " is damaged" : <> needs the key <code>{value.key_id}</code></>}
   </li>
 }
