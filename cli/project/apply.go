@@ -64,6 +64,10 @@ func (p *Project) Apply(ctx context.Context, belfry Belfry, options Options) (Re
 		return Result{}, errors.New("the application is not imported: call ImportApp before Apply")
 	}
 
+	if err := p.refuseIgnored(ctx, p.Functions(), ""); err != nil {
+		return Result{}, err
+	}
+
 	a := &applier{project: p, belfry: belfry, options: options}
 	var seen string
 	var failure error

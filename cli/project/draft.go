@@ -2,6 +2,7 @@ package project
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,13 +12,17 @@ import (
 
 // FillDraft gives a draft the files, the lock and the settings that apply would store for its file. It leaves the request
 // unchanged if the file is no function of a project, and only otherwise calls saved. The warning may be "".
-func FillDraft(draft *api.DraftRun, file string, decode Decode, saved func() (api.Function, error)) (warning string, _ error) {
-	f, found, err := ReadFunction(file, decode)
+func FillDraft(ctx context.Context, draft *api.DraftRun, file string, decode Decode, saved func() (api.Function, error)) (warning string, _ error) {
+	p, f, err := openFunction(file, decode)
 	switch {
 	case err != nil: // such as a faulty belfry.toml, or a copy without the files that it includes
 		return fmt.Sprintf("the draft uses the saved files and settings: %v", err), nil
-	case !found:
+	case f.File == "":
 		return "", nil
+	}
+
+	if err := p.refuseIgnored(ctx, []Function{f}, f.File); err != nil {
+		return "", err
 	}
 
 	function, err := saved()

@@ -46,14 +46,20 @@ func (p *Project) Functions() (functions []Function) {
 // ReadFunction reads one function with its defaults and what it includes, and ignores the other files of its project. A file outside of
 // a project includes from its own folder. found is false for a file that is no function of a project.
 func ReadFunction(file string, decode Decode) (_ Function, found bool, _ error) {
+	_, f, err := openFunction(file, decode)
+	return f, f.File != "", err
+}
+
+// openFunction is ReadFunction, and also returns the part of the project that it has read. The Function is zero if none is found.
+func openFunction(file string, decode Decode) (*Project, Function, error) {
 	file, err := filepath.Abs(file)
 	if err != nil {
-		return Function{}, false, err
+		return nil, Function{}, err
 	}
 	dir := dirOf(file)
 	t, err := openTree(dir, decode)
 	if err != nil {
-		return Function{}, false, err
+		return nil, Function{}, err
 	}
 	defer t.close()
 	file = filepath.ToSlash(strings.TrimLeft(file[len(dir):], string(filepath.Separator)))
@@ -70,9 +76,9 @@ func ReadFunction(file string, decode Decode) (_ Function, found bool, _ error) 
 		p.readSource(file)
 	}
 	if n := slices.IndexFunc(p.Functions(), isIt); n >= 0 {
-		return p.Functions()[n], true, slices.Concat(ofSettings, p.faults, p.unlocked).orNil()
+		return p, p.Functions()[n], slices.Concat(ofSettings, p.faults, p.unlocked).orNil()
 	}
-	return Function{}, false, p.faults.orNil()
+	return p, Function{}, p.faults.orNil()
 }
 
 // dirOf is the directory of a file's project, or else that of the file.

@@ -1,66 +1,76 @@
 package project
 
 import (
+	"cmp"
 	"context"
-	"maps"
+	"errors"
+	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 )
 
-// IgnoredByGit lists the functions and included files that git ignores, also through a link. Such files often hold secrets.
-// It is empty without git, and outside of a repository.
-func (p *Project) IgnoredByGit(ctx context.Context) (files []string) {
-	targets := p.uploads()
-	tops := map[string]bool{} // they keep git out of virtual environments
-	for file, target := range targets {
-		tops[strings.Split(file, "/")[0]] = true
-		tops[strings.Split(target, "/")[0]] = true
+// repository is the top folder of a work tree of git. A submodule and a linked worktree are repositories of their own.
+type repository string
+
+// repositoryOf returns the nearest repository above a file, or "". The path is absolute, and has no links.
+func repositoryOf(file string) repository {
+	dir := filepath.Dir(file)
+	if dir == file {
+		return ""
+	}
+
+	mark, err := os.Stat(filepath.Join(dir, ".git"))
+	if err == nil && mark.IsDir() {
+		_, err = os.Stat(filepath.Join(dir, ".git", "HEAD"))
+	}
+	if err == nil {
+		return repository(dir)
+	}
+	return repositoryOf(dir)
+}
+
+// ignored returns those of the files that git ignores. Git does not ignore a file that it tracks. The files need not exist.
+func (r repository) ignored(ctx context.Context, files []string) (map[string]bool, error) {
+	asked := map[string]string{}
+	var input strings.Builder
+	for _, file := range files {
+		below, _ := filepath.Rel(string(r), file) // both are absolute
+		name := "./" + filepath.ToSlash(below)    // a colon at the start would have a meaning
+		asked[name] = file
+		input.WriteString(name + "\x00")
 	}
 
 	// core.fsmonitor would start a program that the repository names.
-	args := []string{"-c", "core.fsmonitor=", "--literal-pathspecs", "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--"}
-	git := exec.CommandContext(ctx, "git", slices.AppendSeq(args, maps.Keys(tops))...)
-	git.Dir = p.dir
+	git := exec.CommandContext(ctx, "git", "-c", "core.fsmonitor=", "check-ignore", "-z", "--stdin")
+	git.Dir = string(r)
+	git.Env = slices.DeleteFunc(git.Environ(), misleadsGit)
+	git.Stdin = strings.NewReader(input.String())
+
 	listed, err := git.Output()
-	if err != nil {
-		return nil
+	exit, hasRun := errors.AsType[*exec.ExitError](err)
+	switch {
+	case hasRun && exit.ExitCode() == 1: // it ignores none of them
+		return map[string]bool{}, nil
+	case hasRun:
+		reason, _, _ := strings.Cut(strings.TrimSpace(string(exit.Stderr)), "\n")
+		return nil, fmt.Errorf("git fails (%s): make git status work in %s", cmp.Or(reason, exit.Error()), r)
+	case err != nil:
+		return nil, fmt.Errorf("git does not start (%w): install git", err)
 	}
 
 	ignored := map[string]bool{}
-	for file := range strings.SplitSeq(string(listed), "\x00") {
-		ignored[file] = true
+	for name := range strings.SplitSeq(strings.TrimSuffix(string(listed), "\x00"), "\x00") {
+		ignored[asked[name]] = true
 	}
-	for file, target := range targets {
-		if ignored[file] || ignored[target] {
-			files = append(files, file)
-		}
-	}
-	slices.Sort(files)
-	return files
+	return ignored, nil
 }
 
-// uploads maps the path of each function and included file to that path with its links resolved.
-func (p *Project) uploads() map[string]string {
-	targets := map[string]string{}
-	for _, f := range p.Functions() {
-		targets[f.File] = f.File
-		for name := range f.Files {
-			file := f.pathOf(name, name)
-			targets[file] = file
-		}
-	}
-
-	dir, _ := filepath.EvalSymlinks(p.dir) // it was opened before
-	for file := range targets {
-		target, err := filepath.EvalSymlinks(filepath.Join(dir, file))
-		if err == nil {
-			target, err = filepath.Rel(dir, target)
-		}
-		if err == nil {
-			targets[file] = filepath.ToSlash(target)
-		}
-	}
-	return targets
+// misleadsGit reports whether a variable points to another repository, as in a hook, or is one that check-ignore refuses.
+func misleadsGit(variable string) bool {
+	name, _, _ := strings.Cut(variable, "=")
+	return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE"}, name) ||
+		strings.HasPrefix(name, "GIT_") && strings.HasSuffix(name, "_PATHSPECS")
 }

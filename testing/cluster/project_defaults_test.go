@@ -125,7 +125,7 @@ func TestDefaultDependenciesHaveOneLock(t *testing.T) {
 	r.run(0, "apply .", "1 updated", "does not find greet")
 }
 
-func TestApplyWarnsAboutFilesThatGitIgnores(t *testing.T) {
+func TestApplyRefusesFilesThatGitIgnores(t *testing.T) {
 	setting.Long(t)
 	if _, err := exec.LookPath("git"); err != nil {
 		cluster.Missing(t, err)
@@ -141,7 +141,6 @@ func TestApplyWarnsAboutFilesThatGitIgnores(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 
-	const warning = "git ignores: src/shop/linked, src/shop/local_settings.py; add them to exclude"
-	r.run(0, "apply . --dry-run", warning)
-	r.run(0, "apply .", warning)
+	r.run(1, "apply . --dry-run", "src/shop/linked: invalid: git ignores", "src/shop/local_settings.py: invalid: git ignores")
+	r.run(1, "apply .", "2 faults: nothing was stored")
 }

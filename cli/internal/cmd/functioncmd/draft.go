@@ -46,7 +46,7 @@ func (o *draftOptions) readProject(ctx context.Context, s *cmdkit.Session) error
 		return nil
 	}
 
-	warning, err := project.FillDraft(&o.request, o.file, usertext.ToUTF8, func() (api.Function, error) {
+	warning, err := project.FillDraft(ctx, &o.request, o.file, usertext.ToUTF8, func() (api.Function, error) {
 		saved, err := client.Call[api.Function](ctx, s.Conn, "function.get", api.Get{ID: o.request.ID})
 		if api.Is(err, api.Forbidden) { // a narrowed token may only run drafts
 			return saved, nil

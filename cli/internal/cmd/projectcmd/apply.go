@@ -81,7 +81,6 @@ func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer
 	if err != nil {
 		return reportFaults(s, err, "nothing was stored")
 	}
-	warnOfIgnored(s.Term, p.IgnoredByGit(ctx))
 	for _, warning := range p.Warnings() {
 		s.Term.Note("warning: %s", render.Printable(mask(warning)))
 	}
@@ -118,20 +117,6 @@ func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer
 		s.Term.Note(unfinished)
 	}
 	return reportFaults(s, err, unfinished)
-}
-
-// warnOfIgnored names the files that git ignores, since the log keeps each version of a function.
-func warnOfIgnored(term *terminal.Terminal, files []string) {
-	const shownMax = 10
-	if len(files) == 0 {
-		return
-	}
-
-	names := strings.Join(files[:min(len(files), shownMax)], ", ")
-	if len(files) > shownMax {
-		names += fmt.Sprintf(" and %d more", len(files)-shownMax)
-	}
-	term.Note("warning: apply uploads files that git ignores: %s; add them to exclude in belfry.toml if they contain secrets", render.Printable(names))
 }
 
 // reportFaults prints a line for each fault in the files of the project that the command line names. It passes other errors on.
