@@ -35,6 +35,9 @@ func (n *Node) openDirectory(ctx context.Context) (err error) {
 		}
 		_ = n.dir.Close() // if that fails, the lock ends with the process
 	})
+	if err := n.dir.HideFromGit(); err != nil { // a full disk must not stop the start
+		n.cfg.Logger.Warn("git may take the keys of the data directory: let the node write its .gitignore", "error", err)
+	}
 	credential.Protect(n.dir.Join(credential.File), n.cfg.Logger)
 	if err := n.openKey(); err != nil {
 		return err

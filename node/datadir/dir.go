@@ -43,8 +43,8 @@ type Dir struct {
 	// index is that of the event stream, as Check has found it; nil before. The pointer keeps Dir comparable.
 	index *blocks.Index
 	// hadLock says that the lock file existed before, and wasEmpty that no other file of a node did: see Discard.
-	// hadKey says that the operator had put a cluster key into the empty directory.
-	hadLock, wasEmpty, hadKey bool
+	// hadKey says that the operator had put a cluster key into the empty directory, and hadGitIgnore a .gitignore.
+	hadLock, wasEmpty, hadKey, hadGitIgnore bool
 }
 
 // Open locks the data directory of a node for this process, and creates it if it is missing. It

@@ -27,6 +27,11 @@ func (d *Dir) Discard() error {
 			return err
 		}
 	}
+	if d.wasEmpty && !d.hadGitIgnore {
+		if err := os.RemoveAll(d.Join(gitIgnoreFile)); err != nil {
+			return err
+		}
+	}
 	if d.hadLock {
 		return nil
 	}

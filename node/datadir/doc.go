@@ -4,6 +4,7 @@
 //	belfry.json   which node the directory belongs to, and its format
 //	belfry-executors.json  the versions of tasks that the executors have, for the next start
 //	belfry.lock   held by the process that uses the directory
+//	.gitignore    hides all these files from git: a new one needs a pattern in git.go
 //	raft/         what the members have agreed on, such as the id of the event stream
 //	nats/         the streams: events, the output of functions, and the files of runs
 //	reached       the last acknowledged sequence of the event stream; only in a single node

@@ -63,7 +63,7 @@ const (
 
 // ignoredFiles may be in a data directory that still counts as empty. An interrupted start leaves
 // some, and file systems have others at their root. Operators put keys there before the first start.
-var ignoredFiles = []string{lockFile, IdentityFile + ".new", "lost+found", ".snapshot", clusterkey.File, secretkey.File}
+var ignoredFiles = []string{lockFile, IdentityFile + ".new", "lost+found", ".snapshot", gitIgnoreFile, clusterkey.File, secretkey.File}
 
 // identify reads belfry.json and compares it with owner, or writes it into an empty directory.
 func (d *Dir) identify(owner Identity) error {
@@ -164,7 +164,10 @@ func (d *Dir) adopt(owner Identity) error {
 			return fmt.Errorf("data directory %s has %s but no %s: restore the missing file from a copy of the directory, or, if the directory is not Belfry's, choose an empty one with --data", d.Path, e.Name(), IdentityFile)
 		}
 	}
-	d.wasEmpty, d.hadKey = true, d.hasKey()
+
+	d.wasEmpty = true
+	d.hadKey = d.hasKey()
+	d.hadGitIgnore = slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == gitIgnoreFile })
 	return d.Update(func(i *Identity) {
 		*i = owner
 		i.Format = Format

@@ -15,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/clusterkey"
+	"github.com/belfryhq/belfry/node/datadir"
 )
 
 type keyOptions struct {
@@ -46,7 +47,7 @@ func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 		return s.Term.Print(key.Text())
 	}
 
-	if err := os.MkdirAll(*o.dataDir, 0o700); err != nil {
+	if err := makeKeyDir(*o.dataDir); err != nil {
 		return cmderr.Usagef("%v: name a directory that this user may write to with --data", err)
 	}
 	if o.secrets {
@@ -64,6 +65,14 @@ func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 
 	s.Term.Note("made %s: copy it into the data directory of each other node, then start or restart all nodes", path)
 	return nil
+}
+
+// makeKeyDir creates a directory for keys, unless it exists, and hides them from git.
+func makeKeyDir(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	return datadir.HideKeysFromGit(dir)
 }
 
 func writeSecretsKey(s *cmdkit.Session, dir string) error {

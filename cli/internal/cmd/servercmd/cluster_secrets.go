@@ -98,7 +98,7 @@ func (o *secretsOptions) foreignFile(fingerprint string) string {
 // makeDirs refuses directories that would give executors the cluster key.
 func (o *secretsOptions) makeDirs() error {
 	for _, dir := range []string{o.nodesDir, o.executorsDir} {
-		if err := os.MkdirAll(dir, 0o700); err != nil {
+		if err := makeKeyDir(dir); err != nil {
 			return cmderr.Usagef("%v: name directories that this user may write to", err)
 		}
 	}
