@@ -1,14 +1,11 @@
 package servercmd
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
@@ -25,13 +22,6 @@ func (p *sandboxPaths) flags() bind.Flags {
 	return bind.Flags{
 		bind.Strings(&p.read, "read", "a `DIR` or file that functions may read in their sandbox; repeat it for more"),
 		bind.Strings(&p.write, "write", "a `DIR` or file that functions may read and change in their sandbox; repeat it for more"),
-	}
-}
-
-// warnOfEmpty warns of an empty path, which often comes from an unset variable.
-func (p *sandboxPaths) warnOfEmpty(log *slog.Logger) {
-	if slices.Contains(p.read, "") || slices.Contains(p.write, "") {
-		log.Warn("an empty --read or --write opens the working directory to functions: name a directory, or leave the flag out")
 	}
 }
 
@@ -52,7 +42,9 @@ func (p *sandboxPaths) resolve(secrets ...string) (read, write []string, err err
 
 func resolvePaths(paths, secrets []string) (resolved []string, _ error) {
 	for _, given := range paths {
-		given = cmp.Or(given, ".")
+		if given == "" { // often an unset variable, and it would mean the working directory
+			return nil, errors.New("is empty: name a directory or a file, or leave the flag out")
+		}
 
 		path, err := realPath(given)
 		if closed, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrPermission) {

@@ -1,7 +1,6 @@
 package servercmd
 
 import (
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -27,13 +26,14 @@ func TestSandboxPaths(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct{ read, write, refused string }{
-		"relative paths":                   {read: "in", write: "./out"},
-		"an empty path":                    {read: "in", refused: "--write .: functions could read data"},
-		"a link":                           {read: "link", write: "out"},
-		"a missing directory":              {read: "in", write: "none", refused: "--write none: there is no such directory"},
-		"the data directory":               {read: "data", write: "out", refused: "--read data: functions could read data"},
-		"the parent of the data directory": {read: "in", write: ".", refused: "--write .: functions could read data"},
-		"a link to the data directory":     {read: "hidden", write: "out", refused: "--read hidden: functions could read data"},
+		"relative paths":                                 {read: "in", write: "./out"},
+		"a link":                                         {read: "link", write: "out"},
+		"a missing directory":                            {read: "in", write: "none", refused: "--write none: there is no such directory"},
+		"the data directory":                             {read: "data", write: "out", refused: "--read data: functions could read data"},
+		"the parent of the data directory":               {read: "in", write: ".", refused: "--write .: functions could read data"},
+		"an empty path to read":                          {read: "", write: "out", refused: "--read is empty"},
+		"an empty path to write":                         {read: "in", write: "", refused: "--write is empty"},
+		"a link to the data directory":                   {read: "hidden", write: "out", refused: "--read hidden: functions could read data"},
 		"the parent of a secret that does not exist yet": {read: "etc", write: "out", refused: "--read etc: functions could read etc/new"},
 	} {
 		paths := sandboxPaths{read: []string{c.read}, write: []string{c.write}}
@@ -45,17 +45,5 @@ func TestSandboxPaths(t *testing.T) {
 		} else if want := []string{filepath.Join(dir, "in"), filepath.Join(dir, "out")}; err != nil || !slices.Equal(slices.Concat(read, write), want) {
 			t.Errorf("%s: got %v and %v, error %v, want %v", name, read, write, err, want)
 		}
-	}
-}
-
-func TestAnEmptySandboxPathIsTheWorkingDirectory(t *testing.T) {
-	dir, _ := realPath(".")
-	var log strings.Builder
-	opts := runtimeOptions{paths: sandboxPaths{read: []string{""}}}
-
-	cfg, err := opts.config(slog.New(slog.NewTextHandler(&log, nil)))
-
-	if err != nil || !slices.Equal(cfg.Read, []string{dir}) || !strings.Contains(log.String(), "an empty --read") {
-		t.Errorf("got %v, %v and the log %q, want %s and a warning", cfg.Read, err, log.String(), dir)
 	}
 }
