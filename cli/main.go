@@ -22,5 +22,6 @@ func execute(ctx context.Context, t *terminal.Terminal, args []string) error {
 		return servercmd.ServeJudge(ctx, t.In, t.Out)
 	}
 
+	t.Guard()
 	return cmdkit.Run(ctx, cmdkit.NewApp(t, version(), commands()), args)
 }

@@ -121,7 +121,7 @@ func (f field) show() (text string, block bool) {
 	if len(f.value) > valueWidth {
 		indented := f.value.Clone()
 		if err := indented.Indent(jsontext.WithIndent("  "), lenient.Options()); err == nil {
-			return string(indented), true
+			return ansi.Visible(string(indented)), true // Record would drop the controls, and change the value
 		}
 	}
 	return string(f.value), false

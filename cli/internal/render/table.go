@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/exec/ansi"
@@ -75,13 +74,13 @@ func Truncate(s string, n int) string {
 	return s
 }
 
-// Printable replaces line ends and control characters.
+// Printable replaces line ends, and the characters on which a terminal would act.
 func Printable(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
 		case r == '\n' || r == '\t' || r == '\r':
 			return ' '
-		case unicode.IsControl(r):
+		case ansi.IsActive(r):
 			return '?'
 		}
 		return r

@@ -35,7 +35,7 @@ func (b *Bar) Show(progress *eventlog.Progress, isLast bool) {
 	text := b.Label + describe.Progress(progress)
 	switch {
 	case !isLast && b.term.IsTerminal(b.term.Errs):
-		b.term.Progress("\x1b[?7l%s\x1b[?7h", text) // without wrapping, since only one line can be erased
+		b.term.Progress("%s", text)
 		b.visible = true
 	case text != b.noted && (isLast || b.term.Now().Sub(b.notedAt) >= barLinePause):
 		b.erase()

@@ -2,6 +2,7 @@ package runwait
 
 import (
 	"context"
+	"io"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
@@ -107,6 +108,6 @@ func (l *liveLine) show(lines []eventlog.LogLine) {
 func (l *liveLine) erase() {
 	if l.visible {
 		l.visible = false
-		_ = l.term.Print("\r\x1b[K") // the next line reports a failure
+		_, _ = io.WriteString(terminal.Exact(l.term.Out), terminal.EraseLine) // the next line reports a failure
 	}
 }

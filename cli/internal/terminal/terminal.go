@@ -20,6 +20,9 @@ import (
 	"github.com/belfryhq/belfry/exec/ansi"
 )
 
+// EraseLine empties the line of the cursor, if it is written to an Exact stream.
+const EraseLine = "\r\x1b[K"
+
 // Terminal is where people type a command and read its answer. For scripts, its streams are files or pipes.
 type Terminal struct {
 	In        io.Reader
@@ -41,7 +44,7 @@ func (t *Terminal) Print(text ...string) error {
 	return err
 }
 
-// PrintJSON prints a response exactly as Belfry sent it.
+// PrintJSON prints a response as Belfry sent it.
 func (t *Terminal) PrintJSON(raw jsontext.Value) error { return t.Print(string(raw), "\n") }
 
 // PrintAsJSON prints a value of this program.
@@ -55,11 +58,13 @@ func (t *Terminal) PrintAsJSON(v any) error {
 
 // PrintLine writes a line of a function's output with its time, stream and extra fields.
 func (t *Terminal) PrintLine(line eventlog.LogLine) error {
-	return t.Print(fmt.Sprintf("%s  %-6s  %s%s\n", line.Time, line.Stream, t.Shown(line.Text), render.Extra(line.ExtraJSON())))
+	return t.PrintColoured(fmt.Sprintf("%s  %-6s  %s%s\n", line.Time, line.Stream, t.Shown(line.Text), render.Extra(line.ExtraJSON())))
 }
 
 // PrintText writes a line of a function's output without its time.
-func (t *Terminal) PrintText(line eventlog.LogLine) error { return t.Print(t.Shown(line.Text), "\n") }
+func (t *Terminal) PrintText(line eventlog.LogLine) error {
+	return t.PrintColoured(t.Shown(line.Text) + "\n")
+}
 
 // Shown is a line of output as people see it. A terminal gets its colours, and nothing else that would
 // control it, since functions print what they like.
@@ -92,17 +97,18 @@ func (t *Terminal) Confirm(ctx context.Context, question string) bool {
 	}
 }
 
-// Progress prints the progress on a terminal, always in the same line.
+// Progress prints the progress on a terminal, always in the same line. It does not wrap, since only one line can be erased.
 func (t *Terminal) Progress(format string, args ...any) {
 	if t.IsTerminal(t.Errs) {
-		_, _ = fmt.Fprintf(t.Errs, "\r\x1b[Kbelfry: "+format, args...)
+		text := ansi.Visible(fmt.Sprintf(format, args...))
+		_, _ = fmt.Fprint(Exact(t.Errs), EraseLine, "belfry: \x1b[?7l", text, "\x1b[?7h")
 	}
 }
 
 // EndProgress removes the line of progress.
 func (t *Terminal) EndProgress() {
 	if t.IsTerminal(t.Errs) {
-		_, _ = fmt.Fprint(t.Errs, "\r\x1b[K")
+		_, _ = fmt.Fprint(Exact(t.Errs), EraseLine)
 	}
 }
 

@@ -83,7 +83,7 @@ func writeBackup(ctx context.Context, s *cmdkit.Session, source backup.Source, p
 	cfg := backup.Config{Source: source, Prefix: prefix, Version: s.Version, Progress: showProgress(s)}
 	switch info, missing := os.Stat(path); {
 	case path == "-":
-		written, err = backup.Write(ctx, cfg, s.Term.Out, "")
+		written, err = backup.Write(ctx, cfg, s.Term.DataOut(), "")
 	case missing != nil || info.Mode().IsRegular():
 		target, _ := filepath.EvalSymlinks(path) // a link stays one
 		written, err = backup.WriteFile(ctx, cfg, cmp.Or(target, path))

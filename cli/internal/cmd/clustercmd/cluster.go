@@ -16,7 +16,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/connection"
 	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -54,7 +53,10 @@ func (o *statusOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 
 	err = cmdkit.PrintResponse(s, raw, func(status api.ClusterStatus) error {
-		return s.Term.Print(insecureLine(s.Term, status), statusText(status, s.Term.Now()))
+		if err := s.Term.PrintColoured(insecureLine(status)); err != nil {
+			return err
+		}
+		return s.Term.Print(statusText(status, s.Term.Now()))
 	})
 	if err != nil || !o.check {
 		return err
@@ -71,11 +73,11 @@ func (o *statusOptions) run(ctx context.Context, s *cmdkit.Session) error {
 }
 
 // insecureLine warns of --insecure, in red on a terminal. It is no problem for --check, because the operator has chosen it.
-func insecureLine(term *terminal.Terminal, status api.ClusterStatus) string {
+func insecureLine(status api.ClusterStatus) string {
 	if !status.Insecure {
 		return ""
 	}
-	return term.Shown("\x1b[31minsecure  authentication is off, so anyone who can connect has full access, and nothing is encrypted: enable authentication with \"belfry cluster key\"\x1b[0m") + "\n\n"
+	return "\x1b[31minsecure  authentication is off, so anyone who can connect has full access, and nothing is encrypted: enable authentication with \"belfry cluster key\"\x1b[0m\n\n"
 }
 
 // problems shows what is wrong and what goes on, before the tables.

@@ -34,7 +34,7 @@ func functionTemplates(example string) cmdkit.Command {
 			case s.JSON:
 				return s.Term.PrintAsJSON(t)
 			}
-			return s.Term.Print(t.Code)
+			return s.Term.PrintData(t.Code)
 		},
 	}
 }

@@ -71,7 +71,7 @@ func (o *downloadOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if len(files) > 1 {
 		return cmderr.Usagef("--stdout writes one file, and %d match: give --file a name or an id from belfry run files", len(files))
 	}
-	return download(ctx, s, files[0], s.Term.Out)
+	return download(ctx, s, files[0], s.Term.DataOut())
 }
 
 // chooseFiles returns the wanted files, or all: at least one. Only its id selects a file whose run has attached the name again.

@@ -86,7 +86,7 @@ func getVariable() cmdkit.Command {
 			if s.JSON {
 				return s.Term.PrintAsJSON(variable)
 			}
-			return s.Term.Print(s.Term.Shown(variable.Value), "\n")
+			return s.Term.PrintData(variable.Value + "\n")
 		},
 	}
 }

@@ -48,7 +48,7 @@ func (c *devConsole) say(format string, args ...any) {
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	_ = c.term.Print(text.String()) // the node continues without a reader
+	_ = c.term.PrintColoured(text.String()) // the node continues without a reader
 }
 
 // Printed implements exec.Observer.

@@ -61,7 +61,7 @@ func (o *ledgerOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if err != nil {
 		return err
 	}
-	return c.ExportLedger(ctx, in, s.Term.Out)
+	return c.ExportLedger(ctx, in, s.Term.DataOut())
 }
 
 func (o *ledgerOptions) print(ctx context.Context, s *cmdkit.Session, in api.TriggerLedger) error {
