@@ -2,17 +2,20 @@ package cli
 
 import (
 	"bytes"
+	"context"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // controls clear the screen in two ways, and reverse the text after them in two ways.
@@ -39,6 +42,7 @@ func withControls(response string) string {
 }
 
 func TestNoCommandPrintsTheControlsOfAResponse(t *testing.T) {
+	setting.Long(t)
 	b := startBelfry(t)
 	canned := &fakeBelfry{t: t, replies: map[string]int{}}
 	b.onRequest = func(verb string, request []byte) string { return withControls(canned.reply(verb, request)) }
@@ -101,9 +105,14 @@ func transcriptCommands(t *testing.T) (all [][]string) {
 	return all
 }
 
-// transcribeOutput runs a command, and returns both of its streams.
+// transcribeOutput runs a command, and returns both of its streams. It interrupts a command that the controls keep waiting.
 func transcribeOutput(t *testing.T, args []string) string {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	defer cancel()
+
 	var out, errs bytes.Buffer
-	mainOnTestDay(t, args, strings.NewReader(""), &out, &errs)
+	testDay := time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
+	term := &terminal.Terminal{In: strings.NewReader(""), Out: &out, Errs: &errs, Now: func() time.Time { return testDay }, IsTerminal: terminal.IsTerminal}
+	cmdkit.Report(term, execute(ctx, term, append([]string{"belfry"}, args...)))
 	return out.String() + errs.String()
 }
