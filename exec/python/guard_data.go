@@ -50,20 +50,16 @@ func (s *screen) guardItem(item *wire.Item) *leakError {
 		return nil
 	}
 
-	leak := s.checkNames("the name or the key of a scheduled item", withoutFunction(item.Name, string(item.Function)), item.Key)
-	if leak != nil {
-		return leak
-	}
-
-	item.Secrets = addSecretsIn(nil, s.guard, string(item.Data))
-	return s.checkEncrypted("the data of a scheduled item", item.Secrets)
+	item.Secrets = addSecretsIn(nil, s.guard, item.Name+"\n"+item.Key+"\n"+string(item.Data))
+	return s.checkEncrypted("a scheduled item", item.Secrets)
 }
 
 // guardWait returns the secrets in the data of its calls.
 func (s *screen) guardWait(wait *wire.Wait) (secrets []wire.Secret, _ *leakError) {
 	s.guardTrace(&wait.Trace)
 
-	names := append([]string{withoutFunction(wait.Name, wait.Function)}, wait.Signals...)
+	// The name of a function is public, even if a password equals its module.
+	names := append([]string{strings.TrimPrefix(wait.Name, wait.Function)}, wait.Signals...)
 	if wait.Approval != nil {
 		names = append(names, wait.Approval.Signals...)
 	}
@@ -79,12 +75,6 @@ func (s *screen) guardWait(wait *wire.Wait) (secrets []wire.Secret, _ *leakError
 
 	secrets = addSecretsIn(nil, s.guard, data.String())
 	return secrets, s.checkEncrypted("the data of a call", secrets)
-}
-
-// withoutFunction returns the part of a name that code has chosen. A function's name is public, even if a password equals
-// its module.
-func withoutFunction(name, function string) string {
-	return strings.TrimPrefix(name, strings.Trim(function, `"`))
 }
 
 // guardTrace drops a tracestate that contains a secret, such as the id of a vendor's account. It must not fail the run.

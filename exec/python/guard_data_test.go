@@ -71,11 +71,10 @@ func TestANameWithASecretIsRefused(t *testing.T) {
 	r := borrow(t)
 
 	for expression, isRefused := range map[string]bool{
-		"valstorm.step('get ' + TOKEN, int)":                 true,
-		"valstorm.wait_for('reset-' + code)":                 true,
-		"valstorm.schedule('f', after=0, key=KEY, name='n')": true,
-		"valstorm.wait_for('order-1' + code)":                false, // by chance
-		"valstorm.call(TOKEN + '.tasks.f')":                  false, // the name of a function is public
+		"valstorm.step('get ' + TOKEN, int)":  true,
+		"valstorm.wait_for('reset-' + code)":  true,
+		"valstorm.wait_for('order-1' + code)": false, // by chance
+		"valstorm.call(TOKEN + '.tasks.f')":   false, // the name of a function is public
 	} {
 		o, _ := run(t, r, withSecrets(t, expression))
 		if isRefused && (o.Error == nil || o.Error.Type != "SecretInData") || !isRefused && o.Kind != wire.Waiting {

@@ -55,7 +55,7 @@ type Item struct {
 	// Trace is the context of the span that schedules the item, or that sends the request.
 	Trace Trace `json:"trace,omitzero"`
 
-	// Secrets occur in Data. The runtime sets them, and the executor sends them as CallbackRequest.Secrets.
+	// Secrets occur in Name, Key or Data. The runtime sets them, and the executor sends them as CallbackRequest.Secrets.
 	Secrets []Secret `json:"-"`
 }
 

@@ -157,7 +157,7 @@ func runErrors() []runError {
 		},
 		{
 			name:    "SecretInData",
-			meaning: "The name of a step, a call, a wait, a file or a scheduled item, or the key of that item, contains a secret. Until all nodes are upgraded, this also applies to a stored secret in the data of a call or a scheduled item. Belfry refuses to write that value to the audit log, and does not retry the run.",
+			meaning: "The name of a step, a call, a wait or a file contains a secret. Until all nodes are upgraded, this also applies to a stored secret in the data of a call or a scheduled item. Belfry refuses to write that value to the audit log, and does not retry the run.",
 			remedy:  "Use an id in its place. If the value is not confidential, store it as a plain [variable](../secrets.md#variables), or move it to `--env-file`.",
 			guide:   "secrets.md",
 		},

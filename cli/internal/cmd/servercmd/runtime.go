@@ -37,7 +37,7 @@ func pythonFlag(field *string) bind.Flag {
 
 // config reads the files that the options name. It refuses to let functions reach these files or the secretPaths.
 func (o *runtimeOptions) config(log *slog.Logger, secretPaths ...string) (cfg python.Config, err error) {
-	cfg = python.Config{Python: o.program, Sandbox: o.sandbox}
+	cfg = python.Config{Python: o.program, Sandbox: o.sandbox, MixedSecrets: o.variables.Secrets.Path == ""}
 
 	cfg.Env, cfg.Secrets, err = o.variables.Read(log)
 	if err != nil {
