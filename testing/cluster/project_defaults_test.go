@@ -125,7 +125,7 @@ func TestDefaultDependenciesHaveOneLock(t *testing.T) {
 	r.run(0, "apply .", "1 updated", "does not find greet")
 }
 
-func TestApplyRefusesFilesThatGitIgnores(t *testing.T) {
+func TestGitAndBelfryKeepTheirFilesFromEachOther(t *testing.T) {
 	setting.Long(t)
 	if _, err := exec.LookPath("git"); err != nil {
 		cluster.Missing(t, err)
@@ -143,4 +143,10 @@ func TestApplyRefusesFilesThatGitIgnores(t *testing.T) {
 
 	r.run(1, "apply . --dry-run", "src/shop/linked: invalid: git ignores", "src/shop/local_settings.py: invalid: git ignores")
 	r.run(1, "apply .", "2 faults: nothing was stored")
+
+	git := exec.Command("sh", "-c", `git init -q --bare "$0" && git --git-dir "$0" --work-tree . add --dry-run .`, t.TempDir())
+	git.Dir = r.p.Dir
+	if taken, err := git.CombinedOutput(); err != nil || len(taken) > 0 {
+		t.Errorf("git takes files of the data directory, which need a pattern in node/datadir/git.go: %s %v", taken, err)
+	}
 }
