@@ -12,6 +12,6 @@ type Provenance struct {
 	Trace *Trace `json:"trace,omitzero" cbor:"trace,omitempty"`
 	// StartedBy is the id of the user whose request has led to it, or belfry. It is absent if that is the actor of the event.
 	StartedBy string `json:"started_by,omitzero" cbor:"started_by,omitempty"`
-	// Warning names the fields that a rule has passed on with *** in place of a secret. The run's output begins with it.
+	// Warning names the fields that a rule of release 0.7.0 has passed on with *** in place of a secret. The run's output begins with it.
 	Warning string `json:"warning,omitzero" cbor:"warning,omitempty"`
 }

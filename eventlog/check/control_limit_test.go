@@ -62,6 +62,10 @@ func limitControls() (all []control) {
 	for _, c := range []ruleControl{
 		{"Q1", "a claim that names no limit", set("sci_a1 claimed", "limit", "")},
 		{"Q1", "a claim in another group than that of its data", set("sci_b1 claimed", "group", "x")},
+		{"Q1", "a claim whose group is an encrypted value", func(g *ruleLog) {
+			g.named["sci_b1"].data["data"] = fields{"shop": "***[belfry:0::]"}
+			g.named["sci_b1 claimed"].data["group"] = "***[belfry:0::]"
+		}},
 		{"Q1", "a function in two limits", func(g *ruleLog) {
 			g.moveAfter(g.put("other", "limit.created", "lim_2", fields{"functions": []any{functionRef}}), g.named["expiry"])
 			g.put("other end", "limit.deleted", "lim_2", fields{})

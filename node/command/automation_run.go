@@ -41,6 +41,9 @@ const ErrorReplayDiffers = "ReplayDiffers"
 func (r AutomationRun) Execute() (Ending, Reported) {
 	what, steps := Reported{FunctionVersion: int(r.Automation.Revision), Result: jsontext.Value("null"), Final: true}, r.Automation.Spec.Steps
 	scope := r.scope()
+	if r.Job.Live.Warning != "" && len(r.Journal.Steps) == 0 {
+		r.warn(&what, r.Job.Live.Warning)
+	}
 
 	isCutOff := false // the result of the last step that has run is too large for the run
 	for n := range max(len(steps), len(r.Journal.Steps)) {
@@ -266,7 +269,8 @@ func callsOf(step *eventlog.Step, language expression.Language, scope *expressio
 		scope.Item = items[n]
 		if calls[n].Data, err = data.Fill(scope); err == nil {
 			size += len(calls[n].Data)
-			err = must(size <= api.CallsBytesMax, api.TooLarge, "", "it has more than %d bytes in all runs of the step: pass ids", api.CallsBytesMax)
+			err = cmp.Or(checkReferencesFit(calls[n].Data),
+				must(size <= api.CallsBytesMax, api.TooLarge, "", "it has more than %d bytes in all runs of the step: pass ids", api.CallsBytesMax))
 		}
 	}
 	if err != nil {

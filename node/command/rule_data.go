@@ -24,8 +24,8 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 	}
 
 	data, err := m.passedOn(r)
-	if err == nil && len(data) > api.DataBytesMax && len(encrypted.Mask(data)) <= api.DataBytesMax {
-		err = expression.ErrReferencesTooLarge
+	if err == nil {
+		err = checkReferencesFit(data)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("data: %w", err)
@@ -35,6 +35,14 @@ func (m *ruleMatch) dataOf(r *projection.Rule) (jsontext.Value, error) {
 		data = asArguments(data)
 	}
 	return parseData(data)
+}
+
+// checkReferencesFit refuses data that is too large only because of its references, whose size people do not see.
+func checkReferencesFit(data jsontext.Value) error {
+	if len(data) > api.DataBytesMax && len(encrypted.Mask(data)) <= api.DataBytesMax {
+		return expression.ErrReferencesTooLarge
+	}
+	return nil
 }
 
 // passedOn returns what a rule's data gives, or else the whole message. Its secrets are references.

@@ -17,7 +17,7 @@ type Language struct {
 	CheckPath func(path []string) error
 
 	ofWhen     bool   // it compiles the condition of a rule
-	ofTemplate bool   // it compiles what stands between {{ and }}
+	template   string // the text whose {{ expressions }} it compiles, or ""
 	onDelivery func() // is called for each use of the variable delivery; may be nil
 	// onDeliveryName is called for each name in a part of delivery, which is headers or body. It may be nil.
 	onDeliveryName func(part, name string)

@@ -3,6 +3,7 @@ package expression
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/expr-lang/expr/ast"
@@ -71,6 +72,16 @@ func allow(callee string, nodes ...ast.Node) {
 			allow(callee, n.Nodes[len(n.Nodes)-1])
 		}
 	}
+}
+
+// literal withholds a string in quotes in which the leader has encrypted a secret. Escapes cannot spell a reference.
+func (l Language) literal(n *ast.StringNode) ast.Node {
+	h := hideReferences(n.Value)
+	isSpelled := func(v encrypted.Value) bool { return !strings.Contains(l.template, v.Reference()) }
+	if h == nil || slices.ContainsFunc(encrypted.Values([]byte(n.Value)), isSpelled) {
+		return n
+	}
+	return paid(&ast.ConstantNode{Value: withheld{h}})
 }
 
 // pass is spend for a value that the expression passes on.
@@ -149,6 +160,14 @@ func (j *joined) add(piece any) (err error) {
 
 	j.WriteString(text)
 	return err
+}
+
+// addLiteral takes a part of a template. The leader encrypts the secrets in the template of data, but not in that of a key.
+func (j *joined) addLiteral(text string, ofKey bool) {
+	if !ofKey && encrypted.InString(text) {
+		j.places += hideReferences(text).places
+	}
+	j.WriteString(text)
 }
 
 func (j *joined) value() any {

@@ -128,7 +128,7 @@ func (l Language) compileNode(node ast.Node) (program, error) {
 	}
 
 	allowPassing(node)
-	if l.ofTemplate {
+	if l.template != "" {
 		allow(callPass, node)
 	}
 

@@ -37,6 +37,8 @@ func (r *rewriter) Visit(node *ast.Node) {
 		*node = paid(n)
 	case *ast.PointerNode:
 		*node = paid(n)
+	case *ast.StringNode:
+		*node = r.language.literal(n)
 	case *ast.BuiltinNode:
 		r.finishPredicates(n)
 		if n.Name == "len" {

@@ -31,7 +31,7 @@ func NewTemplate(text string) (*Template, error) { return ofRules().Template(tex
 
 // Template compiles a text.
 func (l Language) Template(text string) (*Template, error) {
-	l.ofTemplate = true
+	l.template = text
 
 	t := new(Template)
 	for {
@@ -93,7 +93,7 @@ func (t *Template) text(s *Scope, needed bool) (any, error) {
 			return nil, fmt.Errorf("%s is empty", withoutBreaks(t.sources[n]))
 		}
 
-		b.WriteString(t.texts[n])
+		b.addLiteral(t.texts[n], needed)
 		if err := b.add(piece); err != nil {
 			return nil, err
 		}
@@ -102,7 +102,7 @@ func (t *Template) text(s *Scope, needed bool) (any, error) {
 		}
 	}
 
-	b.WriteString(t.texts[len(t.values)])
+	b.addLiteral(t.texts[len(t.values)], needed)
 	return b.value(), nil
 }
 

@@ -137,6 +137,22 @@ func TestTheNameOfASignalWithASecretCanBeCompared(t *testing.T) {
 	}
 }
 
+func TestASecretInATemplatePassesOn(t *testing.T) {
+	const secret = "***[belfry:0:ab:AAAA]"
+	scope := expression.NewScope("", []byte(`{"n":2}`))
+
+	for text, want := range map[string]string{
+		"event.n }}?key=" + secret + "&{{ 1":            `"2?key=<0>&1"`,
+		"event.key ?? 'Bearer " + secret + "'":          `"Bearer <0>"`,
+		"toBase64('ann:" + secret + "')":                "",
+		`'\\x2a` + strings.TrimPrefix(secret, "*") + "'": "",
+	} {
+		if got, err := fillWithSecrets(t, scope, text); got != want {
+			t.Errorf("%s gives %s and %v, want %s", text, got, err, want)
+		}
+	}
+}
+
 func TestOtherTextNeverBecomesAReference(t *testing.T) {
 	const result = `{"copied":"***[belfry:0:ab:AAAA]","start":"*[belfry:0:","end":"ab:AAAA]","url":"***/7"}`
 	masks := maskOfSite()

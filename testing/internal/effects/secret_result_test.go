@@ -199,48 +199,79 @@ return valstorm.call("link", {"n": url})["n"] if n else url`)
 	})
 }
 
-func TestRulesAndAutomationsFailOnlyIfTheySelectAMaskedValue(t *testing.T) {
+func TestRulesAndAutomationsPassSecretsOnAndCannotReadThem(t *testing.T) {
 	t.Parallel()
 	n := startSite(t)
 	n.function("mail", `note(n)`)
-	n.function("notify", `note(kwargs["name"])`)
-	n.function("load", `note(kwargs["result"]["url"])`)
+	n.function("load", `note("all " + kwargs["result"]["url"])`)
 
-	for name, rule := range map[string]fields{
-		"url":      {"function": "mail", "data": fields{"n": "{{ event.result.url }}"}},
-		"all":      {"function": "load"},
-		"harmless": {"function": "mail", "data": fields{"n": "{{ event.result.n }}{{ event.result.text }}"}},
-		"notify":   {"function": "notify"},
-	} {
-		n.do("rule.create", merged(fields{"name": name, "subject": "belfry.feed.*.*.completed", "when": "event.function.name == 'link' and event.result.n == 7"}, rule))
+	awaitNotes := func(n *node, want ...string) {
+		wait.Until(n.t, "the receivers have run", func() bool { return len(n.notes()) >= len(want) })
+		n.wantNotesInAnyOrder(want...)
 	}
 
-	n.awaitEnd(n.item("link", 7))
-	wait.Until(t, "the harmless rules have run", func() bool { return len(n.notes()) >= 3 })
+	n.scenario("rules", func(n *node) {
+		for name, rule := range map[string]fields{
+			"url":   {"function": "mail", "data": fields{"n": "see {{ event.result.url }} {{ event.result.text }}"}},
+			"all":   {"function": "load"},
+			"upper": {"function": "mail", "data": fields{"n": "{{ upper(event.result.url) }}"}},
+		} {
+			n.do("rule.create", merged(fields{"name": name, "subject": "belfry.feed.*.*.completed", "when": "event.function.name == 'link' and event.result.n == 7"}, rule))
+		}
 
-	loaded := ask[api.Page[api.Run]](n, "run.list", fields{"function": "load"}).Records[0].ID
-	n.wantMaskWarning(loaded, "result.url")
+		n.awaitEnd(n.item("link", 7))
+		awaitNotes(n, "see "+siteFirst+"/7 ***", "all "+siteFirst+"/7")
 
-	failures := string(ask[jsontext.Value](n, "run.failures", nil))
-	if len(ask[api.FailuresView](n, "run.failures", nil).Rules) != 1 || !strings.Contains(failures, "the secret SITE") || !strings.Contains(failures, "belfry variable set") {
-		t.Errorf("want the failure of one rule, with the secret and the remedy: %s", failures)
-	}
+		failures := string(ask[jsontext.Value](n, "run.failures", nil))
+		if len(ask[api.FailuresView](n, "run.failures", nil).Rules) != 1 || !strings.Contains(failures, "the secret SITE") || !strings.Contains(failures, "belfry variable set") {
+			n.t.Errorf("want the failure of one rule, with the secret and the remedy: %s", failures)
+		}
+	})
 
-	n.do("automation.create", fields{"name": "send", "steps": []fields{
-		{"name": "make", "function": "link", "data": fields{"n": 8}},
-		{"name": "count", "function": "mail", "data": fields{"n": "{{ steps.make.result.n }}"}},
-		{"name": "load", "function": "load", "each": "[steps.make.result]", "data": fields{"result": "{{ item }}"}},
-		{"name": "each", "function": "mail", "each": "[steps.make.result]", "data": fields{"n": "{{ item.url }}"}, "continue_on_error": true},
-		{"name": "send", "function": "mail", "data": fields{"n": "{{ steps.make.result.url }}"}},
-	}})
-	run := ask[api.Run](n, "automation.run", fields{"id": "send"}).ID
-	n.wantError(run, "StepFailed", "the secret SITE", "belfry variable set")
-	n.wantMaskWarning(run, "steps.make.result.url")
-	n.wantNoSite(run, loaded)
+	n.scenario("steps, and their rerun", func(n *node) {
+		n.function("late", `assert flag("up")`+"\n"+`note(n)`)
+		n.do("automation.create", fields{"name": "send", "steps": []fields{
+			{"name": "make", "function": "link", "each": "1..2", "data": fields{"n": "{{ item }}"}},
+			{"name": "each", "function": "mail", "each": "map(steps.make.result, .url)", "data": fields{"n": "{{ item }}"}},
+			{"name": "late", "function": "late", "data": fields{"n": "{{ steps.make.result[1].url + '!' }}"}},
+			{"name": "read", "function": "mail", "when": "steps.make.result[0].url != ''"},
+		}})
 
-	if got := fmt.Sprint(slices.Sorted(slices.Values(n.notes()))); got != "[***/7 ***/8 7*** 8 link]" {
-		t.Errorf("the journal has %s", got)
-	}
+		run := ask[api.Run](n, "automation.run", fields{"id": "send"}).ID
+		n.awaitEnd(run)
+		n.setFlag("up")
+		n.wantError(n.rerun(run), "StepFailed", "the secret SITE", "belfry variable set")
+		awaitNotes(n, siteFirst+"/1", siteFirst+"/2", siteFirst+"/2!")
+		n.wantNoSite(run)
+	})
+
+	n.scenario("a rule's signal becomes the result of an automation", func(n *node) {
+		n.do("automation.create", fields{"name": "await", "steps": []fields{{"name": "link", "wait": fields{"signal": []string{"go"}}}}})
+		for name, rule := range map[string]fields{
+			"signal": {"when": "event.function.name == 'link'", "signal": "go", "key": "waiting", "data": fields{"url": "{{ event.result.url }}"}},
+			"result": {"when": "event.automation.name == 'await'", "function": "mail", "data": fields{"n": "{{ event.result.data.url }}"}},
+		} {
+			n.do("rule.create", merged(fields{"name": name, "subject": "belfry.feed.*.*.completed"}, rule))
+		}
+
+		run := ask[api.Run](n, "automation.run", fields{"id": "await", "key": "waiting"}).ID
+		n.item("link", 9)
+		awaitNotes(n, siteFirst+"/9")
+		n.wantNoSite(run)
+	})
+
+	n.scenario("a limit cannot group by a secret", func(n *node) {
+		n.do("limit.create", fields{"name": "hosts", "functions": []string{"mail"}, "group_by": "data.n.url", "group_concurrency": 1})
+		n.do("automation.create", fields{"name": "grouped", "steps": []fields{
+			{"name": "make", "function": "link"},
+			{"name": "mail", "function": "mail", "data": fields{"n": "{{ steps.make.result }}"}},
+		}})
+
+		run := ask[api.Run](n, "automation.run", fields{"id": "grouped"}).ID
+		n.wantError(run, "StepFailed", "SecretInGroup", "data.n.url")
+		n.wantNotes()
+		n.wantNoSite(run)
+	})
 }
 
 func TestARunWithoutTheKeyOfItsResultsWaitsForIt(t *testing.T) {

@@ -7,7 +7,7 @@ const ownTypes = [
   "AutomationDeleted", "CallsFailed", "CPULimitExceeded", "ExecuteMissing", "ExecutorLost", "FileError", "FunctionDeleted", "Internal",
   "InvalidArguments", "InvalidResult", "InvalidStep", "MemoryLimitExceeded", "NotAsync",
   "PackagesUnavailable", "ProcessLimitExceeded", "ReplayDiffers", "ResultNotJSON", "ResultTooLarge", "RuleFailed",
-  "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretsTooLarge", "SecretUnreadable", "StepCanceled",
+  "RunTooLarge", "SandboxUnavailable", "ScheduleRefused", "SecretInData", "SecretInGroup", "SecretsTooLarge", "SecretUnreadable", "StepCanceled",
   "StepFailed", "StepRefused", "StepsUnavailable", "Timeout", "TooManySteps", "Unknown", "UserDeleted", "VariableMissing",
   "WorkerCrashed", "WorkerStartFailed", "ChordResultsLost", "SuccessorNotSent", "DirectoryHidden",
 ]
