@@ -29,7 +29,7 @@ func NewDelivery(content jsontext.Value, messages int) Delivery {
 		return Delivery{}
 	}
 
-	d := Delivery{value: expression.Value(content), stored: content}
+	d := Delivery{value: expression.ValueOfData(content), stored: content}
 	switch {
 	case bytes.HasPrefix(content, []byte(`{"omitted_bytes":`)): // it comes from the log
 		d.omitted = true
