@@ -138,6 +138,9 @@ func describeAbort(state *projection.State, end *eventlog.Event, job *projection
 func stepResults(state *projection.State, job *projection.Job) jsontext.Value {
 	var steps []eventlog.RunStep
 	for _, step := range state.Steps(job) {
+		if hasHugeReferences(step.Result, step.Masks) {
+			return nil
+		}
 		steps = append(steps, eventlog.RunStep{Name: step.Name, Kind: step.Kind, Result: stepAsData(&step.RunStep)})
 	}
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -59,15 +60,18 @@ func (m *ruleMatch) passedOn(r *projection.Rule) (jsontext.Value, error) {
 	}
 
 	seen := *m.event
-	places := bytes.Count(*seen.Result, []byte(encrypted.Masked))
-	for n := range seen.masks {
-		if places*len(seen.masks[n].Ciphertext) > referencesBytesMax {
-			return nil, expression.ErrReferencesTooLarge
-		}
+	if hasHugeReferences(*seen.Result, seen.masks) {
+		return nil, expression.ErrReferencesTooLarge
 	}
 
 	seen.Result = new(seen.masks.AsData(*seen.Result))
 	return m.book.encode(seen), nil
+}
+
+// hasHugeReferences says that Masks.AsData would hold up the leader, since each masked place repeats a large ciphertext.
+func hasHugeReferences(result jsontext.Value, masks eventlog.Masks) bool {
+	places := bytes.Count(result, []byte(encrypted.Masked))
+	return slices.ContainsFunc(masks, func(m eventlog.Mask) bool { return places*len(m.Ciphertext) > referencesBytesMax })
 }
 
 // KeepsMasks says that a member runs release 0.7.0, so that rules and automations must write no references.

@@ -162,6 +162,12 @@ func runErrors() []runError {
 			guide:   "secrets.md",
 		},
 		{
+			name:    "SecretInGroup",
+			meaning: "The function's limit groups runs by a field of their data, and in this run that field contains a secret or is confidential. Belfry cannot count the run in its group, so it has not started the code.",
+			remedy:  "Set the limit's `group_by` to a field without a secret, such as a customer's id. Then rerun the run.",
+			guide:   "rate-limits.md",
+		},
+		{
 			name:    "SecretsTooLarge",
 			meaning: "The stored secrets that the function names in its `env` exceed 100 KiB together.",
 			remedy:  "Remove the names that the function does not need from its `env`.",

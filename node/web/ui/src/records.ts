@@ -81,6 +81,7 @@ export interface Automation extends Meta {
   note?: string
   /** the fields of `data` that the steps read, such as `email` for `{{ data.email }}`; only in the responses of get, create and update */
   data_fields?: Parameter[]
+  masked?: string[]
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
@@ -371,6 +372,8 @@ export interface Function extends Meta {
   no_retry_on?: string[]
   /** the function that runs once after a run has failed, with that run's data; absent for none */
   on_failure?: Ref
+  /** the names of the arguments that are treated like secrets; absent for none */
+  confidential?: string[]
   /** modules and data beside the code, as an object from path to content; absent if empty, and in lists */
   files?: Record<string, string>
   /** the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists */
@@ -659,6 +662,7 @@ export interface Item extends Meta {
   omitted?: string[]
   /** the beginning of the result's JSON, if `omitted` names `result` */
   result_excerpt?: string
+  masked?: string[]
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
@@ -1243,6 +1247,7 @@ export interface Rule extends Meta {
   last_error?: string
   /** when it last failed on a message */
   last_error_date?: string
+  masked?: string[]
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
@@ -1381,6 +1386,7 @@ export interface Run extends Meta {
   omitted?: string[]
   /** the beginning of the result's JSON, if `omitted` names `result` */
   result_excerpt?: string
+  masked?: string[]
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
   /** when history begins; set if pruning has removed the first `steps` of an ended run, or may have removed its `logs` */
@@ -1780,6 +1786,7 @@ export interface Trigger extends Meta {
   decided_up_to?: string
   /** the last due time before a change of its times, and the first one after it; only in the response to that update */
   seam?: Seam
+  masked?: string[]
   /** the fields that your role may not see; absent if the record is complete */
   hidden?: string[]
 }
@@ -1799,6 +1806,7 @@ export interface UnreadableValue {
   secret?: string
   run?: string
   step?: number
+  record?: string
   key_id: string
   damaged?: boolean
 }

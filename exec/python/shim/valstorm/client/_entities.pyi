@@ -34,6 +34,7 @@ class FunctionOperations:
         retry_on: Sequence[_String] | None = ...,
         no_retry_on: Sequence[_String] | None = ...,
         on_failure: _String | RefByID | _Object | None = ...,
+        confidential: Sequence[_String] | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         task: TaskInput | _Object | None = ...,
@@ -69,6 +70,7 @@ class FunctionOperations:
             retry_on: the only exception classes that are retried, with their subclasses; absent or empty for all
             no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
             on_failure: the function that runs once after a run has failed, with that run's data; absent for none
+            confidential: the names of the arguments that are treated like secrets; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             task: the task of an application that it runs, in place of `code`; absent for stored code
@@ -147,6 +149,7 @@ class FunctionOperations:
         retry_on: Sequence[_String] | None = ...,
         no_retry_on: Sequence[_String] | None = ...,
         on_failure: _String | RefByID | _Object | None = ...,
+        confidential: Sequence[_String] | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         task: TaskInput | _Object | None = ...,
@@ -184,6 +187,7 @@ class FunctionOperations:
             retry_on: the only exception classes that are retried, with their subclasses; absent or empty for all
             no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
             on_failure: the function that runs once after a run has failed, with that run's data; absent for none
+            confidential: the names of the arguments that are treated like secrets; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             task: the task of an application that it runs, in place of `code`; absent for stored code
@@ -770,6 +774,7 @@ class ItemOperations:
         key: _String = ...,
         strong: bool | None = ...,
         wait: _String | None = ...,
+        decrypt: bool | None = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Returns an item, or waits for its end.
@@ -780,6 +785,7 @@ class ItemOperations:
             key: in place of `id`: selects the unfinished item or run with this key, or else the newest
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
+            decrypt: asks for the true data and result of a task. Only the user who has created the item gets them
         """
     def list(
         self, *,
@@ -3473,6 +3479,7 @@ class AsyncFunctionOperations:
         retry_on: Sequence[_String] | None = ...,
         no_retry_on: Sequence[_String] | None = ...,
         on_failure: _String | RefByID | _Object | None = ...,
+        confidential: Sequence[_String] | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         task: TaskInput | _Object | None = ...,
@@ -3508,6 +3515,7 @@ class AsyncFunctionOperations:
             retry_on: the only exception classes that are retried, with their subclasses; absent or empty for all
             no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
             on_failure: the function that runs once after a run has failed, with that run's data; absent for none
+            confidential: the names of the arguments that are treated like secrets; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             task: the task of an application that it runs, in place of `code`; absent for stored code
@@ -3586,6 +3594,7 @@ class AsyncFunctionOperations:
         retry_on: Sequence[_String] | None = ...,
         no_retry_on: Sequence[_String] | None = ...,
         on_failure: _String | RefByID | _Object | None = ...,
+        confidential: Sequence[_String] | None = ...,
         files: _Object | None = ...,
         lock: _String | None = ...,
         task: TaskInput | _Object | None = ...,
@@ -3623,6 +3632,7 @@ class AsyncFunctionOperations:
             retry_on: the only exception classes that are retried, with their subclasses; absent or empty for all
             no_retry_on: the exception classes that are never retried, with their subclasses; it wins over `retry_on`
             on_failure: the function that runs once after a run has failed, with that run's data; absent for none
+            confidential: the names of the arguments that are treated like secrets; absent for none
             files: modules and data beside the code, as an object from path to content; absent if empty, and in lists
             lock: the packages that the code needs, as a requirements file with hashes; absent if empty, and in lists
             task: the task of an application that it runs, in place of `code`; absent for stored code
@@ -4209,6 +4219,7 @@ class AsyncItemOperations:
         key: _String = ...,
         strong: bool | None = ...,
         wait: _String | None = ...,
+        decrypt: bool | None = ...,
         request_id: str | None = ...,
     ) -> Item:
         """Returns an item, or waits for its end.
@@ -4219,6 +4230,7 @@ class AsyncItemOperations:
             key: in place of `id`: selects the unfinished item or run with this key, or else the newest
             strong: makes the read linearizable, even during a network partition
             wait: how long the response may wait, such as `30s`
+            decrypt: asks for the true data and result of a task. Only the user who has created the item gets them
         """
     async def list(
         self, *,

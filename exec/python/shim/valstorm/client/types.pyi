@@ -198,6 +198,8 @@ class Automation(TypedDict):
     """warnings, one to a line: required parameters that the data of a step is missing, and waiting runs that keep the old steps; only in the response to a change"""
     data_fields: NotRequired[list[Parameter]]
     """the fields of `data` that the steps read, such as `email` for `{{ data.email }}`; only in the responses of get, create and update"""
+    masked: NotRequired[list[str]]
+    """the fields that have *** in place of an encrypted value"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -624,7 +626,7 @@ class Effect(TypedDict):
     times: NotRequired[int]
     """set if one failure stands for several events, whose items had no room in the commit"""
     warning: NotRequired[str]
-    """names the fields that the item or the signal has got with *** in place of a secret"""
+    """names the fields that a rule of release 0.7.0 has passed on with *** in place of a secret"""
 
 class Erasure(TypedDict):
     """Erasure is how far an erasure has come."""
@@ -958,6 +960,8 @@ class Function(TypedDict):
     """the exception classes that are never retried, with their subclasses; it wins over `retry_on`"""
     on_failure: NotRequired[Ref]
     """the function that runs once after a run has failed, with that run's data; absent for none"""
+    confidential: NotRequired[list[str]]
+    """the names of the arguments that are treated like secrets; absent for none"""
     files: NotRequired[dict[str, str]]
     """modules and data beside the code, as an object from path to content; absent if empty, and in lists"""
     lock: NotRequired[str]
@@ -1429,6 +1433,8 @@ class Item(TypedDict):
     """the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"""
     result_excerpt: NotRequired[str]
     """the beginning of the result's JSON, if `omitted` names `result`"""
+    masked: NotRequired[list[str]]
+    """the fields that have *** in place of an encrypted value"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -1594,6 +1600,8 @@ class ItemResult(TypedDict):
     """the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"""
     result_excerpt: NotRequired[str]
     """the beginning of the result's JSON, if `omitted` names `result`"""
+    masked: NotRequired[list[str]]
+    """the fields that have *** in place of an encrypted value"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -2487,9 +2495,9 @@ class RekeyProgress(_RekeyProgressKeywords):
     secrets: int
     """how many secrets were encrypted with it, since the request without a cursor"""
     results: int
-    """how many stored results were"""
+    """how many values in results and data were"""
     checked: int
-    """how many secrets, items, runs and steps this pass has visited"""
+    """how many records and steps this pass has visited"""
     unreadable: NotRequired[list[UnreadableValue]]
     """lists what this request could not decrypt. Each pass finds it again"""
     unreadable_count: int
@@ -2705,6 +2713,8 @@ class Rule(TypedDict):
     """why it last failed on a message"""
     last_error_date: NotRequired[str]
     """when it last failed on a message"""
+    masked: NotRequired[list[str]]
+    """the fields that have *** in place of an encrypted value"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -2994,6 +3004,8 @@ class Run(_RunKeywords):
     """the fields that a [list with `brief`](../api.md#leave-out-large-contents) has left out or shortened"""
     result_excerpt: NotRequired[str]
     """the beginning of the result's JSON, if `omitted` names `result`"""
+    masked: NotRequired[list[str]]
+    """the fields that have *** in place of an encrypted value"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
     history_since: NotRequired[str]
@@ -3736,6 +3748,8 @@ class Trigger(TypedDict):
     """all due times up to this time have run or were skipped"""
     seam: NotRequired[Seam]
     """the last due time before a change of its times, and the first one after it; only in the response to that update"""
+    masked: NotRequired[list[str]]
+    """the fields that have *** in place of an encrypted value"""
     hidden: NotRequired[list[str]]
     """the fields that your role may not see; absent if the record is complete"""
 
@@ -3887,13 +3901,15 @@ class UnmatchedSubject(TypedDict):
     """a rule that has the subject now. So its condition was false, or it was paused, or it is newer"""
 
 class UnreadableValue(TypedDict):
-    """UnreadableValue is a secret, or a stored result of a run, that the leader cannot decrypt."""
+    """UnreadableValue is a secret, or a value in a result or in data, that the leader cannot decrypt."""
     secret: NotRequired[str]
     """the name of the secret"""
     run: NotRequired[str]
     """the id of the run"""
     step: NotRequired[int]
-    """the number of its step; absent for the result of the run or of its calls"""
+    """the number of its step; absent for the run itself and its calls"""
+    record: NotRequired[str]
+    """in place of `run`: the id of a schedule, a rule, an automation or a message"""
     key_id: str
     """the id of the key that it needs"""
     damaged: NotRequired[bool]
