@@ -175,8 +175,8 @@ func runErrors() []runError {
 		},
 		{
 			name:    "SecretUnreadable",
-			meaning: "Belfry cannot decrypt a secret that the function needs. Either the stored value is damaged, or the executor lost its own value for that name while the leader did not have the right `secrets.key`. The error also occurs if the result of a step or a call contains a secret, and the run cannot get its true value.",
-			remedy:  "Copy the right [`secrets.key`](../security.md) to the node in the message, or set the secret again. Then rerun the run. For a result, follow the message: it needs its former key and an upgraded executor.",
+			meaning: "Belfry cannot decrypt a secret that the function needs. Either the stored value is damaged, or the executor lost its own value for that name while the leader did not have the right `secrets.key`. The error also occurs if the true value of a secret in its data or steps is damaged, or was lost by an earlier release.",
+			remedy:  "Copy the right [`secrets.key`](../security.md) to the node in the message, or set the secret again. Then rerun the run. For data or a step, follow the message.",
 			guide:   "secrets.md",
 		},
 		{

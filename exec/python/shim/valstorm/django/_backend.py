@@ -27,7 +27,7 @@ from valstorm.client._executor import in_run
 from valstorm.client._request import Record
 from valstorm.django._arguments import data_of
 from valstorm.django._discovery import find_task
-from valstorm.django._result import changed, ready_result, stored_result
+from valstorm.django._result import changed, ready_result, stored_result, without_arguments
 from valstorm.outbox import declare
 
 _ID = re.compile(r"(sci|run)_[0-9A-Za-z]{16,60}")  # Belfry would take any other string for a name
@@ -89,10 +89,16 @@ class Backend(BaseTaskBackend):
             raise TaskResultDoesNotExist(result_id)
         if {"data", "result"} & set(record.get("hidden", ())):
             raise BelfryError("forbidden", "your role may not see the result of %s: use another token" % result_id)
-        if {"data", "result"} & set(record.get("masked", ())):
-            record = {**record, **self._true_values(result_id)}
 
-        return stored_result(changed(task, backend=self.alias), {**record, "id": result_id})
+        task = changed(task, backend=self.alias)
+        record = {**record, "id": result_id}
+        masked = set(record.get("masked", ()))
+        try:
+            return stored_result(task, {**record, **self._true_values(result_id)} if masked - {"steps"} else record)
+        except BelfryError as error:
+            if error.code != "forbidden" or "result" in masked:
+                raise
+            return without_arguments(stored_result(task, record), error)
 
     def _defer_signal(self, result: Any) -> bool:
         """Within valstorm.batch, the item is stored later."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import builtins
 import copy
+import dataclasses
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -63,6 +64,25 @@ def stored_result(task: Any, record: Record) -> Any:
         worker_ids=[record.get("executor", "")] * record.get("attempt", 0),  # Django counts the attempts by them
         _return_value=record.get("result"),
     )
+
+
+class _WithoutArguments(TaskResult):  # type: ignore[misc]
+    def __getattr__(self, name: str) -> Any:
+        raise self._refusal if name in ("args", "kwargs") else AttributeError(name)
+
+    def __repr__(self) -> str:
+        return "TaskResult(id=%r, status=%r)" % (self.id, self.status)
+
+
+def without_arguments(result: Any, refusal: Exception) -> Any:
+    """Returns a copy whose args and kwargs raise. So a user who may not read them can still follow the status."""
+    other = object.__new__(_WithoutArguments)
+    object.__setattr__(other, "_refusal", refusal)
+
+    for field in dataclasses.fields(result):
+        if field.name not in ("args", "kwargs"):
+            object.__setattr__(other, field.name, getattr(result, field.name))
+    return other
 
 
 def _time(record: Record, field: str) -> datetime | None:
