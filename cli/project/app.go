@@ -35,7 +35,7 @@ var appName = regexp.MustCompile(`^[\pL\pN_-]+([.:][\pL\pN_-]+)*$`)
 func taskKeys() []string {
 	return []string{
 		"name", "description", "timeout", "kill_after", "runs_per_worker", "memory_limit", "cpu_limit", "output_limit",
-		"retry", "retry_on", "no_retry_on", onFailureKey, "on_executor_loss", "pool",
+		"retry", "retry_on", "no_retry_on", onFailureKey, "on_executor_loss", "pool", confidentialKey,
 	}
 }
 
@@ -158,6 +158,7 @@ func (p *Project) ImportApp(ctx context.Context, python string, env []string) er
 
 	p.inheritZone(described.DjangoZone)
 	p.checkTaskTables()
+	p.checkScheduleNames()
 	p.checkNames()
 	p.app.imported = len(p.faults) == 0
 	return p.faults.orNil()
@@ -175,6 +176,7 @@ func (p *Project) addTask(task *wire.Task, declared api.Fields) *entry {
 	e := cmp.Or(p.app.tableOf(task.Name), &entry{entity: eventlog.EntityFunction, name: task.Name, fields: api.Fields{}})
 	e.builtin = task.Builtin
 	e.task = taskIn(declared)
+	addConfidential(e.fields, declared)
 
 	for key, value := range declared {
 		if e.fields[key] == nil {

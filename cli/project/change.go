@@ -148,7 +148,7 @@ func (x *pair) settable() []string {
 	return slices.DeleteFunc(api.Settable(x.entity), func(field string) bool {
 		r := x.record
 		isStored := r != nil && (r.fields[field] != nil || r.Applied != nil && r.Applied.Sent[field] != "")
-		isNew := slices.Contains([]string{"signal", "keep_worker", "runs_per_worker", "kill_after", "task", "retry_on", "no_retry_on", "cancel_on_prune", onFailureKey}, field)
+		isNew := slices.Contains([]string{"signal", "keep_worker", "runs_per_worker", "kill_after", "task", "retry_on", "no_retry_on", "cancel_on_prune", onFailureKey, confidentialKey}, field)
 		return isNew && x.wanted[field] == nil && !isStored
 	})
 }

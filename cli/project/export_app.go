@@ -94,7 +94,7 @@ func (x *exporter) taskSetting(r *record, key string) jsontext.Value {
 		return api.JSON("0s")
 	case key == "runs_per_worker":
 		return api.JSON(0)
-	case key == "retry_on", key == "no_retry_on":
+	case key == "retry_on", key == "no_retry_on", key == confidentialKey:
 		return jsontext.Value("[]")
 	}
 	return api.JSON("")

@@ -67,7 +67,7 @@ func (s *RunSpec) Like(other *RunSpec) bool {
 		s.ProcessLimit == other.ProcessLimit && s.FileLimit == other.FileLimit && s.FileSizeLimit == other.FileSizeLimit &&
 		s.OutputLimit == other.OutputLimit && s.HoldsOutput == other.HoldsOutput && s.Fresh == other.Fresh && s.Sandbox == other.Sandbox &&
 		slices.Equal(s.Env, other.Env) && s.Rehearsal == other.Rehearsal && s.Shared == other.Shared && s.Slots == other.Slots &&
-		s.RunsPerWorker == other.RunsPerWorker && s.BeganEarlier == other.BeganEarlier && s.EncryptsData == other.EncryptsData &&
+		s.RunsPerWorker == other.RunsPerWorker && s.BeganEarlier == other.BeganEarlier && s.Confidential == other.Confidential && s.EncryptsData == other.EncryptsData &&
 		slices.Equal(s.RetryOn, other.RetryOn) && slices.Equal(s.NoRetryOn, other.NoRetryOn) && bytes.Equal(s.Failure, other.Failure) &&
 		s.MayRedeliver == other.MayRedeliver && s.AppDigest == other.AppDigest && slices.Equal(s.OtherVersions, other.OtherVersions) &&
 		s.KeepWorker == other.KeepWorker && s.StepTries == other.StepTries && s.KillAfterMS == other.KillAfterMS &&

@@ -92,7 +92,7 @@ func (t *textSearch) inStore(v *snapshot, job *projection.Job) *api.TextMatch {
 }
 
 func (t *textSearch) inArguments(job *projection.Job) *api.TextMatch {
-	data := job.Live.Data
+	data := t.titles.calls.Data(job)
 
 	if t.inJSON("data", data) != nil { // this rules out most jobs, and is faster
 		if match := asArgument(data, t.argument); match != nil {
@@ -112,12 +112,14 @@ func asArgument(data jsontext.Value, text string) *api.TextMatch {
 
 func (t *textSearch) inRow(job *projection.Job) *api.TextMatch {
 	live := job.Live
+	data := t.titles.calls.Data(job)
+
 	match := cmp.Or(
 		t.inString("name", job.Name),
 		t.inString("key", job.Key),
 		t.inString("description", live.Description),
-		t.atPath(live.Data),
-		t.inJSON("data", live.Data),
+		t.atPath(data),
+		t.inJSON("data", data),
 		t.inString("cancel_reason", live.CancelReason),
 		t.inFiles(live.Files),
 	)

@@ -76,5 +76,5 @@ func (t *titleSearch) asUUID(job *projection.Job) *api.TextMatch {
 	if t.digits == nil || !bytes.Contains(job.Live.Data, t.digits) {
 		return nil
 	}
-	return asArgument(job.Live.Data, t.text)
+	return asArgument(t.calls.Data(job), t.text)
 }

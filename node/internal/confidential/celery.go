@@ -21,7 +21,8 @@ func mayHaveOtherCalls(data jsontext.Value) bool {
 	return isEncoded || bytes.Contains(data, []byte(signatureField))
 }
 
-func declaringTasks(state *projection.State) (tasks []*eventlog.FunctionSpec) {
+// Tasks returns the tasks that have confidential arguments.
+func Tasks(state *projection.State) (tasks []*eventlog.FunctionSpec) {
 	for _, r := range state.Records(eventlog.EntityFunction) {
 		if f := r.(*projection.Function); f.IsTask() && len(f.Confidential) > 0 {
 			tasks = append(tasks, &f.FunctionSpec)

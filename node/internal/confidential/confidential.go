@@ -38,13 +38,24 @@ func Find(state *projection.State, f *eventlog.FunctionSpec, data jsontext.Value
 
 	s := search{parts: Parts{}}
 	if f.IsTask() && mayHaveOtherCalls(data) {
-		s.tasks = declaringTasks(state)
+		s.tasks = Tasks(state)
 	}
 
 	if len(f.Confidential) > 0 || len(s.tasks) > 0 {
 		s.ownCall(f, data)
 		s.otherCalls("", data)
 	}
+	return s.parts
+}
+
+// Own is Find without the arguments of other tasks.
+func Own(f *eventlog.FunctionSpec, data jsontext.Value) Parts {
+	if len(f.Confidential) == 0 {
+		return nil
+	}
+
+	s := search{parts: Parts{}}
+	s.ownCall(f, data)
 	return s.parts
 }
 

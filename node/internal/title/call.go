@@ -13,8 +13,10 @@ const djangoPrefix = "_django_"
 // call is what the data of a job tells about the call of its function.
 type call struct {
 	arguments []argument // the positional ones first
-	taskID    string     // of a Celery message
-	shadow    string     // the name that the sender wants to see in place of that of the task
+	// positionals counts the first arguments that the sender has passed by position, and has named after its own code.
+	positionals int
+	taskID      string // of a Celery message
+	shadow      string // the name that the sender wants to see in place of that of the task
 
 	// If the body is encoded, only the sender's description of the arguments is known. The sender may have hidden them on
 	// purpose, so the body is never decoded.
@@ -37,6 +39,7 @@ func readCall(data raw) call {
 		case signature.Envelope:
 			envelope = value
 		case signature.DjangoArgs:
+			c.positionals = len(positional(value))
 		default:
 			c.arguments = append(c.arguments, argument{name: withoutDjangoPrefix(name), value: value})
 		}
@@ -55,7 +58,6 @@ func withoutDjangoPrefix(key string) string {
 }
 
 func (c *call) readEnvelope(envelope raw) {
-	var namedByPosition int
 	var args, kwargs, headers raw
 
 	for name, value := range envelope.members() {
@@ -63,7 +65,7 @@ func (c *call) readEnvelope(envelope raw) {
 		case "id":
 			c.taskID = value.text()
 		case "positional":
-			namedByPosition = len(positional(value))
+			c.positionals = len(positional(value))
 		case "args":
 			args = value
 		case "kwargs":
@@ -81,7 +83,7 @@ func (c *call) readEnvelope(envelope raw) {
 		c.kwargsRepr = headers.field("kwargsrepr").text()
 	}
 
-	c.arguments = slices.Insert(c.arguments, min(namedByPosition, len(c.arguments)), positional(args)...)
+	c.arguments = slices.Insert(c.arguments, min(c.positionals, len(c.arguments)), positional(args)...)
 	c.arguments = append(c.arguments, named(kwargs)...)
 }
 

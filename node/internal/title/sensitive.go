@@ -8,8 +8,8 @@ import (
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 )
 
-// masked stands for a value that may be a credential. Titles reach chat channels and the history of browsers, which more
-// people read than the data. A wrong guess costs little: the run's page shows the value.
+// masked stands for a confidential argument, and for a value that may be a credential. Titles reach the history of
+// browsers, which more people read than the data. A wrong guess costs little: the run's page shows the value.
 const masked = "***"
 
 const (

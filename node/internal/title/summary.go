@@ -3,12 +3,14 @@ package title
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/confidential"
 	"github.com/belfryhq/belfry/node/internal/signature"
 )
 
@@ -31,23 +33,26 @@ const (
 const more = "…"
 
 // summary writes the first arguments as in Python. It is "" for a call without arguments.
-func (c call) summary(task eventlog.Task) string {
+func (c call) summary(f *eventlog.FunctionSpec) string {
 	if c.isEncoded {
-		return c.described(task)
+		return c.described(f)
 	}
 
 	var parameters []string
 	list := list{room: summaryLengthMax}
 
 	for position, a := range c.arguments {
+		isPositional := a.name == "" || position < c.positionals
+		isConfidential := slices.Contains(f.Confidential, a.name) || isPositional && confidential.HasPosition(f, position)
+
 		if a.name == "" && parameters == nil {
-			parameters = signature.Positional(task)
+			parameters = signature.Positional(f.Task)
 		}
 		if a.name == "" && position < len(parameters) {
 			a.name = parameters[position]
 		}
 
-		if !list.add(labeled(a.name, "=", a.value, false, 0)) {
+		if !list.add(labeled(a.name, "=", a.value, isConfidential, 0)) {
 			break
 		}
 	}
@@ -55,7 +60,7 @@ func (c call) summary(task eventlog.Task) string {
 }
 
 // described repeats the sender's description of encoded arguments. That is free text, so one sensitive name hides all of it.
-func (c call) described(task eventlog.Task) string {
+func (c call) described(f *eventlog.FunctionSpec) string {
 	args := c.argsRepr
 	if strings.HasPrefix(args, "(") || strings.HasPrefix(args, "[") {
 		args = strings.TrimSuffix(trimEnds(args), ",")
@@ -70,7 +75,7 @@ func (c call) described(task eventlog.Task) string {
 	isUnknown := c.argsRepr == "" && c.kwargsRepr == ""
 	hidesMore := strings.Contains(text, "argsrepr") // an argument is a signature that hides its own arguments
 
-	if isUnknown || hidesMore || text != "" && (isSensitive(task.Signature) || isSensitive(text)) {
+	if isUnknown || hidesMore || text != "" && (len(f.Confidential) > 0 || isSensitive(f.Task.Signature) || isSensitive(text)) {
 		return more
 	}
 	return api.Cut(harmless(showRepr(text)), summaryLengthMax)

@@ -73,6 +73,14 @@ func (t target) task() eventlog.Task {
 	return t.function.Task
 }
 
+// spec is empty for an automation, and after a deletion.
+func (t target) spec() *eventlog.FunctionSpec {
+	if t.function == nil {
+		return new(eventlog.FunctionSpec)
+	}
+	return &t.function.FunctionSpec
+}
+
 // hasGeneratedName says whether Belfry or a client library has chosen the name of a job.
 func hasGeneratedName(job *projection.Job, to target, taskID string, state *projection.State) bool {
 	live := job.Live
@@ -101,7 +109,7 @@ func hasGeneratedName(job *projection.Job, to target, taskID string, state *proj
 func (c call) of(to target) string {
 	name := harmless(api.Cut(cmp.Or(c.shadow, to.name), taskLengthMax))
 
-	summary := c.summary(to.task())
+	summary := c.summary(to.spec())
 	if summary == "" {
 		return name
 	}

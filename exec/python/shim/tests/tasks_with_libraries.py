@@ -1,6 +1,7 @@
 """testing/internal/libraries runs these."""
 
 import asyncio
+from dataclasses import dataclass
 from datetime import datetime, timezone
 from decimal import Decimal
 from typing import Annotated, Any, Generic, Literal, Optional, TypeVar, Union
@@ -12,14 +13,14 @@ import pydantic.v1
 from django.utils.functional import lazystr
 from fastapi import FastAPI
 from fastapi.testclient import TestClient
-from pydantic import BaseModel, Field, SecretStr
+from pydantic import BaseModel, Field, SecretBytes, SecretStr
 
 import valstorm
 from tests.test_task_results import NOON, ResultCase
 from tests.test_task_values import ID, Case, Dog, echo_of, run_with, stored
 from tests.test_task_versions import HashCase
 from valstorm.celery._describe import describe
-from valstorm.testing import inline
+from valstorm.testing import inline, play
 
 T = TypeVar("T")
 
@@ -105,8 +106,7 @@ class Models(Case):
 
     def test_the_caller_refuses_what_pydantic_would_change(self):
         self.assert_refused([
-            (Odd, Odd(password="hunter2"), "value.password is a secret"), (SecretStr, SecretStr("hunter2"), "secret"),
-            (Old, Old(price=1, password="hunter2"), "value.password is a secret"),
+            (Odd, Odd(anything=SecretStr("hunter2")), "value.anything is a secret"), (SecretStr, "hunter2", "not str"),
             (Odd, Odd(hidden=1), "value.hidden would arrive with another"), (Odd, Odd(doubled=1), "value.doubled"),
             (Odd, Odd(anything=datetime.now(timezone.utc)), "would arrive as str"),
             (Odd, Odd(anything=object()), "cannot be written"), (Odd, Odd(number=float("inf")), "value.number"),
@@ -144,11 +144,9 @@ class ModelResults(ResultCase):
         doubled = model_with(Annotated[int, pydantic.AfterValidator(lambda n: 2 * n)])
         looked_up = model_with(Annotated[str, pydantic.AfterValidator(lambda code: {"de": "Germany"}[code])])
         hidden = model_with(int, Field(exclude=True))
-        secret = model_with(SecretStr)
         self.assert_complete([
             (doubled, doubled(x=1), {"x": 2}, TypeError), (hidden, hidden(x=1), {}, TypeError),
             (looked_up, looked_up(x="de"), {"x": "Germany"}, TypeError),
-            (secret, secret(x="hunter2"), {"x": "**********"}, secret(x="**********")),
         ], warns=True)
 
     def test_wrong_results_fail(self):
@@ -162,6 +160,68 @@ class ModelResults(ResultCase):
             (count, count.model_construct(x="hunter2")), (pydantic.PositiveInt, 0), (pydantic.PositiveInt, 1.5),
             (Annotated[int, pydantic.AfterValidator(retry)], 1), (Annotated[int, pydantic.PlainSerializer(retry)], 1),
         ])
+
+
+@dataclass
+class Login:
+    user: str
+    password: SecretStr
+
+
+class Secrets(Case):
+    def test_a_task_gets_the_true_value_of_a_confidential_argument(self):
+        secret = SecretStr("hunter2")
+        many = model_with(dict[str, set[SecretStr]])
+        binary = model_with(SecretBytes)
+
+        for annotation, value in [
+            (SecretStr, secret), (Optional[SecretStr], secret), (list[SecretStr], [secret]),
+            (SecretBytes, SecretBytes(b"\xff")), (Login, Login("ann", secret)), (Odd, Odd(password=secret)),
+            (many, many(x={"a": {secret, SecretStr("other")}})), (binary, binary(x=b"hunter2")),
+            (Page[Odd], Page[Odd](items=[Odd(password=secret)])), (Old, Old(price=1, password="hunter2")),
+            (Annotated[SecretStr, Field(min_length=4)], secret), (pydantic.Secret[int], pydantic.Secret[int](4711)),
+            (pydantic.v1.SecretStr, pydantic.v1.SecretStr("hunter2")),
+        ]:
+            received = []
+
+            def reset(value, plain: str = "") -> None:
+                received.append(value)
+
+            reset.__annotations__["value"] = annotation
+            task = valstorm.task(reset)
+            with self.subTest(annotation), inline() as queue:
+                task.enqueue(value)
+                self.assertEqual(received, [value])
+                self.assertEqual(list(queue.jobs[0].data), ["value"])
+                self.assertEqual(task._definition.describe()["settings"], {"confidential": ["value"]})
+
+    def test_a_secret_stays_out_of_keys_that_cannot_be_declared(self):
+        @valstorm.task
+        def reset(**others: SecretStr) -> None: ...
+
+        with self.assertRaisesRegex(TypeError, "code is a secret"), inline():
+            reset.enqueue(code=SecretStr("hunter2"))
+
+    def test_a_result_with_a_secret_fails(self):
+        secret = SecretStr("hunter2")
+        for annotation, value in [
+            (SecretStr, secret), (Login, Login("ann", secret)), (Odd, Odd(password=secret)), (Any, secret),
+            (Any, [Odd(password=secret)]), (Old, Old(price=1, password="hunter2")),
+            (Optional[Odd], Odd(password=secret)),
+        ]:
+            def login():
+                return value
+
+            login.__annotations__["return"] = annotation
+            with self.subTest(annotation):
+                self.assertRegex(str(play(valstorm.task(login)).error), "SecretStr.*get_secret_value")
+
+    def test_a_step_with_a_secret_fails(self):
+        @valstorm.task
+        def login() -> None:
+            valstorm.step("login", lambda: Odd(password="hunter2"))
+
+        self.assertRegex(str(play(login).error), "SecretStr.*get_secret_value")
 
 
 class Frameworks(Case):

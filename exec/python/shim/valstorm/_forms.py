@@ -8,6 +8,15 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable
 
+SECRET_IN_RESULT = "a %s, which only the argument of a typed task may have: leave it out, or use get_secret_value()"
+
+_SECRETS = ("SecretStr", "SecretBytes", "Secret")
+_ASTERISKS = "**********"  # pydantic writes them in place of a secret
+
+
+class SecretRefused(TypeError):
+    """A value has a secret of pydantic, whose form would be plain text or asterisks."""
+
 
 def json_form(value: Any) -> Any:
     """Returns the form of a value that is not JSON, or the value itself if it has none. The parts of a form may need
@@ -37,6 +46,44 @@ def is_of(value: Any, package: str, name: str) -> bool:
     return False
 
 
+def is_secret_type(kind: Any) -> bool:
+    """Whether it is one of pydantic's classes that hide their values."""
+    bases = kind.__mro__ if issubclass(type(kind), type) else ()
+    return any(base.__name__ in _SECRETS and str(base.__module__).startswith("pydantic.") for base in bases)
+
+
+def is_secret(value: Any) -> bool:
+    return is_secret_type(type(value))
+
+
+def refuse_hidden_secrets(form: Any, dump: Callable[[], Any]) -> None:
+    """Raises if pydantic has written asterisks in place of a secret. `dump` returns the model as Python objects."""
+    hidden = _first_part(form, lambda part: type(part) is str and part == _ASTERISKS) and _first_part(dump(), is_secret)
+    if not hidden:
+        return
+
+    from valstorm._excused import is_excused
+
+    if not is_excused("secret"):
+        _refuse_secret(hidden[0])
+
+
+def _refuse_secret(value: Any) -> Any:
+    raise SecretRefused("it has " + SECRET_IN_RESULT % type(value).__name__)
+
+
+def _first_part(value: Any, matches: Callable[[Any], bool]) -> list[Any]:
+    """Returns a list with that part, or an empty one."""
+    waiting = [value]
+    while waiting:
+        part = waiting.pop()
+        if isinstance(part, (dict, list, tuple, set, frozenset)):
+            waiting.extend(part.values() if isinstance(part, dict) else part)
+        elif matches(part):
+            return [part]
+    return []
+
+
 def _duration(value: Any) -> str:
     """Writes milliseconds, as the API does, with all their digits."""
     microseconds = (value.days * 86400 + value.seconds) * 10**6 + value.microseconds
@@ -54,6 +101,12 @@ def _numpy(value: Any) -> Any:
 
 
 def _pydantic(model: Any) -> Any:
+    form = model_form(model)
+    refuse_hidden_secrets(form, model.model_dump if hasattr(type(model), "__pydantic_serializer__") else model.dict)
+    return form
+
+
+def model_form(model: Any) -> Any:
     """Uses aliases, as the model needs them to read its form."""
     if hasattr(type(model), "__pydantic_serializer__"):
         return model.model_dump(mode="json", by_alias=True)
@@ -80,6 +133,8 @@ _FORMS: dict[tuple[str, str], Callable[[Any], Any]] = {
     ("numpy", "ndarray"): _numpy,
     ("pathlib", "PurePath"): str,
     ("pydantic", "BaseModel"): _pydantic,
+    ("pydantic", "SecretBytes"): _refuse_secret,
+    ("pydantic", "SecretStr"): _refuse_secret,
     ("uuid", "UUID"): str,
     ("valstorm", "TaskHandle"): lambda handle: handle.id,
 }

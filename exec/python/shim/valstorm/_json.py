@@ -7,7 +7,7 @@ import types
 from math import isfinite
 
 import valstorm._host as _host
-from valstorm._forms import is_missing, json_form
+from valstorm._forms import SecretRefused, is_missing, json_form
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -105,6 +105,8 @@ def encode(value: object, of: Value = RESULT) -> bytes:
         raise of.not_json("the %s contains a string with a lone surrogate, which is not Unicode" % of.name) from None
     except RecursionError:
         raise of.not_json("the %s is nested too deeply" % of.name) from None
+    except SecretRefused as err:
+        raise of.not_json("the %s cannot be stored: %s" % (of.name, err)) from None
     except (TypeError, ValueError) as err:
         raise of.not_json("%s; %s" % (err, _ALLOWED)) from None
     except Exception as err:

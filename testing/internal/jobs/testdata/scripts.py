@@ -4,7 +4,7 @@ import re
 from typing import Callable
 
 from cell import FILE_SECRET, until
-from on_node import NodeCell
+from on_node import NodeCell, belfry
 
 Script = Callable[[NodeCell], None]
 
@@ -42,6 +42,16 @@ def reads_traceback(cell: NodeCell) -> None:
 def looks_for_the_secret(cell: NodeCell) -> None:
     cell.run()
     cell.note([FILE_SECRET in text for text in (cell.output, cell.traceback) if "key=" in text])
+
+
+def looks_for_the_code(cell: NodeCell) -> None:
+    """Notes where people can read a confidential argument."""
+    cell.run(code="493817")
+
+    texts = {"output": cell.output, "traceback": cell.traceback}
+    for run in cell.runs:  # a test has none
+        texts["run"] = str(belfry.run.get(run)["data"]) + belfry.run.get(run)["title"]
+    cell.note([place for place, text in texts.items() if "493817" in text])
 
 
 def awaits_mail(cell: NodeCell) -> None:

@@ -15,6 +15,7 @@ from hashlib import sha256
 from typing import Any, Callable
 
 from valstorm import _batch, _files, _host
+from valstorm._confidential import without_values
 from valstorm._file_error import FileError
 from valstorm._hooks import in_hook
 from valstorm._json import compact
@@ -62,6 +63,7 @@ class Enqueues:
         return len(self._waiting) > WAITING_MAX
 
     def next_key(self, place: str, content: bytes) -> str:
+        content = without_values(content.decode("latin-1")).encode("latin-1")  # it may be a pickle
         digest = b2a_base64(sha256(place.encode() + b" " + content).digest()[:9], newline=False).decode()
         with self._lock:
             self._equal[digest] += 1

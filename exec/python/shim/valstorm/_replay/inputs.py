@@ -10,6 +10,7 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any, Callable
 from zlib import crc32
 
+from valstorm._confidential import without_values
 from valstorm._own_code import is_own_file
 
 Form = Callable[[Any], Any]  # replaces each part of a value
@@ -137,9 +138,9 @@ def _text(value: Any, within: tuple[int, ...], parts: int, form: Form) -> str:
     value = form(value)
     kind = type(value)
     if issubclass(kind, (str, bytes)):
-        return repr(value[:max(parts, 10) * 10])
+        return repr((without_values(value) if kind is str else value)[:max(parts, 10) * 10])
     if value is None or issubclass(kind, (int, float)) or kind.__module__ in VALUE_MODULES:
-        return repr(value)
+        return without_values(repr(value))
 
     if len(within) == DEPTH_MAX or id(value) in within:
         return "<%s>" % kind.__name__

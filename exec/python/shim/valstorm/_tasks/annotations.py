@@ -13,6 +13,7 @@ from valstorm._tasks.containers import Elements, FixedTuple, Members, Recursive,
 from valstorm._tasks.models import model_for
 from valstorm._tasks.records import Fields, Instance
 from valstorm._tasks.scalars import Choice, scalar_for
+from valstorm._tasks.secrets import secret_for
 from valstorm._tasks.unions import OneOf
 
 # What an annotated collection arrives as.
@@ -31,9 +32,10 @@ _NO_VALUE = ("NoReturn", "Never")
 class Annotations:
     """Reads the annotations of a function with these globals. It raises Mismatch for one that has no JSON form."""
 
-    def __init__(self, namespace: dict[str, Any], omits_unset: bool) -> None:
+    def __init__(self, namespace: dict[str, Any], omits_unset: bool, reveals: bool = False) -> None:
         self._namespace = namespace
         self._omits_unset = omits_unset  # see Model
+        self._reveals = reveals  # the forms have the true values of secrets, so they must be confidential
         self._named: dict[Any, Codec] = {}  # of the types that may contain themselves
 
     def resolve(self, annotation: Any) -> Any:
@@ -51,7 +53,9 @@ class Annotations:
             return self.codec(type(None))
         if isinstance(annotation, typing.TypeVar):
             return self.codec(annotation.__bound__ or Any)
-        if model := model_for(annotation, self._omits_unset):
+        if secret := secret_for(annotation, self._reveals):
+            return secret
+        if model := model_for(annotation, self._omits_unset, self._reveals):
             return model
 
         if origin is typing.Annotated or qualifier_of(annotation) in _QUALIFIERS:

@@ -71,7 +71,7 @@ def require(value: object, kind: Any) -> None:
 def require_same(value: Any, back: Any) -> None:
     """Compares a value with what its form gives back. It needs no __eq__ of records, and names the differing part."""
     if hasattr(type(value), "get_secret_value") and value != back:
-        raise Mismatch("is a secret, which Belfry would store as plain text: pass an id, and read it in the task")
+        raise Mismatch("is a secret, which Belfry would store as plain text: annotate it as SecretStr")
 
     if not _has_same_type(value, back) and not _has_same_type(evaluated(value), back):
         names = name_of(type(value)), name_of(type(back))

@@ -8,7 +8,7 @@ from contextlib import contextmanager, suppress
 from inspect import Parameter
 from typing import Any, Callable, Optional
 
-from valstorm import _host
+from valstorm import _confidential, _host
 from valstorm._json import OwnError, conversion_failure
 from valstorm._parameters import read_signature
 from valstorm._retry import Fail
@@ -17,6 +17,7 @@ from valstorm._tasks.codec import Codec, Mismatch, at
 from valstorm._tasks.containers import Elements
 from valstorm._tasks.conversion import Conversion
 from valstorm._tasks.records import Fields
+from valstorm._tasks.shape import has_secret
 
 _BY_POSITION = (Parameter.POSITIONAL_ONLY, Parameter.VAR_POSITIONAL)
 
@@ -39,7 +40,8 @@ class Contract:
         with self._raising(TypeError):
             try:
                 self._signature = read_signature(function)
-                self._fields = _fields_of(self._signature, Annotations(namespace, omits_unset=True))
+                self.secret_names = _secret_names(self._signature, namespace)
+                self._fields = _fields_of(self._signature, namespace, self.secret_names)
                 self._result = at("result", _result_of, self._signature, Annotations(namespace, omits_unset=False))
             except NameError as error:  # of annotations that Python evaluates lazily
                 raise unreadable(error) from None
@@ -67,10 +69,17 @@ class Contract:
         with self._raising(TypeError):
             return self._fields.encode(dict(by_name))
 
+    def check_names(self, confidential: Sequence[str]) -> None:
+        """A misspelled name would leave the argument in plain text."""
+        for name in confidential:
+            if not self._fields.takes(name):
+                advice = "use %.500s" % ", ".join(self._fields.codecs) if self._fields.codecs else "leave it out"
+                raise TypeError("%s: confidential has %.100r, which is no parameter: %s" % (self._name, name, advice))
+
     def call_of(self, data: dict[str, Any]) -> tuple[list[Any], dict[str, Any]]:
         """Returns positional and keyword arguments."""
         with self._raising(InvalidArguments):
-            kwargs = self._fields.decode(data)
+            kwargs = self._fields.decode(_confidential.without_names(data))
 
         parameters = list(self._signature.parameters.values())
         while parameters and not (parameters[-1].kind in _BY_POSITION and parameters[-1].name in kwargs):
@@ -120,14 +129,27 @@ class Contract:
             raise kind("%s: a value contains itself, or is nested too deeply: flatten it" % self._name) from None
 
 
-def _fields_of(signature: inspect.Signature, annotations: Annotations) -> Fields:
+def _secret_names(signature: inspect.Signature, namespace: dict[str, Any]) -> list[str]:
+    """Returns the parameters that may have one of pydantic's secrets. The keys of **kwargs are unknown."""
+    resolve = Annotations(namespace, omits_unset=True).resolve
+    return [
+        name for name, parameter in signature.parameters.items()
+        if parameter.kind is not Parameter.VAR_KEYWORD and has_secret(at(name, resolve, _or_any(parameter.annotation)))
+    ]
+
+
+def _fields_of(signature: inspect.Signature, namespace: dict[str, Any], secret_names: list[str]) -> Fields:
     if "current_user" in signature.parameters:
         raise Mismatch("is a reserved name, and a task gets only its arguments: rename or remove it", "current_user")
+
+    plain = Annotations(namespace, omits_unset=True)
+    revealing = Annotations(namespace, omits_unset=True, reveals=True)
 
     codecs: dict[str, Codec] = {}
     required: list[str] = []
     others = None
     for name, parameter in signature.parameters.items():
+        annotations = revealing if name in secret_names else plain
         annotation = at(name, annotations.resolve, _or_any(parameter.annotation))
         codec = at(name, annotations.codec, Optional[annotation] if parameter.default is None else annotation)
         is_unpacked = qualifier_of(annotation) == "Unpack"

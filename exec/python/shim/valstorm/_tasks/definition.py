@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, Awaitable, Callable, Union
 
 from valstorm._json import Unstorable
-from valstorm import _host, _retry_classes
+from valstorm import _confidential, _host, _retry_classes
 from valstorm._attempt import mark_final
 from valstorm._schedule import NAME_MAX
 from valstorm._tasks.contract import Contract, InvalidResult
@@ -60,6 +60,10 @@ class Definition:
         if self.settings.get("runs_per_worker") and not self.is_async:
             raise TypeError("%s has runs_per_worker, which needs an event loop: write async def" % self.name)
 
+        names = self.settings.get("confidential") or ()
+        if not isinstance(names, (list, tuple)) or not all(isinstance(name, str) for name in names):
+            raise TypeError('%s has confidential=%.100r: give a list of names, such as ["code"]' % (self.name, names))
+
         if not isinstance(self._rate, (str, type(None))):
             raise TypeError('%s has the rate %.100r: write it like "100/1m"' % (self.name, self._rate))
         for schedule in self._schedules:
@@ -72,10 +76,24 @@ class Definition:
         """It is made late, since annotations may name classes further down in the module."""
         return Contract(self.name, self.function)
 
+    @cached_property
+    def confidential(self) -> list[str]:
+        """The arguments that the setting lists, and those whose types have a secret."""
+        declared = self.settings.get("confidential") or ()
+        self.contract.check_names(declared)
+        return list(dict.fromkeys([*declared, *self.contract.secret_names]))
+
+    def data_to_send(self, data: Record) -> Record:
+        """Takes data from the contract, and tells the leader which of it is confidential."""
+        return _confidential.with_names(data, self.confidential)
+
     def describe(self) -> Record:
         self.contract  # so that belfry apply refuses an annotation, and workers share the codecs
 
         settings = self._as_json(self.settings)
+        if self.confidential:
+            settings["confidential"] = self.confidential
+
         description = describe_task(self.name, self.function, settings)
         if "description" in settings:
             del description["description"]  # that of the docstring

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
+from valstorm import _confidential
 from valstorm._json import DATA, compact
 from valstorm._run import current
 from valstorm._schedule import ScheduleRefused
@@ -70,7 +71,13 @@ def _body_if_small(function: str, data: Record, transaction: object, options: Re
 async def _with_references(session: Session, function: str, data: Record) -> Record:
     _upload.check_size(function, len(compact(data).encode()))
 
+    declared = await _upload.confidential_names(session.enqueue, function)
+    staying = {*data.get(_confidential.FIELD, ()), *declared.get(function, ())}
+
     data = dict(data)
-    chosen = _upload.choose(data, [_upload.Field(data, name) for name in data])
+    chosen = _upload.choose(data, [_upload.Field(data, name) for name in data if name not in staying])
+    if chosen is None and not staying.isdisjoint(data):
+        _upload.refuse_confidential(function)
+
     await _upload.move(session.enqueue, function, chosen)
     return data

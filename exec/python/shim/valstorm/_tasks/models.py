@@ -10,26 +10,27 @@ from contextlib import suppress
 from importlib.util import find_spec
 from typing import Any
 
-from valstorm._forms import is_of, json_form
+from valstorm._forms import SecretRefused, is_of, json_form, model_form, refuse_hidden_secrets
 from valstorm._tasks.codec import Codec, Mismatch, at, name_of, parts_of, require, require_same, step_to
 from valstorm._tasks.containers import Untyped
 from valstorm._tasks.conversion import warn
+from valstorm._tasks.secrets import revealed
 
 
-def model_for(annotation: Any, omits_unset: bool) -> Codec | None:
+def model_for(annotation: Any, omits_unset: bool, reveals: bool) -> Codec | None:
     # pydantic needs an alias itself to resolve the names within it, as in JsonValue.
     meaning = annotation.__value__ if type(annotation).__name__ == "TypeAliasType" else annotation
     if typing.get_origin(meaning) is typing.Annotated:
         has_rules = any(map(_is_rule, typing.get_args(meaning)[1:]))
-        return Model(annotation, omits_unset) if has_rules and find_spec("pydantic_core") else None
+        return Model(annotation, omits_unset, reveals) if has_rules and find_spec("pydantic_core") else None
 
     kind = typing.get_origin(annotation) or annotation
     if name_of(kind) == "BaseModel" and kind.__module__.startswith("pydantic."):
         return Untyped()  # it does not say which model reads the form
     if hasattr(kind, "__get_pydantic_core_schema__") or hasattr(kind, "__pydantic_validator__"):
-        return Model(annotation, omits_unset)
+        return Model(annotation, omits_unset, reveals)
     if hasattr(kind, "__fields_set__") and hasattr(kind, "parse_obj"):
-        return Version1Model(kind)
+        return Version1Model(kind, reveals)
     return None
 
 
@@ -105,13 +106,14 @@ class _Validated(Codec):
 
 
 class Model(_Validated):
-    """With `omits_unset`, model_fields_set survives, on which a partial update relies."""
+    """With `omits_unset`, model_fields_set survives, for partial updates. With `reveals`, forms have secrets."""
 
-    def __init__(self, annotation: Any, omits_unset: bool) -> None:
+    def __init__(self, annotation: Any, omits_unset: bool, reveals: bool) -> None:
         from pydantic import TypeAdapter
 
         self.kind = annotation
         self._omits_unset = omits_unset
+        self._reveals = reveals
         self._adapter = TypeAdapter(annotation)
 
         reads_names = "by_name" in inspect.signature(self._adapter.validate_json).parameters  # from 2.11 on
@@ -129,14 +131,18 @@ class Model(_Validated):
 
     def _encode(self, value: Any, by_alias: bool) -> Any:
         unset = _unset_in(value) if self._omits_unset else {}
+        options: dict[str, Any] = {
+            "by_alias": by_alias, "exclude": unset or None, "round_trip": True, "warnings": False,
+        }
         try:
-            text = self._adapter.dump_json(
-                value, by_alias=by_alias, exclude=unset or None, round_trip=True, warnings=False,
-            )
+            text = self._adapter.dump_json(value, **options)
         except ValueError as error:
             raise Mismatch("cannot be written as JSON: %s" % error) from None
 
         form = json.loads(text)
+        if self._reveals:
+            form = revealed(form, self._adapter.dump_python(value, **options))
+
         require_same(value, self.decode(form))
         return form
 
@@ -157,6 +163,7 @@ class Model(_Validated):
         if model:
             require(value, model)
 
+        self._refuse_secrets(value)
         forms = self._forms_of(value)
         try:
             return self._first_readable(value, forms)
@@ -164,6 +171,12 @@ class Model(_Validated):
             if not model or not self._has_annotated_types(value):
                 raise
         return self._unreadable(forms[0])
+
+    def _refuse_secrets(self, value: Any) -> None:
+        try:
+            refuse_hidden_secrets(self._write(value), lambda: self._adapter.dump_python(value, warnings=False))
+        except SecretRefused as error:
+            raise Mismatch("cannot be stored: %s" % error) from None
 
     def _model_class(self) -> Any:
         """Gives Page for Page[int], and None for a type such as PositiveInt."""
@@ -202,12 +215,16 @@ class Model(_Validated):
 
 
 class Version1Model(_Validated):
-    def __init__(self, kind: type) -> None:
+    def __init__(self, kind: type, reveals: bool) -> None:
         self.kind = kind
+        self._reveals = reveals
 
     def encode(self, value: Any) -> Any:
         require(value, self.kind)
-        form = json_form(value)
+        form = model_form(value)
+        if self._reveals:
+            form = revealed(form, value.dict(by_alias=True))
+
         require_same(value, self.decode(form))
         return form
 

@@ -36,6 +36,9 @@ class Fields(Codec):
         codecs = self._match(form, Untyped())
         return {name: at(name, codec.decode_result, form[name]) for name, codec in codecs.items()}
 
+    def takes(self, name: str) -> bool:
+        return name in self.codecs or self._others is not None
+
     def _match(self, fields: Any, others: Codec | None) -> dict[str, Codec]:
         require(fields, dict)
 

@@ -13,6 +13,7 @@ from enum import EnumMeta
 from functools import lru_cache
 from typing import Any, Callable
 
+from valstorm._forms import is_secret_type
 from valstorm._parameters import read_signature
 from valstorm._tasks.annotations import Annotations, qualifier_of
 from valstorm._tasks.source import digest
@@ -109,6 +110,24 @@ class _Shapes:
         if kind not in self.records:
             self.records.append(kind)
         return "#%d" % self.records.index(kind)
+
+
+def has_secret(annotation: Any) -> bool:
+    """Whether a value of this type may have one of pydantic's secrets, at any depth."""
+    waiting = [annotation]
+    seen = set()
+    while waiting:
+        part = waiting.pop()
+        kind = typing.get_origin(part) or part
+        if is_secret_type(kind):
+            return True
+
+        waiting += typing.get_args(part)
+        waiting += filter(None, (getattr(kind, name, None) for name in ("__supertype__", "__bound__")))
+        if is_record(kind) and kind not in seen:
+            seen.add(kind)
+            waiting += [inner for inner, _ in (fields_of(kind) or {}).values()]
+    return False
 
 
 def is_record(kind: Any) -> bool:

@@ -81,14 +81,14 @@ class Task(Generic[P, R, T]):
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Stores an item that runs the task, and returns its handle. It fails as `Client.enqueue` does."""
         transaction = self._options.get("transaction")
-        body = body_of(self.name, self._definition.contract.data_of_call(args, kwargs), **self._options)
+        body = body_of(self.name, self._data_of_call(args, kwargs), **self._options)
         sent = send(body, self._options.get("client"), transaction)
         return self.handle(sent.id, pending=transaction is not None)
 
     async def aenqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> TaskHandle[T]:
         """Like `enqueue`."""
         transaction = self._options.get("transaction")
-        body = await abody_of(self.name, self._definition.contract.data_of_call(args, kwargs), **self._options)
+        body = await abody_of(self.name, self._data_of_call(args, kwargs), **self._options)
         sent = await asend(body, self._options.get("client"), transaction)
         return self.handle(sent.id, pending=transaction is not None)
 
@@ -130,27 +130,33 @@ class Task(Generic[P, R, T]):
 
     def call(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `valstorm.call`, with typed arguments and a typed result. `using(name=…)` names the step."""
-        data = self._definition.contract.data_of_call(args, kwargs)
+        data = self._data_of_call(args, kwargs)
         return self._typed(_steps.call(self.name, data, **self._only("call", "name")))
 
     async def acall(self, /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Like `call`."""
-        data = self._definition.contract.data_of_call(args, kwargs)
+        data = self._data_of_call(args, kwargs)
         return self._typed(await aio.call(self.name, data, **self._only("acall", "name")))
 
     def call_each(self, arguments: Iterable[Mapping[str, Any]]) -> list[T]:
         """Like `valstorm.call_each`. Each dict has the typed arguments of one call, by name."""
-        each = list(map(self._definition.contract.data_of, arguments))
+        each = list(map(self._data_of, arguments))
         with self._typing_partial_results():
             results = _steps.call_each(self.name, each, **self._only("call_each", "name"))
         return list(map(self._typed, results))
 
     async def acall_each(self, arguments: Iterable[Mapping[str, Any]]) -> list[T]:
         """Like `call_each`."""
-        each = list(map(self._definition.contract.data_of, arguments))
+        each = list(map(self._data_of, arguments))
         with self._typing_partial_results():
             results = await aio.call_each(self.name, each, **self._only("acall_each", "name"))
         return list(map(self._typed, results))
+
+    def _data_of_call(self, args: tuple[Any, ...], kwargs: Record) -> Record:
+        return self._definition.data_to_send(self._definition.contract.data_of_call(args, kwargs))
+
+    def _data_of(self, by_name: Mapping[str, Any]) -> Record:
+        return self._definition.data_to_send(self._definition.contract.data_of(by_name))
 
     def _handle_of(self, scheduled: Scheduled) -> TaskHandle[T]:
         return ScheduledHandle(scheduled, self._definition) if _batch.current() else self.handle(scheduled.id)
@@ -158,7 +164,7 @@ class Task(Generic[P, R, T]):
     def _scheduled(self, args: tuple[Any, ...], kwargs: Record) -> Record:
         options = self._only("schedule", *_OPTIONS_OF_SCHEDULE)
         due = {} if "at" in options else {"after": 0}
-        return {**due, **options, "data": self._definition.contract.data_of_call(args, kwargs)}
+        return {**due, **options, "data": self._data_of_call(args, kwargs)}
 
     def _only(self, method: str, *names: str) -> Record:
         """Returns the options, and refuses those that a method would ignore."""
@@ -224,7 +230,8 @@ def task(
     - `schedule`: a cron expression, a dict with the fields of a trigger, or a list of these.
     - `rate`: a rate limit for all executors together, such as "100/1m".
     - `settings`: fields of a function, such as `retry`, `timeout`, `pool` or `runs_per_worker`. `retry_on` and
-      `no_retry_on` also take exception classes, and `on_failure` takes a task.
+      `no_retry_on` also take exception classes, and `on_failure` takes a task. `confidential` lists the arguments that
+      are treated like secrets, besides those with pydantic's `SecretStr` or `SecretBytes`.
     """
 
     def mark(function: Callable[..., Any]) -> Task[Any, Any, Any]:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import base64
 import zlib
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 from typing import Callable
@@ -11,7 +12,7 @@ from typing import Callable
 from kombu.exceptions import OperationalError
 
 from valstorm import _large
-from valstorm._json import DATA
+from valstorm._json import DATA, compact
 from valstorm._large import ENVELOPE
 from valstorm.celery._broker import Broker
 from valstorm.client import _executor, _upload
@@ -28,7 +29,11 @@ _INFLATED_MAX = 4 << 20  # the leader inflates no more to check a token's functi
 
 def with_references(broker: Broker, task: str, forms: Iterable[Record]) -> Record:
     """Uploads the large values of the first form whose rest fits an item, and returns that form."""
+    with _as_on_other_brokers():
+        confidential = _finish(_upload.confidential_names(partial(_send, broker), task))
+
     chosen = None
+    has_confidential = False
     for data in forms:
         envelope = data[ENVELOPE]
         fields = [_upload.Field(data, name) for name in data if name != ENVELOPE]
@@ -36,13 +41,39 @@ def with_references(broker: Broker, task: str, forms: Iterable[Record]) -> Recor
         # The leader must see the canvas of a token for some functions.
         fields += [_upload.Field(envelope, name, name == "canvas") for name in _MOVABLE if name in envelope]
 
-        chosen = _upload.choose(data, fields)
+        movable = [field for field in fields if not _may_be_confidential(field, envelope, task, confidential)]
+        has_confidential = has_confidential or len(movable) < len(fields)
+
+        chosen = _upload.choose(data, movable)
         if chosen is not None:
             break
+
+    if chosen is None and has_confidential:
+        _upload.refuse_confidential(task)
 
     with _as_on_other_brokers():
         _finish(_upload.move(partial(_send, broker), task, chosen))
     return data
+
+
+def _may_be_confidential(field: _upload.Field, envelope: Record, task: str, names: Mapping[str, list[str]]) -> bool:
+    """A value may also have the arguments of another task, in a signature."""
+    if not names:
+        return False
+
+    value = field.parent[field.name]
+    if field.parent is not envelope:
+        is_own = field.name in names.get(task, ())
+    else:
+        is_own = task in names and field.name != "canvas"
+
+    if field.parent is envelope and field.name == "body":
+        body = base64.b64decode(value)
+        is_compressed = bool(envelope.get("headers", {}).get("compression"))
+        return is_own or is_compressed or any(other.encode() in body for other in names)
+
+    text = compact(value)
+    return is_own or any('"task":' + compact(other) in text for other in names)
 
 
 def may_send_compressed(broker: Broker, task: str, size: int) -> bool:

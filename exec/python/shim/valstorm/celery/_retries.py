@@ -20,7 +20,7 @@ from valstorm._run import run
 from valstorm.celery import _large
 from valstorm.celery._broker import Broker
 from valstorm.celery._item import pool_of, time_of
-from valstorm.celery._message import ENVELOPE, bare_request
+from valstorm.celery._message import ENVELOPE, REPRS, bare_request
 from valstorm.client._request import Record
 
 WORK_ID = "belfry_work_id"  # a property of a message that retries a run
@@ -107,6 +107,10 @@ class Retries:
         rest = _with_metadata(data, {})
         if ENVELOPE not in self.data or compact(rest) != compact(_with_metadata(self.data, {})):
             entry["data"] = rest
+
+        has_arguments = "data" in entry or any(name in data[ENVELOPE].get("headers", {}) for name in REPRS)
+        if has_arguments and "confidential" in run._spec:  # the leader finds those only in the data of an item
+            return False
 
         try:
             return bool(_steps._running().storage.store_entry(_STEP + str(self._count + 1), entry))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from base64 import b64encode
-from collections.abc import Awaitable, Sequence
+from collections.abc import Awaitable, Mapping, Sequence
 from hashlib import sha256
-from typing import Callable, NamedTuple
+from typing import Callable, NamedTuple, NoReturn
 
 from valstorm import _large
 from valstorm._file_transfer import CHUNK
@@ -54,6 +54,22 @@ def choose(data: Record, fields: Sequence[Field]) -> list[tuple[Field, bytes]] |
             size += REFERENCE_MAX + len(compact(_files_in(text))) - len(text)
 
     return chosen if size <= DATA.bytes_max else None
+
+
+async def confidential_names(send: Send, function: str) -> Mapping[str, list[str]]:
+    """Returns the confidential arguments of all tasks. They must not move, since Belfry does not encrypt files."""
+    try:
+        response = await _send_part(send, function, _described(b""), b"", 0)
+    except BelfryError as error:
+        if error.code != "too_large":  # a node of 0.7.0 refuses the question, and has no such arguments
+            raise
+        return {}
+    return dict(response.get("confidential", {}))
+
+
+def refuse_confidential(function: str) -> NoReturn:
+    message = "the message for %s has more than %d bytes, and Belfry cannot store confidential arguments as files: %s"
+    raise BelfryError("too_large", message % (function, DATA.bytes_max, "pass ids in place of large values"), "data")
 
 
 async def move(send: Send, function: str, chosen: list[tuple[Field, bytes]] | None) -> None:

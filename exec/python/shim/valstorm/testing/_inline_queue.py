@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from typing import Any
 
+from valstorm._confidential import without_names
 from valstorm._progress import Progress
 from valstorm.client._error import BelfryError
 from valstorm.client._request import Record
@@ -61,7 +62,7 @@ class Queue:
     def hold(self, body: Record) -> str:
         """Stores the body of an item.create as a job that is not due. Returns the id."""
         id: str = body.get("id") or "sci_" + uuid.uuid4().hex
-        data = with_large_values(body.get("data") or {})
+        data = with_large_values(without_names(body.get("data") or {}))
         job = Job(id, body["function"], data, _due_time(body), body.get("key"), _fields=body)
 
         if id in self._by_id:

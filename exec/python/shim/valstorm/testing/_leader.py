@@ -9,6 +9,7 @@ from copy import deepcopy
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
+from valstorm._confidential import without_names
 from valstorm._attempt import reported
 from valstorm._json import compact, decode, encode
 from valstorm._schedule import AFTER_MAX, _duration
@@ -104,7 +105,7 @@ class Leader:
                 return {"error": {"code": REFUSALS[field], "message": str(error), "field": field}}
 
             function = item["function"]["id"] if isinstance(item["function"], dict) else item["function"]
-            self.played.scheduled.append(Item(function, item["name"], at, data, item["key"] or None))
+            self.played.scheduled.append(Item(function, item["name"], at, without_names(data), item["key"] or None))
             self.items[identity] = {"id": self.new_item(function, item, data), "run_date_time": _text(at)}
         return self.items[identity]
 
@@ -145,7 +146,7 @@ class Leader:
         if "at" in wait or "after" in wait:
             until = max(self.now, _moment(wait["at"])) if "at" in wait else self.now + _length(wait["after"])
         if "function" in wait:
-            self._call(step, wait["function"], [call["data"] or {} for call in wait["calls"]])
+            self._call(step, wait["function"], [without_names(call["data"] or {}) for call in wait["calls"]])
         elif wait["kind"] == "wait_for":
             self.store(step, self._signal(wait.get("approval", wait), until))
         elif until:

@@ -15,6 +15,7 @@ function valuesOf(f: Func): Fields {
     name: f.name, description: f.description ?? "", timeout: f.timeout, memory_limit: f.memory_limit, pool: f.pool,
     max_attempts: String(f.retry.max_attempts), backoff: f.retry.backoff, multiplier: String(f.retry.multiplier), max_backoff: f.retry.max_backoff,
     retry_on: (f.retry_on ?? []).join(" "), no_retry_on: (f.no_retry_on ?? []).join(" "), on_failure: f.on_failure?.name ?? "",
+    confidential: (f.confidential ?? []).join(" "),
     on_executor_loss: f.on_executor_loss, isolation: f.isolation, keep_worker: String(f.keep_worker ?? false), kill_after: f.kill_after ?? "0s",
     slots: String(f.slots ?? 0), runs_per_worker: String(f.runs_per_worker ?? 0), sandbox: f.sandbox, cpu_limit: f.cpu_limit,
     process_limit: String(f.process_limit), file_limit: String(f.file_limit), file_size_limit: f.file_size_limit, output_limit: f.output_limit, env: (f.env ?? []).join(" "),
@@ -30,7 +31,7 @@ const numbers = ["max_attempts", "multiplier", "slots", "runs_per_worker", "proc
 
 function typed(name: string, text: string): unknown {
   if (name === "env") return readEnv(text)
-  if (name === "retry_on" || name === "no_retry_on") return text.split(/[\s,]+/).filter(Boolean)
+  if (name === "retry_on" || name === "no_retry_on" || name === "confidential") return text.split(/[\s,]+/).filter(Boolean)
   if (name === "keep_worker") return text === "true"
   return numbers.includes(name) ? Number(text) : text
 }
@@ -111,6 +112,7 @@ function SettingsForm({ f, saved }: { f: Func; saved: (f: Func) => void }) {
     {text("retry_on", "Retry only", error, "Exception classes, such as ConnectionError requests.Timeout. Empty: all.")}
     {text("no_retry_on", "Never retry", error, "Exception classes, such as ValueError.")}
     {text("on_failure", "Failure handler", error, "The name of a function that runs once after a run has failed, with its data.")}
+    {text("confidential", "Confidential arguments", error, "Names, such as reset_code. New items and runs have them encrypted, and people see ***.")}
     {choice("on_executor_loss", "If its executor is lost", error, { retry: "Retry the run", fail: "Let the run fail" })}
     {text("pool", "Pool of executors", error, f.task && "A message goes to the pool of its own queue.")}
     {choice("isolation", "Process", error, { warm: "warm: reused for one version and user", shared: "shared: reused across functions and users", fresh: "fresh: a new one for each run" })}
