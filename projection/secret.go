@@ -34,6 +34,21 @@ func (s *State) SecretChanged(name string) uint64 {
 	return s.Deletion(eventlog.EntitySecret, eventlog.PrefixSecret+name).Seq
 }
 
+// SecretChanges grows with each change of a secret or of its key in this State, as FunctionChanges does.
+func (s *State) SecretChanges() uint64 {
+	return s.definitions[eventlog.EntitySecret].changes + s.local.Rekeyed
+}
+
+// SecretKeys returns the ids of the keys that the stored secrets need.
+func (s *State) SecretKeys() (ids []string) {
+	for _, secret := range s.Secrets() {
+		if !slices.Contains(ids, secret.Spec.KeyID) {
+			ids = append(ids, secret.Spec.KeyID)
+		}
+	}
+	return ids
+}
+
 // SecretUsers are the records that name a secret, newest first.
 type SecretUsers struct{ Functions, Hooks []eventlog.Ref }
 

@@ -25,7 +25,8 @@ const Masked = "***"
 // secrets.
 type Mask struct {
 	secrets []secret
-	longest int // the most bytes that a secret can take when it is encoded
+	longest int    // the most bytes that a secret can take when it is encoded
+	index   *index // nil unless it is Indexed
 }
 
 // secret is a text to find.
@@ -221,7 +222,7 @@ func (m Mask) Find(s string) (found []Place) {
 // search adds the places of secrets in a view. It then undoes each encoding and searches again, at
 // most deeper times.
 func (m Mask) search(v view, deeper int, found *[]Place) {
-	for _, s := range m.secrets {
+	for _, s := range m.candidates(v.text) {
 		for at := 0; ; at += len(s.text) {
 			next := strings.Index(v.text[at:], s.text)
 			if next < 0 {

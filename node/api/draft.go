@@ -11,6 +11,8 @@ type DraftRun struct {
 	// Lock names the packages for this run. Defaults to the lock that saving the code would give.
 	Lock *string        `json:"lock,omitzero"`
 	Data jsontext.Value `json:"data,omitzero"` // the arguments
+	// DataOf names a run of the same function from which Data was copied. Its masked values keep their true values.
+	DataOf string `json:"data_of,omitzero"`
 	// Settings changes fields such as env and timeout for this run, as function.update would. Defaults to the saved ones.
 	Settings Fields `json:"settings,omitzero"`
 	// WithRetries applies the function's retry. By default, the first failure ends the run.

@@ -119,7 +119,9 @@ type Called struct {
 type Call struct {
 	ID   string         `json:"id,omitzero"`
 	Data jsontext.Value `json:"data,omitzero"` // the arguments; in run.retry they replace those of the old run
-	Wait string         `json:"wait,omitzero"` // how long the response may wait for the end of the run, such as 30s
+	// DataOf names a run of the same function from which Data was copied. Its masked values keep their true values.
+	DataOf string `json:"data_of,omitzero"`
+	Wait   string `json:"wait,omitzero"` // how long the response may wait for the end of the run, such as 30s
 	// Try marks a test run: run.failures leaves out its failure.
 	Try bool `json:"try,omitzero"`
 	// Once is the opposite of Repeat, and so the default.

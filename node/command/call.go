@@ -90,6 +90,9 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 	if err := CheckRerunOptions(in); err != nil {
 		return c, err
 	}
+	if in.DataOf != "" {
+		return c, api.Errorf(api.Invalid, "data_of", "run.retry keeps the masked values of its own run: leave data_of out")
+	}
 	if in.Again != "" {
 		return c, api.Errorf(api.Invalid, "again", "run.retry does not take again: leave it out")
 	}
@@ -194,7 +197,7 @@ func (c Call) decide(state *projection.State) ([]eventlog.Event, error) {
 	events, _, err := c.freeKey(state, keyed{id: c.Run, key: created.Key, again: c.Again, differs: func(open *projection.Job) []string {
 		asked := draftOfItem(open)
 		asked.Function, asked.Automation, asked.Data, asked.RunningUser = created.Function, created.Automation, created.Data, eventlog.UserID(created.RunningUser)
-		return differences(draftOfItem(open), "", asked, "")
+		return c.differences(draftOfItem(open), "", asked, "")
 	}})
 	if err != nil {
 		return nil, err

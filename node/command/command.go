@@ -27,6 +27,7 @@ type By struct {
 	Trace      *eventlog.Trace // of the request; nil without one
 	FromRun    *RunningAttempt // whose code has sent the request through its executor; only for the Create of an item
 	Functions  *[]string       // of the caller's token; nil allows the work of all functions
+	SameData   SameData        // nil compares only the stored forms
 }
 
 // RequestID implements Command.

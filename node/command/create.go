@@ -209,7 +209,7 @@ func (c Create) Repeats(life []eventlog.Event, state *projection.State) (same bo
 		}
 
 		was.normalize(creator)
-		difference, unwritable := changes(was, asked)
+		difference, unwritable := c.changes(was, asked)
 		if unwritable != nil {
 			return false, nil
 		}

@@ -104,7 +104,7 @@ func (c Create) item(state *projection.State, created eventlog.Event, item *item
 		was := draftOfItem(open)
 		was.followPool(state, item)
 		was.followRename(state, item)
-		return differences(was, open.Live.CreatedBy, item.askedAt(open.Created), c.User)
+		return c.differences(was, open.Live.CreatedBy, item.askedAt(open.Created), c.User)
 	}}
 	if earlier := next.mergedBefore(state); earlier != nil {
 		return nil, &ExistingError{ID: earlier.ID}

@@ -129,11 +129,11 @@ func cancelOf(job *projection.Job, reason string) *eventlog.Canceled {
 }
 
 // differences names the fields in which two items differ. It changes neither.
-func differences(was *itemDraft, wasBy string, asked *itemDraft, askedBy string) []string {
+func (by By) differences(was *itemDraft, wasBy string, asked *itemDraft, askedBy string) []string {
 	a, b := was.copy(), asked.copy()
 	a.normalize(wasBy)
 	b.normalize(askedBy)
-	changed, err := changes(a, b)
+	changed, err := by.changes(a, b)
 	if err != nil {
 		return []string{"content"}
 	}

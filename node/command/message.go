@@ -86,7 +86,7 @@ func parseMessageUpTo(field string, data jsontext.Value, bytesMax int) (jsontext
 	data, _ = eventlog.NormalizeJSON(data) // it was decoded before
 	return data, cmp.Or(
 		must(data.Kind() == jsontext.KindBeginObject, api.Invalid, field, `%s must be a JSON object, such as {"id": 42}`, field),
-		must(len(data) <= bytesMax, api.TooLarge, field, "%s has %d bytes, more than %d: store it elsewhere and pass a reference", field, len(data), bytesMax),
+		checkDataSize(field, data, bytesMax),
 		must(depth(data) <= api.DepthMax, api.Invalid, field, "%s is nested more than %d deep: flatten it", field, api.DepthMax),
 	)
 }
@@ -179,7 +179,8 @@ func asArguments(data jsontext.Value) jsontext.Value {
 
 // CheckRepeats returns an error unless a stored message with the same id has the same data.
 func (c SendMessage) CheckRepeats(stored *eventlog.MessageSent) error {
-	return must(sameJSON(stored.Data, c.Message.Data), api.AlreadyExists, "id",
+	isSame := sameJSON(stored.Data, c.Message.Data) || c.SameData != nil && c.SameData(stored.Data, c.Message.Data)
+	return must(isSame, api.AlreadyExists, "id",
 		"a message with the subject %s and the id %s was sent with other data: give each message an id of its own", show(c.Message.Subject), show(c.Message.ID))
 }
 

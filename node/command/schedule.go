@@ -22,6 +22,7 @@ import (
 type ScheduleItem struct {
 	By
 	item        Create
+	identity    string // see ItemRequest.Identity
 	step        string
 	alsoOutside bool
 	Run         string
@@ -57,12 +58,16 @@ type ItemRequest struct {
 	Zones           Zones  // needed with a TimeZone
 
 	Trace *eventlog.Trace // nil: that of the run
+
+	// Identity tells a masked Name from others that look the same. It is "" if the name has no secret.
+	Identity string
+	SameData SameData
 }
 
 // NewScheduleItem makes the command. The item gets its id when the command is decided.
 func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (ScheduleItem, error) {
 	c := ScheduleItem{Run: by.Run, Attempt: by.Attempt, Executor: by.Executor, Incarnation: by.Incarnation, step: cut(in.Step, stepNameMax), alsoOutside: in.AlsoOutside}
-	c.By = By{Now: now, CauseIndex: -1, Zones: in.Zones, Trace: in.Trace}
+	c.By = By{Now: now, CauseIndex: -1, Zones: in.Zones, Trace: in.Trace, SameData: in.SameData}
 	c.terms = in.terms()
 	if in.Try > 0 { // without the time and the data, which may come from a clock
 		c.request = eventlog.AnswerHash(fmt.Sprintf("%d %q %q %q", in.Try, in.Function, in.Key, in.Again))
@@ -90,6 +95,7 @@ func NewScheduleItem(now eventlog.Time, by RunningAttempt, in ItemRequest) (Sche
 	}
 	created, refusal := NewCreate(c.By, eventlog.EntityItem, request, "")
 	c.item = created
+	c.identity = cmp.Or(in.Identity, created.Name())
 	if api.FieldOf(refusal) == "run_date_time" {
 		refusal = api.InField(refusal, "at")
 	}
@@ -163,11 +169,11 @@ func (c createByCode) asks(state *projection.State) access.Request {
 
 // ItemID is the id that the item has, or will get. job is the run that schedules it.
 func (c ScheduleItem) ItemID(state *projection.State, job *projection.Job) string {
-	ofRun := ScheduledID(c.Run, job.FirstClaimed, c.item.Name())
+	ofRun := ScheduledID(c.Run, job.FirstClaimed, c.identity)
 	if c.step == "" {
 		return ofRun
 	}
-	ofStep := ScheduledID(c.Run, job.FirstClaimed, c.step+"\x00"+c.item.Name()) // no name has this character
+	ofStep := ScheduledID(c.Run, job.FirstClaimed, c.step+"\x00"+c.identity) // no name has this character
 	// Up to the release d5bd543, items of steps had ids without the step. Such an item that is younger than the last stored
 	// step comes from an earlier try of this one.
 	old := state.Scheduled(ofRun)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -35,16 +36,17 @@ func (c ScheduleItem) Answer(job *projection.Job) *eventlog.ScheduleAnswer {
 }
 
 // terms is a hash of the name, and of the fields that let an open item stand for the new one. It is the Name of that answer.
+// It leaves out the secrets, since their references change with the key.
 func (in ItemRequest) terms() string {
-	terms := fmt.Sprintf("\x00%q %q %q", in.Name, in.Key, in.Again) // no name has the first character
+	terms := fmt.Sprintf("\x00%q %q %q", cmp.Or(in.Identity, in.Name), in.Key, in.Again) // no name has the first character
 	if eventlog.Again(in.Again) != eventlog.AgainKeep {
-		terms += fmt.Sprintf(" %q %q %q %s", in.Function, in.At, in.After, in.Data)
+		terms += fmt.Sprintf(" %q %q %q %s", in.Function, in.At, in.After, encrypted.Mask(in.Data))
 	}
 	return eventlog.AnswerHash(terms)
 }
 
 func (c ScheduleItem) blankAnswer() eventlog.ScheduleAnswer {
-	return eventlog.ScheduleAnswer{Step: eventlog.AnswerHash(c.step), Name: eventlog.AnswerHash(c.item.Name())}
+	return eventlog.ScheduleAnswer{Step: eventlog.AnswerHash(c.step), Name: eventlog.AnswerHash(c.identity)}
 }
 
 // storeAnswer stores the outcome of a request that created no item. That outcome depends on the state, so a later attempt

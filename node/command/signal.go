@@ -28,7 +28,7 @@ func NewSignalRun(by By, in api.Signal) (c SignalRun, err error) {
 	}
 	return SignalRun{by, in}, cmp.Or(
 		checkSignalName(in.Name),
-		must(len(in.Data) <= api.SignalBytesMax, api.TooLarge, "data", "data has %d bytes, more than %d: store it elsewhere and pass a reference", len(in.Data), api.SignalBytesMax),
+		checkDataSize("data", in.Data, api.SignalBytesMax),
 		must(depth(in.Data) <= api.DepthMax, api.Invalid, "data", "data is nested more than %d deep: flatten it", api.DepthMax),
 	)
 }

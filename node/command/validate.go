@@ -12,6 +12,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -167,8 +168,8 @@ func parseData(data jsontext.Value) (jsontext.Value, error) {
 	if err != nil {
 		return nil, api.Errorf(api.Invalid, "data", "data is not JSON: %v", err)
 	}
-	if len(data) > api.DataBytesMax {
-		return nil, api.Errorf(api.TooLarge, "data", "data has %d bytes, more than %d: store it elsewhere and pass a reference", len(data), api.DataBytesMax)
+	if err := checkDataSize("data", data, api.DataBytesMax); err != nil {
+		return nil, err
 	}
 	if depth(data) > api.DepthMax {
 		return nil, api.Errorf(api.Invalid, "data", "data is nested more than %d deep: flatten it", api.DepthMax)
@@ -177,6 +178,17 @@ func parseData(data jsontext.Value) (jsontext.Value, error) {
 		return nil, api.Errorf(api.Invalid, "data.current_user", "current_user is the function's first argument: choose another key")
 	}
 	return data, nil
+}
+
+// checkDataSize explains why the size may be above what the caller has sent.
+func checkDataSize(field string, data jsontext.Value, bytesMax int) error {
+	switch {
+	case len(data) <= bytesMax:
+		return nil
+	case encrypted.In(data):
+		return api.Errorf(api.TooLarge, field, "%s has %d bytes after its secrets are encrypted, more than %d: store it elsewhere and pass a reference", field, len(data), bytesMax)
+	}
+	return api.Errorf(api.TooLarge, field, "%s has %d bytes, more than %d: store it elsewhere and pass a reference", field, len(data), bytesMax)
 }
 
 // depth is how deep a valid JSON value nests.

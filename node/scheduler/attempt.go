@@ -38,6 +38,9 @@ type attempt struct {
 	// askedItems has the hashed step and name of each item that is named after its function: see followRename.
 	askedItems map[[2]string]bool
 
+	// needsKeySince is zero unless it has waited for a key: see attempts.awaitKey.
+	needsKeySince time.Time
+
 	// automation is set if the leader carries the attempt out itself: see attempts.carryOut.
 	automation *projection.Automation
 	steps      int // how many its run had when since was set

@@ -24,7 +24,7 @@ func (t *attempts) maskSignal(a *attempt, what command.Reported) (command.Ending
 	}
 
 	what.Result = encrypted.Mask(what.Result)
-	what.Masks = t.cfg.masksOf(what.Result, &wire.Unmasked{Result: actual, Secrets: secrets}, keysInUse(state))
+	what.Masks, _ = t.decider.masksOf(what.Result, &wire.Unmasked{Result: actual, Secrets: secrets}) // a key has just decrypted it
 	if len(secrets) == 0 { // the text has only looked like a reference
 		what.Masks[0].Secrets = []string{"data"}
 	}

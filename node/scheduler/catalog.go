@@ -57,6 +57,11 @@ func (d *dispatcher) learnTasks(e *executor, names []string, definitions catalog
 	e.app.tasks = names
 	e.app.abortHandler = abortHandlerAmong(names)
 	e.app.catalog = definitions
+	for _, task := range definitions {
+		if len(confidentialOf(task)) > 0 {
+			d.decider.keeper.ExpectConfidential()
+		}
+	}
 	e.app.outdated = false
 	e.app.checkAt = time.Now().Add(applyTime)
 	d.decider.ready.Unpark()

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/intake"
 	"github.com/belfryhq/belfry/node/scheduler/fair"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
@@ -21,6 +22,7 @@ type decider struct {
 	stats    *Stats
 	ids      *idSource
 	rulebook *command.Rulebook
+	keeper   *intake.Keeper
 	// executors is executors.byName, which the dispatcher writes. The first send of a task needs their definitions.
 	executors map[string]*executor
 
@@ -55,11 +57,14 @@ type decider struct {
 
 func newDecider(cfg *Config, stats *Stats, ids *idSource) *decider {
 	state := projection.NewState()
-	return &decider{
+	d := &decider{
 		cfg: cfg, stats: stats, ids: ids, rulebook: &command.Rulebook{Site: cfg.Site, EventLevel: cfg.EventLevel}, executors: map[string]*executor{},
 		state: state, checkpoints: checkpoints{changed: make(chan struct{})}, ready: fair.New(state), watchers: runWatchers{},
 		clock: clockWatch{cfg: cfg, stats: stats}, leadership: newLeadership(cfg), deferred: deferredTriggers{},
 	}
+
+	d.keeper = &intake.Keeper{Ring: cfg.SecretsKey, Alone: cfg.Alone, Logger: cfg.Logger, NewTask: d.newTask}
+	return d
 }
 
 func (d *decider) now() eventlog.Time { return eventlog.TimeOf(d.cfg.Clock()) }

@@ -2,10 +2,12 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/intake"
 )
 
 // askEnqueue passes a request of the Python client on to Config.Enqueue, outside of the loop.
@@ -22,9 +24,18 @@ func (q *questions) askEnqueue(executor string, ask wire.CallbackRequest) {
 	q.loop.background(questionTimeout, func(ctx context.Context) {
 		defer func() { <-q.answering }()
 
+		ask.Item.Secrets = ask.Secrets
+
 		body, err := q.cfg.Enqueue(ctx, attempt, ask.Item)
 		if api.Is(err, api.Unavailable) || api.Is(err, api.Timeout) {
 			return // the executor asks again, perhaps the next leader
+		}
+
+		if errors.Is(err, intake.ErrNoKey) {
+			if q.answerNeedsKey(ask, &reply) {
+				q.executors.send(executor, wire.VerbScheduled, reply)
+			}
+			return
 		}
 
 		reply.Answer.Response = &wire.Response{Body: body}

@@ -2,12 +2,14 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/intake"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -21,7 +23,19 @@ func (q *questions) moveCalls(ctx context.Context, executor string, ask wire.Cal
 		reply.Answer, failed = q.callsAnswer(state, open, ask.Calls)
 	}}
 	if ask.Calls.Stage != nil {
-		request.Commands = []command.Command{StageCalls(q.decider.now(), open, ask.Calls)}
+		var refusal error
+		if in := q.decider.intake(ask.Secrets); in != nil {
+			refusal = in.Calls(ask.Run, ask.Calls.Stage)
+		}
+
+		switch {
+		case errors.Is(refusal, intake.ErrNoKey):
+			return q.answerNeedsKey(ask, reply)
+		case refusal != nil:
+			request.Commands = []command.Command{command.Refused{Err: refusal}}
+		default:
+			request.Commands = []command.Command{StageCalls(q.decider.now(), open, ask.Calls)}
+		}
 	}
 
 	answer, err := q.do(ctx, request)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/internal/intake"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
@@ -23,36 +24,43 @@ const errorSecretUnreadable = "SecretUnreadable"
 // formerMaskWarning is the only sign that an executor of 0.5.0 gives when it masks a result.
 var formerMaskWarning = regexp.MustCompile(`the result contains the secret ([\w, ]+), which is stored as \*\*\*`)
 
-// encryptsResults says that all members can pass true results on.
-func (c *Config) encryptsResults() bool {
-	level, _ := c.EventLevel()
-	return level >= eventlog.LevelMasks
-}
-
-// masksOf encrypts the true form of a masked result. It never refuses, because the work is done. It is safe for concurrent use.
-func (c *Config) masksOf(masked jsontext.Value, unmasked *wire.Unmasked, keysInUse []string) eventlog.Masks {
+// masksOf encrypts the true form of a masked result. Without a key, it returns intake.ErrNoKey beside masks that have only names.
+// It is safe for concurrent use.
+func (d *decider) masksOf(masked jsontext.Value, unmasked *wire.Unmasked) (_ eventlog.Masks, err error) {
 	if unmasked == nil {
-		return nil
+		return nil, nil
 	}
+
+	level, _ := d.cfg.EventLevel()
 
 	var key *secretkey.Key
-	if c.encryptsResults() {
-		key = c.SecretsKey.KeyAmong(keysInUse)
+	if level >= eventlog.LevelMasks {
+		key = d.keeper.Key()
 	}
-
-	level, _ := c.EventLevel()
-	return eventlog.Masks{unmask.NewMask(masked, unmasked, key, level)}
+	if key == nil && level >= eventlog.LevelSafeDefaults {
+		err = intake.ErrNoKey
+	}
+	return eventlog.Masks{unmask.NewMask(masked, unmasked, key, level)}, err
 }
 
 // masksOfReport returns the masks of the result with which an attempt has ended.
-func (t *attempts) masksOfReport(a *attempt, o *wire.Outcome) eventlog.Masks {
+func (t *attempts) masksOfReport(a *attempt, o *wire.Outcome) (eventlog.Masks, error) {
 	if o.Kind != wire.Completed {
-		return nil
+		return nil, nil
 	}
-	if o.Unmasked != nil {
-		return t.cfg.masksOf(o.Result, o.Unmasked, keysInUse(t.decider.state))
+	if o.Unmasked == nil {
+		return t.formerMasks(a, o), nil
 	}
 
+	masks, err := t.decider.masksOf(o.Result, o.Unmasked)
+	if t.isLastChance(a) {
+		return masks, nil
+	}
+	return masks, err
+}
+
+// formerMasks returns the masks of a result from an executor of 0.5.0.
+func (t *attempts) formerMasks(a *attempt, o *wire.Outcome) eventlog.Masks {
 	e := t.executors.of(a)
 	if e != nil && e.unmasks || !bytes.Contains(o.Result, []byte("***")) {
 		return nil

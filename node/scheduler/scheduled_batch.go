@@ -17,6 +17,8 @@ import (
 func (q *questions) answerMany(ctx context.Context, executor string, ask wire.CallbackRequest, room int, index *command.AnswerIndex, reply *wire.CallbackReply) bool {
 	in, _ := command.Decode[api.ItemsInput](ask.Item.Data) // of an invalid batch, nothing is stored
 
+	encrypter := q.decider.intake(ask.Secrets)
+
 	var commands []command.Command
 	var keys []string
 	for _, raw := range in.Items {
@@ -25,7 +27,7 @@ func (q *questions) answerMany(ctx context.Context, executor string, ask wire.Ca
 			break
 		}
 
-		c, err := q.scheduleItem(executor, ask, item, index)
+		c, err := q.scheduleItem(executor, ask, encrypter, item, index)
 		if err != nil {
 			break
 		}

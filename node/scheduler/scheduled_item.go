@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/intake"
 	"github.com/belfryhq/belfry/node/internal/tracecontext"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -57,8 +58,10 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 	}
 
 	a, version := q.attempts.open[ask.Run], 0
+	isLastChance := false
 	if ask.Step != nil && a != nil {
 		version = q.attempts.claimedTerms(a).version
+		isLastChance = q.attempts.isLastChance(a)
 	}
 	select {
 	case q.answering <- struct{}{}:
@@ -86,7 +89,7 @@ func (q *questions) ask(executor string, ask wire.CallbackRequest) {
 			_, err := q.decider.look(func(state *projection.State) { reply.Epoch = state.Cluster().Leader.Seq })
 			isFinal = err == nil
 		case ask.Step != nil:
-			isFinal = q.storeStep(ctx, executor, ask, version, &reply)
+			isFinal = q.storeStep(ctx, executor, ask, version, isLastChance, &reply)
 		case ask.Calls != nil:
 			isFinal = q.moveCalls(ctx, executor, ask, &reply)
 		case isBatch:
@@ -113,7 +116,10 @@ func ItemOf(i wire.Item) command.ItemRequest {
 // may, it only looks whether the item exists. It returns false if there is no final answer: the
 // executor asks again, perhaps the next leader.
 func (q *questions) answer(ctx context.Context, executor string, ask wire.CallbackRequest, full bool, index *command.AnswerIndex, reply *wire.CallbackReply) bool {
-	c, failed := q.scheduleItem(executor, ask, ask.Item, index)
+	c, failed := q.scheduleItem(executor, ask, q.decider.intake(ask.Secrets), ask.Item, index)
+	if errors.Is(failed, intake.ErrNoKey) {
+		return q.answerNeedsKey(ask, reply)
+	}
 
 	request := Request{View: func(state *projection.State) {
 		reply.Epoch = state.Cluster().Leader.Seq
@@ -149,10 +155,17 @@ func (q *questions) answer(ctx context.Context, executor string, ask wire.Callba
 	return true
 }
 
-// scheduleItem makes the command for an item of a question.
-func (q *questions) scheduleItem(executor string, ask wire.CallbackRequest, asked wire.Item, index *command.AnswerIndex) (command.ScheduleItem, error) {
+// scheduleItem makes the command for an item of a question. in may be nil.
+func (q *questions) scheduleItem(executor string, ask wire.CallbackRequest, in *intake.Intake, asked wire.Item, index *command.AnswerIndex) (command.ScheduleItem, error) {
 	item := ItemOf(asked)
 	item.Zones = q.cfg.Zones
+	item.SameData = q.decider.keeper.SameData
+
+	if in != nil {
+		if err := in.Scheduled(ask.Run, &item); err != nil {
+			return command.ScheduleItem{}, err
+		}
+	}
 
 	c, err := command.NewScheduleItem(q.decider.now(), command.RunningAttempt{
 		Run: ask.Run, Attempt: ask.Attempt, Executor: executor, Incarnation: ask.Incarnation,

@@ -24,7 +24,7 @@ func (d *dispatcher) checkSecretKeys() {
 	ring := d.cfg.SecretsKey
 	x := d.executors
 
-	needed := keysInUse(d.decider.state)
+	needed := d.decider.state.SecretKeys()
 	if slices.ContainsFunc(needed, ring.Misses) {
 		_, _ = ring.Read() // cluster.status reports the error
 	} else {
@@ -72,16 +72,6 @@ func (l Live) HeldByKey(job *projection.Job) *api.Held {
 		return nil
 	}
 	return &api.Held{Reason: api.HeldSecretsKey, Error: fmt.Sprintf("node %s cannot decrypt a secret in the run without the key %s", x.cfg.Node, key)}
-}
-
-// keysInUse returns the ids of the keys that the stored secrets need.
-func keysInUse(state *projection.State) (ids []string) {
-	for _, secret := range state.Secrets() {
-		if !slices.Contains(ids, secret.Spec.KeyID) {
-			ids = append(ids, secret.Spec.KeyID)
-		}
-	}
-	return ids
 }
 
 // unreadableSecret returns the name of a function's secret that neither this node can decrypt nor an executor has in its

@@ -75,6 +75,7 @@ func (t *turns) take(work func(), timer *time.Timer) {
 		t.follower.reload()
 		return
 	}
+	d.keeper.Follow(d.state)
 	more = d.state.LoadDue(d.now(), duePortion)
 	if d.decides() && !d.commits.draining && !d.held() {
 		more = t.startDue(more)

@@ -96,7 +96,7 @@ func (h *approvals) signal(ctx context.Context, r *request, in api.Signal) (any,
 	if in.ID == "" || isName(r.operation(), in.ID) || in.Key != "" || in.Name == "" {
 		return nil, errNoApproval
 	}
-	answer, err := h.runs.signal(ctx, r, in)
+	answer, err := h.runs.changer.encrypting(r.verb, decoded(h.reader, h.runs.signal))(ctx, r)
 	if api.Is(err, api.Forbidden) {
 		return nil, h.errNotAwaited(r.user, in.ID)
 	}

@@ -19,7 +19,7 @@ func (s *Service) Attention(ctx context.Context) (entries []api.Attention, incom
 	}
 
 	lost, _, err := newLostMessages(s.cfg, s.changer.reader, s.peers).entries(ctx, 0) // a silent node has its own metric
-	return slices.Concat(entries, lost, s.cfg.backupAttention()), incomplete, err
+	return slices.Concat(entries, ownKeyAttention(s.cfg.Scheduler), lost, s.cfg.backupAttention()), incomplete, err
 }
 
 // PoolBacklogs counts the runs of each pool, for metrics: see query.Reader.PoolBacklogs.
@@ -45,7 +45,7 @@ func (h *runs) failures(ctx context.Context, by query.Caller, in api.Failures) (
 		return nil, err
 	}
 
-	ofNodes := slices.Concat(lost, h.backups())
+	ofNodes := slices.Concat(h.lost.peers.keyAttention(ctx), lost, h.backups())
 	shown := min(len(ofNodes), *cmp.Or(in.Limit, new(api.FailuresMax))-len(view.Attention))
 	view.Attention = append(slices.Clip(view.Attention), ofNodes[:shown]...)
 	view.MoreAttention += len(ofNodes) - shown

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -27,8 +28,8 @@ type changer struct {
 // by returns the author, time and cause of the request's events.
 func (ch *changer) by(r *request) command.By {
 	return command.By{
-		User: r.user, Now: eventlog.TimeOf(time.Now()), Cause: r.cause, CauseIndex: -1, Digest: r.digest, Zones: ch.scheduler.Zone,
-		FromRun: r.fromRun, Trace: r.trace, Functions: r.token.Functions,
+		User: r.user, Now: eventlog.TimeOf(time.Now()), Cause: r.cause, CauseIndex: -1, Digest: cmp.Or(r.keyedDigest, r.digest), Zones: ch.scheduler.Zone,
+		FromRun: r.fromRun, Trace: r.trace, Functions: r.token.Functions, SameData: ch.scheduler.SameData,
 	}
 }
 

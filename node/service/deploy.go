@@ -27,6 +27,10 @@ type deploys struct {
 }
 
 func (h *deploys) deploy(ctx context.Context, r *request, in api.Deploy) (any, error) {
+	if err := h.changer.encryptDeploy(ctx, r, &in); err != nil {
+		return nil, err
+	}
+
 	c, err := h.newDeploy(ctx, r, in)
 	if err != nil {
 		return nil, err

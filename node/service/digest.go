@@ -9,6 +9,8 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/fileset"
+	"github.com/belfryhq/belfry/node/internal/intake"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
@@ -57,11 +59,18 @@ func withoutTrace(item []byte) []byte {
 	return item
 }
 
+// hideDigest keeps readers of events from testing guesses of the values that the request has had encrypted.
+func (r *request) hideDigest(in *intake.Intake) {
+	if key := in.Key(); key != nil && r.digest != "" {
+		r.keyedDigest = key.Digest(r.digest)
+	}
+}
+
 // checkReuse returns an error if the caller used the request's id for another request. all has the events of
-// that id. Those of early releases have no digest, and count as a repetition.
-func (r *request) checkReuse(all []pastEvent) error {
+// that id. Those of early releases have no digest, and count as a repetition. So do those whose digest needs a removed key.
+func (r *request) checkReuse(all []pastEvent, keys *secretkey.Ring) error {
 	for _, d := range all {
-		if r.digest != "" && d.event.CauseDigest != "" && d.event.CauseDigest != r.digest {
+		if r.digest != "" && d.event.CauseDigest != "" && keys.DigestDiffers(d.event.CauseDigest, r.digest) {
 			return idReused(d)
 		}
 	}

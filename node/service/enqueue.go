@@ -73,6 +73,7 @@ func (s *Service) requestOfRun(from command.RunningAttempt, item wire.Item) (*re
 	}
 
 	r.fromRun = &from
+	r.secrets = item.Secrets
 	r.trace = tracecontext.Valid(eventlog.Trace(item.Trace))
 	r.ownItemsOnly = !s.cfg.AuthOff || !item.HasNetwork
 	return r, nil

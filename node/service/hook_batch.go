@@ -54,7 +54,12 @@ func (h *hooks) sendElements(ctx context.Context, r *request, to *projection.Hoo
 		return err
 	}
 
-	shared := request{verb: r.verb, election: r.election, trace: r.trace, fullKeys: command.FullKeys{}, delivery: command.NewDelivery(delivery, len(elements))}
+	shared := request{verb: r.verb, election: r.election, trace: r.trace, fullKeys: command.FullKeys{}}
+	shared.delivery, err = h.messages.changer.encryptDelivery(&shared, delivery, len(elements))
+	if err != nil {
+		return err
+	}
+
 	for part := range slices.Chunk(elements, api.ManyMax) {
 		err := h.sendPart(ctx, shared, to, part, d)
 		if api.Is(err, api.Timeout) || err != nil && d.Matched {

@@ -14,7 +14,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/hook"
 	"github.com/belfryhq/belfry/node/internal/hookvendor"
 	"github.com/belfryhq/belfry/node/internal/losses"
@@ -152,7 +151,10 @@ func (h *hooks) sendOne(ctx context.Context, r *request, to *projection.Hook, po
 	}
 
 	own := *r
-	own.delivery = command.NewDelivery(delivery, 1)
+	own.delivery, err = h.messages.changer.encryptDelivery(&own, delivery, 1)
+	if err != nil {
+		return err
+	}
 
 	results, err := h.sendAsSender(ctx, own, to, []jsontext.Value{message})
 	if err != nil {
@@ -185,6 +187,7 @@ func encodeMessage(m api.Message) (jsontext.Value, error) {
 func (h *hooks) sendAsSender(ctx context.Context, r request, to *projection.Hook, messages []jsontext.Value) ([]api.Sent, error) {
 	r.user = string(to.Spec.Sender)
 	r.hook = to
+	h.messages.changer.encryptDelivered(&r, messages)
 
 	results, err := h.messages.decide(ctx, &r, messages)
 	return results, h.retryLater(err)

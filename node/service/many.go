@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -103,7 +104,7 @@ func (m *many) commands() (commands []command.Command, places []int) {
 		by := m.changer.by(m.r)
 		by.CauseIndex = place
 		c, err := m.changer.newCreate(by, eventlog.EntityItem, command.ReadBody(raw), m.changer.scheduler.NewID(eventlog.PrefixItem))
-		if err != nil {
+		if err = cmp.Or(m.r.refusals[place], err); err != nil {
 			m.refuse(place, err)
 			continue
 		}

@@ -95,6 +95,7 @@ func (h *messages) decide(ctx context.Context, r *request, requests []jsontext.V
 				continue
 			}
 			c, err := h.newCommand(r, place, request)
+			err = cmp.Or(r.refusals[place], err)
 			c.Overtaken = place < lastStored
 			c.Resends = resends
 			if err == nil && c.HasMasks() {

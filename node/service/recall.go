@@ -40,7 +40,7 @@ func (ch *changer) readPast(ctx context.Context, r *request, commits ...uint64) 
 			}
 		}
 	}
-	return all, r.checkReuse(all)
+	return all, r.checkReuse(all, ch.scheduler.SecretsKey())
 }
 
 // past returns the events of an earlier request with the same id, without a new decision.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/budget"
@@ -45,6 +46,13 @@ type request struct {
 	delivery command.Delivery
 	// fullKeys is shared by the parts of a batch.
 	fullKeys command.FullKeys
+
+	// secrets are those that the executor of fromRun has found in the body.
+	secrets []wire.Secret
+	// refusals has the places of a batch that cannot be encrypted.
+	refusals map[int]error
+	// keyedDigest is stored in place of digest if something is encrypted.
+	keyedDigest string
 }
 
 // newRequest makes the request of a caller. wait is how long the caller waits for the end of an item or a run.

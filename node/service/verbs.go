@@ -30,7 +30,7 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 			if table[name] != nil {
 				panic("two handlers carry out " + name) // a test finds it
 			}
-			table[name] = changer.byRole(name, files.checkingUploads(name, changer.withTraits(api.OperationOf(name), do)))
+			table[name] = changer.byRole(name, files.checkingUploads(name, changer.withTraits(api.OperationOf(name), changer.encrypting(name, do))))
 		}
 	}
 
@@ -113,15 +113,16 @@ func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 		httpwire.LocalPrefix + "token_create": onMachine(changer.reader, tokens.create),
 		httpwire.LocalPrefix + "link":         onMachine(changer.reader, tokens.link),
 
-		verbDeliver:     hooks.deliver,
-		verbBodyPart:    decoded(changer.reader, hooks.bodies.part),
-		"session.begin": decoded(changer.reader, tokens.beginSession),
-		verbBackedUp:    backedUpVerb(changer),
-		verbLosses:      lossesVerb(cfg.Losses),
-		verbTokenless:   func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
-		verbSettings:    func(context.Context, *request) (any, error) { return cfg.ownSettings(), nil },
-		verbSecretKeys:  func(context.Context, *request) (any, error) { return reportKeys(cfg.Scheduler.SecretsKey()), nil },
-		verbReread:      func(context.Context, *request) (any, error) { return reread(cfg.secretSource()), nil },
+		verbDeliver:      hooks.deliver,
+		verbBodyPart:     decoded(changer.reader, hooks.bodies.part),
+		"session.begin":  decoded(changer.reader, tokens.beginSession),
+		verbBackedUp:     backedUpVerb(changer),
+		verbLosses:       lossesVerb(cfg.Losses),
+		verbTokenless:    func(context.Context, *request) (any, error) { return cfg.Logins.Tokenless(), nil },
+		verbSettings:     func(context.Context, *request) (any, error) { return cfg.ownSettings(), nil },
+		verbSecretKeys:   func(context.Context, *request) (any, error) { return reportKeys(cfg.Scheduler.SecretsKey()), nil },
+		verbKeyAttention: func(context.Context, *request) (any, error) { return ownKeyAttention(cfg.Scheduler), nil },
+		verbReread:       func(context.Context, *request) (any, error) { return reread(cfg.secretSource()), nil },
 	}
 }
 

@@ -13,7 +13,11 @@ import (
 // Call encrypts the secrets and the confidential arguments in the data of a job of f, which may be nil. It takes the place of
 // Arguments, since a second pass would encrypt the references of the first.
 func (e Encrypter) Call(state *projection.State, f *eventlog.FunctionSpec, data jsontext.Value) (jsontext.Value, error) {
-	parts := confidential.Find(state, f, data)
+	return e.Parts(confidential.Find(state, f, data), data)
+}
+
+// Parts is Call for a caller that has found the confidential parts.
+func (e Encrypter) Parts(parts confidential.Parts, data jsontext.Value) (jsontext.Value, error) {
 	if len(parts) == 0 || !data.IsValid() {
 		return e.Arguments(data, nil)
 	}
@@ -29,7 +33,7 @@ func (e Encrypter) withParts(parts confidential.Parts, at jsontext.Pointer, valu
 	}
 
 	position := 0
-	return mapMembers(value, func(name string, member jsontext.Value) (jsontext.Value, error) {
+	return MapMembers(value, func(name string, member jsontext.Value) (jsontext.Value, error) {
 		if value.Kind() == jsontext.KindBeginArray {
 			name = strconv.Itoa(position)
 			position++

@@ -33,11 +33,11 @@ type Encrypter struct {
 // Arguments encrypts the secrets in an object, and all of the members that confidential names. Data without any comes back
 // unchanged. So does anything but an object, which its reader refuses.
 func (e Encrypter) Arguments(data jsontext.Value, confidential []string) (jsontext.Value, error) {
-	if data.Kind() != jsontext.KindBeginObject || len(confidential) == 0 && !e.hasSecret(data) || !data.IsValid() {
+	if data.Kind() != jsontext.KindBeginObject || len(confidential) == 0 && !e.HasSecret(data) || !data.IsValid() {
 		return data, nil
 	}
 
-	return mapMembers(data, func(name string, value jsontext.Value) (jsontext.Value, error) {
+	return MapMembers(data, func(name string, value jsontext.Value) (jsontext.Value, error) {
 		switch {
 		case e.textHasSecret(name):
 			return nil, ErrSecretInName
@@ -63,7 +63,7 @@ func (e Encrypter) Confidential(name string, value jsontext.Value) (jsontext.Val
 
 // Value encrypts the secrets in any valid JSON.
 func (e Encrypter) Value(value jsontext.Value) (jsontext.Value, error) {
-	if !e.hasSecret(value) {
+	if !e.HasSecret(value) {
 		return value, nil
 	}
 
@@ -84,7 +84,7 @@ func (e Encrypter) parts(value jsontext.Value) (jsontext.Value, error) {
 	case jsontext.KindBeginObject:
 		return e.Arguments(value, nil)
 	case jsontext.KindBeginArray:
-		return mapMembers(value, func(_ string, element jsontext.Value) (jsontext.Value, error) { return e.Value(element) })
+		return MapMembers(value, func(_ string, element jsontext.Value) (jsontext.Value, error) { return e.Value(element) })
 	case jsontext.KindString:
 		return e.inString(value)
 	default:
@@ -138,9 +138,12 @@ func (e Encrypter) patchOf(text string) (p patch) {
 	return p
 }
 
-func (e Encrypter) hasSecret(value jsontext.Value) bool {
+// HasSecret says whether JSON has a secret, or text that looks like a reference.
+func (e Encrypter) HasSecret(value jsontext.Value) bool {
 	if bytes.Contains(value, []byte(`\u00`)) { // an escape may hide a reference
-		value, _ = eventlog.NormalizeJSON(value)
+		if normal, err := eventlog.NormalizeJSON(value); err == nil {
+			value = normal
+		}
 	}
 	return encrypted.In(value) || !e.Secrets.None() && len(e.Secrets.Find(string(value))) > 0
 }
@@ -179,7 +182,7 @@ func leavesOf(value jsontext.Value) (texts []string) {
 	case jsontext.KindNumber:
 		return []string{string(value)}
 	case jsontext.KindBeginObject, jsontext.KindBeginArray:
-		_, _ = mapMembers(value, func(_ string, member jsontext.Value) (jsontext.Value, error) {
+		_, _ = MapMembers(value, func(_ string, member jsontext.Value) (jsontext.Value, error) {
 			texts = append(texts, leavesOf(member)...)
 			return member, nil
 		})
@@ -187,8 +190,8 @@ func leavesOf(value jsontext.Value) (texts []string) {
 	return texts
 }
 
-// mapMembers replaces the values in a valid object or list, and keeps their order. The elements of a list have no names.
-func mapMembers(value jsontext.Value, replace func(name string, member jsontext.Value) (jsontext.Value, error)) (jsontext.Value, error) {
+// MapMembers replaces the values in a valid object or list, and keeps their order. The elements of a list have no names.
+func MapMembers(value jsontext.Value, replace func(name string, member jsontext.Value) (jsontext.Value, error)) (jsontext.Value, error) {
 	var out bytes.Buffer
 	decoder := jsontext.NewDecoder(bytes.NewReader(value))
 	encoder := jsontext.NewEncoder(&out)

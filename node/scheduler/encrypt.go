@@ -1,0 +1,134 @@
+package scheduler
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/intake"
+	"github.com/belfryhq/belfry/projection"
+)
+
+// Intake returns what encrypts the data of a request, with the secrets that its executor has named. It is nil while some member
+// cannot decrypt data. Do not use it within Read or Look.
+func (s *Scheduler) Intake(named []wire.Secret) *intake.Intake { return s.decider.intake(named) }
+
+// SameData is for command.By.
+func (s *Scheduler) SameData(a, b jsontext.Value) bool { return s.decider.keeper.SameData(a, b) }
+
+// encryptsData says that all members know the references in data.
+func (c *Config) encryptsData() bool {
+	level, _ := c.EventLevel()
+	return level >= eventlog.LevelSafeDefaults
+}
+
+func (d *decider) intake(named []wire.Secret) *intake.Intake {
+	if !d.cfg.encryptsData() {
+		return nil
+	}
+
+	return d.keeper.Intake(func(view func(*projection.State)) error {
+		_, err := d.look(view)
+		return err
+	}, named)
+}
+
+// encryptReport encrypts the calls in a report, and returns the masks of its result. It runs in the loop, and its only error is
+// intake.ErrNoKey. The executor then keeps the report.
+func (t *attempts) encryptReport(a *attempt, o *wire.Outcome) (eventlog.Masks, error) {
+	if o.Wait == nil || o.Wait.Function == "" || !t.cfg.encryptsData() {
+		return t.masksOfReport(a, o)
+	}
+
+	inLoop := func(view func(*projection.State)) error {
+		view(t.decider.state)
+		return nil
+	}
+
+	err := t.decider.keeper.Intake(inLoop, o.Secrets).Calls(a.run, o.Wait)
+	if err != nil && !errors.Is(err, intake.ErrNoKey) {
+		o.Wait.Calls = nil
+		o.Wait.Refusal = api.AsError(err).Message
+		return nil, nil
+	}
+	return nil, err
+}
+
+// awaitKey notes that an attempt cannot store its work without a key. Its timeout begins again, since its executor waits.
+func (t *attempts) awaitKey(a *attempt) {
+	if a.needsKeySince.IsZero() {
+		a.needsKeySince = time.Now()
+		t.cfg.Logger.Warn("a run waits, as this node cannot encrypt its secrets: give all nodes the same secrets.key", "run", a.run)
+	}
+
+	a.since = time.Now()
+	a.openBefore = 0
+}
+
+// isLastChance says that the executor of an attempt stops, and with it what it keeps. A result is then stored without its true
+// value, since the work would be repeated otherwise.
+func (t *attempts) isLastChance(a *attempt) bool {
+	e := t.executors.of(a)
+	return e != nil && e.draining
+}
+
+// answerNeedsKey tells the executor to ask again later, and to stop the run's clock. It returns false if there is no answer.
+func (q *questions) answerNeedsKey(ask wire.CallbackRequest, reply *wire.CallbackReply) bool {
+	q.loop.post(func() {
+		if a := q.attempts.open[ask.Run]; a != nil && a.n == ask.Attempt {
+			q.attempts.awaitKey(a)
+		}
+	})
+
+	reply.Answer = wire.CallbackResult{NeedsKey: true}
+	_, err := q.decider.look(func(state *projection.State) { reply.Epoch = state.Cluster().Leader.Seq })
+	return err == nil
+}
+
+// KeyAttention has an entry if runs cannot store their work without a key. Only the leader knows them.
+func (l Live) KeyAttention() []api.Attention {
+	t := l.dispatcher.attempts
+
+	var runs []string
+	since := time.Now()
+	for _, a := range t.open {
+		if !a.needsKeySince.IsZero() && a.needsKeySince.Before(since) {
+			since = a.needsKeySince
+		}
+		if !a.needsKeySince.IsZero() {
+			runs = append(runs, a.run)
+		}
+	}
+	if len(runs) == 0 || len(t.cfg.SecretsKey.LastIDs()) > 0 {
+		return nil
+	}
+
+	return []api.Attention{{
+		Kind: api.AttentionUnreadable, Reason: "key_missing", Count: len(runs), Since: eventlog.TimeOf(since), BlockedBy: slices.Min(runs),
+		Message: fmt.Sprintf("runs wait, as node %s cannot encrypt their secrets: give all nodes the same secrets.key, and the runs continue", t.cfg.Node),
+		Remedy:  "belfry docs security",
+	}}
+}
+
+// newTask describes a task that its first send will register, as far as its arguments are concerned. It is nil for other names.
+func (d *decider) newTask(name string) *eventlog.FunctionSpec {
+	e := d.newestWith(name)
+	if e == nil {
+		return nil
+	}
+
+	task := e.app.catalog[name]
+	return &eventlog.FunctionSpec{Task: eventlog.Task{Name: name, Signature: task.Signature}, Confidential: confidentialOf(task)}
+}
+
+func confidentialOf(task *wire.Task) (names []string) {
+	_ = json.Unmarshal(task.Settings["confidential"], &names) // most tasks have none
+	return names
+}
