@@ -14,7 +14,7 @@ Filter = Callable[[Event, Event], Optional[Event]]
 
 _LENGTH_MIN = 4  # as in exec/secretmask
 
-# The members of an event that have texts of the code. In others, such as ids and times, a short secret occurs by chance.
+# The members of an event that have texts of the code. In others, such as ids, a short secret occurs by chance.
 _TEXTS = (
     "exception", "threads", "stacktrace", "message", "logentry", "breadcrumbs", "extra", "request", "user", "tags",
     "contexts", "spans",
