@@ -18,14 +18,14 @@ import (
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// tokenCode returns its secret. With a gate, it creates that file and runs until the file is gone.
+// tokenCode returns its secret in capitals, which Belfry does not mask. With a gate, it creates that file and runs until the file is gone.
 const tokenCode = `import os, time
 def execute(current_user, gate=None, **kwargs):
     if gate:
         open(gate, "w").close()
         while os.path.exists(gate):
             time.sleep(0.01)
-    return os.environ["TOKEN"]
+    return os.environ["TOKEN"].upper()
 `
 
 func createTokenFunction(t *testing.T, c *client.Client, pool string) {
@@ -42,7 +42,7 @@ func wantToken(t *testing.T, c *client.Client, pool, token, reason string) {
 	if run.ColdStart != nil {
 		got = run.ColdStart.Reason
 	}
-	if string(run.Result) != `"`+token+`"` || got != reason {
+	if string(run.Result) != `"`+strings.ToUpper(token)+`"` || got != reason {
 		t.Errorf("pool %s has %s after the cold start %q (%+v), want %s after %q", pool, run.Result, got, run.Error, token, reason)
 	}
 }

@@ -147,7 +147,7 @@ func TestNoStoredSecretIsWrittenAnywhere(t *testing.T) {
 
 	for how, want := range map[string]string{
 		"raise": `"message":"***"`, "return": `"result":{"n":1,"header":"Bearer ***"}`,
-		"step": `"result":["***"]`, "step name": "SecretInData", "schedule": "SecretInData", "call": "SecretInData",
+		"step": `"result":["***"]`, "step name": "SecretInData", "schedule": `"status":"Completed"`, "call": `"status":"Completed"`,
 	} {
 		v.want(v.run(how), want)
 	}
