@@ -10,6 +10,9 @@ import (
 // recentSecretsMax bounds the secrets of ended runs that a worker still masks, so that its output never becomes slower.
 const recentSecretsMax = 32
 
+// unindexedMax is how many inherited secrets are searched one by one. For so few, a new index would cost more than it saves.
+const unindexedMax = 16
+
 // mask finds secrets in a text.
 type mask = secretmask.Mask
 
@@ -33,7 +36,10 @@ func newEnvironmentSecrets(ofFiles map[string]string, areMixed bool, stored stor
 		e.guard = e.guard.With(secretmask.NewGuard(ofFiles))
 	}
 
-	e.mask = e.mask.With(e.guard)
+	if !e.mask.None() {
+		e.mask = e.mask.With(e.guard).Indexed()
+		e.guard = e.guard.Indexed()
+	}
 	return e
 }
 
@@ -69,6 +75,11 @@ func (s *screen) inherit(secrets []wire.Secret) {
 	s.mask = s.mask.With(shown)
 	s.guard = s.guard.With(guarded)
 	s.names = s.names.With(guarded)
+
+	if len(secrets) > unindexedMax {
+		s.mask = s.mask.Indexed()
+		s.guard = s.guard.Indexed()
+	}
 }
 
 func masksOfInherited(secrets []wire.Secret) (shown, guarded mask) {

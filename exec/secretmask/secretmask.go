@@ -88,8 +88,10 @@ func (m *Mask) AddForms(name, text string) {
 	}
 }
 
+// add looks for a duplicate only among the forms of the same text, since a run may inherit thousands of secrets.
 func (m *Mask) add(from origin, text string) {
-	if !slices.ContainsFunc(m.secrets, func(s secret) bool { return s.text == text }) {
+	const formsMax = 16
+	if !slices.ContainsFunc(m.secrets[max(0, len(m.secrets)-formsMax):], func(s secret) bool { return s.text == text }) {
 		m.secrets = append(m.secrets, secret{text, from})
 	}
 }
@@ -110,11 +112,27 @@ func inBase64(text string) (parts []string) {
 
 // With returns a mask that also finds the secrets of another one. It changes neither, so goroutines may share them.
 func (m Mask) With(other Mask) Mask {
-	m.secrets = slices.Clip(m.secrets)
-	m.longest = max(m.longest, other.longest)
-	for _, s := range other.secrets {
-		m.add(s.origin, s.text)
+	if other.None() {
+		return m
 	}
+
+	missing := make(map[string]bool, len(other.secrets))
+	for _, s := range other.secrets {
+		missing[s.text] = true
+	}
+	for _, s := range m.secrets {
+		delete(missing, s.text)
+	}
+
+	m.secrets = slices.Clip(m.secrets)
+	for _, s := range other.secrets {
+		if missing[s.text] {
+			m.secrets = append(m.secrets, s)
+			delete(missing, s.text)
+		}
+	}
+
+	m.longest = max(m.longest, other.longest)
 	return m
 }
 

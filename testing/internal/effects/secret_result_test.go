@@ -91,19 +91,6 @@ func (n *node) wantNoSite(runs ...string) {
 	n.checkLog()
 }
 
-// wantMaskWarning searches the output of all attempts of a run.
-func (n *node) wantMaskWarning(run, field string) {
-	n.t.Helper()
-	output := ""
-	for attempt := range n.awaitEnd(run).Attempt {
-		output += string(ask[jsontext.Value](n, "run.logs", fields{"id": run, "attempt": attempt + 1}))
-	}
-
-	if !strings.Contains(output, "passes on *** in "+field+" (the secret SITE)") {
-		n.t.Errorf("no warning names %s: %s", field, output)
-	}
-}
-
 func TestCodeReadsTheSecretsInResultsAndPeopleDoNot(t *testing.T) {
 	t.Parallel()
 	n := startSite(t)
@@ -166,25 +153,23 @@ return f"{os.environ['SITE']}/{note(n)}"`, withSite())
 		"a large call_each": `valstorm.call_each("read", [{**data, "text": "x" * 200_000}] * 3)`,
 		"schedule":          `valstorm.schedule("read", after=0, data=data, name=data["n"]["url"])`,
 	} {
-		n.scenario(name+" passes the result of a call on masked", func(n *node) {
+		n.scenario(name+" passes on the true result of a call", func(n *node) {
 			n.function(name, `data = {"n": valstorm.call("link", {"n": 7})}`+"\n"+code, withSite())
 
 			run := n.item(name, nil)
 			n.wantResult(run, "null")
-			wait.Until(n.t, "the receiver has run", func() bool { return slices.Contains(n.notes(), "7 ***/7") })
-			n.wantMaskWarning(run, "n.url")
+			wait.Until(n.t, "the receiver has run", func() bool { return slices.Contains(n.notes(), "7 "+siteFirst+"/7") })
 			n.wantNoSite(run)
 		})
 	}
 
-	n.scenario("the run's own secret is refused, also in a worker that has passed it on before", func(n *node) {
-		n.function("own", `
-data = valstorm.call("link") if n else valstorm.step("s", lambda: {"url": os.environ["SITE"]})
-valstorm.sleep(0)
-valstorm.call("link", data)`, withSite())
+	n.scenario("a call gets the run's own secret", func(n *node) {
+		n.function("own", `valstorm.call("read", {"n": {"n": 1, "url": os.environ["SITE"]}})`, withSite())
 
-		n.wantResult(n.item("own", true), "null")
-		n.wantError(n.item("own", false), "SecretInData", "the secret SITE", "belfry variable set")
+		run := n.item("own", nil)
+		n.wantResult(run, "null")
+		n.wantNotes("1 " + siteFirst)
+		n.wantNoSite(run)
 	})
 
 	n.scenario("a warm caller passes the value on once it is a plain variable", func(n *node) {
