@@ -46,18 +46,33 @@ func (q *questions) moveCalls(ctx context.Context, executor string, ask wire.Cal
 		failed = answer.Results[0].Err
 	}
 
+	if missing, isMissing := errors.AsType[missingKeyError](failed); isMissing {
+		q.loop.post(func() { q.attempts.executors.awaitKey(string(missing)) })
+		q.restartTimeout(ask)
+		return false // the executor asks again
+	}
 	if refused := api.AsError(failed); refused != nil {
 		reply.Answer = wire.CallbackResult{Error: &wire.CallbackError{Code: string(refused.Code), Message: refused.Message}}
 		return refused.Outcome() == api.Rejected
 	}
 
-	q.loop.post(func() { // the executor does not count this time for the timeout
+	q.restartTimeout(ask)
+	return true
+}
+
+// missingKeyError has the id of the key that the results of calls need.
+type missingKeyError string
+
+func (id missingKeyError) Error() string { return "secrets.key is missing the key " + string(id) }
+
+// restartTimeout follows the executor, which does not count the time of a question for the timeout.
+func (q *questions) restartTimeout(ask wire.CallbackRequest) {
+	q.loop.post(func() {
 		if a := q.attempts.open[ask.Run]; a != nil && a.n == ask.Attempt {
 			a.since = time.Now()
 			a.openBefore = 0
 		}
 	})
-	return true
 }
 
 func (q *questions) callsAnswer(state *projection.State, open command.RunningAttempt, ask *wire.CallsRequest) (wire.CallbackResult, error) {
@@ -75,6 +90,9 @@ func (q *questions) callsAnswer(state *projection.State, open command.RunningAtt
 	}
 
 	step.Error = (*wire.Error)(q.cfg.unmaskStep(state, &step, masks, map[wire.Secret]bool{}))
+	if key := q.cfg.missingKeyOf(masks); step.Error != nil && key != "" {
+		return wire.CallbackResult{}, missingKeyError(key)
+	}
 	return wire.CallbackResult{Step: &step}, nil
 }
 

@@ -255,6 +255,7 @@ class FunctionOperations:
     def run(
         self, id: _String, *,
         data: _Object | None = ...,
+        data_of: _String | None = ...,
         wait: _String | None = ...,
         try_: bool | None = ...,
         key: _String | None = ...,
@@ -266,6 +267,7 @@ class FunctionOperations:
         Args:
             id: the id or the name of the function
             data: the arguments; in run.retry they replace those of the old run
+            data_of: names a run of the same function from which `data` was copied. Its masked values keep their true values
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
@@ -277,6 +279,7 @@ class FunctionOperations:
         files: _Object | None = ...,
         lock: _String | None = ...,
         data: _Object | None = ...,
+        data_of: _String | None = ...,
         settings: _Object | None = ...,
         with_retries: bool | None = ...,
         wait: _String | None = ...,
@@ -290,6 +293,7 @@ class FunctionOperations:
             files: replaces the function's files for this run. Defaults to the saved ones
             lock: names the packages for this run. Defaults to the lock that saving the code would give
             data: the arguments
+            data_of: names a run of the same function from which `data` was copied. Its masked values keep their true values
             settings: changes fields such as env and timeout for this run, as function.update would. Defaults to the saved ones
             with_retries: applies the function's retry. By default, the first failure ends the run
             wait: how long the response may wait for the end of the run, such as 30s
@@ -1930,6 +1934,7 @@ class AutomationOperations:
     def run(
         self, id: _String, *,
         data: _Object | None = ...,
+        data_of: _String | None = ...,
         wait: _String | None = ...,
         try_: bool | None = ...,
         key: _String | None = ...,
@@ -1941,6 +1946,7 @@ class AutomationOperations:
         Args:
             id: the id or the name of the automation
             data: the arguments; in run.retry they replace those of the old run
+            data_of: names a run of the same function from which `data` was copied. Its masked values keep their true values
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
@@ -2758,6 +2764,7 @@ class RunOperations:
     def retry(
         self, id: _String = ..., *,
         data: _Object | None = ...,
+        data_of: _String | None = ...,
         wait: _String | None = ...,
         try_: bool | None = ...,
         once: bool | None = ...,
@@ -2773,6 +2780,7 @@ class RunOperations:
         Args:
             id: the id or the name of the run
             data: the arguments; in run.retry they replace those of the old run
+            data_of: names a run of the same function from which `data` was copied. Its masked values keep their true values
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
             once: the opposite of `repeat`, and so the default
@@ -3700,6 +3708,7 @@ class AsyncFunctionOperations:
     async def run(
         self, id: _String, *,
         data: _Object | None = ...,
+        data_of: _String | None = ...,
         wait: _String | None = ...,
         try_: bool | None = ...,
         key: _String | None = ...,
@@ -3711,6 +3720,7 @@ class AsyncFunctionOperations:
         Args:
             id: the id or the name of the function
             data: the arguments; in run.retry they replace those of the old run
+            data_of: names a run of the same function from which `data` was copied. Its masked values keep their true values
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
@@ -3722,6 +3732,7 @@ class AsyncFunctionOperations:
         files: _Object | None = ...,
         lock: _String | None = ...,
         data: _Object | None = ...,
+        data_of: _String | None = ...,
         settings: _Object | None = ...,
         with_retries: bool | None = ...,
         wait: _String | None = ...,
@@ -3735,6 +3746,7 @@ class AsyncFunctionOperations:
             files: replaces the function's files for this run. Defaults to the saved ones
             lock: names the packages for this run. Defaults to the lock that saving the code would give
             data: the arguments
+            data_of: names a run of the same function from which `data` was copied. Its masked values keep their true values
             settings: changes fields such as env and timeout for this run, as function.update would. Defaults to the saved ones
             with_retries: applies the function's retry. By default, the first failure ends the run
             wait: how long the response may wait for the end of the run, such as 30s
@@ -5375,6 +5387,7 @@ class AsyncAutomationOperations:
     async def run(
         self, id: _String, *,
         data: _Object | None = ...,
+        data_of: _String | None = ...,
         wait: _String | None = ...,
         try_: bool | None = ...,
         key: _String | None = ...,
@@ -5386,6 +5399,7 @@ class AsyncAutomationOperations:
         Args:
             id: the id or the name of the automation
             data: the arguments; in run.retry they replace those of the old run
+            data_of: names a run of the same function from which `data` was copied. Its masked values keep their true values
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
             key: the idempotency key of the new run. In run.retry, it selects the old run in place of `id`
@@ -6203,6 +6217,7 @@ class AsyncRunOperations:
     async def retry(
         self, id: _String = ..., *,
         data: _Object | None = ...,
+        data_of: _String | None = ...,
         wait: _String | None = ...,
         try_: bool | None = ...,
         once: bool | None = ...,
@@ -6218,6 +6233,7 @@ class AsyncRunOperations:
         Args:
             id: the id or the name of the run
             data: the arguments; in run.retry they replace those of the old run
+            data_of: names a run of the same function from which `data` was copied. Its masked values keep their true values
             wait: how long the response may wait for the end of the run, such as 30s
             try_: marks a test run: run.failures leaves out its failure
             once: the opposite of `repeat`, and so the default

@@ -3930,6 +3930,8 @@ class Uploaded(TypedDict):
     """until then, the offset of the part that Belfry needs; 0 again after a failover"""
     scoped: NotRequired[bool]
     """true if the token is only for some functions. It cannot send a Celery message that inflates to more than 4 MiB"""
+    confidential: NotRequired[dict[str, list[str]]]
+    """has the confidential arguments by the names of their tasks. A sender must not upload these. Only the response to an empty value has it. It is a pointer so that responses stay comparable"""
 
 class UserDeleted(TypedDict):
     """UserDeleted is the response of user.delete."""

@@ -12,7 +12,7 @@ from django.db import connection, transaction
 from django.tasks import default_task_backend, signals
 from django.tasks.exceptions import InvalidTaskBackend, TaskResultDoesNotExist, TaskResultMismatch
 from django.test import override_settings
-from valstorm.client import Client
+from valstorm.client import BelfryError, Client
 from valstorm.django import Backend
 from valstorm.testing import inline
 
@@ -45,6 +45,22 @@ class Results(unittest.TestCase):
         result = finished(jobs.echo.enqueue(7, current_user="bob"))
         self.assertEqual(result.return_value, [7, "bob", [], {}])
         self.assertEqual(belfry.item.get(result.id)["data"]["first"], 7)
+
+    def test_only_the_sender_gets_a_secret_in_the_arguments_or_the_result(self):
+        secret = "tok-4711-0815"
+        belfry.ask("secret.set", name="ECHOED", value=secret)
+        result = finished(jobs.echo.enqueue(secret))
+        self.assertEqual((result.return_value[0], jobs.echo.get_result(result.id).args), (secret, [secret]))
+        self.assertNotIn(secret, str(belfry.item.get(result.id)))
+
+        waiting = jobs.echo.using(run_after=LATER).enqueue(secret)
+        belfry.ask("user.create", id="reader", role="editor")
+        backend = Backend("default", {"QUEUES": [], "OPTIONS": {"client": Client(user="reader")}})
+        self.assertRaisesRegex(BelfryError, "only its creator", backend.get_result, result.id)
+
+        of_other = backend.get_result(waiting.id)
+        self.assertEqual(of_other.status, "READY")
+        self.assertRaisesRegex(BelfryError, "only its creator", getattr, of_other, "args")
 
     def test_options_reach_the_item_and_a_cancel_is_a_failure(self):
         task = jobs.echo.using(priority=-100, queue_name="mail", run_after=LATER)

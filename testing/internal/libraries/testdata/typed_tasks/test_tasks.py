@@ -70,6 +70,17 @@ class Tasks(unittest.TestCase):
         self.assertEqual((run["attempt"], run["error"]["type"]), (1, "InvalidArguments"))
         self.assertEqual(run["error"]["message"], "shop.triple: price is not a valid Decimal")
 
+    def test_only_the_handle_of_the_sender_gets_a_secret_in_the_result(self):
+        pin = 47110815123
+        belfry.ask("secret.set", name="PIN", value=str(pin))
+        numbers = shop.Numbers({1: pin})
+        handle = shop.echo.enqueue(numbers)
+        self.assertEqual([handle.result(PATIENCE), asyncio.run(handle.aresult())], [numbers, numbers])
+        self.assertNotIn(str(pin), str(belfry.item.get(handle.id)))
+
+        belfry.ask("user.create", id="reader", role="editor")
+        self.assert_code("forbidden", shop.echo.using(client=Client(user="reader")).handle(handle.id).result)
+
     def test_a_handle_belongs_to_its_task(self):
         handle = shop.triple.using(after="1h", timeout=90).enqueue(Decimal(1))
         self.assert_code("not_found", shop.echo.handle(handle.id).cancel)
