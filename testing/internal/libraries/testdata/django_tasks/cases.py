@@ -54,7 +54,7 @@ class Results(unittest.TestCase):
         self.assertNotIn(secret, str(belfry.item.get(result.id)))
 
         waiting = jobs.echo.using(run_after=LATER).enqueue(secret)
-        belfry.ask("user.create", id="reader", role="editor")
+        belfry.ask("user.create", id="reader", access_role="editor")
         backend = Backend("default", {"QUEUES": [], "OPTIONS": {"client": Client(user="reader")}})
         self.assertRaisesRegex(BelfryError, "only its creator", backend.get_result, result.id)
 

@@ -78,7 +78,7 @@ class Tasks(unittest.TestCase):
         self.assertEqual([handle.result(PATIENCE), asyncio.run(handle.aresult())], [numbers, numbers])
         self.assertNotIn(str(pin), str(belfry.item.get(handle.id)))
 
-        belfry.ask("user.create", id="reader", role="editor")
+        belfry.ask("user.create", id="reader", access_role="editor")
         self.assert_code("forbidden", shop.echo.using(client=Client(user="reader")).handle(handle.id).result)
 
     def test_a_handle_belongs_to_its_task(self):
