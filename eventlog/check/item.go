@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"math/big"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -90,7 +91,7 @@ func (j *jobs) judgeScheduled(i *Item, e *Event) {
 		j.findings.fail("L2", e.place(), "item %s at %d is scheduled by run %s, which lives in partition %d", e.Subject, e.Seq, by, run.partition)
 	case e.Actor != run.runner || i.runner != run.runner:
 		j.findings.fail("L2", e.place(), "item %s at %d is created by %s to run as %s; run %s, which scheduled it, runs as %s", e.Subject, e.Seq, e.Actor, i.runner, by, run.runner)
-	case !e.hasRequest():
+	case !e.hasRequest() && !strings.Contains(e.Data.name(), "***"): // the id follows from the name before it was masked
 		if id := scheduledID(by, run.began(), name); e.Subject != id {
 			j.findings.fail("L2", e.place(), "item %s at %d is scheduled by run %s as %q, which makes it %s", e.Subject, e.Seq, by, name, id)
 		}

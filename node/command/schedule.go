@@ -118,6 +118,9 @@ func (c ScheduleItem) decide(state *projection.State) ([]eventlog.Event, error) 
 	}
 
 	events, err := c.create(state, job)
+	if len(events) > 0 && c.identity != c.item.Name() {
+		return append(events, c.answerForMasked(state, job)), err
+	}
 	if len(events) > 0 || !c.StoresAnswer {
 		return events, err
 	}

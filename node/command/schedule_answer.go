@@ -49,6 +49,15 @@ func (c ScheduleItem) blankAnswer() eventlog.ScheduleAnswer {
 	return eventlog.ScheduleAnswer{Step: eventlog.AnswerHash(c.step), Name: eventlog.AnswerHash(c.identity)}
 }
 
+// answerForMasked lets a rerun find a new item whose name is masked. Otherwise the answer follows from the item's name.
+func (c ScheduleItem) answerForMasked(state *projection.State, job *projection.Job) eventlog.Event {
+	answer := c.blankAnswer()
+	answer.Item = c.ItemID(state, job)
+	answer.RunDateTime = c.item.Item().RunDateTime
+
+	return BySystem(c.Now).jobEvent(job, &eventlog.ScheduleAnswered{RunAttempt: attemptOf(job), Answer: answer})
+}
+
 // storeAnswer stores the outcome of a request that created no item. That outcome depends on the state, so a later attempt
 // could get another one.
 func (c ScheduleItem) storeAnswer(state *projection.State, job *projection.Job, outcome error) ([]eventlog.Event, error) {

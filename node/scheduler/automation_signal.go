@@ -24,7 +24,9 @@ func (t *attempts) maskSignal(a *attempt, what command.Reported) (command.Ending
 	}
 
 	what.Result = encrypted.Mask(what.Result)
-	what.Masks, _ = t.decider.masksOf(what.Result, &wire.Unmasked{Result: actual, Secrets: secrets}) // a key has just decrypted it
+
+	// A key has just decrypted the signal, so none is missing.
+	what.Masks, _ = t.decider.masksOf(what.Result, &wire.Unmasked{Result: actual, Secrets: secrets})
 	if len(secrets) == 0 { // the text has only looked like a reference
 		what.Masks[0].Secrets = []string{"data"}
 	}

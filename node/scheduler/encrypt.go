@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/intake"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -53,12 +54,48 @@ func (t *attempts) encryptReport(a *attempt, o *wire.Outcome) (eventlog.Masks, e
 	}
 
 	err := t.decider.keeper.Intake(inLoop, o.Secrets).Calls(a.run, o.Wait)
-	if err != nil && !errors.Is(err, intake.ErrNoKey) {
+	if err == nil {
+		err = t.stageGrownCalls(a, o.Wait)
+	}
+
+	switch {
+	case err == nil:
+	case !errors.Is(err, intake.ErrNoKey):
 		o.Wait.Calls = nil
 		o.Wait.Refusal = api.AsError(err).Message
-		return nil, nil
+	case t.isLastChance(a): // the steps before the calls are stored
+		o.Kind = wire.HandedBack
+		o.Wait = nil
+	default:
+		return nil, err
 	}
-	return nil, err
+	return nil, nil
+}
+
+// stageGrownCalls stages calls that no longer fit one event. Their executor has measured them before they were encrypted.
+func (t *attempts) stageGrownCalls(a *attempt, wait *wire.Wait) error {
+	size := 0
+	for _, call := range wait.Calls {
+		size += len(call.Data)
+	}
+	if size <= api.CallsBytesMax || !wait.Spills {
+		return nil
+	}
+
+	open := command.RunningAttempt{Run: a.run, Attempt: a.n, Executor: a.executor.name, Incarnation: a.executor.incarnation}
+	for {
+		staged := t.decider.state.Job(a.job).Staged().FanOut.Calls
+
+		rest := *wait
+		rest.Calls = wait.Calls[min(staged, len(wait.Calls)):]
+
+		events, err := t.decider.decide(StageCalls(t.decider.now(), open, &wire.CallsRequest{Offset: staged, Stage: &rest}))
+		if err != nil || events == 0 {
+			wait.Staged = staged
+			wait.Calls = nil
+			return err
+		}
+	}
 }
 
 // awaitKey notes that an attempt cannot store its work without a key. Its timeout begins again, since its executor waits.
@@ -72,11 +109,11 @@ func (t *attempts) awaitKey(a *attempt) {
 	a.openBefore = 0
 }
 
-// isLastChance says that the executor of an attempt stops, and with it what it keeps. A result is then stored without its true
-// value, since the work would be repeated otherwise.
+// isLastChance says that an attempt cannot wait for a key, because it is canceled or its executor stops. A result is then stored
+// without its true value, since the work would be lost otherwise.
 func (t *attempts) isLastChance(a *attempt) bool {
 	e := t.executors.of(a)
-	return e != nil && e.draining
+	return t.cancels[a.run] != nil || e != nil && e.draining
 }
 
 // answerNeedsKey tells the executor to ask again later, and to stop the run's clock. It returns false if there is no answer.
@@ -97,13 +134,11 @@ func (l Live) KeyAttention() []api.Attention {
 	t := l.dispatcher.attempts
 
 	var runs []string
-	since := time.Now()
+	since := eventlog.TimeOf(time.Now())
 	for _, a := range t.open {
-		if !a.needsKeySince.IsZero() && a.needsKeySince.Before(since) {
-			since = a.needsKeySince
-		}
 		if !a.needsKeySince.IsZero() {
 			runs = append(runs, a.run)
+			since = min(since, eventlog.TimeOf(a.needsKeySince))
 		}
 	}
 	if len(runs) == 0 || len(t.cfg.SecretsKey.LastIDs()) > 0 {
@@ -111,7 +146,7 @@ func (l Live) KeyAttention() []api.Attention {
 	}
 
 	return []api.Attention{{
-		Kind: api.AttentionUnreadable, Reason: "key_missing", Count: len(runs), Since: eventlog.TimeOf(since), BlockedBy: slices.Min(runs),
+		Kind: api.AttentionUnreadable, Reason: "key_missing", Count: len(runs), Since: since, BlockedBy: slices.Min(runs),
 		Message: fmt.Sprintf("runs wait, as node %s cannot encrypt their secrets: give all nodes the same secrets.key, and the runs continue", t.cfg.Node),
 		Remedy:  "belfry docs security",
 	}}

@@ -47,8 +47,8 @@ func runJoin(ctx context.Context, s *cmdkit.Session) error {
 		j.Notes = append(j.Notes, "the command is incomplete, because "+whyUnknown+
 			": add the members' other flags, such as --url, --tls-cert, --oidc-issuer, --read and --secrets-file")
 	}
-	if flagValue(member, "secrets-key") == "" && hasSecrets(ctx, s) {
-		j.Notes = append(j.Notes, "the new node needs the key of the stored secrets: "+copyKey("secrets.key", j.Name, status, member))
+	if flagValue(member, "secrets-key") == "" && usesSecretsKey(ctx, s) {
+		j.Notes = append(j.Notes, "the new node needs the key that encrypts secrets and confidential arguments: "+copyKey("secrets.key", j.Name, status, member))
 	}
 
 	if s.JSON {
@@ -91,15 +91,15 @@ func askSettings(ctx context.Context, s *cmdkit.Session) (member api.ClusterSett
 	return member, "", err
 }
 
-// hasSecrets is false if the caller cannot list them. belfry cluster status then names a node without their key.
-func hasSecrets(ctx context.Context, s *cmdkit.Session) bool {
+// usesSecretsKey is false if the caller cannot list secrets. belfry cluster status then names a node without their key.
+func usesSecretsKey(ctx context.Context, s *cmdkit.Session) bool {
 	raw, err := s.Conn.Ask(ctx, "secret", "list", struct{}{})
 	if err != nil {
 		return false
 	}
 
 	list, err := lenient.Decode[api.Secrets](raw)
-	return err == nil && len(list.Secrets) > 0
+	return err == nil && (len(list.Secrets) > 0 || list.KeyID != "")
 }
 
 // joining says how to start another node.

@@ -1,7 +1,7 @@
 // The data of a function as a form, or as JSON. The JSON text is the only state: a field rewrites its own key and no other.
 import type { ComponentChildren } from "preact"
 import { useLayoutEffect, useRef, useState } from "preact/hooks"
-import { type ApiError, type Data, failure } from "./api"
+import { ApiError, type Data, failure } from "./api"
 import { DataRow } from "./data-row"
 import { type Members, readMembers, straightened, writeMembers } from "./json-text"
 import { missingIn, useParameters } from "./parameters"
@@ -166,6 +166,13 @@ interface FieldProps {
   changed?: (text: string) => void
   readOnly?: boolean
   error?: ApiError
+}
+
+/** Refuses the data of a copy while it has a mask of the original. The function would get the mask. */
+export function checkCopied(text: string, original?: { masked?: string[] }) {
+  if (original?.masked?.includes("data") && text.includes("***")) {
+    throw new ApiError("invalid", "A copy does not get the secrets of its original: write the true value in place of ***.", "data")
+  }
 }
 
 /** The field "data" of a Form. */

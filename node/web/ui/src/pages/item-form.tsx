@@ -1,7 +1,7 @@
 // The form for a new item, or for one to change.
 import { useState } from "preact/hooks"
 import { ask, type Item } from "../api"
-import { DataField } from "../data-form"
+import { checkCopied, DataField } from "../data-form"
 import { changed, checkDue, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useUpdate, UserField, ZoneField } from "../fields"
 import { now } from "../live"
 import { Field, type Fields, Form, InputField, readData, say, useHeading } from "../parts"
@@ -46,6 +46,7 @@ export function ItemForm({ item: latest, like }: { item?: Item; like?: Item }) {
       say("Saved")
       return close()
     }
+    checkCopied(fields.data!, like)
     const made = await ask<Item>("item.create", { ...read(fields), time_zone: fields.time_zone })
     say(`${made.name} is scheduled`)
     replace("/items/" + made.id)

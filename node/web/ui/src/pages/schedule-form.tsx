@@ -1,7 +1,7 @@
 // The form for a new schedule, or for one to change.
 import { useEffect, useState } from "preact/hooks"
 import { ask, type ApiError, type Ref, type Trigger } from "../api"
-import { DataField } from "../data-form"
+import { checkCopied, DataField } from "../data-form"
 import { changed, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useNames, useUpdate, UserField, ZoneField } from "../fields"
 import { now, useAnswer } from "../live"
 import { ErrorNote, Field, type Fields, Form, InputField, readData, say, sentenceOf, useHeading } from "../parts"
@@ -64,6 +64,7 @@ export function ScheduleForm({ trigger, like }: { trigger?: Trigger; like?: Trig
       say("Saved")
       return close()
     }
+    checkCopied(fields.data!, from)
     const made = await ask<Trigger>("trigger.create", read(fields))
     say(`${made.name} is scheduled`)
     replace("/schedules/" + made.id)

@@ -52,6 +52,7 @@ function useDraftParameters(f: Func, draft?: string): Parameter[] | undefined {
 
 export function Try({ f, draft, failed }: TryProps) {
   const [typed, setTyped] = useKept<string>("data for " + f.id)
+  const [dataOf, setDataOf] = useKept<string>("masked data for " + f.id) // the run from which it was copied
   const last = useAnswer<Page<Run>>("run.list", { function: f.id, in_stats: true, limit: 1, data: true }).value?.records[0]
   const [tried, setTried] = useState<{ id: string; code: string }>()
   const form = useRef<HTMLFormElement>(null)
@@ -59,6 +60,10 @@ export function Try({ f, draft, failed }: TryProps) {
   const data = typed ?? "{}" // never that of a real run unasked: a try would mail its customer again
   const lastData = onlyArguments(last?.data)
   const offered = last && !isEncoded(last.data) && Object.keys(lastData).length > 0 && json(lastData)
+  const copy = (text: string) => {
+    setTyped(text)
+    setDataOf(last?.masked?.includes("data") ? last.id : undefined)
+  }
   const run = async () => {
     setTried(undefined)
     if (!form.current!.reportValidity()) return
@@ -66,7 +71,7 @@ export function Try({ f, draft, failed }: TryProps) {
     const input = readData(data)
     const code = draft ?? f.code
     try {
-      const { id } = await startTest(f, input, draft)
+      const { id } = await startTest(f, input, draft, data.includes("***") ? dataOf : undefined)
       setTried({ id, code })
     } catch (error) {
       failed?.(problemOf(failure(error)), code)
@@ -81,7 +86,7 @@ export function Try({ f, draft, failed }: TryProps) {
       </form>
       <p class="buttons">
         <Action shortcut="Ctrl Enter" act={run}>{draft === undefined ? "Run" : "Run the draft"} <kbd>Ctrl ↵</kbd></Action>
-        {offered && data !== offered && <button type="button" onClick={() => setTyped(offered)}>Use the data of the last run</button>}
+        {offered && data !== offered && <button type="button" onClick={() => copy(offered)}>Use the data of the last run</button>}
         <Help page="functions" />
       </p>
       {draft !== undefined && <p class="soft">This does not save the draft. Schedules and items keep version {f.version}.</p>}
