@@ -1,6 +1,29 @@
 package service
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/eventlog"
+)
+
+func TestASenderNamesConfidentialArgumentsBeforeTheFunctionHasThem(t *testing.T) {
+	withSecretStory(t, func(s *secretStory) {
+		const create = `item.create {"name":"a","function":"hello","after":"1d","data":{"pin":"CODE","n":1,"_confidential":["pin"]}}`
+
+		s.eventLevel.Store(eventlog.LevelSafeDefaults - 1)
+		s.tell(create + ` => upgrade_pending`)
+
+		s.eventLevel.Store(eventlog.LevelSafeDefaults)
+		s.tell(`function.update {"id":"reset","confidential":[]}`)
+		s.tell(create + ` => {"data":{"pin":"***","n":1,"_confidential":null}}`)
+	})
+}
+
+func TestAConfidentialArgumentCannotBeAFile(t *testing.T) {
+	withSecretStory(t, func(s *secretStory) {
+		s.tell(`item.create {"name":"a","function":"reset","after":"1d","data":{"code":{"belfry_file":"fil_1"}}} => invalid data`)
+	})
+}
 
 func TestTheSettingConfidential(t *testing.T) {
 	tell(t, map[string]story{

@@ -61,7 +61,7 @@ func (s *search) otherCalls(at jsontext.Pointer, value jsontext.Value) {
 
 // signature finds the arguments in a signature of f. Celery may put others before the positional ones, such as a result.
 func (s *search) signature(f *eventlog.FunctionSpec, at jsontext.Pointer, members map[string]jsontext.Value) {
-	s.named(f, at.AppendToken("kwargs"), membersOf(members["kwargs"]))
+	s.named(f.Confidential, at.AppendToken("kwargs"), membersOf(members["kwargs"]))
 
 	isImmutable := members["immutable"].Kind() == jsontext.KindTrue
 	parameters := len(signature.Positional(f.Task))
@@ -115,7 +115,7 @@ func argumentsInBody(f *eventlog.FunctionSpec, body jsontext.Value) (arguments [
 	}
 
 	inner := search{parts: Parts{}}
-	inner.named(f, "/kwargs", membersOf(argsAndKwargs[1]))
+	inner.named(f.Confidential, "/kwargs", membersOf(argsAndKwargs[1]))
 	for n, value := range elementsOf(argsAndKwargs[0]) {
 		inner.positional(f, n, element("/args", n), value)
 	}

@@ -4,6 +4,7 @@
 package confidential
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -83,7 +84,7 @@ type search struct {
 // ownCall finds the arguments of the job itself.
 func (s *search) ownCall(f *eventlog.FunctionSpec, data jsontext.Value) {
 	members := membersOf(data)
-	s.named(f, "", members)
+	s.named(f.Confidential, "", members)
 	if !f.IsTask() {
 		return
 	}
@@ -103,12 +104,12 @@ func (s *search) ownCall(f *eventlog.FunctionSpec, data jsontext.Value) {
 		s.positional(f, len(labels)+n, element(at.AppendToken("args"), n), value)
 	}
 
-	s.named(f, at.AppendToken("kwargs"), membersOf(envelope["kwargs"]))
+	s.named(f.Confidential, at.AppendToken("kwargs"), membersOf(envelope["kwargs"]))
 	s.encoded(f, at, envelope)
 }
 
-func (s *search) named(f *eventlog.FunctionSpec, at jsontext.Pointer, members map[string]jsontext.Value) {
-	for _, name := range f.Confidential {
+func (s *search) named(names []string, at jsontext.Pointer, members map[string]jsontext.Value) {
+	for _, name := range names {
 		for _, key := range []string{name, djangoPrefix + name} {
 			if value := members[key]; value != nil {
 				s.parts[at.AppendToken(key)] = []Argument{{Name: name, Value: value}}
@@ -133,6 +134,16 @@ func (s *search) doubt(at jsontext.Pointer) {
 	if _, isKnown := s.parts[at]; !isKnown {
 		s.parts[at] = nil
 	}
+}
+
+// With returns the parts of both, and may change p.
+func (p Parts) With(other Parts) Parts {
+	if p == nil {
+		return other
+	}
+
+	maps.Copy(p, other)
+	return p
 }
 
 // Within says whether a part is below a value.

@@ -60,7 +60,7 @@ func withSecrets(mask secretmask.Mask, secrets []wire.Secret) secretmask.Mask {
 
 // Concerns says whether JSON may have something to encrypt.
 func (in *Intake) Concerns(text []byte) bool {
-	return in.declared || unmask.Encrypter{Secrets: in.secrets}.HasSecret(text)
+	return in.declared || eventlog.HasConfidentialNames(text) || unmask.Encrypter{Secrets: in.secrets}.HasSecret(text)
 }
 
 // Key returns the key with which something was encrypted, or nil.
@@ -82,16 +82,25 @@ func (in *Intake) Arguments(to Target, data jsontext.Value) (jsontext.Value, err
 }
 
 func (in *Intake) arguments(secrets secretmask.Mask, to Target, data jsontext.Value) (jsontext.Value, error) {
-	parts, err := in.confidentialParts(to, data)
+	var parts confidential.Parts
+	if to.Function != "" {
+		data, parts = confidential.CutNames(data)
+	}
+
+	declared, err := in.confidentialParts(to, data)
 	if err != nil {
 		return nil, err
 	}
 
+	parts = parts.With(declared)
 	in.foundConfidential = in.foundConfidential || len(parts) > 0
 
 	data, err = unmask.Encrypter{Secrets: secrets, Key: in.needKey}.Parts(parts, data)
 	if errors.Is(err, unmask.ErrSecretInName) {
 		return nil, api.Errorf(api.Invalid, "data", "the name of an argument contains a secret, and only values can be encrypted: pass the secret as a value")
+	}
+	if errors.Is(err, unmask.ErrConfidentialFile) {
+		return nil, api.Errorf(api.Invalid, "data", "a confidential argument has a file or a large value, and Belfry cannot encrypt files: pass it by name in another argument")
 	}
 	return data, err
 }

@@ -1,22 +1,23 @@
 package unmask
 
 import (
+	"bytes"
+	"errors"
 	"strconv"
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/internal/confidential"
-	"github.com/belfryhq/belfry/projection"
 )
 
-// Call encrypts the secrets and the confidential arguments in the data of a job of f, which may be nil. It takes the place of
-// Arguments, since a second pass would encrypt the references of the first.
-func (e Encrypter) Call(state *projection.State, f *eventlog.FunctionSpec, data jsontext.Value) (jsontext.Value, error) {
-	return e.Parts(confidential.Find(state, f, data), data)
-}
+// fileField begins the reference to an attached file. That to a large value has it too.
+const fileField = `"belfry_file":`
 
-// Parts is Call for a caller that has found the confidential parts.
+// ErrConfidentialFile says that a confidential argument refers to a file, which is plain text.
+var ErrConfidentialFile = errors.New("a confidential argument has a file")
+
+// Parts encrypts the secrets and the confidential parts in the data of a job. It takes the place of Arguments, since a second
+// pass would encrypt the references of the first.
 func (e Encrypter) Parts(parts confidential.Parts, data jsontext.Value) (jsontext.Value, error) {
 	if len(parts) == 0 || !data.IsValid() {
 		return e.Arguments(data, nil)
@@ -48,6 +49,14 @@ func (e Encrypter) withParts(parts confidential.Parts, at jsontext.Pointer, valu
 func (e Encrypter) part(arguments []confidential.Argument, value jsontext.Value) (jsontext.Value, error) {
 	if value.Kind() == jsontext.KindNull {
 		return value, nil
+	}
+
+	// An item keeps only the files whose references Belfry can read.
+	if len(arguments) == 0 && bytes.HasPrefix(value, []byte("{"+fileField)) {
+		return e.Value(value)
+	}
+	if bytes.Contains(value, []byte(fileField)) {
+		return nil, ErrConfidentialFile
 	}
 
 	p := e.patchOf(string(value))

@@ -8,6 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/internal/confidential"
 	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -71,7 +72,8 @@ func TestConfidentialArgumentsAreEncryptedWhereverAMessageHasThem(t *testing.T) 
 		{"in a link of a pickle", "other", encoded("\x80reset493817", ""), encoded("***", ""), false},
 		{"in no link of a pickle", "other", encoded("\x80other493817", ""), encoded("\x80other493817", ""), false},
 	} {
-		stored, err := encrypter.Call(state, &state.FunctionByRef(c.task, false).FunctionSpec, []byte(c.data))
+		parts := confidential.Find(state, &state.FunctionByRef(c.task, false).FunctionSpec, []byte(c.data))
+		stored, err := encrypter.Parts(parts, []byte(c.data))
 		if got := string(encrypted.Mask(stored)); err != nil || got != c.shown {
 			t.Errorf("%s: people see %s, want %s: %v", c.name, got, c.shown, err)
 		}
