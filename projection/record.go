@@ -92,6 +92,9 @@ func (f *Function) apply(e *eventlog.Event) {
 		if len(f.Files) == 0 {
 			f.Files = nil // an update removes them with an empty object
 		}
+		if len(f.Confidential) == 0 {
+			f.Confidential = nil // as the store reads it
+		}
 	}
 	if f.Version != before.Version {
 		f.VersionDate, f.VersionBy = e.Time, e.Actor
