@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
 )
 
 func TestASenderNamesConfidentialArgumentsBeforeTheFunctionHasThem(t *testing.T) {
@@ -22,6 +23,18 @@ func TestASenderNamesConfidentialArgumentsBeforeTheFunctionHasThem(t *testing.T)
 func TestAConfidentialArgumentCannotBeAFile(t *testing.T) {
 	withSecretStory(t, func(s *secretStory) {
 		s.tell(`item.create {"name":"a","function":"reset","after":"1d","data":{"code":{"belfry_file":"fil_1"}}} => invalid data`)
+	})
+}
+
+func TestEncryptingTheDataOfAScheduleIsNoManualChange(t *testing.T) {
+	withSecretStory(t, func(s *secretStory) {
+		const fields = `"name":"nightly","cron_schedule":"@every 1h","function":"reset","data":{"code":"CODE"}`
+
+		hashes := api.Fields{"data": []byte(withValues(`{"code":"CODE"}`))}.Hashes()
+		applied := api.JSON(api.Applied{Project: "shop", File: "belfry.toml", Stored: hashes})
+
+		masked := api.Fields{"data": []byte(`{"code":"***"}`)}.Hashes()
+		s.tell(`trigger.create {` + fields + `,"applied":` + string(applied) + `} => {"applied":{"stored":` + string(api.JSON(masked)) + `}}`)
 	})
 }
 

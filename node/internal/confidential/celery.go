@@ -47,7 +47,7 @@ func (s *search) otherCalls(at jsontext.Pointer, value jsontext.Value) {
 		case called:
 			s.signature(f, at, members)
 		case mapped:
-			s.doubt(at.AppendToken("it"))
+			s.parts[at.AppendToken("it")] = mappedArguments(f, members["it"])
 		}
 	}
 
@@ -81,6 +81,18 @@ func (s *search) signature(f *eventlog.FunctionSpec, at jsontext.Pointer, member
 	}
 }
 
+// mappedArguments returns the confidential arguments in the values of a map. In a starmap, each value is a list of arguments.
+func mappedArguments(f *eventlog.FunctionSpec, values jsontext.Value) (arguments []Argument) {
+	for _, value := range elementsOf(values) {
+		call := elementsOf(value)
+		if call == nil {
+			call = []jsontext.Value{value}
+		}
+		arguments = append(arguments, argumentsOf(f, call, nil)...)
+	}
+	return arguments
+}
+
 // encoded adds the body of a message if it may have a confidential argument, and the sender's description of its arguments.
 func (s *search) encoded(f *eventlog.FunctionSpec, at jsontext.Pointer, envelope map[string]jsontext.Value) {
 	if envelope["body"] == nil {
@@ -108,15 +120,18 @@ func (s *search) encoded(f *eventlog.FunctionSpec, at jsontext.Pointer, envelope
 }
 
 // argumentsInBody returns the confidential arguments of the task itself, if the body is plain JSON.
-func argumentsInBody(f *eventlog.FunctionSpec, body jsontext.Value) (arguments []Argument) {
+func argumentsInBody(f *eventlog.FunctionSpec, body jsontext.Value) []Argument {
 	argsAndKwargs := elementsOf(body)
 	if len(argsAndKwargs) < 2 {
 		return nil
 	}
+	return argumentsOf(f, elementsOf(argsAndKwargs[0]), membersOf(argsAndKwargs[1]))
+}
 
+func argumentsOf(f *eventlog.FunctionSpec, args []jsontext.Value, kwargs map[string]jsontext.Value) (arguments []Argument) {
 	inner := search{parts: Parts{}}
-	inner.named(f.Confidential, "/kwargs", membersOf(argsAndKwargs[1]))
-	for n, value := range elementsOf(argsAndKwargs[0]) {
+	inner.named(f.Confidential, "/kwargs", kwargs)
+	for n, value := range args {
 		inner.positional(f, n, element("/args", n), value)
 	}
 

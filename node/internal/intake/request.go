@@ -104,8 +104,10 @@ func (in *Intake) Item(request jsontext.Value, stored Stored) (jsontext.Value, e
 // Trigger encrypts a request to create, to update or to run a schedule.
 func (in *Intake) Trigger(request jsontext.Value, stored Stored) (jsontext.Value, error) {
 	o := readObject(request)
+	given := o.fields["data"]
 
 	_, err := in.job(o, cmp.Or(o.function(), stored.Function), stored)
+	o.correctApplied(given)
 	return o.json(), err
 }
 

@@ -63,7 +63,7 @@ func TestConfidentialArgumentsAreEncryptedWhereverAMessageHasThem(t *testing.T) 
 		{"in an immutable link", "other", link(`"immutable":true,"args":["a","493817"]`), link(`"immutable":true,"args":["a","***"]`), true},
 		{
 			"in a chunk", "other",
-			`{"task":{"task":"reset","subtask_type":null},"it":[["a","493817"]]}`, `{"task":{"task":"reset","subtask_type":null},"it":"***"}`, false,
+			`{"task":{"task":"reset","subtask_type":null},"it":[["a","493817"]]}`, `{"task":{"task":"reset","subtask_type":null},"it":"***"}`, true,
 		},
 		{
 			"in an encoded body", "reset",
