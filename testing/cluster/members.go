@@ -210,6 +210,13 @@ func (m *Members) Executor(name string, args ...string) *Process {
 	}
 }
 
+// AppExecutor prepares an executor of an application that knows all nodes.
+func (m *Members) AppExecutor(name, module string, args ...string) *Process {
+	e := m.Executor(name, args...)
+	e.line = []string{"exec", "--nats", m.URL(), "--data", e.Dir, "--name", name, "--app", module}
+	return e
+}
+
 // Conn connects to NATS with the addresses of all nodes.
 func (m *Members) Conn() *nats.Conn {
 	m.t.Helper()
