@@ -1,0 +1,1 @@
+import"./chunk-EWLMV45O.js";

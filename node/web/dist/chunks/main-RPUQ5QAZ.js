@@ -1,1 +1,0 @@
-import"./chunk-GP7PYHRR.js";

@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-GB4JRQZ4.js";import"./chunk-FN7WP5BS.js";import"./chunk-PFGFGN7M.js";import"./chunk-F7NOBV6H.js";import"./chunk-3L2KODDN.js";import"./chunk-CVEBL3JI.js";import"./chunk-GWXBOKFS.js";import"./chunk-2N6QXK52.js";import"./chunk-BOCVSHBN.js";import"./chunk-GP7PYHRR.js";export{r as Rules,m as counted};
