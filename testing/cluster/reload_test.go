@@ -104,7 +104,7 @@ func TestAReloadRenewsVariablesAndInterruptsNoRun(t *testing.T) {
 		busy = must[api.Run](t)(c.GetRun(wait.Context(t), busy.ID))
 		return busy.Finished != 0
 	})
-	if busy.Attempt != 1 || string(busy.Result) != `"first-value"` {
+	if busy.Attempt != 1 || string(busy.Result) != `"FIRST-VALUE"` {
 		t.Errorf("attempt %d has returned %s, want the first attempt with the old value", busy.Attempt, busy.Result)
 	}
 	wantTokens("second-value", "reload")
