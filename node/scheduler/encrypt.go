@@ -124,7 +124,10 @@ func (q *questions) answerNeedsKey(ask wire.CallbackRequest, reply *wire.Callbac
 		}
 	})
 
-	reply.Answer = wire.CallbackResult{NeedsKey: true}
+	// An executor of 0.7.0 knows only the error. It must not take the answer for a success.
+	refusal := &wire.CallbackError{Code: string(intake.ErrNoKey.Code), Message: intake.ErrNoKey.Message}
+	reply.Answer = wire.CallbackResult{NeedsKey: true, Error: refusal}
+
 	_, err := q.decider.look(func(state *projection.State) { reply.Epoch = state.Cluster().Leader.Seq })
 	return err == nil
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/internal/intake"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -50,7 +52,7 @@ func TestScheduleEncryptsTheSecretsThatItsExecutorNames(t *testing.T) {
 		writeKey := h.nameKeyFile()
 		item := wire.Item{Name: "visit " + siteValue, Function: []byte(`"hello"`), After: "1d", Data: []byte(siteData)}
 
-		if reply := client.schedule(r, "local", item, withSiteSecret); !reply.Answer.NeedsKey {
+		if reply := client.schedule(r, "local", item, withSiteSecret); !reply.Answer.NeedsKey || reply.Answer.Error == nil {
 			t.Fatalf("without a key: %+v", reply.Answer)
 		}
 		h.wantAwaitingKey(1)
@@ -155,5 +157,25 @@ func TestCallsThatOutgrowAnEventAreStaged(t *testing.T) {
 		}
 		h.wantNoSiteInLog()
 		h.judge()
+	})
+}
+
+func TestTheOutboxEncryptsSecretsAndTheArgumentsOfANewTask(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		writeKey := h.nameKeyFile()
+		h.serveTasks(wire.Task{Name: "reset", Settings: api.Fields{"confidential": api.JSON([]string{"code"})}})
+
+		row := wire.OutboxRow{ID: "sci_0123456789abcdef", Item: `{"name":"a","function":"reset","after":"1d","data":{"code":"` + siteValue + `"}}`}
+		relay := func(m *wire.CallbackRequest) { m.Outbox = []wire.OutboxRow{row} }
+		reply := h.scheduleClient("app").schedule(wire.Run{Stream: streamID, Incarnation: "i1"}, "app", wire.Item{}, relay)
+
+		if refusal := reply.Answer.Response.Refused[row.ID]; !strings.Contains(refusal, "secrets.key") {
+			t.Errorf("without a key, the row is refused with %q", refusal)
+		}
+
+		writeKey()
+		if item, err := h.Intake(nil).Item([]byte(row.Item), intake.Stored{}); err != nil || !encrypted.In(item) {
+			t.Errorf("the first send is %s, %v", item, err)
+		}
 	})
 }

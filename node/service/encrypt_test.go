@@ -8,7 +8,9 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
@@ -209,5 +211,21 @@ func TestDataIsStoredAsItComesBesideAnEarlierRelease(t *testing.T) {
 
 		c.tellLine(withValues(`function.run {"id":"hello","data":{"k":"KEY"}} => {"data":{"k":"KEY"}}`), storyIDs{})
 		c.tellLine(`function.run {"id":"hello","data":{"k":"***[belfry:0:ab:AAAA]"}} => upgrade_pending`, storyIDs{})
+	})
+}
+
+func TestEnqueueEncryptsTheSecretsThatItsExecutorNames(t *testing.T) {
+	withRunByHand(t, func(r *byHand) {
+		r.claim()
+		from := command.RunningAttempt{Run: r.id, Attempt: r.attempt, Executor: "x1", Incarnation: "i1"}
+		item := wire.Item{
+			Operation: "item.create_many", RequestID: "1", Secrets: []wire.Secret{{Name: "code", Value: resetCode}},
+			Data: []byte(withValues(`{"items":[{` + itemTomorrow + `,"data":{"text":"code CODE"}}]}`)),
+		}
+
+		response, err := r.leader.Enqueue(r.t.Context(), from, item)
+		if !strings.Contains(string(response), `"code ***"`) || strings.Contains(r.wholeLog(), resetCode) {
+			t.Errorf("the response is %s, %v", response, err)
+		}
 	})
 }
