@@ -2,6 +2,8 @@ package confidential
 
 import (
 	"bytes"
+	"compress/zlib"
+	"io"
 	"maps"
 	"slices"
 
@@ -15,6 +17,9 @@ import (
 
 // signatureField is in each signature that Celery has written.
 const signatureField = `"subtask_type"`
+
+// inflatedBytesMax bounds the work for one message. A larger body is encrypted unread.
+const inflatedBytesMax = 4 << 20
 
 func mayHaveOtherCalls(data jsontext.Value) bool {
 	isEncoded := bytes.Contains(data, []byte(`"content_encoding"`)) && bytes.Contains(data, []byte(signature.Envelope))
@@ -99,13 +104,11 @@ func (s *search) encoded(f *eventlog.FunctionSpec, at jsontext.Pointer, envelope
 		return
 	}
 
-	var body []byte
-	_ = json.Unmarshal(envelope["body"], &body) // a large one is in a file
 	headers := membersOf(envelope["headers"])
+	body, isReadable := bodyOf(envelope["body"], textOf(headers["compression"]) != "")
 
-	isCompressed := textOf(headers["compression"]) != ""
 	mayCall := func(other *eventlog.FunctionSpec) bool {
-		return isCompressed && body != nil || bytes.Contains(body, []byte(other.Task.Name))
+		return !isReadable || bytes.Contains(body, []byte(other.Task.Name))
 	}
 	if len(f.Confidential) == 0 && !slices.ContainsFunc(s.tasks, mayCall) {
 		return
@@ -117,6 +120,22 @@ func (s *search) encoded(f *eventlog.FunctionSpec, at jsontext.Pointer, envelope
 			s.doubt(at.AppendToken("headers").AppendToken(name))
 		}
 	}
+}
+
+// bodyOf returns the bytes of a body, or none for one in a file. Of all compressions, it reads only the transport's own.
+func bodyOf(value jsontext.Value, isCompressed bool) (body []byte, isReadable bool) {
+	_ = json.Unmarshal(value, &body) // the sender checks a body before it uploads it
+	if !isCompressed || body == nil {
+		return body, true
+	}
+
+	reader, err := zlib.NewReader(bytes.NewReader(body))
+	if err != nil {
+		return nil, false
+	}
+
+	body, err = io.ReadAll(io.LimitReader(reader, inflatedBytesMax))
+	return body, err == nil && len(body) < inflatedBytesMax
 }
 
 // argumentsInBody returns the confidential arguments of the task itself, if the body is plain JSON.

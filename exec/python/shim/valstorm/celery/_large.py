@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Callable
 
+from kombu import compression
 from kombu.exceptions import OperationalError
 
 from valstorm import _large
@@ -69,8 +70,9 @@ def _may_be_confidential(field: _upload.Field, envelope: Record, task: str, name
 
     if field.parent is envelope and field.name == "body":
         body = base64.b64decode(value)
-        is_compressed = bool(envelope.get("headers", {}).get("compression"))
-        return is_own or is_compressed or any(other.encode() in body for other in names)
+        if method := envelope.get("headers", {}).get("compression"):
+            body = compression.decompress(body, method)
+        return is_own or any(other.encode() in body for other in names)
 
     text = compact(value)
     return is_own or any('"task":' + compact(other) in text for other in names)

@@ -58,6 +58,15 @@ def digest(text, **others):
 
 
 @app.task(bind=True)
+def reset(self, email, code, then=None):
+    if code is None:
+        raise self.retry([email, then[::-1]], {"then": None}, countdown=0)
+
+    print("sending", code)
+    return code[::-1]
+
+
+@app.task(bind=True)
 def echo(self, first=None, current_user=None, *args, **kwargs):
     return ascii((list(self.request.args), self.request.kwargs))
 
