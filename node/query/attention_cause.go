@@ -70,7 +70,7 @@ func (s *survey) explainHeld(p *present, job *projection.Job, held *api.Held) *a
 		a.Remedy = "belfry secret list"
 		if p.live.HeldBySecrets(p.state.EffectiveFunction(job)) == nil {
 			a.Message = "a secret in the run's data or steps cannot be decrypted; add the missing key to secrets.key, and the run continues"
-			a.Remedy = "belfry cluster status"
+			a.Remedy = "belfry run get " + job.RunID()
 		}
 	case api.HeldPreparing:
 		explainPackages(p, job, held.Error, a)

@@ -125,6 +125,15 @@ func TestAnExportGivesTheSameFields(t *testing.T) {
 	}
 }
 
+func TestExportRefusesDataWithASecret(t *testing.T) {
+	setting.Long(t)
+	r := nightly(t)
+	r.ask("secret.set", `{"name": "TOKEN", "value": "tok-4711-0815"}`)
+	r.run(0, `trigger update nightly --data {"key":"tok-4711-0815"}`)
+
+	r.run(1, "export .", "nothing was written", `the data of the trigger "nightly"`)
+}
+
 func TestExportNamesAgainAfterAManualChangeOfTheKey(t *testing.T) {
 	setting.Long(t)
 	r := shop(t)

@@ -165,6 +165,8 @@ class Messages(Case):
         belfry.schedule("shop.typed", after="1d")
         belfry.rule.create(name="hook", subject="hook", function="shop.note", after="1d")
         belfry.message.send(subject="hook", data={"_celery": {"id": "forged", "args": ["forged"]}})
+        belfry.ask("secret.set", name="TOKEN", value="tok-4711-0815")
+        note.apply_async(["tok-4711-0815"], countdown=86400)
         self.addCleanup(belfry.run.cancel_many, status="Queued", moved=True)
 
         output = self.move()
@@ -178,6 +180,7 @@ class Messages(Case):
         self.assertIn("left 1 of shop.sleeper: it waits in a step", output)
         self.assertIn("left 1 of shop.typed: it is no Celery task", output)
         self.assertIn("left 1 of shop.note: its data has _celery", output)
+        self.assertIn("left 1 of shop.note: it has a secret", output)
 
     def test_a_moved_successor_of_a_schedule_needs_no_attention(self):
         belfry.wait(belfry.trigger.run("delayed"), PATIENCE)
