@@ -15,7 +15,6 @@ type Uploaded struct {
 	Next int64  `json:"next"`                 // until then, the offset of the part that Belfry needs; 0 again after a failover
 	// Scoped says that the token is only for some functions. It cannot send a Celery message that inflates to more than 4 MiB.
 	Scoped bool `json:"scoped,omitzero"`
-	// Confidential has the confidential arguments by the names of their tasks. A sender must not upload these. Only the response
-	// to an empty value has it. It is a pointer so that responses stay comparable.
+	// Confidential lists the confidential arguments by the names of their tasks, in the response to an empty value.
 	Confidential *map[string][]string `json:"confidential,omitzero"`
 }

@@ -82,6 +82,7 @@ func typesOutsideTheCatalogue() map[string]string {
 		"ExecutorStopped":    "the leader stores an interruption or ExecutorLost instead",
 		"Declined":           "the run waits for another version of its task",
 		"Mismatch":           "it becomes InvalidArguments, InvalidResult or a TypeError",
+		"SecretRefused":      "it becomes ResultNotJSON, InvalidResult or a TypeError",
 		"TaskFailed":         "a handle raises it in the program that has enqueued",
 		"OwnError":           "it is only a base class",
 		"Unsupported":        "it becomes a warning about a beat entry, outside of runs",

@@ -3931,7 +3931,7 @@ class Uploaded(TypedDict):
     scoped: NotRequired[bool]
     """true if the token is only for some functions. It cannot send a Celery message that inflates to more than 4 MiB"""
     confidential: NotRequired[dict[str, list[str]]]
-    """has the confidential arguments by the names of their tasks. A sender must not upload these. Only the response to an empty value has it. It is a pointer so that responses stay comparable"""
+    """lists the confidential arguments by the names of their tasks, in the response to an empty value"""
 
 class UserDeleted(TypedDict):
     """UserDeleted is the response of user.delete."""
