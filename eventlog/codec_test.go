@@ -213,8 +213,8 @@ func TestDecodeOf(t *testing.T) {
 	}
 	wantEvents(t, got, want)
 	// It ignores events of other records that contain the id.
-	if got, err = eventlog.DecodeOf(encode(t, all...), "fun_01jxs7e8000000000000000001"); err != nil || len(got) != 20 {
-		t.Errorf("got %d events, %v, want the function's own 20", len(got), err)
+	if got, err = eventlog.DecodeOf(encode(t, all...), "fun_01jxs7e8000000000000000001"); err != nil || len(got) != 21 {
+		t.Errorf("got %d events, %v, want the function's own 21", len(got), err)
 	}
 }
 
