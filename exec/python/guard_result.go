@@ -12,7 +12,7 @@ import (
 
 // maskStep masks the result of a step. It refuses a secret if the leader would give a replay the masked result.
 func (s *screen) maskStep(step *wire.Step) *leakError {
-	step.Unmasked = nil // forged
+	step.Unmasked = nil                                           // forged
 	if s.guard.None() || len(step.Result) > wire.ResultBytesMax { // storeStep refuses a larger one
 		return nil
 	}

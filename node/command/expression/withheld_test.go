@@ -142,9 +142,9 @@ func TestASecretInATemplatePassesOn(t *testing.T) {
 	scope := expression.NewScope("", []byte(`{"n":2}`))
 
 	for text, want := range map[string]string{
-		"event.n }}?key=" + secret + "&{{ 1":            `"2?key=<0>&1"`,
-		"event.key ?? 'Bearer " + secret + "'":          `"Bearer <0>"`,
-		"toBase64('ann:" + secret + "')":                "",
+		"event.n }}?key=" + secret + "&{{ 1":             `"2?key=<0>&1"`,
+		"event.key ?? 'Bearer " + secret + "'":           `"Bearer <0>"`,
+		"toBase64('ann:" + secret + "')":                 "",
 		`'\\x2a` + strings.TrimPrefix(secret, "*") + "'": "",
 	} {
 		if got, err := fillWithSecrets(t, scope, text); got != want {
