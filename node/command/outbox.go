@@ -119,3 +119,8 @@ func (c outboxItem) user(state *projection.State) (string, error) {
 	}
 	return user, nil
 }
+
+// OutboxUser returns the user who creates the items of a task's rows, or "".
+func OutboxUser(state *projection.State, f *projection.Function) string {
+	return state.UserOrSuccessor(creatorOfTask(state, f))
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -23,25 +24,36 @@ func (h *items) get(ctx context.Context, r *request, in api.ItemGet) (any, error
 	return item, h.decrypt(r, item)
 }
 
-// decrypt gives the true data and result of a task to its caller: the user who has created the item.
+// decrypt gives the true data and result of a task to its caller: the user who has created the item. A row of an outbox names
+// no sender, so a token for the task's function stands for the user of such rows.
 func (h *items) decrypt(r *request, item *api.Item) error {
 	var job projection.Job
 	isTask := false
+	outboxUser := ""
 
 	err := h.scheduler.Look(func(state *projection.State) {
 		if found := state.Job(item.ID); found != nil {
 			job = found.Copy()
 			f := state.FunctionOf(found)
 			isTask = f != nil && f.IsTask()
+
+			if isTask {
+				outboxUser = command.OutboxUser(state, f)
+			}
 		}
 	})
+
+	mayBeOfOutbox := item.CreatedBy == outboxUser
+	isCaller := item.CreatedBy == r.user || mayBeOfOutbox && r.token.Functions != nil // get has checked its functions
 
 	switch {
 	case err != nil:
 		return err
 	case !isTask:
 		return api.Errorf(api.Forbidden, "decrypt", "%s contains a secret, which Belfry decrypts only for the handle of a task: use valstorm.call", item.ID)
-	case item.CreatedBy != r.user || item.Rule.ID != "":
+	case !isCaller && mayBeOfOutbox && item.Rule.ID == "":
+		return api.Errorf(api.Forbidden, "decrypt", "%s contains a secret, which only its sender may read: use a token of the user %s, or one with --functions", item.ID, item.CreatedBy)
+	case !isCaller || item.Rule.ID != "":
 		return api.Errorf(api.Forbidden, "decrypt", "%s contains a secret, which only its creator may read: use a token of the user %s", item.ID, item.CreatedBy)
 	case !h.mayCreate(r):
 		return api.Errorf(api.Forbidden, "decrypt", "%s contains a secret, which only a sender may read: use a token that may also call item.create", item.ID)

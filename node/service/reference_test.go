@@ -74,6 +74,30 @@ func TestOnlyTheCreatorOfATaskGetsItsTrueValues(t *testing.T) {
 	})
 }
 
+func TestATokenForATaskGetsTheTrueValuesOfItsOutbox(t *testing.T) {
+	withReferences(t, func(c *testCluster, _ string) {
+		c.lines(`user.create {"id":"carl"}
+			carl:item.create {"name":"n","key":"carl","function":"mail","after":"1h","data":` + tokenData + `}`)
+		tokens := &payroll{c, "a", strings.NewReplacer()}
+
+		for _, test := range []struct {
+			token, key string
+			isGiven    bool
+		}{
+			{`"functions":["mail"]`, "task", true}, // of the function's creator, as a row's item is
+			{`"functions":["mail"]`, "carl", false},
+			{`"functions":["hello"]`, "task", false},
+			{`"functions":["mail"],"only":["item.get"]`, "task", false},
+			{`"only":["item.get","item.create"]`, "task", false},
+		} {
+			got, err := tokens.token("bob", test.token)("item.get", "", `{"key":"`+test.key+`","decrypt":true}`)
+			if strings.Contains(got, tokenValue) != test.isGiven {
+				c.t.Errorf("%+v gets %s, %v", test, got, err)
+			}
+		}
+	})
+}
+
 func TestAfterARekeyNoDataNeedsTheOldKey(t *testing.T) {
 	withReferences(t, func(c *testCluster, old string) {
 		c.lines(`rule.get {"name":"broken"} => {"id":"$rule"}
