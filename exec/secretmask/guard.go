@@ -13,8 +13,8 @@ import (
 
 var (
 	// settingName matches the usual names of plain settings. The guide of secrets has the same list.
-	settingName = regexp.MustCompile(`(?:^|_)(?:ENV|ENVIRONMENT|STAGE|MODE|REGION|COUNTRY|TIMEZONE|HOST|DOMAIN|BASE_URL|API_URL|` +
-		`NAME|USER|USERNAME|EMAIL|FROM|TO|BUCKET|DATABASE|CHANNEL)$`)
+	settingName = regexp.MustCompile(`(?:^|_)(?:ENV|ENVIRONMENT|STAGE|MODE|REGION|COUNTRY|TIME_?ZONE|HOSTS?|DOMAINS?|ORIGINS?|` +
+		`(?:BASE|API|SITE|APP|FRONTEND)_URL|NAME|USER|USERNAME|EMAILS?|FROM|TO|BUCKET|DATABASE|DB|CHANNEL|QUEUE|MODULE)$`)
 	// settingValue matches short words, addresses, and URLs without a login or a query.
 	settingValue = regexp.MustCompile(`^(?:https?://[a-z0-9.-]+(?::\d+)?(?:/[a-z0-9.-]{0,15})*|#?[\pL\d]{1,15}(?:[ ./@_-][\pL\d]{1,15}){0,7})$`)
 	// credentialName matches the variables and the JSON fields that say that they are confidential.
@@ -23,6 +23,8 @@ var (
 	longToken = regexp.MustCompile(`[\w-]{20,}`)
 	// ordinaryWord matches passwords such as "postgres", which occur in data by chance.
 	ordinaryWord = regexp.MustCompile(`^[a-z]{0,12}$`)
+	// readableValue matches words, hosts, paths, and URLs without a login or a query. No part of it looks random.
+	readableValue = regexp.MustCompile(`^(?:[a-z]+://|[/#])?\pL{1,15}\d{0,2}(?:[ ./@_,-](?:\pL{1,15}\d{0,2}|\d{1,4})|:\d+)*/?$`)
 )
 
 // GuardedBytesMin is the length of the shortest secret that is encrypted in results and data. Shorter values, such as a port
@@ -50,13 +52,22 @@ func (m *Mask) AddInherited(name, value string) {
 }
 
 // InName is Variables for a text that must be refused if it has a secret, such as a key or the name of a step. A short
-// secret counts only as a whole word, since it occurs within ids by chance.
+// secret counts only as a whole word, since it occurs within ids by chance. A value that may be a setting does not count.
 func (m Mask) InName(name string) string {
 	isByChance := func(p Place) bool {
 		isInWord := p.from > 0 && isAlphanumeric(name[p.from-1]) || p.to < len(name) && isAlphanumeric(name[p.to])
-		return len(p.Plain) < inNameBytesMin || len(p.Plain) < GuardedBytesMin && isInWord
+		return len(p.Plain) < inNameBytesMin || len(p.Plain) < GuardedBytesMin && isInWord || mayBeSetting(p.Variable, p.Plain)
 	}
 	return variablesOf(slices.DeleteFunc(m.Find(name), isByChance))
+}
+
+// mayBeSetting is wider than isSetting, because a doubtful value can be encrypted without harm, but a refusal fails a run.
+// A confidential argument, whose name has small letters, is never doubtful.
+func mayBeSetting(name, value string) bool {
+	if name != strings.ToUpper(name) {
+		return false
+	}
+	return ordinaryWord.MatchString(value) || !credentialName.MatchString(name) && readableValue.MatchString(value)
 }
 
 func isAlphanumeric(c byte) bool { return unicode.IsLetter(rune(c)) || unicode.IsDigit(rune(c)) }

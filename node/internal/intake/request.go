@@ -96,8 +96,12 @@ func (o *object) refuseSecrets(secrets secretmask.Mask, fields ...string) (err e
 func (in *Intake) Item(request jsontext.Value, stored Stored) (jsontext.Value, error) {
 	o := readObject(request)
 
-	secrets, err := in.job(o, cmp.Or(o.function(), stored.Function), stored)
-	o.mask(secrets, "name")
+	function := cmp.Or(o.function(), stored.Function)
+
+	secrets, err := in.job(o, function, stored)
+	if o.text("name") != function { // that name is public
+		o.mask(secrets, "name")
+	}
 	return o.json(), err
 }
 

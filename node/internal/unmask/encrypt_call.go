@@ -38,7 +38,7 @@ func (e Encrypter) withParts(parts confidential.Parts, at jsontext.Pointer, valu
 		if value.Kind() == jsontext.KindBeginArray {
 			name = strconv.Itoa(position)
 			position++
-		} else if e.textHasSecret(name) {
+		} else if e.nameHasSecret(name) {
 			return nil, ErrSecretInName
 		}
 		return e.withParts(parts, at.AppendToken(name), member)

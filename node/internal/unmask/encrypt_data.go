@@ -39,7 +39,7 @@ func (e Encrypter) Arguments(data jsontext.Value, confidential []string) (jsonte
 
 	return MapMembers(data, func(name string, value jsontext.Value) (jsontext.Value, error) {
 		switch {
-		case e.textHasSecret(name):
+		case e.nameHasSecret(name):
 			return nil, ErrSecretInName
 		case slices.Contains(confidential, name):
 			return e.Confidential(name, value)
@@ -148,8 +148,8 @@ func (e Encrypter) HasSecret(value jsontext.Value) bool {
 	return encrypted.In(value) || !e.Secrets.None() && len(e.Secrets.Find(string(value))) > 0
 }
 
-func (e Encrypter) textHasSecret(text string) bool {
-	return encrypted.InString(text) || len(e.Secrets.Find(text)) > 0
+func (e Encrypter) nameHasSecret(text string) bool {
+	return encrypted.InString(text) || e.Secrets.InName(text) != ""
 }
 
 // addSecret must precede addFill.
