@@ -22,14 +22,25 @@ func repositoryOf(file string) repository {
 		return ""
 	}
 
-	mark, err := os.Stat(filepath.Join(dir, ".git"))
-	if err == nil && mark.IsDir() {
-		_, err = os.Stat(filepath.Join(dir, ".git", "HEAD"))
-	}
-	if err == nil {
+	if _, err := os.Stat(filepath.Join(repository(dir).gitDir(), "HEAD")); err == nil {
 		return repository(dir)
 	}
 	return repositoryOf(dir)
+}
+
+// gitDir is the folder with git's own files. In a submodule and in a linked worktree, .git is a file that names it.
+func (r repository) gitDir() string {
+	mark := filepath.Join(string(r), ".git")
+	content, _ := os.ReadFile(mark) // it fails for a folder
+
+	named, isLink := strings.CutPrefix(strings.TrimSpace(string(content)), "gitdir: ")
+	switch {
+	case !isLink:
+		return mark
+	case filepath.IsAbs(named):
+		return named
+	}
+	return filepath.Join(string(r), named)
 }
 
 // ignored returns those of the files that git ignores. Git does not ignore a file that it tracks. The files need not exist.

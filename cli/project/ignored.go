@@ -3,6 +3,7 @@ package project
 import (
 	"cmp"
 	"context"
+	"maps"
 	"path"
 	"path/filepath"
 	"slices"
@@ -19,7 +20,7 @@ type upload struct {
 	include string // how include would name it; "" for the code of a function
 }
 
-// refuseIgnored returns Faults for the files that git ignores, unless the user has named them. Such files often have
+// refuseIgnored returns Faults for the files that git ignores, unless the user has asked for them. Such files often have
 // passwords, and the log keeps each version of a function. given is the file that the command names, or "".
 func (p *Project) refuseIgnored(ctx context.Context, functions []Function, given string) error {
 	dir := withoutLinks(p.dir)
@@ -32,10 +33,42 @@ func (p *Project) refuseIgnored(ctx context.Context, functions []Function, given
 	delete(byRepository, "")
 
 	var faults Faults
+	ignored := map[string]upload{}
 	for r, uploads := range byRepository {
-		faults = append(faults, r.faultsOf(ctx, uploads, filepath.Join(dir, manifest))...)
+		found, err := r.ignoredOf(ctx, uploads, filepath.Join(dir, manifest))
+		if err != nil {
+			faults = append(faults, r.withoutGit(uploads, err)...)
+		}
+		maps.Copy(ignored, found)
+	}
+
+	wanted := p.whollyIgnored(ignored)
+	for _, u := range ignored {
+		if !u.isNamed && !wanted[u.file] {
+			faults = append(faults, u.ignoredFault())
+		}
 	}
 	return cmp.Or(ctx.Err(), faults.orNil())
+}
+
+// whollyIgnored returns the files of each included folder that has only ignored files, such as one of generated code.
+// The user can have included it only for them.
+func (p *Project) whollyIgnored(ignored map[string]upload) map[string]bool {
+	wanted := map[string]bool{}
+	for key, texts := range p.included {
+		base, _, _ := strings.Cut(key, "\x00")
+
+		found := map[string]bool{}
+		for name := range texts {
+			if u, isIgnored := ignored[path.Join(base, name)]; isIgnored {
+				found[u.file] = true
+			}
+		}
+		if len(found) == len(texts) {
+			maps.Copy(wanted, found)
+		}
+	}
+	return wanted
 }
 
 // uploads lists the code and the included files of functions, each once and in order.
@@ -64,8 +97,8 @@ func (p *Project) uploads(functions []Function, given string) []upload {
 	return slices.CompactFunc(all, func(a, b upload) bool { return a.file == b.file })
 }
 
-// faultsOf asks git about the uploads that lie in the repository.
-func (r repository) faultsOf(ctx context.Context, uploads []upload, manifestPath string) (faults Faults) {
+// ignoredOf asks git about the uploads that lie in the repository. It returns the ignored ones by their paths in the project.
+func (r repository) ignoredOf(ctx context.Context, uploads []upload, manifestPath string) (map[string]upload, error) {
 	var files []string
 	for _, u := range uploads {
 		files = append(files, u.target)
@@ -76,27 +109,29 @@ func (r repository) faultsOf(ctx context.Context, uploads []upload, manifestPath
 
 	ignored, err := r.ignored(ctx, files)
 	if err != nil {
-		return withoutGit(uploads, err)
+		return nil, err
 	}
 
 	// A project in an ignored folder, such as build, is no part of the repository.
 	if ignored[manifestPath] && !slices.ContainsFunc(files, func(file string) bool { return !ignored[file] }) {
-		return nil
+		return nil, nil
 	}
 
+	found := map[string]upload{}
 	for _, u := range uploads {
-		if ignored[u.target] && !u.isNamed {
-			faults = append(faults, u.ignoredFault())
+		if ignored[u.target] {
+			found[u.file] = u
 		}
 	}
-	return faults
+	return found, nil
 }
 
-// withoutGit refuses the files that an included folder brings along. The code of a function passes, since its block says
-// that it is meant for Belfry.
-func withoutGit(uploads []upload, err error) Faults {
+// withoutGit refuses the untracked files that an included folder brings along. So a checkout passes in a container that
+// has no git, or that runs as another user. The code of a function passes, since its block says that it is meant for Belfry.
+func (r repository) withoutGit(uploads []upload, err error) Faults {
+	tracked := r.tracked()
 	for _, u := range uploads {
-		if u.include != "" && !u.isNamed {
+		if u.include != "" && !u.isNamed && !tracked[u.target] {
 			return Faults{faultf(u.file, 0, api.Invalid, "git may ignore this file, and %v, or name each file in include", err)}
 		}
 	}

@@ -81,10 +81,15 @@ func TestApplyRefusesWhatGitIgnores(t *testing.T) {
 		"a project in an ignored folder": {files{".gitignore": "app/"}, "git init -q", ""},
 		"a project with ignored files":   {files{".gitignore": "app/*"}, "git init -q", ""},
 		"an ignored manifest":            {files{".gitignore": "belfry.toml"}, "git init -q", local},
-		"an ignored included folder":     {files{".gitignore": "shop/"}, "git init -q", local + " shop/texts.py"},
-		"a link to an ignored file":      {files{"app/job.py": named, "app/shop/linked": "->../.env"}, "git init -q", "shop/linked"},
-		"a linked folder":                {files{"app/job.py": function(`include = ["lib"]`), "app/lib": "->shop"}, "git init -q", "lib/local.py"},
-		"an ignored function":            {files{"app/job.py": named, "app/old/local.py": function()}, "git init -q", "old/local.py"},
+		"an ignored included folder":     {files{".gitignore": "shop/"}, "git init -q", ""},
+		"a folder of generated files":    {files{"app/shop/.gitignore": "*.py"}, "git init -q; git add .", ""},
+		"include names an ignored folder in another": {
+			files{".gitignore": "gen/", "app/shop/gen/a.py": "", "app/job.py": function(`include = ["shop", "shop/gen"]`)}, "git init -q", local,
+		},
+		"an ignored folder in an included one": {files{".gitignore": "gen/", "app/shop/gen/a.py": ""}, "git init -q", "shop/gen/a.py " + local},
+		"a link to an ignored file":            {files{"app/job.py": named, "app/shop/linked": "->../.env"}, "git init -q", "shop/linked"},
+		"a linked folder":                      {files{"app/job.py": function(`include = ["lib"]`), "app/lib": "->shop"}, "git init -q", "lib/local.py"},
+		"an ignored function":                  {files{"app/job.py": named, "app/old/local.py": function()}, "git init -q", "old/local.py"},
 		"the manifest names a function": {
 			files{"app/job.py": "", "app/belfry.toml": "project = 'shop'\n[[function]]\nfile = 'shop/local.py'"}, "git init -q", "",
 		},
@@ -94,12 +99,38 @@ func TestApplyRefusesWhatGitIgnores(t *testing.T) {
 		"a linked worktree": {
 			nil, "mv app main; cd main; git init -q; git add .; " + commit + "; git worktree add -q ../app; touch ../app/shop/local.py", local,
 		},
-		"git fails":                        {files{".git": "gitdir: gone", "app/.gitignore": ""}, "", local},
-		"git fails, and no folder is used": {files{".git": "gitdir: gone", "app/job.py": function(`include = ["shop/texts.py"]`)}, "", ""},
+		"a copy of a worktree": {files{".git": "gitdir: gone"}, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := inGit(t, c.changes, c.script)
 			t.Setenv("GIT_DIR", ".") // as in a hook
+
+			if got := refusedFiles(t, dir); got != c.want {
+				t.Errorf("apply refuses %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestApplyWithoutGitTakesTrackedFiles(t *testing.T) {
+	const local = "shop/local.py"
+
+	for name, c := range map[string]struct {
+		changes      files
+		script, want string
+	}{
+		"a checkout":             {nil, "rm app/shop/local.py; git init -q; git add .", ""},
+		"an untracked file":      {nil, "git init -q; git add .", local},
+		"a longer name":          {files{"old/app/shop/local.py": ""}, "git init -q; git add .", local},
+		"version 3 of the index": {nil, "git init -q; git add .; git add -fN app/shop/local.py", ""},
+		"an unknown version":     {nil, "git init -q; git add -f .; git update-index --index-version 4", local},
+		"a damaged index":        {nil, "git init -q; git add -f .; head -c 100 .git/index >cut; mv cut .git/index", local},
+		".git is a file":         {nil, "git init -q --separate-git-dir store app; cd app; git add -f .", ""},
+		"no folder is included":  {files{"app/job.py": function(`include = ["shop/texts.py"]`)}, "git init -q", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := inGit(t, c.changes, c.script)
+			t.Setenv("PATH", "")
 
 			if got := refusedFiles(t, dir); got != c.want {
 				t.Errorf("apply refuses %q, want %q", got, c.want)
