@@ -85,7 +85,7 @@ func (c Create) user(created eventlog.Event, u *userDraft) ([]eventlog.Event, er
 	}
 	if created.Former != 0 && !c.restores {
 		return nil, api.Errorf(api.AlreadyExists, fieldRestore,
-			"%s is the id of a deleted user, and approvals may still name it: choose another id for a new person, or set restore (--restore) for the same one", c.ID)
+			"%s is the id of a deleted user, and approvals may still name it: choose another id for a new person, or set restore (--restore) and access_role (--role) for the same one", c.ID)
 	}
 
 	events := []eventlog.Event{created}

@@ -35,7 +35,7 @@ func Command() cmdkit.Command {
 	}
 
 	create := n.Create(nil)
-	restore := bind.BoolFlag("restore", "bring back the deleted user with this id, who then answers the approvals that name it")
+	restore := bind.BoolFlag("restore", "reuse a deleted user's id for the same person, who then answers the approvals that name it; give --role again")
 	create.Flags = append(create.Flags, n.Form.Into("restore", restore, crud.Bool))
 
 	return cmdkit.Group(n.Name, n.Kind.About, create, n.Get(), n.List(crud.ByName()), n.Count(crud.ByName()), n.Update(), deleteUser(n),
