@@ -66,7 +66,7 @@ func gatherWork(state *projection.State, created *eventlog.RunCreated, of *proje
 	}
 
 	if last != nil {
-		created.KeptCalls = append(created.KeptCalls, *last)
+		created.KeptCalls = append(created.KeptCalls, renewMarks(state, of, *last))
 	}
 	for _, calls := range keptCallsOf(have) { // the run has not come to these steps
 		if last == nil || calls.Step != last.Step {

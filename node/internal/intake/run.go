@@ -1,11 +1,14 @@
 package intake
 
 import (
+	"bytes"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
@@ -67,12 +70,18 @@ func (in *Intake) identityOf(run, name string, secrets secretmask.Mask) (string,
 func (in *Intake) Calls(run string, wait *wire.Wait) error {
 	to := Target{Function: wait.Function, Caller: run}
 
+	// A rerun may keep a call from before its value was a secret. The log has that data already, and the work of the call would
+	// be repeated with other data.
+	kept := sync.OnceValue(func() map[string]bool { return in.keptMarks(run) })
+
 	for n := range wait.Calls {
 		data, err := in.Arguments(to, wait.Calls[n].Data)
 		if err != nil {
 			return err
 		}
-		wait.Calls[n].Data = data
+		if !bytes.Equal(data, wait.Calls[n].Data) && !isKeptInPlain(kept(), wait.Calls[n].Data) {
+			wait.Calls[n].Data = data
+		}
 	}
 
 	// Readers of the log could test guesses with these. Staged calls are not at hand, so they count as confidential if they may be.
@@ -86,4 +95,31 @@ func (in *Intake) Calls(run string, wait *wire.Wait) error {
 		wait.Checksums = nil
 	}
 	return nil
+}
+
+// keptMarks returns the marks of the calls that a run keeps from the run that it repeats.
+func (in *Intake) keptMarks(run string) map[string]bool {
+	marks := map[string]bool{}
+	_ = in.look(func(state *projection.State) { // without them, all data is encrypted
+		job := state.JobOf(run)
+		if job == nil {
+			return
+		}
+
+		for _, calls := range job.Progress().KeptCalls {
+			for _, call := range calls.List {
+				marks[call.Kept] = true
+			}
+		}
+	})
+	return marks
+}
+
+func isKeptInPlain(marks map[string]bool, data jsontext.Value) bool {
+	if len(marks) == 0 {
+		return false
+	}
+
+	stored, err := eventlog.NormalizeJSON(data)
+	return err == nil && !encrypted.In(stored) && marks[eventlog.Call{Data: stored}.Mark()]
 }
