@@ -50,6 +50,14 @@ func (n *Node) watchSecretsKey() {
 	logged := n.logSecretsWithoutKey("")
 
 	n.life.Go(func(ctx context.Context) {
+		id, err := n.scheduler.FindLostKey(ctx)
+		for err != nil && retry.Sleep(ctx, n.cfg.Idle) {
+			id, err = n.scheduler.FindLostKey(ctx)
+		}
+		if id != "" && logged == "" {
+			n.cfg.Logger.Warn("this node cannot decrypt some secrets in restored data: copy their secrets.key to it", "file", n.secretsKey.Path, "key", id)
+		}
+
 		for retry.Sleep(ctx, secretsKeyIdles*n.cfg.Idle) {
 			logged = n.logSecretsWithoutKey(logged)
 		}

@@ -54,7 +54,7 @@ type Config struct {
 	Ready func() error
 	// Isolated reports whether this node is cut off from its cluster on the Bus. Defaults to never.
 	Isolated func() bool
-	// SecretKeys returns the ids of this node's keys, and of those that the stored secrets need. Defaults to none.
+	// SecretKeys returns the ids of this node's keys, and of those that it needs, with "" for any key. Defaults to none.
 	SecretKeys func() (own, needed []string)
 	// Condition is sent to the other nodes with each heartbeat.
 	Condition func() Condition

@@ -23,8 +23,13 @@ func (n *nodes) withKeys(candidates, keys []string) []string {
 	living := n.detector.living(time.Now())
 	return slices.DeleteFunc(candidates, func(candidate string) bool {
 		last := n.detector.last[candidate]
-		return !containsAll(last.SecretKeys, keys) || !containsAll(last.Hears, living)
+		return !hasKeys(last.SecretKeys, keys) || !containsAll(last.Hears, living)
 	})
+}
+
+// hasKeys lets any key stand for the id "".
+func hasKeys(own, needed []string) bool {
+	return len(needed) == 0 || len(own) > 0 && containsAll(append(slices.Clip(own), ""), needed)
 }
 
 func containsAll(list, wanted []string) bool {
@@ -37,7 +42,7 @@ type keyCheck struct{ notBefore time.Time }
 
 func (c *keyCheck) runOnce(ctx context.Context, k *Keeper) {
 	own, needed := k.cfg.secretKeys()
-	if containsAll(own, needed) || time.Now().Before(c.notBefore) {
+	if hasKeys(own, needed) || time.Now().Before(c.notBefore) {
 		return
 	}
 

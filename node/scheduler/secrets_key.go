@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -10,8 +11,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// SecretKeys returns the ids of this node's keys, and of those that stored secrets and waiting runs need. Both may be a second old. It
-// waits for neither the state nor the disk, so heartbeats can call it.
+// SecretKeys returns the ids of this node's keys, and of those that stored secrets and waiting runs need, with "" for any key. Both may
+// be a second old. It waits for neither the state nor the disk, so heartbeats can call it.
 func (s *Scheduler) SecretKeys() (own, needed []string) {
 	if ids := s.dispatcher.neededKeys.Load(); ids != nil {
 		needed = *ids
@@ -40,7 +41,37 @@ func (d *dispatcher) checkSecretKeys() {
 	if len(missing) > 0 { // a successor must have this node's keys too, or it would hand back
 		needed = slices.Concat(needed, missing, ring.LastIDs())
 	}
+	if d.decider.keeper.NeedsAnyKey() {
+		needed = append(needed, "")
+	}
 	d.neededKeys.Store(&needed)
+}
+
+// FindLostKey searches the data of a single node that was restored, and has no key. It returns the id of a key that the data
+// needs. If that is "", the node may make a new one from now on. Other nodes search nothing.
+func (s *Scheduler) FindLostKey(ctx context.Context) (id string, _ error) {
+	restored := false
+	err := s.Look(func(state *projection.State) { restored = state.Restored() != 0 })
+	if err != nil || !restored || !s.cfg.Alone || len(s.cfg.SecretsKey.LastIDs()) > 0 {
+		return "", err
+	}
+
+	err = s.Query(ctx, func(v *projection.Snapshot) error {
+		for _, row := range v.Ciphertexts("") {
+			if len(row.Values) > 0 {
+				id = row.Values[0].KeyID
+			}
+			if id != "" || ctx.Err() != nil {
+				break
+			}
+		}
+		return ctx.Err()
+	})
+
+	if err == nil && id == "" {
+		s.decider.keeper.AllowNewKey()
+	}
+	return id, err
 }
 
 func (x *executors) awaitKey(id string) {

@@ -126,14 +126,16 @@ func (m *memberKeys) secretsByKey() map[string]int {
 // problems names the members that cannot decrypt all secrets, for cluster.status.
 func (m *memberKeys) problems(ctx context.Context, nodes []api.NodeStatus) (problems []string) {
 	byKey := m.secretsByKey()
-	if len(byKey) == 0 {
-		return nil
-	}
 
 	ctx, cancel := context.WithTimeout(ctx, settingsTimeout)
 	defer cancel()
 
-	for _, report := range m.askAll(ctx, nodes) {
+	reports := m.askAll(ctx, nodes)
+	if len(byKey) == 0 {
+		return differences(reports)
+	}
+
+	for _, report := range reports {
 		var all, unreadable int
 		for id, count := range byKey {
 			all += count
@@ -145,6 +147,18 @@ func (m *memberKeys) problems(ctx context.Context, nodes []api.NodeStatus) (prob
 		if unreadable > 0 && !report.silent {
 			problems = append(problems, fmt.Sprintf("node %s cannot decrypt %d of %d secrets, because %s: copy the right file to it, or set them again; see belfry secret list",
 				report.node, unreadable, all, report.fault()))
+		}
+	}
+	return problems
+}
+
+// differences names the members that could not read the data which another one encrypts as the leader.
+func differences(reports []keyReport) (problems []string) {
+	for _, report := range reports {
+		n := slices.IndexFunc(reports, func(other keyReport) bool { return len(other.IDs) > 0 && !slices.Contains(report.IDs, other.IDs[0]) })
+		if n >= 0 && !report.silent {
+			problems = append(problems, fmt.Sprintf("node %s cannot decrypt what node %s encrypts, because %s: give all nodes one file with the lines of all their files",
+				report.node, reports[n].node, report.fault()))
 		}
 	}
 	return problems

@@ -30,6 +30,10 @@ type Keeper struct {
 	declared atomic.Bool // some function has confidential arguments
 	expected atomic.Bool // so has a task of some executor
 
+	restored  atomic.Bool // the state is from a backup, which has no key
+	searched  atomic.Bool // it has no ciphertext either
+	missedKey atomic.Bool // Key has returned nil
+
 	// Only Follow uses these.
 	state           *projection.State
 	secretChanges   uint64
@@ -54,6 +58,10 @@ type decryptedSecrets struct {
 func (k *Keeper) Follow(state *projection.State) {
 	isNew := state != k.state
 	k.state = state
+
+	if state.Restored() != 0 && !k.restored.Load() {
+		k.restored.Store(true)
+	}
 
 	if isNew || state.SecretChanges() != k.secretChanges {
 		k.secretChanges = state.SecretChanges()
@@ -122,15 +130,30 @@ func (k *Keeper) Key() *secretkey.Key {
 		inUse = stored.keyIDs
 	}
 
-	// With stored secrets, the file is lost for now. Its copy would replace a new key, and with it all that was encrypted.
+	// If anything is encrypted, the file is lost for now. Its copy would replace a new key, and with it all that was encrypted.
+	mayBeLost := len(inUse) > 0 || k.restored.Load() && !k.searched.Load()
+
 	key := k.Ring.KeyAmong(inUse)
-	if key != nil || !k.Alone || len(inUse) > 0 {
-		return key
+	if key == nil && k.Alone && !mayBeLost {
+		key = k.makeKey()
 	}
 
+	if key == nil {
+		k.missedKey.Store(true)
+	}
+	return key
+}
+
+func (k *Keeper) makeKey() *secretkey.Key {
 	created, _ := k.Ring.Ensure() // the caller reports the missing key
 	if created {
 		k.Logger.Info("made the key of secrets: keep a copy, because no backup has it", "file", k.Ring.Path)
 	}
 	return k.Ring.KeyAmong(nil)
 }
+
+// AllowNewKey notes that a search of the restored data has found no ciphertext.
+func (k *Keeper) AllowNewKey() { k.searched.Store(true) }
+
+// NeedsAnyKey says that this node has had something to encrypt, and still has no key.
+func (k *Keeper) NeedsAnyKey() bool { return k.missedKey.Load() && len(k.Ring.LastIDs()) == 0 }
