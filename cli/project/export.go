@@ -97,7 +97,7 @@ func Export(ctx context.Context, belfry Belfry, dir string, decode Decode, optio
 	x.takeApp(p, fresh, options.Overwrite)
 	x.add(x.lacking(p, fresh, options))
 	if len(x.masked) > 0 {
-		return Exported{}, fmt.Errorf("nothing was written, since a file would get *** in place of a secret in %s: remove it there, and give it to the function through env",
+		return Exported{}, fmt.Errorf("nothing was written, since a file would get *** in place of a secret in %s: give it to the function through env instead; if it is not confidential, make it a variable and write that field again",
 			strings.Join(x.masked, ", "))
 	}
 	if err := x.faults.orNil(); err != nil {

@@ -31,6 +31,7 @@ type AutomationRun struct {
 	Rule       *projection.Rule // of the job; nil without one
 	WorkID     string           // of the job
 	KeepsMasks bool             // see expression.Result.StaysMasked
+	Cipher     Cipher           // may be nil
 }
 
 // ErrorReplayDiffers is the type of the error of a run whose code comes to another step than it has stored.
@@ -188,6 +189,7 @@ func (r AutomationRun) scope() *expression.Scope {
 	job := &r.Job
 	user, _ := record.UserJSON(r.User) // if it cannot be written, expressions find no user
 	scope := expression.NewScope("", nil)
+	scope.SetCipher(r.Cipher)
 	scope.Data = expression.ValueOfData(jsontext.Value(cmp.Or(string(job.Live.Data), "{}")))
 	scope.User = expression.Value(user)
 	scope.Steps = map[string]any{}

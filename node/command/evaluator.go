@@ -25,11 +25,11 @@ var errShared = errors.New("the rules together take too much work for this messa
 // evaluator evaluates the expressions of rules for one message, each text once. Their outcomes depend on the message alone,
 // so they can be found before the leader's loop decides it: see SendMessage.Prepare.
 type evaluator struct {
-	compiled *expression.Cache
-	subject  string
-	data     jsontext.Value
-	result   *expression.Result // nil unless it is an event of Belfry
-	title    string             // that the next expression reads: see ruleMatch.valuesFor
+	book    *Rulebook
+	subject string
+	data    jsontext.Value
+	result  *expression.Result // nil unless it is an event of Belfry
+	title   string             // that the next expression reads: see ruleMatch.valuesFor
 
 	delivery    Delivery
 	hasDelivery bool // SetDelivery was called, perhaps with an empty one
@@ -80,11 +80,13 @@ func evaluate[P, V any](e *evaluator, of source, compile func(string) (P, error)
 func (e *evaluator) newScope() *expression.Scope {
 	if e.result != nil {
 		scope := expression.NewScopeOfEvent(e.subject, e.data)
+		scope.SetCipher(e.book.Cipher())
 		scope.Withhold("", *e.result)
 		return scope
 	}
 
 	scope := expression.NewScope(e.subject, e.data)
+	scope.SetCipher(e.book.Cipher())
 	scope.Delivery = e.delivery.value
 	return scope
 }
@@ -93,15 +95,15 @@ func (e *evaluator) condition(text string) (bool, error) {
 	if text == "" {
 		return true, nil
 	}
-	return evaluate(e, source{"when", text, e.title}, e.compiled.Condition, (*expression.Condition).Holds)
+	return evaluate(e, source{"when", text, e.title}, e.book.compiled.Condition, (*expression.Condition).Holds)
 }
 
 func (e *evaluator) key(text string) (string, error) {
-	return evaluate(e, source{"key", text, e.title}, e.compiled.Template, (*expression.Template).Key)
+	return evaluate(e, source{"key", text, e.title}, e.book.compiled.Template, (*expression.Template).Key)
 }
 
 func (e *evaluator) fill(data jsontext.Value) (jsontext.Value, error) {
-	return evaluate(e, source{"data", string(data), e.title}, e.compiled.Data, (*expression.Data).Fill)
+	return evaluate(e, source{"data", string(data), e.title}, e.book.compiled.Data, (*expression.Data).Fill)
 }
 
 // prepare evaluates what a ruleMatch of these rules may ask for. The ruleMatch reports the errors.

@@ -23,6 +23,8 @@ type Rulebook struct {
 	Site string
 	// EventLevel is that of the scheduler. If it is nil, all members run this release.
 	EventLevel func() (level int, old []string)
+	// NewCipher may be nil.
+	NewCipher func() Cipher
 
 	compiled expression.Cache
 	steps    atomic.Int64
@@ -31,8 +33,19 @@ type Rulebook struct {
 // Steps counts the work of all decisions with this rulebook, in steps of expressions. No outcome depends on it.
 func (b *Rulebook) Steps() int { return int(b.steps.Load()) }
 
+// Cipher lets expressions read encrypted values.
+type Cipher = expression.Cipher
+
+// Cipher returns one for a single message or attempt, or nil.
+func (b *Rulebook) Cipher() Cipher {
+	if b.NewCipher == nil {
+		return nil
+	}
+	return b.NewCipher()
+}
+
 func (b *Rulebook) evaluator(subject string, data jsontext.Value) *evaluator {
-	return &evaluator{compiled: &b.compiled, subject: subject, data: data}
+	return &evaluator{book: b, subject: subject, data: data}
 }
 
 // message is what rules see: a message of a caller, or an event of Belfry.

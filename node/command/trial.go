@@ -56,7 +56,7 @@ func (t Trial) Answer(state *projection.State, leaders *Rulebook) (api.RuleTeste
 	if err != nil {
 		return api.RuleTested{}, err
 	}
-	m := ruleMatch{state: state, book: &Rulebook{Site: leaders.Site, EventLevel: leaders.EventLevel}, by: BySystem(t.by.Now)}
+	m := ruleMatch{state: state, book: &Rulebook{Site: leaders.Site, EventLevel: leaders.EventLevel, NewCipher: leaders.NewCipher}, by: BySystem(t.by.Now)}
 	if m.message, err = t.message(state, m.book, rule); err != nil {
 		return api.RuleTested{}, err
 	}

@@ -30,6 +30,7 @@ func (t *attempts) carryOut(a *attempt) {
 	run.Rule = state.Rule(string(job.Live.Rule))
 	run.WorkID = state.WorkID(&job)
 	run.KeepsMasks = t.decider.rulebook.KeepsMasks()
+	run.Cipher = t.decider.rulebook.Cipher()
 	if job.HasSteps() {
 		run.Automation = state.Version(job.Target, job.Pinned()).Automation
 	}

@@ -64,6 +64,7 @@ func newDecider(cfg *Config, stats *Stats, ids *idSource) *decider {
 	}
 
 	d.keeper = &intake.Keeper{Ring: cfg.SecretsKey, Alone: cfg.Alone, Logger: cfg.Logger, NewTask: d.newTask}
+	d.rulebook.NewCipher = d.keeper.NewCipher
 	return d
 }
 

@@ -182,6 +182,7 @@ func storedIn(st *projection.State, entity eventlog.Entity, id string) (stored i
 		stored.Function = r.Function.ID
 		stored.Data = r.Data
 	case *projection.Rule:
+		stored.Function = r.Function.ID
 		stored.Data = *cmp.Or(r.Data, new(jsontext.Value))
 	case *projection.Automation:
 		stored.Steps = map[string]jsontext.Value{}
@@ -263,7 +264,7 @@ func (ch *changer) encryptDelivered(r *request, messages []jsontext.Value) {
 	r.refusals = map[int]error{}
 	for place, message := range messages {
 		if in.Concerns(message) {
-			messages[place], r.refusals[place] = in.Message(message, intake.Stored{})
+			messages[place], r.refusals[place] = in.Delivered(message)
 		}
 	}
 	r.hideDigest(in)

@@ -80,7 +80,7 @@ func TestEachRequestEncryptsItsData(t *testing.T) {
 			trigger.update {"id":"t","data":{"code":"***","k":"KEY"}} => {"revision":3}
 			rule.create {"name":"r","subject":"a","function":"hello","after":"1d","data":{"k":"KEY","got":"{{ event.k }}"}}
 			message.send {"subject":"a","data":{"k":"KEY"}} => {"created":[{"item":"$m"}]}
-			message.send_many {"messages":[{"subject":"a","id":"KEY"},{"subject":"a","data":{"k":"KEY"}}]} => {"results":[{"error":{"field":"id"}},{"error":null}]}
+			message.send_many {"messages":[{"subject":"a.KEY"},{"subject":"a","id":"KEY","data":{"k":"KEY"}}]} => {"results":[{"error":{"field":"subject"}},{"error":null}]}
 			automation.create {"name":"auto","steps":[{"name":"one","function":"hello","data":{"k":"KEY"}}]}
 			automation.update {"id":"auto","steps":[{"name":"one","function":"hello","data":{"k":"***"}}]} => ={"revision":1}
 			automation.run {"id":"auto","data":{"k":"KEY"}}

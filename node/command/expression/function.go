@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/expr-lang/expr/builtin"
+	"github.com/expr-lang/expr/conf"
 	"github.com/expr-lang/expr/vm/runtime"
 	"github.com/go-json-experiment/json/jsontext"
 )
@@ -17,7 +18,7 @@ type correction func(library *builtin.Function, args []any) (any, error)
 // corrections are for the functions that lose digits, count bytes, write values as Go does, or read what is withheld.
 func corrections() map[string]correction {
 	return map[string]correction{
-		"fromJSON": fromJSON, "fromPairs": fromPairs, "string": toString, "int": toInt,
+		"fromJSON": fromJSON, "fromPairs": fromPairs, "string": toString, "toJSON": toJSON, "int": toInt,
 		"float": keepLarge, "round": keepLarge, "floor": keepLarge, "ceil": keepLarge,
 		"indexOf": indexInLetters, "lastIndexOf": indexInLetters, "first": letterOf, "last": letterOf, "get": letterOf,
 	}
@@ -52,7 +53,21 @@ func fromPairs(library *builtin.Function, args []any) (any, error) {
 	return library.Func(args...)
 }
 
-func toString(_ *builtin.Function, args []any) (any, error) { return textOf(args[0], true) }
+func toString(_ *builtin.Function, args []any) (any, error) {
+	text, err := textOf(args[0], true)
+	if err != nil {
+		return jsonText(cipherOf(err), args[0], err)
+	}
+	return text, nil
+}
+
+func toJSON(library *builtin.Function, args []any) (any, error) {
+	text, _, err := library.Safe(conf.DefaultMemoryBudget, args...)
+	if err != nil {
+		return jsonText(cipherOf(err), args[0], err, jsontext.WithIndent("  "))
+	}
+	return text, nil
+}
 
 func toInt(library *builtin.Function, args []any) (any, error) {
 	if f, ok := args[0].(float64); ok && (math.IsNaN(f) || math.Abs(f) >= math.MaxInt64) {

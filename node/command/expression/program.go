@@ -36,6 +36,9 @@ type Scope struct {
 	exact  any  // Event with all digits of its fractions; nil if Event has lost none
 
 	secrets []string // the names of those in withheld values
+
+	cipher    Cipher     // may be nil
+	decrypter *decrypter // nil until an expression reads an encrypted value
 }
 
 // MissingError says that the message lacks a field that an expression needs, or that the field is null.
@@ -142,6 +145,14 @@ func (l Language) compileNode(node ast.Node) (program, error) {
 
 // run spends what is left of the scope's budget.
 func (p program) run(s *Scope) (any, error) {
+	value, err := p.runOnce(s)
+	if _, isWithheld := errors.AsType[withheld](err); isWithheld && s.cipher != nil {
+		return p.runDecrypted(s, err)
+	}
+	return value, err
+}
+
+func (p program) runOnce(s *Scope) (any, error) {
 	value, err := expr.Run(p.code, s)
 	if secret := s.withheldError(err); secret != nil {
 		return nil, secret

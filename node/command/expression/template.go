@@ -83,8 +83,8 @@ func (t *Template) text(s *Scope, needed bool) (any, error) {
 	var b joined
 	for n, p := range t.values {
 		piece, err := p.runForText(s)
-		if _, isWithheld := piece.(withheld); err == nil && (!isWithheld || needed) {
-			piece, err = textOf(piece, needed)
+		if err == nil {
+			piece, err = s.piece(piece, needed)
 		}
 		if err != nil {
 			return nil, err
@@ -104,6 +104,22 @@ func (t *Template) text(s *Scope, needed bool) (any, error) {
 
 	b.addLiteral(t.texts[len(t.values)], needed)
 	return b.value(), nil
+}
+
+// piece returns a value as a part of a text: a string, or a withheld value.
+func (s *Scope) piece(value any, needed bool) (any, error) {
+	if needed {
+		return s.keyPart(value)
+	}
+	if _, isWithheld := value.(withheld); isWithheld {
+		return value, nil
+	}
+
+	text, err := textOf(value, false)
+	if err != nil {
+		return jsonText(s.cipher, value, err)
+	}
+	return text, nil
 }
 
 // runForText keeps all digits of a fraction that the program only passes on. It rounds them if the program calculates.

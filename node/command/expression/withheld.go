@@ -14,7 +14,7 @@ import (
 )
 
 // withheld stands for a value that is encrypted, wholly or in part. Expressions may compare it with nil, and pass it on: see
-// allowPassing. Any other use is an error, since Decide has no key.
+// allowPassing. Any other use is an error, after which program.run tries the true values of data.
 type withheld struct {
 	*hidden // a pointer keeps the type comparable
 }
@@ -30,6 +30,7 @@ type hidden struct {
 	isName bool // text is the name of a field, which has the value member
 	member any
 
+	cipher      Cipher // of its scope, see cipherOf; may be nil
 	staysMasked bool   // see Result.StaysMasked
 	reason      string // why it cannot even be passed on: see WithholdResult
 }
@@ -65,6 +66,8 @@ type Result struct {
 	// StaysMasked is set while a member runs release 0.7.0, which would give code the references themselves. Lists and objects
 	// then pass with ***, and a value that an expression selects does not pass.
 	StaysMasked bool
+
+	cipher Cipher
 }
 
 // Withhold makes expressions fail if they read a masked value in the result of a step. With "", it is that of the event.
@@ -73,6 +76,7 @@ func (s *Scope) Withhold(step string, result Result) {
 		return
 	}
 
+	result.cipher = s.cipher
 	for n := range result.Masks {
 		s.secrets = append(s.secrets, result.Masks[n].Secrets...)
 	}
@@ -99,7 +103,7 @@ func (r Result) read(d *jsontext.Decoder, masks eventlog.Masks, number func(stri
 		return r.readList(d, masks.ByElement(), number)
 	case masks[0].Whole:
 		_ = d.SkipValue() // the JSON is valid
-		return withheld{&hidden{text: encrypted.Masked, places: 1, mask: &masks[0], whole: true, staysMasked: r.StaysMasked}}
+		return withheld{&hidden{text: encrypted.Masked, places: 1, mask: &masks[0], whole: true, cipher: r.cipher, staysMasked: r.StaysMasked}}
 	}
 
 	next := 0
@@ -108,7 +112,9 @@ func (r Result) read(d *jsontext.Decoder, masks eventlog.Masks, number func(stri
 			return nil
 		}
 
-		h := &hidden{text: text, places: len(eventlog.MaskedPlace.FindAllStringIndex(text, -1)), mask: &masks[0], part: next, staysMasked: r.StaysMasked}
+		h := &hidden{text: text, places: len(eventlog.MaskedPlace.FindAllStringIndex(text, -1)), mask: &masks[0], part: next}
+		h.cipher = r.cipher
+		h.staysMasked = r.StaysMasked
 		next += h.places
 
 		if !h.mask.Hides(text) {

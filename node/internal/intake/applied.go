@@ -12,13 +12,10 @@ import (
 // text, if the same apply makes an argument confidential.
 func (o *object) correctApplied(given jsontext.Value) {
 	var applied api.Applied
-	if !encrypted.In(o.fields["data"]) || json.Unmarshal(o.fields["applied"], &applied) != nil {
+	if given == nil || !encrypted.In(o.fields["data"]) || json.Unmarshal(o.fields["applied"], &applied) != nil || applied.Stored == nil {
 		return
 	}
 
-	hashOf := func(data jsontext.Value) string { return api.Fields{"data": data}.Hashes()["data"] }
-	if applied.Stored["data"] == hashOf(given) {
-		applied.Stored["data"] = hashOf(encrypted.Mask(o.fields["data"]))
-		o.set("applied", api.JSON(applied))
-	}
+	applied.Stored["data"] = api.Fields{"data": encrypted.Mask(o.fields["data"])}.Hashes()["data"]
+	o.set("applied", api.JSON(applied))
 }

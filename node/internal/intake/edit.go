@@ -20,7 +20,9 @@ import (
 // edit encrypts data that replaces stored data. People send back what they saw, so a value that is unchanged from its masked
 // form keeps its true value.
 func (in *Intake) edit(to Target, given, stored jsontext.Value) (jsontext.Value, error) {
-	if given.Kind() != jsontext.KindBeginObject || !encrypted.In(stored) || !given.IsValid() {
+	// Data without a mask is like new data. So a secret that has become a variable can be stored in plain text.
+	hasMask := bytes.Contains(given, []byte(encrypted.Masked))
+	if !hasMask || given.Kind() != jsontext.KindBeginObject || !encrypted.In(stored) || !given.IsValid() {
 		return in.Arguments(to, given)
 	}
 
@@ -34,10 +36,8 @@ func (in *Intake) edit(to Target, given, stored jsontext.Value) (jsontext.Value,
 	switch {
 	case err != nil && isUnchanged:
 		return stored, nil
-	case err != nil && bytes.Contains(given, []byte(encrypted.Masked)):
-		return nil, api.Errorf(api.IllegalTransition, "data", "the masked values cannot be kept, because %v: write the true values in place of ***, or bring back secrets.key", err)
 	case err != nil:
-		return in.Arguments(to, given)
+		return nil, api.Errorf(api.IllegalTransition, "data", "the masked values cannot be kept, because %v: write the true values in place of ***, or bring back secrets.key", err)
 	}
 
 	actual, err := editor{shown: maskedTexts(stored)}.restore("data", given, stored, before)

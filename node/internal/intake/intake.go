@@ -3,6 +3,7 @@ package intake
 import (
 	"bytes"
 	"errors"
+	"maps"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -38,6 +39,8 @@ type Intake struct {
 type Target struct {
 	Function string // its id or name; "" for none
 	Caller   string // the run whose code has named it, or ""
+
+	isTemplate bool // the data has {{ expressions }}
 }
 
 // Intake returns the intake of a request. named are the secrets that its executor has found in it.
@@ -93,9 +96,22 @@ func (in *Intake) arguments(secrets secretmask.Mask, to Target, data jsontext.Va
 	}
 
 	parts = parts.With(declared)
+	if to.isTemplate {
+		maps.DeleteFunc(parts, isExpression)
+	}
 	in.foundConfidential = in.foundConfidential || len(parts) > 0
 
 	data, err = unmask.Encrypter{Secrets: secrets, Key: in.needKey}.Parts(parts, data)
+	return withAdvice(data, err)
+}
+
+// isExpression says that a part of a template is no value yet, so it must stay readable.
+func isExpression(_ jsontext.Pointer, arguments []confidential.Argument) bool {
+	return len(arguments) == 0 || bytes.Contains(arguments[0].Value, []byte("{{"))
+}
+
+// withAdvice turns the errors of an encryption into those of the API.
+func withAdvice(data jsontext.Value, err error) (jsontext.Value, error) {
 	if errors.Is(err, unmask.ErrSecretInName) {
 		return nil, api.Errorf(api.Invalid, "data", "the name of an argument contains a secret, and only values can be encrypted: pass the secret as a value")
 	}
@@ -157,5 +173,5 @@ func refuseSecret(secrets secretmask.Mask, field, text string) error {
 	if names == "" {
 		names = "of another record"
 	}
-	return api.Errorf(api.Invalid, field, "%s contains the secret %s, and Belfry cannot encrypt that field: use a value that is not confidential, such as an id", field, names)
+	return api.Errorf(api.Invalid, field, "%s contains the secret %s, and Belfry cannot encrypt that field: use another value, or replace the secret with a variable if it is not confidential", field, names)
 }

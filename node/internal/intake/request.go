@@ -3,6 +3,8 @@ package intake
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"slices"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/fileset"
+	"github.com/belfryhq/belfry/node/internal/unmask"
 )
 
 // Stored is what a request edits. It is zero for a new record.
@@ -151,7 +154,10 @@ func (in *Intake) job(o *object, function string, stored Stored) (secrets secret
 // Rule encrypts a request to create or to update a rule.
 func (in *Intake) Rule(request jsontext.Value, stored Stored) (jsontext.Value, error) {
 	o := readObject(request)
-	err := cmp.Or(in.template(o, stored.Data), o.refuseSecrets(in.secrets, "when", "key", "cancel_on"))
+	given := o.fields["data"]
+
+	err := cmp.Or(in.template(o, cmp.Or(o.function(), stored.Function), stored.Data), o.refuseSecrets(in.secrets, "when", "key", "cancel_on"))
+	o.correctApplied(given)
 	return o.json(), err
 }
 
@@ -171,7 +177,7 @@ func (in *Intake) Automation(request jsontext.Value, stored Stored) (jsontext.Va
 			before = stepLike(step.fields["data"], stored.Steps)
 		}
 
-		if err := cmp.Or(in.template(step, before), step.refuseSecrets(in.secrets, "when", "each")); err != nil {
+		if err := cmp.Or(in.template(step, "", before), step.refuseSecrets(in.secrets, "when", "each")); err != nil {
 			return nil, api.InField(err, fmt.Sprintf("steps.%d.%s", n, api.FieldOf(err)))
 		}
 
@@ -204,9 +210,9 @@ func stepLike(data jsontext.Value, steps map[string]jsontext.Value) jsontext.Val
 	return api.JSON(all)
 }
 
-// template encrypts data that has expressions. A confidential argument stays readable there, since it is no value yet.
-func (in *Intake) template(o *object, stored jsontext.Value) error {
-	data, err := in.edit(Target{}, o.fields["data"], stored)
+// template encrypts data that has expressions. Without a function, it finds no confidential arguments.
+func (in *Intake) template(o *object, function string, stored jsontext.Value) error {
+	data, err := in.edit(Target{Function: function, isTemplate: true}, o.fields["data"], stored)
 	if err != nil {
 		return err
 	}
@@ -218,8 +224,21 @@ func (in *Intake) template(o *object, stored jsontext.Value) error {
 
 // Message encrypts a message.
 func (in *Intake) Message(request jsontext.Value, _ Stored) (jsontext.Value, error) {
-	o := readObject(request)
-	err := cmp.Or(in.objects(o, "data"), o.refuseSecrets(in.secrets, "subject", "id"))
+	message, err := in.Delivered(request)
+	return message, cmp.Or(err, readObject(request).refuseSecrets(in.secrets, "subject"))
+}
+
+// Delivered encrypts a message of a webhook. Its subject has the vendor's type of event, which equals a secret only by chance.
+func (in *Intake) Delivered(message jsontext.Value) (jsontext.Value, error) {
+	o := readObject(message)
+
+	// An id only tells duplicates. Its hash needs no key, so it outlasts a rekey.
+	if o.refuseSecrets(in.secrets, "id") != nil {
+		sum := sha256.Sum256([]byte(cmp.Or(o.text("id"), string(o.fields["id"]))))
+		o.set("id", api.JSON(hex.EncodeToString(sum[:16])))
+	}
+
+	err := in.objects(o, "data")
 	return o.json(), err
 }
 
@@ -232,7 +251,7 @@ func (in *Intake) RuleTest(request jsontext.Value, _ Stored) (jsontext.Value, er
 
 func (in *Intake) objects(o *object, fields ...string) error {
 	for _, field := range fields {
-		value, err := in.Arguments(Target{}, o.fields[field])
+		value, err := withAdvice(unmask.Encrypter{Secrets: in.secrets, Key: in.needKey}.Message(o.fields[field]))
 		if err != nil {
 			return err
 		}

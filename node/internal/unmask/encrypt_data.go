@@ -48,6 +48,35 @@ func (e Encrypter) Arguments(data jsontext.Value, confidential []string) (jsonte
 	})
 }
 
+// Message is Arguments for the data of a message. A vendor cannot be asked to rename a field, so names get references too.
+func (e Encrypter) Message(data jsontext.Value) (jsontext.Value, error) {
+	result, err := e.Arguments(data, nil)
+	if !errors.Is(err, ErrSecretInName) {
+		return result, err
+	}
+
+	var members [][]byte
+	shown := map[string]bool{} // people must get valid JSON, so no two names may look alike
+
+	_, err = MapMembers(data, func(name string, value jsontext.Value) (_ jsontext.Value, err error) {
+		quoted, _ := jsontext.AppendQuote(nil, name) // it was read from JSON
+		if e.nameHasSecret(name) {
+			quoted, err = e.inString(quoted)
+		}
+		if err == nil {
+			value, err = e.Value(value)
+		}
+		if shown[string(encrypted.Mask(quoted))] {
+			return nil, ErrSecretInName
+		}
+
+		shown[string(encrypted.Mask(quoted))] = true
+		members = append(members, slices.Concat(quoted, []byte(":"), []byte(value)))
+		return value, err
+	})
+	return slices.Concat([]byte("{"), bytes.Join(members, []byte(",")), []byte("}")), err
+}
+
 // Confidential encrypts all of a value, unless it is null. Executors mask its strings and numbers under the name.
 func (e Encrypter) Confidential(name string, value jsontext.Value) (jsontext.Value, error) {
 	if value.Kind() == jsontext.KindNull {

@@ -199,13 +199,14 @@ func TestRulesAndAutomationsPassSecretsOnAndCannotReadThem(t *testing.T) {
 		for name, rule := range map[string]fields{
 			"url":   {"function": "mail", "data": fields{"n": "see {{ event.result.url }} {{ event.result.text }}"}},
 			"all":   {"function": "load"},
+			"text":  {"function": "mail", "data": fields{"n": "got {{ [event.result.url] }} {{ string([event.result.url]) }}"}},
 			"upper": {"function": "mail", "data": fields{"n": "{{ upper(event.result.url) }}"}},
 		} {
 			n.do("rule.create", merged(fields{"name": name, "subject": "belfry.feed.*.*.completed", "when": "event.function.name == 'link' and event.result.n == 7"}, rule))
 		}
 
 		n.awaitEnd(n.item("link", 7))
-		awaitNotes(n, "see "+siteFirst+"/7 ***", "all "+siteFirst+"/7")
+		awaitNotes(n, "see "+siteFirst+"/7 ***", "all "+siteFirst+"/7", `got ["`+siteFirst+`/7"] ["`+siteFirst+`/7"]`)
 
 		failures := string(ask[jsontext.Value](n, "run.failures", nil))
 		if len(ask[api.FailuresView](n, "run.failures", nil).Rules) != 1 || !strings.Contains(failures, "the secret SITE") || !strings.Contains(failures, "belfry variable set") {
