@@ -123,7 +123,7 @@ func TestApplyWithoutGitTakesTrackedFiles(t *testing.T) {
 		"an untracked file":      {nil, "git init -q; git add .", local},
 		"a longer name":          {files{"old/app/shop/local.py": ""}, "git init -q; git add .", local},
 		"version 3 of the index": {nil, "git init -q; git add .; git add -fN app/shop/local.py", ""},
-		"an unknown version":     {nil, "git init -q; git add -f .; git update-index --index-version 4", local},
+		"version 4 of the index": {nil, "git init -q; git add -f .; git update-index --index-version 4", ""},
 		"a damaged index":        {nil, "git init -q; git add -f .; head -c 100 .git/index >cut; mv cut .git/index", local},
 		".git is a file":         {nil, "git init -q --separate-git-dir store app; cd app; git add -f .", ""},
 		"no folder is included":  {files{"app/job.py": function(`include = ["shop/texts.py"]`)}, "git init -q", ""},
