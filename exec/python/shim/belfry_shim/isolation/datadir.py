@@ -8,8 +8,8 @@ from belfry_shim.isolation import paths
 # What any release writes into a data directory: see node/datadir. Temporary files, and those moved aside, add a
 # suffix after a dot. New names begin with "belfry", so that executors of earlier releases protect them, too.
 _OWN = (
-    "before-cluster", "certificate.pem", "cluster-init", "cluster.key", "executors.key", "local-access.json",
-    "losses.json", "nats", "python", "raft", "reached", "reclaimed", "secrets.key", "snapshot", "state",
+    ".gitignore", "before-cluster", "certificate.pem", "cluster-init", "cluster.key", "executors.key",
+    "local-access.json", "losses.json", "nats", "python", "raft", "reached", "reclaimed", "secrets.key", "snapshot", "state",
 )
 _OWN_PREFIXES = ("belfry", *(name + "." for name in _OWN))
 
