@@ -28,6 +28,7 @@ type By struct {
 	FromRun    *RunningAttempt // whose code has sent the request through its executor; only for the Create of an item
 	Functions  *[]string       // of the caller's token; nil allows the work of all functions
 	SameData   SameData        // nil compares only the stored forms
+	Decrypt    Decrypt         // needed with Functions
 }
 
 // RequestID implements Command.

@@ -6,12 +6,16 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/celery"
 	"github.com/belfryhq/belfry/node/internal/uploadid"
 	"github.com/belfryhq/belfry/projection"
 )
+
+// Decrypt returns data with its true values. Only checks may read them, since an event must not depend on a key.
+type Decrypt func(jsontext.Value) (jsontext.Value, error)
 
 func (by By) isScoped() bool { return by.Functions != nil }
 
@@ -28,8 +32,7 @@ func checkScope(state *projection.State, c Command) error {
 	case Create:
 		if item, ok := c.record.(*itemDraft); ok && item.Function != (eventlog.Ref{}) {
 			return cmp.Or(
-				c.checkStart(state, item.sendersFunction(state), item.Data),
-				c.checkFiles(state, item.Function, item.Data),
+				c.checkNew(state, item.sendersFunction(state), item.Function, item.Data),
 				c.checkJobs(state, state.Job(c.ID), state.MergedInto(c.ID)),
 				c.checkJobs(state, state.OpenFamily(item.Key)...),
 			)
@@ -37,8 +40,7 @@ func checkScope(state *projection.State, c Command) error {
 	case Call:
 		if run := c.New; run.RetryOf == "" && run.Function != (eventlog.Ref{}) {
 			return cmp.Or(
-				c.checkStart(state, run.Function, run.Data),
-				c.checkFiles(state, run.Function, run.Data),
+				c.checkNew(state, run.Function, run.Function, run.Data),
 				c.checkJobs(state, state.OpenFamily(run.Key)...),
 			)
 		}
@@ -53,6 +55,17 @@ func (by By) checkJobs(state *projection.State, jobs ...*projection.Job) error {
 		}
 	}
 	return nil
+}
+
+// checkNew checks the data that the code will get, because an encrypted value may name tasks or files.
+func (by By) checkNew(state *projection.State, started, named eventlog.Ref, data jsontext.Value) (err error) {
+	if encrypted.In(data) {
+		data, err = by.Decrypt(data)
+		if err != nil {
+			return api.Errorf(api.Forbidden, "data", "this node cannot decrypt the data to check it for this token: give all nodes the same secrets.key")
+		}
+	}
+	return cmp.Or(by.checkStart(state, started, data), by.checkFiles(state, named, data))
 }
 
 // checkStart checks the function of new work, and the further tasks that Celery would start because its data names them.

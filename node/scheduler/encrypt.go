@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/intake"
+	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -23,6 +24,12 @@ func (s *Scheduler) Intake(named []wire.Secret) *intake.Intake { return s.decide
 
 // SameData is for command.By.
 func (s *Scheduler) SameData(a, b jsontext.Value) bool { return s.decider.keeper.SameData(a, b) }
+
+// Decrypt is for command.By.
+func (s *Scheduler) Decrypt(data jsontext.Value) (jsontext.Value, error) {
+	actual, _, err := unmask.Decrypt(data, s.decider.keeper.Ring)
+	return actual, err
+}
 
 // encryptsData says that all members know the references in data.
 func (c *Config) encryptsData() bool {

@@ -174,3 +174,30 @@ func TestATokenNeedsTheFunctionOfTheSendingApplication(t *testing.T) {
 		}
 	})
 }
+
+func TestATokenIsCheckedAgainstTheTrueValuesOfEncryptedData(t *testing.T) {
+	withSecretStory(t, func(s *secretStory) {
+		s.tell(`function.create {"name":"shop.reset","task":{"name":"shop.reset","signature":"code"},"confidential":["code"]}`)
+
+		p := &payroll{testCluster: s.testCluster, node: "b", ids: strings.NewReplacer()}
+		ask := p.token("admin", `"functions":["shop.*"]`)
+
+		// Celery's argsrepr makes the sender encode the body, and the leader encrypts all of that.
+		before := func(task string) string {
+			body := api.JSON([]byte(withValues(`[["CODE"],{},{"chain":[{"task":"` + task + `"}]}]`)))
+			return `{"_celery":{"id":"1","content_type":"application/json","content_encoding":"utf-8","body":` + string(body) + `}}`
+		}
+		file := `{"code":{"belfry_fil\u0065":"` + uploadid.New("admin", "pay", 1, "") + `"}}`
+
+		for data, want := range map[string]string{before("shop.mail"): `"body":"***"`, before("pay"): "pay", file: "file"} {
+			got, err := ask("item.create", "", `{"name":"n","function":"shop.reset","after":"1h","data":`+data+`}`)
+			if err != nil {
+				got = err.Error()
+			}
+
+			if !strings.Contains(got, want) || (err == nil) != (data == before("shop.mail")) {
+				t.Errorf("%s: got %s, want %s", data, got, want)
+			}
+		}
+	})
+}
