@@ -9,7 +9,8 @@ from belfry_shim.isolation import paths
 # suffix after a dot. New names begin with "belfry", so that executors of earlier releases protect them, too.
 _OWN = (
     ".gitignore", "before-cluster", "certificate.pem", "cluster-init", "cluster.key", "executors.key",
-    "local-access.json", "losses.json", "nats", "python", "raft", "reached", "reclaimed", "secrets.key", "snapshot", "state",
+    "local-access.json", "losses.json", "nats", "python", "raft", "reached", "reclaimed", "secrets.key", "snapshot",
+    "state",
 )
 _OWN_PREFIXES = ("belfry", *(name + "." for name in _OWN))
 
