@@ -22,6 +22,8 @@ type Trial struct {
 	// Past is the event that the request names, and LedBy are the rules that led to it. The caller reads them from the log.
 	Past  *eventlog.Event
 	LedBy []string
+	// MayCreate says that the caller may create rules.
+	MayCreate bool
 }
 
 // NewTrial reads a request of rule.test.
@@ -56,7 +58,14 @@ func (t Trial) Answer(state *projection.State, leaders *Rulebook) (api.RuleTeste
 	if err != nil {
 		return api.RuleTested{}, err
 	}
-	m := ruleMatch{state: state, book: &Rulebook{Site: leaders.Site, EventLevel: leaders.EventLevel, NewCipher: leaders.NewCipher}, by: BySystem(t.by.Now)}
+
+	// With expressions of their own, read-only callers could spell a secret out.
+	book := &Rulebook{Site: leaders.Site, EventLevel: leaders.EventLevel}
+	if t.draft == nil || t.MayCreate {
+		book.NewCipher = leaders.NewCipher
+	}
+
+	m := ruleMatch{state: state, book: book, by: BySystem(t.by.Now)}
 	if m.message, err = t.message(state, m.book, rule); err != nil {
 		return api.RuleTested{}, err
 	}

@@ -12,8 +12,10 @@ import (
 )
 
 // TestRule says what a rule would do. It stores nothing.
-func (rd *Reader) TestRule(ctx context.Context, by Caller, author command.By, in api.RuleTest) (any, error) {
+func (rd *Reader) TestRule(ctx context.Context, by Caller, author command.By, in api.RuleTest, mayCreate bool) (any, error) {
 	trial, err := command.NewTrial(author, in)
+	trial.MayCreate = mayCreate
+
 	if err == nil && in.Place != "" {
 		trial.Past, err = rd.eventAt(ctx, by, in.Place)
 	}

@@ -21,6 +21,37 @@ func TestARuleReadsTheSecretsInAMessage(t *testing.T) {
 	})
 }
 
+func TestANewRuleReadsNoSecretInTheTestOfAReadOnlyUser(t *testing.T) {
+	withSecretStory(t, func(s *secretStory) {
+		s.tell(`user.create {"id":"audrey","access_role":"auditor"}
+			user.create {"id":"otto","access_role":"operator"}
+			user.create {"id":"eddie","access_role":"editor"}
+			rule.create {"name":"r","subject":"a","function":"hello","after":"1d","when":"event.k != 'none'"}
+			message.send {"subject":"a","data":{"k":"KEY"}}
+			message.send {"subject":"a","data":{"k":"plain"}}
+			rule.messages {"id":"r"} => {"messages":[{"place":"$plain"},{"place":"$secret"}]}
+			audrey:rule.test {"place":"$secret","subject":"a","function":"hello","data":{"k":"{{ event.k[1:] }}"}} => {"failed":true,"item":null}
+			otto:rule.test {"place":"$secret","subject":"a","function":"hello","when":"event.k < 'm'"} => {"failed":true,"item":null}
+			audrey:rule.test {"place":"$secret","id":"r"} => {"item":{"data":{"k":"***"}}}
+			audrey:rule.test {"place":"$plain","subject":"a","function":"hello","when":"event.k < 'q'"} => {"item":{"data":{"k":"plain"}}}
+			audrey:rule.test {"place":"$secret","subject":"a","function":"hello"} => {"item":{"data":{"k":"***"}}}
+			eddie:rule.test {"place":"$secret","subject":"a","function":"hello","when":"event.k != 'none'"} => {"item":{"data":{"k":"***"}}}`)
+	})
+}
+
+func TestATextTakesNoSecretWithTooManyEscapes(t *testing.T) {
+	withSecretStory(t, func(s *secretStory) {
+		s.tell(`secret.set {"name":"PEM","value":"MIIEvQIBAD\nANBgkqhkiG"}
+			rule.create {"name":"r","subject":"a","function":"hello","after":"1d","data":{"text":"got {{ event }}"}}
+			message.send {"subject":"a","data":{"k":"KEY","pem":"MIIEvQIBAD\nANBgkqhkiG"}} => {"created":[{"item":"$i"}]}
+			message.send {"subject":"a","data":{"k":"KEY MIIEvQIBAD\\\\nANBgkqhkiG"}} => {"other":[{"did":"failed"}]}`)
+
+		if strings.Contains(s.wholeLog(), "MIIEvQIBAD") {
+			t.Error("the log has a line of the key")
+		}
+	})
+}
+
 func TestAKeyTakesNoSecretOfAMessage(t *testing.T) {
 	withSecretStory(t, func(s *secretStory) {
 		s.tell(`rule.create {"name":"r","subject":"a","function":"hello","key":"{{ trim(event.shop) }}/1","again":"add"}

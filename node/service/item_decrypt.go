@@ -2,12 +2,10 @@ package service
 
 import (
 	"context"
-	"slices"
 
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/unmask"
@@ -55,7 +53,7 @@ func (h *items) decrypt(r *request, item *api.Item) error {
 		return api.Errorf(api.Forbidden, "decrypt", "%s contains a secret, which only its sender may read: use a token of the user %s, or one with --functions", item.ID, item.CreatedBy)
 	case !isCaller || item.Rule.ID != "":
 		return api.Errorf(api.Forbidden, "decrypt", "%s contains a secret, which only its creator may read: use a token of the user %s", item.ID, item.CreatedBy)
-	case !h.mayCreate(r):
+	case !h.changer.may(r, "item.create"): // a read-only token, or a user who is only the user of another's code
 		return api.Errorf(api.Forbidden, "decrypt", "%s contains a secret, which only a sender may read: use a token that may also call item.create", item.ID)
 	}
 
@@ -77,10 +75,4 @@ func (h *items) decrypt(r *request, item *api.Item) error {
 	item.Result = result
 	item.Masked = nil
 	return nil
-}
-
-// mayCreate keeps out read-only tokens, and users who have created the item only as the user of another's code.
-func (h *items) mayCreate(r *request) bool {
-	least, _ := access.LeastRole("item.create")
-	return h.reader.RoleOf(r.user) >= least && (r.token.Only == nil || slices.Contains(*r.token.Only, "item.create"))
 }

@@ -95,3 +95,8 @@ func jsonWithoutContents(rd *query.Reader, whole jsontext.Value, of reflect.Type
 	}
 	return encode(shown)
 }
+
+// may reports whether the role and the token of a request would allow another verb.
+func (ch *changer) may(r *request, verb string) bool {
+	return ch.reader.RoleOf(r.user).May(verb) && access.CheckToken(r.token, verb) == nil
+}

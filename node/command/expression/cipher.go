@@ -185,7 +185,12 @@ func jsonText(c Cipher, value any, refusal error, format ...jsontext.Options) (a
 		return nil, refusal
 	}
 
-	actual, err := trueJSON(c, value)
+	encoded, err := encode(value)
+	if err != nil {
+		return nil, err
+	}
+
+	actual, err := c.Decrypt(encoded)
 	if err != nil {
 		return nil, err
 	}
@@ -198,8 +203,9 @@ func jsonText(c Cipher, value any, refusal error, format ...jsontext.Options) (a
 		return nil, err
 	}
 
+	// A secret is not found again if it has been escaped too often.
 	text, isEncrypted := ValueOfData(data).(withheld)
-	if !isEncrypted {
+	if !isEncrypted || text.places < len(encrypted.Values(encoded)) {
 		return nil, refusal
 	}
 	text.whole = false
