@@ -197,6 +197,14 @@ func (d *described) payload(data eventlog.Payload) {
 	case *eventlog.Canceled:
 		attempt(p.RunAttempt, projection.Canceled)
 		d.Reason = p.Reason
+	default:
+		d.recordPayload(data)
+	}
+}
+
+// recordPayload is payload for the events that belong to no attempt.
+func (d *described) recordPayload(data eventlog.Payload) {
+	switch p := data.(type) {
 	case *eventlog.TriggerFired:
 		d.Run, d.ScheduledFor, d.Status = p.Run, &p.ScheduledFor, projection.Queued.String()
 	case *eventlog.TriggerSkipped:

@@ -378,7 +378,9 @@ func (p *plantation) searchNodes(survivor *cluster.Process) {
 	p.searchIn("the feed", p.feed.String(), linkPrefix)
 	p.searchIn("the notifications", p.alerts.String(), "failed")
 
-	metrics := must(http.DefaultClient.Do(must(http.NewRequestWithContext(patient(p.t), http.MethodGet, "http://"+survivor.HTTP+"/metrics", nil))(p.t)))(p.t)
+	request := must(http.NewRequestWithContext(patient(p.t), http.MethodGet, "http://"+survivor.HTTP+"/metrics", nil))(p.t)
+	metrics, err := http.DefaultClient.Do(request)
+	p.check(err)
 	defer metrics.Body.Close()
 	p.searchIn("the metrics", string(must(io.ReadAll(metrics.Body))(p.t)), "belfry_")
 

@@ -71,8 +71,13 @@ func (e editor) restore(path string, given, stored, actual jsontext.Value) (json
 		return e.restoreMembers(path, given, stored, actual)
 	case jsontext.KindBeginArray:
 		return e.restoreElements(path, given, stored, actual)
+	default:
+		return e.checkEdited(path, given, stored)
 	}
+}
 
+// checkEdited refuses a changed value that still has a mask.
+func (e editor) checkEdited(path string, given, stored jsontext.Value) (jsontext.Value, error) {
 	text := encrypted.MaskString(textOf(given))
 	isEdited := strings.Contains(text, encrypted.Masked) && (e.isUnmatched || encrypted.In(stored))
 	if isEdited || slices.Contains(e.shown, text) {

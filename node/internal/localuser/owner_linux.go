@@ -51,13 +51,13 @@ func searchProc(c connection) (socket, error) {
 		return socket{}, err
 	}
 
-	sockets, err := proc.NetTCP()
+	sockets, err := proc.NetTCP() //nolint:staticcheck // its replacement is sock_diag, which has just failed
 	if err != nil {
 		return socket{}, fmt.Errorf("neither sock_diag nor /proc/net is available: %w", err)
 	}
 
 	// A client may reach an IPv4 address through an IPv6 socket.
-	sockets6, err := proc.NetTCP6()
+	sockets6, err := proc.NetTCP6() //nolint:staticcheck // likewise
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return socket{}, err
 	}

@@ -215,8 +215,10 @@ func leavesOf(value jsontext.Value) (texts []string) {
 			texts = append(texts, leavesOf(member)...)
 			return member, nil
 		})
+		return texts
+	default:
+		return nil
 	}
-	return texts
 }
 
 // MapMembers replaces the values in a valid object or list, and keeps their order. The elements of a list have no names.
