@@ -56,11 +56,11 @@ class Results(unittest.TestCase):
         waiting = jobs.echo.using(run_after=LATER).enqueue(secret)
         belfry.ask("user.create", id="reader", access_role="editor")
         backend = Backend("default", {"QUEUES": [], "OPTIONS": {"client": Client(user="reader")}})
-        self.assertRaisesRegex(BelfryError, "only its creator", backend.get_result, result.id)
+        self.assertRaisesRegex(BelfryError, "only its sender", backend.get_result, result.id)
 
         of_other = backend.get_result(waiting.id)
         self.assertEqual(of_other.status, "READY")
-        self.assertRaisesRegex(BelfryError, "only its creator", getattr, of_other, "args")
+        self.assertRaisesRegex(BelfryError, "only its sender", getattr, of_other, "args")
 
     def test_options_reach_the_item_and_a_cancel_is_a_failure(self):
         task = jobs.echo.using(priority=-100, queue_name="mail", run_after=LATER)
