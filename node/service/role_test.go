@@ -26,6 +26,8 @@ func (c *testCluster) addRoles() {
 		c.must("a", "user.create", "", `{"id":"`+role+`"}`)
 		c.setRole(role, role)
 	}
+
+	synctest.Wait() // a standby that is behind would take a user for an editor, and check the request first
 }
 
 func (c *testCluster) setRole(user, role string) {
