@@ -2,7 +2,6 @@ package scheduler_test
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -21,13 +20,8 @@ var siteSecret = []wire.Secret{{Name: "SITE", Value: siteValue}}
 
 func withSiteSecret(m *wire.CallbackRequest) { m.Secrets = siteSecret }
 
-// nameKeyFile gives the node a file that is missing, and that it may not make. It returns the function that writes the file.
-func (h *harness) nameKeyFile() (write func()) {
-	ring := h.SecretsKey()
-	ring.Path = filepath.Join(h.t.TempDir(), secretkey.File)
-
-	return func() { os.WriteFile(ring.Path, []byte(secretkey.NewText()), 0o600) }
-}
+// writeKey gives the node a secrets.key. Each process begins without one, and may not make it.
+func (h *harness) writeKey() { os.WriteFile(h.SecretsKey().Path, []byte(secretkey.NewText()), 0o600) }
 
 func (h *harness) wantAwaitingKey(runs int) {
 	h.t.Helper()
@@ -49,7 +43,6 @@ func (h *harness) wantNoSiteInLog() {
 
 func TestScheduleEncryptsTheSecretsThatItsExecutorNames(t *testing.T) {
 	withRun(t, func(h *harness, client *scheduleClient, _ *executor, r wire.Run) {
-		writeKey := h.nameKeyFile()
 		item := wire.Item{Name: "visit " + siteValue, Function: []byte(`"hello"`), After: "1d", Data: []byte(siteData)}
 
 		if reply := client.schedule(r, "local", item, withSiteSecret); !reply.Answer.NeedsKey || reply.Answer.Error == nil {
@@ -57,14 +50,14 @@ func TestScheduleEncryptsTheSecretsThatItsExecutorNames(t *testing.T) {
 		}
 		h.wantAwaitingKey(1)
 
-		writeKey()
+		h.writeKey()
 		first := client.schedule(r, "local", item, withSiteSecret).Answer.ID
 		if job := h.job(first); job.Live.Name != "visit ***" || !encrypted.In(job.Live.Data) {
 			t.Errorf("the item is %+v", job.Live)
 		}
 		h.wantAwaitingKey(0)
 
-		writeKey()
+		h.writeKey()
 		if again := client.schedule(r, "local", item, withSiteSecret).Answer.ID; again != first {
 			t.Errorf("with another key, the name has the item %s and not %s", again, first)
 		}
@@ -81,7 +74,6 @@ func TestScheduleEncryptsTheSecretsThatItsExecutorNames(t *testing.T) {
 
 func TestASingleNodeMakesItsKeyOnDemand(t *testing.T) {
 	withRun(t, func(h *harness, client *scheduleClient, _ *executor, r wire.Run) {
-		h.nameKeyFile()
 		h.SecretsKey().Own = true
 
 		item := scheduledItem("plain", "1d")
@@ -129,11 +121,10 @@ func TestAReportWaitsForTheKeyPastItsTimeoutAndThroughARestart(t *testing.T) {
 
 		h.Stop()
 		defer h.boot().Stop()
-		writeKey := h.nameKeyFile()
 		time.Sleep(20 * time.Minute)
 		h.wantAwaitingKey(2)
 
-		writeKey()
+		h.writeKey()
 		h.after(time.Minute, "Completed: links Completed")
 
 		if len(e.runs()["run_result"]) != 1 || len(e.runs()["run_one"]) != 2 {
@@ -146,7 +137,7 @@ func TestAReportWaitsForTheKeyPastItsTimeoutAndThroughARestart(t *testing.T) {
 
 func TestCallsThatOutgrowAnEventAreStaged(t *testing.T) {
 	withScheduler(t, func(t *testing.T, h *harness) {
-		h.nameKeyFile()()
+		h.writeKey()
 		e := h.serveSiteCalls(30, `{"urls":[`+strings.Repeat(`"`+siteValue+`",`, 99)+`"a"]}`)
 		h.createFunction("link", "code")
 		h.begin("code")
@@ -162,7 +153,6 @@ func TestCallsThatOutgrowAnEventAreStaged(t *testing.T) {
 
 func TestTheOutboxEncryptsSecretsAndTheArgumentsOfANewTask(t *testing.T) {
 	withScheduler(t, func(t *testing.T, h *harness) {
-		writeKey := h.nameKeyFile()
 		h.serveTasks(wire.Task{Name: "reset", Settings: api.Fields{"confidential": api.JSON([]string{"code"})}})
 
 		row := wire.OutboxRow{ID: "sci_0123456789abcdef", Item: `{"name":"a","function":"reset","after":"1d","data":{"code":"` + siteValue + `"}}`}
@@ -173,7 +163,7 @@ func TestTheOutboxEncryptsSecretsAndTheArgumentsOfANewTask(t *testing.T) {
 			t.Errorf("without a key, the row is refused with %q", refusal)
 		}
 
-		writeKey()
+		h.writeKey()
 		if item, err := h.Intake(nil).Item([]byte(row.Item), intake.Stored{}); err != nil || !encrypted.In(item) {
 			t.Errorf("the first send is %s, %v", item, err)
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"log/slog"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -20,6 +21,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
@@ -102,6 +104,7 @@ func (h *harness) bootOn(log eventlog.Log) *scheduler.Scheduler {
 		Logger: h.logger, EventLevel: h.eventLevel, Purge: h.log.Purge, Isolated: h.isolated.Load, LoadsApp: h.loadsApp.Load,
 		MayHideExecutors: func(context.Context) bool { return h.hidesExecutors.Load() },
 		Roster:           h.roster, SaveRoster: h.saveRoster,
+		SecretsKey: &secretkey.Ring{Path: filepath.Join(h.t.TempDir(), secretkey.File)},
 	})
 	if err := s.Start(h.t.Context()); err != nil {
 		h.t.Fatal(err)

@@ -14,7 +14,6 @@ import (
 func (h *harness) restoreWithoutKey() (lost string, makesKey bool) {
 	h.t.Helper()
 	h.restore(time.Second)
-	h.nameKeyFile()
 	h.SecretsKey().Own = true
 	h.SecretsKey().Read()
 

@@ -2,7 +2,6 @@ package scheduler_test
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -11,16 +10,13 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/secretkey"
 )
 
 func (h *harness) setSecret(name, value string) {
 	h.t.Helper()
 	ring := h.SecretsKey()
-	if ring.Path == "" {
-		ring.Path = filepath.Join(h.t.TempDir(), secretkey.File)
-		ring.Own = true
-		ring.Ensure()
+	if _, err := os.Stat(ring.Path); err != nil {
+		h.writeKey()
 	}
 
 	keys, err := ring.Read()
