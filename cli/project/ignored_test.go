@@ -13,13 +13,14 @@ import (
 
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/testing/cluster"
 )
 
 // inGit makes a project in the folder app, whose function includes a folder with local.py. Then it runs a script above app.
 func inGit(t *testing.T, changes files, script string) string {
 	t.Helper()
 	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
+		cluster.Missing(t, err)
 	}
 	t.Setenv("GIT_CONFIG_GLOBAL", "/dev/null")
 

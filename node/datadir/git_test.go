@@ -10,8 +10,8 @@ import (
 )
 
 func TestGitTakesOnlyTheFilesOfTheUser(t *testing.T) {
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
+	if _, err := exec.LookPath("git"); err != nil && os.Getenv("CI") == "" {
+		t.Skip(err) // make test needs only Go and Python; in CI the test fails without git
 	}
 
 	const (
