@@ -60,7 +60,7 @@ func Values(text []byte) (values []Value) {
 	return values
 }
 
-// Replace returns a text with another text in place of each reference. It returns the same slice if there is none.
+// Replace replaces each reference with what the function returns for it. Without references, it returns the same slice.
 func Replace(text []byte, with func(Value) string) []byte {
 	if !bytes.Contains(text, []byte(prefix)) {
 		return text

@@ -1,5 +1,6 @@
 // Package command decides what changes: it checks requests, and turns commands into events. It is
-// pure: no clock, no I/O, no randomness, no logging.
+// pure: no clock, no I/O, no randomness, no logging. The exception is the expression.Cipher that the leader gives to rules
+// and automations. It needs secrets.key, and gives the same result for the same key.
 //
 // A command holds everything that its decision needs besides the state: the time, ids, the author.
 // A New… function makes a command of a request, and refuses requests that are invalid in any state.

@@ -23,7 +23,7 @@ var ErrSecretInName = errors.New("the name of an argument contains a secret")
 // Encrypter puts references in place of the secrets in data. With one key, the same data always gives the same result, so
 // that comparisons of data need no key.
 //
-// It also encrypts text that looks like a reference. So whoever has copied one from an event cannot have it decrypted.
+// It also encrypts text that looks like a reference. So the leader never decrypts a reference that a client has copied from the log.
 type Encrypter struct {
 	Secrets secretmask.Mask
 	// Key is called only for data that needs it.
