@@ -17,12 +17,12 @@ import (
 )
 
 // decrypt gives an attempt its true values. It returns false if it has ended the attempt instead. again is as for send.
-func (t *attempts) decrypt(e *executor, a *attempt, spec *wire.RunSpec, again bool) bool {
+func (t *attempts) decrypt(a *attempt, spec *wire.RunSpec, again bool) bool {
 	job := t.decider.state.Job(a.job)
 
 	failure := t.cfg.decryptData(spec)
 	if failure == nil {
-		failure = t.unmaskSteps(e, job, spec)
+		failure = t.unmaskSteps(job, spec)
 	}
 	if failure == nil {
 		failure = t.cfg.decryptSignals(spec.Steps)
