@@ -4,5 +4,5 @@
 //	                         ├─▶ pairs by name ─┤
 //	Belfry ─lists─▶ records ─┘                  └─▶ edits of the files                   (Export)
 //
-// It uses only the public API. node/manual/projects.md is its manual, and ../DESIGN.md gives the reasons.
+// It uses only the public API. node/manual/projects.md is its manual, and DESIGN.md gives the reasons.
 package project

@@ -1,7 +1,7 @@
 """The files of the machine that a worker can open in the levels restricted and isolated.
 
 These are Python, the system's libraries, and the files in /etc that every user may read. Many
-programs fail if a file in /etc exists but cannot be opened. See exec/DESIGN.md for the reasons.
+programs fail if a file in /etc exists but cannot be opened. See exec/python/SANDBOX.md for the reasons.
 """
 
 import os
