@@ -24,6 +24,7 @@ func TestCreateManyMapsColumns(t *testing.T) {
 		sent, said            string
 	}{
 		"proposals":         {sheet, "--function f", stored, cmdkit.ExitDone, `"run_date_time":"2099-01-05 16:15"`, `"To"=data.to`},
+		"two encodings":     {"# coding: cp1252\n" + sheet + "\n2099-01-06;9:00;Ren\xe9", "--function f --encoding latin-1 --column Amount=", stored, cmdkit.ExitDone, "René", "stored 2 items"},
 		"an encoding":       {sheet + "\n2099-01-06;9:00;Ren\xe9", "--function f --encoding latin-1 --column Amount=", stored, cmdkit.ExitDone, "René", "stored 2 items"},
 		"a dry run":         {sheet, "--function f --dry-run", stored, cmdkit.ExitDone, "", "would send 1 item"},
 		"a question":        {sheet + "1.200", "--function f", stored, cmdkit.ExitFailed, "", "with --decimal-mark point or comma"},

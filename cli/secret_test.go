@@ -23,6 +23,8 @@ func TestTheValueOfASecretComesFromStandardInput(t *testing.T) {
 		"raw":                 {"KEY --raw", "s3cret\r\n", `s3cret\r\n`},
 		"an unset variable":   {"KEY", "\n", ""},
 		"a binary file":       {"KEY", "s3cret\x80", ""},
+		"half a character":    {"KEY", "\xff\xfea\x00b", ""},
+		"a coding line":       {"KEY", "# coding: latin-1\né", `# coding: latin-1\né\n`},
 		"a large file":        {"KEY", strings.Repeat("s3cret", 100_000), ""},
 		"a value as argument": {"KEY s3cret", "x", ""},
 		"an assignment":       {"KEY=s3cret", "x", ""},

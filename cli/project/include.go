@@ -8,7 +8,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -126,7 +125,7 @@ func (p *Project) gather(base, name string) map[string]string {
 	for _, file := range files {
 		text, err := p.tree.read(file)
 		switch {
-		case p.tree.isBinary(file, text, err):
+		case isBinary(file, err):
 			glob := patternFor(file)
 			binary[glob] = cmp.Or(binary[glob], file)
 		case err != nil:
@@ -148,13 +147,8 @@ func (p *Project) gather(base, name string) map[string]string {
 	return texts
 }
 
-// isBinary judges a file by what read has returned for it.
-func (t *tree) isBinary(file, text string, err error) bool {
-	if strings.Contains(text, "\x00") { // fonts begin like UTF-16, and decoding damages them
-		raw, _ := t.bytes(file) // it was read before
-		return !utf8.Valid(raw)
-	}
-
+// isBinary judges a file by the error that read has returned for it.
+func isBinary(file string, err error) bool {
 	_, undecoded := errors.AsType[encodingError](err)
 	return undecoded && path.Ext(file) != ".py" // only Python can name its encoding
 }

@@ -27,7 +27,7 @@ func Fingerprint(cert *x509.Certificate) string {
 
 // FingerprintOfPEM returns the Fingerprint for the content of a CertificateFile, or "" if that has no certificate.
 func FingerprintOfPEM(raw []byte) string {
-	block, _ := pem.Decode([]byte(ascii(raw)))
+	block, _ := pem.Decode([]byte(textOf(raw)))
 	if block == nil {
 		return ""
 	}

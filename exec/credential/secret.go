@@ -14,6 +14,8 @@ import (
 	"syscall"
 
 	"github.com/nats-io/nkeys"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/belfryhq/belfry/exec/atomicfile"
 )
@@ -93,7 +95,7 @@ func read(path string) (Secret, error) {
 		return Secret{}, unreadable(path, err)
 	}
 	var s Secret
-	decoded, err := hex.DecodeString(strings.TrimSpace(ascii(raw)))
+	decoded, err := hex.DecodeString(strings.TrimSpace(textOf(raw)))
 	if err != nil || len(decoded) != secretBytes {
 		return Secret{}, noSecret(path)
 	}
@@ -104,10 +106,10 @@ func read(path string) (Secret, error) {
 	return s, nil
 }
 
-// ascii undoes what editors and shells do to a file in ASCII: byte order marks, the zeros of UTF-16, and other line ends.
-func ascii(raw []byte) string {
-	text := strings.NewReplacer("\uFEFF", "", "\xff\xfe", "", "\xfe\xff", "", "\x00", "").Replace(string(raw))
-	return strings.ReplaceAll(text, "\r", "\n")
+// textOf decodes a key or a certificate that an editor or a shell has saved, and ends its lines with LF.
+func textOf(raw []byte) string {
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // it never fails; hex and PEM refuse bad bytes
+	return strings.ReplaceAll(string(text), "\r", "\n")
 }
 
 // Make reads the secret from a file, or creates the file with a random one, atomically.

@@ -23,7 +23,7 @@ func readBody(post api.HookPost) (jsontext.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF"))
+	text = strings.TrimSpace(text)
 
 	switch {
 	case text == "":

@@ -5,51 +5,70 @@ import (
 	"encoding/csv"
 	"errors"
 	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"github.com/belfryhq/belfry/node/api"
 )
 
-// csvSheet reads the rows of CSV in any form that spreadsheets write.
+// decode converts CSV in UTF-8, or in UTF-16 with a byte order mark, to UTF-8 without a mark.
+func decode(file []byte) ([]byte, error) {
+	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), file)
+	isConverted := !bytes.HasSuffix(file, text)
+
+	switch {
+	case bytes.IndexByte(text, 0) >= 0:
+		return nil, errFile("the file has NUL bytes, like a binary file, UTF-32, or UTF-16 without a byte order mark: save it as CSV UTF-8")
+	case err != nil, isConverted && bytes.ContainsRune(text, utf8.RuneError): // the decoder puts U+FFFD in the place of bad bytes
+		return nil, errFile("the file is damaged UTF-16: export it again, as CSV UTF-8")
+	case !utf8.Valid(text):
+		return nil, api.Errorf(api.Invalid, "encoding", "the file is not UTF-8: choose its encoding, or save it as CSV UTF-8")
+	}
+	return text, nil
+}
+
+// csvSheet reads the rows of CSV.
 type csvSheet struct {
-	text   []byte
 	reader *csv.Reader
-	above  int // the lines of the file before text
+	above  int // the lines of the file that the reader does not see
 }
 
 // newCSV begins after some lines, such as a title.
-func newCSV(text []byte, skip int) *csvSheet {
+func newCSV(text []byte, skip int) (*csvSheet, error) {
+	// encoding/csv would take such a file for one row.
 	if end := bytes.IndexAny(text, "\r\n"); end >= 0 && text[end] == '\r' && !bytes.HasPrefix(text[end:], []byte("\r\n")) {
-		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n")) // Excel's CSV for Macintosh
+		return nil, errFile("line 1 ends with a lone CR, as in CSV for Macintosh: save it as CSV UTF-8, or with LF or CRLF at the ends of lines")
 	}
 
 	for n := 0; n < skip && len(text) > 0; n++ {
 		_, text, _ = bytes.Cut(text, []byte("\n"))
 	}
 
-	s := &csvSheet{text: text, reader: csv.NewReader(bytes.NewReader(text)), above: skip}
-	s.reader.Comma = separator(text)
-	s.reader.FieldsPerRecord = -1
-	return s
+	reader := csv.NewReader(bytes.NewReader(text))
+	reader.Comma = separator(text)
+	reader.FieldsPerRecord = -1
+
+	// Copied cells have their quotes as they are, as in 27" screen. In a quoted cell, LazyQuotes could swallow the next rows.
+	hasQuotedCell := bytes.HasPrefix(text, []byte(`"`)) || bytes.Contains(text, []byte("\t\"")) || bytes.Contains(text, []byte("\n\""))
+	reader.LazyQuotes = reader.Comma == '\t' && !hasQuotedCell
+
+	return &csvSheet{reader: reader, above: skip}, nil
 }
 
 func (s *csvSheet) next() (sheetRow, error) {
-	from := s.reader.InputOffset()
 	texts, err := s.reader.Read()
-	if err == nil {
-		line, _ := s.reader.FieldPos(0)
-		return textRow(s.above+line, texts), nil
+	if wrong, ok := errors.AsType[*csv.ParseError](err); ok {
+		return sheetRow{}, errFile("line %d: the quotes are wrong (%v): write a quote in a value twice and put the value in quotes, or import the .xlsx workbook",
+			s.above+wrong.StartLine, wrong.Err)
 	}
-
-	wrong, ok := errors.AsType[*csv.ParseError](err)
-	if !ok {
+	if err != nil {
 		return sheetRow{}, err
 	}
 
-	// Copied cells have their quotes as they are, as in 27" screen.
-	line := s.above + wrong.StartLine
-	written := strings.Trim(string(s.text[from:s.reader.InputOffset()]), "\r\n")
-	if s.reader.Comma == '\t' && !strings.Contains("\t"+written, "\t\"") {
-		return textRow(line, strings.Split(written, "\t")), nil
-	}
-	return sheetRow{}, errFile(`line %d: the quotes are wrong (%v): write a quote in a value twice, and put the value in quotes`, line, wrong.Err)
+	line, _ := s.reader.FieldPos(0)
+	return textRow(s.above+line, texts), nil
 }
 
 func textRow(line int, texts []string) sheetRow {

@@ -21,7 +21,7 @@ const OverdueMax = 24 * time.Hour
 
 // Import is a sheet, and what the user has chosen for it. The web UI sends the fields that have a name in JSON.
 type Import struct {
-	// File is CSV in UTF-8 or UTF-16, or an .xlsx workbook.
+	// File is CSV in UTF-8 or in UTF-16 with a byte order mark, or an .xlsx workbook.
 	File       []byte `json:"file"`
 	Sheet      string `json:"sheet"`       // of a workbook; defaults to the first of File.Sheets
 	HeaderLine int    `json:"header_line"` // the line with the names of the columns; defaults to the first

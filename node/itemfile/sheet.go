@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // cell is a cell of a sheet, without spaces around it.
@@ -137,15 +136,15 @@ func (r *importer) open() (sheet, error) {
 		return nil, api.Errorf(api.Invalid, "sheet", "only a workbook has sheets: choose none for CSV")
 	}
 
-	text, err := usertext.ToUTF8("the file", r.in.File)
-	if errors.Is(err, usertext.ErrNotUTF8) {
-		return nil, api.Errorf(api.Invalid, "encoding", "the file is not UTF-8: choose its encoding, or save it as CSV UTF-8")
-	}
+	text, err := decode(r.in.File)
 	if err != nil {
-		return nil, errFile("%v", err)
+		return nil, err
 	}
 
-	s := newCSV(text, skip)
+	s, err := newCSV(text, skip)
+	if err != nil {
+		return nil, err
+	}
 	if bytes.Count(text, []byte(string(s.reader.Comma))) > r.limits.cells {
 		return nil, r.limits.exceeded()
 	}

@@ -1,7 +1,7 @@
 package arch
 
 // commandKit is what every command may import.
-const commandKit = "node/usertext cli/internal/cmderr cli/internal/lenient cli/internal/render cli/internal/terminal cli/internal/textfile cli/internal/connection " +
+const commandKit = "cli/internal/cmderr cli/internal/lenient cli/internal/render cli/internal/terminal cli/internal/textfile cli/internal/connection " +
 	"cli/internal/bind cli/internal/cmdkit cli/internal/describe eventlog node/api node/client"
 
 // cliPackages are the command line: first its parts, each of which imports only earlier ones, then its commands.
@@ -11,14 +11,14 @@ func cliPackages() []entry {
 		{path: "cli/internal/lenient", sentence: "decodes JSON that may have invalid UTF-8 or duplicate names"},
 		{path: "cli/internal/render", imports: "cli/internal/lenient eventlog exec/ansi node/api", sentence: "formats tables, records and values as text"},
 		{path: "cli/internal/terminal", imports: "cli/internal/lenient cli/internal/render eventlog exec/ansi", sentence: "prints to the standard streams and prompts the user"},
-		{path: "cli/internal/textfile", imports: "node/usertext cli/internal/cmderr node/api", sentence: "reads the files and the JSON that people write, in their usual encodings"},
+		{path: "cli/internal/textfile", imports: "cli/internal/cmderr node/api", sentence: "reads the files and the JSON that people write, in their usual encodings"},
 		{path: "cli/internal/connection", imports: "cli/internal/lenient exec/address exec/credential node/api node/client", sentence: "connects to Belfry with the global flags and the kept login"},
 		{path: "cli/internal/bind", imports: "cli/internal/cmderr cli/internal/textfile eventlog node/api", sentence: "declares flags and binds each one to a typed field"},
 		{path: "cli/internal/batchfile", imports: "cli/internal/textfile", sentence: "reads a JSON file of items or messages"},
-		{path: "cli/internal/envfile", imports: "exec/envlist node/usertext cli/internal/bind cli/internal/cmderr", sentence: "reads the files of variables and secrets that flags name"},
+		{path: "cli/internal/envfile", imports: "exec/envlist cli/internal/textfile cli/internal/bind cli/internal/cmderr", sentence: "reads the files of variables and secrets that flags name"},
 		{path: "cli/internal/cmdkit", imports: "cli/internal/bind cli/internal/cmderr cli/internal/connection cli/internal/lenient cli/internal/terminal cli/internal/textfile node/api node/client", sentence: "parses a command line and runs its command"},
 		{path: "cli/internal/describe", imports: "cli/internal/lenient cli/internal/render eventlog node/api", sentence: "puts runs, waits, steps and events into words"},
-		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile node/usertext node/zone", sentence: "reads the closed days of an iCalendar file"},
+		{path: "cli/internal/icalendar", imports: "cli/internal/cmderr cli/internal/render cli/internal/textfile node/zone", sentence: "reads the closed days of an iCalendar file"},
 		{path: "cli/internal/venv", sentence: "finds the Python of the virtual environment that has the program's wheel"},
 		{path: "cli/internal/application", imports: "eventlog exec/python/shim exec/wire node/api", sentence: "imports an application in a local Python, to describe or publish its tasks"},
 		{path: "cli/internal/wayback", imports: "cli/internal/application eventlog node/api node/client", sentence: "moves the queued tasks of a Celery application to another broker"},

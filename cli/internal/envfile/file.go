@@ -14,7 +14,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
-	"github.com/belfryhq/belfry/node/usertext"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
 // envFileBytesMax bounds a file of variables. Linux gives a process no more.
@@ -146,7 +146,7 @@ func readEnvFile(flag, path string) (text string, mode fs.FileMode, err error) {
 		return "", 0, cmderr.Usagef("--%s %s has more than %d bytes: remove variables that functions do not need", flag, path, envFileBytesMax)
 	}
 
-	raw, err = usertext.ToUTF8(path, raw)
+	raw, err = textfile.Decode(path, raw)
 	if err != nil {
 		return "", 0, cmderr.Usagef("--%s: %v", flag, err)
 	}

@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	ics "github.com/arran4/golang-ical"
-
-	"github.com/belfryhq/belfry/node/usertext"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // icsProperty matches the lines that say something about days. The others are not parsed, so their flaws do no harm.
@@ -22,12 +22,14 @@ var (
 	icsZoneParameter = regexp.MustCompile(`(?i);TZID=("[^"]*"|[^;:]*)`)
 )
 
+var errNotUTF8 = errors.New("it is not UTF-8: export it again, or save it as UTF-8")
+
 // parseICSLine reads a line in any case. It skips the properties that Belfry does not need.
 func parseICSLine(line string) (*ics.BaseProperty, error) {
-	if !utf8.ValidString(line) {
-		line = usertext.FromWindows1252(line)
-	}
 	if found := icsTextProperty.FindStringSubmatch(line); found != nil {
+		if !utf8.ValidString(line) {
+			return nil, errNotUTF8
+		}
 		return &ics.BaseProperty{IANAToken: strings.ToUpper(found[1]), Value: ics.FromText(line[len(found[0]):])}, nil
 	}
 	if !icsProperty.MatchString(line) || strings.HasSuffix(line, ":") { // Calendar Labs writes an empty RRULE in every event
@@ -43,10 +45,12 @@ func parseICSLine(line string) (*ics.BaseProperty, error) {
 
 // parseICS returns the events of all calendars in a file.
 func parseICS(file []byte) (events []*icsEvent, _ error) {
-	// Dates are ASCII. So a file in Windows-1252, or with a line that is folded within a character, can be read as it is.
-	if text, err := usertext.ToUTF8("", file); err == nil {
-		file = text
+	// A line may be folded within a character, so parseICSLine validates the text after it is unfolded.
+	file, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), file)
+	if err != nil {
+		return nil, err
 	}
+
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "").Replace(string(file))
 	begun, ended := 0, 0
 	calendar, err := ics.ParseCalendarWithOptions(strings.NewReader(strings.TrimSpace(text)), ics.WithPropertyParser(func(line ics.ContentLine) (*ics.BaseProperty, error) {
@@ -65,7 +69,9 @@ func parseICS(file []byte) (events []*icsEvent, _ error) {
 	}), ics.WithUnknownPropertyHandler(ics.AcceptUnknownPropertyHandler))
 	switch {
 	case begun == 0:
-		return nil, errors.New("it is not an iCalendar file: export the calendar as .ics, and unpack it if it is a .zip")
+		return nil, errors.New("it is not an iCalendar file: export the calendar as .ics in UTF-8, and unpack it if it is a .zip")
+	case errors.Is(err, errNotUTF8):
+		return nil, errNotUTF8
 	case errors.Is(err, ics.ErrOutOfLines), err == nil && begun != ended:
 		return nil, errors.New("it ends before END:VCALENDAR: export or download it again")
 	case err != nil:

@@ -9,7 +9,6 @@ import (
 	"unicode"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // ValueFileMax bounds a file with one value, in bytes. Spaces and UTF-16 may make it larger than the value.
@@ -27,7 +26,7 @@ func (r Reader) Read(path string, most int64, advice string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return usertext.ToUTF8(path, b)
+	return Decode(path, b)
 }
 
 // ReadBytes reads a file; "-" is standard input. It refuses a file of most bytes or more, at once if it can see the size.

@@ -10,10 +10,10 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 type draftOptions struct {
@@ -46,7 +46,7 @@ func (o *draftOptions) readProject(ctx context.Context, s *cmdkit.Session) error
 		return nil
 	}
 
-	warning, err := project.FillDraft(ctx, &o.request, o.file, usertext.ToUTF8, func() (api.Function, error) {
+	warning, err := project.FillDraft(ctx, &o.request, o.file, textfile.Decode, func() (api.Function, error) {
 		saved, err := client.Call[api.Function](ctx, s.Conn, "function.get", api.Get{ID: o.request.ID})
 		if api.Is(err, api.Forbidden) { // a narrowed token may only run drafts
 			return saved, nil

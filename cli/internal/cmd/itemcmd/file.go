@@ -7,16 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/htmlindex"
-
 	"github.com/belfryhq/belfry/cli/internal/batchfile"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/itemfile"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // file is a file of items.
@@ -84,7 +82,7 @@ func (o *createManyOptions) load(s *cmdkit.Session, path string, in *itemfile.Im
 	}
 
 	in.File, err = decode(path, content, o.sheet.encoding)
-	if err != nil || !usertext.IsJSON(in.File) {
+	if err != nil || !textfile.IsJSON(in.File) {
 		return err
 	}
 
@@ -108,24 +106,26 @@ func (o *createManyOptions) load(s *cmdkit.Session, path string, in *itemfile.Im
 	return nil
 }
 
-func decode(path string, content []byte, encoding string) ([]byte, error) {
-	if encoding != "" {
-		from, err := htmlindex.Get(strings.ReplaceAll(strings.ToLower(encoding), "latin-", "latin"))
-		if err != nil {
-			return nil, cmderr.Usagef("--encoding: %.60q is unknown: use a name such as windows-1252, windows-1250 or shift_jis", encoding)
-		}
-
-		content, _ = from.NewDecoder().Bytes(content) // it replaces what it cannot read
+// decode converts a file to UTF-8. The flag --encoding overrides a coding line.
+func decode(path string, content []byte, encoding string) (text []byte, err error) {
+	switch from := textfile.Encoding(encoding); {
+	case encoding == "":
+		text, err = textfile.Decode(path, content)
+	case from == nil:
+		return nil, cmderr.Usagef("--encoding: %.60q is unknown: use a name such as windows-1252, windows-1250 or shift_jis", encoding)
+	default:
+		text, err = textfile.DecodeAs(path, content, from)
 	}
 
-	text, err := usertext.ToUTF8(path, content)
 	switch {
-	case errors.Is(err, usertext.ErrNotUTF8) && !usertext.IsJSON(content):
+	case err == nil:
+		return text, nil
+	case encoding != "":
+		return nil, cmderr.Usagef("--encoding %s: %v", encoding, err)
+	case errors.Is(err, textfile.ErrNotUTF8) && !textfile.IsJSON(content):
 		return nil, cmderr.Usagef("%v, or add --encoding windows-1252", err)
-	case err != nil:
-		return nil, cmderr.Usagef("%v", err)
 	}
-	return text, nil
+	return nil, cmderr.Usagef("%v", err)
 }
 
 // review prints what the user should know about a file. It fails if nothing may be stored.

@@ -19,7 +19,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 type sendManyOptions struct {
@@ -67,7 +66,7 @@ func readMessageFile(files textfile.Reader, path string) (*batchfile.File, error
 	if err != nil {
 		return nil, cmderr.Usagef("%v", err)
 	}
-	if !usertext.IsJSON(text) {
+	if !textfile.IsJSON(text) {
 		return nil, cmderr.Usagef(`%s has no JSON: write a line for each message, like {"subject": "crm.lead.created", "data": {"id": 42}}`, path)
 	}
 

@@ -20,11 +20,11 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // faultsShownMax keeps one mistake that many files share from filling the screen.
@@ -70,7 +70,7 @@ func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer
 		return cmderr.Usagef("DIR is missing: name the project's directory, as in belfry apply ., or give --app")
 	}
 
-	p, err := project.OpenWithApp(cmp.Or(s.Arg(), "."), module, usertext.ToUTF8)
+	p, err := project.OpenWithApp(cmp.Or(s.Arg(), "."), module, textfile.Decode)
 	if err == nil && name != "" {
 		err = p.SetName(name)
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // Export is belfry export.
@@ -35,7 +35,7 @@ func export(ctx context.Context, s *cmdkit.Session, options project.ExportOption
 	}
 
 	options.User = belfry.User()
-	done, err := project.Export(ctx, belfry, s.Arg(), usertext.ToUTF8, options)
+	done, err := project.Export(ctx, belfry, s.Arg(), textfile.Decode, options)
 	switch {
 	case err != nil:
 		return reportFaults(s, err, "nothing was written")

@@ -19,10 +19,10 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/usertext"
 	"github.com/belfryhq/belfry/node/zone"
 )
 
@@ -149,7 +149,7 @@ func pythonFiles(dir string) map[string]string {
 			texts[entry.Name()] = string(text)
 		}
 	}
-	if p, err := project.Open(dir, usertext.ToUTF8); err == nil { // else apply will name its faults
+	if p, err := project.Open(dir, textfile.Decode); err == nil { // else apply will name its faults
 		for _, name := range p.Names() {
 			texts[name+".py"] += ""
 		}

@@ -9,11 +9,11 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/script"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 type lockOptions struct {
@@ -42,7 +42,7 @@ type lockFile struct {
 }
 
 func (o *lockOptions) run(ctx context.Context, s *cmdkit.Session) error {
-	p, err := project.Open(s.Arg(), usertext.ToUTF8)
+	p, err := project.Open(s.Arg(), textfile.Decode)
 	if err != nil {
 		return reportFaults(s, err, "no lock was written")
 	}

@@ -13,11 +13,11 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/internal/wayback"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // batchDefault is how many tasks a killed move may send twice. Each batch costs one commit.
@@ -67,7 +67,7 @@ func (o *moveOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 
 	dir := cmp.Or(s.Arg(), ".")
-	p, err := project.OpenWithApp(dir, o.module, usertext.ToUTF8)
+	p, err := project.OpenWithApp(dir, o.module, textfile.Decode)
 	if err != nil {
 		return reportFaults(s, err, "nothing was moved")
 	}

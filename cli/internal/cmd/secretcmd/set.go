@@ -1,12 +1,13 @@
 package secretcmd
 
 import (
-	"bytes"
 	"context"
 	"io"
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
@@ -14,7 +15,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // inputBytesMax bounds standard input. UTF-16 and CRLF make it larger than the value.
@@ -81,7 +81,11 @@ func (o *setOptions) valueOf(input []byte) (string, error) {
 
 	value := string(input)
 	if !o.raw {
-		value = normalize(input)
+		text, err := textfile.DecodeAs("the value", input, unicode.UTF8)
+		if err != nil {
+			return "", cmderr.Usagef("%v, or encode it with base64 and decode it in the function", err)
+		}
+		value = normalize(string(text))
 	}
 
 	switch {
@@ -93,14 +97,7 @@ func (o *setOptions) valueOf(input []byte) (string, error) {
 	return value, nil
 }
 
-func normalize(input []byte) string {
-	if bytes.HasPrefix(input, []byte("\xff\xfe")) || bytes.HasPrefix(input, []byte("\xfe\xff")) { // Windows PowerShell writes UTF-16
-		if decoded, err := usertext.ToUTF8("-", input); err == nil {
-			input = decoded
-		}
-	}
-
-	text := strings.TrimPrefix(string(input), "\uFEFF")
+func normalize(text string) string {
 	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
 	text = outerBlankLines.ReplaceAllString(text, "")
 

@@ -13,12 +13,12 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/internal/watch"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 // devLoop keeps a node in agreement with the files of a project.
@@ -69,7 +69,7 @@ func (l *devLoop) watches(file string) bool {
 }
 
 func (l *devLoop) open() error {
-	p, err := project.OpenWithApp(l.dir, l.cfg.App.Module, usertext.ToUTF8)
+	p, err := project.OpenWithApp(l.dir, l.cfg.App.Module, textfile.Decode)
 	l.project = cmp.Or(p, l.project)
 	return err
 }

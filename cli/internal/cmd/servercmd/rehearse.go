@@ -25,7 +25,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/rehearsal"
-	"github.com/belfryhq/belfry/node/usertext"
 )
 
 type rehearseOptions struct {
@@ -153,7 +152,7 @@ func readFunction(files textfile.Reader, name, path string) (rehearsal.Function,
 
 	var f project.Function
 	if path != "-" {
-		f, _, err = project.ReadFunction(path, usertext.ToUTF8)
+		f, _, err = project.ReadFunction(path, textfile.Decode)
 		if err != nil {
 			return rehearsal.Function{}, cmderr.Usagef("%v", err)
 		}

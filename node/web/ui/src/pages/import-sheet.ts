@@ -22,11 +22,19 @@ export interface Sheet {
 const mebibytesMax = 8 // as on the node
 const typingPause = 250 // ms
 
+function toUTF8(stored: ArrayBuffer, encoding: string): Uint8Array {
+  try {
+    return new TextEncoder().encode(new TextDecoder(encoding, { fatal: true }).decode(stored))
+  } catch {
+    throw new ApiError("invalid", "The file has bytes that are no character in this encoding: choose another Encoding, or save it as CSV UTF-8.")
+  }
+}
+
 async function inBase64({ content, encoding }: Sheet): Promise<string> {
   if (content.size > mebibytesMax << 20) throw new ApiError("too_large", `The file has more than ${mebibytesMax} MiB: split it, or use belfry item create-many.`)
 
   const stored = await content.arrayBuffer().catch(() => { throw new ApiError("invalid", "The file has changed or cannot be read: choose it again.") })
-  const bytes = encoding ? new TextEncoder().encode(new TextDecoder(encoding).decode(stored)) : new Uint8Array(stored)
+  const bytes = encoding ? toUTF8(stored, encoding) : new Uint8Array(stored)
 
   const step = 8192 // arguments of one call
   let binary = ""

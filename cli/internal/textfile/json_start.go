@@ -1,4 +1,4 @@
-package usertext
+package textfile
 
 import "regexp"
 

@@ -1,2 +1,0 @@
-// Package usertext decodes the text of the files that people write.
-package usertext
