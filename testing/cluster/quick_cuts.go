@@ -1,9 +1,14 @@
 package cluster
 
-import "testing"
+import (
+	"path/filepath"
+	"testing"
+)
 
-// QuickCuts builds belfry with a cut that keeps the last two seconds, in place of ten minutes. It returns the program's path.
+// QuickCuts returns the path of a script that starts belfry with a cut that keeps the last two seconds, in place of ten minutes.
 func QuickCuts(t testing.TB) string {
 	t.Helper()
-	return BuildChanged(t, Change{File: "node/scheduler.go", Old: "CutGrace: n.cfg.CutGrace", New: "CutGrace: 2e9"})
+	script := filepath.Join(t.TempDir(), "belfry")
+	WriteProgram(t, script, "#!/bin/sh\nBELFRY_TEST_QUICK_CUTS=1 exec '"+Binary(t)+"' \"$@\"\n")
+	return script
 }

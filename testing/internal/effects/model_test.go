@@ -34,7 +34,7 @@ func TestModel(t *testing.T) {
 	setting.Long(t)
 	first := setting.Number[uint64](t, "EFFECTS_SEED", 1)
 	seeds := setting.Number[uint64](t, "EFFECTS_SEEDS", 5)
-	program := pruningProgram(t)
+	program := cluster.QuickCuts(t)
 
 	for seed := first; seed < first+seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -54,14 +54,6 @@ func TestModel(t *testing.T) {
 			m.node.checkLog()
 		})
 	}
-}
-
-// pruningProgram returns a build that prunes within seconds.
-func pruningProgram(t *testing.T) string {
-	if program := os.Getenv("BELFRY_PROGRAM"); program != "" {
-		return program
-	}
-	return cluster.QuickCuts(t)
 }
 
 // model plays an operator, and remembers what Belfry has promised.

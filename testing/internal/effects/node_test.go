@@ -48,7 +48,7 @@ func startNode(t *testing.T, args ...string) *node {
 	return startProgram(t, cluster.Binary(t), args...)
 }
 
-// startProgram is startNode for another build, such as cluster.QuickCuts.
+// startProgram is startNode for another program, such as cluster.QuickCuts.
 func startProgram(t *testing.T, program string, args ...string) *node {
 	t.Helper()
 	n := &node{t: t, dir: t.TempDir(), process: cluster.New(t, args...)}

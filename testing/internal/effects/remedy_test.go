@@ -33,7 +33,7 @@ func TestRemedies(t *testing.T) {
 	t.Parallel()
 	first := setting.Number[uint64](t, "REMEDIES_SEED", 1)
 	seeds := setting.Number[uint64](t, "REMEDIES_SEEDS", 3)
-	program := pruningProgram(t)
+	program := cluster.QuickCuts(t)
 
 	help, _, _ := cluster.New(t).Belfry("trigger", "--help")
 	canSettle := strings.Contains(help, "settle")

@@ -5,7 +5,9 @@ package servercmd
 import (
 	"context"
 	"log/slog"
+	"os"
 	"slices"
+	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
@@ -125,6 +127,9 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 	cfg.Logger = log
 	cfg.RunObserver = o.log.observer
 	cfg.Judge = judgeCommand
+	if os.Getenv("BELFRY_TEST_QUICK_CUTS") != "" { // tests cannot wait ten minutes for their history to be pruned
+		cfg.CutGrace = 2 * time.Second
+	}
 
 	cfg.Slots = o.workers.slots
 	cfg.IdleConnected = o.workers.idleConnected()
