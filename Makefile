@@ -14,15 +14,15 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath '-gcflags=all=$(COMPILER_
 endif
 
 # The compiler and the tests spend less time collecting garbage.
-build test check: export GOGC ?= 400
+build test check-all: export GOGC ?= 400
 
 # The tests start Python thousands of times. If python3 is a script, as that of pyenv is, they start the interpreter itself.
 ifneq ($(shell head -c 2 "$$(command -v python3)" 2>/dev/null | grep '!'),)
-test check: export PATH := $(shell python3 -c 'import os, sys; print(os.path.dirname(sys.executable))'):$(PATH)
+test check-all: export PATH := $(shell python3 -c 'import os, sys; print(os.path.dirname(sys.executable))'):$(PATH)
 endif
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all build wheels run cluster test check lint generate ui bench release
+.PHONY: help help-all build wheels run cluster test check check-all lint generate ui bench release
 
 list-targets = awk -F ':.*\#\# ' '/^[a-z0-9-]+:.*\#\# / {printf "  make %-14s %s\n", $$1, $$2}'
 help:
@@ -64,8 +64,12 @@ test: ## run the short tests of all packages, or of PACKAGES=./node/command
 	$(GO) build -o bin/test/belfry ./cli/belfry
 	@$(GO) test -short $(TEST_FLAGS) -p 4 -parallel 4 -timeout 30m $(PACKAGES)
 
-check: ui-built ## run the long tests and the linters, as CI does after make test
-	@MAKE="$(MAKE)" .ci/check "$(CHECKS_BUSY)" "$(CHECKS_WAITING)" "$(CHECKS_COMPUTING)"
+check: ## run the linters, and the long tests that concern the changes since the upstream branch or CHECK_BASE
+	@selected=$$(.ci/select) && $(MAKE) --no-print-directory check-all SELECTED="$$selected"
+
+check-all: ## run the linters and all long tests
+	@MAKE="$(MAKE)" .ci/check ui-built
+	@MAKE="$(MAKE)" .ci/check "$(call selected,$(CHECKS_BUSY))" "$(call selected,$(CHECKS_WAITING))" "$(call selected,$(CHECKS_COMPUTING))"
 
 lint: lint-go lint-new lint-workflows ## check the format, and run the linters
 
@@ -83,7 +87,7 @@ release: ## make the packages of a release in bin/release, and try them outside 
 bench: ## run the benchmarks of testing/bench
 	$(GO) test -run '^$$' -bench . -skip BesideEtcd -benchtime 1x -timeout 60m ./testing/bench/...
 
-help-all: ## also list the parts of make check, and the long campaigns
+help-all: ## also list the parts of make check-all, and the long campaigns
 	@for file in $(MAKEFILE_LIST); do echo "$$file"; $(list-targets) $$file; done
 
 include testing/checks.mk testing/campaigns.mk

@@ -1,4 +1,4 @@
-# Long campaigns, which the Makefile includes. make check has a short round of each kind.
+# Long campaigns, which the Makefile includes. make check-all has a short round of each kind.
 
 .PHONY: race pythons kill9 limits messages steps campaign triggers sim requests compare chaos partitions sequences remedies app-deploys grow nats backup faults cuts upgrade guest
 
@@ -63,7 +63,7 @@ chaos: ## break real processes, disks and files for CHAOS_MINUTES (10)
 	CHAOS_MINUTES=$(CHAOS_MINUTES) $(GO) test -count=1 -v -timeout 0 ./testing/chaos
 
 PARTITION_SECONDS ?= 30
-partitions: ## measure how long pools pause in each partial partition; PARTITION_RELEASE=dc8552f8 uses its executors
+partitions: ## measure how long pools pause in each partial partition
 	PARTITION_SECONDS=$(PARTITION_SECONDS) $(GO) test -count=1 -run TestPartialPartitions -parallel 2 -v -timeout 30m ./testing/chaos
 
 SEQUENCES ?= 50
@@ -87,7 +87,7 @@ INIT_ITEMS ?= 100000
 grow: ## kill backup, restore and cluster init at each step, with INIT_ITEMS (100000) items
 	INIT_ITEMS=$(INIT_ITEMS) $(GO) test -count=1 -run 'TestInit|TestBackupAndRestoreSurviveKills' -v -timeout 30m ./testing/cluster
 
-# make check tries the first of these.
+# make check-all tries the first of these.
 NATS_VERSIONS ?= v2.10.7 v2.10.27 v2.11.17 v2.12.15
 nats: ## run, back up and restore on each of NATS_VERSIONS as the external NATS
 	NATS_VERSIONS="$(NATS_VERSIONS)" $(GO) test -count=1 -run TestOlderNATS -v -timeout 30m ./testing/cluster
@@ -108,13 +108,12 @@ cuts: ## kill -9 at each step of CUTS (5) cuts of history, alone and in a cluste
 	CUTS=$(or $(CUTS),5) $(GO) test -count=1 -run TestCuts -v -timeout 0 ./testing/cluster
 	CUT_ITEMS=100000 CUT_RUNS=1000 CUT_TIMES=100 $(GO) test -count=1 -run SurvivesManyCuts -v -timeout 0 ./node/scheduler
 
-# After 4,200 messages the nodes have compared their states. make check upgrades from the last release, with fewer.
-UPGRADE_FROM ?= all
+# After 4,200 messages the nodes have compared their states. make check-all sends fewer.
 UPGRADE_MESSAGES ?= 4200
 ROLLING_RATE ?= 50
-upgrade: ## upgrade three nodes under load: one by one to a next release, and from each commit of UPGRADE_FROM (all releases)
+upgrade: ## upgrade three nodes under load: one by one to a next release, and from the last release
 	ROLLING_RATE=$(ROLLING_RATE) $(GO) test -count=1 -run TestARollingUpgrade -v -timeout 30m ./testing/cluster
-	UPGRADE_FROM="$(UPGRADE_FROM)" UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run 'TestUpgrades|WithOtherSettings|MaintenanceBehindNginx' -v -timeout 30m ./testing/cluster
+	UPGRADE_MESSAGES=$(UPGRADE_MESSAGES) $(GO) test -count=1 -run 'TestUpgrades|WithOtherSettings|MaintenanceBehindNginx' -v -timeout 30m ./testing/cluster
 
 upgrade-pause: ## upgrade a single node with a million runs, with and without preparation; BENCH_DATA=DIR keeps its data
 	$(GO) test -run '^$$' -bench 'Upgrade$$' -benchtime 1x -timeout 2h ./testing/bench

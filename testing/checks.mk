@@ -1,4 +1,4 @@
-# The parts of make check, which the Makefile includes. After make test, they run each test at most once without the race
+# The parts of make check-all, which the Makefile includes. After make test, they run each test at most once without the race
 # detector, and at most once with it.
 
 # .ci/check makes these three lists side by side. The first two use real processes and real time. The third one gets the
@@ -7,6 +7,17 @@
 CHECKS_BUSY := programs page effects libraries jobs promises race-packages race-programs long-packages python-range
 CHECKS_WAITING := chaos-short kubernetes
 CHECKS_COMPUTING := sim-short modules lint race-simulated
+
+# make check sets SELECTED to what .ci/select prints: targets, changed packages, and files of testing/cluster.
+SELECTED := all
+ALL := $(filter all,$(SELECTED))
+CHANGED := $(filter ./%,$(SELECTED))
+selected = $(if $(ALL),$(1),$(filter $(SELECTED),$(1)))
+# $(call among,PACKAGES) are the selected ones of these packages, and $(call beside,PACKAGES) are the other selected packages.
+among = $(if $(ALL),$(1),$(filter $(1:/...=) $(subst /...,/%,$(1)),$(CHANGED)))
+beside = $(if $(ALL),$(call all-but,$(1)),$(filter-out $(call among,$(1)),$(CHANGED)))
+# $(call on,PACKAGES,COMMAND) runs the command with the packages, if there are any.
+on = $(if $(1),$(2) $(1),@true)
 
 # The oldest and the newest version that workers support.
 PYTHON_RANGE := 3.9 3.15
@@ -20,8 +31,8 @@ race race-packages race-simulated race-programs: export CGO_ENABLED = 1
 # The tests' workers share the bytecode of the shim. Those of PYTHON_RANGE compile it at each start, as users' workers do.
 SHIM := $(CURDIR)/exec/python/shim
 COMPILE_SHIM := -m compileall -qf --invalidation-mode checked-hash "$(SHIM)/belfry_shim" "$(SHIM)/valstorm"
-test check $(CHECKS_BUSY): export GOFLAGS := $(GOFLAGS) '-ldflags=-w -X "github.com/belfryhq/belfry/exec/python.compiledShim=$(SHIM)"'
-test check: shim-bytecode
+test check-all $(CHECKS_BUSY): export GOFLAGS := $(GOFLAGS) '-ldflags=-w -X "github.com/belfryhq/belfry/exec/python.compiledShim=$(SHIM)"'
+test check-all: shim-bytecode
 shim-bytecode:
 	@python3 $(COMPILE_SHIM)
 
@@ -54,24 +65,31 @@ LONG = GORACE="atexit_sleep_ms=50 suppressions='$(CURDIR)/.ci/races'" $(GO) test
 # threads run timers of one bubble at the same moment. It finds races on one processor, too.
 RACE = $(LONG) -race -cpu 1 -p 3 -parallel 3
 all-but = $$($(GO) list ./... | grep -vxF "$$($(GO) list $(1))")
-# $(call long-tests,PACKAGES,FLAGS) runs the tests that make test leaves out.
-long-tests = tests=$$($(GO) run ./testing/internal/longtests $$($(GO) list $(1) | sed "s|^$$($(GO) list -m)|.|")) && $(LONG) $(2) $$tests
+LONGTESTS = $(GO) run ./testing/internal/longtests
+directories = $$($(GO) list $(1) | sed "s|^$$($(GO) list -m)|.|")
+# $(call long-tests,PATHS,FLAGS) runs the tests that make test leaves out, of directories or of their files.
+long-tests = tests=$$($(LONGTESTS) $(1)) && { test -z "$$tests" || $(LONG) $(2) $$tests; }
 
 programs: ## run the long tests of the real program
+ifdef ALL
 	$(call long-tests,./testing/cluster,-parallel 8 -skip $(RACED))
+else
+	@$(call long-tests,$(addprefix ./,$(filter %_test.go,$(SELECTED))),-parallel 8)
+endif
 
 page: ## use the web UI in Chromium
 	$(LONG) -parallel 4 ./testing/page
 
+LONG_PACKAGES = $(call among,$(UNRACED) ./node/scheduler ./node/service)
 long-packages: ## run the long tests of the packages that need no race detector
-	$(call long-tests,$(UNRACED) ./node/scheduler ./node/service)
-	$(LONG) ./testing/bench ./testing/compare
+	$(if $(LONG_PACKAGES),$(call long-tests,$(if $(ALL),,-optional) $(call directories,$(LONG_PACKAGES))))
+	$(call on,$(call among,./testing/bench ./testing/compare),$(LONG))
 
 race-packages: ## run the tests of concurrent packages with the race detector
-	$(RACE) $(call all-but,$(PROGRAMS) $(UNRACED) $(SIMULATED) $(LONG_ONLY))
+	$(call on,$(call beside,$(PROGRAMS) $(UNRACED) $(SIMULATED) $(LONG_ONLY)),$(RACE))
 
 race-simulated: ## run the short tests in simulated time with the race detector
-	$(RACE) -short $(SIMULATED)
+	$(call on,$(call among,$(SIMULATED)),$(RACE) -short)
 
 race-programs: ## kill nodes that have the race detector
 	$(LONG) -race -parallel 4 -run $(RACED) ./testing/cluster

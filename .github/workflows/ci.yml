@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_dispatch: # has no base, so it runs everything
 
 permissions:
   contents: read
@@ -19,7 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the tests build the last release
+          fetch-depth: 0 # the tests build the last release, and make check compares with the base
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
@@ -29,3 +30,5 @@ jobs:
           init-shell: none
       - run: git config --system --add safe.directory '*'
       - run: bash .ci/run
+        env:
+          CHECK_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}

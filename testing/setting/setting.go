@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Long skips a test that takes long if -short is set, as in `make test`. `make check` runs it.
+// Long skips a test that takes long if -short is set, as in `make test`. `make check-all` runs it.
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {

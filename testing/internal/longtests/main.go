@@ -3,11 +3,14 @@
 //
 //	go test $(go run ./testing/internal/longtests ./cli ./node/query)
 //
+// The path of a Go file selects only the long tests of that file. With -optional, it prints nothing if there is no long test.
+//
 // A test is long if it uses setting.Long or testing.Short, also through other declarations of its directory.
 package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -18,8 +21,16 @@ import (
 	"strings"
 )
 
+var errNoLongTest = errors.New("these paths have no long test")
+
 func main() {
-	args, err := arguments(os.Args[1:])
+	isOptional := flag.Bool("optional", false, "accept paths without a long test")
+	flag.Parse()
+
+	args, err := arguments(flag.Args())
+	if *isOptional && errors.Is(err, errNoLongTest) {
+		return
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "longtests:", err)
 		os.Exit(1)
@@ -28,7 +39,12 @@ func main() {
 }
 
 // arguments returns the flag -run, and those of the directories that have a long test.
-func arguments(dirs []string) ([]string, error) {
+func arguments(paths []string) ([]string, error) {
+	dirs, wanted, err := readPaths(paths)
+	if err != nil {
+		return nil, err
+	}
+
 	var tests, selected []string
 	for _, dir := range dirs {
 		users, err := readUsers(dir)
@@ -36,17 +52,46 @@ func arguments(dirs []string) ([]string, error) {
 			return nil, err
 		}
 
-		if long := users.longTests(); len(long) > 0 {
+		long := users.longTests()
+		if !slices.Contains(paths, dir) {
+			long = slices.DeleteFunc(long, func(test string) bool { return !wanted[test] })
+		}
+		if len(long) > 0 {
 			tests = append(tests, long...)
 			selected = append(selected, dir)
 		}
 	}
 	if len(tests) == 0 {
-		return nil, errors.New("these directories have no long test")
+		return nil, errNoLongTest
 	}
 
 	slices.Sort(tests)
 	return append([]string{"-run=^(" + strings.Join(tests, "|") + ")$"}, selected...), nil
+}
+
+// readPaths returns the directories of the paths, and the functions of the paths that are Go files.
+func readPaths(paths []string) (dirs []string, functions map[string]bool, _ error) {
+	functions = map[string]bool{}
+	for _, path := range paths {
+		if filepath.Ext(path) != ".go" {
+			dirs = append(dirs, path)
+			continue
+		}
+
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, declaration := range file.Decls {
+			if function, ok := declaration.(*ast.FuncDecl); ok {
+				functions[function.Name.Name] = true
+			}
+		}
+
+		dir, _ := filepath.Split(path) // unlike Dir, it keeps the "./" that go test needs
+		dirs = append(dirs, dir)
+	}
+	return slices.Compact(dirs), functions, nil
 }
 
 // users maps a name to the declarations that mention it. It ignores scopes, which can only add tests.

@@ -53,3 +53,20 @@ func TestAnIncompleteSelectionIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestAFileSelectsOnlyItsOwnLongTests(t *testing.T) {
+	dir := directory(t, `
+func TestOther(t *testing.T) { begin(t) }
+func begin(t testing.TB)     { setting.Long(t) }`)
+	file := filepath.Join(dir, "b_test.go")
+	if err := os.WriteFile(file, []byte("package a\nfunc TestOwn(t *testing.T) { begin(t) }\nfunc TestQuick(t *testing.T) {}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	got, err := arguments([]string{file})
+
+	want := []string{"-run=^(TestOwn)$", dir + "/"}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q and %v, want %q", got, err, want)
+	}
+}
