@@ -8,7 +8,7 @@ import (
 	"github.com/belfryhq/belfry/exec/logging"
 )
 
-func TestALineMeansTheSameAsToDotenvOrGetsAWarning(t *testing.T) {
+func TestValuesAreThoseOfDotenvAndDoubtfulOnesGetAWarning(t *testing.T) {
 	for _, c := range []struct{ line, value, warning string }{
 		{line: `KEY=hunter\n2`, value: `hunter\n2`},
 		{line: `KEY='hunter\n2'`, value: `hunter\n2`},
@@ -19,14 +19,18 @@ func TestALineMeansTheSameAsToDotenvOrGetsAWarning(t *testing.T) {
 		{line: `KEY="hunter"# c`, value: "hunter"},
 		{line: `KEY='hunter\'s'`, value: "hunter's"},
 		{line: `export 'KEY'=hunter`, value: "hunter"},
+		{line: `KEY=C:\\hunter\new\`, value: `C:\\hunter\new\`},
+		{line: "KEY=\"{\n\\\"hunter\\\"\n}\"", value: "{\n\"hunter\"\n}"},
+		{line: "KEY=hunter\u00a0# c", value: "hunter\u00a0# c"},
 
-		{`KEY="hunter\n2"`, `hunter\n2`, "keeps backslashes"},
-		{`KEY="hunter\\2"`, `hunter\\2`, "keeps backslashes"},
-		{`KEY='hunter\\2'`, `hunter\\2`, "keeps backslashes"},
-		{`KEY="C:\hunter\"`, `C:\hunter\`, "keeps backslashes"},
+		{`KEY="hunter\n2"`, "hunter\n2", "backslash escapes"},
+		{`KEY="hunter\\2"`, `hunter\2`, "backslash escapes"},
+		{`KEY='hunter\\2'`, `hunter\2`, "backslash escapes"},
+		{`KEY="C:\hunter\\"`, `C:\hunter\`, "backslash escapes"},
+		{`KEY="hunter\" # 2"`, `hunter" # 2`, "backslash escapes"},
+		{"KEY='hunter\\'\n# users'", "hunter'\n# users", "backslash escapes"},
 		{`KEY=${FIRST}/hunter`, `${FIRST}/hunter`, "does not replace"},
 		{`KEY='${FIRST:-hunter}'`, `${FIRST:-hunter}`, "does not replace"},
-		{"KEY=hunter\u00a0# c", "hunter\u00a0# c", "white space"},
 	} {
 		var log strings.Builder
 		env, err := parseEnv("env-file", "f", "FIRST='a\nb'\n"+c.line+"\nLAST=1", slog.New(slog.NewTextHandler(&log, nil)))

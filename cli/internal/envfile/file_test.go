@@ -14,7 +14,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 )
 
-// These values never change, although python-dotenv reads some of them differently.
 func TestParseEnv(t *testing.T) {
 	for name, c := range map[string]struct {
 		text string
@@ -31,7 +30,7 @@ func TestParseEnv(t *testing.T) {
 		"spaces inside and outside of quotes": {"A=' a '\nB= b \nC = c\nD = ' d ' ", map[string]string{"A": " a ", "B": "b", "C": "c", "D": " d "}},
 		"comments after values":               {"A=test  # the mode\nB=a#b\nC=#c\nD= # none\nE='a # b' # c\nF=\"g\"\t#h", map[string]string{"A": "test", "B": "a#b", "C": "#c", "D": "", "E": "a # b", "F": "g"}},
 		"values with several lines":           {"A='-----BEGIN\r\n# x=1\r\n\r\nEND-----\r\n' # a key\r\nB=\"1\n2\"\nC=3", map[string]string{"A": "-----BEGIN\n# x=1\n\nEND-----\n", "B": "1\n2", "C": "3"}},
-		"double quotes within double quotes":  {`A="{\"to\": \"Ann\"}"` + "\n" + `B="C:\dir\"` + "\n" + `C='\"'`, map[string]string{"A": `{"to": "Ann"}`, "B": `C:\dir\`, "C": `\"`}},
+		"double quotes within double quotes":  {`A="{\"to\": \"Ann\"}"` + "\n" + `B="C:\dir\\"` + "\n" + `C='\"'`, map[string]string{"A": `{"to": "Ann"}`, "B": `C:\dir\`, "C": `\"`}},
 		"JSON with several lines":             {"A=\"{\n  \\\"to\\\": \\\"Ann\\\"\n}\"\nB=1", map[string]string{"A": "{\n  \"to\": \"Ann\"\n}", "B": "1"}},
 		"line ends of old Macs":               {"A=1\rB=2\r", map[string]string{"A": "1", "B": "2"}},
 		"export":                              {"export A=1\n  export   B=2", map[string]string{"A": "1", "B": "2"}},
@@ -56,6 +55,7 @@ func TestParseEnvRejectsInvalidLines(t *testing.T) {
 		"a key that begins with 1":  "1KEY=hunter2",
 		"a key with a dash":         "MY-KEY=hunter2",
 		"a quote that does not end": "KEY='hunter2",
+		"an escaped last quote":     `KEY="hunter2\"`,
 		"a lone quote":              `KEY="`,
 		"text after the quote":      "KEY='hunter2' hunter2",
 		"a quote that ends early":   "KEY='hunter2'hunter2'",

@@ -3,9 +3,7 @@ package envfile
 import (
 	"fmt"
 	"log/slog"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -15,14 +13,13 @@ import (
 
 var envName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
-// parseEnv reads lines KEY=value. It warns of each line whose value is another one to python-dotenv. Warnings and errors name
-// the line and never show it, because it may contain a secret.
+// parseEnv reads lines KEY=value as python-dotenv does, but it keeps ${NAME}. Warnings and errors name the line and never show
+// it, because it may contain a secret.
 func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, error) {
 	env := map[string]string{}
 	rest := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
 
-	var repeated, reserved []string
-	differing := map[string][]string{} // by remedy
+	var repeated, reserved, referring, escaped []string
 
 	for n := 1; rest != ""; {
 		wrong := func(format string, args ...any) error {
@@ -44,13 +41,10 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 
 		_, written, _ := strings.Cut(rest, "=")
 		value, after, ok := readEnvValue(written)
-		if !ok { // no release has read this line, so it has no value to keep
-			value, after, ok = readDotenvValue(written)
-		}
 		if !ok {
-			return nil, wrong("has a quote without its pair: put the whole value between two quotes")
+			return nil, wrong(`has a quote without its pair: put the whole value between two quotes, and write \\ for a backslash at its end`)
 		}
-		if !utf8.ValidString(value) || strings.ContainsRune(value, 0) {
+		if !utf8.ValidString(value.text) || strings.ContainsRune(value.text, 0) {
 			return nil, wrong("has a value that is not UTF-8 text: correct it")
 		}
 
@@ -61,11 +55,14 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 		if envlist.Reserved(name) {
 			reserved = append(reserved, place)
 		}
-		if remedy := dotenvDifference(written, value); remedy != "" {
-			differing[remedy] = append(differing[remedy], place)
+		if reference.MatchString(value.text) {
+			referring = append(referring, place)
+		}
+		if value.isDoubtful {
+			escaped = append(escaped, place)
 		}
 
-		env[name] = value
+		env[name] = value.text
 		n += strings.Count(rest[:len(rest)-len(after)], "\n")
 		rest = after
 	}
@@ -77,8 +74,11 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 	if reserved != nil {
 		log.Warn("a file has variables that Belfry reserves, so functions do not get them", "file", path, "do", "remove the lines, and set what you need in the code: "+strings.Join(reserved, ", "))
 	}
-	for _, remedy := range slices.Sorted(maps.Keys(differing)) {
-		log.Warn("python-dotenv reads other values from this file than Belfry does", "file", path, "do", remedy+": "+strings.Join(differing[remedy], ", "))
+	if referring != nil {
+		log.Warn("python-dotenv reads other values from this file than Belfry does", "file", path, "do", "Belfry does not replace ${NAME}, so write the value in its place: "+strings.Join(referring, ", "))
+	}
+	if escaped != nil {
+		log.Warn("a file has backslash escapes between quotes, and Belfry replaces them", "file", path, "do", "leave the quotes out to keep the backslashes, or write the real characters: "+strings.Join(escaped, ", "))
 	}
 	return env, nil
 }
@@ -100,40 +100,3 @@ func readEnvName(line string) (name string, ok bool) {
 	}
 	return name, envName.MatchString(name)
 }
-
-// readEnvValue reads the value at the beginning of a text, and returns the lines after it. A value in quotes may have
-// several lines. The only escape sequence is \" within double quotes. ok is false if a quote has no pair.
-func readEnvValue(text string) (value, after string, ok bool) {
-	line, after, _ := strings.Cut(text, "\n")
-	value = withoutComment(line)
-	if value == "" || value[0] != '\'' && value[0] != '"' {
-		return value, after, true
-	}
-	quote := value[:1]
-	_, text, _ = strings.Cut(text, quote)
-	for end := 0; ; end++ {
-		next := strings.Index(text[end:], quote)
-		if next < 0 {
-			return "", "", false
-		}
-		end += next
-		escaped := quote == `"` && strings.HasSuffix(text[:end], `\`)
-		line, after, _ = strings.Cut(text[end+1:], "\n")
-		// In the first line \" may also be the end of a value, such as "C:\dir\".
-		if withoutComment(line) == "" && (!escaped || !strings.Contains(text[:end], "\n")) {
-			value = text[:end]
-			if quote == `"` {
-				value = strings.ReplaceAll(value, `\"`, quote)
-			}
-			return value, after, true
-		}
-		if !escaped {
-			return "", "", false // text after the quotes
-		}
-	}
-}
-
-// comment matches a comment after a value, and the spaces before it.
-var comment = regexp.MustCompile(`\s+#.*`)
-
-func withoutComment(line string) string { return strings.TrimSpace(comment.ReplaceAllString(line, "")) }
