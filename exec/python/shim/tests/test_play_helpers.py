@@ -120,3 +120,15 @@ class Helpers(unittest.TestCase):
                 "a.py": block("['shop']") + "def execute(_): import shop.a.tests.t_x",
             })
             self.assertEqual("leaves it out" in str(play(project / "a.py").error), pattern in excluding, pattern)
+
+    def test_invalid_toml_is_an_error_with_its_line(self) -> None:
+        project = self.save({"belfry.toml": "[defaults]\ntimeout = 90s", "a.py": "def execute(_): pass"})
+        self.assertRaisesRegex(ValueError, "belfry.toml has invalid TOML: .*line 2", play, project / "a.py")
+
+    def test_an_old_python_needs_tomli_only_if_there_is_toml(self) -> None:
+        project = self.save({"a.py": "def execute(_): return 1"})
+        with patch.dict(sys.modules, tomli=None), patch("valstorm.testing._project.sys", version_info=(3, 10)):
+            self.assertRaisesRegex(ImportError, "belfry.toml: run pip install tomli", play, project / "a.py")
+
+            (project / "belfry.toml").unlink()
+            self.assertEqual(play(project / "a.py").result, 1)

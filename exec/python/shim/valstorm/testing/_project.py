@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import codecs
 import re
+import sys
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from pathlib import Path, PurePosixPath
+from typing import Any
 
-from valstorm.testing._toml import Table, parse
+Table = dict[str, Any]
 
 MANIFEST = "belfry.toml"
 
@@ -60,7 +62,7 @@ class Project:
         block = _BLOCK.search(_read(self.file))
         if not block or "belfry" not in block[1]:
             return {}
-        return dict(_parse(self.file, re.sub(r"(?m)^#", "", block[1])).get("tool", {}).get("belfry", {}))
+        return dict(_parse(self.file, re.sub(r"(?m)^# ?", "", block[1])).get("tool", {}).get("belfry", {}))
 
 
 def _pattern(given: str) -> tuple[str, ...]:
@@ -83,10 +85,19 @@ def _clean(given: str) -> str:
 
 
 def _parse(path: Path, text: str) -> Table:
+    """Prefers tomli: like belfry apply it reads TOML 1.1, which tomllib does only from Python 3.15 on."""
     try:
-        return parse(text)
-    except ValueError:
-        raise ValueError("%s has invalid TOML: belfry apply DIR --dry-run names the line" % path) from None
+        from tomli import loads
+    except ImportError:
+        if sys.version_info < (3, 11):
+            raise ImportError("Python 3.9 and 3.10 need tomli to read %s: run pip install tomli" % path) from None
+        from tomllib import loads
+
+    try:
+        return dict(loads(text))
+    except ValueError as error:
+        advice = "run belfry apply DIR --dry-run, and if that accepts the file, pip install 'tomli>=2.4' for TOML 1.1"
+        raise ValueError("%s has invalid TOML: %s: %s" % (path, error, advice)) from None
 
 
 def _read(path: Path) -> str:
