@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/xrash/smetrics"
 )
 
 const (
@@ -86,18 +88,12 @@ func beginsAlike(word, known string) bool {
 }
 
 // isWithin reports whether a number of mistakes explain the difference of two words. A mistake is a wrong, missing or
-// extra letter, or two swapped letters.
+// extra letter. Swapped letters are one mistake, although their edit distance is 2.
 func isWithin(mistakes int, a, b string) bool {
-	switch {
-	case a == "" || b == "":
-		return len(a)+len(b) <= mistakes
-	case a[0] == b[0]:
-		return isWithin(mistakes, a[1:], b[1:])
-	case mistakes == 0:
+	if len(a) > len(b)+mistakes || len(b) > len(a)+mistakes {
 		return false
 	}
 
-	left := mistakes - 1
-	isSwapped := len(a) > 1 && len(b) > 1 && a[0] == b[1] && a[1] == b[0]
-	return isWithin(left, a[1:], b[1:]) || isWithin(left, a[1:], b) || isWithin(left, a, b[1:]) || isSwapped && isWithin(left, a[2:], b[2:])
+	distance := smetrics.WagnerFischer(a, b, 1, 1, 1)
+	return distance <= mistakes || distance == 2 && slices.Equal(slices.Sorted(slices.Values([]byte(a))), slices.Sorted(slices.Values([]byte(b))))
 }
