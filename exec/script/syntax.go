@@ -3,40 +3,29 @@ package script
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/pelletier/go-toml/v2"
 )
 
-// stringOrComment matches the parts of a line of TOML in which any character is allowed.
-var stringOrComment = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'|#.*`)
-
-// ExplainTOML turns an error of the TOML parser about a text into a line, counted from 1, and a message for users.
-// The parser reports only the first byte of a character, so it calls a no-break space "Â".
+// ExplainTOML returns the line of an error of the TOML parser, counted from 1, and its message.
 func ExplainTOML(text string, err error) (line int, message string) {
-	message = strings.TrimPrefix(err.Error(), "toml: ") + "; strings and durations need straight quotes"
-	at, found := errors.AsType[*toml.DecodeError](err)
-	if !found {
-		return 1, message
-	}
+	message = strings.TrimPrefix(err.Error(), "toml: ")
+	line = 1
 
-	line, _ = at.Position()
-	lines := strings.Split(text, "\n")
-	syntax := stringOrComment.ReplaceAllString(lines[min(line, len(lines))-1], "")
-	if character := Lookalike(syntax); character != "" {
-		return line, "the line has " + character
-	}
-	if strings.HasPrefix(syntax, "```") {
-		return line, "the line is a code fence of Markdown: remove it"
-	}
-	for _, c := range syntax {
-		if c > unicode.MaxASCII {
-			return line, fmt.Sprintf("%q stands outside of quotes: put its key or string between straight quotes", c)
+	if at, found := errors.AsType[*toml.DecodeError](err); found {
+		var column int
+		line, column = at.Position()
+
+		// The parser reports only the first byte of a character, so it calls a no-break space "Â".
+		rest := strings.SplitN(text, "\n", line)[line-1][column-1:]
+		if c, _ := utf8.DecodeRuneInString(rest); c > unicode.MaxASCII {
+			return line, fmt.Sprintf("unexpected character %#U", c)
 		}
 	}
-	return line, message
+	return line, message + "; strings and durations need straight quotes"
 }
 
 // Lookalike names the first character of a text that is invisible or resembles one of ASCII, and says what to write.
