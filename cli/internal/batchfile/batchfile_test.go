@@ -12,13 +12,13 @@ func TestReadJSONRows(t *testing.T) {
 		"JSON lines":                  {file: "{\"name\":\"a\"}\r\n\r\n{\"name\":\"b\"}", want: `1 {"name":"a"}` + "\n" + `3 {"name":"b"}`},
 		"one JSON object":             {file: "\n{\"name\":\n\"a\"}\n", want: "2 {\"name\":\n\"a\"}"},
 		"the request of the API":      {file: `{"items": [{"name":"a"},{"name":"b"}]}`, want: `1 {"name":"a"}` + "\n" + `2 {"name":"b"}`},
-		"incomplete JSON":             {file: "[\n{\"name\":\n", refused: "this is not JSON (line 3: it ends too early"},
+		"incomplete JSON":             {file: "[\n{\"name\":\n", refused: "this is not JSON (line 3: unexpected EOF"},
 		"a second bracket":            {file: "[\n{}]]", refused: "this is not JSON (line 2: "},
-		"a comment before JSON":       {file: "// exported\n[{}]", refused: "this is not JSON (line 1: JSON has no comments, remove this one)"},
-		"a comment within JSON":       {file: "[{},\n# b\n{}]", refused: "this is not JSON (line 2: JSON has no comments"},
-		"a coding line before JSON":   {file: "# coding: cp1252\n[{\"name\":\"René\"}]", refused: "this is not JSON (line 1: JSON has no coding line, remove it and save the file as UTF-8)"},
-		"commas between JSON lines":   {file: "{},\n{}", refused: "line 1: remove this comma"},
-		"a comma after the last item": {file: "[{},\n{},\n]", refused: "line 2: remove the comma before ]"},
+		"a comment before JSON":       {file: "// exported\n[{}]", refused: "this is not JSON (line 1: invalid character '/'"},
+		"a comment within JSON":       {file: "[{},\n# b\n{}]", refused: "this is not JSON (line 2: invalid character '#'"},
+		"a coding line before JSON":   {file: "# coding: cp1252\n[{\"name\":\"René\"}]", refused: "this is not JSON (line 1: invalid character '#'"},
+		"commas between JSON lines":   {file: "{},\n{}", refused: "line 1: invalid character ','"},
+		"a comma after the last item": {file: "[{},\n{},\n]", refused: "line 2: invalid character ','"},
 	} {
 		rows, _, err := ReadJSONRows([]byte(c.file), "items")
 
