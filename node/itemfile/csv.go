@@ -39,7 +39,7 @@ type csvSheet struct {
 func newCSV(text []byte, skip int) (*csvSheet, error) {
 	// encoding/csv would take such a file for one row.
 	if end := bytes.IndexAny(text, "\r\n"); end >= 0 && text[end] == '\r' && !bytes.HasPrefix(text[end:], []byte("\r\n")) {
-		return nil, errFile("line 1 ends with a lone CR, as in CSV for Macintosh: save it as CSV UTF-8, or with LF or CRLF at the ends of lines")
+		return nil, errFile(`line 1 ends with a lone CR, as in CSV for Macintosh or from Python without newline="": save it as CSV UTF-8, with LF or CRLF`)
 	}
 
 	for n := 0; n < skip && len(text) > 0; n++ {

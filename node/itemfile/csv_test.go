@@ -59,6 +59,7 @@ func TestReadItems(t *testing.T) {
 		"a quote that does not end":              {file: "name,function\na,b\n\"a,c\nd,e\n", refused: "line 3: the quotes are wrong"},
 		"a copied cell that begins with a quote": {file: "name\tdata.x\na\t\"Big\" screen\nb\tc\n", refused: "line 2: the quotes are wrong"},
 		"Excel's CSV for Macintosh":              {file: "name;function;data.to\ra;hello;Ann\r", refused: "line 1 ends with a lone CR"},
+		"Python's csv on Windows":                {file: "name\r\r\na\r\r\n", refused: `from Python without newline=""`},
 		"Windows-1252":                           {file: "name\nRen\xe9\n", refused: "not UTF-8: choose its encoding"},
 		"Windows-1252 after the mark of UTF-8":   {file: "\ufeffname\nRen\xe9\n", refused: "not UTF-8"},
 		"UTF-16 without a byte order mark":       {file: asUTF16("name\na\n"), refused: "UTF-16 without a byte order mark"},
