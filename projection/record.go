@@ -25,12 +25,10 @@ type Function struct {
 	// VersionDate and VersionBy say when and by whom its code was last changed.
 	VersionDate eventlog.Time `json:"version_date"`
 	VersionBy   string        `json:"version_by"`
-	// UsesSteps says that its code needs an executor that knows steps.
+	// UsesSteps says that its code seems to use steps.
 	UsesSteps bool `json:"uses_steps" cbor:"uses_steps,omitempty"`
 	// TaskUsedSteps says that a run of this task has stored a step, or has waited. A task has no code to search.
 	TaskUsedSteps bool `json:"task_used_steps,omitzero" cbor:"task_used_steps,omitempty"`
-	// NamesApprovers says that it also needs one that knows the argument by of wait_for.
-	NamesApprovers bool `json:"names_approvers" cbor:"names_approvers,omitempty"`
 	// HadFiles says that this version or an earlier one has files or a lock. Without it, a turn need not read the versions of
 	// waiting runs: rows that it reads lead to a checkpoint, and that to the next turn.
 	HadFiles bool `json:"had_files" cbor:"had_files,omitempty"`
@@ -105,7 +103,6 @@ func (f *Function) apply(e *eventlog.Event) {
 	if !f.SameVersion(before) {
 		f.HadFiles = f.HadFiles || len(f.Files) > 0 || f.Lock != ""
 		f.UsesSteps = f.anyModule(usesSteps)
-		f.NamesApprovers = f.UsesSteps && f.anyModule(namesApprovers)
 	}
 }
 

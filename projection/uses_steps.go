@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// stepCalls are the names of valstorm that executors of earlier releases lack.
+// stepCalls are the names of valstorm that only code with steps uses.
 const stepCalls = `(step|sleep|wait_for|call|call_each|now|aio|StepFailed|CallsFailed|Signal)\b`
 
 // A search with a pattern that does not begin with a literal takes 100 ms for a megabyte, within a turn of the loop. So
@@ -16,7 +16,6 @@ var (
 	stepAttribute   = regexp.MustCompile(`\.` + stepCalls)
 	endsInWord      = regexp.MustCompile(`\w$`)
 	dottedStepCall  = regexp.MustCompile(`([\w./]+)\.` + stepCalls)
-	waitWithBy      = regexp.MustCompile(`^wait_for\(([^()]|\(([^()]|\([^()]*\))*\))*\bby\s*=`)
 )
 
 // anyModule says whether the code, or one of the modules beside it, has a property.
@@ -29,8 +28,8 @@ func (f *Function) anyModule(has func(code string) bool) bool {
 	return has(f.Code)
 }
 
-// usesSteps says whether code seems to use steps. It reads the text, since the executor that has checked the code may know no
-// steps. If it errs, a run waits for a newer executor, or fails on an older one before its first step.
+// usesSteps says whether code seems to use steps. It reads the text, because a run may fail before its first step, and its
+// rerun needs the key for signals all the same.
 func usesSteps(code string) bool {
 	if !strings.Contains(code, "valstorm") {
 		return false
@@ -51,12 +50,6 @@ func usesSteps(code string) bool {
 		}
 	}
 	return importsStepCall.MatchString(code)
-}
-
-// namesApprovers says whether code seems to give wait_for the argument by. If it misses one, the call raises a TypeError on an
-// older executor, so the run never waits without its approvers.
-func namesApprovers(code string) bool {
-	return strings.Contains(code, "wait_for") && len(matchesAt(withoutComments(code), "wait_for", waitWithBy)) > 0
 }
 
 // withoutComments keeps a comment after code if it has a quote, since it may be within a string.

@@ -31,16 +31,3 @@ func TestStepsAreFoundInTheTextOfAFunction(t *testing.T) {
 		}
 	}
 }
-
-func TestApproversAreFoundInTheTextOfAFunction(t *testing.T) {
-	for code, want := range map[string]bool{
-		"valstorm.wait_for('yes', by=['ada'])":                                         true,
-		"await aio.wait_for(\n    'yes',  # (1\n    timeout=f(g(2)),\n    by = users)": true,
-		"by = valstorm.wait_for('yes').user":                                           false,
-		"valstorm.wait_for('yes')\nrows.sort_values(by='name')":                        false,
-	} {
-		if got := namesApprovers(code); got != want {
-			t.Errorf("%q names approvers: %t, want %t", code, got, want)
-		}
-	}
-}

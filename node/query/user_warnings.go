@@ -94,7 +94,7 @@ func namesOfCodeWith(code []projection.Record, user string) (names []string) {
 		found := false
 		switch r := r.(type) {
 		case *projection.Function:
-			found = quotes(r.Code) || r.NamesApprovers && slices.ContainsFunc(slices.Collect(maps.Values(r.Files)), quotes)
+			found = quotes(r.Code) || r.UsesSteps && slices.ContainsFunc(slices.Collect(maps.Values(r.Files)), quotes)
 		case *projection.Automation:
 			found = slices.ContainsFunc(r.Spec.Steps, awaits)
 		}
