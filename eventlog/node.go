@@ -14,23 +14,6 @@ type NodeMarked struct {
 	Process string `json:"process"` // that decides
 }
 
-// NodeOpened is in logs of earlier releases, where each node decided for some partitions. It is the first event of a
-// process.
-type NodeOpened struct {
-	Process string `json:"process"`
-	Stream  string `json:"stream"`
-	Version string `json:"version"`
-}
-
-// PartitionsMoved is in logs of earlier releases. It gives partitions to another node. Their first message holds one
-// with an empty From, which names the stream.
-type PartitionsMoved struct {
-	From       string `json:"from,omitzero"`
-	To         string `json:"to"`
-	Partitions []int  `json:"partitions"`
-	Stream     string `json:"stream,omitzero"`
-}
-
 // StreamOf is the name that the first event of a stream gives it; "" for most other events.
 func StreamOf(e *Event) string {
 	switch d := e.Data.(type) {
@@ -42,7 +25,5 @@ func StreamOf(e *Event) string {
 	return ""
 }
 
-func (*NodeElected) verb() string     { return "elected" }
-func (*NodeMarked) verb() string      { return "marked" }
-func (*NodeOpened) verb() string      { return "opened" }
-func (*PartitionsMoved) verb() string { return "moved" }
+func (*NodeElected) verb() string { return "elected" }
+func (*NodeMarked) verb() string  { return "marked" }
