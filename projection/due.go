@@ -24,7 +24,6 @@ type Due struct {
 	// StartsCalls says that the job is due for its calls to be created, and not for an attempt.
 	StartsCalls bool
 	NeedsSteps  bool // its own, or kept ones
-	HasChoices  bool // see Progress.Choices; also for Progress.Large, which needs the same executors
 	OfTrigger   bool
 	Draft       bool // see LiveJob.Draft
 	// Stale says that the job has had an event since. If it is still queued, the index has a new entry for it.
@@ -38,9 +37,6 @@ type Due struct {
 	expiry    *expiry // nil for most
 	place     int32   // in the heap, plus one; 0 when not in it
 
-	HandlesFailure bool // see LiveJob.Handles; here it keeps a Due at 128 bytes
-	HasUploads     bool // large values of its data are in files
-
 	retries, irregular bool // see QueueClass
 }
 
@@ -52,9 +48,8 @@ func dueOf(job *Job) *Due {
 		ID: job.ID, Target: job.Target, At: job.Live.Due, For: job.RunDateTime, Priority: int32(job.Live.Priority),
 		StartsCalls: job.HasCallsToStart(), NeedsSteps: job.HasSteps() || job.Progress().Steps > 0, OfTrigger: job.Kind == KindTrigger,
 		skippable: job.skippable(), names: dueNames(job), expiry: expiryOf(job.ID, job.Expires()),
-		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival, HandlesFailure: job.Live.Handles != nil,
-		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, HasChoices: job.Progress().Choices > 0 || job.Progress().Large,
-		HasUploads: len(eventlog.UploadsIn(job.Live.Data)) > 0, retries: job.WaitsForRetry(), irregular: job.isIrregular(),
+		Request: job.Request, mayQueue: job.mayQueue(), arrival: job.Arrival,
+		hold: uint32(job.Live.ArrivedInHold), Draft: job.Live.Draft != nil, retries: job.WaitsForRetry(), irregular: job.isIrregular(),
 	}
 }
 
@@ -99,11 +94,11 @@ func (d *Due) rank() uint64       { return d.arrival }
 func (d *Due) key() string { return timeKey(prefixDue, d.At, numberKey(d.arrival)) + d.ID }
 
 func (d *Due) row() indexRow {
-	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft, d.HasChoices, d.HandlesFailure)}, eventlog.Time(0)
+	head, expires := []byte{bits(d.StartsCalls, d.skippable, d.NeedsSteps, d.OfTrigger, d.mayQueue, d.Draft)}, eventlog.Time(0)
 	if d.expiry != nil {
 		expires = d.expiry.at
 	}
-	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.hold), int64(bits(d.HasUploads, d.retries, d.irregular))} {
+	for _, n := range [...]int64{int64(d.Priority), int64(d.At - d.For), int64(expires), int64(d.Request), int64(d.hold), int64(bits(d.retries, d.irregular))} {
 		head = binary.AppendVarint(head, n)
 	}
 	return indexRow{d.key(), string(head) + d.Target + "/" + d.names}
@@ -123,14 +118,11 @@ func parseDue(key, value []byte) *Due {
 	d.Request = uint32(number())
 	d.mayQueue = bit(flags, 4)
 	d.Draft = bit(flags, 5)
-	d.HasChoices = bit(flags, 6)
-	d.HandlesFailure = bit(flags, 7)
 	d.arrival = binary.BigEndian.Uint64(key[arrivalAt:])
 	d.hold = uint32(number())
 	flags = byte(number())
-	d.HasUploads = bit(flags, 0)
-	d.retries = bit(flags, 1)
-	d.irregular = bit(flags, 2)
+	d.retries = bit(flags, 0)
+	d.irregular = bit(flags, 1)
 	d.Target, d.names, _ = strings.Cut(unique.Make(string(rest)).Value(), "/") // a backlog shares these texts
 	return d
 }

@@ -43,7 +43,6 @@ type Trigger struct {
 	Skips           Skips         `json:"skips,omitzero"`
 	Expired         Expired       `json:"expired,omitzero"`
 
-	open  *openRuns     // the index of its state, for the deprecated OpenRuns; nil in a copy
 	days  *Calendar     // the one that Calendar names
 	wake  eventlog.Time // when the leader has something to decide: see State.schedule
 	place int32         // in the index of schedules, plus one; 0 when not in it
@@ -68,7 +67,6 @@ func (t *Trigger) Fired(job *Job) bool { return t != nil && job.Live.FiredBy > t
 // Copy is a copy that later events do not change.
 func (t *Trigger) Copy() Trigger {
 	c := *t
-	c.open = nil
 	c.wake = 0
 	c.place = 0
 	return c

@@ -13,7 +13,6 @@ const atOnce eventlog.Time = 1
 // schedule gives a trigger its place in the index of schedules. A trigger whose occurrences wait is due when the first
 // of them expires. Invariant: command.FireTrigger has an event for each trigger that is due there.
 func (s *State) schedule(t *Trigger) {
-	t.open = &s.open
 	t.days = s.Calendar(t.Calendar.ID)
 	switch {
 	case t.RescheduleAfter != 0 || s.BackfillGoesOn(t):
