@@ -97,7 +97,7 @@ const (
 	HeldSnoozed          HeldReason = "snoozed"
 	HeldPaused           HeldReason = "paused" // its limit or its group; without a limit, its rule
 	HeldOneAtATime       HeldReason = "one_at_a_time"
-	HeldOldExecutor      HeldReason = "old_executor" // those of its pool do not know its steps, files or lock
+	HeldOldExecutor      HeldReason = "old_executor" // all executors of its pool run a release that is too old
 	HeldRestored         HeldReason = "restored"     // Belfry is in recovery mode
 	HeldSlots            HeldReason = "slots"        // it waits for a free slot, or its function uses all its slots
 	HeldNoExecutor       HeldReason = "no_executor"

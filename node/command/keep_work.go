@@ -10,8 +10,8 @@ import (
 	"github.com/belfryhq/belfry/projection"
 )
 
-// KeepWork is KeepSteps with the calls of unfinished steps, and the answers of valstorm.schedule. Its event needs
-// eventlog.LevelKeptWork. It fails if history has lost some of that work, or if a call is still open.
+// KeepWork is KeepSteps with the calls of unfinished steps, and the answers of valstorm.schedule.
+// It fails if history has lost some of that work, or if a call is still open.
 func (c *Call) KeepWork(state *projection.State, of *projection.Job, journal eventlog.Journal) error {
 	if hasLostCallRerun(state, of) {
 		return api.BeforeHistory("keep_steps", "the rerun of a call of "+of.RunID()+" is", state.History().First.Time, api.StepsRunAgain)

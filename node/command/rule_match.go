@@ -351,8 +351,8 @@ func (m *ruleMatch) due(r *projection.Rule, key string, open []projection.KeyedJ
 	return max(due, later(last, r.AtMostEvery))
 }
 
-// freeMillisecond returns the first time from due on that no open job of a key has. Earlier releases order a queue by these
-// times alone, and may lead during an upgrade.
+// freeMillisecond returns the first time from due on that no open job of a key has. A queue with a job that an earlier release
+// has restated is ordered by these times alone.
 func freeMillisecond(due eventlog.Time, open []projection.KeyedJob) eventlog.Time {
 	taken := make([]bool, len(open)+1)
 	for _, job := range open {

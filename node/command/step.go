@@ -162,9 +162,7 @@ type StoreStep struct {
 	RunningAttempt
 	Version int // of the attempt's code
 	Number  int
-	Step    eventlog.RunStep
-	// KeepsError stores the Error of Step, if it has one: the code has canceled the step, or its tries are used up.
-	KeepsError bool
+	Step    eventlog.RunStep // it has an Error if the code has canceled it, or if its tries are used up
 }
 
 // Target implements Command.
@@ -187,9 +185,6 @@ func (c StoreStep) decide(state *projection.State) ([]eventlog.Event, error) {
 
 	c.Step.Kind = eventlog.StepWork
 	c.Step.Tries = job.Live.Run.Failures + 1
-	if !c.KeepsError {
-		c.Step.Error = nil
-	}
 	if c.Step.Error != nil {
 		c.Step.Result = nil
 	}

@@ -1,9 +1,7 @@
 package leader
 
 import (
-	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 )
 
@@ -162,19 +160,4 @@ func TestTwoWrongClocksAreBetterThanNone(t *testing.T) {
 	if v := clocks.compare([]string{"c"}); !clocks.right() || !v.tooFew || v.differs != "c" {
 		t.Errorf("without b: got the verdict %+v, want that the clocks differ, and that this node may lead", v)
 	}
-}
-
-// A member of release 0.6.0 echoes no heartbeats. Its clock is compared as if the network had no delay.
-func TestTheClockOfAnEarlierReleaseIsCompared(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := newNodes(Config{Node: "a", Process: "a-1", Beat: 250 * ms, Clock: time.Now})
-		for range samplesMin {
-			time.Sleep(250 * ms)
-			n.receive("", fmt.Appendf(nil, `{"node":"b","process":"b-1","wall":%d}`, time.Now().Add(-time.Second).UnixNano()))
-		}
-
-		if ahead, known := n.clocks.offset("b"); !known || ahead != -time.Second {
-			t.Errorf("got offset %s, known %t, want -1s", ahead, known)
-		}
-	})
 }

@@ -12,7 +12,7 @@ func (c Config) heartbeatSubject() string { return c.Prefix + ".node.alive" }
 type Condition struct {
 	// Problem says what is wrong with the node and what to do, or is "".
 	Problem string `json:"problem,omitzero"`
-	// ProblemKinds has the kinds of Problem, separated by spaces. Earlier releases do not send it.
+	// ProblemKinds has the kinds of Problem, separated by spaces.
 	ProblemKinds string `json:"problem_kinds,omitzero"`
 	// BackupMissing is since when a scheduled backup of the node has failed or is overdue, in milliseconds since 1970; or 0.
 	BackupMissing int64 `json:"backup_missing,omitzero"`
@@ -41,13 +41,13 @@ type heartbeat struct {
 	Ready bool `json:"ready"`
 	// Wall is the sender's time of day, in nanoseconds since 1970.
 	Wall int64 `json:"wall"`
-	// Uptime is the sender's monotonic time, in nanoseconds. Releases up to 0.6.0 do not send it.
-	Uptime *int64 `json:"uptime,omitzero"`
+	// Uptime is the sender's monotonic time, in nanoseconds.
+	Uptime int64 `json:"uptime"`
 	// Echoes has the last Uptime of each process that the sender hears, plus the time since it arrived: see roundTrip.
 	Echoes map[string]int64 `json:"echoes,omitzero"`
 	// WrongClocks has the nodes whose clocks a majority has found wrong, for nodes that have started since.
 	WrongClocks []string `json:"wrong_clocks,omitzero"`
-	// Hears has the nodes whose heartbeats reach the sender. Earlier releases do not send it.
+	// Hears has the nodes whose heartbeats reach the sender.
 	Hears []string `json:"hears,omitzero"`
 	// SecretKeys has the ids of the keys in the sender's secrets.key.
 	SecretKeys []string `json:"secret_keys,omitzero"`

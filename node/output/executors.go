@@ -38,7 +38,7 @@ func mayHold(of query.Printed) bool {
 	return of.Incarnation != "" && !strings.ContainsAny(of.Incarnation, ".*>")
 }
 
-// ask returns what the executor of an attempt holds. ok is false if it is gone, silent, or of an earlier release.
+// ask returns what the executor of an attempt holds. ok is false if it is gone or silent.
 func (e *executors) ask(ctx context.Context, of query.Printed, request wire.OutputRequest) (held wire.HeldOutput, ok bool) {
 	subject := e.prefix.OutputSubject(of.Executor, of.Incarnation)
 	if e.isSilent(subject) {

@@ -126,7 +126,7 @@ func (s *Stream) readChunks(ctx context.Context, r *reading) error {
 		if len(chunk) == 0 {
 			break
 		}
-		if chunk[0].N == 0 { // earlier executors neither number their lines nor send the end
+		if chunk[0].N == 0 { // the stored output of early releases has neither line numbers nor an end
 			chunk[0].N = r.at.Line + 1
 			unnumbered = true
 		}

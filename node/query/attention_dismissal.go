@@ -11,7 +11,7 @@ import (
 )
 
 // An entry about the past has an id: one of these prefixes, and the id of a record. Its dismissal is stored like that of a
-// failure, as a resolution of the function. So members of earlier releases can fold it.
+// failure, as a resolution of the function.
 const (
 	idExpiredRuns        = api.AttentionPrefix + "expired_"  // of a function or an automation
 	idExpiredOccurrences = api.AttentionPrefix + "skipped_"  // of a trigger

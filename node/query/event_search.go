@@ -238,7 +238,7 @@ func (s *eventSearch) take(m eventlog.Message) (full bool, _ error) {
 }
 
 // stop sets the place after which the next page begins. With the newest first, it counts the events of a commit from
-// its end, without leading zeros: nodes of older releases, which may get the next request, read it so.
+// its end, without leading zeros.
 func (s *eventSearch) stop() {
 	next := eventlog.Place{Seq: s.seq - 1, Index: eventlog.WholeCommit}
 	switch {

@@ -152,19 +152,19 @@ func entityOf(st *projection.State, id string) eventlog.Entity {
 	return ""
 }
 
-// Journal returns the steps of a run that has ended. It fails if one is gone. since is the beginning of history if the run is older: Failed may then
-// lack its marks.
-func (rd *Reader) Journal(ctx context.Context, job *projection.Job) (journal eventlog.Journal, since eventlog.Time, err error) {
+// Journal returns the steps of a run that has ended. It fails if one is gone. If the run is older than history, Failed may lack
+// its marks.
+func (rd *Reader) Journal(ctx context.Context, job *projection.Job) (journal eventlog.Journal, err error) {
 	life, _, err := rd.HistoryOfJob(ctx, job)
 	if _, base := projection.Base(life); err != nil || base == nil {
-		return eventlog.JournalOf(life), 0, err
+		return eventlog.JournalOf(life), err
 	}
 	var b beginning
 	err = rd.scheduler.Look(func(st *projection.State) { b, journal = beginningOf(st), st.Journal(job) })
 	if journal.Failed = eventlog.JournalOf(life).Failed; err == nil && len(journal.Steps) < job.Progress().Steps {
 		err = api.BeforeHistory("keep_steps", "the first steps of "+job.RunID()+" are", b.Time, api.StepsRunAgain)
 	}
-	return journal, b.Time, err
+	return journal, err
 }
 
 // lastOf returns the sequence of the last commit of a record, or 0 if it is unknown. Then the whole

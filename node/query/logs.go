@@ -190,7 +190,7 @@ func (rd *Reader) NewLogReader(by Caller, in api.RunLogsInput) (*LogReader, erro
 
 func formatPlace(attempt int, p OutputPlace) string {
 	place := fmt.Sprintf("%d.%d.%d", attempt, p.Line, p.Seq)
-	if p.live == 0 { // nodes of 0.6.0 read only three parts; in their clusters, it is always 0
+	if p.live == 0 {
 		return place
 	}
 	return fmt.Sprintf("%s_%d", place, p.live)

@@ -76,7 +76,7 @@ func TestAPlaceRemembersLiveLinesThatAreInNoStream(t *testing.T) {
 		next = formatPlace(1, p.at)
 	}
 	if next != "1.0.0" {
-		t.Errorf("got the place %s without live lines, want the form of 0.6.0", next)
+		t.Errorf("got the place %s without live lines, want three parts", next)
 	}
 }
 

@@ -122,7 +122,7 @@ func (a *attempt) store(_ context.Context, step wire.Step) (wire.CallbackResult,
 		output = a.takeOutput(step)
 	}
 
-	c := command.StoreStep{By: command.BySystem(p.now), RunningAttempt: a.open, Version: 1, Number: step.Number, Step: scheduler.StepOf(step), KeepsError: true}
+	c := command.StoreStep{By: command.BySystem(p.now), RunningAttempt: a.open, Version: 1, Number: step.Number, Step: scheduler.StepOf(step)}
 	c.Step.Started = p.now
 	if err := p.decide(c); err != nil {
 		return refusal(err), nil

@@ -40,7 +40,7 @@ func TestRulesAndStepsPassSecretsOnOnceAllNodesAreUpgraded(t *testing.T) {
 			h.boot()
 			defer h.Stop()
 
-			e := h.serveMasked("local", true)
+			e := h.serveMasked("local")
 			h.setSecret("SITE", siteValue)
 			h.createFunction("link", "code")
 			h.createFunction("slack", "code")

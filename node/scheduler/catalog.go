@@ -11,7 +11,7 @@ import (
 // catalogTasksMax keeps a faulty executor from sending pages for ever. wire.App.Check allows fewer names.
 const catalogTasksMax = 200_000
 
-// catalog has the definitions of an executor's tasks, by name. It is empty for an executor of 0.6.0, which sends only names.
+// catalog has the definitions of an executor's tasks, by name. It is empty if the executor has sent only names.
 type catalog map[string]*wire.Task
 
 // askForTasks names no epoch, so standbys can ask, too. After a failure, the next heartbeat repeats the question.

@@ -92,7 +92,7 @@ func TestOnlyRunsWithEncryptedDataWaitForTheKey(t *testing.T) {
 }
 
 func TestARunWaitsForTheKeyOfItsResults(t *testing.T) {
-	withMaskedCall(t, eventlog.Schema(), true, func(h *harness, _ *executor) {
+	withMaskedCall(t, func(h *harness, _ *executor) {
 		restore := h.removeKey()
 		time.Sleep(2 * time.Minute)
 		h.wantHeldByKey("one")

@@ -92,14 +92,9 @@ func TestASingleNodeMakesItsKeyOnDemand(t *testing.T) {
 // serveSiteCalls starts an executor on which f calls link with a secret, and link returns that.
 func (h *harness) serveSiteCalls(calls int, data string) *executor {
 	return newPlayer(h).start("local", "i2", func(e *executor) {
-		e.changeHeartbeat = func(b *wire.Heartbeat) {
-			b.Steps = true
-			b.Choices = true
-			b.Unmasks = true
-		}
 		e.run = func(r wire.Run) (wire.Outcome, time.Duration) {
 			if r.FunctionName == "link" || len(r.Steps) > 0 {
-				return playMasked(wire.Run{RunSpec: wire.RunSpec{FunctionName: "link"}}, true), time.Millisecond
+				return playMasked(wire.Run{RunSpec: wire.RunSpec{FunctionName: "link"}}), time.Millisecond
 			}
 
 			list := slices.Repeat([]wire.Call{{Data: []byte(data)}}, calls)

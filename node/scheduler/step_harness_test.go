@@ -59,14 +59,10 @@ func newPlayer(h *harness) *player {
 	return &player{h: h, answers: map[uint64]chan wire.CallbackResult{}}
 }
 
-// start starts an executor that knows steps, until the test ends.
+// start starts an executor that plays steps, until the test ends.
 func (p *player) start(name, incarnation string, changes ...func(*executor)) *executor {
 	e := p.h.startExecutor(name, incarnation, 50, nil, append([]func(*executor){func(e *executor) {
 		e.run = func(r wire.Run) (wire.Outcome, time.Duration) { return p.play(e, r), time.Nanosecond } // so that a killed one reports nothing
-		e.changeHeartbeat = func(h *wire.Heartbeat) {
-			h.Steps = true
-			h.Choices = true
-		}
 		e.subscribe(wire.DefaultPrefix.ExecSubject(name, wire.VerbScheduled), p.answered)
 	}}, changes...)...)
 	p.h.t.Cleanup(e.kill)

@@ -66,13 +66,7 @@ func TestARunThatHasBegunBeforeAnApplyTriesEachVersionOnce(t *testing.T) {
 			o.UnfitVersions = []string{r.AppDigest}
 			return o, time.Second
 		}
-		takeSteps := func(e *executor) {
-			e.replays(run)
-
-			e.mu.Lock()
-			defer e.mu.Unlock()
-			e.changeHeartbeat = func(b *wire.Heartbeat) { b.Steps = true }
-		}
+		takeSteps := func(e *executor) { e.replays(run) }
 
 		takeSteps(old)
 		h.do(h.newItem("one", "mail", 5*time.Second))
@@ -127,9 +121,6 @@ func TestReplayDiffersMentionsTheFailureHandler(t *testing.T) {
 		old.replays(func(wire.Run) (wire.Outcome, time.Duration) { return differs(), 0 })
 		h.createTasks("refund")
 		h.do(h.edit(eventlog.EntityFunction, `{"id":"fun_mail","on_failure":"refund"}`))
-		old.mu.Lock()
-		old.changeHeartbeat = func(b *wire.Heartbeat) { b.FailureSettings = true }
-		old.mu.Unlock()
 
 		h.do(h.newItem("one", "mail", 5*time.Second))
 		time.Sleep(time.Minute)

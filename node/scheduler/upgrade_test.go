@@ -5,8 +5,10 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -50,6 +52,26 @@ func TestANewTypeOfEventWaitsForAllMembers(t *testing.T) {
 		h.do(needsIt)
 		if err := h.CheckRelease(); err != nil {
 			t.Errorf("after the upgrade, the node counts as old: %v", err)
+		}
+	})
+}
+
+func TestAnExecutorOfAnUnsupportedReleaseGetsNoRuns(t *testing.T) {
+	withScheduler(t, func(t *testing.T, h *harness) {
+		old := h.startExecutor("old", "i1", 4, succeed(time.Second), func(e *executor) {
+			e.changeHeartbeat = func(b *wire.Heartbeat) { b.FailureSettings = false }
+		})
+		defer old.kill()
+		h.createFunction("f", "code")
+		h.do(h.newItem("one", "f", 0))
+		time.Sleep(time.Minute)
+
+		current := h.startExecutor("current", "i1", 1, succeed(time.Second))
+		defer current.kill()
+		time.Sleep(time.Minute)
+
+		if len(old.runs()) != 0 || len(current.runs()) != 1 {
+			t.Errorf("the old executor got %d runs and the current one %d, want 0 and 1", len(old.runs()), len(current.runs()))
 		}
 	})
 }

@@ -80,7 +80,7 @@ func TestAPlainBackfillSkipsATimeThatIsRerunBeforeItsTurn(t *testing.T) {
 func TestAnOlderMemberGetsOnlyBackfillsWithoutFinishedWork(t *testing.T) {
 	withDueRun(t, func(r *byHand) {
 		r.finishesAStep()
-		r.hasOldMember.Store(true)
+		r.eventLevel.Store(eventlog.LevelSafeDefaults - 1)
 
 		r.tell(backfillPlain + ` => upgrade_pending`)
 		r.tell(`trigger.backfill {"id":"t","from":"1999-12-31","to":"1999-12-31"} => {"count":1}`)

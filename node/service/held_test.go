@@ -10,6 +10,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -60,6 +61,9 @@ func heldCases() []heldCase {
 		{"all slots are busy", "", busy, "slots"},
 		{"all slots are busy, and the limit has room", `"concurrency":2`, busy, "slots shops"},
 		{"no executor has the pool", "", asks("function.update", `{"id":"hello","pool":"gpu"}`), "no_executor"},
+		{"the only executor is too old", "", func(c *testCluster) {
+			c.announce(wire.Heartbeat{Version: wire.Version, Name: "x1", Incarnation: "i1", Pool: "default", Slots: 1})
+		}, "old_executor"},
 		{"the concurrency is reached", `"concurrency":1`, busy, "concurrency shops"},
 		{"the concurrency of the group is reached", grouped + `,"concurrency":1,"group_concurrency":1`, busy, "group_concurrency shops acme"},
 		{"the rate is used", `"rate":"1/1h"`, busy, "rate shops 01:00"},

@@ -14,8 +14,7 @@ const (
 	verbDeliver  = "hook.deliver"
 	verbBodyPart = "hook.body_part"
 
-	// bodyPartBytes is how much of a body travels in one NATS message. It is more than a leader of an earlier release takes, so
-	// that such a leader refuses the first part, and never mistakes it for the whole body.
+	// bodyPartBytes is how much of a body travels in one NATS message.
 	bodyPartBytes = api.HookBodyBytesMax + 1
 )
 
@@ -68,10 +67,6 @@ func (b *largeBodies) part(_ context.Context, r *request, in bodyPartInput) (any
 func (b *largeBodies) whole(ctx context.Context, r *request, post forwardedPost) ([]byte, error) {
 	if held, isHere := b.held.Load(r.id); isHere {
 		return held.([]byte), nil
-	}
-
-	if b.peers.name != "" && post.Size == 0 && len(post.Body) == bodyPartBytes { // a truncated form would look valid
-		return nil, api.Errorf(api.TooLarge, "", "the body has more than %d bytes, and reached a node of an earlier release: upgrade that node", api.HookBodyBytesMax)
 	}
 
 	body := post.Body

@@ -7,29 +7,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
 )
-
-// A leader of an earlier release reads only the fields of api.HookPost.
-func TestAnEarlierLeaderRefusesTheFirstPartOfABody(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c, url := newHookCluster(t)
-		defer c.stop()
-		var post api.HookPost
-		c.onForward = func(m *nats.Msg, _ int) (bool, bool) {
-			_ = json.Unmarshal(m.Data, &post)
-			return true, true
-		}
-
-		c.delivers(url, paid+strings.Repeat(" ", 1<<20), "", `{"matched":true}`)
-		if len(post.Body) <= api.HookBodyBytesMax {
-			t.Errorf("it would take %d bytes for the whole body", len(post.Body))
-		}
-	})
-}
 
 func TestADeliveryWaitsForTheNextLeader(t *testing.T) {
 	for _, outage := range []time.Duration{api.HookWait - time.Second, api.HookWait + time.Second} {

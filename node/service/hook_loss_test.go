@@ -194,12 +194,3 @@ func TestALargeEventIsAcceptedIfItsRulesPickFields(t *testing.T) {
 		})
 	}
 }
-
-func TestABodyThatAnEarlierReleaseHasTruncatedIsRefused(t *testing.T) {
-	post := forwardedPost{HookPost: api.HookPost{Body: make([]byte, api.HookBodyBytesMax+1)}}
-	bodies := largeBodies{peers: &peers{name: "a"}}
-
-	if _, err := bodies.whole(t.Context(), &request{}, post); !api.Is(err, api.TooLarge) {
-		t.Errorf("got %v", err)
-	}
-}

@@ -122,7 +122,7 @@ func (h *lostMessages) dismiss(ctx context.Context, r *request, key losses.Key, 
 	return answer, nil
 }
 
-// askAll returns the tallies of all nodes, and names the nodes that are down, slow, or of an earlier release.
+// askAll returns the tallies of all nodes, and names the nodes that are down or slow.
 func (h *lostMessages) askAll(ctx context.Context, in lossesRequest) (tallies []losses.Tally, unanswered []string) {
 	tallies = in.carryOut(h.ledger)
 	if h.peers.name == "" || h.members == nil {

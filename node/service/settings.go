@@ -54,7 +54,7 @@ func (h *cluster) compareSettings(ctx context.Context, status *api.ClusterStatus
 	}
 }
 
-// gatherSettings asks the members that are alive and stay. It leaves out those that start or run an earlier release.
+// gatherSettings asks the members that are alive and stay. It leaves out those that start.
 func (h *cluster) gatherSettings(ctx context.Context, nodes []api.NodeStatus) (members []settings.Member, silent []string) {
 	ctx, cancel := context.WithTimeout(ctx, settingsTimeout)
 	defer cancel()

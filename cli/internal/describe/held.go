@@ -59,7 +59,7 @@ func Held(h *api.Held) string {
 	case api.HeldOneAtATime:
 		return "it is queued behind " + cmp.Or(h.Behind, "an earlier item") + ", since its key runs one at a time"
 	case api.HeldOldExecutor:
-		return "the executors of its pool are too old for its steps, files, packages, secrets or settings: upgrade one"
+		return "the executors of its pool run a release that is too old: upgrade them"
 	case api.HeldSecretsKey:
 		return cmp.Or(render.Printable(h.Error), "a secret cannot be decrypted") + ": bring back secrets.key, or set a stored secret again"
 	case api.HeldRestored:

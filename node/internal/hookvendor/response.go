@@ -9,7 +9,7 @@ import (
 // PlainText is the content type of an echoed challenge. With another type, a browser could run the challenge as a page of Belfry.
 const PlainText = "text/plain; charset=utf-8"
 
-// Accepted is the leader's response to the node that took a delivery. A node of an earlier release passes it on as it is.
+// Accepted is the leader's response to the node that took a delivery.
 type Accepted struct {
 	api.HookAnswer
 	Challenge string `json:"challenge,omitzero"`

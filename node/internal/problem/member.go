@@ -32,7 +32,7 @@ func (l List) Encode() (text, kinds string) {
 	return strings.Join(texts, "; "), strings.Join(names, " ")
 }
 
-// AddOfMember appends what a member has encoded. A member of an earlier release sends no kinds, which counts as Other.
+// AddOfMember appends what a member has encoded. A missing or unknown kind counts as Other.
 func AddOfMember(st *api.ClusterStatus, member, text, kinds string) {
 	if text == "" {
 		return

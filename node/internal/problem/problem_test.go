@@ -30,9 +30,9 @@ func TestTheProblemsOfAMemberKeepTheirKinds(t *testing.T) {
 	text, kinds := own.Encode()
 
 	for name, c := range map[string]struct{ kinds, want string }{
-		"this release":       {kinds, "disk_low no_executor"},
-		"an earlier release": {"", "other"},
-		"a later release":    {"new disk_low newer", "other disk_low"},
+		"this release":    {kinds, "disk_low no_executor"},
+		"no kind":         {"", "other"},
+		"a later release": {"new disk_low newer", "other disk_low"},
 	} {
 		var st api.ClusterStatus
 		problem.AddOfMember(&st, "n1", "", "")

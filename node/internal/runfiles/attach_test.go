@@ -100,9 +100,6 @@ func TestBadRequestsStoreNothing(t *testing.T) {
 	longer := chunkOf("a", threeChunks(), 0)
 	longer.SHA256 = chunkOf("a", nil, 0).SHA256
 	l.wantRefusal(by, longer, api.Invalid)
-
-	l.levelErr = api.Errorf(api.UpgradePending, "", "a member is old")
-	l.wantRefusal(by, chunkOf("b", nil, 0), api.UpgradePending)
 }
 
 func TestLimitsRefuseTheFirstChunk(t *testing.T) {

@@ -32,8 +32,8 @@ type leader struct {
 	state  *projection.State
 	seq    uint64
 
-	levelErr, strongErr, leaderErr error
-	afterRead                      func()
+	strongErr, leaderErr error
+	afterRead            func()
 }
 
 func newLeader(t *testing.T) *leader {
@@ -56,7 +56,6 @@ func newLeader(t *testing.T) *leader {
 // restart loses the uploads, as a failover does, and applies changes of cfg.
 func (l *leader) restart() { l.keeper = runfiles.New(l.cfg) }
 
-func (l *leader) CheckLevel(int) error             { return l.levelErr }
 func (l *leader) CheckLeader() error               { return l.leaderErr }
 func (l *leader) StrongRead(context.Context) error { return l.strongErr }
 

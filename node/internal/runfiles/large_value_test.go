@@ -124,9 +124,6 @@ func TestARefusedUploadStoresNothing(t *testing.T) {
 	l.restart()
 	wantRefusal(api.TooLarge, func(*api.Upload) {})
 
-	l.levelErr = api.Errorf(api.UpgradePending, "", "a member is older")
-	wantRefusal(api.UpgradePending, func(*api.Upload) {})
-
 	l.leaderErr = api.Errorf(api.Unavailable, "", "another node leads")
 	wantRefusal(api.Unavailable, func(*api.Upload) {})
 }

@@ -26,7 +26,7 @@ function Cause({ held: { reason, limit, group, until, error, behind }, rule }: {
     case "restored": return <>Belfry is in recovery mode after a restore</>
     case "drained": return <>the <a href="/cluster">executors</a> of its pool are drained for maintenance</>
     case "preparing": return <>the executors are installing the packages of its function{error && `. The last attempt failed: ${error}`}</>
-    case "old_executor": return <>the <a href="/cluster">executors</a> of its pool are too old for its steps, files, packages, secrets or settings</>
+    case "old_executor": return <>the <a href="/cluster">executors</a> of its pool run a release that is too old</>
     case "secrets_key": return <>{error ?? "a secret cannot be decrypted"}. It starts when that secret is set again, or secrets.key is back</>
     case "no_executor": return error ?? <>no <a href="/cluster">executor</a> serves the pool of its function</>
     default: return <>the <a href="/cluster">executors</a> are busy with other runs, or its function uses all its slots</>
