@@ -36,10 +36,10 @@ type csvSheet struct {
 }
 
 // newCSV begins after some lines, such as a title.
-func newCSV(text []byte, skip int) (*csvSheet, error) {
-	// encoding/csv would take such a file for one row.
+func newCSV(text []byte, skip int) *csvSheet {
+	// encoding/csv would take Excel's CSV for Macintosh, whose lines end with CR, for one row.
 	if end := bytes.IndexAny(text, "\r\n"); end >= 0 && text[end] == '\r' && !bytes.HasPrefix(text[end:], []byte("\r\n")) {
-		return nil, errFile(`line 1 ends with a lone CR, as in CSV for Macintosh or from Python without newline="": save it as CSV UTF-8, with LF or CRLF`)
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
 
 	for n := 0; n < skip && len(text) > 0; n++ {
@@ -54,7 +54,7 @@ func newCSV(text []byte, skip int) (*csvSheet, error) {
 	hasQuotedCell := bytes.HasPrefix(text, []byte(`"`)) || bytes.Contains(text, []byte("\t\"")) || bytes.Contains(text, []byte("\n\""))
 	reader.LazyQuotes = reader.Comma == '\t' && !hasQuotedCell
 
-	return &csvSheet{reader: reader, above: skip}, nil
+	return &csvSheet{reader: reader, above: skip}
 }
 
 func (s *csvSheet) next() (sheetRow, error) {

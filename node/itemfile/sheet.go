@@ -141,10 +141,7 @@ func (r *importer) open() (sheet, error) {
 		return nil, err
 	}
 
-	s, err := newCSV(text, skip)
-	if err != nil {
-		return nil, err
-	}
+	s := newCSV(text, skip)
 	if bytes.Count(text, []byte(string(s.reader.Comma))) > r.limits.cells {
 		return nil, r.limits.exceeded()
 	}
