@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 )
 
 // Bus is what an Executor needs of its connection. New takes a NATS connection; the simulation
@@ -12,8 +11,8 @@ import (
 type Bus interface {
 	// Publish sends without waiting.
 	Publish(subject string, data []byte) error
-	// Replace is Publish, but a stream keeps only the last message of the subject.
-	Replace(subject string, data []byte) error
+	// PublishMsg is Publish for a message with a header, or with a subject for the answer.
+	PublishMsg(msg *nats.Msg) error
 	// Listen puts the messages of a subject into a channel. If several subjects share a channel,
 	// it holds all messages in the order in which they arrived. Answers go to a message's Reply.
 	Listen(subject string, into chan *nats.Msg) (stop func(), err error)
@@ -29,13 +28,6 @@ type Bus interface {
 
 // natsBus is a NATS connection.
 type natsBus struct{ *nats.Conn }
-
-// Replace implements Bus.
-func (b natsBus) Replace(subject string, data []byte) error {
-	return b.PublishMsg(&nats.Msg{
-		Subject: subject, Data: data, Header: nats.Header{jetstream.MsgRollup: {jetstream.MsgRollupSubject}},
-	})
-}
 
 // Listen implements Bus.
 func (b natsBus) Listen(subject string, into chan *nats.Msg) (func(), error) {

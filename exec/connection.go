@@ -117,16 +117,3 @@ func (c *connection) answer(msg *nats.Msg, v any) {
 		c.log.Debug("an answer was not sent", "subject", msg.Subject, "error", err)
 	}
 }
-
-// unheldOutputOf returns an output that publishes each line of an attempt to the log stream.
-func (c *connection) unheldOutputOf(r *wire.Run) *output {
-	publish := func(chunk []byte) {
-		c.publish(c.prefix.LogsSubject(c.name, r.Run, r.Attempt), chunk)
-	}
-	replace := func(lines []byte) {
-		if err := c.bus.Replace(c.prefix.LiveSubject(c.name, r.Run, r.Attempt), lines); err != nil {
-			c.log.Debug("live output was not published", "run", r.Run, "error", err)
-		}
-	}
-	return newOutput(r.OutputLimit, func(o *output) sender { return &unheldOutput{out: o, publish: publish, replace: replace} })
-}

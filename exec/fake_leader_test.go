@@ -17,7 +17,6 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats-server/v2/server/ats"
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"
@@ -79,7 +78,6 @@ type harness struct {
 	heartbeat      wire.Heartbeat   // the last one
 	reports        []wire.Report    // since the last takeReports
 	logs           [][]wire.LogLine // chunks of output in the log stream
-	live           []wire.LogLine   // the last lines that may still change
 	reportMessages int
 	outputEnds     int // how often the log stream said that the output is complete
 }
@@ -102,6 +100,9 @@ func inBubbleWith(t *testing.T, cfg exec.Config, wrap func(*fakeRuntime) exec.Ru
 			if _, err := h.nc.ChanSubscribe(subject, h.messages); err != nil {
 				t.Fatal(err)
 			}
+		}
+		if _, err := h.nc.Subscribe("belfry.logs.>", acknowledge); err != nil {
+			t.Fatal(err)
 		}
 		h.settle()
 		cfg.Name = name
@@ -126,6 +127,11 @@ func inBubbleWith(t *testing.T, cfg exec.Config, wrap func(*fakeRuntime) exec.Ru
 	})
 }
 
+// acknowledge answers as the log stream does.
+func acknowledge(msg *nats.Msg) {
+	_ = msg.Respond([]byte(`{"seq":1}`)) // fails for a message that expects no answer
+}
+
 // settle waits until all goroutines are blocked, and reads the messages of the executor.
 func (h *harness) settle() {
 	h.t.Helper()
@@ -148,21 +154,16 @@ func (h *harness) settle() {
 func (h *harness) receive(msg *nats.Msg) {
 	h.t.Helper()
 	switch {
-	case len(msg.Subject) > 12 && msg.Subject[:12] == "belfry.logs.":
+	case strings.HasPrefix(msg.Subject, "belfry.logs."+name+".checkpoint."): // node/output tests these
+	case strings.HasPrefix(msg.Subject, "belfry.logs."):
 		var lines []wire.LogLine
 		h.decode(msg.Data, &lines)
-		if strings.HasSuffix(msg.Subject, ".live") {
-			if msg.Header.Get(jetstream.MsgRollup) != jetstream.MsgRollupSubject {
-				h.t.Error("live output does not replace the message before")
-			}
-			h.live = lines
-			return
+		if len(lines) > 0 {
+			h.logs = append(h.logs, lines)
 		}
-		if len(lines) == 0 {
+		if len(lines) == 0 || lines[len(lines)-1].Last {
 			h.outputEnds++
-			return
 		}
-		h.logs = append(h.logs, lines)
 	case wire.Sender(msg.Subject) != name:
 		h.t.Errorf("got a message of %q, want only those of %q", wire.Sender(msg.Subject), name)
 	case msg.Subject == wire.DefaultPrefix.HeartbeatSubject(name):

@@ -27,14 +27,10 @@ const (
 	refusedPauseMax = 4 * time.Second
 )
 
-// replyingBus is a Bus that can name a subject for the answer to a message.
-type replyingBus interface{ PublishMsg(*nats.Msg) error }
-
 // logStream stores messages in the log stream. The acknowledgements arrive on a subject of the executor's own, since its
 // permissions may not include an inbox. It is safe for concurrent use.
 type logStream struct {
 	conn        *connection
-	bus         replyingBus
 	incarnation string
 	window      chan struct{} // has a value for each unacknowledged chunk
 	backlog     chan struct{} // has a value for each chunk of an ended attempt that is next for the window, or in it
@@ -52,14 +48,9 @@ type logStream struct {
 	chunkStored time.Time     // when the last chunk was acknowledged
 }
 
-// newLogStream returns nil if the Bus cannot get acknowledgements.
 func newLogStream(conn *connection, incarnation string) *logStream {
-	bus, ok := conn.bus.(replyingBus)
-	if !ok {
-		return nil
-	}
 	return &logStream{
-		conn: conn, bus: bus, incarnation: incarnation,
+		conn: conn, incarnation: incarnation,
 		window: make(chan struct{}, chunkWindow), backlog: make(chan struct{}, chunkWindow), waiting: map[string]chan uint64{},
 	}
 }
@@ -146,7 +137,7 @@ func (s *logStream) isSettled() bool {
 func (s *logStream) store(ctx context.Context, subject string, data []byte, replace bool) (uint64, error) {
 	msg := &nats.Msg{Subject: subject, Data: data}
 	if replace {
-		msg.Header = nats.Header{jetstream.MsgRollup: {jetstream.MsgRollupSubject}}
+		msg.Header = replacing()
 	}
 
 	answers := s.expectAnswer(msg)
@@ -175,6 +166,9 @@ func (s *logStream) store(ctx context.Context, subject string, data []byte, repl
 	}
 	return 0, ctx.Err()
 }
+
+// replacing returns the header of a message that removes the earlier messages of its subject.
+func replacing() nats.Header { return nats.Header{jetstream.MsgRollup: {jetstream.MsgRollupSubject}} }
 
 var errRefused = errors.New("the log stream has refused it, or has no leader")
 
@@ -208,7 +202,7 @@ func (s *logStream) publish(ctx context.Context, msg *nats.Msg) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	return s.bus.PublishMsg(msg)
+	return s.conn.bus.PublishMsg(msg)
 }
 
 func (s *logStream) noteLatency(latency time.Duration) {

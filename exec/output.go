@@ -21,26 +21,14 @@ const (
 	liveEvery = 200 * time.Millisecond
 )
 
-// sender brings the lines of an output to the nodes. Except for release, its caller holds the lock of the output.
-type sender interface {
-	// add takes the next line that is kept.
-	add(l wire.LogLine)
-	// changed says that there is a new line, or that a line without an end has changed.
-	changed()
-	// close says that no more lines follow.
-	close()
-	// release says that the attempt is forgotten. With store, no event has its lines.
-	release(store bool)
-}
-
 // output is what one attempt printed. The first lines travel with its report. If there are more, all
 // lines also go to the log stream, in chunks. Line numbers tell readers which lines they have already.
 //
 // Beyond the limit, only the last lines are kept. They go to the log stream when the run ends. Until
 // then, followers see the last of them as they see lines without an end: as live lines, which may still change.
 type output struct {
-	sender sender
-	limit  int // how many bytes of the beginning are kept, at most wire.OutputBytesMax
+	held  *heldOutput // brings the lines to the nodes
+	limit int         // how many bytes of the beginning are kept, at most wire.OutputBytesMax
 
 	mu        sync.Mutex
 	lines     int            // that were printed
@@ -56,13 +44,11 @@ type output struct {
 
 // newOutput makes an output that keeps limit bytes of the beginning. With limit 0 it keeps
 // wire.OutputBytesMax.
-func newOutput(limit int64, senderOf func(*output) sender) *output {
+func newOutput(limit int64) *output {
 	if limit <= 0 || limit > wire.OutputBytesMax {
 		limit = wire.OutputBytesMax
 	}
-	o := &output{limit: int(limit), last: lastLines{limit: min(int(limit), wire.LastOutputBytesMax)}}
-	o.sender = senderOf(o)
-	return o
+	return &output{limit: int(limit), last: lastLines{limit: min(int(limit), wire.LastOutputBytesMax)}}
 }
 
 func costOf(l wire.LogLine) int { return max(len(l.Text)+1, lineCost) }
@@ -88,12 +74,12 @@ func (o *output) add(l wire.LogLine) {
 		o.last.add(l)
 	case !o.truncated && max(o.cost, o.extra) <= wire.InlineLogBytesMax:
 		o.inline = append(o.inline, l)
-		o.sender.add(l)
+		o.held.add(l)
 	default:
 		o.truncated = true
-		o.sender.add(l)
+		o.held.add(l)
 	}
-	o.sender.changed()
+	o.held.changed()
 }
 
 // begin takes a function that returns the lines without an end, as one of them has changed.
@@ -101,7 +87,7 @@ func (o *output) begin(unfinished func() []wire.LogLine) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.unfinished = unfinished
-	o.sender.changed()
+	o.held.changed()
 }
 
 // keepInStream has close send all lines to the log stream, however few they are.
@@ -116,13 +102,13 @@ func (o *output) close() (inline []wire.LogLine, truncated bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, l := range o.last.shown(o.last.limit) {
-		o.sender.add(l)
+		o.held.add(l)
 	}
 
 	o.closed = true
 	o.last = lastLines{}
 	o.unfinished = nil
-	o.sender.close()
+	o.held.close()
 	return o.inline, o.truncated
 }
 

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"sync/atomic"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -90,7 +92,7 @@ func (c *checkpoints) barrier(ctx context.Context) (uint64, error) {
 	defer func() { <-c.writing }()
 
 	stream := c.outputs.stream
-	if stream == nil || stream.isSettled() {
+	if stream.isSettled() {
 		return 0, nil
 	}
 	return stream.store(ctx, c.subject(0), encode(nil), false)
@@ -102,7 +104,7 @@ func (c *checkpoints) clear() {
 		return
 	}
 	for generation := range 2 {
-		_ = c.outputs.conn.bus.Replace(c.subject(generation), encode(nil))
+		_ = c.outputs.conn.bus.PublishMsg(&nats.Msg{Subject: c.subject(generation), Header: replacing(), Data: encode(nil)})
 	}
 }
 

@@ -25,7 +25,7 @@ func (e *erasures) hear(mark *uint64) {
 
 	if *mark == e.mark.Load() {
 		if *mark == e.confirmed.Load() {
-			e.outputs.settle() // the next erasure's first purge will remove all output that is stored by now
+			e.outputs.stream.settle() // the next erasure's first purge will remove all output that is stored by now
 		}
 		return
 	}
@@ -58,17 +58,8 @@ func (e *erasures) run(ctx context.Context) {
 	}
 }
 
-func (a *heldOutputs) settle() {
-	if a.stream != nil {
-		a.stream.settle()
-	}
-}
-
 // dropEnded lets no chunk pass meanwhile, as each dropped one frees a place in the window.
 func (a *heldOutputs) dropEnded() {
-	if a.stream == nil {
-		return
-	}
 	a.stream.sending.Lock()
 	defer a.stream.sending.Unlock()
 

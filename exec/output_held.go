@@ -21,7 +21,7 @@ const (
 	endedOverhead = 16 << 10
 )
 
-// heldOutput is the sender that keeps lines in memory until an event or a chunk in the log stream has them. Meanwhile the
+// heldOutput keeps lines in memory until an event or a chunk in the log stream has them. Meanwhile the
 // nodes request them for followers, and checkpoints save them for the case of a crash.
 type heldOutput struct {
 	all   *heldOutputs
@@ -51,13 +51,13 @@ type position struct {
 // heldBytesOf estimates the size of a line, in memory and as JSON.
 func heldBytesOf(l wire.LogLine) int { return len(l.Text) + len(l.ExtraJSON()) + lineOverhead }
 
-// add implements sender.
+// add takes the next line that is kept. As for changed and close, the caller holds the lock of the output.
 func (h *heldOutput) add(l wire.LogLine) {
 	h.lines = append(h.lines, l)
 	h.bytes += heldBytesOf(l)
 }
 
-// changed implements sender.
+// changed notes that there is a new line, or that a line without an end has changed.
 func (h *heldOutput) changed() {
 	if h.dropped {
 		return
@@ -75,7 +75,7 @@ func (h *heldOutput) changed() {
 	}
 }
 
-// close implements sender.
+// close notes that no more lines follow.
 func (h *heldOutput) close() {
 	if h.out.truncated {
 		h.changed()
@@ -83,7 +83,7 @@ func (h *heldOutput) close() {
 	}
 }
 
-// release implements sender.
+// release is for an attempt that the executor forgets. With store, no event has its lines.
 func (h *heldOutput) release(store bool) {
 	h.out.mu.Lock()
 	defer h.out.mu.Unlock()

@@ -23,7 +23,7 @@ const outputWaitsMax = 4096
 // concurrent use.
 type heldOutputs struct {
 	conn   *connection
-	stream *logStream // nil if the Bus cannot get acknowledgements
+	stream *logStream
 	life   *lifecycle.Life
 
 	unsaved    chan struct{} // gets a value when an output has changes that no checkpoint has
@@ -44,12 +44,9 @@ func newHeldOutputs(conn *connection, stream *logStream, life *lifecycle.Life) *
 
 // outputOf returns the output of an attempt that begins.
 func (a *heldOutputs) outputOf(r *wire.Run) *output {
-	if !r.HoldsOutput || a.stream == nil {
-		return a.conn.unheldOutputOf(r)
-	}
-	return newOutput(r.OutputLimit, func(o *output) sender {
-		return &heldOutput{all: a, id: wire.Attempt{Run: r.Run, Attempt: r.Attempt}, ended: make(chan struct{}), out: o}
-	})
+	o := newOutput(r.OutputLimit)
+	o.held = &heldOutput{all: a, id: wire.Attempt{Run: r.Run, Attempt: r.Attempt}, ended: make(chan struct{}), out: o}
+	return o
 }
 
 func (a *heldOutputs) add(h *heldOutput) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec"
@@ -137,10 +138,10 @@ func TestFollowersSeeTheEndOfALongOutput(t *testing.T) {
 		for n := range 4000 {
 			printLine("%-1023d", n)
 		}
-		h.sleep(250 * time.Millisecond)
-		kept := len(h.streamedLines())
-		if len(h.live) != 3 || h.live[0].LeftOut != 4000-kept-2 || h.live[0].N != kept+1 || !strings.HasPrefix(h.live[2].Text, "3999 ") {
-			t.Fatalf("after %d lines the followers see %+v, want how many are left out and the two newest", kept, h.live)
+		lines, live := h.follow()
+		kept := len(lines)
+		if len(live) != 3 || live[0].LeftOut != 4000-kept-2 || live[0].N != kept+1 || !strings.HasPrefix(live[2].Text, "3999 ") {
+			t.Fatalf("after %d lines the followers see %+v, want how many are left out and the two newest", kept, live)
 		}
 		h.complete("r1")
 		h.wantReport(wire.Completed)
@@ -162,14 +163,14 @@ func TestFollowersSeeAnUnfinishedLine(t *testing.T) {
 		}
 		for _, step := range []string{"20 %", "40 %"} {
 			write(step)
-			if h.sleep(250 * time.Millisecond); len(h.live) != 1 || h.live[0].Text != step || h.live[0].N != 2 {
-				t.Fatalf("the followers see %+v, want line 2 with %s", h.live, step)
+			if _, live := h.follow(); len(live) != 1 || live[0].Text != step || live[0].N != 2 {
+				t.Fatalf("the followers see %+v, want line 2 with %s", live, step)
 			}
 		}
 		write("")
 		printLine("100 %%")
-		if h.sleep(250 * time.Millisecond); len(h.live) != 0 {
-			t.Errorf("the followers still see %+v after its end", h.live)
+		if _, live := h.follow(); len(live) != 0 {
+			t.Errorf("the followers still see %+v after its end", live)
 		}
 		h.complete("r1")
 		if d := h.wantReport(wire.Completed).Data; len(d.Logs) != 2 || d.Logs[1].Text != "100 %" {
@@ -193,6 +194,29 @@ func (h *harness) streamedLines() []string {
 	return texts
 }
 
+// follow reads the output of the run r1 as a node does: from the log stream, and the rest from the executor.
+func (h *harness) follow() (lines []string, live []wire.LogLine) {
+	h.t.Helper()
+	h.settle()
+	lines = h.streamedLines()
+
+	request, err := json.Marshal(wire.OutputRequest{Attempt: firstAttempt("r1"), After: len(lines), Lines: true})
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	msg, err := h.nc.RequestWithContext(h.t.Context(), wire.DefaultPrefix.OutputSubject(name, h.heartbeat.Incarnation), request)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+
+	var held wire.HeldOutput
+	h.decode(msg.Data, &held)
+	for _, l := range held.Lines {
+		lines = append(lines, l.Text)
+	}
+	return lines, held.Live
+}
+
 // startPrinting starts a run that goes on, and returns a function that prints a line in it.
 func (h *harness) startPrinting() (printLine func(format string, args ...any)) {
 	h.t.Helper()
@@ -207,32 +231,26 @@ func (h *harness) startPrinting() (printLine func(format string, args ...any)) {
 	}
 }
 
-func TestOutputIsSentWhileTheRunGoesOn(t *testing.T) {
+func TestFollowersSeeAShortOutputWhileTheRunGoesOn(t *testing.T) {
 	inBubble(t, exec.Config{Slots: 1}, func(h *harness) {
 		printLine := h.startPrinting()
-		h.sleep(time.Minute)
-		printLine("one")
-		h.sleep(100 * time.Millisecond)
-		printLine("two")
-		if h.sleep(99 * time.Millisecond); len(h.logs) != 0 {
-			t.Fatalf("got chunks %v after 199 ms, want the first after 200 ms", h.logs)
-		}
-		if h.sleep(time.Millisecond); len(h.streamedLines()) != 2 || len(h.logs) != 1 {
-			t.Fatalf("got chunks %v after 200 ms, want one with two lines", h.logs)
-		}
-		printLine("three")
-		if h.sleep(250 * time.Millisecond); len(h.streamedLines()) != 3 {
-			t.Fatalf("got chunks %v, want the third line within 250 ms", h.logs)
+		var want []string
+		for _, text := range []string{"one", "two", "three"} {
+			printLine("%s", text)
+			want = append(want, text)
+			if lines, _ := h.follow(); !slices.Equal(lines, want) {
+				t.Fatalf("the followers see %q, want %q", lines, want)
+			}
 		}
 		h.sleep(time.Minute)
 		printLine("last")
 		h.complete("r1")
 		d := h.wantReport(wire.Completed).Data
-		if len(d.Logs) != 4 || d.LogsTruncated || len(h.logs) != 2 {
-			t.Errorf("got %+v in the report and chunks %v, want 4 lines and 2 chunks", d.Logs, h.logs)
+		if len(d.Logs) != 4 || d.LogsTruncated {
+			t.Errorf("got %+v in the report, want 4 lines", d.Logs)
 		}
-		if h.sleep(time.Minute); len(h.logs) != 2 || h.outputEnds != 0 {
-			t.Errorf("got chunks %v after the end of the run, want none", h.logs[2:])
+		if h.sleep(time.Minute); len(h.logs) != 0 || h.outputEnds != 0 {
+			t.Errorf("got the chunks %v and %d ends in the log stream, want none", h.logs, h.outputEnds)
 		}
 	})
 }
@@ -240,7 +258,7 @@ func TestOutputIsSentWhileTheRunGoesOn(t *testing.T) {
 func TestEachLineIsSentOnce(t *testing.T) {
 	inBubble(t, exec.Config{Slots: 1}, func(h *harness) {
 		printLine := h.startPrinting()
-		for n := range 120 {
+		for n := range 400 {
 			printLine("%d %s", n, strings.Repeat("x", 90))
 			if n%40 == 20 {
 				h.sleep(time.Second)
@@ -249,8 +267,8 @@ func TestEachLineIsSentOnce(t *testing.T) {
 		h.complete("r1")
 		d := h.wantReport(wire.Completed).Data
 		texts := h.streamedLines()
-		if len(texts) != 120 || len(d.Logs) < 10 || !d.LogsTruncated || h.outputEnds != 1 {
-			t.Fatalf("got %d lines in the log stream, %d in the report and %d ends, want 120, at least 10 and 1", len(texts), len(d.Logs), h.outputEnds)
+		if len(texts) != 400 || len(d.Logs) < 10 || !d.LogsTruncated || h.outputEnds != 1 {
+			t.Fatalf("got %d lines in the log stream, %d in the report and %d ends, want 400, at least 10 and 1", len(texts), len(d.Logs), h.outputEnds)
 		}
 		for n, text := range texts {
 			if !strings.HasPrefix(text, fmt.Sprintf("%d x", n)) {
@@ -260,37 +278,24 @@ func TestEachLineIsSentOnce(t *testing.T) {
 	})
 }
 
-// The longer a run prints without a pause, the less often its output is sent, so that there are few chunks. After a
-// pause, the next line is sent soon again.
+// The number of chunks follows the size of an output, however long its run takes.
 func TestHoursOfOutputAreSentInFewChunks(t *testing.T) {
 	inBubble(t, exec.Config{Slots: 1, HeartbeatEvery: time.Hour}, func(h *harness) {
 		printLine := h.startPrinting()
-		lines := 0
-		for range 6000 {
-			printLine("")
-			lines++
-			time.Sleep(250 * time.Millisecond)
-		}
-		h.settle()
-		early := len(h.logs)
-		if early < 500 || early > 900 {
-			t.Errorf("got %d chunks in 25 minutes, want 500 to 900", early)
-		}
-		h.sleep(time.Minute)
-		printLine("")
-		if h.sleep(250 * time.Millisecond); len(h.streamedLines()) != lines+1 {
-			t.Errorf("got %d lines after a pause, want %d", len(h.streamedLines()), lines+1)
-		}
-		for range 20_000 {
+		const printed = 20_000
+		for range printed {
 			printLine("")
 			time.Sleep(2 * time.Second)
+		}
+		if lines, _ := h.follow(); len(lines) != printed {
+			t.Errorf("the followers see %d lines, want %d", len(lines), printed)
 		}
 		h.complete("r1")
 		if len(h.logs) >= wire.OutputChunksMax {
 			t.Errorf("got %d chunks, want fewer than %d", len(h.logs), wire.OutputChunksMax)
 		}
-		if h.wantReport(wire.Completed); len(h.streamedLines()) != lines+1+20_000 {
-			t.Errorf("got %d lines, want %d", len(h.streamedLines()), lines+1+20_000)
+		if h.wantReport(wire.Completed); len(h.streamedLines()) != printed {
+			t.Errorf("got %d lines, want %d", len(h.streamedLines()), printed)
 		}
 	})
 }

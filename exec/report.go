@@ -15,10 +15,10 @@ import (
 type report struct {
 	partition int
 	data      []byte
-	output    sender // nil if the attempt has not begun
+	output    *heldOutput // nil if the attempt has not begun
 }
 
-// releaseOutput is sender.release.
+// releaseOutput frees the lines of an attempt. With store, no event has them, so they go to the log stream.
 func (r report) releaseOutput(store bool) {
 	if r.output != nil {
 		r.output.release(store)

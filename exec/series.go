@@ -62,7 +62,7 @@ func (s *series) report(o wire.Outcome) report {
 	}
 
 	r := s.slots.reporter.report(s.run, o)
-	r.output = s.out.sender
+	r.output = s.out.held
 	return r
 }
 

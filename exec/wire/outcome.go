@@ -171,7 +171,7 @@ type LogLine struct {
 	// first line of each message has it. A gap means that messages were lost. An empty message
 	// marks the end of the output.
 	N int `json:"n,omitzero"`
-	// Last marks the end too, and saves that message. Nodes of 0.6.0 ignore it, so only held output has it: see RunSpec.HoldsOutput.
+	// Last marks the end too, and saves that message.
 	Last bool `json:"last,omitzero"`
 	// LeftOut and LeftOutBytes are set in the line that stands in place of the middle of a long output.
 	// They say how much that was. Line numbers do not count what was left out.

@@ -2,7 +2,7 @@ package wire
 
 import "time"
 
-// Timing of held output: see RunSpec.HoldsOutput.
+// Timing of the output that executors hold.
 const (
 	// CheckpointEvery is the shortest time between two checkpoints of an executor. Its crash loses the lines of that time.
 	CheckpointEvery = 5 * time.Second
@@ -37,8 +37,7 @@ type HeldOutput struct {
 }
 
 // OutputSubject is where an incarnation of an executor receives an OutputRequest. It has the form of a RunSubject, which
-// existing permissions allow. Earlier releases and other incarnations do not subscribe to it, so NATS says at once that no
-// answer will come.
+// existing permissions allow. Other incarnations do not subscribe to it, so NATS says at once that no answer will come.
 func (p Prefix) OutputSubject(executor, incarnation string) string {
 	return p.RunSubject("_output-"+incarnation, executor)
 }

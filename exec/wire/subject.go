@@ -74,14 +74,13 @@ func (p Prefix) ExecSubject(executor, verb string) string {
 	return p.String() + ".exec." + executor + "." + verb
 }
 
-// LogsSubject is where an executor publishes the output of an attempt if no event has all of it. Without
-// RunSpec.HoldsOutput, it also publishes the lines there while the run goes on.
+// LogsSubject is where an executor publishes the output of an attempt if no event has all of it.
 func (p Prefix) LogsSubject(executor, run string, attempt int) string {
 	return p.String() + ".logs." + executor + "." + run + "." + strconv.Itoa(attempt)
 }
 
-// LiveSubject is where an executor publishes lines of an attempt that may still change, such as a progress
-// bar. They follow those of LogsSubject. Each message replaces the one before. RunSpec.HoldsOutput turns it off.
+// LiveSubject is where executors up to 0.7.0 may have stored the lines of an attempt that could still change, such as a
+// progress bar. They follow those of LogsSubject. Each message has replaced the one before.
 func (p Prefix) LiveSubject(executor, run string, attempt int) string {
 	return p.LogsSubject(executor, run, attempt) + ".live"
 }

@@ -70,8 +70,11 @@ func (e *endpoint) Track(undelivered func(uint64)) (func(string, []byte, uint64)
 	return publish, stop, nil
 }
 
-// Replace implements exec.Bus.
-func (e *endpoint) Replace(subject string, body []byte) error { return e.Publish(subject, body) }
+// PublishMsg implements exec.Bus.
+func (e *endpoint) PublishMsg(m *nats.Msg) error {
+	e.publish(m)
+	return nil
+}
 
 func (e *endpoint) publish(m *nats.Msg) {
 	if e.condition.delayOutput(func() { e.carry(m) }) {
