@@ -42,11 +42,8 @@ func (q *questions) enqueue(ctx context.Context, r *wire.Run, item wire.Item) (w
 	number, answer := q.begin(map[string]bool{}, item.RequestID)
 	result, err := q.send(sending, r, wire.CallbackRequest{Number: number, Item: item, Secrets: item.Secrets}, answer)
 
-	switch {
-	case err != nil && ctx.Err() == nil:
+	if err != nil && ctx.Err() == nil {
 		return refuse("timeout", "the leader has not responded for %v: look whether the item exists before you create it again", timeout), nil
-	case result.Response == nil && result.Error != nil && result.Error.Field == "at": // an older leader sees an item without a time
-		return refuse("upgrade_pending", "the leader's release of Belfry takes no requests from runs: upgrade all nodes"), nil
 	}
 	return result, err
 }

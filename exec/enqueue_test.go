@@ -33,16 +33,6 @@ func TestARunEnqueuesMoreThanItMaySchedule(t *testing.T) {
 	})
 }
 
-func TestAnOlderLeaderRefusesRequestsAsUpgradePending(t *testing.T) {
-	inSchedulingBubble(t, func(h *schedulingHarness) {
-		h.schedule(h.t.Context(), clientRequest(1))
-		h.answer(h.newQuestions()[0], "", func(m *wire.CallbackReply) {
-			m.Answer.Error = &wire.CallbackError{Code: "invalid_time", Field: "at"}
-		})
-		h.wantRefusal("upgrade_pending")
-	})
-}
-
 func TestRetriesEndBeforeTheLeaderForgetsARequestID(t *testing.T) {
 	inSchedulingBubble(t, func(h *schedulingHarness) {
 		began := time.Now()

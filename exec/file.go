@@ -30,10 +30,6 @@ func (q *questions) filesOf(r *wire.Run) func(context.Context, wire.FileRequest)
 		}
 
 		number, answer := q.begin(map[string]bool{}, file.Name) // the leader bounds the files
-		result, err := q.send(ctx, r, wire.CallbackRequest{Number: number, File: &file}, answer)
-		if err == nil && result.File == nil { // an older leader has refused the request as an empty item
-			return refuse("upgrade_pending", "the leader's release of Belfry has no files: upgrade all nodes"), nil
-		}
-		return result, err
+		return q.send(ctx, r, wire.CallbackRequest{Number: number, File: &file}, answer)
 	}
 }

@@ -16,17 +16,6 @@ func (h *schedulingHarness) attach() {
 	}()
 }
 
-func TestALeaderWithoutFilesNeedsAnUpgrade(t *testing.T) {
-	inSchedulingBubble(t, func(h *schedulingHarness) {
-		h.attach()
-		h.answer(h.newQuestions()[0], "", func(m *wire.CallbackReply) { m.Answer.Error = &wire.CallbackError{Code: "invalid"} })
-
-		if got := (<-h.results).answer.Error; got == nil || got.Code != "upgrade_pending" {
-			h.t.Errorf("got %+v, want upgrade_pending", got)
-		}
-	})
-}
-
 func TestChunksDoNotFloodASlowLink(t *testing.T) {
 	inSchedulingBubble(t, func(h *schedulingHarness) {
 		const files = 10

@@ -10,7 +10,6 @@ type leader struct {
 	stream      string // "" until a leader has introduced itself
 	name        string // "" until the leader of this epoch has introduced itself
 	epoch       uint64 // a later leader has a higher one
-	batches     bool   // see wire.Alive.Batches
 	lastMessage time.Time
 }
 
@@ -29,7 +28,7 @@ func (l *leader) hear(stream, incarnation string, epoch uint64, now time.Time) e
 	case epoch < l.epoch:
 		return errEpoch
 	case epoch > l.epoch:
-		l.name, l.epoch, l.batches = "", epoch, false
+		l.name, l.epoch = "", epoch
 	}
 	l.lastMessage = now
 	return nil
@@ -39,7 +38,6 @@ func (l *leader) hear(stream, incarnation string, epoch uint64, now time.Time) e
 type introduction struct {
 	name, stream    string
 	epoch, replaces uint64 // see wire.Ask
-	batches, shares bool
 }
 
 // introduce notes who leads. Once the leader is silent, the executor follows that of another stream, or of a restored older
@@ -52,6 +50,6 @@ func (l *leader) introduce(next introduction, now time.Time) (restored bool, err
 		return false, errEpoch
 	}
 	restored = next.stream != l.stream || next.epoch < l.epoch
-	l.name, l.stream, l.epoch, l.batches, l.lastMessage = next.name, next.stream, next.epoch, next.batches, now
+	l.name, l.stream, l.epoch, l.lastMessage = next.name, next.stream, next.epoch, now
 	return restored, nil
 }

@@ -25,7 +25,7 @@ type functionSlots struct {
 // node/scheduler/shares.go.
 type occupancy struct {
 	base int
-	// automatic is false with fixed slots, and under a leader that ignores shares. Then all runs use the base slots.
+	// automatic is false with fixed slots. Then all runs use the base slots.
 	automatic bool
 
 	busy       map[*slot]struct{}

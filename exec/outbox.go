@@ -57,7 +57,7 @@ func (s outboxSender) Send(ctx context.Context, rows []wire.OutboxRow, secrets [
 	case result.NeedsKey:
 		return nil, errors.New("the leader cannot encrypt a secret in a row: give each node the same secrets.key")
 	case result.Response == nil:
-		return nil, errors.New("the leader's release of Belfry has no outbox: upgrade all nodes")
+		return nil, errors.New("the leader has sent an empty response")
 	}
 	return result.Response.Refused, nil
 }

@@ -119,7 +119,7 @@ func (r *receiver) onRecall(m *wire.Recall, now time.Time) error {
 }
 
 func (r *receiver) onAlive(m *wire.Alive, now time.Time) error {
-	err := r.work.introduce(introduction{name: m.Owner, stream: m.Stream, epoch: m.Epoch, batches: m.Batches, shares: m.Shares}, now)
+	err := r.work.introduce(introduction{name: m.Owner, stream: m.Stream, epoch: m.Epoch}, now)
 	if err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ func (r *receiver) onAsk(msg *nats.Msg, m *wire.Ask, now time.Time) error {
 		epoch = max(epoch, n)
 	}
 	if epoch > 0 {
-		if err := r.work.introduce(introduction{m.Owner, m.Stream, epoch, m.Replaces, m.Batches, m.Shares}, now); err != nil {
+		if err := r.work.introduce(introduction{m.Owner, m.Stream, epoch, m.Replaces}, now); err != nil {
 			return err
 		}
 	}

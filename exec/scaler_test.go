@@ -16,22 +16,16 @@ const (
 	noticed = 400 * time.Millisecond
 )
 
-// withAutoSlots runs a test with 4 base slots on an idle machine, under a leader that knows shares.
+// withAutoSlots runs a test with 4 base slots on an idle machine.
 func withAutoSlots(t *testing.T, test func(*harness, *exec.FakeMachine)) {
 	t.Helper()
 	machine := new(exec.FakeMachine)
 	machine.AvailableMiB.Store(30 << 10)
 
 	inBubble(t, machine.Config(), func(h *harness) {
-		h.offerShares()
+		h.sleep(wire.HeartbeatEvery)
 		test(h, machine)
 	})
-}
-
-func (h *harness) offerShares() {
-	h.t.Helper()
-	h.sendAsk(wire.Ask{Owner: h.leader, Stream: stream, Epochs: wire.OneEpoch(h.epoch), Shares: true})
-	h.sleep(wire.HeartbeatEvery)
 }
 
 // sendMany sends runs whose ids are the function and a number.
@@ -191,7 +185,7 @@ func TestMemoryBoundsTheDedicatedSlots(t *testing.T) {
 
 func TestExplicitSlotsAreAHardCap(t *testing.T) {
 	inBubble(t, exec.Config{Slots: 4}, func(h *harness) {
-		h.offerShares()
+		h.sleep(wire.HeartbeatEvery)
 		h.sendMany("fetch", 5, 200)
 		h.sleep(time.Minute)
 
@@ -206,20 +200,6 @@ func TestDefaultsMayBeAppliedTwice(t *testing.T) {
 		if h.heartbeat.Auto.Base < 4 {
 			t.Errorf("got %+v, want automatic slots", h.heartbeat.Auto)
 		}
-	})
-}
-
-// Such a leader would fill added slots with runs of a function that has its share.
-func TestALeaderOfAnEarlierReleaseGetsOnlyTheBaseSlots(t *testing.T) {
-	withAutoSlots(t, func(h *harness, _ *exec.FakeMachine) {
-		h.sendMany("a", 4, 0)
-		h.sleep(noticed)
-		h.sendMany("b", 2, 0)
-
-		h.elect("node-b", 20)
-		h.sleep(time.Minute)
-		h.wantWindow("node-b", 4)
-		h.wantOffer(4, 0)
 	})
 }
 

@@ -119,7 +119,7 @@ func (s *series) end(o wire.Outcome, began time.Time) {
 
 // sendHeld sends the reports that wait. The caller holds the lock.
 func (s *series) sendHeld() {
-	if len(s.held) > 1 && s.slots.work.leaderReadsBatches() {
+	if len(s.held) > 1 {
 		s.held = append(s.held[:0], batchOf(s.held))
 	}
 	s.slots.conn.sendReports(s.held...)

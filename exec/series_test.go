@@ -37,26 +37,23 @@ func inSeries(t *testing.T, test func(h *harness, series exec.Series)) {
 	})
 }
 
-func TestASeriesReportsInOneMessageIfTheLeaderReadsThat(t *testing.T) {
-	for batches, want := range map[bool]int{true: 1, false: 3} {
-		inSeries(t, func(h *harness, series exec.Series) {
-			h.sendAsk(wire.Ask{Owner: h.leader, Stream: stream, Epochs: wire.OneEpoch(h.epoch), Batches: batches})
-			for range 3 {
-				series.Next(success())
-			}
-			series.Release(0)
-			h.settle()
-			if reports := h.takeReports(); len(reports) != 3 || h.reportMessages != want {
-				t.Errorf("got %d reports in %d messages, want 3 in %d", len(reports), h.reportMessages, want)
-			}
-			answer := h.ask(h.leader, h.epoch)
-			h.wantAnswer(answer, map[string]wire.AttemptState{"r0": "ended", "r1": "ended", "r2": "ended", "r3": "running", "other": "queued"})
-			if answer.Busy != 1 {
-				t.Errorf("got %d busy slots, want 1", answer.Busy)
-			}
-			h.complete("r0")
-		})
-	}
+func TestASeriesReportsInOneMessage(t *testing.T) {
+	inSeries(t, func(h *harness, series exec.Series) {
+		for range 3 {
+			series.Next(success())
+		}
+		series.Release(0)
+		h.settle()
+		if reports := h.takeReports(); len(reports) != 3 || h.reportMessages != 1 {
+			t.Errorf("got %d reports in %d messages, want 3 in 1", len(reports), h.reportMessages)
+		}
+		answer := h.ask(h.leader, h.epoch)
+		h.wantAnswer(answer, map[string]wire.AttemptState{"r0": "ended", "r1": "ended", "r2": "ended", "r3": "running", "other": "queued"})
+		if answer.Busy != 1 {
+			t.Errorf("got %d busy slots, want 1", answer.Busy)
+		}
+		h.complete("r0")
+	})
 }
 
 func TestReleasedAttemptsComeFirstAndAreNotReservedAgain(t *testing.T) {

@@ -106,14 +106,6 @@ func TestAwaitedSteps(t *testing.T) {
 	})
 }
 
-// Such a leader would store the canceled step as a success.
-func TestACanceledStepFailsUnderAnEarlierLeader(t *testing.T) {
-	t.Parallel()
-	l := newLasting(t, openForSteps(t), asyncExecute("await asyncio.wait_for(aio.step('a', asyncio.sleep, 600), 0.01)"))
-	l.tries = 0
-	l.want("failed CancelledError in a")
-}
-
 func TestAFailedStepKeepsItsErrorIfTheAttemptTimesOut(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()

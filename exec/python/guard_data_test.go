@@ -24,7 +24,6 @@ func withSecrets(t *testing.T, expression string) *testRun {
 	j.Secrets = []wire.Secret{storedKey}
 	j.Data = fmt.Appendf(nil, `{"code":%q,"do":%q}`, resetCode.Value, expression)
 	j.DataSecrets = []wire.Secret{resetCode}
-	j.EncryptsResults = true
 	j.EncryptsData = true
 	return j
 }

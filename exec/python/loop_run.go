@@ -122,7 +122,7 @@ func (w *loopWorker) outcome(ctx context.Context, r *loopRun, end loopEnd) wire.
 
 	done := end.answer.Done
 	done.Wait = nil // forged
-	r.screen.screenDone(r.spec, done)
+	r.screen.screenDone(done)
 	r.screen.explain(end.answer.response)
 
 	o := bounded(done)

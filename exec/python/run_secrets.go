@@ -47,7 +47,7 @@ func newEnvironmentSecrets(ofFiles map[string]string, areMixed bool, stored stor
 func (e *environmentSecrets) screenFor(spec *wire.RunSpec, out *output) screen {
 	s := screen{
 		mask: e.mask, guard: e.guard, names: e.guard, out: out,
-		encryptsData: spec.EncryptsData, encryptsResults: spec.EncryptsResults,
+		encryptsData: spec.EncryptsData,
 	}
 	if !spec.EncryptsData { // such a leader may have no key, and would lose the true result
 		s.guard = e.stored

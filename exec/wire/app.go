@@ -10,8 +10,7 @@ import (
 	"unicode"
 )
 
-// AppPool is the Heartbeat.Pool of every application executor. It is no ValidName, so no stored function has this pool, and
-// leaders of earlier releases ignore the heartbeat.
+// AppPool is the Heartbeat.Pool of every application executor. It is no ValidName, so no stored function has this pool.
 const AppPool = "_app"
 
 // These limits let an App fit one message, beside the attempts.
@@ -42,7 +41,7 @@ type App struct {
 	// Digest changes with the tasks and the code of the application. Each node then sends an Ask.
 	Digest string `json:"digest"`
 	// Directory is the real path from which the executor has imported the application, and Loaded is when. Both are for
-	// people, and executors of earlier releases leave them out.
+	// people.
 	Directory string    `json:"directory,omitzero"`
 	Loaded    time.Time `json:"loaded,omitzero"`
 

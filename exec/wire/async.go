@@ -13,7 +13,7 @@ const HeldAttemptsMax = OpenAttemptsMax + 2*AsyncRunsMax
 
 // Async is the part of a Heartbeat about attempts with RunSpec.RunsPerWorker. They take no slot, and no place in the window.
 type Async struct {
-	// Workers is how many workers the leader may keep busy with them. It is 0 for executors of earlier releases.
+	// Workers is how many workers the leader may keep busy with them.
 	Workers int `json:"workers"`
 	// Running counts those that are running. Heartbeat.Busy leaves them out.
 	Running int `json:"running,omitzero"`
@@ -29,8 +29,7 @@ func (a Async) check() error {
 // PackedAttempts has the ids of runs, by the state and the number of their attempts.
 type PackedAttempts map[AttemptState]map[int][]string
 
-// Pack moves Attempts into Packed if they are too many for a list. Only RunSpec.RunsPerWorker leads to so many, so nodes of
-// earlier releases never get this form.
+// Pack moves Attempts into Packed if they are too many for a list. Only RunSpec.RunsPerWorker leads to so many.
 func (a *Heartbeat) Pack() {
 	if len(a.Attempts) <= OpenAttemptsMax {
 		return

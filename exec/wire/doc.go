@@ -26,5 +26,5 @@
 // A window is how many attempts the leader may have open on an executor. Each heartbeat repeats it. So
 // if a message is lost, the leader learns the window later, but no slot stays unused for good.
 //
-// Partitions stand in messages for the permissions of an external NATS, and for executors of earlier releases.
+// Partitions stand in messages for the permissions of an external NATS.
 package wire

@@ -125,9 +125,9 @@ type Outcome struct {
 	// RetryAfterMS is the delay before the next attempt that the code asked for. With 0, `retry`
 	// decides.
 	RetryAfterMS int64 `json:"retry_after_ms,omitzero"`
-	// Snooze is set if the code has raised Snooze. The outcome is Failed, so a leader of an earlier release takes it for a Retry.
+	// Snooze is set if the code has raised Snooze. The outcome is Failed.
 	Snooze Snooze `json:"snooze,omitzero"`
-	// RetryByTask says of a Snooze that the task's framework retries after Error. A leader of an earlier release sees only the snooze.
+	// RetryByTask says of a Snooze that the task's framework retries after Error.
 	RetryByTask bool `json:"retry_by_task,omitzero"`
 	// SharedBy is set if the attempt is Lost because its worker died: it is how many attempts that worker had, at least 2.
 	// Any of them may be the cause. Error says how the worker died.

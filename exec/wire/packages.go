@@ -54,5 +54,5 @@ type Preparing struct {
 var unfitForm = regexp.MustCompile(`^the lock is for |Hash mismatch|no wheels with a matching|no usable wheels|does not satisfy Python`)
 
 // IsUnfit says that the error of a Preparing is about a lock which does not suit the executor, so waiting will not help.
-// It reads the message, as uv and the executors of earlier releases report nothing else.
+// It reads the message, as uv reports nothing else.
 func IsUnfit(message string) bool { return unfitForm.MatchString(message) }

@@ -30,7 +30,7 @@ type Step struct {
 	Unmasked *Unmasked `json:"unmasked,omitzero"`
 	// Secrets occur in the true Result of a step that had ended before, and in no earlier step. The executor masks them.
 	Secrets []Secret `json:"secrets,omitzero"`
-	// InPlaceOf has the approvers that the code named, if a stand-in has answered. Executors of earlier releases ignore it.
+	// InPlaceOf has the approvers that the code named, if a stand-in has answered.
 	InPlaceOf []string `json:"in_place_of,omitzero"`
 	// Inputs describe what the step is given, by names such as "argument 1", "variable total" or "global CACHE". Only a
 	// Rehearsal has them.
@@ -44,7 +44,7 @@ type Step struct {
 }
 
 // HasChoices says that this is no step of the code. Result has what timing has told the code, such as the winner of a race.
-// The name says it, so that leaders of earlier releases store it too. The name of a step has no tab.
+// The name says it, since the name of a step has no tab.
 func (s *Step) HasChoices() bool { return strings.HasPrefix(s.Name, "choices\t") }
 
 // Changes say what deploys have changed since a run began.
@@ -79,8 +79,7 @@ type Wait struct {
 	At      string   `json:"at,omitzero"`
 	After   string   `json:"after,omitzero"`
 	Signals []string `json:"signals,omitzero"`
-	// Approval stands in place of Signals if only some users may answer. A node of an earlier release then finds no signals
-	// and fails the step. With a field beside Signals, it would let any user answer.
+	// Approval stands in place of Signals if only some users may answer.
 	Approval *Approval `json:"approval,omitzero"`
 	// Function is the id or the name of the function or automation to call, once for each of Calls.
 	Function string `json:"function,omitzero"`

@@ -133,7 +133,7 @@ class Limit(unittest.TestCase):
                 for form in (content, io.BytesIO(content), mapped, stream):
                     self.assertEqual(self.attach(form)["size"], size)
 
-    def test_an_older_leader_names_no_limit(self) -> None:
+    def test_a_refused_question_names_no_limit(self) -> None:
         refusal = {"error": {"code": "invalid", "message": "not the name of a file"}}
         self.assertEqual(self.attach(CONTENT, refusal)["size"], len(CONTENT))
 

@@ -363,19 +363,6 @@ class JournalsWithoutChoices(OnANode):
 
         self.assertEqual(self.resume(execute, "c", "a", "timeout of futures 1.3", "b"), ["c", "a"])
 
-    def test_a_timeout_gets_that_form_while_such_a_node_remains(self):
-        def execute(_):
-            over = threading.Event()
-            with ThreadPoolExecutor() as pool:
-                fast = pool.submit(ask, "fast")
-                fast.result()
-                futures.wait([fast, pool.submit(step, "slow", over.wait)], timeout=0.05)
-                over.set()
-
-        spec = Leader.spec
-        with patch.object(Leader, "spec", lambda leader: {**spec(leader), "step_tries": 0}):
-            self.assertEqual(list(play(execute).steps), ["fast", "timeout of futures 1.2", "slow"])
-
 
 class Arguments(OnANode):
     def warnings(self, code):

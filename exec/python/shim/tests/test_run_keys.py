@@ -77,10 +77,5 @@ class WorkID(unittest.TestCase):
         with inline():
             self.assertNotEqual(work_id.enqueue().result(), work_id.enqueue().result())
 
-    def test_it_raises_with_an_older_node(self) -> None:
-        def execute(current_user: object) -> str:
-            del getattr(run, "_spec")["work_id"]
-            return run.work_id
-
-        self.assertIn("upgrade all nodes", str(play(execute).error))
+    def test_it_is_none_outside_a_run(self) -> None:
         self.assertIsNone(run.work_id)

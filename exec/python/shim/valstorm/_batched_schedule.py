@@ -26,7 +26,7 @@ class ScheduleEntry(Entry):
     def send_many(self, entries: list[ScheduleEntry]) -> list[Record] | None:
         body = b'{"items":[%b]}' % b",".join(entry._body for entry in entries)
         answer = _host.current.enqueuer.send("schedule_many", os.urandom(16).hex(), body, 0, {})
-        if answer.get("error"):  # such as a leader up to 0.6.0
+        if answer.get("error"):  # each item then goes alone, and gets its own error
             return None
 
         results: list[Record] = answer["response"]["body"]["results"]

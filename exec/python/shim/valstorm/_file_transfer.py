@@ -75,7 +75,7 @@ def _check_size(ask: Ask, name: str, exceeds: Callable[[int], bool]) -> None:
     if not exceeds(CHUNK):  # hashing it costs less than asking
         return
 
-    limit = ask({"chunk": 0}, b"").get("file", {}).get("size_max")  # a leader of 0.6.0 responds with an error
+    limit = ask({"chunk": 0}, b"").get("file", {}).get("size_max")  # after an error, the upload reports it
     if limit and exceeds(limit):
         advice = "compress it, or start the nodes with a larger --max-file-size"
         raise FileError('the file "%s" has more than %d bytes: %s' % (name, limit, advice), "too_large")

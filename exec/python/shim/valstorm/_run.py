@@ -95,10 +95,7 @@ class Run:
     @property
     def work_id(self) -> "str | None":
         """A UUID that is the same in all retries, reruns and backfills of one item, due time, call or manual start.
-        Give it to other services as an idempotency key. Raises `RuntimeError` while a node is older than 0.7.0.
-        An older executor still gets such runs, and there it raises `AttributeError`."""
-        if self._spec and "work_id" not in self._spec:  # as a key, "None" would merge all work
-            raise RuntimeError("run.work_id needs Belfry 0.7.0: upgrade all nodes and executors, then rerun the run")
+        Give it to other services as an idempotency key."""
         return self._spec.get("work_id")
 
     @property
@@ -109,7 +106,7 @@ class Run:
     @property
     def max_attempts(self):
         """The number of the last attempt that `retry` allows. If that attempt raises, the run fails. It grows by one
-        with each snooze and each attempt that was lost with its executor. `None` if the node is too old to send it."""
+        with each snooze and each attempt that was lost with its executor."""
         return _attempt_number(self._spec, "max_attempts")
 
     @property
@@ -136,8 +133,7 @@ class Run:
 
     @property
     def link(self) -> "str | None":
-        """The URL of the run in the web UI, for example for an e-mail that asks for an approval. It contains no secret.
-        `None` if the node is too old to send it."""
+        """The URL of the run in the web UI, for example for an e-mail that asks for an approval. It contains no secret."""
         return self._spec.get("link")
 
     @property
@@ -231,7 +227,7 @@ class Run:
     def started_by(self) -> "str | None":
         """The id of the user who has created the item, asked for the run or the rerun, or sent the rule's message. It
         is "belfry" for the due times of a schedule, and for rules on Belfry's events. Called, scheduled and enqueued
-        work inherits it. `None` if the node is too old to send it."""
+        work inherits it."""
         return self._spec.get("started_by")
 
     @property

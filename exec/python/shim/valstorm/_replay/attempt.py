@@ -17,7 +17,6 @@ from valstorm._replay.uses import Use
 # 0.5.0 stored a timeout as a step. Its name has the number of the next main step, and counts the futures that waits
 # with a timeout have asked for since the last one.
 OLD_TIMEOUT = "timeout of futures "
-OLD_TIMEOUTS_MAX = 20  # they count as steps
 WARNINGS_MAX = 3  # of one attempt; each step of a loop may have the same cause
 NAMES_MAX = 5  # of steps in one warning
 
@@ -90,7 +89,7 @@ class Attempt:
 
         self.jobs = Jobs(main)
         self.choices = choices.Choices([s for s in journal if s["name"].startswith(choices.PREFIX)], self.jobs)
-        self.failures = Failures(spec.get("step_tries", 0), self.choices, self.jobs.main)
+        self.failures = Failures(spec.get("step_tries", 1), self.choices, self.jobs.main)
         self.expiries = Expiries(self.choices, self.jobs.main)
         self.questions: dict[Job, choices.Questions] = {}  # of each job, since its last step
         self.journaled = {key_of("step", "")}  # the keys of the stored steps, and of no step
@@ -112,7 +111,6 @@ class Attempt:
         self._muted = bool(steps)
         self._read(steps)
         self.count = len(self.stored) + len(self.optional) + len(self.canceled)  # with the steps of this attempt
-        self._old_timeouts_left = OLD_TIMEOUTS_MAX - len(self.old_timeouts)
 
     def next_stored(self) -> Message | None:
         """The step of the main thread that comes next. Callers hold Steps.lock, since threads take their steps."""
@@ -203,7 +201,7 @@ class Attempt:
     def note_exception(self, error: BaseException, outcome: Message) -> None:
         """Call it if execute has raised. It adds the count of tries to the outcome if it revokes a timeout."""
         self.failures.note_exception(error)
-        if outcome["final"] or not self.failures.can_store:
+        if outcome["final"]:
             return
 
         expiries = self.expiries.behind(error)
@@ -230,12 +228,6 @@ class Attempt:
             self._muted = False
             for text in self.warnings:
                 self._worker.warn(text)
-
-    def needs_old_timeout(self) -> bool:
-        """While a node of 0.5.0 remains, the next attempt may run there."""
-        self._old_timeouts_left -= 1
-        is_new = self.order.parallel and not self.next_stored() and self.ending is None
-        return not self.failures.can_store and is_new and self._old_timeouts_left >= 0
 
     def expiry(self) -> Message:
         """The choice of a timeout that expires now. In a replay, the steps that end later wait for it."""

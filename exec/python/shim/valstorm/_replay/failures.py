@@ -35,7 +35,6 @@ def outdated(kind: str, name: str) -> str:
 
 class Failures:
     def __init__(self, tries: int, choices: Choices, main: Job) -> None:
-        self.can_store = tries > 0  # a leader of 0.5.0 would store a failed step as a success
         self.replayed: set[str] = set()  # the steps of threads and tasks whose failures the code has got
         self.failed: list[tuple[Message, Message]] = []  # each step, and the outcome for its exception
         self.canceled: list[tuple[Job, Message]] = []  # each step with its job, until the code continues without it
@@ -61,7 +60,7 @@ class Failures:
         stored steps for other futures after it."""
         self.canceled = []
         for failure in _step_failures(error):
-            if self.can_store and failure.step in self.replayed - self._caught and not _is_raised_again(failure):
+            if failure.step in self.replayed - self._caught and not _is_raised_again(failure):
                 self._choices.note(self._main, UNCAUGHT, {failure.step: True})
 
     def conclude(self, parallel: bool, store: Callable[[Message], object]) -> Message | None:
@@ -70,18 +69,15 @@ class Failures:
         snoozed = [pair for pair in self.failed if pair[1]["snooze"]]
         failed = [pair for pair in self.failed if not pair[1]["snooze"]]
         self.failed = []
-        if parallel and self.can_store:
+        if parallel:
             for step, outcome in failed:
                 self.count_try(key_of("step", step["name"]), outcome)
 
         final = [pair for pair in failed if pair[1]["final"]]
         retried = [pair for pair in failed if not pair[1]["final"]]
         named = retried or snoozed or final[:NAMED_MAX]  # a failure would use none of its tries behind a snooze
-        if self.can_store:
-            for step, outcome in final if retried or snoozed else final[NAMED_MAX:]:
-                store({**step, "error": outcome["error"]})
-        elif final:
-            named = final
+        for step, outcome in final if retried or snoozed else final[NAMED_MAX:]:
+            store({**step, "error": outcome["error"]})
         if not named:
             return None
 

@@ -23,11 +23,7 @@ PORTION_BYTES_MAX = 256 << 10
 def prepare(worker: Worker, attempt: Attempt, wait: Message) -> Message:
     """Returns a copy of a wait for the end of the attempt. It stages the calls that must go ahead."""
     count = len(wait.get("calls", ()))
-    spills = wait["kind"] == "call_each" and attempt.failures.can_store  # both came with the same release
-    if count > LISTED_MAX and not spills:
-        advice = "upgrade all nodes, or split the list"
-        raise ValueError("these are %d calls, and a node of this cluster allows %d: %s" % (count, LISTED_MAX, advice))
-
+    spills = wait["kind"] == "call_each"
     encoded = encode(wait, FAN_OUT if spills else WAIT)
     wait = decode(encoded.decode())
     if not spills:

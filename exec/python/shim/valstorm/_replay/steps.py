@@ -362,7 +362,7 @@ class Steps:
                 raise error
             return False  # an outer step waits for this one, and fails in its place
 
-        is_canceled = work.ended and attempt.failures.can_store and is_cancellation(error)
+        is_canceled = work.ended and is_cancellation(error)
         failure = {"error": CANCELED} if is_canceled else self.worker.failure(error, final=done)
         if attempt.order.parallel and not self.worker.stop or is_canceled:  # the attempt may yet time out
             self.worker.question(begin={**work.fields, "error": failure["error"]})

@@ -98,8 +98,7 @@ class Watch:
     def _answer(self, questions: Questions | None, until: str, record: bool, follow_journal: bool) -> Pauses:
         """Takes the futures for a question that has no stored answer."""
         known = len(self.taken)
-        is_upgrading = not self._attempt.failures.can_store
-        if not record or follow_journal and (is_upgrading or self._has_stored_steps()):
+        if not record or follow_journal and self._has_stored_steps():
             yield from self._follow_journal(until)
         else:
             yield from self._wait(lambda: self._may_end(until))
@@ -169,16 +168,12 @@ class Watch:
         releases up to 0.5.0, or by an attempt that has failed before its next step."""
         attempt = self._attempt
         while not self._is_over(until) or self._collect():
-            name = ""
             if self._deadline is not None and self._cutoff == math.inf and self._asker is attempt.jobs.main:
                 attempt.timed_waits += 1
                 name = "%s%d.%d" % (OLD_TIMEOUT, attempt.main_steps + 1, attempt.timed_waits)
                 self._cutoff = attempt.old_timeouts.pop(name, math.inf)
             if self._cutoff == math.inf:
                 yield from self._wait(lambda: bool(self._collect()))
-                if name and not self._collect() and self._needs_old_timeout():
-                    _steps._running().storage.store_entry(name, None)
-                    return
 
             since = time.monotonic()
             while self._has_earlier_job() and not attempt.choices.patience.is_over(since):
@@ -190,10 +185,6 @@ class Watch:
             self._take([future for future, job in self._collect().items() if job.last == first])
             if self._is_over(until):
                 return
-
-    def _needs_old_timeout(self) -> bool:
-        with _steps._running().lock:
-            return self._attempt.needs_old_timeout()
 
     def _has_earlier_job(self) -> bool:
         """Whether a job may still end with an earlier step than the futures that are done."""

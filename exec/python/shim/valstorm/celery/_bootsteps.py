@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Iterator
 from typing import Any
 
 from celery import bootsteps
 from celery.utils.imports import symbol_by_name
 
-from valstorm.celery._receivers import Connected, connected
+from valstorm.celery._receivers import connected
 
 _KINDS = ("worker", "consumer")
 
@@ -26,23 +25,10 @@ class Bootsteps:
         self.warnings: list[str] = []
         self._worker = worker
         self._steps: list[Any] = []
-        self._closures: list[Connected] = []
 
         for kind in _KINDS:
             for step in self._in_order(kind):
                 self._create(kind, step)
-
-    def drop_duplicates(self) -> None:
-        """Up to 0.6.0, applications had to create their steps themselves, as in a receiver of worker_init.
-
-        Celery connects a function or a method only once. But each instance of a step has its own closures."""
-        if not self._closures:
-            return
-
-        others = [found for found in connected() if found not in self._closures]
-        for ours in self._closures:
-            if any(ours.has_code_of(other) for other in others):
-                ours.disconnect()
 
     def _in_order(self, kind: str) -> list[Any]:
         blueprint = bootsteps.Blueprint(self._worker.app.steps[kind])
@@ -67,7 +53,6 @@ class Bootsteps:
             return
 
         self._steps.append(created)
-        self._closures += [found for found in connected() if found not in before and _is_closure(found.receiver, step)]
 
 
 def services_of(app: Any) -> Iterator[tuple[str, list[str]]]:
@@ -85,12 +70,3 @@ def _is_passive(step: Any) -> bool:
         return not issubclass(found, bootsteps.StartStopStep) and not found.__module__.startswith("celery.")
     except Exception:  # a wrong name
         return False
-
-
-def _is_closure(receiver: Any, step: Any) -> bool:
-    """Whether a method of the step defines the receiver."""
-    prefixes = tuple(
-        method.__qualname__ + ".<locals>."
-        for owner in step.__mro__ for method in vars(owner).values() if inspect.isfunction(method)
-    )
-    return str(getattr(receiver, "__qualname__", "")).startswith(prefixes)

@@ -71,13 +71,8 @@ def handle(transport: Any, message: Record) -> None:
 
 def queue_length(broker: Broker, queue: str) -> int:
     """Counts the tasks that are due and have not started. As on other brokers, those with a later eta are left out."""
-    try:
-        with _errors_for_celery():
-            queues = _reader(broker).ask("run.queues")["queues"]
-    except BelfryError as error:
-        if error.code in ("not_found", "upgrade_pending"):
-            raise NotImplementedError("this release of Belfry cannot measure a queue: upgrade its nodes") from error
-        raise
+    with _errors_for_celery():
+        queues = _reader(broker).ask("run.queues")["queues"]
 
     return sum(each["due"] + each["blocked"] for each in queues if each["id"] == "app:" + pool_of(queue))
 

@@ -276,7 +276,7 @@ def _opaque(body: bytes, envelope: Record, files: list[Record]) -> Record:
         return data
 
     listed: Record = {ENVELOPE: {**data[ENVELOPE], "refers_to": files}}
-    fits_only_without = _size(data) <= DATA.bytes_max < _size(listed)  # 0.6.0 takes such a message
+    fits_only_without = _size(data) <= DATA.bytes_max < _size(listed)
     return data if fits_only_without else listed
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import weakref
 from typing import Any, NamedTuple
 
@@ -21,11 +20,6 @@ class Connected(NamedTuple):
     def name(self) -> str:
         named = self.receiver if hasattr(self.receiver, "__qualname__") else type(self.receiver)
         return f"{named.__module__}.{named.__qualname__}"
-
-    def has_code_of(self, other: Connected) -> bool:
-        """Whether both come from one definition, and wait for the same signal from the same sender."""
-        code, other_code = (getattr(inspect.unwrap(found.receiver), "__code__", None) for found in (self, other))
-        return self.signal is other.signal and self.key[1] == other.key[1] and code is not None and code is other_code
 
     def disconnect(self) -> None:
         """Signal.disconnect would need the sender. Tracers keep the list, so it changes in place."""

@@ -93,7 +93,7 @@ def _send(signature: Any, send: Callable[[], Any], call: tuple[Any, Any, Record]
 
 
 def _record(app: Any, successor: Record, error: Exception) -> Record:
-    """Raises the error itself if Belfry refuses the failure too, as a leader of 0.6.0 does before an apply."""
+    """Raises the error itself if Belfry refuses the failure too."""
     task_id = str(successor["options"]["task_id"])
     work = _successors.current()
     handed = work and work.of_message(successor["task"], task_id, successor["options"])

@@ -45,7 +45,7 @@ class ItemEntry(Entry):
         except BelfryError as error:
             if error.code in ("timeout", "unavailable", "unauthorized"):
                 raise
-            return None  # such as a node up to 0.6.0
+            return None  # each item then goes alone, and gets its own error
 
         return results if "id" in results[-1] else results[:-1]
 

@@ -1,4 +1,4 @@
-"""Refuses empty filters before a request is sent. Nodes of earlier releases take them as no filter."""
+"""Refuses empty filters before a request is sent. A node takes None as no filter."""
 
 from __future__ import annotations
 

@@ -23,7 +23,6 @@ SMALL = 1 << 10  # its reference would save little
 REFERENCE_MAX = 640  # without the files to which its value refers
 
 _PREVIEW_LENGTH = 48
-_ONLY_ITEMS = "a run can only create items"  # begins the error with which a node of 0.6.0 forbids the upload of a run
 
 
 class Field(NamedTuple):
@@ -133,10 +132,8 @@ def _of_item(error: BelfryError, function: str) -> BelfryError:
     if error.code in ("unavailable", "timeout"):
         return BelfryError("unavailable", "a large value for %s is not stored: %s" % (function, error.message))
 
-    needs_upgrade = error.code == "not_found" or error.message.startswith(_ONLY_ITEMS)
-    if error.code in ("unauthorized", "forbidden") and not needs_upgrade:
+    if error.code in ("unauthorized", "forbidden"):
         return error
 
-    reason = "upgrade all nodes" if needs_upgrade else error.message
     message = "the message for %s has more than %d bytes, and Belfry has refused to store its values as files: %s"
-    return BelfryError("too_large", message % (function, DATA.bytes_max, reason), "data")
+    return BelfryError("too_large", message % (function, DATA.bytes_max, error.message), "data")

@@ -1,11 +1,9 @@
-"""What a team has added that followed the warning of 0.6.0 about bootsteps."""
+"""Further bootsteps, and a receiver that worker_ready connects."""
 
 import os
 
 from celery import bootsteps, signals
-from shop import Context, app, note
-
-kept = []
+from shop import app, note
 
 
 class Closure(bootsteps.Step):
@@ -29,7 +27,6 @@ def moved(task_id, **_):
 
 
 @signals.worker_ready.connect
-def set_up(sender, **_):
-    kept.extend([Context(sender), Closure(sender)])
+def set_up(**_):
     signals.task_prerun.connect(moved)
     note("advised", os.getpid())
