@@ -25,7 +25,6 @@ func TestArrange(t *testing.T) {
 		{"function get -- -o", "function get -- -o"},
 		{"function get help", "function get -- help"},
 		{"function create --file - --name x", "function create --file - --name x"},
-		{"item create-many --file -", "item create-many --file -"},
 		{"item get - -o json", "-o json item get -- -"},
 		{"help item", "item --help"},
 		{"item cancel greet --help", "item cancel --help"},
@@ -53,7 +52,7 @@ func TestCompletion(t *testing.T) {
 		{"-o json item", []string{"create"}, "item"},
 		{"item list -", []string{"--status", "--output", "--help"}, "--id"},
 		{"item list --s", []string{"--status"}, "list"},
-		{"item create-many --", []string{"--overdue"}, "--file"},
+		{"item create-many --", []string{"--overdue"}, "--status"},
 		{"-", []string{"--nats", "--user", "--help"}, "item"},
 	} {
 		status, out, errs := run(t, append(strings.Fields(test.line), cmdkit.CompleteFlag)...)

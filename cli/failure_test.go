@@ -18,8 +18,7 @@ func TestOnlyACompleteAnswerSaysThatNothingNeedsAttention(t *testing.T) {
 	const allWell = "nothing needs attention"
 	b := startBelfry(t)
 	for answer, want := range map[string]string{
-		`{"failures":[],"attention":[]}`: allWell,
-		`{"failures":[]}`:                "cannot tell",
+		`{"failures":[],"attention":[]}`:                             allWell,
 		`{"failures":[],"attention":[],"attention_incomplete":true}`: "is incomplete",
 	} {
 		b.onRequest = func(string, []byte) string { return answer }

@@ -9,8 +9,8 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 )
 
-// Scripts read the tables of a pipe, so these keep the columns and values of 0.6.0.
-func TestOnlyATerminalGetsTheNewColumns(t *testing.T) {
+// Scripts read the tables of a pipe, so these have names in place of titles. The other columns are the same.
+func TestOnlyATerminalGetsTitles(t *testing.T) {
 	b := startBelfry(t)
 	b.onRequest = func(string, []byte) string {
 		return `{"records":[{"id":"run_1","name":"t1","key":"k","title":"pay(id=7)","status":"Failed","function":{"name":"pay"}}],
@@ -22,8 +22,8 @@ func TestOnlyATerminalGetsTheNewColumns(t *testing.T) {
 		{"item list", "ID NAME KEY STATUS", "ID TITLE KEY STATUS"},
 		{"run list", "Failed 0 t1 k pay", "Failed 0 pay(id=7) k pay"},
 		{"run search 7", "Failed t1 k", "Failed pay(id=7) k"},
-		{"run timeline", "RUNNING DUE NEXT pay 0 0 0 3 -", "RUNNING LATE UPCOMING NEXT pay 0 0 0 2 1 late since"},
-		{"run timeline", "sync 0 0 0 0 2026", "sync 0 0 0 0 0 behind since 2026"},
+		{"run timeline", "RUNNING LATE UPCOMING NEXT pay 0 0 0 2 1 late since", "RUNNING LATE UPCOMING NEXT pay 0 0 0 2 1 late since"},
+		{"run timeline", "sync 0 0 0 0 0 behind since 2026", "sync 0 0 0 0 0 behind since 2026"},
 	} {
 		for isTerminal, want := range map[bool]string{false: c.piped, true: c.shown} {
 			var out, errs bytes.Buffer

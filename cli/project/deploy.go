@@ -263,7 +263,7 @@ func refusalAmong(changes []*Change, err error) error {
 	switch {
 	case field == "allow":
 		return Faults{faultf(manifest, 0, api.Conflict, "live work has changed since the plan was made: run apply again")}
-	case api.Is(err, api.NotFound), api.Is(err, api.UpgradePending):
+	case api.Is(err, api.UpgradePending):
 		return fmt.Errorf("this belfry apply needs its own release on all nodes; until the upgrade is complete, use the previous one: %w", err)
 	}
 	return err

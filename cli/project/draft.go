@@ -44,7 +44,7 @@ func FillDraft(ctx context.Context, draft *api.DraftRun, file string, decode Dec
 			settings[field] = changed[field]
 		}
 	}
-	if len(settings) > 0 { // earlier releases refuse the field
+	if len(settings) > 0 {
 		draft.Settings = settings
 	}
 

@@ -36,8 +36,6 @@ func (t *httpTransport) saveStream(ctx context.Context, q outgoing, stream strin
 	})
 
 	switch {
-	case api.Is(err, api.NotFound):
-		return saved, api.Errorf(api.UpgradePending, "", "this node is too old to send a backup over HTTP: upgrade it, or give the address of its NATS")
 	case err != nil:
 		return saved, err
 	case ctx.Err() != nil:

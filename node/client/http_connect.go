@@ -28,7 +28,7 @@ type selection struct {
 	index int
 	// probed says that Belfry has responded there. If it is false, the next probe begins at index.
 	probed bool
-	prefix string // of that Belfry; "" if it is of an earlier release
+	prefix string // of that Belfry
 }
 
 // connectHTTP probes the servers with the retries of a request: behind one address, only some nodes may serve.

@@ -13,7 +13,7 @@ import (
 )
 
 // saveStream prefers to request each chunk, since only responses pass between the accounts of an external NATS. Nodes with
-// an embedded server, and those of earlier releases, insist on an inbox.
+// an embedded server insist on an inbox.
 func (t *natsTransport) saveStream(ctx context.Context, q outgoing, stream string, to io.Writer) (api.SavedStream, error) {
 	offer, err := t.beginBackup(ctx, q, api.Backup{Stream: stream})
 	if api.Is(err, api.Invalid) {

@@ -23,8 +23,7 @@ func (c *Client) Triggers() Records[api.TriggerInput, api.TriggerList, api.Trigg
 	return Records[api.TriggerInput, api.TriggerList, api.Trigger]{c, "trigger"}
 }
 
-// Items are single runs at a future time. They are canceled with CancelItem: Items().Delete always fails, and
-// is deprecated.
+// Items are single runs at a future time. They are canceled with CancelItem: Items().Delete always fails.
 func (c *Client) Items() Records[api.ItemInput, api.ItemList, api.Item] {
 	return Records[api.ItemInput, api.ItemList, api.Item]{c, "item"}
 }

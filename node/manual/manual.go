@@ -49,15 +49,10 @@ func Search(words string) ([]Hit, error) {
 }
 
 // Read returns the Markdown of a page or a section, such as "schedules.md#time-zones". It takes the target of any link
-// between pages, so the folder may be missing. The address of a former page or section leads to its text.
+// between pages, so the folder may be missing.
 func Read(target string) (string, error) {
 	file, anchor, _ := strings.Cut(target, "#")
 	name := strings.TrimSuffix(path.Base(file), ".md")
-
-	moved, hasMoved := docs.Moved(name)
-	if hasMoved {
-		name = moved.Page
-	}
 
 	page, err := docs.ReadPage(files, name)
 	if err != nil {
@@ -68,12 +63,6 @@ func Read(target string) (string, error) {
 	}
 
 	text, found := page.Markdown(strings.ToLower(anchor))
-	if hasMoved && (anchor == "" || !found) {
-		text, found = page.Markdown(moved.Anchor)
-	}
-	if section, isFormer := page.MovedSections()[strings.ToLower(anchor)]; !found && isFormer {
-		return Read(section.Target())
-	}
 	if !found {
 		return "", fmt.Errorf("%s.md has no section %.100q", page.Name, anchor)
 	}

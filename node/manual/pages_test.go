@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/node/internal/docs"
+	"github.com/belfryhq/belfry/node/manual"
 )
 
 func rendered(t *testing.T, page *docs.Page) string {
@@ -128,4 +129,13 @@ func TestTheFirstPageAndConceptsHaveTheSameChoiceOfCode(t *testing.T) {
 	if first == "" || first != concepts {
 		t.Errorf("README.md has the table\n%s\nbut concepts.md has\n%s", first, concepts)
 	}
+}
+
+func read(t *testing.T, target string) string {
+	t.Helper()
+	text, err := manual.Read(target)
+	if err != nil {
+		t.Errorf("%s: %v", target, err)
+	}
+	return text
 }

@@ -1,7 +1,6 @@
 package template_test
 
 import (
-	"cmp"
 	"encoding/pem"
 	"fmt"
 	"io"
@@ -10,7 +9,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -38,45 +36,6 @@ func (f ready) attempt(t *testing.T, number int) wire.Outcome {
 	t.Helper()
 	outcome, _ := f.attemptOf(t, wire.RunSpec{Attempt: number, Data: []byte(`{"text":"Hi"}`)})
 	return outcome
-}
-
-// earlier is the function as an executor without Snooze runs it.
-func (f ready) earlier() ready {
-	f.Code = strings.ReplaceAll(f.Code, "Snooze", "Lacking")
-	return f
-}
-
-// Slack takes one message a second. The test keeps the time, and starts each attempt when the code asked for it.
-func TestABurstPassesARateLimitWithoutSnooze(t *testing.T) {
-	setting.Long(t)
-	t.Parallel()
-	var now, free atomic.Int64 // in milliseconds
-	f := install(t, "slack", python.Config{Env: map[string]string{"SLACK_WEBHOOK_URL": serve(t, func(w http.ResponseWriter, _ *http.Request) {
-		if now.Load() < free.Load() {
-			w.Header().Set("Retry-After", "1")
-			w.WriteHeader(http.StatusTooManyRequests)
-			return
-		}
-		free.Store(now.Load() + 1000)
-	})}}).earlier()
-	type message struct {
-		due      int64
-		attempts int
-	}
-	for queue := make([]message, 60); len(queue) > 0; {
-		m := queue[0]
-		queue = queue[1:]
-		now.Store(m.due)
-		outcome := f.attempt(t, m.attempts+1)
-		if outcome.Kind == wire.Completed {
-			continue
-		}
-		if outcome.Final || m.attempts+1 == *f.Retry.MaxAttempts {
-			t.Fatalf("a message has failed for good after %d ms: %+v", m.due, outcome.Error)
-		}
-		queue = append(queue, message{m.due + outcome.RetryAfterMS, m.attempts + 1})
-		slices.SortFunc(queue, func(a, b message) int { return cmp.Compare(a.due, b.due) })
-	}
 }
 
 func TestTheWaitAfterARefusal(t *testing.T) {

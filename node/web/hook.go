@@ -69,7 +69,7 @@ func (s *Server) takeDelivery(w http.ResponseWriter, r *http.Request, post api.H
 	defer bodyMemory.Release()
 	post.Body = raw
 
-	// This node responds itself, because a leader of an earlier release would take a probe for an empty delivery.
+	// This node responds itself, because a probe is no delivery.
 	if text, isProbe := hookvendor.Probe(r.Method, r.URL.Query(), post.Body); isProbe {
 		return hookvendor.PlainText, text, nil
 	}

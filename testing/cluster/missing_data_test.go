@@ -36,7 +36,7 @@ def execute(current_user, %s, **kwargs): pass
 		"trigger create --name other --function mail --cron @yearly",
 		`trigger update other --data {"a":1}`,
 		"item create --name i --function mail --in 1d",
-		"item create-many --file " + filepath.Join(r.dir, "items.json"),
+		"item create-many " + filepath.Join(r.dir, "items.json"),
 		`rule create --name r --subject a --function mail --data {"a":1}`,
 	} {
 		r.run(0, line, `the function mail needs "text"`)

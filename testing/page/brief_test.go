@@ -8,11 +8,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// refuseBrief responds as a node of 0.6.0 does.
-const refuseBrief = `void (window.fetch = (fetch => async (url, init) => init?.body?.includes('"brief"')
-	? new Response('{"error":{"code":"invalid","field":"brief","message":"there is no field brief"}}', {status: 400})
-	: fetch(url, init))(fetch))`
-
 func TestListsShowAllRowsOfLargeRecords(t *testing.T) {
 	p, c := startNode(t)
 	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("echo"), Code: new("def execute(current_user, text, **kwargs): return text")}))(t)
@@ -28,7 +23,6 @@ func TestListsShowAllRowsOfLargeRecords(t *testing.T) {
 	u.click("Scheduled items")
 	u.sees("Cancel all that match", "large 0", "large 5", `"report 0 xxx`)
 
-	u.evaluate(refuseBrief, nil)
 	u.fill("Name or any text", "report 3")
 	u.sees("1 found in 6 searched")
 }

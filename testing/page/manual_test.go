@@ -199,22 +199,6 @@ func TestCodeInTheManualScrollsByKeyAndIsCopied(t *testing.T) {
 	u.until("without scripts, code has colours and no button", `document.querySelector("pre .keyword") && !document.querySelector(".code button")`)
 }
 
-func TestTheAddressOfAFormerPageLeadsToItsText(t *testing.T) {
-	p, _ := startNode(t)
-	u := visit(t, p, "/docs/")
-
-	for _, c := range []struct{ old, want string }{
-		{"/docs/variables", "/docs/secrets#variables"},
-		{"/docs/migrate-from-celery#go-to-production", "/docs/celery#go-to-production"},
-		{"/docs/workflows#a-dropped-heading", "/docs/recipes#workflow-examples"},
-		{"/docs/applications#start-it-with-systemd", "/docs/deploy-application#start-the-executor"},
-		{"/docs/upgrade#prepare", "/docs/upgrade#before-you-upgrade"},
-	} {
-		u.run(chromedp.Navigate("http://" + p.HTTP + c.old))
-		u.until(c.old+" shows "+c.want, fmt.Sprintf(`location.href === location.origin + %q && document.querySelector(":target") !== null`, c.want))
-	}
-}
-
 func TestTheManualNeedsNoLogin(t *testing.T) {
 	n := startClosed(t)
 	u := visit(t, n.Process, "/")

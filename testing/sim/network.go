@@ -70,12 +70,6 @@ func (e *endpoint) Track(undelivered func(uint64)) (func(string, []byte, uint64)
 	return publish, stop, nil
 }
 
-// PublishMsg implements exec.Bus.
-func (e *endpoint) PublishMsg(m *nats.Msg) error {
-	e.publish(m)
-	return nil
-}
-
 func (e *endpoint) publish(m *nats.Msg) {
 	if e.condition.delayOutput(func() { e.carry(m) }) {
 		return // it is sent when the process is resumed
@@ -189,7 +183,7 @@ func (e *endpoint) RequestMsgWithContext(ctx context.Context, m *nats.Msg) (*nat
 	return e.request(ctx, &request)
 }
 
-// PublishMsg implements service.Nodes.
+// PublishMsg implements service.Nodes and exec.Bus.
 func (e *endpoint) PublishMsg(m *nats.Msg) error {
 	e.publish(m)
 	return nil

@@ -21,7 +21,6 @@ type Flag struct {
 	variables   []string
 	byDefault   string
 	defaultText string
-	hidden      bool
 	keepSpace   bool
 
 	required bool
@@ -80,12 +79,6 @@ func (f Flag) Env(variables ...string) Flag {
 	return f
 }
 
-// Hidden leaves the flag out of the help.
-func (f Flag) Hidden() Flag {
-	f.hidden = true
-	return f
-}
-
 // KeepSpace keeps the spaces around the texts of a repeated flag.
 func (f Flag) KeepSpace() Flag {
 	f.keepSpace = true
@@ -116,14 +109,14 @@ func (f Flag) NoFilter() Flag {
 func (f Flag) declare() cli.Flag {
 	switch f.kind {
 	case kindStrings:
-		return &cli.StringSliceFlag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, Hidden: f.hidden, DefaultText: f.defaultText, KeepSpace: f.keepSpace}
+		return &cli.StringSliceFlag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, DefaultText: f.defaultText, KeepSpace: f.keepSpace}
 	case kindBool:
-		return &cli.BoolFlag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, Hidden: f.hidden, DefaultText: f.defaultText, DisableDefaultText: f.defaultText == ""}
+		return &cli.BoolFlag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, DefaultText: f.defaultText, DisableDefaultText: f.defaultText == ""}
 	case kindInt:
-		return &cli.IntFlag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, Hidden: f.hidden, DefaultText: f.defaultText}
+		return &cli.IntFlag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, DefaultText: f.defaultText}
 	case kindUint64:
-		return &cli.Uint64Flag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, Hidden: f.hidden, DefaultText: f.defaultText}
+		return &cli.Uint64Flag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, DefaultText: f.defaultText}
 	default:
-		return &cli.StringFlag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, Hidden: f.hidden, DefaultText: f.defaultText, Value: f.byDefault}
+		return &cli.StringFlag{Name: f.name, Usage: f.usage, Aliases: f.aliases, EnvVars: f.variables, DefaultText: f.defaultText, Value: f.byDefault}
 	}
 }

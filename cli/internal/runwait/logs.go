@@ -92,7 +92,7 @@ func noteMissing(term *terminal.Terminal, logs api.RunLogs) {
 		term.Note("the output is missing %s: the run is older than history, which begins at %s", logs.Missing, render.Time(logs.HistorySince))
 	case logs.Missing != "":
 		term.Note("the output of attempt %d is missing %s: a node has failed meanwhile, history is being erased, or the output is too old (long output is kept for 7 days, or until newer output needs the room)", logs.Attempt, logs.Missing)
-	case logs.Truncated && logs.LeftOut == nil: // a node of an earlier release does not say what is missing
+	case logs.Truncated && logs.LeftOut == nil:
 		term.Note("this is not the whole output: belfry run logs --follow shows all that is kept")
 	}
 }

@@ -64,7 +64,7 @@ func (o *Options) awaitWork(ctx context.Context, s *cmdkit.Session, run string) 
 
 	end, err := lenient.Decode[outcome](raw)
 	switch {
-	case err != nil || end.Work == nil: // a node of an earlier release has responded
+	case err != nil || end.Work == nil:
 		return err
 	case end.Work.Run == "":
 		return fmt.Errorf("the successor of run %s has ended %s: see belfry run get %[1]s", run, end.Work.Status)

@@ -60,7 +60,7 @@ func Prepare(ctx context.Context, cfg Config) (*Move, error) {
 		return nil, err
 	}
 
-	// It cancels nothing. A caller without the role, or nodes of an earlier release, must not fail only after the first batch.
+	// It cancels nothing. A caller without the role must not fail only after the first batch.
 	if _, err := cfg.Belfry.CancelRuns(ctx, m.cancelOf([]string{})); err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@
 //
 //	/docs/                   the contents
 //	/docs/NAME               a page, and NAME.md its source
-//	/docs/FORMER             redirects to the page that now has its text
 //	/docs/?q=WORDS           the search, and search.json?q=WORDS its hits for the web UI
 package docsite
 
@@ -72,7 +71,6 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) error {
 	name := strings.Trim(strings.TrimPrefix(r.URL.Path+"/", Path), "/")
 	query := strings.TrimSpace(r.URL.Query().Get("q"))
 	page := s.manual.Page(strings.TrimSuffix(name, ".md"))
-	moved, hasMoved := docs.Moved(strings.TrimSuffix(name, ".md"))
 
 	switch {
 	case name == "" && query != "":
@@ -85,11 +83,6 @@ func (s *site) serve(w http.ResponseWriter, r *http.Request) error {
 		http.ServeFileFS(w, r, assets, name)
 	case path.Ext(name) == ".png", path.Ext(name) == ".svg":
 		http.ServeFileFS(w, r, s.files, name)
-	case hasMoved && path.Ext(name) == ".md":
-		http.Redirect(w, r, Path+moved.Page+".md", http.StatusMovedPermanently)
-	case hasMoved:
-		// A fragment here would replace that of the old address, which only the browser knows. So manual.js chooses.
-		http.Redirect(w, r, Path+moved.Page+"?section="+moved.Anchor, http.StatusMovedPermanently)
 	case page == nil:
 		return s.showMissing(w, name)
 	case path.Ext(name) == ".md":

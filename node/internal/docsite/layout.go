@@ -40,7 +40,6 @@ type view struct {
 	URL     string
 	Content template.HTML
 	Outline []link
-	Moved   map[string]string // the URLs of former sections, by their anchors
 
 	Query  string
 	Notice string

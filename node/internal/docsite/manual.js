@@ -36,18 +36,3 @@ for (const block of document.querySelectorAll(".code")) {
   })
   block.append(button)
 }
-
-/** The address of a former page redirects with its section as a parameter. A fragment that still has a heading wins. */
-function showSection(section) {
-  const hasHeading = document.getElementById(location.hash.slice(1)) !== null
-
-  history.replaceState(null, "", location.pathname + location.hash)
-  if (!hasHeading) location.replace("#" + section)
-}
-
-const section = new URLSearchParams(location.search).get("section")
-if (section) showSection(section)
-
-// The server does not see the fragment, so a page has a hidden link for each of its former sections.
-const target = document.getElementById(location.hash.slice(1))
-if (target?.matches("a.moved")) location.replace(target.href)

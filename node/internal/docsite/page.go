@@ -31,11 +31,6 @@ func (s *site) showPage(w http.ResponseWriter, page *docs.Page) error {
 		shown.Outline = nil
 	}
 
-	shown.Moved = map[string]string{}
-	for anchor, place := range page.MovedSections() {
-		shown.Moved[anchor] = urlOf(s.manual.Page(docs.Contents), place.Target())
-	}
-
 	return s.layout.write(w, http.StatusOK, shown)
 }
 

@@ -33,7 +33,7 @@ def compose(data: dict[str, Any]) -> str:
 
 def failure() -> str:
     """The lines about the run whose on_failure this function is, or ""."""
-    failed = getattr(valstorm.run, "failure", None)  # an executor of an earlier release lacks it
+    failed = valstorm.run.failure
     if not failed:
         return ""
 
@@ -61,7 +61,7 @@ def title_of(event: dict[str, Any]) -> str:
 
 def origins(in_title: str = "") -> str:
     """The line that names the schedules and functions of all merged events, unless the title says as much."""
-    names = getattr(valstorm.run, "origins", None) or []  # an executor of an earlier release lacks it
+    names = valstorm.run.origins
     if not names or len(names) == 1 and in_title == names[0].partition(" ")[2]:
         return ""
 

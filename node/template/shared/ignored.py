@@ -25,8 +25,8 @@ def has_file(value: Any) -> bool:
 
 def data_is_message() -> bool:
     """Whether a rule may have passed on a whole message, which an outsider may have written."""
-    data_from = getattr(valstorm.run, "data_from", None)
-    if data_from is None:  # items and executors from before 0.6.0 lack this field
+    data_from = valstorm.run.data_from
+    if data_from is None:  # items from before 0.6.0 lack this field
         return bool(valstorm.run.rule)
     return bool(data_from == "message")
 

@@ -35,10 +35,10 @@ def post(variable: str, body: dict[str, Any]) -> None:
         said = said.replace(secret, "***")
     problem = f"the server of {variable} answered {answer.status} {answer.reason}: {' '.join(said.split())[:200]}"
     asked = seconds_of(answer.getheader("Retry-After", "").strip())
-    if answer.status == 429 and hasattr(valstorm, "Snooze"):  # an executor of an earlier release lacks it
+    if answer.status == 429:
         raise valstorm.Snooze(problem, after=asked)  # the other messages wait, too
-    if answer.status in (408, 429) or answer.status >= 500:
-        raise valstorm.Retry(problem, after=delay(asked or 0) if asked or answer.status == 429 else None)
+    if answer.status == 408 or answer.status >= 500:
+        raise valstorm.Retry(problem, after=delay(asked) if asked else None)
     if answer.status >= 300:
         raise valstorm.Fail(f"{problem}: check the address")
 

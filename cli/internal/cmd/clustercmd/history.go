@@ -62,7 +62,7 @@ func showHistory(ctx context.Context, s *cmdkit.Session) error {
 	case err != nil:
 		return err
 	case status.History.FirstSeq == 0:
-		return fmt.Errorf("node %s does not report its history: it is starting, or runs an earlier release; see belfry cluster status", status.Node)
+		return fmt.Errorf("node %s does not report its history: it is starting; see belfry cluster status", status.Node)
 	case s.JSON:
 		return s.Term.PrintAsJSON(status.History)
 	}
@@ -77,7 +77,7 @@ func askStatus(ctx context.Context, s *cmdkit.Session) (api.ClusterStatus, error
 	return lenient.Decode[api.ClusterStatus](raw)
 }
 
-// historyRows are the rows of cluster status about history. An earlier release sends none.
+// historyRows are the rows of cluster status about history. A node that is starting sends none.
 func historyRows(h api.HistoryStatus, now time.Time) [][]string {
 	if h.FirstSeq == 0 {
 		return nil
@@ -176,7 +176,7 @@ func confirmLimits(ctx context.Context, s *cmdkit.Session, in api.HistorySet) er
 	return confirmLoss(ctx, s.Term, previewLines(preview, true), "delete this history?")
 }
 
-// needsConfirmation asks less of a script. Scripts for earlier releases set the first --keep without --yes, and must still run.
+// needsConfirmation asks less of a script. The manual lets it set the first --keep without --yes.
 func needsConfirmation(preview api.HistoryLimits, interactive bool) bool {
 	cut := preview.NextCut
 	if interactive {

@@ -76,8 +76,6 @@ func askSettings(ctx context.Context, s *cmdkit.Session) (member api.ClusterSett
 	switch {
 	case api.Is(err, api.Forbidden):
 		return member, "only a superuser may see the members' settings", nil
-	case api.Is(err, api.NotFound), api.Is(err, api.UpgradePending):
-		return member, "the members run an earlier release", nil
 	case api.Is(err, api.Unavailable), api.Is(err, api.Timeout):
 		return member, "the members did not report their settings", nil
 	case err != nil:

@@ -103,10 +103,10 @@ func (o *draftOptions) start(ctx context.Context, s *cmdkit.Session) (api.Meta, 
 	}
 }
 
-// refusesSettings is also true for the error of an earlier release, which does not know the field.
+// refusesSettings is also true during an upgrade, if a setting is new.
 func refusesSettings(err error) bool {
 	field, _, _ := strings.Cut(api.FieldOf(err), ".")
-	return api.Is(err, api.UpgradePending) || api.Is(err, api.Invalid) && (field == "settings" || field == "")
+	return api.Is(err, api.UpgradePending) || api.Is(err, api.Invalid) && field == "settings"
 }
 
 func refusesFiles(err error) bool {

@@ -10,7 +10,6 @@ import (
 )
 
 type createManyOptions struct {
-	file        *string
 	due         dueOptions
 	sheet       sheetOptions
 	dryRun      bool
@@ -55,7 +54,6 @@ stores the file once.`,
 			bind.Bool(&opts.textCells, "text-cells", "pass the cells of data.KEY as strings, whatever the types of their parameters"),
 			opts.due.overdueFlag(),
 			bind.Bool(&opts.dryRun, "dry-run", "print the items, and store nothing"),
-			bind.OptionalString(&opts.file, "file", "").Hidden(), // the old way to name the file
 		),
 		Run: opts.run,
 	}
@@ -96,10 +94,7 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 func (o *createManyOptions) read(ctx context.Context, s *cmdkit.Session) (file, error) {
 	path := s.Arg()
-	if o.file != nil {
-		path = *o.file
-	}
-	if path == "" || s.Arg() != "" && o.file != nil {
+	if path == "" {
 		return file{}, cmderr.Usagef("create-many needs one FILE: see belfry item create-many --help")
 	}
 

@@ -70,7 +70,7 @@ func explainEffect(e eventlog.Effect) string {
 	case eventlog.DidStop:
 		return "its current attempt continues, and is not retried"
 	case eventlog.DidRemember:
-		if e.Until == 0 { // a node of an earlier release
+		if e.Until == 0 { // early releases have stored no time
 			return "no item has the key: new items with it are suppressed for a minute"
 		}
 		return "no item has the key: new items with it are suppressed until " + render.Time(e.Until)

@@ -42,8 +42,6 @@ func noteAttention(t *terminal.Terminal, view api.FailuresView) {
 	}
 
 	switch {
-	case view.Attention == nil:
-		t.Note("this node runs an older release, so it lists only failures and cannot tell whether work is blocked: upgrade it")
 	case view.AttentionIncomplete:
 		t.Note("the list of blocked work is incomplete, as the backlog is too large to read: look for pauses in belfry limit list, and check that the backlog drains")
 	case len(view.Failures)+len(view.Rules)+len(view.Attention)+len(view.Unanswered) == 0:

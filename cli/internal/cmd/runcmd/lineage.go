@@ -80,7 +80,7 @@ func askedRow(view api.LineageView) api.LineageRow {
 	return api.LineageRow{}
 }
 
-// printRelatives never fails run get: an older node lacks the operation, and a narrowed token may lack it too.
+// printRelatives never fails run get: a narrowed token may be missing the operation.
 func printRelatives(ctx context.Context, s *cmdkit.Session, run api.Run) error {
 	view, err := askFamily(ctx, s, run.ID)
 	if api.Is(err, api.Unavailable) || api.Is(err, api.Timeout) {

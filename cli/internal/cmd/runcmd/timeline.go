@@ -1,8 +1,8 @@
 package runcmd
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"strconv"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
@@ -45,7 +45,7 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 		{Head: "FAILED", Cell: func(r api.TimelineRow) string { return sum(r.Past, func(p api.TimelineRuns) int { return p.Failed }) }},
 		{Head: "RUNNING", Cell: func(r api.TimelineRow) string { return strconv.Itoa(len(r.Running)) }},
 	}
-	columns = append(columns, futureColumns(s.Term.IsTerminal(s.Term.Out) && view.Late != nil, view.Now)...)
+	columns = append(columns, futureColumns(view.Now)...)
 
 	defer s.Term.NoteHistory(view.HistorySince)
 	var err error
@@ -57,12 +57,9 @@ func printTimeline(s *cmdkit.Session, view api.TimelineView) error {
 		s.Term.Note("there are %d more rows: add --rows, --trigger or --function", view.More)
 	}
 
-	queued := fmt.Sprintf("%d are due", view.Due) // a node before 0.7.0 does not say which are late
-	if view.Late != nil {
-		queued = fmt.Sprintf("%d are late, %d are upcoming", *view.Late, view.Due-view.DueLate)
-	}
-
-	s.Term.Note("%d runs ended, %d of them failed; %d are running, %s", view.Ended, view.Failed, view.Running, queued)
+	late := cmp.Or(view.Late, new(0))
+	s.Term.Note("%d runs ended, %d of them failed; %d are running, %d are late, %d are upcoming",
+		view.Ended, view.Failed, view.Running, *late, view.Due-view.DueLate)
 	return err
 }
 
@@ -104,17 +101,8 @@ func recentRuns() cmdkit.Command {
 	}
 }
 
-// futureColumns tells late from upcoming work for people. A script gets the columns of 0.6.0.
-func futureColumns(forPeople bool, now eventlog.Time) []render.Column[api.TimelineRow] {
-	if !forPeople {
-		return []render.Column[api.TimelineRow]{
-			{Head: "DUE", Cell: func(r api.TimelineRow) string {
-				return sum(r.Future, func(f api.TimelineStarts) int { return f.Count })
-			}},
-			{Head: "NEXT", Cell: func(r api.TimelineRow) string { return render.Time(r.Next) }},
-		}
-	}
-
+// futureColumns tells late from upcoming work.
+func futureColumns(now eventlog.Time) []render.Column[api.TimelineRow] {
 	return []render.Column[api.TimelineRow]{
 		{Head: "LATE", Cell: func(r api.TimelineRow) string { return strconv.Itoa(r.Late) }},
 		{Head: "UPCOMING", Cell: func(r api.TimelineRow) string {

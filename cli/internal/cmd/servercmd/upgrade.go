@@ -16,7 +16,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/datadir"
 )
@@ -80,8 +79,6 @@ func (o *upgradeOptions) prepare(ctx context.Context, s *cmdkit.Session) error {
 		s.Term.Note("nothing to prepare: this program can start on %s as it is", o.dataDir)
 	default:
 		s.Term.Note("the store is prepared up to sequence %d: the next start of this program uses it", seq)
-		s.Term.Note("an erasure by 0.6.0 or earlier misses that store: if you put off the restart, run: %s upgrade discard --data %s",
-			render.ShellWord(os.Args[0]), render.ShellWord(o.dataDir))
 	}
 	return nil
 }

@@ -133,7 +133,8 @@ class Run:
 
     @property
     def link(self) -> "str | None":
-        """The URL of the run in the web UI, for example for an e-mail that asks for an approval. It contains no secret."""
+        """The URL of the run in the web UI, for example for an e-mail that asks for an approval.
+        It contains no secret."""
         return self._spec.get("link")
 
     @property

@@ -90,11 +90,6 @@ export async function ask<T>(name: string, input: object, signal?: AbortSignal, 
         const { code, field, retryAfter } = failure(error)
         if (code === "timeout" && field === "open") continue // the deletion of a rule has items left to cancel
 
-        if (code === "invalid" && field === "brief" && "brief" in input) { // a node of 0.6.0 or earlier has only whole records
-          const whole = Object.fromEntries(Object.entries(input).filter(([key]) => key !== field))
-          return await ask<T>(name, whole, signal, id)
-        }
-
         const busy = code === "unavailable" && retryAfter > 0 && !reads.has(name)
         if (code === "resolving") resolving.value = waits = true
         else if (!busy && !["offline", "timeout"].includes(code) || ++failed === tries) throw error

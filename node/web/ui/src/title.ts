@@ -4,7 +4,7 @@ import { envelopeOf } from "./task-message"
 
 export interface Titled { title?: string; name?: string; function?: Ref; automation?: Ref }
 
-/** The node makes the title. A node of an earlier release sends only the name. */
+/** The node makes the title. */
 export const titleOf = (job: Titled) => job.title || job.name || ""
 
 /** Whether the title stands for a generated name. It then has the arguments, so a list need not repeat them. */

@@ -23,7 +23,6 @@ const fails = (r: Rule) => !!r.last_error_date && r.last_error_date >= r.modifie
 
 /** Why a response may leave out blocked work, or "". */
 function gapOf(view?: FailuresView): string {
-  if (view && !view.attention) return "A node of an older release responded. It cannot tell whether work is blocked."
   if (view?.attention_incomplete) return "The list of blocked work is incomplete, as the backlog is too large to read."
   return view?.unanswered ? `Refused deliveries and dropped messages may be missing, as these nodes did not respond: ${view.unanswered.join(", ")}.` : ""
 }
