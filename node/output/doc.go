@@ -7,7 +7,7 @@
 //	    ▲                                                │  ▲                 │
 //	    └─────────── the newest lines, a change? ────────┘  └───── Read ──────┘
 //
-// Stored output of 0.6.0 has each line as a chunk. exec/DESIGN.md has the reasons.
+// Stored output of 0.6.0 has each line as a chunk. exec/EXECUTOR.md has the reasons.
 //
 // A Stream is safe for concurrent use.
 package output
