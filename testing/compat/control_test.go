@@ -54,3 +54,32 @@ func TestEachKindOfBreakIsFound(t *testing.T) {
 		t.Errorf("the breaks are %q, want %q", got, want)
 	}
 }
+
+func TestOnlyTheUsedNamesOfAPackageArePublic(t *testing.T) {
+	const public = `import log "github.com/belfryhq/belfry/log"; type Item struct{ Specs []log.Spec; own log.Own }`
+	old := loadSources(t, map[string]string{
+		"api": public,
+		"log": "type Spec struct{ Kind Kind }; func (*Spec) M() {}; type Kind int; const A Kind = 1; type Own struct{ B int }; func F() {}",
+	})
+	now := loadSources(t, map[string]string{"api": public, "log": "type Spec struct{ Kind Kind }; type Kind int; type Own struct{}"})
+
+	versions := importable(t, map[string]declarations{"old": old, "now": now})
+	got := versions["now"].breaksOfUsed(versions["old"], "log", versions["old"].only("api"))
+
+	if want := []string{"Go log.(*Spec).M: removed", "Go log.A: removed"}; !slices.Equal(slices.Sorted(slices.Values(got)), want) {
+		t.Errorf("the breaks are %q, want %q", got, want)
+	}
+}
+
+func TestAMissingJSONFieldIsFound(t *testing.T) {
+	versions := importable(t, map[string]declarations{
+		"old": loadSources(t, map[string]string{"wire": "type T struct{ A int `json:\"a\"`; B int `json:\"b\"` }"}),
+		"now": loadSources(t, map[string]string{"wire": "type T struct{ Renamed int `json:\"a\"`; B int `json:\"c\"` }"}),
+	})
+
+	got := versions["now"].missingFields(versions["old"])
+
+	if want := []string{"field wire.T.b"}; !slices.Equal(got, want) {
+		t.Errorf("the missing fields are %q, want %q", got, want)
+	}
+}

@@ -16,6 +16,13 @@ type packages map[string]*types.Package
 
 const module = "github.com/belfryhq/belfry/"
 
+// only returns the packages with these paths.
+func (all packages) only(paths ...string) packages {
+	some := maps.Clone(all)
+	maps.DeleteFunc(some, func(path string, _ *types.Package) bool { return !slices.Contains(paths, path) })
+	return some
+}
+
 // breaks lists the changes since old that break Go programs.
 func (all packages) breaks(old packages) (found []string) {
 	stdout := os.Stdout
@@ -36,22 +43,24 @@ func (all packages) breaks(old packages) (found []string) {
 	return found
 }
 
-// missingFields lists the fields that requests and responses had in old, and no longer have.
+// missingFields lists the JSON fields that the types of old had, and no longer have.
 func (all packages) missingFields(old packages) (gone []string) {
-	now := wireFields(all["node/api"])
-	for _, field := range wireFields(old["node/api"]) {
-		if !slices.Contains(now, field) {
-			gone = append(gone, field)
+	for _, path := range slices.Sorted(maps.Keys(old)) {
+		now := wireFields(path, all[path])
+		for _, field := range wireFields(path, old[path]) {
+			if !slices.Contains(now, field) {
+				gone = append(gone, field)
+			}
 		}
 	}
 	return gone
 }
 
-// wireFields lists the fields that the types of a package have in JSON: field Item.retry.max_attempts.
-func wireFields(p *types.Package) (fields []string) {
+// wireFields lists the fields that the types of a package have in JSON: field node/api.Item.retry.max_attempts.
+func wireFields(path string, p *types.Package) (fields []string) {
 	for _, name := range p.Scope().Names() {
-		if o, ok := p.Scope().Lookup(name).(*types.TypeName); ok && o.Exported() {
-			fields = appendFields(fields, "field "+name, o.Type(), nil)
+		if o, ok := p.Scope().Lookup(name).(*types.TypeName); ok && o.Exported() && !o.IsAlias() {
+			fields = appendFields(fields, "field "+path+"."+name, o.Type(), nil)
 		}
 	}
 	return fields
