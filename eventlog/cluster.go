@@ -23,7 +23,7 @@ type ClusterResumed struct {
 	// Runs counts the items and runs that are overdue, and Triggers the triggers with overdue occurrences.
 	Runs     int `json:"overdue_runs,omitzero"`
 	Triggers int `json:"overdue_triggers,omitzero"`
-	// HoldSince is the time of the restore. A skip leaves out the work that has arrived during that hold. It is 0 before LevelRuns.
+	// HoldSince is the time of the restore. A skip leaves out the work that has arrived during that hold. Early releases stored 0.
 	HoldSince Time `json:"hold_since,omitzero"`
 	// Waiting counts those of Runs that would continue after a step or a wait. Without it, a skip lets such runs continue.
 	Waiting int `json:"overdue_waiting,omitzero"`

@@ -76,7 +76,7 @@ type Snoozed struct {
 	// Holds is the id of the limit or the function whose other runs wait, too. With Group, only that group waits.
 	Holds string  `json:"holds,omitzero"`
 	Group *string `json:"group,omitzero"`
-	// HoldsRevision is the revision of Holds. It is 0 before LevelRuns. Such a snooze ends with any update of its function,
+	// HoldsRevision is the revision of Holds. Early releases stored 0. Such a snooze ends with any update of its function,
 	// and outlasts the grouping of its limit.
 	HoldsRevision uint64 `json:"holds_revision,omitzero"`
 	// DoubtfulError is the type of the exception behind the snooze, if the work may be done after it, such as ReadTimeout.

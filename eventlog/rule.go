@@ -117,7 +117,7 @@ type RuleCreated = Created[RuleSpec]
 // RulePaused stops a rule: its items do not start. During a pause, another one changes KeepMessages.
 type RulePaused struct {
 	Reason string `json:"reason,omitzero"`
-	// KeepMessages lets the rule continue to make items. Without it, the rule drops its messages. It needs LevelRuns.
+	// KeepMessages lets the rule continue to make items. Without it, the rule drops its messages.
 	KeepMessages bool `json:"keep_messages,omitzero"`
 }
 

@@ -58,7 +58,7 @@ func (s *State) evolveMissed(e *eventlog.Event, sent *eventlog.MessageSent) {
 		return
 	}
 
-	if id := sent.Replayed(); id != "" { // without Original: a member of the cluster was below eventlog.LevelResends
+	if id := sent.Replayed(); id != "" { // without Original, as earlier releases stored it
 		if m := s.missedMessages.get(id); m != nil && sent.ID == eventlog.ReplayID(sent.Rule, id, m.Time) {
 			s.noteReached(id, *m, sent)
 		}

@@ -83,9 +83,9 @@ type Reported struct {
 	Stopped           eventlog.Stop
 	ColdStart         *eventlog.ColdStart
 	Progress          *eventlog.Progress
-	// Unstarted says of EndedHandedBack that the code never began. Set it only from eventlog.LevelRuns on.
+	// Unstarted says of EndedHandedBack that the code never began.
 	Unstarted bool
-	// Planned says of EndedLost that the executor was told to stop. Set it only from eventlog.LevelDrains on.
+	// Planned says of EndedLost that the executor was told to stop.
 	Planned bool
 	// SharedBy says of EndedLost that only the worker has died, and how many runs it had.
 	SharedBy int
