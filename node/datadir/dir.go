@@ -13,6 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/blocks"
 	"github.com/belfryhq/belfry/exec/atomicfile"
+	"github.com/belfryhq/belfry/node/internal/oldsnapshot"
 )
 
 // Names in a data directory.
@@ -57,7 +58,7 @@ func Open(path string, owner Identity) (*Dir, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err = d.checkOldInit(); err == nil {
+	if err = oldsnapshot.CheckInit(path); err == nil {
 		err = d.identify(owner)
 	}
 	if err != nil {
@@ -75,7 +76,7 @@ func OpenExisting(path, flag string) (*Dir, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(d.checkOldInit(), d.readIdentity()); err != nil {
+	if err := cmp.Or(oldsnapshot.CheckInit(path), d.readIdentity()); err != nil {
 		return nil, d.abandon(err)
 	}
 	return d, nil

@@ -1,4 +1,4 @@
-// Package oldsnapshot reads the snapshot files of the releases up to d5bd543: a header, and a section for each partition.
+// Package oldsnapshot reads the files that only earlier releases have left in a data directory.
 package oldsnapshot
 
 import (
@@ -11,8 +11,9 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// HighestSeq reads a file up to its end or its first damage. It returns the highest sequence, and the number of intact
-// sections. Both are 0 if the file is unreadable or belongs to another stream.
+// HighestSeq reads a snapshot file of the releases up to 0.3.0: a header, and a section for each partition. It stops at
+// the first damage, and returns the highest sequence and the number of intact sections. Both are 0 if the file is
+// unreadable or belongs to another stream.
 func HighestSeq(path, stream string) (highest uint64, sections int) {
 	file, err := os.Open(path)
 	if err != nil {
