@@ -35,6 +35,9 @@ func (n *Node) openDirectory(ctx context.Context) (err error) {
 		}
 		_ = n.dir.Close() // if that fails, the lock ends with the process
 	})
+	if err := n.checkReleases(ctx); err != nil {
+		return err
+	}
 	if err := n.dir.HideFromGit(); err != nil { // a full disk must not stop the start
 		n.cfg.Logger.Warn("git may take the keys of the data directory: let the node write its .gitignore", "error", err)
 	}
@@ -46,12 +49,30 @@ func (n *Node) openDirectory(ctx context.Context) (err error) {
 		return err
 	}
 	if n.cfg.Cluster != nil { // the other members have the events, too: see node/replica
-		return membership.CheckReleases(ctx, membership.Config{
-			Name: n.cfg.name(), Dir: n.dir.Path, Join: n.cfg.Cluster.Join, Self: n.member(), Formats: formats(), TLS: n.nodeTLS,
-		})
+		return nil
 	}
 	if n.dir.Identity.Restoring != "" {
 		return n.dir.Clear()
 	}
 	return n.dir.Check(ctx, n.cfg.Logger)
+}
+
+// checkReleases refuses a member that cannot work with the running nodes. It must precede all changes of the data directory.
+func (n *Node) checkReleases(ctx context.Context) error {
+	if n.cfg.Cluster == nil {
+		return nil
+	}
+
+	key, err := n.cfg.readKey()
+	if err != nil {
+		return err
+	}
+
+	cfg := membership.Config{Name: n.cfg.name(), Dir: n.dir.Path, Join: n.cfg.Cluster.Join, Self: n.member(), Formats: formats()}
+	if !key.IsZero() {
+		if cfg.TLS, err = key.NodeTLS(); err != nil {
+			return err
+		}
+	}
+	return membership.CheckReleases(ctx, cfg)
 }

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -25,9 +26,9 @@ const (
 	answerOfTheFirstRelease = `{"v":1,"self":{"name":"n1","raft":"127.0.0.1:7421","nats":"nats://127.0.0.1:4221","cluster":"127.0.0.1:6221","http":"127.0.0.1:8421",` +
 		`"version":"0.1.0-dev","instance":"01MADMMNWQBBAVFHF6F3QPHBD3"},"speaks":{"commands":{"reads":9,"writes":9},"state":{"reads":2,"writes":2},` +
 		`"events":{"reads":34,"writes":34},"executors":{"reads":1,"writes":1}},"cluster":"MDT5VFC6KNX5YNIVZL3DFDA5YP","belongs":true,"leader":"127.0.0.1:7421","applied":27,"ok":true}`
-	answerOfTheLastRelease = `{"v":1,"self":{"name":"n1","raft":"127.0.0.1:7421","nats":"nats://127.0.0.1:4221","cluster":"127.0.0.1:6221","http":"127.0.0.1:8421",` +
-		`"version":"0.1.0-dev","instance":"01MADMN2RD46KNWJ5HQKPTHVK6","start":"CHS2KE7S5DLZ4VUVMJ3Y4MB6FE"},"speaks":{"commands":{"reads":9,"writes":9},"state":{"reads":2,"writes":2},` +
-		`"events":{"reads":34,"writes":34},"executors":{"reads":1,"writes":1}},"cluster":"L3IRZGENZC6G45XEAMXQ4R3PIU","belongs":true,"leader":"127.0.0.1:7421","applied":30,"ok":true}`
+	answerOf060 = `{"v":1,"self":{"name":"n1","raft":"127.0.0.1:7421","nats":"nats://127.0.0.1:4221","cluster":"127.0.0.1:6221","http":"127.0.0.1:8421",` +
+		`"version":"0.6.0-dev","instance":"01MBMSWBFNFTG6Z3QJDT6SJFK4","start":"MFHXXCATPYWWS6NSPA2VXDOUBU","reads":113},"speaks":{"commands":{"reads":10,"writes":10},"state":{"reads":2,"writes":2},` +
+		`"events":{"reads":113,"writes":59},"executors":{"reads":1,"writes":1}},"cluster":"KSUMAMITYGIDTKGWFHUB5QXIU4","event_level":113,"leader":"127.0.0.1:7421","applied":33,"ok":true}`
 )
 
 // member answers the requests of other nodes with a text, and returns its address.
@@ -50,26 +51,49 @@ func member(t *testing.T, answer string) string {
 	return listener.Addr().String()
 }
 
-// A node that meets members of an earlier release refuses to start before it stores anything. So that release can still
+// A node that meets a member of an earlier release refuses to start before it changes a file. So that release can still
 // start it.
 func TestANodeRefusesToStartBesideEarlierReleases(t *testing.T) {
-	for _, answer := range []string{answerOfTheFirstRelease, answerOfTheLastRelease} {
-		n, err := New(Config{
-			DataDir: t.TempDir(), NATSAddr: "127.0.0.1:0", HTTPAddr: "127.0.0.1:0", RaftAddr: "127.0.0.1:0", NoExec: true,
-			Cluster: &ClusterConfig{Name: "n2", Addr: "127.0.0.1:0", Join: []string{member(t, answer)}}, Logger: slog.New(slog.DiscardHandler),
+	answerOf070 := strings.NewReplacer(`"reads":113`, `"reads":114`, "0.6.0", "0.7.0").Replace(answerOf060)
+
+	for name, answers := range map[string][]string{
+		"0.1.0":           {answerOfTheFirstRelease},
+		"0.6.0":           {answerOf060},
+		"0.7.0 and 0.6.0": {answerOf070, answerOf060},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg := Config{
+				DataDir: t.TempDir(), NATSAddr: "127.0.0.1:0", HTTPAddr: "127.0.0.1:0", RaftAddr: "127.0.0.1:0", NoExec: true,
+				Cluster: &ClusterConfig{Name: "n2", Addr: "127.0.0.1:0"}, Logger: slog.New(slog.DiscardHandler),
+			}
+			for _, answer := range answers {
+				cfg.Cluster.Join = append(cfg.Cluster.Join, member(t, answer))
+			}
+
+			const identity = `{"mode":"clustered","node":"n2","format":2,"instance":"01MBMSWBFSRZJJ2E2Q77ZNX8Z8"}`
+			identityFile := filepath.Join(cfg.DataDir, datadir.IdentityFile)
+			if err := os.WriteFile(identityFile, []byte(identity), 0o600); err != nil {
+				t.Fatal(err)
+			}
+
+			n, err := New(cfg)
+			if err != nil {
+				t.Fatal(err)
+			}
+			err = n.Start(t.Context())
+			if !errors.Is(err, membership.ErrMixed) || !strings.Contains(err.Error(), "upgrade all nodes to 0.7.0 first, or stop all nodes") {
+				t.Errorf("got error %v, want ErrMixed that says what to do", err)
+			}
+			if err := n.Stop(t.Context()); err != nil {
+				t.Error(err)
+			}
+
+			files, _ := fs.Glob(os.DirFS(cfg.DataDir), "*")
+			files = slices.DeleteFunc(files, func(name string) bool { return name == "belfry.lock" })
+			if content, _ := os.ReadFile(identityFile); len(files) != 1 || string(content) != identity {
+				t.Errorf("the directory has %v with the identity %s, want it unchanged", files, content)
+			}
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := n.Start(t.Context()); !errors.Is(err, membership.ErrMixed) || !strings.Contains(err.Error(), "stop all nodes, copy their data directories") {
-			t.Errorf("got error %v, want ErrMixed that says what to do", err)
-		}
-		if _, err := os.Stat(filepath.Join(n.cfg.DataDir, "raft")); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("got %v for the folder of Raft, want that it is missing", err)
-		}
-		if err := n.Stop(t.Context()); err != nil {
-			t.Error(err)
-		}
 	}
 }
 

@@ -17,8 +17,8 @@ import (
 
 // A first start that is refused leaves the data directory empty, so that the next one may have another name.
 func TestARefusedFirstStartLeavesTheDirectoryEmpty(t *testing.T) {
-	present := strings.Replace(answerOfTheLastRelease, `{"reads":34,"writes":34}`, fmt.Sprintf(`{"reads":%d,"writes":%[1]d}`, eventlog.Schema()), 1)
-	present = strings.Replace(present, `{"reads":9,"writes":9}`, `{"reads":99,"writes":9}`, 1) // commands
+	present := strings.ReplaceAll(answerOf060, `"reads":113`, fmt.Sprintf(`"reads":%d`, eventlog.Schema()))
+	present = strings.Replace(present, `{"reads":10,"writes":10}`, `{"reads":99,"writes":10}`, 1) // commands
 	for name, c := range map[string]struct{ answer, want string }{
 		"another node has the name":       {present, "two nodes are called n1"},
 		"the other nodes are too old":     {answerOfTheFirstRelease, "stop all nodes"},

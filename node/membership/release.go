@@ -29,8 +29,8 @@ type Level struct {
 func Both(n int) Level { return Level{Reads: n, Writes: n} }
 
 // CheckReleases asks the other nodes whether their releases can work with this one. It changes nothing in the data
-// directory, so that the former release can still start the node. The error is ErrMixed if no node that answers has
-// a compatible release, or if the cluster writes events that this release cannot read.
+// directory, so that the former release can still start the node. The error is ErrMixed if a node that answers has
+// an incompatible release, or if the cluster writes events that this release cannot read.
 func CheckReleases(ctx context.Context, cfg Config) error {
 	cfg = cfg.WithDefaults()
 	state, _ := StoredState(cfg.Dir) // a damaged store is an error of the start itself
@@ -43,24 +43,22 @@ func CheckReleases(ctx context.Context, cfg Config) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, greetTimeout)
 	defer cancel()
-	var mixed error
 	starting := &client{cfg: cfg, cluster: func() string { return "" }}
 	for _, r := range starting.greet(ctx, addrs) {
-		switch {
-		case errors.Is(r.err, ErrMixed):
-			mixed = r.err
-		case r.err == nil:
-			return nil
+		if errors.Is(r.err, ErrMixed) { // also beside compatible nodes, which would let this one write what that node cannot read
+			return fmt.Errorf("%w; nothing in %s has changed", r.err, cfg.Dir)
 		}
-	}
-	if mixed != nil {
-		return fmt.Errorf("%w; nothing in %s has changed", mixed, cfg.Dir)
 	}
 	return nil
 }
 
+// rollsFrom is the oldest release that can run beside this one. It reads the events of eventlog.BaseSchema.
+const rollsFrom = "0.7.0"
+
 // incompatible returns why this node cannot work with another and what to do, or "".
 func (c Config) incompatible(other Member, otherFormats Formats) string {
+	const stopAll = "stop all nodes, copy their data directories, and start all with the newer release"
+
 	own := c.Formats
 	for _, format := range []struct {
 		name       string
@@ -73,15 +71,15 @@ func (c Config) incompatible(other Member, otherFormats Formats) string {
 	} {
 		switch {
 		case format.own.Writes > format.other.Reads:
-			return cannotRead(c.Self, format.name, format.own.Writes, other, format.other.Reads)
+			return cannotRead(c.Self, format.name, format.own.Writes, other, format.other.Reads) + ": upgrade all nodes to " + rollsFrom + " first, or " + stopAll
 		case format.other.Writes > format.own.Reads:
-			return cannotRead(other, format.name, format.other.Writes, c.Self, format.own.Reads)
+			return cannotRead(other, format.name, format.other.Writes, c.Self, format.own.Reads) + ": " + stopAll
 		}
 	}
 	return ""
 }
 
 func cannotRead(writer Member, what string, writes int, reader Member, reads int) string {
-	return fmt.Sprintf("node %s (%s) writes %s of level %d, node %s (%s) reads up to %d: stop all nodes, copy their data directories, and start all with the newer release",
+	return fmt.Sprintf("node %s (%s) writes %s of level %d, node %s (%s) reads up to %d",
 		writer.Name, writer.Version, what, writes, reader.Name, reader.Version, reads)
 }

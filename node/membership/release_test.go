@@ -36,7 +36,8 @@ func startOldRelease(t *testing.T) *setup {
 func wantMixed(t *testing.T, err error) {
 	t.Helper()
 	if !errors.Is(err, ErrMixed) || errors.Is(err, ErrRefused) || strings.Contains(err.Error(), "\n") ||
-		!strings.Contains(err.Error(), "(new) writes events of level 35, node") || !strings.Contains(err.Error(), "(old) reads up to 34: stop all nodes, copy their data directories, and start all with the newer release") {
+		!strings.Contains(err.Error(), "(new) writes events of level 35, node") || !strings.Contains(err.Error(), "(old) reads up to 34: ") ||
+		!strings.Contains(err.Error(), "stop all nodes, copy their data directories, and start all with the newer release") {
 		t.Fatalf("got error %v, want ErrMixed in one line that names both releases and says what to do", err)
 	}
 }
