@@ -13,7 +13,6 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
-	"github.com/belfryhq/belfry/testing/internal/releases"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -33,7 +32,7 @@ func BenchmarkUpgrade(b *testing.B) {
 		b.Run(c.name, func(b *testing.B) {
 			for b.Loop() {
 				p := cluster.New(b)
-				p.Program = cluster.Release(b, releases.Last())
+				p.Program = cluster.LastRelease(b)
 				cluster.Copy(b, p.Dir, data)
 				p.Start()
 
@@ -53,7 +52,7 @@ func dataOfLastRelease(b *testing.B) string {
 	}
 
 	p := cluster.New(b)
-	p.Program = cluster.Release(b, releases.Last())
+	p.Program = cluster.LastRelease(b)
 	if kept != "" {
 		p.Dir = kept
 	}

@@ -3,7 +3,6 @@
 package chaos
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -88,9 +87,6 @@ func (c partitioned) executorAt(node *cluster.Process, name string) *cluster.Pro
 	defer c.Network.Heal()
 
 	executor := c.Executor(name, "--pool", name, "--slots", "2")
-	if release := os.Getenv("PARTITION_RELEASE"); release != "" {
-		executor.Program = cluster.Release(c.t, release)
-	}
 	executor.Start()
 	return executor
 }

@@ -125,18 +125,15 @@ func (c *cuts) external() {
 	c.finish()
 }
 
-// ofRelease opens the directories of a former release whole, limits and cuts their history, and finishes their work.
-func (c *cuts) ofRelease(from string, nodes int) {
+// ofRelease opens the stored directories of a former release, limits and cuts their history, and finishes their work.
+func (c *cuts) ofRelease(from, archive string, nodes ...*cluster.Process) {
+	c.nodes = nodes
 	c.waits.steps = hasSteps(from)
-	c.begin(nodes, cluster.Release(c.t, from))
-	before := cluster.Commits(c.t, c.nodes[0].Conn())
-	c.stopAll()
+	loadRelease(c.t, from, archive, nodes...)
+
 	c.startAll(c.program)
-	checkBegins(c.t, cluster.Commits(c.t, c.nodes[0].Conn()), before)
-	wait.Until(c.t, "all members know the events of history", func() bool {
-		_, err := c.client.SetHistory(c.t.Context(), api.HistorySet{Keep: new(api.KeepMin)})
-		return err == nil
-	})
+	c.leaveItem()
+	must[api.HistoryLimits](c.t)(c.client.SetHistory(wait.Context(c.t), api.HistorySet{Keep: new(api.KeepMin)}))
 	c.cut()
 	c.rebuild()
 	c.finish()

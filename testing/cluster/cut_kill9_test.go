@@ -86,8 +86,8 @@ func TestCuts(t *testing.T) {
 		parts["a single node becomes a cluster"] = func(c *cuts) { c.begin(1, program); c.cut(); c.initCluster() }
 		parts["an external NATS"] = (*cuts).external
 		for _, from := range releases.All() {
-			parts["a single node of "+from] = func(c *cuts) { c.ofRelease(from, 1) }
-			parts["a cluster of "+from] = func(c *cuts) { c.ofRelease(from, 3) }
+			parts["a single node of "+from] = func(c *cuts) { c.ofRelease(from, "single", cluster.New(c.t)) }
+			parts["a cluster of "+from] = func(c *cuts) { c.ofRelease(from, "cluster", cluster.NewMembers(c.t, 3).Nodes...) }
 		}
 	}
 	for name, part := range parts {
@@ -119,9 +119,14 @@ func (c *cuts) begin(nodes int, program string) {
 }
 
 func (c *cuts) leaveWork() {
+	c.leaveItem()
+	c.waits.beginWaits(c.nodes[0])
+}
+
+// leaveItem creates the item that is due in a year.
+func (c *cuts) leaveItem() {
 	create(c.t, c.client, "journal", journalCode)
 	createWithRetry(c.t, c.client, 0, time.Now().AddDate(1, 0, 0), c.journal)
-	c.waits.beginWaits(c.nodes[0])
 }
 
 func (c *cuts) startAll(program string) {

@@ -66,17 +66,12 @@ func TestFiveFoundersShrinkToFour(t *testing.T) {
 	users.checkReads()
 }
 
-// Five nodes of a former release have three copies, and get five with the upgrade.
+// Five nodes of a former release have three users in three copies, and get five copies with the upgrade.
 func TestUpgradesToFiveCopies(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	m := cluster.NewMembers(t, 5, "--no-exec")
-	data := releaseData{release: releaseOfSteps, name: "five-nodes", nodes: m.Nodes, write: func(program, _ string) {
-		useProgram(m, m.Nodes, program)
-		m.Start()
-		(&testUsers{t: t, m: m}).create(3)
-	}}
-	data.load(t)
+	loadRelease(t, releaseOfSteps, "five-nodes", m.Nodes...)
 
 	m.Start()
 	waitCopies(t, m, 5)

@@ -168,14 +168,10 @@ func (l *payments) wantEachOnce() {
 func TestMaintenanceBehindNginxRepeatsNoWork(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	forEachRollingRelease(t, maintainBehindNginx)
-}
-
-func maintainBehindNginx(t *testing.T, from string) {
 	m := cluster.NewMembers(t, 3, "--grace", "60s")
 	nginx := m.BehindNginx()
 	for _, p := range m.Nodes {
-		p.Program = cluster.Release(t, from)
+		p.Program = cluster.LastRelease(t)
 		p.DropFlag("--trusted-proxy")
 	}
 	m.Start()

@@ -31,34 +31,14 @@ func runOfKey(t *testing.T, p *cluster.Process, key, what string, is func(api.Ru
 
 func runHasEnded(run api.Run) bool { return run.Status == api.Completed || run.Status == api.Failed }
 
-// followUps schedules an item outside of steps, one in a step that ends, and one in a step whose tries fail in the release.
-const followUps = `import valstorm
-def mail(name): return valstorm.schedule("mail", after="25000d", name=name).id
-def tried():
-    made = mail("second")
-    if not hasattr(valstorm, "aio"):  # the release lacks it
-        raise valstorm.Retry(after=1)
-    return made
-def execute(current_user, **data):
-    made = [mail("outside"), valstorm.step("ann", mail, "first"), valstorm.step("bob", tried)]
-    return made + [valstorm.step("cyd", mail, "first"), valstorm.step("dee", mail, "second")]
-`
-
 // The release gave items ids without their step. A run of it finds its items, and its later steps get their own.
+// The stored run has scheduled three items: outside of steps, in a step that has ended, and in a step that waits for its
+// next try. Two later steps schedule items with the same names. The run returns all five ids.
 func TestUpgradesKeepTheItemsOfTheFirstReleaseWithSteps(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
 	p := cluster.New(t)
-	data := releaseData{release: releaseOfSteps, name: "scheduled-items", nodes: []*cluster.Process{p}, write: func(program, _ string) {
-		p.Program = program
-		p.Start()
-
-		create(t, p.Client(api.Admin), "mail", "def execute(current_user, **data): pass")
-		mustRun(t, p, "function", "create", "--name", "f", "--retry", "100", "--file", tempFile(t, "f.py", followUps))
-		mustRun(t, p, "function", "run", "f", "--key", "k")
-		runOfKey(t, p, "k", "waits for its next try", func(run api.Run) bool { return run.RetryAt != 0 })
-	}}
-	data.load(t)
+	loadRelease(t, releaseOfSteps, "scheduled-items", p)
 
 	p.Start()
 	run := runOfKey(t, p, "k", "has ended", runHasEnded)

@@ -7,10 +7,10 @@ import (
 	"github.com/belfryhq/belfry/testing/internal/releases"
 )
 
-// Release returns the belfry program of a commit from git's history. It skips the test if the history lacks the commit.
-func Release(t testing.TB, commit string) string {
+// LastRelease returns the belfry program of the last release. It skips the test if git's history is missing its commit.
+func LastRelease(t testing.TB) string {
 	t.Helper()
-	program, err := releases.Program(commit)
+	program, err := releases.Program(releases.Last())
 	if errors.Is(err, releases.ErrNoCommit) {
 		Missing(t, err)
 	}

@@ -12,56 +12,45 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/internal/releases"
 )
 
-var recordData = flag.Bool("record", false, "store the data that the releases in UPGRADE_FROM write, in testing/golden/releases")
+// The releases whose data tests treat differently from that of later ones.
+const (
+	firstRelease     = "e03f9a2"
+	releaseOfCluster = "1c2c33a"
+	releaseOfSteps   = "d5bd543"  // the first with rules and steps
+	releaseOfBackups = "dc8552f8" // the first with backups and single sign-on
+)
 
-// releaseData is what nodes of a release have left: their data directories, and further files such as a backup.
-type releaseData struct {
-	release, name string
-	nodes         []*cluster.Process
-	// write runs the nodes with the release's program, and may put further files into dir.
-	// Work that it leaves must still wait in decades.
-	write func(program, dir string)
+func hasSteps(release string) bool   { return release != firstRelease && release != releaseOfCluster }
+func hasBackups(release string) bool { return hasSteps(release) && release != releaseOfSteps }
+
+var recordData = flag.Bool("record", false, "store the data that the last release writes, in testing/golden/releases")
+
+func archiveOf(release, name string) string {
+	return filepath.Join("../golden/releases", release, name+".tar.gz")
 }
 
-// load gives the nodes their data, and returns the directory of the further files. The nodes are then stopped, and have
-// the present program. The data comes from testing/golden/releases, unless UPGRADE_FROM names the release.
-func (d releaseData) load(t *testing.T) (dir string) {
+// archivedNode returns the data directory of a node in an unpacked archive. n begins at 0.
+func archivedNode(dir string, n int) string { return filepath.Join(dir, fmt.Sprint("data", n+1)) }
+
+// loadRelease gives stopped nodes the data directories that a release has left. It returns the directory of the archive's
+// further files, such as a backup.
+func loadRelease(t *testing.T, release, name string, nodes ...*cluster.Process) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	archive := filepath.Join("../golden/releases", d.release, d.name+".tar.gz")
-	nodeDir := func(n int) string { return filepath.Join(dir, fmt.Sprint("data", n+1)) }
 
-	if !slices.Contains(requestedReleases(), d.release) {
-		out, err := exec.Command("tar", "-xzf", archive, "--no-same-owner", "-C", dir).CombinedOutput()
-		if err != nil {
-			t.Fatalf("%v: %sTo store the data, run: UPGRADE_FROM=%s go test ./testing/cluster -run TestUpgrades -record", err, out, d.release)
-		}
-
-		for n, p := range d.nodes {
-			cluster.Copy(t, p.Dir, nodeDir(n))
-		}
-		return dir
+	out, err := exec.Command("tar", "-xzf", archiveOf(release, name), "--no-same-owner", "-C", dir).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %sTo store the data of the last release, run: go test ./testing/cluster -run TestRecordTheLastRelease -record", err, out)
 	}
 
-	d.write(cluster.Release(t, d.release), dir)
-	for _, p := range slices.Backward(d.nodes) {
-		if err := p.Stop(); err != nil {
-			t.Fatalf("the release ends with %v: %s", err, p.Stderr())
-		}
-		p.Program = ""
-	}
-
-	if *recordData && !t.Failed() {
-		for n, p := range d.nodes {
-			cluster.Copy(t, nodeDir(n), p.Dir)
-		}
-		writeArchive(t, archive, dir)
+	for n, p := range nodes {
+		cluster.Copy(t, p.Dir, archivedNode(dir, n))
 	}
 	return dir
 }
@@ -70,23 +59,44 @@ func (d releaseData) load(t *testing.T) (dir string) {
 // new ones, and must not reach the nodes of another test there.
 const firstRecordedPort = 9700
 
-var recordedPorts atomic.Int32 // how many are taken
-
-// useProgram prepares some members for releaseData.write.
-func useProgram(m *cluster.Members, nodes []*cluster.Process, program string) {
-	for _, p := range nodes {
-		p.Program = program
-	}
+func TestRecordTheLastRelease(t *testing.T) {
 	if !*recordData {
-		return
+		t.Skip("-record runs it")
 	}
 
-	next := func() string { return fmt.Sprint("127.0.0.1:", firstRecordedPort+recordedPorts.Add(1)-1) }
+	single := cluster.New(t)
+	single.Program = cluster.LastRelease(t)
+	single.Start()
+	recordRelease(t, "single", single)
+
+	m := cluster.NewMembers(t, 3)
 	addresses := map[*cluster.Process][4]string{}
-	for _, p := range nodes {
-		addresses[p] = [4]string{next(), next(), next(), next()}
+	for n, p := range m.Nodes {
+		address := func(k int) string { return fmt.Sprint("127.0.0.1:", firstRecordedPort+4*n+k) }
+		addresses[p] = [4]string{address(0), address(1), address(2), address(3)}
+		p.Program = cluster.LastRelease(t)
 	}
 	m.Move(addresses)
+	m.Start()
+	recordRelease(t, "cluster", m.Nodes...)
+}
+
+// recordRelease leaves work on running nodes of the last release, stops them, and stores their data.
+func recordRelease(t *testing.T, name string, nodes ...*cluster.Process) {
+	t.Helper()
+	dir := t.TempDir()
+	(&upgrade{t: t, steps: true}).leaveWork(nodes[0], dir)
+
+	for n, p := range slices.Backward(nodes) {
+		if err := p.Stop(); err != nil {
+			t.Fatalf("the release ends with %v: %s", err, p.Stderr())
+		}
+		cluster.Copy(t, archivedNode(dir, n), p.Dir)
+	}
+
+	if !t.Failed() {
+		writeArchive(t, archiveOf(releases.Last(), name), dir)
+	}
 }
 
 // writeArchive stores a directory as a compressed tar file.

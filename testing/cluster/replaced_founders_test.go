@@ -27,15 +27,7 @@ func TestUpgradesWithoutTheFounders(t *testing.T) {
 		t.Run("from "+from, func(t *testing.T) {
 			t.Parallel()
 			m := newFoundersAndSuccessors(t)
-			data := releaseData{release: from, name: "replaced-founders", nodes: m.Nodes[3:], write: func(program, _ string) {
-				founders := *m // they would wait for the successors if they knew their addresses
-				founders.Nodes = m.Nodes[:3]
-				useProgram(&founders, founders.Nodes, program)
-				useProgram(m, m.Nodes[3:], program)
-
-				replaceFounders(t, m)
-			}}
-			data.load(t)
+			loadRelease(t, from, "replaced-founders", m.Nodes[3:]...)
 
 			startSuccessors(t, m)
 		})

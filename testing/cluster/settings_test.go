@@ -37,17 +37,11 @@ func restartWith(t *testing.T, p *cluster.Process, args ...string) {
 func TestTheStatusNamesAMemberWithOtherSettings(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	forEachRollingRelease(t, compareSettingsBesideRelease)
-}
-
-func compareSettingsBesideRelease(t *testing.T, from string) {
 	m := cluster.NewMembers(t, 3, "--no-exec")
 	good, odd, old := m.Nodes[0], m.Nodes[1], m.Nodes[2]
 	good.Args = []string{"--no-exec", "--url", "https://belfry.example.com"}
-	old.Program = cluster.Release(t, from)
-	if from != releaseOfBackups { // later releases report their settings
-		old.Args = good.Args
-	}
+	old.Args = good.Args
+	old.Program = cluster.LastRelease(t)
 	m.Start()
 
 	wait.Until(t, "the check fails, and names n2 but not the member of the earlier release", func() bool {

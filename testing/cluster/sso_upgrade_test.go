@@ -19,17 +19,10 @@ import (
 )
 
 // A login of the first release with single sign-on has created a user. The person's issuer and subject still lead to it.
+// The archive also has the user's id and the provider's issuer.
 func TestUpgradesKeepTheUsersOfSSO(t *testing.T) {
 	provider, node := prepareSSO(t, oidcmock.Okta())
-	data := releaseData{release: releaseOfBackups, name: "sso", nodes: []*cluster.Process{node}, write: func(program, dir string) {
-		node.Program = program
-		node.Start()
-
-		user := sso{doorsOf(t, node), provider}.admitted(grace())
-		writeDataFile(t, filepath.Join(dir, "user"), []byte(user["id"]))
-		writeDataFile(t, filepath.Join(dir, "issuer"), []byte(provider.Issuer))
-	}}
-	dir := data.load(t)
+	dir := loadRelease(t, releaseOfBackups, "sso", node)
 	user := string(must[[]byte](t)(os.ReadFile(filepath.Join(dir, "user"))))
 	formerIssuer := string(must[[]byte](t)(os.ReadFile(filepath.Join(dir, "issuer"))))
 
@@ -53,10 +46,6 @@ func TestUpgradesKeepTheUsersOfSSO(t *testing.T) {
 func TestUpgradesKeepSSOWorking(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	forEachRollingRelease(t, logInDuringUpgrade)
-}
-
-func logInDuringUpgrade(t *testing.T, from string) {
 	provider := oidcmock.Start(t, oidcmock.Okta())
 	m := cluster.NewMembers(t, 3, slices.Concat([]string{"--no-exec", "--url", "http://localhost"}, provider.Flags())...)
 	key := clusterkey.New()
@@ -67,7 +56,7 @@ func logInDuringUpgrade(t *testing.T, from string) {
 	}
 
 	old, current := m.Nodes[0], m.Nodes[1]
-	old.Program = cluster.Release(t, from)
+	old.Program = cluster.LastRelease(t)
 	m.Start()
 	s := sso{doorsOf(t, current), provider}
 	person := grace()
@@ -92,12 +81,6 @@ func logInDuringUpgrade(t *testing.T, from string) {
 
 	link := func() httpAnswer {
 		return s.send("POST /api/user/identity_link", `{"id":"admin","identity":"`+user+`"}`, bearer(s.admin)...)
-	}
-	if from == releaseOfBackups { // it has no links
-		a := link()
-		if !a.refusedWith(api.UpgradePending) {
-			t.Errorf("a link in a mixed cluster gets %d %s, want upgrade_pending", a.status, a.body)
-		}
 	}
 
 	if err := old.Stop(); err != nil {

@@ -26,17 +26,12 @@ func TestUpgradesOpenTheDataOfASingleNode(t *testing.T) {
 	t.Parallel()
 	forEachRelease(t, func(t *testing.T, from string, u *upgrade) {
 		p := cluster.New(t)
-		data := releaseData{release: from, name: "single", nodes: []*cluster.Process{p}, write: func(program, dir string) {
-			p.Program = program
-			p.Start()
-			u.leaveWork(p, dir)
-		}}
-		saved := readReleaseBackup(t, data.load(t))
+		saved := readReleaseBackup(t, loadRelease(t, from, "single", p))
 
 		p.Start()
-		u.continueWork(data.nodes, saved)
+		u.continueWork([]*cluster.Process{p}, saved)
 
-		if u.format3 {
+		if hasBackups(from) {
 			u.restoreSingle(saved)
 		}
 	})
@@ -47,17 +42,12 @@ func TestUpgradesOpenTheDataOfACluster(t *testing.T) {
 	t.Parallel()
 	forEachRelease(t, func(t *testing.T, from string, u *upgrade) {
 		m := cluster.NewMembers(t, 3)
-		data := releaseData{release: from, name: "cluster", nodes: m.Nodes, write: func(program, dir string) {
-			useProgram(m, m.Nodes, program)
-			m.Start()
-			u.leaveWork(m.Nodes[0], dir)
-		}}
-		saved := readReleaseBackup(t, data.load(t))
+		saved := readReleaseBackup(t, loadRelease(t, from, "cluster", m.Nodes...))
 
 		m.Start()
-		u.continueWork(data.nodes, saved)
+		u.continueWork(m.Nodes, saved)
 
-		if u.format3 {
+		if hasBackups(from) {
 			u.restoreCluster(saved)
 		}
 	})
@@ -67,12 +57,13 @@ func forEachRelease(t *testing.T, test func(t *testing.T, from string, u *upgrad
 	for _, from := range releases.All() {
 		t.Run("from "+from, func(t *testing.T) {
 			t.Parallel()
-			test(t, from, &upgrade{t: t, steps: hasSteps(from), format3: hasFormat3(from)})
+			test(t, from, &upgrade{t: t, steps: hasSteps(from)})
 		})
 	}
 }
 
-// leaveWork leaves ended and waiting work on a node of a release. It writes the log into dir, and a backup if the release can.
+// leaveWork leaves ended and waiting work on a node of a release. It writes the log and a backup into dir.
+// The work must still wait in decades.
 func (u *upgrade) leaveWork(p *cluster.Process, dir string) {
 	u.t.Helper()
 	code := tempFile(u.t, "double.py", "def execute(current_user, n=0, **data):\n    return {'doubled': 2 * n}\n")
@@ -91,10 +82,8 @@ func (u *upgrade) leaveWork(p *cluster.Process, dir string) {
 	log := must[[]byte](u.t)(json.Marshal(cluster.Commits(u.t, p.Conn())))
 	writeDataFile(u.t, filepath.Join(dir, releaseLogFile), log)
 
-	if u.format3 {
-		backup := must[[]byte](u.t)(os.ReadFile(u.backUp(p).file))
-		writeDataFile(u.t, filepath.Join(dir, releaseBackupFile), backup)
-	}
+	backup := must[[]byte](u.t)(os.ReadFile(u.backUp(p).file))
+	writeDataFile(u.t, filepath.Join(dir, releaseBackupFile), backup)
 }
 
 func readReleaseBackup(t *testing.T, dir string) releaseBackup {

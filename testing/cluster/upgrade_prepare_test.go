@@ -15,7 +15,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/testing/cluster"
-	"github.com/belfryhq/belfry/testing/internal/releases"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -63,7 +62,7 @@ func wantFoldFrom(t *testing.T, p *cluster.Process, seq uint64) {
 func startLastRelease(t *testing.T) *cluster.Process {
 	t.Helper()
 	p := cluster.New(t)
-	p.Program = cluster.Release(t, releases.Last())
+	p.Program = cluster.LastRelease(t)
 	p.Start()
 	create(t, p.Client(api.Admin), "f", "def execute(current_user, **data):\n    pass\n")
 	return p

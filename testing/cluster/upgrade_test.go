@@ -5,115 +5,60 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/testing/cluster"
-	"github.com/belfryhq/belfry/testing/internal/releases"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
-// The releases that tests treat differently from later ones.
-const (
-	firstRelease     = "e03f9a2"
-	releaseOfCluster = "1c2c33a"  // the first with executors of their own
-	releaseOfSteps   = "d5bd543"  // the first with rules and steps
-	releaseOfBackups = "dc8552f8" // the first with backups and rolling upgrades
-)
-
-// hasSteps says whether a commit has rules and steps. A commit that is no release counts as newer than all releases.
-func hasSteps(commit string) bool { return commit != firstRelease && commit != releaseOfCluster }
-
-// hasFormat3 says whether a commit has the data format 3, and with it backups and rolling upgrades.
-func hasFormat3(commit string) bool { return hasSteps(commit) && commit != releaseOfSteps }
-
-// requestedReleases returns the commits in UPGRADE_FROM, where "all" stands for all releases. make upgrade sets it.
-func requestedReleases() []string {
-	requested := os.Getenv("UPGRADE_FROM")
-	if requested == "all" {
-		return releases.All()
-	}
-	return strings.Fields(requested)
-}
-
-// releasesToRun returns the commits whose programs run beside the present one. Defaults to the last release.
-func releasesToRun() []string {
-	if requested := requestedReleases(); len(requested) > 0 {
-		return requested
-	}
-	return []string{releases.Last()}
-}
-
-// forEachRollingRelease runs a test for those of releasesToRun that can form a cluster with the present program.
-func forEachRollingRelease(t *testing.T, test func(t *testing.T, from string)) {
-	for _, from := range releasesToRun() {
-		if !hasFormat3(from) {
-			continue
-		}
-
-		t.Run("from "+from, func(t *testing.T) {
-			t.Parallel()
-			test(t, from)
-		})
-	}
-}
-
 // upgradeCallers create items at the same time.
 const upgradeCallers = 4
 
-// Clusters and single nodes of former releases can be upgraded, and lose nothing. Programs with an older data format
-// refuse what was upgraded.
-func TestUpgrades(t *testing.T) {
+// A cluster of the last release upgrades node by node under load, and loses nothing. Its waiting runs continue, and its
+// executor, its command line and its Python client work throughout.
+func TestUpgradesRollFromTheLastRelease(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()
-	for _, from := range releasesToRun() {
-		t.Run("from "+from, func(t *testing.T) {
-			t.Parallel()
-			u := newUpgrade(t, from)
-			if from != firstRelease {
-				u.keepExecutor()
-			}
-			u.beginWaits(u.m.Nodes[0])
-			if u.format3 {
-				u.restoreCluster(u.backUp(u.m.Nodes[0]))
-				u.oneByOne()
-			} else {
-				u.allTogether()
-			}
-			u.endWaits(u.m.Nodes[1])
-			u.check()
-			u.single()
-		})
-	}
+	u := newUpgrade(t)
+	u.keepExecutor()
+	u.beginWaits(u.m.Nodes[0])
+	u.restoreCluster(u.backUp(u.m.Nodes[0]))
+
+	u.oneByOne()
+
+	u.endWaits(u.m.Nodes[1])
+	u.check()
 }
 
-// upgrade is a cluster of three nodes that begin with a former release.
+// upgrade is work that begins with a former release. Only a rolling upgrade has the fields from m on.
 type upgrade struct {
-	t       *testing.T
+	t     *testing.T
+	steps bool // the release has rules and steps
+
 	m       *cluster.Members
-	before  string // the program of the former release
-	steps   bool   // it has rules and steps
-	format3 bool   // see hasFormat3
+	before  string // the program of the last release
+	wheel   string // its Python package
 	created atomic.Int64
-	// executor is one of the former release, or nil.
-	executor *cluster.Process
 }
 
-func newUpgrade(t *testing.T, from string) *upgrade {
+// newUpgrade starts three nodes of the last release.
+func newUpgrade(t *testing.T) *upgrade {
 	t.Helper()
-	u := &upgrade{t: t, before: cluster.Release(t, from), steps: hasSteps(from), format3: hasFormat3(from), m: cluster.NewMembers(t, 3)}
+	u := &upgrade{t: t, steps: true, before: cluster.LastRelease(t), m: cluster.NewMembers(t, 3)}
 	for _, p := range u.m.Nodes {
 		p.Program = u.before
 	}
 	u.m.Start()
+	u.wheel = strings.TrimSpace(u.runBefore(u.m.Nodes[0], "sdk", t.TempDir()))
+
 	code := tempFile(t, "f.py", "def execute(current_user, **kwargs):\n    return kwargs.get('n')\n")
 	mustRun(t, u.m.Nodes[0], "function", "create", "--name", "f", "--file", code)
 	mustRun(t, u.m.Nodes[0], "trigger", "create", "--name", "each second", "--cron", "* * * * * *", "--function", "f")
@@ -171,9 +116,9 @@ func (u *upgrade) repeat(request func() error, allowed ...api.Code) {
 // keepExecutor starts an executor of the former release, which goes on during and after the upgrade.
 func (u *upgrade) keepExecutor() {
 	u.t.Helper()
-	u.executor = u.m.Executor("old", "--pool", "old")
-	u.executor.Program = u.before
-	u.executor.Start()
+	executor := u.m.Executor("old", "--pool", "old")
+	executor.Program = u.before
+	executor.Start()
 	mustRun(u.t, u.m.Nodes[0], "function", "create", "--name", "kept", "--pool", "old", "--file", tempFile(u.t, "kept.py", "def execute(current_user, **kwargs):\n    return 1\n"))
 }
 
@@ -209,85 +154,46 @@ func (u *upgrade) restartUnderLoad(p *cluster.Process, program string) {
 
 	p.Program = program
 	p.Start()
+	u.useFormerClients(p)
 }
 
-// allTogether tries to upgrade one node. That refuses to start, so allTogether does what its message says. It makes no
-// copies, since it needs none.
-func (u *upgrade) allTogether() {
+// runBefore runs a command of the last release against a node, and returns its output.
+func (u *upgrade) runBefore(p *cluster.Process, args ...string) (out string) {
 	u.t.Helper()
-	u.load()()
-	first := u.m.Nodes[0]
-	if err := first.Stop(); err != nil {
-		u.t.Fatal(err)
-	}
-	files := cluster.Fingerprint(u.t, first.Dir)
-	first.Program = ""
-	if message := first.StartError(1); !strings.Contains(message, "stop all nodes, copy their data directories, and start all with the newer release") {
-		u.t.Errorf("the newer node refuses with %q, want it to say what to do", message)
-	}
-	if changed := cluster.Changed(files, cluster.Fingerprint(u.t, first.Dir)); len(changed) > 0 {
-		u.t.Errorf("the refused start has changed the data directory: %v", changed)
-	}
-	first.Program = u.before
-	first.Start()
-	u.load()()
+	wait.Until(u.t, "the cluster is available for "+strings.Join(args, " "), func() bool {
+		var errs strings.Builder
+		cmd := exec.CommandContext(u.t.Context(), u.before, args...)
+		cmd.Env = append(os.Environ(), "BELFRY_NATS="+p.URL)
+		cmd.Stderr = &errs
 
-	stopAll(u.t, u.m)
-	for _, p := range u.m.Nodes {
-		p.Program = ""
-	}
-	u.m.Start()
-	u.load()()
-	u.isRefused(first)
-}
+		printed, err := cmd.Output()
+		if err != nil && !strings.HasPrefix(errs.String(), "belfry: unavailable: ") {
+			u.t.Fatalf("belfry %s of the last release: %v: %s", strings.Join(args, " "), err, &errs)
+		}
 
-// isRefused wants that the former release no longer starts a node, and says why. The present one does.
-func (u *upgrade) isRefused(p *cluster.Process) {
-	u.t.Helper()
-	if err := p.Stop(); err != nil {
-		u.t.Fatal(err)
-	}
-	p.Program = u.before
-	status := 1
-	if u.steps { // since that release, 2 tells systemd that another start cannot help
-		status = 2
-	}
-	if message := p.StartError(status); !strings.Contains(message, fmt.Sprintf("has format %d, this version of belfry knows", datadir.Format)) {
-		u.t.Errorf("the former release refuses to start with %q, want it to name the format", message)
-	}
-	p.Program = ""
-	p.Start()
-}
-
-// single upgrades a single node.
-func (u *upgrade) single() {
-	u.t.Helper()
-	p := cluster.New(u.t)
-	p.Program = u.before
-	p.Start()
-	mustRun(u.t, p, "function", "create", "--name", "f", "--file", tempFile(u.t, "f.py", "def execute(current_user, **kwargs):\n    return 1\n"))
-	mustRun(u.t, p, "trigger", "create", "--name", "each second", "--cron", "* * * * * *", "--function", "f")
-	mustRun(u.t, p, "item", "create", "--name", "a", "--at", time.Now().Add(time.Second).UTC().Format(time.RFC3339Nano), "--function", "f") // former nodes refuse --in
-	u.beginWaits(p)
-	if u.format3 {
-		u.restoreSingle(u.backUp(p))
-	}
-	if err := p.Stop(); err != nil {
-		u.t.Fatal(err)
-	}
-	p.Program = ""
-	p.Start()
-	if !u.format3 {
-		u.isRefused(p)
-	}
-	u.endWaits(p)
-	client := p.Client(api.Admin)
-	wait.Until(u.t, "the item has run", func() bool {
-		status, err := client.ClusterStatus(u.t.Context())
-		return err == nil && status.Items[api.Completed] == 1
+		out = string(printed)
+		return err == nil
 	})
-	mustRun(u.t, p, "trigger", "create", "--name", "in Berlin", "--cron", "0 9 * * *", "--time-zone", "Europe/Berlin", "--function", "f")
-	mustRun(u.t, p, "audit", "verify")
+	return out
+}
+
+// formerClientCode runs a function, and waits for its result.
+const formerClientCode = `from valstorm.client import Client
+run = Client().function.run(id="kept", wait="1m")
+print(run["status"], run["executor"])
+`
+
+// useFormerClients runs a function on the executor of the last release, through that release's command line and Python client.
+func (u *upgrade) useFormerClients(p *cluster.Process) {
+	u.t.Helper()
+	u.runBefore(p, "function", "run", "kept", "--wait")
+	u.runBefore(p, "run", "list")
+	u.runBefore(p, "cluster", "status")
+
+	python := exec.CommandContext(u.t.Context(), "python3", "-B", "-c", formerClientCode)
+	python.Env = append(os.Environ(), "PYTHONPATH="+u.wheel, "BELFRY_HTTP=http://"+p.HTTP)
+	python.Stderr = u.t.Output()
+	prints(u.t, python, "Completed old\n")
 }
 
 // check wants that all items have run, and that the log is sound.
@@ -298,13 +204,7 @@ func (u *upgrade) check() {
 		status, err := client.ClusterStatus(u.t.Context())
 		return err == nil && status.Items[api.Completed] == int(u.created.Load())
 	})
-	if u.executor != nil {
-		run := must[api.Run](u.t)(client.RunFunction(u.t.Context(), api.Call{ID: "kept", Wait: "1m"}))
-		if run.Status != api.Completed || run.Executor != "old" {
-			u.t.Errorf("a run on the executor of the former release is %s on %q, want Completed on old", run.Status, run.Executor)
-		}
-		u.checkSteps(client)
-	}
+	u.checkSteps(client)
 	for _, p := range u.m.Nodes {
 		u.checkLog(p)
 	}
@@ -312,26 +212,14 @@ func (u *upgrade) check() {
 	stopAll(u.t, u.m)
 }
 
-// checkSteps wants that a function with steps runs on the executor of the former release if that has steps. Else it
-// waits for a newer one.
+// checkSteps wants that a function with steps runs on the executor of the former release.
 func (u *upgrade) checkSteps(client *client.Client) {
 	u.t.Helper()
 	code := "import valstorm\n\ndef execute(current_user, **kwargs):\n    return valstorm.step('one', int, '1')\n"
 	mustRun(u.t, u.m.Nodes[0], "function", "create", "--name", "lasting", "--pool", "old", "--file", tempFile(u.t, "lasting.py", code))
 	run := must[api.Run](u.t)(client.RunFunction(u.t.Context(), api.Call{ID: "lasting"}))
-	if u.steps {
-		if run = must[api.Run](u.t)(client.WaitRun(wait.Context(u.t), run.ID)); run.Status != api.Completed || run.Executor != "old" {
-			u.t.Errorf("a run with steps is %s on %q, want Completed on old", run.Status, run.Executor)
-		}
-		return
-	}
-	later := must[api.Run](u.t)(client.RunFunction(u.t.Context(), api.Call{ID: "kept", Wait: "1m"}))
-	if run = must[api.Run](u.t)(client.GetRun(u.t.Context(), run.ID)); later.Status != api.Completed || run.Status != api.Queued || run.Executor != "" {
-		u.t.Errorf("a run with steps is %s on %q, and a later one without is %s; want Queued on no executor, and Completed", run.Status, run.Executor, later.Status)
-	}
-	start(u.m.Executor("new", "--pool", "old"))
-	if run = must[api.Run](u.t)(client.WaitRun(wait.Context(u.t), run.ID)); run.Status != api.Completed || run.Executor != "new" {
-		u.t.Errorf("a run with steps is %s on %q, want Completed on new", run.Status, run.Executor)
+	if run = must[api.Run](u.t)(client.WaitRun(wait.Context(u.t), run.ID)); run.Status != api.Completed || run.Executor != "old" {
+		u.t.Errorf("a run with steps is %s on %q, want Completed on old", run.Status, run.Executor)
 	}
 }
 

@@ -23,13 +23,10 @@ const waitingSteps = `[
   {"name": "last", "when": "steps.answer.result.name == 'approved'", "function": "echo", "data": {"n": "{{ steps.first.result.n + 1 }}"}}
 ]`
 
-// beginWaits leaves a function, an automation and the item of a rule waiting, if the former release has steps.
+// beginWaits leaves a function, an automation and the item of a rule waiting.
 // They wait for 68 years, so that stored data stays valid.
 func (u *upgrade) beginWaits(p *cluster.Process) {
 	u.t.Helper()
-	if !u.steps {
-		return
-	}
 	for _, command := range [][]string{
 		{"function", "create", "--name", "echo", "--file", tempFile(u.t, "echo.py", "def execute(current_user, **data):\n    return data\n")},
 		{"function", "create", "--name", "waits", "--file", tempFile(u.t, "waits.py", waitingCode)},

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -37,23 +36,9 @@ func startVendors(n *node) *vendors {
 	v.sending.Go(func() { v.send(ctx, address, single, 1) })
 
 	batch := n.hook("batch", fields{"id_from": "body.effect"})
-	hasBatches := n.doIfKnown("hook.update", fields{"id": "batch", "each": "body"})
-	if hasBatches {
-		v.sending.Go(func() { v.send(ctx, address, batch, 5) })
-	}
+	n.do("hook.update", fields{"id": "batch", "each": "body"})
+	v.sending.Go(func() { v.send(ctx, address, batch, 5) })
 	return v
-}
-
-// doIfKnown is do for a request that an earlier release in BELFRY_PROGRAM may refuse.
-func (n *node) doIfKnown(operation string, request fields) bool {
-	_, err := try[any](n, operation, request)
-	if os.Getenv("BELFRY_PROGRAM") != "" && api.Is(err, api.Invalid) {
-		n.t.Logf("left out: %v", err)
-		return false
-	}
-
-	n.must(err)
-	return true
 }
 
 // send delivers events until ctx ends, size at a time. It sends every tenth delivery twice.
@@ -130,10 +115,9 @@ func (d *deployer) cancelWork(prefix string) {
 func (d *deployer) pauseOrResume() {
 	switch dice := d.rand.IntN(8); dice {
 	case 0, 1:
-		d.paused = d.node.doIfKnown("rule.pause", fields{"id": d.live.records["rule"][dice].name, "keep_messages": true})
-		if d.paused {
-			d.counts["pauses"]++
-		}
+		d.node.do("rule.pause", fields{"id": d.live.records["rule"][dice].name, "keep_messages": true})
+		d.paused = true
+		d.counts["pauses"]++
 	case 2, 3, 4:
 		d.resumeRules()
 	}

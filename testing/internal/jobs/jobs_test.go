@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
-	"github.com/belfryhq/belfry/testing/internal/releases"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -26,7 +25,7 @@ func TestTheLastReleaseAgreesAndItsWaitingRunsFinish(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 
-	s.runPhase(t, "released", cluster.Release(t, releases.Last()))
+	s.runPhase(t, "released", cluster.LastRelease(t))
 	s.runPhase(t, "upgraded", cluster.Binary(t))
 }
 

@@ -14,7 +14,7 @@ func All() []string {
 	}
 }
 
-// Last returns the commit of the latest release. CI builds no other.
+// Last returns the commit of the latest release. Tests build no other.
 func Last() string {
 	all := All()
 	return all[len(all)-1]
