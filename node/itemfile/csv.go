@@ -37,9 +37,9 @@ type csvSheet struct {
 
 // newCSV begins after some lines, such as a title.
 func newCSV(text []byte, skip int) *csvSheet {
-	// encoding/csv would take Excel's CSV for Macintosh, whose lines end with CR, for one row.
+	// encoding/csv would take Excel's CSV for Macintosh, whose lines end with CR, for one row. Python's csv on Windows writes CR CR LF.
 	if end := bytes.IndexAny(text, "\r\n"); end >= 0 && text[end] == '\r' && !bytes.HasPrefix(text[end:], []byte("\r\n")) {
-		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+		text = []byte(strings.NewReplacer("\r\r\n", "\n", "\r", "\n").Replace(string(text)))
 	}
 
 	for n := 0; n < skip && len(text) > 0; n++ {
