@@ -66,7 +66,7 @@ func TestBlockedRunsNeedAttentionAndADrainingBacklogDoesNot(t *testing.T) {
 
 				var want []string
 				switch reason := strings.Fields(test.want)[0]; {
-				case reason == "paused", reason == "function_paused", reason == "no_executor", reason == "restored", reason == "drained":
+				case reason == "paused", reason == "function_paused", reason == "no_executor", reason == "old_executor", reason == "restored", reason == "drained":
 					want = []string{"overdue " + reason + " 2"}
 				case reason == "snoozed":
 					want = []string{"overdue snoozed 3"} // with the run that has snoozed
