@@ -20,6 +20,18 @@ func TestASenderNamesConfidentialArgumentsBeforeTheFunctionHasThem(t *testing.T)
 	})
 }
 
+func TestTheDryRunOfAConfidentialTaskWaitsForTheUpgrade(t *testing.T) {
+	withSecretStory(t, func(s *secretStory) {
+		const create = `function.create {"name":"pay","task":{"name":"shop.pay","app":"shop","signature":"pin"},"confidential":["pin"],"dry_run":true}`
+
+		s.eventLevel.Store(eventlog.LevelSafeDefaults - 1)
+		s.tell(create + ` => upgrade_pending`)
+
+		s.eventLevel.Store(eventlog.LevelSafeDefaults)
+		s.tell(create + ` => {"confidential":["pin"]}`)
+	})
+}
+
 func TestAConfidentialArgumentCannotBeAFile(t *testing.T) {
 	withSecretStory(t, func(s *secretStory) {
 		s.tell(`item.create {"name":"a","function":"reset","after":"1d","data":{"code":{"belfry_file":"fil_1"}}} => invalid data`)
