@@ -33,7 +33,7 @@ type TimelineView struct {
 	Due      int             `json:"due"`              // how many starts are to come in the period
 	Busiest  *TimelineStarts `json:"busiest,omitzero"` // the interval with the most starts
 
-	// Late is how many runs and items are due or blocked, as run.queues counts them. Nodes before 0.7.0 leave it out.
+	// Late is how many runs and items are due or blocked, as run.queues counts them.
 	Late          *int `json:"late,omitzero"`
 	DueLate       int  `json:"due_late,omitzero"`       // how many of the starts in Due are late; the others are upcoming
 	UpcomingItems int  `json:"upcoming_items,omitzero"` // how many queued items are first due after Now and before Until

@@ -3596,7 +3596,7 @@ class TimelineView(TypedDict):
     busiest: NotRequired[TimelineStarts]
     """the interval with the most starts"""
     late: NotRequired[int]
-    """how many runs and items are due or blocked, as run.queues counts them. Nodes before 0.7.0 leave it out"""
+    """how many runs and items are due or blocked, as run.queues counts them"""
     due_late: NotRequired[int]
     """how many of the starts in `due` are late; the others are upcoming"""
     upcoming_items: NotRequired[int]
