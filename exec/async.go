@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/internal/resources"
+	"github.com/belfryhq/belfry/exec/machine"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 
@@ -21,7 +21,7 @@ const (
 func isAsync(r *wire.Run) bool { return r.RunsPerWorker > 0 }
 
 // asyncWorkers is wire.Async.Workers. The number falls as these workers take memory, but never below the base slots.
-func asyncWorkers(base int, memory resources.Memory) int {
+func asyncWorkers(base int, memory machine.MemoryUse) int {
 	free := memory.Available - memory.Total/reservedPart
 	return min(max(base, slotsIn(free, asyncWorkerBytes)), base+extraAsyncWorkers)
 }

@@ -3,7 +3,7 @@ package exec
 import (
 	"sync/atomic"
 
-	"github.com/belfryhq/belfry/exec/internal/resources"
+	"github.com/belfryhq/belfry/exec/machine"
 )
 
 // FakeMachine has 32 GiB of memory, so an executor reserves 4 GiB.
@@ -13,7 +13,7 @@ type FakeMachine struct {
 }
 
 func (m *FakeMachine) read() reading {
-	return reading{resources.Memory{Total: 32 << 30, Available: m.AvailableMiB.Load() << 20, Measured: true}, m.Saturated.Load()}
+	return reading{machine.MemoryUse{Total: 32 << 30, Available: m.AvailableMiB.Load() << 20, Measured: true}, m.Saturated.Load()}
 }
 
 // Config has automatic slots on this machine, with a base of 4.

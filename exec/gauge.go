@@ -3,12 +3,12 @@ package exec
 import (
 	"os"
 
-	"github.com/belfryhq/belfry/exec/internal/resources"
+	"github.com/belfryhq/belfry/exec/machine"
 )
 
 // reading is the state of the machine.
 type reading struct {
-	memory    resources.Memory
+	memory    machine.MemoryUse
 	saturated bool // the processors were busy since the reading before
 }
 
@@ -16,13 +16,13 @@ type reading struct {
 type gauge interface{ read() reading }
 
 // hostGauge measures the machine or container of this process.
-type hostGauge struct{ last resources.Processors }
+type hostGauge struct{ last machine.Processors }
 
 func (g *hostGauge) read() reading {
 	root := os.DirFS("/")
 
 	before := g.last
-	g.last = resources.ReadProcessors(root)
+	g.last = machine.ReadProcessors(root)
 
-	return reading{memory: resources.ReadMemory(root), saturated: g.last.SaturatedSince(before)}
+	return reading{memory: machine.ReadMemory(root), saturated: g.last.SaturatedSince(before)}
 }

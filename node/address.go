@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/exec/credential"
 )
 
 var errWildcard = errors.New("others cannot call this address: say with --advertise under which host they reach this node")
@@ -84,7 +84,7 @@ func validateListener(addr string) error {
 }
 
 // isRemote tells whether other machines may reach host:port.
-func isRemote(addr string) bool { return !address.IsLoopback(hostOf(addr)) }
+func isRemote(addr string) bool { return !credential.IsLoopback(hostOf(addr)) }
 
 // isWildcard tells whether an address stands for all addresses of the machine, as 0.0.0.0 does.
 func isWildcard(addr string) bool {

@@ -10,7 +10,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/disk"
-	"github.com/belfryhq/belfry/node/internal/autobackup"
 	"github.com/belfryhq/belfry/node/output"
 )
 
@@ -63,7 +62,7 @@ func resolvedDir(path string) string {
 }
 
 // newBackups returns nil without Config.BackupDir.
-func (n *Node) newBackups(source backup.Source, outputs *output.Stream) *autobackup.Schedule {
+func (n *Node) newBackups(source backup.Source, outputs *output.Stream) *backup.Schedule {
 	if n.cfg.BackupDir == "" {
 		return nil
 	}
@@ -77,14 +76,14 @@ func (n *Node) newBackups(source backup.Source, outputs *output.Stream) *autobac
 		_, _, outputErr := outputs.Erased(ctx)
 		return eventsErr == nil && events.LastSeq > 0 && outputErr == nil
 	}
-	return autobackup.New(cfg)
+	return backup.NewSchedule(cfg)
 }
 
-func (n *Node) backupsConfig(source backup.Source) autobackup.Config {
+func (n *Node) backupsConfig(source backup.Source) backup.ScheduleConfig {
 	dir, _ := filepath.Abs(n.cfg.BackupDir) // as in resolvedDir
 	stream := strings.ToLower(n.members.State().Stream.ID)
 
-	return autobackup.Config{
+	return backup.ScheduleConfig{
 		Dir: dir, Every: n.cfg.BackupEvery, Keep: n.cfg.BackupKeep, Owner: n.cfg.name() + "-" + stream[max(len(stream)-installationChars, 0):],
 		Backup: backup.Config{Source: source, Prefix: n.cfg.Prefix, Version: n.cfg.Version},
 		Paused: n.scheduler.Held,

@@ -17,7 +17,6 @@ import (
 	"github.com/belfryhq/belfry/node/backup"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/disk"
-	"github.com/belfryhq/belfry/node/internal/autobackup"
 	"github.com/belfryhq/belfry/testing/natstest"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -104,12 +103,12 @@ func backUpUntilKilled(t *testing.T, root, point string) {
 		reach("catalog " + strconv.Itoa(saves))
 	}}
 
-	autobackup.New(cfg).Run(wait.Context(t))
+	backup.NewSchedule(cfg).Run(wait.Context(t))
 	t.Fatalf("no backup has reached %q", point)
 }
 
 type watchedDir struct {
-	autobackup.DataDir
+	backup.DataDir
 	beforeReplace func()
 }
 

@@ -13,9 +13,9 @@ import (
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/health"
 	"github.com/belfryhq/belfry/node/internal/problem"
-	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/membership"
+	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -46,7 +46,7 @@ func (n *Node) newCandidate(local *health.Local) *candidate {
 	stream := n.cfg.streams()[0]
 	c.keeper = leader.New(leader.Config{
 		Node: n.cfg.name(), Process: n.process, Bus: broker.Messenger{Conn: n.conn}, Prefix: n.cfg.Prefix, Agreement: n.members, Scheduler: n.scheduler,
-		Beat: n.cfg.scaled(timers.NodeHeartbeat), ClockOffsetMax: clockOffsetMax, Clock: time.Now,
+		Beat: n.cfg.scaled(retry.NodeHeartbeat), ClockOffsetMax: clockOffsetMax, Clock: time.Now,
 		Ready: local.Sound, Condition: func() leader.Condition {
 			condition := local.Condition(stream)
 			if condition.Problem == "" {

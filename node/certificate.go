@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/credential"
-	"github.com/belfryhq/belfry/node/internal/settings"
+	"github.com/belfryhq/belfry/node/service"
 )
 
 // certificate is what the ports for callers show. It is safe for concurrent use.
@@ -93,7 +93,7 @@ func (c *certificate) reload() error {
 		return fmt.Errorf("--tls-cert %s and --tls-key %s cannot be used (%w): name the PEM files of a certificate and of its private key", c.certFile, c.keyFile, err)
 	}
 	c.current = &pair
-	if authorities := settings.Authorities(pair.Certificate, nil); !slices.Equal(authorities, c.authorities) {
+	if authorities := service.Authorities(pair.Certificate, nil); !slices.Equal(authorities, c.authorities) {
 		c.formerAuthorities = c.authorities
 		c.authorities = authorities
 		c.renewed = time.Now()

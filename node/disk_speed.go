@@ -6,21 +6,21 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/diskprobe"
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/leader"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 // probeDisk measures the disk of the streams until ctx ends. That folder may be a link to another disk.
 func (n *Node) probeDisk(ctx context.Context) {
-	file, err := diskprobe.Open(n.dir.Store())
+	file, err := disk.OpenProbeFile(n.dir.Store())
 	if err != nil {
 		n.cfg.Logger.Warn("the speed of the disk cannot be measured, so the status does not name a slow disk", "error", err)
 		return
 	}
 	defer func() { _ = file.Close() }() // it has no content
 
-	n.diskProbe.Run(ctx, file.Fsync, n.cfg.scaled(timers.DiskProbe), n.cfg.Logger)
+	n.diskProbe.Run(ctx, file.Fsync, n.cfg.scaled(retry.DiskProbe), n.cfg.Logger)
 }
 
 // withDiskSpeed adds the speed of this node's disk to its heartbeat.

@@ -15,7 +15,7 @@ import (
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/internal/filestream"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
-	"github.com/belfryhq/belfry/node/internal/settings"
+	"github.com/belfryhq/belfry/node/service"
 )
 
 const (
@@ -84,15 +84,15 @@ func (n *Node) sweepFiles(ctx context.Context) {
 }
 
 // fileSettings must agree among members, since those of the leader apply.
-func (c Config) fileSettings() []settings.Setting {
+func (c Config) fileSettings() []service.Setting {
 	total := "the default"
 	if c.MaxFilesTotal != 0 {
 		total = eventlog.Size(c.MaxFilesTotal).String()
 	}
 
-	return []settings.Setting{
-		settings.Public("--max-file-size", eventlog.Size(c.MaxFileSize).String()),
-		settings.Public("--max-files-total", total),
-		settings.Public("--keep-files", eventlog.Duration(c.KeepFiles).String()),
+	return []service.Setting{
+		service.PublicSetting("--max-file-size", eventlog.Size(c.MaxFileSize).String()),
+		service.PublicSetting("--max-files-total", total),
+		service.PublicSetting("--keep-files", eventlog.Duration(c.KeepFiles).String()),
 	}
 }

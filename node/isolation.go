@@ -2,7 +2,7 @@ package node
 
 import (
 	"github.com/belfryhq/belfry/node/internal/isolation"
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 // watchIsolation sends executors and callers away while a member is cut off from its cluster. It begins when the NATS port
@@ -12,7 +12,7 @@ func (n *Node) watchIsolation() {
 		return
 	}
 
-	cfg := isolation.Config{Node: n.cfg.name(), State: n.isolation, View: n.clusterView, Beat: n.cfg.scaled(timers.NodeHeartbeat), Logger: n.cfg.Logger}
+	cfg := isolation.Config{Node: n.cfg.name(), State: n.isolation, View: n.clusterView, Beat: n.cfg.scaled(retry.NodeHeartbeat), Logger: n.cfg.Logger}
 	if n.broker != nil {
 		cfg.Server = n.broker
 		cfg.Ping = n.broker.Peers.Ping

@@ -9,7 +9,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/broker"
 	"github.com/belfryhq/belfry/node/health"
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/service"
 )
 
@@ -55,7 +55,7 @@ func (n *Node) startBroker(ctx context.Context) (err error) {
 	cfg := broker.Config{
 		Name: n.cfg.name(), Prefix: n.cfg.Prefix, Addr: n.cfg.NATSAddr, DontListen: n.cfg.DontListen, StoreDir: n.dir.Store(),
 		Executors: n.cfg.executorNames(), Logger: n.cfg.Logger,
-		PingEvery:   max(n.cfg.scaled(timers.ClientPing), n.cfg.ExecutorTimeout),
+		PingEvery:   max(n.cfg.scaled(retry.ClientPing), n.cfg.ExecutorTimeout),
 		Unsynced:    n.cfg.Cluster == nil && n.cfg.Restore != nil,
 		Logins:      n.logins,
 		AdmitPeer:   n.peerCheck(),

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/replica"
 	"github.com/belfryhq/belfry/node/retry"
@@ -90,7 +89,7 @@ func (c *candidate) quorum() quorum {
 func (c *candidate) watchShutdown(ctx context.Context) {
 	var lastStop time.Time
 	was := false
-	for retry.Sleep(ctx, c.cfg.scaled(timers.NodeHeartbeat)) {
+	for retry.Sleep(ctx, c.cfg.scaled(retry.NodeHeartbeat)) {
 		q := c.quorum()
 		if q.stopping > 0 {
 			lastStop = time.Now()

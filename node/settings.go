@@ -15,21 +15,21 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/settings"
+	"github.com/belfryhq/belfry/node/service"
 )
 
 // renewalWindow is how long a node that has read a certificate of another authority still agrees with members that have not.
 const renewalWindow = time.Hour
 
 // settings tells the other members how this node was started.
-func (n *Node) settings() settings.Member {
+func (n *Node) settings() service.MemberSettings {
 	dir, _ := filepath.Abs(n.cfg.DataDir) // the start has opened it
-	general := []settings.Setting{
-		settings.Public("--url", normalURL(n.cfg.URL)),
-		settings.Public("--executor-timeout", eventlog.Duration(n.cfg.ExecutorTimeout).String()),
+	general := []service.Setting{
+		service.PublicSetting("--url", normalURL(n.cfg.URL)),
+		service.PublicSetting("--executor-timeout", eventlog.Duration(n.cfg.ExecutorTimeout).String()),
 	}
 
-	return settings.Member{
+	return service.MemberSettings{
 		Started: api.ClusterSettings{Node: n.cfg.name(), DataDir: dir, Flags: n.cfg.Flags},
 		Shared:  slices.Concat(general, n.cert.settings(n.cfg.URL), n.loginSettings(), n.cfg.fileSettings()),
 	}
@@ -47,10 +47,10 @@ func normalURL(text string) string {
 }
 
 // loginSettings has an entry for each field of OIDCConfig.
-func (n *Node) loginSettings() []settings.Setting {
+func (n *Node) loginSettings() []service.Setting {
 	oidc := n.cfg.OIDC
 	if oidc == nil {
-		return []settings.Setting{settings.Private("--oidc-issuer", "")}
+		return []service.Setting{service.PrivateSetting("--oidc-issuer", "")}
 	}
 
 	// With the cluster key in the digest, a reader of the nodes' messages cannot test guesses.
@@ -58,15 +58,15 @@ func (n *Node) loginSettings() []settings.Setting {
 	secret.Write([]byte(oidc.Secret))
 
 	allowed := cmp.Or(oidc.Allowed, &OIDCAllowed{})
-	return []settings.Setting{
-		settings.Private("--oidc-issuer", oidc.Issuer),
-		settings.Private("--oidc-client", oidc.Client),
-		settings.Private("--oidc-secret-file", hex.EncodeToString(secret.Sum(nil))),
-		settings.Private("--oidc-role", string(cmp.Or(oidc.Role, eventlog.RoleNone))),
-		settings.Private("--oidc-trust-email", strconv.FormatBool(oidc.TrustEmail)),
-		settings.Private("--oidc-domain", asSet(strings.Fields(strings.ToLower(strings.Join(allowed.Domains, " "))))),
-		settings.Private("--oidc-group", asSet(allowed.Groups)),
-		settings.Private("--oidc-groups-claim", cmp.Or(oidc.GroupsClaim, "groups")),
+	return []service.Setting{
+		service.PrivateSetting("--oidc-issuer", oidc.Issuer),
+		service.PrivateSetting("--oidc-client", oidc.Client),
+		service.PrivateSetting("--oidc-secret-file", hex.EncodeToString(secret.Sum(nil))),
+		service.PrivateSetting("--oidc-role", string(cmp.Or(oidc.Role, eventlog.RoleNone))),
+		service.PrivateSetting("--oidc-trust-email", strconv.FormatBool(oidc.TrustEmail)),
+		service.PrivateSetting("--oidc-domain", asSet(strings.Fields(strings.ToLower(strings.Join(allowed.Domains, " "))))),
+		service.PrivateSetting("--oidc-group", asSet(allowed.Groups)),
+		service.PrivateSetting("--oidc-groups-claim", cmp.Or(oidc.GroupsClaim, "groups")),
 	}
 }
 
@@ -76,13 +76,13 @@ func asSet(list []string) string {
 }
 
 // settings describes the certificate to the other members. c may be nil. site is Config.URL.
-func (c *certificate) settings(site string) []settings.Setting {
+func (c *certificate) settings(site string) []service.Setting {
 	const name = "--tls-cert"
 	switch {
 	case c == nil:
-		return []settings.Setting{settings.Public(name, "no TLS")}
+		return []service.Setting{service.PublicSetting(name, "no TLS")}
 	case c.certFile == "":
-		return []settings.Setting{settings.Public(name, "Belfry's own certificate")}
+		return []service.Setting{service.PublicSetting(name, "Belfry's own certificate")}
 	}
 
 	leaf := c.get().Leaf
@@ -90,9 +90,9 @@ func (c *certificate) settings(site string) []settings.Setting {
 	if c.problem() != "" {
 		validity = "an expired one"
 	}
-	shared := []settings.Setting{
+	shared := []service.Setting{
 		{Name: name, Values: c.recentAuthorities(), Shown: fmt.Sprintf("one issued by %q", leaf.Issuer)},
-		settings.Public("the expiry of --tls-cert", validity),
+		service.PublicSetting("the expiry of --tls-cert", validity),
 	}
 
 	if u, err := url.Parse(site); err == nil && site != "" {
@@ -100,7 +100,7 @@ func (c *certificate) settings(site string) []settings.Setting {
 		if leaf.VerifyHostname(u.Hostname()) != nil {
 			names = "only other names"
 		}
-		shared = append(shared, settings.Public("whether --tls-cert is for "+strings.ToLower(u.Hostname()), names))
+		shared = append(shared, service.PublicSetting("whether --tls-cert is for "+strings.ToLower(u.Hostname()), names))
 	}
 	return shared
 }

@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/clusterkey"
-	"github.com/belfryhq/belfry/node/internal/settings"
+	"github.com/belfryhq/belfry/node/service"
 )
 
 func settingsProblems(a, b *Node) string {
-	return strings.Join(settings.Problems([]settings.Member{a.settings(), b.settings()}), "\n")
+	return strings.Join(service.SettingsProblems([]service.MemberSettings{a.settings(), b.settings()}), "\n")
 }
 
 // A new field of OIDCConfig fails this test until members compare it.

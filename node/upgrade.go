@@ -14,7 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/datadir"
 	"github.com/belfryhq/belfry/node/disk"
 	"github.com/belfryhq/belfry/node/internal/prepared"
-	"github.com/belfryhq/belfry/node/internal/progress"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 // preparationLogEvery is how often a preparation logs its progress.
@@ -44,7 +44,7 @@ func PrepareUpgrade(ctx context.Context, cfg Config) (seq uint64, err error) {
 		StreamDir: broker.StreamDir(dir.Store(), eventlog.Prefix(dir.Identity.Prefix).Stream()),
 		DiskSize:  disk.Size,
 		Logger:    log,
-		Progress: func(now progress.Estimate) {
+		Progress: func(now retry.Progress) {
 			if time.Since(logged) >= preparationLogEvery {
 				logged = time.Now()
 				log.Info("preparing the store", "step", now.Step(), "left", now.Left)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/envlist"
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 // Variable is the plain value of an environment variable. A Secret with the same name wins.
@@ -31,20 +31,20 @@ func (s *State) Variables() (all []*Variable) {
 // EnvNames returns the names in the env of a function, and the secrets and variables that its patterns match. Do not modify
 // the result.
 func (s *State) EnvNames(env []string) []string {
-	if envlist.AllRequired(env) { // each claim asks, so the usual case allocates nothing
+	if wire.IsAllRequiredEnv(env) { // each claim asks, so the usual case allocates nothing
 		return env
 	}
 
 	secrets := maps.Keys(s.definitions[eventlog.EntitySecret].byName)
 	variables := maps.Keys(s.definitions[eventlog.EntityVariable].byName)
-	return envlist.Expand(env, secrets, variables)
+	return wire.ExpandEnv(env, secrets, variables)
 }
 
 // withOptionalEnv returns a copy of an env with further entries, whose names become optional.
 func withOptionalEnv(entries, further []string) []string {
 	all := slices.Clone(entries)
 	for _, entry := range further {
-		if envlist.IsRequired(entry) {
+		if wire.IsRequiredEnv(entry) {
 			entry += "?"
 		}
 

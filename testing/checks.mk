@@ -48,7 +48,7 @@ RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKil
 SIMULATED := ./node/scheduler ./node/service ./testing/sim
 # UNRACED have few goroutines, or test Python code.
 UNRACED := ./cli/... ./node/itemfile ./eventlog/blocks ./eventlog/check/... ./projection \
-	./exec/address ./exec/ansi ./exec/credential ./exec/lock ./exec/python/shim ./exec/script ./exec/wire ./exec/workflows \
+	./exec/credential ./exec/ansi ./exec/credential ./exec/lock ./exec/python/shim ./exec/script ./exec/wire ./exec/workflows \
 	./node/access ./node/api ./node/command/... ./node/hook ./node/judge ./node/manual ./node/membership/boltfile ./node/query \
 	./node/record ./node/retry ./node/scheduler/fair ./node/template ./node/internal/docs ./node/internal/ledger ./node/internal/signature \
 	./testing/arch ./testing/compat ./testing/property ./testing/reference \

@@ -1,4 +1,4 @@
-// Package credential gives each executor the key with which it logs in at a node.
+// Package credential gives each executor the key with which it logs in at a node, and keeps passwords out of shown addresses.
 //
 //	<data>/executors.key ── 32 bytes ── HKDF(name) ──▶ the NKey of the executor with that name
 //

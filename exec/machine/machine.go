@@ -3,12 +3,10 @@ package machine
 
 import (
 	"os"
-
-	"github.com/belfryhq/belfry/exec/internal/resources"
 )
 
 // Memory returns the memory that this process and its children may use: that of the machine, or the smallest limit
 // of their control groups.
 func Memory() int64 {
-	return resources.ReadMemory(os.DirFS("/")).Total
+	return ReadMemory(os.DirFS("/")).Total
 }

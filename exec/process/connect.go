@@ -12,7 +12,6 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/exec/logging"
 )
@@ -94,11 +93,11 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 		nats.ReconnectBufSize(bufferBytesMax),
 		nats.DisconnectErrHandler(func(nc *nats.Conn, err error) {
 			if !nc.IsClosed() && err != nil {
-				log.WarnContext(logging.Alarm("node"), "the node does not answer: runs go on, and the connection is tried again", "addr", address.Shown(cfg.URL), "error", err)
+				log.WarnContext(logging.Alarm("node"), "the node does not answer: runs go on, and the connection is tried again", "addr", credential.ShownAddresses(cfg.URL), "error", err)
 			}
 		}),
 		nats.ReconnectHandler(func(nc *nats.Conn) {
-			log.InfoContext(logging.State("node"), "the node answers again", "addr", address.Shown(nc.ConnectedUrl()))
+			log.InfoContext(logging.State("node"), "the node answers again", "addr", credential.ShownAddresses(nc.ConnectedUrl()))
 		}),
 		nats.ErrorHandler(func(_ *nats.Conn, sub *nats.Subscription, err error) {
 			if errors.Is(err, nats.ErrAuthorization) {
@@ -112,7 +111,7 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 		}),
 	}, login...)
 	if !cfg.External {
-		options = append(options, address.KeepDiscovered)
+		options = append(options, credential.KeepDiscovered)
 	}
 
 	for n := 1; ; n++ {
@@ -120,17 +119,17 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 		switch {
 		case err == nil:
 			if n > 1 {
-				log.InfoContext(logging.State("node"), "the node answers", "addr", address.Shown(nc.ConnectedUrl()))
+				log.InfoContext(logging.State("node"), "the node answers", "addr", credential.ShownAddresses(nc.ConnectedUrl()))
 			}
 			return nc, nil
 		case errors.Is(err, nats.ErrAuthorization):
 			return nil, unauthorized(cfg)
 		case untrusted(err) && !cfg.External:
-			return nil, fmt.Errorf("the node at %s cannot be verified (%w): copy its %s beside %s; if it has --tls-cert, delete that copy, use a name in its certificate, and name a private certificate authority in SSL_CERT_FILE", address.Shown(cfg.URL), err, credential.CertificateFile, cfg.Credentials)
+			return nil, fmt.Errorf("the node at %s cannot be verified (%w): copy its %s beside %s; if it has --tls-cert, delete that copy, use a name in its certificate, and name a private certificate authority in SSL_CERT_FILE", credential.ShownAddresses(cfg.URL), err, credential.CertificateFile, cfg.Credentials)
 		case !unreachable(err):
-			return nil, fmt.Errorf("cannot connect to %s: %w: check --nats", address.Shown(cfg.URL), address.Failure(err))
+			return nil, fmt.Errorf("cannot connect to %s: %w: check --nats", credential.ShownAddresses(cfg.URL), credential.ConnectError(err))
 		case n == 1:
-			log.WarnContext(logging.Alarm("node"), "no node answers yet, and the connection is tried again: start a node, or name another with --nats", "addr", address.Shown(cfg.URL), "error", err)
+			log.WarnContext(logging.Alarm("node"), "no node answers yet, and the connection is tried again: start a node, or name another with --nats", "addr", credential.ShownAddresses(cfg.URL), "error", err)
 		}
 		select {
 		case <-time.After(backoff(n)):
@@ -142,10 +141,10 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 
 func unauthorized(cfg Config) error {
 	if cfg.External {
-		return fmt.Errorf("NATS at %s refuses executor %s: give other credentials in the URL of --nats or with --nats-creds", address.Shown(cfg.URL), cfg.Executor.Name)
+		return fmt.Errorf("NATS at %s refuses executor %s: give other credentials in the URL of --nats or with --nats-creds", credential.ShownAddresses(cfg.URL), cfg.Executor.Name)
 	}
 	return fmt.Errorf("the node at %s refuses executor %s: give the %s of its data directory with --credentials, and a --name that is not the node's own",
-		address.Shown(cfg.URL), cfg.Executor.Name, credential.File)
+		credential.ShownAddresses(cfg.URL), cfg.Executor.Name, credential.File)
 }
 
 // unreachable says whether a retry may help. That includes a server that accepts the connection but

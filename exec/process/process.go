@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec"
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/exec/lifecycle"
 )
 
@@ -75,7 +75,7 @@ func (p *Process) Start(ctx context.Context) error {
 	p.readiness.follow(executor.Ready)
 
 	cfg := p.cfg.Executor
-	p.ready = fmt.Sprintf("name=%s %s python=%s nats=%s", cfg.Name, offer, runtime.Version(), address.Shown(nc.ConnectedUrl()))
+	p.ready = fmt.Sprintf("name=%s %s python=%s nats=%s", cfg.Name, offer, runtime.Version(), credential.ShownAddresses(nc.ConnectedUrl()))
 
 	// 4. End if another executor takes the name. This can happen after a node has restarted, if the other executor's
 	// heartbeat reaches it first.

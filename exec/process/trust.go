@@ -12,7 +12,6 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/exec/credential"
 )
 
@@ -64,9 +63,9 @@ func readFingerprint(path string) (string, error) {
 
 // isLoopback tells whether all addresses of a list are on this machine.
 func isLoopback(addresses string) bool {
-	for addr := range strings.SplitSeq(address.Shown(addresses), ",") {
+	for addr := range strings.SplitSeq(credential.ShownAddresses(addresses), ",") {
 		u, err := url.Parse("nats://" + strings.TrimPrefix(addr, "nats://"))
-		if err != nil || !address.IsLoopback(u.Hostname()) {
+		if err != nil || !credential.IsLoopback(u.Hostname()) {
 			return false
 		}
 	}

@@ -3,12 +3,12 @@ package python
 import (
 	"time"
 
-	measure "github.com/belfryhq/belfry/exec/internal/resources"
+	measure "github.com/belfryhq/belfry/exec/machine"
 )
 
 // FakeFreeMemory puts the runtime on a machine of 1 GiB. Call it before the first run.
 func (r *Runtime) FakeFreeMemory(free func() int64) {
-	r.memory.read = func() measure.Memory { return measure.Memory{Total: 1 << 30, Headroom: free()} }
+	r.memory.read = func() measure.MemoryUse { return measure.MemoryUse{Total: 1 << 30, Headroom: free()} }
 }
 
 // ForgetWorkers ends all workers of an idle runtime, so that it is like a new one.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	measure "github.com/belfryhq/belfry/exec/internal/resources"
+	measure "github.com/belfryhq/belfry/exec/machine"
 )
 
 const (
@@ -37,7 +37,7 @@ const (
 // is gone too, and stops a run only if the runs have taken most of that half. It acts earlier if the rest would not
 // last for stopTime.
 type memoryGuard struct {
-	read      func() measure.Memory
+	read      func() measure.MemoryUse
 	now       func() time.Time
 	evictIdle func()
 	woken     chan struct{} // gets a value when a run begins
@@ -70,7 +70,7 @@ func (s *shortage) urgent(free int64, now time.Time) bool {
 func startMemoryGuard(evictIdle func()) *memoryGuard {
 	closed := make(chan struct{})
 	g := &memoryGuard{
-		read:      func() measure.Memory { return measure.ReadMemory(os.DirFS("/")) },
+		read:      func() measure.MemoryUse { return measure.ReadMemory(os.DirFS("/")) },
 		now:       time.Now,
 		evictIdle: evictIdle,
 		woken:     make(chan struct{}, 1),
@@ -134,7 +134,7 @@ func (g *memoryGuard) awaitRun() bool {
 	}
 }
 
-func (g *memoryGuard) look(memory measure.Memory) {
+func (g *memoryGuard) look(memory measure.MemoryUse) {
 	now := g.now()
 	free := memory.Headroom
 	short := min(max(memory.Total/shortPart, shortBytesMin), shortBytesMax)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/exec/envlist"
 	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
 )
@@ -28,14 +27,14 @@ func (v *variables) storedFor(entries []string, sent []wire.Secret) (secrets, pl
 	}
 
 	for _, entry := range entries {
-		if _, stored := byName[entry]; envlist.IsRequired(entry) && !stored && !v.has(entry) {
+		if _, stored := byName[entry]; wire.IsRequiredEnv(entry) && !stored && !v.has(entry) {
 			return "", "", &wire.Error{Type: errorEnv, Message: "the function needs the variable " + entry +
 				", which this executor does not have: set it as a secret or a variable; or add it to its --env-file, or --secrets-file, then run belfry cluster reload"}
 		}
 	}
 
 	var secretText, plainText []byte
-	for _, name := range envlist.Expand(entries, maps.Keys(byName)) {
+	for _, name := range wire.ExpandEnv(entries, maps.Keys(byName)) {
 		value, stored := byName[name]
 		switch {
 		case !stored || v.has(name):
@@ -66,7 +65,7 @@ func (v *variables) has(name string) bool {
 
 // namesFor returns the names that the env of a function asks of the executor's own files.
 func (v *variables) namesFor(entries []string) []string {
-	return envlist.Expand(entries, maps.Keys(v.env), maps.Keys(v.secrets))
+	return wire.ExpandEnv(entries, maps.Keys(v.env), maps.Keys(v.secrets))
 }
 
 // all yields each name with its value.

@@ -5,7 +5,6 @@ package access
 import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -63,7 +62,7 @@ func (r Request) operation() string { return string(r.Entity) + "." + r.Verb }
 
 // operates reports whether the request leaves code and data as they are.
 func (r Request) operates() bool {
-	return r.Edit == nil && api.OperationOf(r.operation()).Has(trait.Operates)
+	return r.Edit == nil && api.OperationOf(r.operation()).Has(api.TraitOperates)
 }
 
 // allowedFor reports whether a caller may make the request for a user of For.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -35,10 +34,10 @@ func (r Role) May(verb string) bool {
 	switch r {
 	case Auditor:
 		operation := api.OperationOf(verb)
-		onlyReads := operation.Has(api.TraitRead) && !operation.Has(trait.RunsCode)
+		onlyReads := operation.Has(api.TraitRead) && !operation.Has(api.TraitRunsCode)
 		return least <= Viewer || least <= Editor && onlyReads
 	case Operator:
-		return Auditor.May(verb) || api.OperationOf(verb).Has(trait.Operates)
+		return Auditor.May(verb) || api.OperationOf(verb).Has(api.TraitOperates)
 	case Maintainer:
 		return least <= Editor
 	default:

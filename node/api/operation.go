@@ -17,8 +17,7 @@ type Operation struct {
 	Fields FieldRules
 	// Role is the lowest role that may call it: none, viewer, sender, editor or superuser. The rights of auditors, operators
 	// and maintainers follow from it and from Traits: see package access.
-	Role string
-	// Traits may have bits without a name in this package: test them with Has.
+	Role   string
 	Traits Trait
 	// Doc says in one sentence what it does.
 	Doc string
@@ -31,27 +30,6 @@ type FieldRules struct {
 	Unused             []string // the operation refuses or ignores them
 	NotNull            []string // they may be absent, but not null
 }
-
-// Trait is a property of an operation, or a set of them.
-type Trait uint32
-
-// The traits of operations.
-const (
-	// TraitRead changes nothing, so it needs no request id.
-	TraitRead Trait = 1 << iota
-	// TraitByName takes the name of a record in the field id.
-	TraitByName
-	// TraitByKey takes the field key in place of id.
-	TraitByKey
-	// TraitWaits takes the field wait, and may delay its response for that long.
-	TraitWaits
-	// TraitDryRun takes the field dry_run, and then stores nothing.
-	TraitDryRun
-	// TraitPaged returns a list in pages. The field next of a response is the cursor of the next request.
-	TraitPaged
-	// TraitBulk changes all records that its filters select. It refuses an empty filter.
-	TraitBulk
-)
 
 // Operations lists all operations of this version, grouped by entity.
 func Operations() []Operation { return slices.Clone(operations) }

@@ -2,8 +2,6 @@ package api
 
 import (
 	"github.com/go-json-experiment/json/jsontext"
-
-	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
 // Short names for the table: roles, traits, and the usual sets of traits.
@@ -20,19 +18,19 @@ const (
 	waits  = TraitWaits
 	dryRun = TraitDryRun
 
-	operates = trait.Operates
-	scoped   = trait.Scoped
+	operates = TraitOperates
+	scoped   = TraitScoped
 
-	scan    = read | trait.Large
+	scan    = read | TraitLarge
 	list    = scan | TraitPaged
-	planned = dryRun | trait.Planned
-	bulk    = TraitBulk | dryRun | trait.Slow
+	planned = dryRun | TraitPlanned
+	bulk    = TraitBulk | dryRun | TraitSlow
 )
 
 // operations is the one table of the API. To add an operation, add its row here and its handler to node/service. Then run
 // make generate.
 var operations = []Operation{
-	row[FunctionInput, Function]("function.create", editor, planned|trait.ChecksCode,
+	row[FunctionInput, Function]("function.create", editor, planned|TraitChecksCode,
 		"Checks Python code, and stores it as a function.").
 		requires("name"),
 	row[Get, Function]("function.get", viewer, read|byName,
@@ -41,7 +39,7 @@ var operations = []Operation{
 		"Returns a page of functions, newest first."),
 	row[NamedList, Counted]("function.count", viewer, scan,
 		"Counts the functions that function.list would return."),
-	row[FunctionInput, Function]("function.update", editor, byName|planned|trait.ChecksCode,
+	row[FunctionInput, Function]("function.update", editor, byName|planned|TraitChecksCode,
 		"Changes the given fields of a function; new code becomes a new version.").
 		notNull("name", "code"),
 	row[plannedDelete, Deleted]("function.delete", editor, byName|planned,
@@ -52,17 +50,17 @@ var operations = []Operation{
 		"Returns the runs, failures and durations of each function, in a period and in the one before."),
 	row[VersionsInput, FunctionVersions]("function.versions", editor, list|byName,
 		"Returns a page of the versions of a function's code, oldest first."),
-	row[Call, Run]("function.run", editor, byName|waits|trait.LateName|scoped,
+	row[Call, Run]("function.run", editor, byName|waits|TraitLateName|scoped,
 		"Runs a function now.").
 		without("once", "keep_steps", "restart", "repeat", "run_as"),
-	row[DraftRun, Run]("function.run_draft", editor, byName|waits|trait.ChecksCode,
+	row[DraftRun, Run]("function.run_draft", editor, byName|waits|TraitChecksCode,
 		"Runs unsaved code once with the settings of a function, whose saved version stays live."),
 	row[ParametersInput, FunctionParameters]("function.parameters", editor, read,
 		"Returns the parameters of code, without running or storing it.").
 		optional("code"),
 	row[TemplatesInput, FunctionTemplates]("function.templates", editor, read,
 		"Returns the templates of functions that send notifications."),
-	row[LockInput, Locked]("function.lock", editor, read|trait.RunsCode,
+	row[LockInput, Locked]("function.lock", editor, read|TraitRunsCode,
 		"Resolves the dependencies of code, and returns the lock without storing it.").
 		optional("code"),
 	row[Pause, Function]("function.pause", editor, byName|operates,
@@ -110,7 +108,7 @@ var operations = []Operation{
 		requires("name"),
 	row[ItemsInput, ItemResults]("item.create_many", editor, scoped,
 		"Schedules many items, and returns a record or an error for each."),
-	row[Upload, Uploaded]("item.upload", editor, trait.Slow|scoped,
+	row[Upload, Uploaded]("item.upload", editor, TraitSlow|scoped,
 		"Stores a part of a value that is too large for the data of an item."),
 	row[ItemGet, Item]("item.get", viewer, read|byName|byKey|waits|scoped,
 		"Returns an item, or waits for its end."),
@@ -122,7 +120,7 @@ var operations = []Operation{
 	row[ItemList, Counted]("item.count", viewer, scan|scoped,
 		"Counts the items that item.list would return.").
 		without("brief"),
-	row[ItemInput, Item]("item.update", editor, byName|byKey|trait.WholeRecord,
+	row[ItemInput, Item]("item.update", editor, byName|byKey|TraitWholeRecord,
 		"Changes the given fields of a queued item.").
 		notNull("name", "run_date_time").without("again", "rule"), // it refuses the rule as a response has it
 	row[UpdateMany, UpdatedMany]("item.update_many", editor, bulk,
@@ -215,7 +213,7 @@ var operations = []Operation{
 	row[plannedDelete, Deleted]("calendar.delete", editor, byName|planned,
 		"Deletes a calendar that is not in use."),
 
-	row[SecretSet, Secret]("secret.set", editor, trait.Slow|trait.Confidential,
+	row[SecretSet, Secret]("secret.set", editor, TraitSlow|TraitConfidential,
 		"Encrypts and stores the value of a secret, for the functions and webhooks that name it."),
 	row[ReadInput, Secrets]("secret.list", editor, read,
 		"Lists the secrets, without their values."),
@@ -224,7 +222,7 @@ var operations = []Operation{
 		optional("id"),
 	row[SecretDelete, Deleted]("secret.delete", editor, 0,
 		"Deletes a secret."),
-	row[SecretRekey, RekeyProgress]("secret.rekey", superuser, trait.Slow,
+	row[SecretRekey, RekeyProgress]("secret.rekey", superuser, TraitSlow,
 		"Encrypts a portion of the secrets and stored results with the first key of secrets.key."),
 
 	row[VariableSet, StoredVariable]("variable.set", editor, 0,
@@ -248,7 +246,7 @@ var operations = []Operation{
 		notNull("name", "steps"),
 	row[plannedDelete, Deleted]("automation.delete", editor, byName|planned,
 		"Deletes an automation that is not in use."),
-	row[Call, Run]("automation.run", editor, byName|waits|trait.LateName,
+	row[Call, Run]("automation.run", editor, byName|waits|TraitLateName,
 		"Runs an automation now.").
 		without("once", "keep_steps", "restart", "repeat", "run_as"),
 
@@ -264,10 +262,10 @@ var operations = []Operation{
 	row[UserInput, User]("user.update", superuser, 0,
 		"Changes the given fields of a user.").
 		requires("id").without("restore"),
-	row[UserDelete, UserDeleted]("user.delete", superuser, dryRun|trait.Slow,
+	row[UserDelete, UserDeleted]("user.delete", superuser, dryRun|TraitSlow,
 		"Deletes a user that is not in use, or first hands their work over to another user.").
 		requires("id").notNull("hand_over_to"),
-	row[TokenCreate, NewTokenInfo]("user.token_create", none, trait.GivesLogin|trait.Slow,
+	row[TokenCreate, NewTokenInfo]("user.token_create", none, TraitGivesLogin|TraitSlow,
 		"Creates a token; only this response shows it.").
 		notNull("only", "functions"),
 	row[TokenList, Tokens]("user.token_list", none, read,
@@ -275,14 +273,14 @@ var operations = []Operation{
 	row[TokenDelete, Deleted]("user.token_delete", none, 0,
 		"Revokes one token of a user, or all of them.").
 		notNull("id"),
-	row[LinkCreate, Link]("user.link", none, trait.GivesLogin,
+	row[LinkCreate, Link]("user.link", none, TraitGivesLogin,
 		"Creates a link that logs a user in to the web UI once."),
 	row[SetRole, SetRole]("user.set_role", superuser, 0,
 		"Sets the role of a user.").
 		without("note"),
 	row[RoleList, Roles]("user.roles", viewer, read,
 		"Returns the roles of users."),
-	row[IdentityLink, IdentityChange]("user.identity_link", superuser, trait.GivesLogin,
+	row[IdentityLink, IdentityChange]("user.identity_link", superuser, TraitGivesLogin,
 		"Lets a single sign-on account log in as an existing user."),
 	row[IdentityList, Identities]("user.identity_list", superuser, read,
 		"Lists the single sign-on accounts, each with the user that it logs in as."),
@@ -332,9 +330,9 @@ var operations = []Operation{
 	row[CancelRuns, CanceledMany]("run.cancel_many", editor, bulk|operates|scoped,
 		"Cancels all unfinished runs that match the filters.").
 		without("brief", "order"),
-	row[Signal, Run]("run.signal", sender, byName|byKey|trait.ItemID|trait.Signals,
+	row[Signal, Run]("run.signal", sender, byName|byKey|TraitItemID|TraitSignals,
 		"Sends a signal, such as an approval, to an unfinished run; an approver needs no role to send it by id."),
-	row[Skip, Run]("run.skip", editor, byName|byKey|trait.ItemID|operates,
+	row[Skip, Run]("run.skip", editor, byName|byKey|TraitItemID|operates,
 		"Ends the current wait of a run early."),
 	row[Call, Run]("run.retry", editor, byName|byKey|waits|operates,
 		"Reruns a run that has ended, as a new run.").
@@ -345,12 +343,12 @@ var operations = []Operation{
 
 	row[Message, Sent]("message.send", sender, 0,
 		"Sends a message to the rules, and returns what they did."),
-	row[Messages, SentMany]("message.send_many", sender, trait.Slow,
+	row[Messages, SentMany]("message.send_many", sender, TraitSlow,
 		"Sends many messages in order, and returns a result for each."),
 	row[UnmatchedInput, Unmatched]("message.unmatched", editor, read,
 		"Returns the subjects of recent messages that matched no rule."),
 
-	row[Deploy, Deployed]("project.deploy", editor, dryRun|trait.Slow,
+	row[Deploy, Deployed]("project.deploy", editor, dryRun|TraitSlow,
 		"Stores several changes of a project in one commit: all of them, or none."),
 
 	row[AuditEvents, AuditPage]("audit.events", editor, list,
@@ -368,7 +366,7 @@ var operations = []Operation{
 	row[struct{}, HistoryErasing]("history.cut", superuser, 0,
 		"Prunes all history up to now, and erases it from the disks."),
 
-	row[ReadInput, ClusterStatus]("cluster.status", viewer, read|trait.Leaderless,
+	row[ReadInput, ClusterStatus]("cluster.status", viewer, read|TraitLeaderless,
 		"Returns the nodes, executors, size limits and problems of the cluster."),
 	row[ExecutorsInput, Executors]("cluster.executors", viewer, scan,
 		"Returns the executors, each with the runs that it executes now, the longest first."),
@@ -376,7 +374,7 @@ var operations = []Operation{
 		"Returns the flags of a member whose settings most members share, without secrets."),
 	row[ClusterRemove, Removal]("cluster.remove", superuser, 0,
 		"Removes a node from the cluster, and returns the progress."),
-	row[ClusterTransfer, Transferred]("cluster.transfer", superuser, trait.Slow|trait.Elects,
+	row[ClusterTransfer, Transferred]("cluster.transfer", superuser, TraitSlow|TraitElects,
 		"Makes another node the leader."),
 	row[ClusterDrain, Drains]("cluster.drain", superuser, 0,
 		"Stops new runs on a node, an executor or the whole cluster, or undoes that."),
@@ -384,7 +382,7 @@ var operations = []Operation{
 		"Returns the drains, and the runs for which they still wait."),
 	row[ClusterResume, Resumed]("cluster.resume", superuser, 0,
 		"Ends the recovery mode that follows a restore."),
-	row[ClusterReload, Reloaded]("cluster.reload", superuser, waits|trait.Slow,
+	row[ClusterReload, Reloaded]("cluster.reload", superuser, waits|TraitSlow,
 		"Makes all nodes and executors read their secrets again."),
 	row[Backup, Backup]("cluster.backup", superuser, read,
 		"Sends a stream to a NATS inbox, as a part of a backup.").

@@ -17,7 +17,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/backup"
-	"github.com/belfryhq/belfry/node/internal/chunkseal"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -33,7 +33,7 @@ func (s *streams) external(batchBytes int, between func()) backup.Source {
 	return func(ctx context.Context, kind string, to io.Writer) (saved api.SavedStream, err error) {
 		subject, err := sender.Offer(api.Admin, kind)
 		for err == nil {
-			key := chunkseal.NewKey()
+			key := httpwire.NewChunkKey()
 			var m *nats.Msg
 			if m, err = s.nc.RequestWithContext(ctx, subject, key); err != nil {
 				break
@@ -42,7 +42,7 @@ func (s *streams) external(batchBytes int, between func()) backup.Source {
 				err = json.Unmarshal(m.Data, &saved)
 				break
 			}
-			_, err = to.Write(must[[]byte](s.t)(chunkseal.Open(key, m.Data)))
+			_, err = to.Write(must[[]byte](s.t)(httpwire.OpenChunk(key, m.Data)))
 			between()
 		}
 		if saved.Error != "" {

@@ -12,7 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/chunkseal"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 )
 
 const (
@@ -78,7 +78,7 @@ func (t *transfer) respondSealed(chunk []byte) error {
 		return err
 	}
 
-	sealed, err := chunkseal.Seal(request.Data, chunk)
+	sealed, err := httpwire.SealChunk(request.Data, chunk)
 	if err != nil {
 		t.refused = request
 		return err

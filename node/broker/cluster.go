@@ -8,7 +8,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 // Cluster makes a server one of several. It makes no difference to which one a client connects:
@@ -46,7 +46,7 @@ func applyCluster(c *Cluster, opts *server.Options) error {
 		Name: clusterName, Host: host, Port: port,
 		Username: clusterUser, Password: c.Password,
 		TLSConfig: c.TLS, TLSTimeout: handshakeTimeout.Seconds(),
-		PingInterval: timers.RoutePing, MaxPingsOut: timers.RoutePingsMax,
+		PingInterval: retry.RoutePing, MaxPingsOut: retry.RoutePingsMax,
 	}
 	if c.Advertise != "" {
 		opts.Cluster.Advertise = net.JoinHostPort(c.Advertise, strconv.Itoa(port))

@@ -18,7 +18,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/belfryhq/belfry/exec/credential"
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -297,8 +297,8 @@ func TestASilentServerIsDisconnected(t *testing.T) {
 	conn := must(net.Dial("tcp", b.cfg.Cluster.Addr))(t)
 	defer func() { _ = conn.Close() }()
 	received := introduce(t, conn, url.UserPassword(clusterUser, "secret"))
-	if took := time.Since(began); took < timers.RoutePing || !strings.Contains(received, "PING") {
-		t.Errorf("disconnected after %s, want at least %s, and a PING before; received %s", took, timers.RoutePing, received)
+	if took := time.Since(began); took < retry.RoutePing || !strings.Contains(received, "PING") {
+		t.Errorf("disconnected after %s, want at least %s, and a PING before; received %s", took, retry.RoutePing, received)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/credential"
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 // Config describes an embedded server. The node that fills it in checks names and addresses.
@@ -62,7 +62,7 @@ const defaultPrefix = "belfry"
 func (c Config) WithDefaults() Config {
 	c.Name, c.Prefix = cmp.Or(c.Name, "belfry"), cmp.Or(c.Prefix, defaultPrefix)
 	c.Addr = cmp.Or(c.Addr, "127.0.0.1:4222")
-	c.PingEvery = cmp.Or(c.PingEvery, timers.ClientPing)
+	c.PingEvery = cmp.Or(c.PingEvery, retry.ClientPing)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Logins == nil {
 		c.Logins = noLogins{}

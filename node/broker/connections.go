@@ -8,7 +8,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/exec/logging"
 )
 
@@ -35,7 +35,7 @@ func (c *connections) connect(url, name, inbox string, log *slog.Logger, options
 			}
 		}),
 		nats.ReconnectHandler(func(nc *nats.Conn) {
-			log.InfoContext(logging.State("NATS "+name), "the connection to NATS is back", "conn", name, "server", address.Shown(nc.ConnectedUrl()))
+			log.InfoContext(logging.State("NATS "+name), "the connection to NATS is back", "conn", name, "server", credential.ShownAddresses(nc.ConnectedUrl()))
 		}),
 		nats.ClosedHandler(func(nc *nats.Conn) { c.open.Delete(nc) }),
 	)...)

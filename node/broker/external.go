@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/retry"
 )
 
@@ -37,7 +37,7 @@ func (c ExternalConfig) Validate() error {
 	for _, one := range strings.Split(c.URL, ",") {
 		u, err := url.Parse(strings.TrimSpace(one))
 		if err != nil || u.Host == "" {
-			return fmt.Errorf("--nats %s is not an address: write nats://host:port, or several separated by commas", address.Shown(c.URL))
+			return fmt.Errorf("--nats %s is not an address: write nats://host:port, or several separated by commas", credential.ShownAddresses(c.URL))
 		}
 	}
 	if c.Replicas != 0 && c.Replicas != 1 && c.Replicas != 3 && c.Replicas != 5 {
@@ -198,7 +198,7 @@ func (e *External) Replicas() int { return e.replicas }
 func (e *External) MaxStore() int64 { return e.maxStore }
 
 // ClientURL returns the address of the NATS, without users and passwords.
-func (e *External) ClientURL() string { return address.Shown(e.cfg.URL) }
+func (e *External) ClientURL() string { return credential.ShownAddresses(e.cfg.URL) }
 
 // Stop closes all connections.
 func (e *External) Stop() { e.conns.closeAll() }

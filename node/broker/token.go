@@ -8,7 +8,6 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/grant"
 )
 
 // Logins knows the tokens of callers: a *login.Gate.
@@ -26,7 +25,7 @@ type Logins interface {
 
 // granter is a Logins that describes the rights of a connection in full, as a *login.Gate does.
 type granter interface {
-	GrantConnection(named, token string, end func()) (rights grant.Connection, stop func(), err error)
+	GrantConnection(named, token string, end func()) (rights Grant, stop func(), err error)
 }
 
 // noLogins are those of a server without a node, as during a restore. It is open, and knows no tokens.
@@ -79,13 +78,13 @@ func (t *tokens) admit(srv *server.Server, c server.ClientAuthentication, from s
 	return identity{account: accountCallers, permissions: userPermissions(t.prefix, rights)}, true
 }
 
-func (t *tokens) rightsOf(named, token string, end func()) (grant.Connection, func(), error) {
+func (t *tokens) rightsOf(named, token string, end func()) (Grant, func(), error) {
 	if logins, ok := t.logins.(granter); ok {
 		return logins.GrantConnection(named, token, end)
 	}
 
 	user, readsEvents, stop, err := t.logins.AdmitConnection(named, token, end)
-	return grant.Connection{User: user, Inbox: api.InboxPrefix(user), Feed: readsEvents, Server: readsEvents}, stop, err
+	return Grant{User: user, Inbox: api.InboxPrefix(user), Feed: readsEvents, Server: readsEvents}, stop, err
 }
 
 // keep keeps the watch of a connection. The server does not tell when a connection ends, so keep looks now and then.
@@ -108,7 +107,7 @@ func (t *tokens) keep(srv *server.Server, id uint64, stop func()) {
 }
 
 // userPermissions are those of a caller with a token.
-func userPermissions(p string, rights grant.Connection) *server.Permissions {
+func userPermissions(p string, rights Grant) *server.Permissions {
 	publish := &server.SubjectPermission{Allow: requestSubjects(p, rights)}
 	if rights.Server {
 		publish.Allow = append(publish.Allow, answeredByNATS(p)...)
@@ -125,7 +124,7 @@ func userPermissions(p string, rights grant.Connection) *server.Permissions {
 }
 
 // requestSubjects returns the subjects of the API on which a caller may publish.
-func requestSubjects(p string, rights grant.Connection) (subjects []string) {
+func requestSubjects(p string, rights Grant) (subjects []string) {
 	own := p + ".api." + rights.User + "."
 	if rights.Only == nil {
 		return []string{own + ">"}

@@ -4,8 +4,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"github.com/belfryhq/belfry/node/internal/grant"
 )
 
 // A test of the program tries each row as each role.
@@ -14,7 +12,7 @@ func TestEachSubjectOfACallerHasARowInTheManual(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	most := userPermissions("belfry", grant.Connection{User: "USER", Inbox: "_INBOX_USER", Feed: true, Server: true})
+	most := userPermissions("belfry", Grant{User: "USER", Inbox: "_INBOX_USER", Feed: true, Server: true})
 	for action, subjects := range map[string][]string{"publish": most.Publish.Allow, "subscribe": most.Subscribe.Allow} {
 		for _, subject := range subjects {
 			if !strings.Contains(string(manual), "\n| `"+action+" "+subject+"` |") {

@@ -13,7 +13,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/newfield"
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 // Limits of retries.
@@ -165,7 +165,7 @@ func sendWithRetries[R any](ctx context.Context, t transport, q outgoing, send f
 		}
 
 		overdue := time.Since(started) > leaderlessMax+q.wait
-		inFailover := q.hasStandby && time.Since(started) < timers.ClientRetry
+		inFailover := q.hasStandby && time.Since(started) < retry.ClientRetry
 		enough := t.givesUp(failures{unavailable: unavailable, unknown: unknown, overdue: overdue, patient: patient || inFailover})
 		tooLate := q.mayBeStored && time.Since(started) > repeatMax
 		if enough || tooLate || httpwire.NoRetry(ctx) || !sleep(ctx, pause) {

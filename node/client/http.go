@@ -16,7 +16,6 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/tracecontext"
 )
 
 // httpRequestsMax bounds the concurrent requests of a client, since each takes a connection, and nginx has 512 by default.
@@ -138,7 +137,7 @@ func (t *httpTransport) post(ctx context.Context, server *httpServer, q outgoing
 	if q.id != "" {
 		request.Header.Set(api.HeaderRequestID, q.id)
 	}
-	tracecontext.Write(request.Header, tracecontext.From(ctx))
+	httpwire.WriteTrace(request.Header, httpwire.TraceFrom(ctx))
 
 	response, err := server.conns.RoundTrip(request)
 	if err != nil && !connected.Load() {

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -78,7 +77,7 @@ func parseHTTPURL(cfg Config, text string) (*url.URL, error) {
 		return nil, api.Errorf(api.Invalid, "", "%s is in a list of HTTP addresses: give only addresses of NATS, or only of HTTP", target)
 	case cfg.Fingerprint != "":
 		return nil, api.Errorf(api.Invalid, "fingerprint", "%s does not encrypt, so it has no fingerprint: write https://, or leave out the fingerprint", target)
-	case cfg.Token != "" && !cfg.AllowUnencrypted && !address.IsLoopback(target.Hostname()):
+	case cfg.Token != "" && !cfg.AllowUnencrypted && !credential.IsLoopback(target.Hostname()):
 		return nil, api.Errorf(api.Invalid, "", "%s does not encrypt, so the token was not sent: write https://, or accept that with --allow-unencrypted or Config.AllowUnencrypted", target)
 	}
 	return target, nil

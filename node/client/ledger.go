@@ -26,5 +26,5 @@ func (c *Client) ExportLedger(ctx context.Context, in api.TriggerLedger, w io.Wr
 	if in.Limit == nil {
 		in.Limit = new(exportPageRows)
 	}
-	return ledgercsv.Write(w, Pages[api.Ledger](ctx, c, "trigger.ledger", in))
+	return ledgercsv.WriteLedger(w, Pages[api.Ledger](ctx, c, "trigger.ledger", in))
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/address"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -97,7 +96,7 @@ func isRemote(server string) bool {
 		server = "nats://" + server
 	}
 	u, err := url.Parse(server)
-	return err != nil || u.Host != "" && !address.IsLoopback(u.Hostname())
+	return err != nil || u.Host != "" && !credential.IsLoopback(u.Hostname())
 }
 
 // stayOnLoopback keeps an unencrypted connection on this machine. A server announces the other servers of its cluster,
@@ -141,7 +140,7 @@ func (e *UnknownCertificateError) Unwrap() error { return e.err }
 
 // encryptionError returns the error for a server that cannot be trusted with the token, and nil for other errors.
 func encryptionError(cfg Config, err error) error {
-	at := address.Shown(cfg.URL)
+	at := credential.ShownAddresses(cfg.URL)
 	if unknown, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return &UnknownCertificateError{credential.Fingerprint(unknown.UnverifiedCertificates[0]), api.Errorf(api.Invalid, "fingerprint",
 			`the certificate of %s is not trusted (%v): if it is Belfry's own, run "belfry login", or give its fingerprint in BELFRY_FINGERPRINT or Config.Fingerprint`, at, unknown.Err)}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/tracecontext"
 )
 
 // natsTransport sends requests on a NATS connection, which reconnects by itself.
@@ -37,7 +36,7 @@ func (t *natsTransport) send(ctx context.Context, q outgoing) (jsontext.Value, e
 	if token := httpwire.Token(ctx); token != "" {
 		msg.Header.Set(httpwire.HeaderToken, token)
 	}
-	tracecontext.Write(msg.Header, tracecontext.From(ctx))
+	httpwire.WriteTrace(msg.Header, httpwire.TraceFrom(ctx))
 
 	attempt, end := t.attempts.begin(ctx, msg.Subject, q.timeout+q.wait)
 	defer end()

@@ -13,7 +13,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -76,7 +76,7 @@ func connectNATS(ctx context.Context, cfg Config) (*Client, error) {
 	}, cfg.Options...)
 	options = append(options, secured...)
 
-	nc, err := connect(ctx, cfg, append(options, address.KeepDiscovered))
+	nc, err := connect(ctx, cfg, append(options, credential.KeepDiscovered))
 	if err != nil {
 		return nil, err
 	}
@@ -181,7 +181,7 @@ func dial(ctx context.Context, addresses string, options []nats.Option) (*nats.C
 
 func connectError(cfg Config, err error) error {
 	addresses := cfg.URL
-	if refused := cfg.login().refusal(address.Shown(addresses), err); refused != nil {
+	if refused := cfg.login().refusal(credential.ShownAddresses(addresses), err); refused != nil {
 		return refused
 	}
 	if untrusted := encryptionError(cfg, err); untrusted != nil {
@@ -190,9 +190,9 @@ func connectError(cfg Config, err error) error {
 	var unreachable *net.OpError
 	switch {
 	case cfg.Token != "" && closedByServer(err):
-		return api.Errorf(api.Unavailable, "", "%s closes the connection, as a node does while it starts: try again, or check the address", address.Shown(addresses))
+		return api.Errorf(api.Unavailable, "", "%s closes the connection, as a node does while it starts: try again, or check the address", credential.ShownAddresses(addresses))
 	case errors.Is(err, nats.ErrNoServers), errors.As(err, &unreachable):
-		return notRunning(address.Shown(addresses))
+		return notRunning(credential.ShownAddresses(addresses))
 	}
-	return api.Errorf(api.Unavailable, "", "cannot connect to %s: %v: check the address", address.Shown(addresses), address.Failure(err))
+	return api.Errorf(api.Unavailable, "", "cannot connect to %s: %v: check the address", credential.ShownAddresses(addresses), credential.ConnectError(err))
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -68,9 +68,9 @@ func (t *natsTransport) loggedOut() *api.Error {
 // address returns the current or last address of the connection.
 func (t *natsTransport) address() string {
 	if connected := t.nc.ConnectedUrl(); connected != "" {
-		return address.Shown(connected)
+		return credential.ShownAddresses(connected)
 	}
-	return address.Shown(strings.Join(t.nc.Servers(), ","))
+	return credential.ShownAddresses(strings.Join(t.nc.Servers(), ","))
 }
 
 // notRunning is the error when no node answers.

@@ -15,7 +15,6 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/expression"
-	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -159,7 +158,7 @@ func valueOf(value any) any {
 
 // runFields are those of the variable run.
 func runFields() []string {
-	return append(slices.Sorted(maps.Keys(runcontext.Fields(&wire.RunSpec{}))), "name")
+	return append(slices.Sorted(maps.Keys(attemptFields(&wire.RunSpec{}))), "name")
 }
 
 // variable is the variable run: the fields of Python's valstorm.run, and the run's name.
@@ -167,11 +166,11 @@ func (r AutomationRun) variable() map[string]any {
 	job := &r.Job
 	a := r.Automation
 	spec := wire.RunSpec{Function: job.Target, FunctionName: a.Name, Version: int(a.Revision), Link: r.Site + "/runs/" + job.RunID()}
-	runcontext.Describe(&spec, job, r.Rule)
+	DescribeAttempt(&spec, job, r.Rule)
 	spec.WorkID = r.WorkID
 	spec.MaxAttempts = spec.Attempt // only the calls of an automation are retried
 
-	run := runcontext.Fields(&spec)
+	run := attemptFields(&spec)
 	run["name"] = job.Name
 	if !seesPlainKey(job) {
 		run["key"] = job.Key

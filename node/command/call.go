@@ -9,7 +9,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -108,7 +107,7 @@ func NewRetry(by By, in api.Call, of *projection.Job, run string) (Call, error) 
 		Timeout:      of.Live.Timeout, Rule: of.Live.Rule, FirstKey: of.Live.Key, Count: of.Live.Count, Merged: of.Live.Merged,
 		DataFrom: of.Live.DataFrom, Pool: of.Live.Pool, Work: of.Live.Work, WorkID: of.Live.WorkID, Handles: of.Live.Handles,
 	}
-	runcontext.Inherit(&c.New, of)
+	inheritContext(&c.New, of)
 	if of.Live.Progress != nil { // signals come by key
 		c.New.Key = projection.FamilyOf(of.Live.Key)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
@@ -122,7 +121,7 @@ func (c StartCalls) decide(state *projection.State) (events []eventlog.Event, _ 
 		if top.Key != "" {
 			call.CallerKey = &top
 		}
-		runcontext.Inherit(call, caller)
+		inheritContext(call, caller)
 		call.Trace = cmp.Or(asked.Trace, call.Trace)
 		call.StartedBy = c.inheritedStarter(caller)
 		call.InheritedUser = departed

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/envlist"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/projection"
@@ -22,8 +22,8 @@ func checkEnv(entries []string) error {
 
 	seen := map[string]bool{}
 	for n, entry := range entries {
-		name := envlist.Name(entry)
-		isPattern := envlist.IsPattern(entry)
+		name := wire.EnvName(entry)
+		isPattern := wire.IsEnvPattern(entry)
 		isEntry := envEntry.MatchString(entry) && len(name) <= api.EnvNameMax
 
 		identity := name // A and A? contradict each other, but A and A* do not
@@ -36,9 +36,9 @@ func checkEnv(entries []string) error {
 			return api.Errorf(api.Invalid, "env", keyshape.InEnv, n+1)
 		case !isEntry:
 			return api.Errorf(api.Invalid, "env", "%s is not the name of a variable: use letters, digits and underscores, no digit first, at most %d; a final ? makes it optional, and a final * a pattern", show(entry), api.EnvNameMax)
-		case isPattern && !envlist.Matches(entry, name+"X"):
+		case isPattern && !wire.MatchesEnv(entry, name+"X"):
 			return api.Errorf(api.Invalid, "env", "%s can match only variables of Python, the loader or Belfry itself, which patterns leave out: take it out", show(entry))
-		case !isPattern && envlist.Reserved(name):
+		case !isPattern && wire.IsReservedEnv(name):
 			return api.Errorf(api.Invalid, "env", "%s is set by the executor itself, or would change how Python starts: choose another name", show(name))
 		case seen[identity]:
 			return api.Errorf(api.Invalid, "env", "%s stands twice in env: take one out", show(identity))
@@ -61,7 +61,7 @@ func checkUnneeded(state *projection.State, name string) error {
 			return api.Errorf(api.InUse, "name", "the function %s has %s in its env: take it out there, or delete with force", show(f.Name), name)
 		}
 
-		n := slices.IndexFunc(f.Env, func(entry string) bool { return envlist.Matches(entry, name) })
+		n := slices.IndexFunc(f.Env, func(entry string) bool { return wire.MatchesEnv(entry, name) })
 		if n >= 0 && !slices.Contains(f.Env, name+"?") {
 			return api.Errorf(api.InUse, "name", "the function %s gets %s through %s in its env: delete with force if its code can do without it", show(f.Name), name, f.Env[n])
 		}

@@ -6,7 +6,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/identity"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -28,16 +27,16 @@ func (c LinkIdentity) Identity(state *projection.State) (string, error) {
 	in := c.Request
 	switch {
 	case in.Identity == "" && in.Issuer != "" && in.Subject != "":
-		return identity.Of(in.Issuer, in.Subject), nil
+		return access.IdentityOf(in.Issuer, in.Subject), nil
 	case in.Identity == "" || in.Issuer != "" || in.Subject != "":
 		return "", api.Errorf(api.Invalid, "identity", "the request must name one identity: give either identity, or issuer and subject")
 	}
 
 	named := state.UserByRef(in.Identity, true)
-	if creator := identity.ThatCreated(named); creator != "" {
+	if creator := access.IdentityThatCreated(named); creator != "" {
 		return creator, nil
 	}
-	return in.Identity, must(named == nil && identity.Valid(in.Identity), api.Invalid, "identity",
+	return in.Identity, must(named == nil && access.IsIdentity(in.Identity), api.Invalid, "identity",
 		"%s is not an identity: give the 16 characters that the person's refused login shows, or the id of the user that their first login has created", show(in.Identity))
 }
 
@@ -52,7 +51,7 @@ func (c LinkIdentity) decide(state *projection.State) ([]eventlog.Event, error) 
 		return nil, err
 	}
 
-	former, linked := identity.User(state, id)
+	former, linked := access.UserOfIdentity(state, id)
 	switch {
 	case former != nil && former.ID == u.ID:
 		return nil, nil
@@ -91,7 +90,7 @@ func (c UnlinkIdentity) decide(state *projection.State) ([]eventlog.Event, error
 		return nil, notFound(eventlog.EntityUser, c.Request.ID)
 	case slices.Contains(u.Identities, id):
 		return c.ofUser(u.ID, u.Revision, &eventlog.IdentityUnlinked{Identity: id}), nil
-	case id != "" && id == identity.ThatCreated(u):
+	case id != "" && id == access.IdentityThatCreated(u):
 		return nil, api.Errorf(api.IllegalTransition, "identity", "the identity has created %s, so it has no link to undo: link it to another user, or delete this user", u.ID)
 	}
 	return nil, api.Errorf(api.NotFound, "identity", "the identity %s is not linked to %s: see belfry user identity list", show(id), u.ID)

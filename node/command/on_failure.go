@@ -5,7 +5,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/runcontext"
 	"github.com/belfryhq/belfry/node/internal/samework"
 	"github.com/belfryhq/belfry/node/internal/signature"
 	"github.com/belfryhq/belfry/node/internal/title"
@@ -84,7 +83,7 @@ func failureReport(state *projection.State, end *eventlog.Event, job *projection
 	item.Data = handlerData(job.Live.Data, f, handler)
 	item.Priority = job.Live.Priority
 	item.TimeZone = job.Live.TimeZone
-	item.StartedBy = runcontext.StartedBy(job)
+	item.StartedBy = StartedBy(job)
 
 	// As for a call: the successor of a departed user is responsible, and the code still sees that user.
 	item.RunningUser = cmp.Or(eventlog.UserID(state.UserOrSuccessor(job.Runner)), item.RunningUser)

@@ -4,8 +4,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/internal/runcontext"
-	"github.com/belfryhq/belfry/node/internal/tracecontext"
+	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -18,14 +17,14 @@ func (c *Create) takeTrace(request Body) Body {
 	var given *eventlog.Trace
 	_ = json.Unmarshal(request.fields["trace"], &given) // like a header, an invalid one refuses nothing
 	if given != nil {
-		c.Trace = tracecontext.Valid(*given)
+		c.Trace = httpwire.ValidTrace(*given)
 	}
 	return request.With(nil, "trace")
 }
 
 // inheritedStarter returns the eventlog.Provenance.StartedBy of a job that the command creates for a run.
 func (by By) inheritedStarter(run *projection.Job) string {
-	if starter := runcontext.StartedBy(run); starter != by.User {
+	if starter := StartedBy(run); starter != by.User {
 		return starter
 	}
 	return ""

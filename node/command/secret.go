@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/envlist"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
@@ -28,7 +28,7 @@ func checkStoredName(name, example string) error {
 	return cmp.Or(
 		must(name != "" && secretName.MatchString(name) && len(name) <= api.EnvNameMax, api.Invalid, "name",
 			"name is not one such as %s: use capitals, digits and underscores, no digit first, at most %d", example, api.EnvNameMax),
-		must(!envlist.Reserved(name), api.Invalid, "name", "the executor sets this variable itself, or it would change how Python starts: choose another name"),
+		must(!wire.IsReservedEnv(name), api.Invalid, "name", "the executor sets this variable itself, or it would change how Python starts: choose another name"),
 	)
 }
 

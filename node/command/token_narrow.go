@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
 // parseOnly checks the operations of a narrowed token, and returns them sorted and without duplicates.
@@ -19,7 +18,7 @@ func parseOnly(names []string) ([]string, error) {
 		if operation.Name == "" {
 			return nil, api.Errorf(api.Invalid, "only", `%s is not an operation: give whole names such as item.create; "belfry api" lists them`, show(name))
 		}
-		if operation.Has(trait.GivesLogin) {
+		if operation.Has(api.TraitGivesLogin) {
 			return nil, api.Errorf(api.Invalid, "only", "%s would give a narrowed token a login with more rights: leave it out", name)
 		}
 	}
@@ -68,7 +67,7 @@ func (c *CreateToken) scopeTo(patterns []string) error {
 
 func scopedOperations() (names []string) {
 	for _, operation := range api.Operations() {
-		if operation.Has(trait.Scoped) {
+		if operation.Has(api.TraitScoped) {
 			names = append(names, operation.Name)
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/celery"
-	"github.com/belfryhq/belfry/node/internal/uploadid"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -105,7 +104,7 @@ func (by By) checkFiles(state *projection.State, function eventlog.Ref, data jso
 
 	name, _ := functionNames(state, function)
 	for _, id := range eventlog.FilesIn(unescaped) {
-		isOwn := uploadid.IsOf(id, by.User, function.Name) || uploadid.IsOf(id, by.User, name)
+		isOwn := IsUploadOf(id, by.User, function.Name) || IsUploadOf(id, by.User, name)
 		if owner := state.Run(eventlog.RunOfFile(id)); owner != nil {
 			isOwn = access.CheckWork(state, by.Functions, owner) == nil
 		}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/hookvendor"
 )
 
 // Element is the message for one element of a batch, or the reason why the element cannot be a message.
@@ -44,7 +43,7 @@ func ReadBatch(spec eventlog.HookSpec, post api.HookPost, request string) ([]Ele
 	switch {
 	case shared != "": // the fields around the list may differ in a retry
 		b.id = digest(append([]byte(shared), list...))
-	case hookvendor.OptionalID(spec):
+	case OptionalID(spec):
 		b.id = digest([]byte(request))
 	default:
 		b.id = digest(body)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/hookvendor"
 )
 
 // Delivery returns the headers and the body fields that a hook names, as rules read them. It is nil if the hook names none.
@@ -34,7 +33,7 @@ func Delivery(spec eventlog.HookSpec, post api.HookPost) (jsontext.Value, error)
 // namedHeaders joins the values of a repeated header with commas, as HTTP defines.
 func namedHeaders(names string, all http.Header) map[string]string {
 	named := map[string]string{}
-	for _, name := range hookvendor.SplitNames(names) {
+	for _, name := range SplitNames(names) {
 		value := cmp.Or(strings.Join(all.Values(name), ", "), headerValue(all, name))
 		if value != "" {
 			named[strings.ToLower(name)] = strings.ToValidUTF8(value, "\uFFFD")
@@ -55,7 +54,7 @@ func namedFields(names string, post api.HookPost) (map[string]jsontext.Value, er
 
 	all := fieldsOf(body)
 	named := map[string]jsontext.Value{}
-	for _, name := range hookvendor.SplitNames(names) {
+	for _, name := range SplitNames(names) {
 		if value := all[name]; value != nil {
 			named[name] = value
 		}

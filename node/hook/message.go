@@ -8,7 +8,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/hookvendor"
 )
 
 // Message turns a delivery into a message, whose subject begins with the words of the hook's. The caller must check it like
@@ -33,7 +32,7 @@ func Message(spec eventlog.HookSpec, post api.HookPost) (m api.Message, err erro
 	if spec.IDFrom == eventlog.HookBody {
 		m.ID = digest(m.Data)
 	}
-	if m.ID == "" && !hookvendor.OptionalID(spec) {
+	if m.ID == "" && !OptionalID(spec) {
 		return m, api.Errorf(api.Invalid, "id_from", "the delivery has no string or number in %s: send one, or change the webhook's id_from", spec.IDFrom)
 	}
 	return m, nil

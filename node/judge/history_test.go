@@ -48,16 +48,16 @@ func TestALogWithoutItsBeginning(t *testing.T) {
 		log, s, mark := withCut(t)
 		for _, first := range []uint64{3, mark} {
 			_ = log.Purge(t.Context(), first)
-			v := verify(t, log, s, 2) // the request is older than the cut
+			v := verdictOf(t, log, s, 2) // the request is older than the cut
 			if v.Status != api.VerifyClean || v.FirstSeq != first || v.Compared != 1 || len(v.Notes) != 1 || slices.Contains(v.Properties, "M1") {
 				t.Errorf("the verdict from %d on is %+v, want clean, compared, with a note and without M1", first, v)
 			}
 		}
-		if v := verify(t, log, wrongHash{s}, s.LastSeq()); v.ViolationCount != 1 || v.Violations[0].Property != "P1" {
+		if v := verdictOf(t, log, wrongHash{s}, s.LastSeq()); v.ViolationCount != 1 || v.Violations[0].Property != "P1" {
 			t.Errorf("the verdict on a wrong state is %+v, want P1", v)
 		}
 		_ = log.Purge(t.Context(), mark+1)
-		if v := verify(t, log, s, s.LastSeq()); v.ViolationCount != 1 || v.Violations[0].Property != "L3" {
+		if v := verdictOf(t, log, s, s.LastSeq()); v.ViolationCount != 1 || v.Violations[0].Property != "L3" {
 			t.Errorf("the verdict without the mark is %+v, want L3", v)
 		}
 	})
@@ -79,7 +79,7 @@ func (l purgedWhileRead) Follow(ctx context.Context, seq uint64, deliver func(ev
 func TestAPurgeRestartsAVerification(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log, s, mark := withCut(t)
-		if v := verify(t, purgedWhileRead{log, mark}, s, s.LastSeq()); v.Status != api.VerifyClean || v.FirstSeq != mark {
+		if v := verdictOf(t, purgedWhileRead{log, mark}, s, s.LastSeq()); v.Status != api.VerifyClean || v.FirstSeq != mark {
 			t.Errorf("the verdict is %+v, want clean from %d on", v, mark)
 		}
 	})

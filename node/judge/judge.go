@@ -57,7 +57,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	return serve(ctx, in, out, processorTime)
 }
 
-func serve(ctx context.Context, in io.Reader, out io.Writer, worked clock) error {
+func serve(ctx context.Context, in io.Reader, out io.Writer, worked workClock) error {
 	p := &pass{out: out, reported: time.Now(), judge: check.New()}
 	var err error
 	if p.store, err = store.InMemory().Open(slog.Default(), func() {}); err != nil {

@@ -82,8 +82,8 @@ func startSchedulerIn(t *testing.T, log eventlog.Log, zones command.Zones, heart
 
 func ignore(api.AuditVerdict) {}
 
-// verify judges a log inside this process.
-func verify(t *testing.T, log eventlog.Log, node judge.Sampler, target uint64) api.AuditVerdict {
+// verdictOf judges a log inside this process.
+func verdictOf(t *testing.T, log eventlog.Log, node judge.Sampler, target uint64) api.AuditVerdict {
 	t.Helper()
 	v, err := judge.Config{}.Verify(t.Context(), log, node, judge.Scope{Target: target}, ignore)
 	if err != nil {
@@ -105,7 +105,7 @@ func TestAStateThatDiffersFromTheLogIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := memlog.New(memlog.Faults{})
 		s := startScheduler(t, log, 0, "")
-		v := verify(t, log, wrongHash{s}, s.LastSeq())
+		v := verdictOf(t, log, wrongHash{s}, s.LastSeq())
 		if v.Status != api.VerifyBroken || len(v.Violations) != 1 || v.Violations[0].Property != "P1" || v.Violations[0].Seq != s.LastSeq() {
 			t.Errorf("the verdict is %+v, want the violation P1 at the last sequence", v)
 		}
@@ -118,7 +118,7 @@ func TestAMissingCommitIsNamed(t *testing.T) {
 		s := startScheduler(t, log, 5, "")
 		s.Stop()
 		log.Drop(4)
-		v := verify(t, log, s, s.LastSeq())
+		v := verdictOf(t, log, s, s.LastSeq())
 		if v.Status != api.VerifyBroken || v.Violations[0].Property != "L3" || v.Violations[0].Seq != 4 || v.Checked != 3 {
 			t.Errorf("the verdict is %+v, want the violation L3 at sequence 4", v)
 		}
@@ -144,7 +144,7 @@ func TestTheVerdictSaysWhereATruncatedLogBegins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := memlog.New(memlog.Faults{})
 		s := startScheduler(t, log, 5, "")
-		if v := verify(t, truncatedLog{log, 3}, s, s.LastSeq()); v.FirstSeq != 3 || v.Checked != v.LastSeq || v.Commits != int(v.LastSeq)-2 {
+		if v := verdictOf(t, truncatedLog{log, 3}, s, s.LastSeq()); v.FirstSeq != 3 || v.Checked != v.LastSeq || v.Commits != int(v.LastSeq)-2 {
 			t.Errorf("the verdict is %+v, want all commits from sequence 3 on", v)
 		}
 	})
@@ -186,7 +186,7 @@ func shell(code string) func() *exec.Cmd {
 func TestAProcessOfItsOwnGivesTheSameVerdict(t *testing.T) {
 	log := memlog.New(memlog.Faults{})
 	s := startScheduler(t, log, 20, "")
-	want := verify(t, log, wrongHash{s}, s.LastSeq())
+	want := verdictOf(t, log, wrongHash{s}, s.LastSeq())
 	got, err := judge.Config{Command: process(t)}.Verify(t.Context(), log, wrongHash{s}, judge.Scope{Target: s.LastSeq()}, ignore)
 	if err != nil || inJSON(t, got) != inJSON(t, want) || want.Compared != want.Sections || want.Commits < 20 {
 		t.Errorf("the verdict is %+v, error %v, want %+v", got, err, want)
@@ -287,7 +287,7 @@ func TestTheVerdictSaysWhatItLeavesOut(t *testing.T) {
 				}, 6*time.Hour)
 				createTriggers(t, s, "0 9 * * *", "30 2 * * *", "0 * * * *", "*/20 1-3 * * *")
 				time.Sleep(8 * 24 * time.Hour)
-				v := verify(t, log, s, s.LastSeq())
+				v := verdictOf(t, log, s, s.LastSeq())
 				if v.Status != api.VerifyClean || !slices.Equal(v.Notes, c.want) {
 					t.Errorf("the verdict is %s with the notes %q and the violations %v, want it clean with %q", v.Status, v.Notes, v.Violations, c.want)
 				}

@@ -33,10 +33,10 @@ func (p *pace) rest(ctx context.Context, worked time.Duration) error {
 }
 
 // A clock measures work.
-type clock func() time.Duration
+type workClock func() time.Duration
 
 // wallClock is for a part of a process.
-func wallClock() clock {
+func wallClock() workClock {
 	begun := time.Now()
 	return func() time.Duration { return time.Since(begun) }
 }

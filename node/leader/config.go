@@ -5,8 +5,8 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/membership"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 // Bus carries heartbeats.
@@ -75,4 +75,4 @@ const (
 )
 
 // timeout is how long a node may be silent before it counts as dead.
-func (c Config) timeout() time.Duration { return c.Beat * (timers.NodeSilence / timers.NodeHeartbeat) }
+func (c Config) timeout() time.Duration { return c.Beat * (retry.NodeSilence / retry.NodeHeartbeat) }

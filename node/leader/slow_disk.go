@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 const (
@@ -13,8 +13,8 @@ const (
 	slowerBy = 4
 	// slowerThanPeakBy is the same for that node's worst figure of the last minutes.
 	slowerThanPeakBy = 2
-	// slowBeats is timers.DiskHandover in beats.
-	slowBeats = timers.DiskHandover / timers.NodeHeartbeat
+	// slowBeats is retry.DiskHandover in beats.
+	slowBeats = retry.DiskHandover / retry.NodeHeartbeat
 )
 
 // withFasterDisk returns those of the candidates whose disks are much faster than this node's slow disk is now, and were
@@ -41,7 +41,7 @@ func (n *nodes) slowDisksLast(names []string) []string {
 
 	var fast, slow []string
 	for _, name := range names {
-		if n.detector.last[name].FsyncPeakMicros >= timers.DiskSlow.Microseconds() {
+		if n.detector.last[name].FsyncPeakMicros >= retry.DiskSlow.Microseconds() {
 			slow = append(slow, name)
 		} else {
 			fast = append(fast, name)

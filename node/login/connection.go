@@ -6,10 +6,10 @@ import (
 
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/grant"
+	"github.com/belfryhq/belfry/node/broker"
 )
 
-// The operations whose rights also open subjects outside the API: see grant.Connection.
+// The operations whose rights also open subjects outside the API: see broker.Grant.
 const (
 	opensFeed   = "audit.events"
 	opensServer = "function.update"
@@ -17,13 +17,13 @@ const (
 
 // GrantConnection returns the rights of a NATS connection with a token. A connection gets its rights once, so the Gate calls
 // end when they change, until stop. The errors are those of Admit.
-func (g *Gate) GrantConnection(named, token string, end func()) (rights grant.Connection, stop func(), err error) {
+func (g *Gate) GrantConnection(named, token string, end func()) (rights broker.Grant, stop func(), err error) {
 	c, err := g.Admit(context.Background(), named, token)
 	if err != nil {
 		return rights, nil, err
 	}
 
-	rights = grant.Connection{
+	rights = broker.Grant{
 		User:   c.User.ID,
 		Inbox:  api.InboxPrefix(c.User.ID),
 		Only:   c.Token.Only,

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/identity"
 )
 
 // providerTimeout bounds each request to the provider.
@@ -111,7 +111,7 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, code string) (Identity
 	}
 
 	described := profile{ofUserinfo, ofToken}
-	id := identity.Of(p.cfg.Issuer, subject)
+	id := access.IdentityOf(p.cfg.Issuer, subject)
 	person := described.person(p.cfg.TrustEmail)
 	person.Role = cmp.Or(p.cfg.Role, eventlog.RoleNone)
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/command"
 )
 
@@ -46,7 +46,7 @@ func (c OIDCConfig) Validate() error {
 	switch {
 	case c.Issuer == "" || c.Client == "":
 		return errors.New("OpenID Connect needs --oidc-issuer and --oidc-client: give both")
-	case err != nil || issuer.Host == "" || issuer.Scheme != "https" && (issuer.Scheme != "http" || !address.IsLoopback(issuer.Hostname())):
+	case err != nil || issuer.Host == "" || issuer.Scheme != "https" && (issuer.Scheme != "http" || !credential.IsLoopback(issuer.Hostname())):
 		return fmt.Errorf("--oidc-issuer %s: give the provider's https address, such as https://accounts.google.com", c.Issuer)
 	case command.CheckRole("", cmp.Or(c.Role, eventlog.RoleNone)) != nil:
 		return fmt.Errorf("--oidc-role %s: use none, viewer, sender, auditor, operator, editor or maintainer", c.Role)

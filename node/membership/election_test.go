@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/belfryhq/belfry/node/internal/timers"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 func TestAVoteReachesAMemberThatHasRestarted(t *testing.T) {
@@ -37,7 +37,7 @@ func TestSkippedTermsStayAboveThoseOfEarlierReleases(t *testing.T) {
 	noError(t, s.log.SetUint64([]byte(termKey), 1))
 	earlier := uint64(time.Now().UnixMilli() / 750)
 
-	noError(t, s.skipTerms(timers.RaftSilence))
+	noError(t, s.skipTerms(retry.RaftSilence))
 
 	if term, _ := s.log.GetUint64([]byte(termKey)); term < earlier {
 		t.Errorf("the term is %d, want at least %d", term, earlier)

@@ -13,7 +13,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/belfryhq/belfry/exec/lifecycle"
-	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/retry"
 )
 
@@ -45,7 +44,7 @@ func startRaft(cfg Config, life *lifecycle.Life, store *store, fsm *fsm, network
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(cfg.Name)
 	config.HeartbeatTimeout = cfg.HeartbeatTimeout
-	config.ElectionTimeout = time.Duration(float64(cfg.HeartbeatTimeout) * timers.RaftVote.Seconds() / timers.RaftSilence.Seconds())
+	config.ElectionTimeout = time.Duration(float64(cfg.HeartbeatTimeout) * retry.RaftVote.Seconds() / retry.RaftSilence.Seconds())
 	config.LeaderLeaseTimeout = cfg.HeartbeatTimeout // the longest that Raft allows; safety does not depend on it
 	config.Logger = raftLogger(cfg.Logger, filepath.Join(cfg.Dir, raftDir))
 	config.ShutdownOnRemove = false // a removed node must still learn that it was removed

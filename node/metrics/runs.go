@@ -9,7 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/coldstart"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -79,7 +79,7 @@ func newRuns() *runs {
 	for _, why := range eventlog.Skips() {
 		r.skipped.WithLabelValues(string(why))
 	}
-	for _, reason := range coldstart.Reasons() {
+	for _, reason := range record.ColdReasons() {
 		r.coldStarts.WithLabelValues(string(reason))
 	}
 	r.coldStarts.WithLabelValues(otherReasons)
@@ -170,7 +170,7 @@ func (r *runs) attempt(how string, ended eventlog.Ended) {
 
 func (r *runs) coldStart(cold *eventlog.ColdStart) {
 	label := otherReasons
-	if coldstart.Known(cold.Reason) {
+	if record.IsColdReason(cold.Reason) {
 		label = cold.Reason
 	}
 

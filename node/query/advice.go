@@ -7,7 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/coldstart"
+	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -100,11 +100,11 @@ func (t *timeSpent) add(tookMS int64, cold *eventlog.ColdStart) {
 	}
 
 	t.totalMS += cold.LoadMS
-	if coldstart.CuredBySharing(cold.Reason) {
+	if record.CuredBySharing(cold.Reason) {
 		t.bySharing.starts++
 		t.bySharing.loadMS += cold.LoadMS
 	}
-	if coldstart.CuredByKeeping(cold.Reason) {
+	if record.CuredByKeeping(cold.Reason) {
 		t.byKeeping.starts++
 		t.byKeeping.loadMS += cold.LoadMS
 	}

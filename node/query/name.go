@@ -7,7 +7,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -114,7 +113,7 @@ func (rd *Reader) IDByKey(ctx context.Context, by Caller, entity eventlog.Entity
 	err := rd.Read(ctx, by, func(st *projection.State) {
 		job = projection.Job{} // a view may be called again
 		found := st.ByKey(key, prefer)
-		if api.OperationOf(by.Verb).Has(trait.Signals) {
+		if api.OperationOf(by.Verb).Has(api.TraitSignals) {
 			found = st.SignalReceiver(key)
 		}
 

@@ -12,7 +12,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/textmatch"
 	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -41,7 +40,7 @@ func (rd *Reader) SearchItems(ctx context.Context, by Caller, in api.ItemSearch)
 // textSearch finds a text in jobs, for one request. Each of its methods returns nil if the text is not there.
 type textSearch struct {
 	reader  *Reader
-	pattern *textmatch.Pattern
+	pattern *textPattern
 	// A text such as customer.id=5 also matches as the filter where does. path is "" for other texts.
 	path, value string
 	// argument is the text if only a whole argument matches; else "".
@@ -60,7 +59,7 @@ func (rd *Reader) newTextSearch(ctx context.Context, by Caller, text string, isA
 		return nil, api.Errorf(api.Invalid, "text", "text has %d characters: give at most %d", length, api.SearchTextMax)
 	}
 
-	t := &textSearch{reader: rd, pattern: textmatch.New(text), titles: rd.newTitleSearch(ctx, by, text)}
+	t := &textSearch{reader: rd, pattern: newTextPattern(text), titles: rd.newTitleSearch(ctx, by, text)}
 	if isArgument {
 		t.argument = text
 	}

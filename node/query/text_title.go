@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/textmatch"
 	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -16,7 +15,7 @@ import (
 type titleSearch struct {
 	calls   *title.Calls
 	text    string
-	pattern *textmatch.Pattern
+	pattern *textPattern
 	digits  []byte // of a UUID, as Celery stores it; nil for other texts
 }
 
@@ -27,7 +26,7 @@ func (rd *Reader) newTitleSearch(ctx context.Context, by Caller, text string) *t
 		_ = rd.Read(ctx, by, view) // the read that writes the page reports the error
 	}
 	text = cmp.Or(strings.TrimSuffix(text, "…"), text) // a table has cut it
-	t := &titleSearch{calls: title.NewCalls(read), text: text, pattern: textmatch.New(text)}
+	t := &titleSearch{calls: title.NewCalls(read), text: text, pattern: newTextPattern(text)}
 
 	if len(text) == uuidLength && strings.Count(text, "-") == uuidDashes {
 		t.digits = []byte(strings.ToLower(strings.ReplaceAll(text, "-", "")))

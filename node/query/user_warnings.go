@@ -10,7 +10,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/identity"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -43,7 +42,7 @@ func (w *UserWork) addWarnings(in api.UserDelete, users userSet, code []projecti
 	if successor := users[in.HandOverTo]; successor != nil && w.Summary.Triggers+w.Summary.Rules+len(w.Jobs) > 0 {
 		w.warnOfSuccessor(u, successor)
 	}
-	if len(u.Identities) > 0 || identity.ThatCreated(u) != "" {
+	if len(u.Identities) > 0 || access.IdentityThatCreated(u) != "" {
 		w.warn("%s logs in with single sign-on, which Belfry refuses only after a hand-over: also disable the account at the provider", u.ID)
 	}
 	if access.May(u, "function.update") {

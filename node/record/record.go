@@ -12,7 +12,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/coldstart"
 	"github.com/belfryhq/belfry/node/internal/signature"
 	"github.com/belfryhq/belfry/node/internal/title"
 	"github.com/belfryhq/belfry/projection"
@@ -278,7 +277,7 @@ func coldStart(r *projection.Execution, f *projection.Function) *api.ColdStart {
 	}
 
 	keeps := f != nil && f.KeepsWorker()
-	return &api.ColdStart{ColdStart: *cold, Words: coldstart.Words(cold.Reason, keeps)}
+	return &api.ColdStart{ColdStart: *cold, Words: ColdWords(cold.Reason, keeps)}
 }
 
 // Progress is the stored progress that still applies to a job, or nil. A run with steps continues in each attempt, while

@@ -1,2 +1,2 @@
-// Package retry repeats an action until it succeeds.
+// Package retry has what nodes and clients share about time: retries, the timers that notice failures, and estimates of progress.
 package retry

@@ -4,14 +4,14 @@ import (
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 )
 
 // maskSignal gives the result of an automation a mask, if it is a signal with references. In a result, those are only text.
 func (t *attempts) maskSignal(a *attempt, what command.Reported) (command.Ending, command.Reported) {
 	state := t.decider.state
 
-	actual, secrets, err := unmask.Decrypt(what.Result, t.cfg.SecretsKey)
+	actual, secrets, err := secretkey.DecryptData(what.Result, t.cfg.SecretsKey)
 	if err != nil {
 		if key := t.cfg.missingKey(state, state.Job(a.job)); key != "" {
 			t.executors.awaitKey(key)

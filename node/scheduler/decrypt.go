@@ -12,7 +12,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -56,7 +56,7 @@ func (t *attempts) decrypt(a *attempt, spec *wire.RunSpec, again bool) bool {
 func (c *Config) decryptData(spec *wire.RunSpec) *eventlog.Error {
 	spec.Failure = encrypted.Mask(spec.Failure)
 
-	data, secrets, err := unmask.Decrypt(spec.Data, c.SecretsKey)
+	data, secrets, err := secretkey.DecryptData(spec.Data, c.SecretsKey)
 	if err != nil {
 		return c.unreadableData("the data", err)
 	}
@@ -76,7 +76,7 @@ func (c *Config) decryptSignals(steps []wire.Step) *eventlog.Error {
 			continue
 		}
 
-		data, secrets, err := unmask.Decrypt(signal.Data, c.SecretsKey)
+		data, secrets, err := secretkey.DecryptData(signal.Data, c.SecretsKey)
 		if err != nil {
 			return c.unreadableData(fmt.Sprintf("the signal %q", signal.Name), err)
 		}
@@ -100,7 +100,7 @@ func encryptedSignal(kind eventlog.StepKind, result []byte) (signal projection.S
 
 func (c *Config) unreadableData(what string, err error) *eventlog.Error {
 	why := fmt.Sprintf("node %s cannot decrypt it, because %v", c.Node, err)
-	if errors.Is(err, unmask.ErrLost) {
+	if errors.Is(err, secretkey.ErrLost) {
 		why = "only its masked form is stored, because a node or an executor was of an earlier release"
 	}
 	return &eventlog.Error{Type: errorSecretUnreadable, Message: what + " contains a secret, and " + why + ": send the work again with its true data"}

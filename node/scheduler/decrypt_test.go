@@ -13,7 +13,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
-	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -105,7 +104,7 @@ func TestARunWaitsForTheKeyOfItsResults(t *testing.T) {
 func (h *harness) withSiteData(item *api.ItemInput) { item.Data = h.encryptedSiteData() }
 
 func (h *harness) encryptedSiteData() []byte {
-	encrypter := unmask.Encrypter{
+	encrypter := secretkey.Encrypter{
 		Secrets: secretmask.New(map[string]string{"SITE": siteValue}),
 		Key:     func() (secretkey.Key, error) { return *h.SecretsKey().KeyAmong(nil), nil },
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/intake"
-	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -27,7 +27,7 @@ func (s *Scheduler) SameData(a, b jsontext.Value) bool { return s.decider.keeper
 
 // Decrypt is for command.By.
 func (s *Scheduler) Decrypt(data jsontext.Value) (jsontext.Value, error) {
-	actual, _, err := unmask.Decrypt(data, s.decider.keeper.Ring)
+	actual, _, err := secretkey.DecryptData(data, s.decider.keeper.Ring)
 	return actual, err
 }
 

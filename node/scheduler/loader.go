@@ -8,7 +8,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/logging"
-	"github.com/belfryhq/belfry/node/internal/replay"
 	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
@@ -177,7 +176,7 @@ func (l *loader) foldTo(ctx context.Context, last uint64) error {
 		return asUnusable(errBehindCut)
 	}
 
-	folding := replay.New(l.state, l.store, replay.Config{Fold: l.fold, SaveRows: l.cfg.SaveRows})
+	folding := store.NewReplay(l.state, l.store, store.ReplayConfig{Fold: l.fold, SaveRows: l.cfg.SaveRows})
 	meter := l.newMeter(last)
 	defer l.cfg.Progress("")
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/internal/progress"
+	"github.com/belfryhq/belfry/node/retry"
 )
 
 const (
@@ -44,7 +44,7 @@ func (p *meter) count(ctx context.Context, m eventlog.Message) {
 }
 
 // estimate counts bytes if it can, since one message may have a thousand events. The log knows only its whole size.
-func (p *meter) estimate(ctx context.Context, seq uint64) progress.Estimate {
+func (p *meter) estimate(ctx context.Context, seq uint64) retry.Progress {
 	if p.asksSize {
 		p.asksSize = false
 		info, _ := p.cfg.Log.Info(ctx) // without an answer, messages count
@@ -52,7 +52,7 @@ func (p *meter) estimate(ctx context.Context, seq uint64) progress.Estimate {
 	}
 
 	if p.total == 0 {
-		return progress.After(time.Since(p.begun), seq-p.from, p.last-p.from)
+		return retry.ProgressAfter(time.Since(p.begun), seq-p.from, p.last-p.from)
 	}
-	return progress.After(time.Since(p.begun), p.done, p.total)
+	return retry.ProgressAfter(time.Since(p.begun), p.done, p.total)
 }

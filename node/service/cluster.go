@@ -12,7 +12,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/problem"
-	"github.com/belfryhq/belfry/node/internal/settings"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
@@ -37,7 +36,7 @@ type cluster struct {
 	peers     *peers
 	keys      *memberKeys
 
-	ownSettings func() settings.Member
+	ownSettings func() MemberSettings
 }
 
 func newCluster(cfg Config, reader *query.Reader, peers *peers) *cluster {

@@ -11,7 +11,6 @@ import (
 	"github.com/belfryhq/belfry/node/internal/fileset"
 	"github.com/belfryhq/belfry/node/internal/intake"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
-	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
 // digestBytes is the length of a digest. It only tells requests of one caller apart, so it need
@@ -22,7 +21,7 @@ const digestBytes = 8
 // fields. The body is without "wait".
 func digest(verb string, body []byte) string {
 	text := []byte("{}")
-	if len(body) > 0 && !operationOf(verb).Has(trait.Confidential) {
+	if len(body) > 0 && !operationOf(verb).Has(api.TraitConfidential) {
 		text = fileset.Sorted(withoutTraces(verb, body)) // invalid JSON is refused later
 	}
 	sum := sha256.Sum256(append([]byte(verb+" "), text...))

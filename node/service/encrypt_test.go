@@ -12,7 +12,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
-	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -62,7 +61,7 @@ func (s *secretStory) wantData(id, want string) {
 	scheduler := s.leader.cfg.Scheduler
 
 	_ = scheduler.Look(func(st *projection.State) {
-		got, _, err := unmask.Decrypt(st.JobOf(s.ids[id]).Live.Data, scheduler.SecretsKey())
+		got, _, err := secretkey.DecryptData(st.JobOf(s.ids[id]).Live.Data, scheduler.SecretsKey())
 		if string(got) != withValues(want) {
 			s.t.Errorf("the code of %s would get %s (%v), want %s", id, got, err, want)
 		}

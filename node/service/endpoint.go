@@ -14,8 +14,6 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/tracecontext"
-	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -41,11 +39,11 @@ func (s *Service) endpoint(name string) micro.Handler {
 			return
 		}
 
-		trace := tracecontext.Read(m.Headers())
+		trace := httpwire.ReadTrace(m.Headers())
 		token := m.Headers().Get(httpwire.HeaderToken)
 		size := messageSize(nats.Header(m.Headers()), data)
 		waits := mayWait(operation, data)
-		isPage := operation.Has(trait.Large) && !waits
+		isPage := operation.Has(api.TraitLarge) && !waits
 		c, err := charged(call{
 			caller: callerOf(reply), size: size,
 			do: func() {

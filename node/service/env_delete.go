@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/envlist"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
@@ -33,7 +33,7 @@ func earlierEnvNote(st *projection.State, name string) string {
 	}
 
 	earlier := st.EarlierEnv()
-	needs := func(entry string) bool { return entry == name || envlist.Matches(entry, name) }
+	needs := func(entry string) bool { return entry == name || wire.MatchesEnv(entry, name) }
 
 	var lines []string
 	for _, r := range st.Records(eventlog.EntityFunction) {

@@ -20,8 +20,6 @@ import (
 	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/newfield"
-	"github.com/belfryhq/belfry/node/internal/tracecontext"
-	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -65,11 +63,11 @@ const leaderTimeout = time.Second
 // forwardTimeout is leaderTimeout, or more for a verb that takes longer.
 func forwardTimeout(r *request) time.Duration {
 	switch operation := r.operation(); {
-	case operation.Has(trait.Delivery) && len(r.body.JSON) >= longBody: // a second attempt would slow the first one down
+	case operation.Has(api.TraitDelivery) && len(r.body.JSON) >= longBody: // a second attempt would slow the first one down
 		return api.HookWait
-	case operation.Has(trait.ChecksCode):
+	case operation.Has(api.TraitChecksCode):
 		return 3 * time.Second
-	case operation.Has(trait.Slow):
+	case operation.Has(api.TraitSlow):
 		return deadline
 	}
 	return leaderTimeout
@@ -96,7 +94,7 @@ func (p *peers) forwardMessage(ctx context.Context, r *request, leader string, e
 	if r.token.Functions != nil {
 		m.Header.Set(httpwire.HeaderToken, r.token.ID())
 	}
-	tracecontext.Write(m.Header, r.trace)
+	httpwire.WriteTrace(m.Header, r.trace)
 	m.Data = r.body.JSON
 	return m
 }
@@ -105,7 +103,7 @@ func (p *peers) forwardMessage(ctx context.Context, r *request, leader string, e
 func (p *peers) send(ctx, kept context.Context, verb, leader string, m *nats.Msg) (jsontext.Value, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if !operationOf(verb).Has(trait.Elects) {
+	if !operationOf(verb).Has(api.TraitElects) {
 		defer context.AfterFunc(kept, cancel)()
 	}
 
@@ -182,7 +180,7 @@ func (p *peers) answer(m *nats.Msg, name string, do verb) {
 	if !strings.HasPrefix(id, eventlog.GeneratedCause) {
 		r.digest = digest(name, m.Data)
 	}
-	r.trace = tracecontext.Read(m.Header)
+	r.trace = httpwire.ReadTrace(m.Header)
 	r.election, _ = strconv.ParseUint(m.Header.Get(headerElection), 10, 64)
 
 	r.token, err = findToken(ctx, p.scheduler, r.user, m.Header.Get(httpwire.HeaderToken))

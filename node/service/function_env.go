@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-json-experiment/json"
 
-	"github.com/belfryhq/belfry/exec/envlist"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/fileset"
@@ -57,13 +57,13 @@ func (s *envSources) findAll(entries []string, pool string) (all []api.Variable)
 		available = append(available, slices.Values(s.status.Variables[executor]))
 	}
 
-	names := envlist.Expand(entries, available...)
+	names := wire.ExpandEnv(entries, available...)
 	for _, name := range names {
 		all = append(all, s.find(envQuestion{name, pool, slices.Contains(entries, name)}))
 	}
 
 	for _, entry := range entries {
-		if !envlist.IsPattern(entry) || slices.ContainsFunc(names, func(name string) bool { return envlist.Matches(entry, name) }) {
+		if !wire.IsEnvPattern(entry) || slices.ContainsFunc(names, func(name string) bool { return wire.MatchesEnv(entry, name) }) {
 			continue
 		}
 
@@ -141,7 +141,7 @@ func envNote(ctx context.Context, sched *scheduler.Scheduler, f *api.Function) s
 
 // withSecretRemedy adds what to do.
 func withSecretRemedy(problem, name string) string {
-	if envlist.IsPattern(name) {
+	if wire.IsEnvPattern(name) {
 		return problem + ": correct the pattern, or store values with belfry secret set or belfry variable set"
 	}
 	if capitals := strings.ToUpper(name); capitals != name {
@@ -160,7 +160,7 @@ func refusePastedKeys(ctx context.Context, sched *scheduler.Scheduler, body comm
 	_ = json.Unmarshal(rest, &given) // the command has decoded it
 
 	for n, entry := range given.Env {
-		name := envlist.Name(entry)
+		name := wire.EnvName(entry)
 		isKept := slices.Contains(stored, entry) || slices.Contains(stored, name)
 		if keyshape.IsValue(name) && !isKept && !anyExecutorHas(sched.Status(ctx), name) {
 			return api.Errorf(api.Invalid, "env", keyshape.InEnv, n+1)

@@ -12,7 +12,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/hook"
-	"github.com/belfryhq/belfry/node/internal/hookvendor"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -20,7 +19,7 @@ import (
 //
 // A refused element does not stop the others, but the delivery gets its error: after a 200, the vendor would forget the element.
 func (h *hooks) sendBatch(ctx context.Context, r *request, to *projection.Hook, post api.HookPost, d *api.HookDelivery) error {
-	if !hookvendor.OptionalID(to.Spec.HookSpec) {
+	if !hook.OptionalID(to.Spec.HookSpec) {
 		return h.sendElements(ctx, r, to, post, r.cause, d)
 	}
 
@@ -71,7 +70,7 @@ func (h *hooks) sendElements(ctx context.Context, r *request, to *projection.Hoo
 	}
 
 	err = batchError(elements)
-	comparesBodies := !hookvendor.OptionalID(to.Spec.HookSpec) && !slices.ContainsFunc(elements, func(e hook.Element) bool { return e.HasID })
+	comparesBodies := !hook.OptionalID(to.Spec.HookSpec) && !slices.ContainsFunc(elements, func(e hook.Element) bool { return e.HasID })
 	if err == nil && d.Repeated && comparesBodies {
 		h.countIdentical(to)
 	}

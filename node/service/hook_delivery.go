@@ -15,7 +15,6 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/hook"
-	"github.com/belfryhq/belfry/node/internal/hookvendor"
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -56,7 +55,7 @@ func (h *hooks) deliver(ctx context.Context, r *request) (any, error) {
 	}
 
 	h.record(to, d, err)
-	return hookvendor.Accepted{HookAnswer: d.HookAnswer, Challenge: challenge, Vendor: to.Spec.Vendor}, err
+	return hook.Accepted{HookAnswer: d.HookAnswer, Challenge: challenge, Vendor: to.Spec.Vendor}, err
 }
 
 func (h *hooks) hasChanged(checked *projection.Hook) bool {
@@ -96,7 +95,7 @@ func (h *hooks) accept(ctx context.Context, r *request, to *projection.Hook, pos
 		return "", err
 	}
 
-	challenge = hookvendor.Challenge(post.Body)
+	challenge = hook.Challenge(post.Body)
 	if challenge != "" {
 		d.Handshake = true
 		return challenge, nil
@@ -115,7 +114,7 @@ func (h *hooks) accept(ctx context.Context, r *request, to *projection.Hook, pos
 	return "", err
 }
 
-// verify checks the signature of a delivery, if the hook asks for one.
+// verifyLog checks the signature of a delivery, if the hook asks for one.
 func (h *hooks) verify(to *projection.Hook, post api.HookPost) error {
 	if to.Spec.Signature == "" {
 		return nil
@@ -170,7 +169,7 @@ func (h *hooks) sendOne(ctx context.Context, r *request, to *projection.Hook, po
 
 // countIdentical counts a delivery that did nothing only because an earlier one had the same body. It may have been a new event.
 func (h *hooks) countIdentical(to *projection.Hook) {
-	if v, _ := hookvendor.Find(to.Spec.Vendor); !v.UniqueBodies {
+	if v, _ := hook.FindVendor(to.Spec.Vendor); !v.UniqueBodies {
 		h.messages.losses.Add(losses.Key{Record: to.ID, Reason: losses.Identical})
 	}
 }

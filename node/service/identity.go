@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/identity"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -24,7 +24,7 @@ func (h *tokens) linkIdentity(ctx context.Context, r *request, in api.IdentityLi
 		answer.Identity, _ = c.Identity(st) // the command has checked it
 
 		for _, record := range st.Records(eventlog.EntityUser) {
-			if u := record.(*projection.User); u.ID != in.ID && identity.ThatCreated(u) == answer.Identity {
+			if u := record.(*projection.User); u.ID != in.ID && access.IdentityThatCreated(u) == answer.Identity {
 				answer.Note = fmt.Sprintf("the person's first login created %s, which keeps its role, tokens and address: remove it with belfry user delete %[1]s", u.ID)
 			}
 		}
@@ -82,7 +82,7 @@ func identitiesOf(users []projection.Record) (all []api.Identity) {
 
 	for _, record := range users {
 		u := record.(*projection.User)
-		if id := identity.ThatCreated(u); id != "" && !linked[id] {
+		if id := access.IdentityThatCreated(u); id != "" && !linked[id] {
 			all = append(all, api.Identity{Identity: id, User: u.ID})
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 
 	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/identity"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
@@ -70,7 +70,7 @@ func TestBadLinksOfIdentitiesStoreNothing(t *testing.T) {
 		}
 
 		// The hints of the refusals: unlink one first, and link it to another user.
-		c.must("a", "user.identity_unlink", "", `{"id":"admin","identity":"`+identity.Of("https://login.example", "1")+`"}`)
+		c.must("a", "user.identity_unlink", "", `{"id":"admin","identity":"`+access.IdentityOf("https://login.example", "1")+`"}`)
 		c.must("a", "user.identity_link", "", `{"id":"admin","identity":"`+created+`"}`)
 	})
 }

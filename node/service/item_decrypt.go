@@ -8,7 +8,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -63,9 +63,9 @@ func (h *items) decrypt(r *request, item *api.Item) error {
 	}
 
 	var data, result jsontext.Value
-	data, _, err = unmask.Decrypt(item.Data, h.scheduler.SecretsKey())
+	data, _, err = secretkey.DecryptData(item.Data, h.scheduler.SecretsKey())
 	if err == nil {
-		result, _, err = unmask.Restore(item.Result, masks, h.scheduler.SecretsKey())
+		result, _, err = secretkey.Unmask(item.Result, masks, h.scheduler.SecretsKey())
 	}
 	if err != nil {
 		return api.Errorf(api.IllegalTransition, "decrypt", "this node cannot decrypt a secret in %s, because %v: give each node the same secrets.key", item.ID, err)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
 // byKey lets callers give a key where a verb takes an id. Like byName, it changes a copy of the request.
@@ -19,7 +18,7 @@ func (ch *changer) byKey(operation api.Operation, do verb) verb {
 		}
 
 		switch {
-		case r.body.Has("id") && operation.Has(trait.WholeRecord):
+		case r.body.Has("id") && operation.Has(api.TraitWholeRecord):
 			return do(ctx, r) // the handler refuses another key
 		case r.body.Has("id"):
 			return nil, api.Errorf(api.Invalid, "key", "id and key are both given: keep one")

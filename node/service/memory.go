@@ -6,8 +6,8 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
+	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/budget"
-	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
 // messageSize includes the headers, which share their memory with the body.
@@ -52,7 +52,7 @@ func charged(c call, pool *budget.Pool, queue *workers) (call, error) {
 
 // decodingMemory takes the memory for a forwarded request.
 func (p *peers) decodingMemory(ctx context.Context, name string, body []byte) (*budget.Lease, error) {
-	if !operationOf(name).Has(trait.Delivery) {
+	if !operationOf(name).Has(api.TraitDelivery) {
 		return p.budget.Decoding(ctx, body)
 	}
 

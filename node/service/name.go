@@ -8,7 +8,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
 // byName lets callers name a record where a verb takes its id. It changes a copy of the request.
@@ -44,7 +43,7 @@ func (ch *changer) byName(operation api.Operation, do verb) verb {
 
 // isName reports whether the value of the field id is a name.
 func isName(operation api.Operation, value string) bool {
-	if operation.Has(trait.ItemID) && strings.HasPrefix(value, eventlog.PrefixItem) {
+	if operation.Has(api.TraitItemID) && strings.HasPrefix(value, eventlog.PrefixItem) {
 		return false
 	}
 	return api.GetOf(operation.Entity(), value).Name != ""

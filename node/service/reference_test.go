@@ -7,7 +7,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
-	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
@@ -142,7 +141,7 @@ func (c *testCluster) wantTrueData(node string, jobs int) {
 	sched := c.nodes[node].cfg.Scheduler
 	_ = sched.Look(func(state *projection.State) {
 		for _, id := range ids {
-			data, _, err := unmask.Decrypt(state.JobOf(id).Live.Data, sched.SecretsKey())
+			data, _, err := secretkey.DecryptData(state.JobOf(id).Live.Data, sched.SecretsKey())
 			if string(data) != tokenData {
 				c.t.Errorf("%s has the data %s, %v", id, data, err)
 			}

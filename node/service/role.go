@@ -10,7 +10,6 @@ import (
 
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/query"
 )
 
@@ -54,7 +53,7 @@ func (ch *changer) authorize(ctx context.Context, r *request) error {
 	switch err := ch.reader.CatchUp(ctx, r.caller()); {
 	case err == nil:
 		return nil
-	case r.operation().Has(trait.Leaderless):
+	case r.operation().Has(api.TraitLeaderless):
 		return refusal
 	default: // this node may be cut off, so the leader has the last word
 		return cmp.Or(ch.scheduler.CheckLeader(), err)

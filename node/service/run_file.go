@@ -8,8 +8,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
-	"github.com/belfryhq/belfry/node/internal/uploadid"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -62,7 +62,7 @@ func (h *runFiles) read(ctx context.Context, by query.Caller, in api.ReadFile) (
 		return api.FilePart{}, err
 	}
 
-	if uploadid.Is(in.File) && h.keeper != nil {
+	if command.IsUploadID(in.File) && h.keeper != nil {
 		return h.keeper.ReadUpload(ctx, in, func(function string) error { return h.checkFunction(ctx, by, function) })
 	}
 

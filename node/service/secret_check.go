@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/envlist"
+	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/node/query"
@@ -72,7 +72,7 @@ func validateSecretCheck(in api.SecretCheck) error {
 	}
 
 	for n, entry := range in.Names {
-		if name := envlist.Name(entry); len(name) > api.EnvNameMax || keyshape.IsValue(name) {
+		if name := wire.EnvName(entry); len(name) > api.EnvNameMax || keyshape.IsValue(name) {
 			return api.Errorf(api.Invalid, fmt.Sprintf("names[%d]", n), "entry %d looks like a value: give a name such as API_KEY", n+1)
 		}
 	}

@@ -20,13 +20,10 @@ import (
 	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/internal/runfiles"
-	"github.com/belfryhq/belfry/node/internal/settings"
-	"github.com/belfryhq/belfry/node/internal/timers"
-	"github.com/belfryhq/belfry/node/internal/tracecontext"
-	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/scheduler"
 )
 
@@ -34,14 +31,14 @@ const (
 	// requestsMax bounds concurrent requests: enough to fill commits, few enough for memory.
 	requestsMax = 1024
 	// deadline of a request.
-	deadline = timers.Request
+	deadline = retry.RequestTimeout
 	// drainEvery is the pause between two looks at the queues of a stopping node.
 	drainEvery = 10 * time.Millisecond
 )
 
 // deadlineOf returns how long a request may take.
 func deadlineOf(verb string) time.Duration {
-	if operationOf(verb).Has(trait.Delivery) {
+	if operationOf(verb).Has(api.TraitDelivery) {
 		return api.HookWait
 	}
 	return deadline
@@ -80,7 +77,7 @@ type Config struct {
 	// BackupAttention lists the scheduled backups of all members that need attention, quickly; optional.
 	BackupAttention func() []api.Attention
 	// Settings returns the settings of this node, for comparing them with those of the other members; optional.
-	Settings func() settings.Member
+	Settings func() MemberSettings
 	// Losses counts this node's refused deliveries and dropped messages. Defaults to an empty ledger.
 	Losses *losses.Ledger
 	// Budget bounds the memory of requests. Defaults to a budget of its own.
@@ -246,14 +243,14 @@ func (s *Service) Ask(ctx context.Context, name, user, id string, body []byte) (
 	if err != nil {
 		return nil, "", err
 	}
-	r.trace = tracecontext.From(ctx)
+	r.trace = httpwire.TraceFrom(ctx)
 
 	r.token, err = s.tokenOf(ctx, r, httpwire.Token(ctx))
 	if err != nil {
 		return nil, "", err
 	}
 
-	if r.operation().Has(trait.Delivery) && s.cfg.Name != "" {
+	if r.operation().Has(api.TraitDelivery) && s.cfg.Name != "" {
 		r.setForwardID() // also at the leader, which may store the delivery and then lose its election
 		s.bodies.hold(r)
 		defer s.bodies.release(r)

@@ -10,20 +10,19 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/problem"
-	"github.com/belfryhq/belfry/node/internal/settings"
 )
 
 const (
-	// verbSettings asks one node for its settings.Member.
+	// verbSettings asks one node for its MemberSettings.
 	verbSettings = "node.settings"
 	// settingsTimeout is short, so that a node that has just died hardly delays cluster.status.
 	settingsTimeout = 500 * time.Millisecond
 )
 
 // ownSettings returns the settings of this node.
-func (c *Config) ownSettings() settings.Member {
+func (c *Config) ownSettings() MemberSettings {
 	if c.Settings == nil {
-		return settings.Member{Started: api.ClusterSettings{Node: c.Name}}
+		return MemberSettings{Started: api.ClusterSettings{Node: c.Name}}
 	}
 	return c.Settings()
 }
@@ -41,25 +40,25 @@ func (h *cluster) showSettings(ctx context.Context, r *request, _ api.ReadInput)
 	if len(members) == 0 {
 		return h.ownSettings().Started, nil
 	}
-	return settings.Typical(members).Started, nil
+	return TypicalSettings(members).Started, nil
 }
 
 // compareSettings adds a problem for each member whose settings differ.
 func (h *cluster) compareSettings(ctx context.Context, status *api.ClusterStatus) {
 	members, silent := h.gatherSettings(ctx, status.Nodes)
 
-	problem.Add(status, problem.SettingsDiffer, settings.Problems(members)...)
+	problem.Add(status, problem.SettingsDiffer, SettingsProblems(members)...)
 	for _, name := range silent {
 		status.Notes = append(status.Notes, fmt.Sprintf("the settings of node %s were not compared, because it did not answer in time", name))
 	}
 }
 
 // gatherSettings asks the members that are alive and stay. It leaves out those that start.
-func (h *cluster) gatherSettings(ctx context.Context, nodes []api.NodeStatus) (members []settings.Member, silent []string) {
+func (h *cluster) gatherSettings(ctx context.Context, nodes []api.NodeStatus) (members []MemberSettings, silent []string) {
 	ctx, cancel := context.WithTimeout(ctx, settingsTimeout)
 	defer cancel()
 
-	answers := make([]*settings.Member, len(nodes))
+	answers := make([]*MemberSettings, len(nodes))
 	errs := make([]error, len(nodes))
 	var asked sync.WaitGroup
 	for n, node := range nodes {
@@ -80,7 +79,7 @@ func (h *cluster) gatherSettings(ctx context.Context, nodes []api.NodeStatus) (m
 	return members, silent
 }
 
-func (h *cluster) askSettings(ctx context.Context, node string) (*settings.Member, error) {
+func (h *cluster) askSettings(ctx context.Context, node string) (*MemberSettings, error) {
 	if h.peers.name == "" || node == h.peers.name {
 		return new(h.ownSettings()), nil
 	}
@@ -90,7 +89,7 @@ func (h *cluster) askSettings(ctx context.Context, node string) (*settings.Membe
 		return nil, err
 	}
 
-	var member settings.Member
+	var member MemberSettings
 	err = json.Unmarshal(raw, &member)
 	return &member, err
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/trait"
 )
 
 // payroll is a cluster in which admin has one record of each kind, whose payloads contain the word confidential. The user
@@ -136,7 +135,7 @@ func TestEveryChangeHasARuleForNarrowedTokens(t *testing.T) {
 	lists := []reflect.Type{reflect.TypeFor[api.ItemResults](), reflect.TypeFor[api.Deployed]()}
 
 	for _, operation := range api.Operations() {
-		if operation.Has(api.TraitRead) || operation.Has(trait.GivesLogin) {
+		if operation.Has(api.TraitRead) || operation.Has(api.TraitGivesLogin) {
 			continue
 		}
 		if readsOf[operation.Response] == nil && !slices.Contains(slices.Concat(receipts, lists), operation.Response) {

@@ -12,7 +12,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/trait"
 	"github.com/belfryhq/belfry/node/query"
 )
 
@@ -88,13 +87,13 @@ func newVerbs(cfg Config, changer *changer, cluster *cluster, messages *messages
 
 // withTraits wraps a handler in the steps that its row in the table of operations asks for. The last wrapper runs first.
 func (ch *changer) withTraits(operation api.Operation, do verb) verb {
-	if operation.Has(trait.Planned) {
+	if operation.Has(api.TraitPlanned) {
 		do = withDryRun(do)
 	}
 	if !operation.Has(api.TraitDryRun) && !operation.Has(api.TraitRead) {
 		do = refusingDryRun(do)
 	}
-	if operation.Has(api.TraitByName) && !operation.Has(trait.LateName) {
+	if operation.Has(api.TraitByName) && !operation.Has(api.TraitLateName) {
 		do = ch.byName(operation, do)
 	}
 	if operation.Has(api.TraitByKey) {
@@ -127,7 +126,7 @@ func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 }
 
 // doorTraits are the traits of doorVerbs, which are no part of the API.
-var doorTraits = map[string]api.Trait{verbDeliver: trait.Delivery, verbReread: trait.Slow}
+var doorTraits = map[string]api.Trait{verbDeliver: api.TraitDelivery, verbReread: api.TraitSlow}
 
 // operationOf describes an operation of the API, or gives the traits of one of doorVerbs.
 func operationOf(name string) api.Operation {

@@ -64,7 +64,7 @@ type verification struct {
 	failed error // why there is no verdict
 }
 
-// verify checks the log up to its end at the time of the request. Other requests go on.
+// verifyLog checks the log up to its end at the time of the request. Other requests go on.
 func (h *verifications) verify(ctx context.Context, r *request, in api.AuditVerify) (any, error) {
 	timeout, err := parseWait(in.Wait)
 	if err != nil {

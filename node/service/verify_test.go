@@ -57,8 +57,8 @@ func createUsers(t *testing.T, s *Service, prefix string, n int) {
 	}
 }
 
-// verify sends audit.verify as admin.
-func verify(t *testing.T, s *Service, body string) (api.AuditVerdict, error) {
+// verifyLog sends audit.verify as admin.
+func verifyLog(t *testing.T, s *Service, body string) (api.AuditVerdict, error) {
 	t.Helper()
 	return verifyAs(t, s, api.Admin, body)
 }
@@ -104,7 +104,7 @@ func TestVerifyFindsNothingInAGoodLog(t *testing.T) {
 		s, stop := startAlone(t, memlog.New(memlog.Faults{}), memlog.Faults{}, "A")
 		defer stop()
 		createUsers(t, s, "u", 20)
-		v, err := verify(t, s, `{"wait":"1m"}`)
+		v, err := verifyLog(t, s, `{"wait":"1m"}`)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -117,7 +117,7 @@ func TestVerifyFindsNothingInAGoodLog(t *testing.T) {
 		if v.Sections == 0 || v.Compared != v.Sections {
 			t.Errorf("%d of %d sections were compared, want all", v.Compared, v.Sections)
 		}
-		again, err := verify(t, s, fmt.Sprintf(`{"id":%q}`, v.ID))
+		again, err := verifyLog(t, s, fmt.Sprintf(`{"id":%q}`, v.ID))
 		if err != nil || fmt.Sprint(again) != fmt.Sprint(v) {
 			t.Errorf("the same verification answers %+v, %v the second time, want %+v", again, err, v)
 		}
@@ -133,7 +133,7 @@ func TestVerifyNamesAWrongRevision(t *testing.T) {
 		seq := appendBadEvent(t, log, 7)
 		s, stop = startAlone(t, log, memlog.Faults{}, "B")
 		defer stop()
-		v, err := verify(t, s, `{"wait":"1m"}`)
+		v, err := verifyLog(t, s, `{"wait":"1m"}`)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -162,24 +162,24 @@ func TestRequestsShareVerifications(t *testing.T) {
 		s, stop := startAlone(t, log, slowReads(), "A")
 		defer stop()
 		createUsers(t, s, "u", 30)
-		first, _ := verify(t, s, `{"wait":"1s"}`)
+		first, _ := verifyLog(t, s, `{"wait":"1s"}`)
 		if first.Status != api.VerifyRunning || first.Checked == 0 || first.Checked >= first.LastSeq || first.TookMS != 1000 {
 			t.Errorf("after a second the verdict is %+v, want a running verification", first)
 		}
-		if same, _ := verify(t, s, ``); same.ID != first.ID {
+		if same, _ := verifyLog(t, s, ``); same.ID != first.ID {
 			t.Errorf("a request for the same log gets %+v, want the verification %s", same, first.ID)
 		}
 		createUsers(t, s, "v", 1)
-		second, _ := verify(t, s, ``)
+		second, _ := verifyLog(t, s, ``)
 		createUsers(t, s, "w", 1)
-		third, _ := verify(t, s, ``)
+		third, _ := verifyLog(t, s, ``)
 		if second.ID == first.ID || third.ID != second.ID || third.LastSeq != first.LastSeq+2 || third.Checked != 0 || third.Status != api.VerifyRunning {
 			t.Errorf("requests for a longer log get %+v and %+v, want one new verification that waits", second, third)
 		}
-		if end, _ := verify(t, s, fmt.Sprintf(`{"id":%q,"wait":"1m"}`, third.ID)); end.Status != api.VerifyClean || end.LastSeq != third.LastSeq {
+		if end, _ := verifyLog(t, s, fmt.Sprintf(`{"id":%q,"wait":"1m"}`, third.ID)); end.Status != api.VerifyClean || end.LastSeq != third.LastSeq {
 			t.Errorf("the second verification ends with %+v, want a clean log up to %d", end, third.LastSeq)
 		}
-		if end, _ := verify(t, s, fmt.Sprintf(`{"id":%q}`, first.ID)); end.Status != api.VerifyClean || end.LastSeq != first.LastSeq {
+		if end, _ := verifyLog(t, s, fmt.Sprintf(`{"id":%q}`, first.ID)); end.Status != api.VerifyClean || end.LastSeq != first.LastSeq {
 			t.Errorf("the first verification ends with %+v, want a clean log up to %d", end, first.LastSeq)
 		}
 	})
@@ -191,14 +191,14 @@ func TestOldVerificationsAreForgotten(t *testing.T) {
 		defer stop()
 		var ids []string
 		for range 3 * verificationsMax {
-			v, err := verify(t, s, `{"wait":"1m"}`)
+			v, err := verifyLog(t, s, `{"wait":"1m"}`)
 			if err != nil {
 				t.Fatal(err)
 			}
 			ids = append(ids, v.ID)
 		}
 		for n, id := range ids {
-			_, err := verify(t, s, fmt.Sprintf(`{"id":%q}`, id))
+			_, err := verifyLog(t, s, fmt.Sprintf(`{"id":%q}`, id))
 			if kept := n >= len(ids)-verificationsMax; kept != (err == nil) || !kept && api.AsError(err).Code != api.NotFound {
 				t.Errorf("verification %d of %d: error %v, want only the last %d to be kept", n+1, len(ids), err, verificationsMax)
 			}
@@ -234,14 +234,14 @@ func TestARestartForgetsVerifications(t *testing.T) {
 		log := memlog.New(memlog.Faults{})
 		s, stop := startAlone(t, log, slowReads(), "A")
 		createUsers(t, s, "u", 50)
-		first, _ := verify(t, s, `{"wait":"1s"}`)
+		first, _ := verifyLog(t, s, `{"wait":"1s"}`)
 		stop()
 		s, stop = startAlone(t, log, memlog.Faults{}, "B")
 		defer stop()
-		if _, err := verify(t, s, fmt.Sprintf(`{"id":%q,"wait":"1s"}`, first.ID)); !api.Is(err, api.NotFound) || !strings.Contains(api.AsError(err).Message, "leave the id out") {
+		if _, err := verifyLog(t, s, fmt.Sprintf(`{"id":%q,"wait":"1s"}`, first.ID)); !api.Is(err, api.NotFound) || !strings.Contains(api.AsError(err).Message, "leave the id out") {
 			t.Errorf("the verification of before the restart: error %v, want %s with advice", err, api.NotFound)
 		}
-		if v, err := verify(t, s, `{"wait":"1m"}`); err != nil || v.Status != api.VerifyClean || v.LastSeq <= first.LastSeq {
+		if v, err := verifyLog(t, s, `{"wait":"1m"}`); err != nil || v.Status != api.VerifyClean || v.LastSeq <= first.LastSeq {
 			t.Errorf("a new verification answers %+v, %v, want a clean log", v, err)
 		}
 	})
@@ -268,7 +268,7 @@ func TestInvalidVerifyRequestsAreRefused(t *testing.T) {
 			`{"id":"ver_1"}`: api.NotFound, `{"wait":"11m"}`: api.Invalid, `{"wait":"-1s"}`: api.Invalid, `{"wait":"soon"}`: api.Invalid,
 			`{"wait":5}`: api.Invalid, `{"from":1}`: api.Invalid, `[]`: api.Invalid, `{"id":7}`: api.Invalid,
 		} {
-			if _, err := verify(t, s, body); err == nil || api.AsError(err).Code != want {
+			if _, err := verifyLog(t, s, body); err == nil || api.AsError(err).Code != want {
 				t.Errorf("audit.verify %s: error %v, want %s", body, err, want)
 			}
 		}

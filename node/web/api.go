@@ -21,7 +21,6 @@ import (
 	"github.com/belfryhq/belfry/node/internal/budget"
 	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/internal/isolation"
-	"github.com/belfryhq/belfry/node/internal/tracecontext"
 )
 
 // HeaderUser names the calling user of a request. Without it, the user of the token calls, or admin on an open Belfry.
@@ -126,7 +125,7 @@ func (s *session) prefix() string { return api.SubjectPrefix(s.Prefix).Service()
 // clientOf returns a client of the calling user, and the context for its request.
 func (s *session) clientOf(r *http.Request) (context.Context, *client.Client) {
 	ctx := client.WithRequestID(r.Context(), r.Header.Get(api.HeaderRequestID))
-	ctx = tracecontext.With(ctx, tracecontext.Read(r.Header))
+	ctx = httpwire.WithTrace(ctx, httpwire.ReadTrace(r.Header))
 	if r.Header.Get(httpwire.HeaderNoRetry) == "true" { // retries here would multiply the caller's, and delay its failover
 		ctx = httpwire.WithNoRetry(ctx)
 	}

@@ -8,9 +8,9 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/identity"
 	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -95,7 +95,7 @@ func (s *Server) admitPerson(w http.ResponseWriter, r *http.Request, opened *ses
 	user := person.Slug + person.Suffix
 
 	err := s.cfg.Logins.Read(r.Context(), func(st *projection.State) {
-		known, linked := identity.User(st, id)
+		known, linked := access.UserOfIdentity(st, id)
 		if known != nil {
 			user = known.ID
 		}
@@ -131,7 +131,7 @@ func (s *Server) refusedCookie(id string) http.Cookie {
 // refusedIdentity returns the value of refusedCookie, or "".
 func (s *Server) refusedIdentity(r *http.Request) string {
 	cookie, err := r.Cookie(s.refusedCookie("").Name)
-	if err != nil || !identity.Valid(cookie.Value) {
+	if err != nil || !access.IsIdentity(cookie.Value) {
 		return ""
 	}
 	return cookie.Value

@@ -7,7 +7,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/resultcsv"
+	"github.com/belfryhq/belfry/node/internal/ledgercsv"
 )
 
 // exportResult sends the result of a run as CSV. It reads the run as the calling user.
@@ -39,7 +39,7 @@ func (s *Server) exportResult(w http.ResponseWriter, r *http.Request) {
 	}
 
 	out := &csvResponse{w: w}
-	if err := resultcsv.Write(out, run.Result); err != nil && !out.begun { // later, the reader went away
+	if err := ledgercsv.WriteResult(out, run.Result); err != nil && !out.begun { // later, the reader went away
 		refuse(w, api.AsError(err))
 	}
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
@@ -100,7 +99,7 @@ func (f Flag) value(parsed *cli.Context) Value {
 
 func (f Flag) emptyError() error {
 	if f.required {
-		return cmderr.Usagef("--%s is empty: give it a value", f.name)
+		return textfile.Usagef("--%s is empty: give it a value", f.name)
 	}
-	return cmderr.Usagef("--%s is empty: give one, or leave the flag out", f.name)
+	return textfile.Usagef("--%s is empty: give one, or leave the flag out", f.name)
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -45,10 +44,10 @@ func (v Value) Names() []string {
 func (v Value) Duration() (time.Duration, error) {
 	d, err := eventlog.ParseDuration(v.Text)
 	if err != nil {
-		return 0, cmderr.Usagef("--%s: %v", v.Name, err)
+		return 0, textfile.Usagef("--%s: %v", v.Name, err)
 	}
 	if d < 0 {
-		return 0, cmderr.Usagef("--%s %v is negative: use a duration such as 90s, 1h30m or 3d", v.Name, d)
+		return 0, textfile.Usagef("--%s %v is negative: use a duration such as 90s, 1h30m or 3d", v.Name, d)
 	}
 	return time.Duration(d), nil
 }
@@ -81,7 +80,7 @@ func (v Value) Retry() (*api.RetryInput, error) {
 
 	var policy api.RetryInput
 	if err := json.Unmarshal([]byte(v.Text), &policy, json.RejectUnknownMembers(true)); err != nil {
-		return nil, cmderr.Usagef(`--%s %s is not valid: write a number of attempts, or {"max_attempts": 3, "backoff": "10s", "multiplier": 2, "max_backoff": "10m"}`, v.Name, v.Text)
+		return nil, textfile.Usagef(`--%s %s is not valid: write a number of attempts, or {"max_attempts": 3, "backoff": "10s", "multiplier": 2, "max_backoff": "10m"}`, v.Name, v.Text)
 	}
 	return &policy, nil
 }
@@ -127,7 +126,7 @@ func (v Value) JSON(limit eventlog.Size, example string) (jsontext.Value, error)
 func (v Value) readFile(path string, limit eventlog.Size) ([]byte, error) {
 	text, err := v.files.Read(path, textfile.ValueFileMax, fmt.Sprintf("Belfry takes at most %v", limit))
 	if err != nil {
-		return nil, cmderr.Usagef("--%s: %v", v.Name, err)
+		return nil, textfile.Usagef("--%s: %v", v.Name, err)
 	}
 	return text, nil
 }
@@ -137,5 +136,5 @@ func (v Value) checkSize(size int, limit eventlog.Size) error {
 	if size < api.RequestBytesMax {
 		return nil
 	}
-	return cmderr.Usagef("--%s has %d KiB: Belfry takes at most %v", v.Name, size>>10, limit)
+	return textfile.Usagef("--%s has %d KiB: Belfry takes at most %v", v.Name, size>>10, limit)
 }

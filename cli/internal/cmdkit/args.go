@@ -6,7 +6,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
 // Arrange sorts a command line into the order that the flag package needs: global flags,
@@ -30,7 +30,7 @@ func Arrange(app *cli.App, args []string) ([]string, error) {
 			if TakesValue(flag) && !strings.Contains(word, "=") {
 				i++
 				if i == len(args) {
-					return nil, cmderr.Usagef("%s needs a value: see %s --help", word, p.name)
+					return nil, textfile.Usagef("%s needs a value: see %s --help", word, p.name)
 				}
 				words = append(words, args[i])
 			}
@@ -83,9 +83,9 @@ func (p *position) descend(name string) error {
 	}
 	alike := cli.SuggestCommand(p.commands, name)
 	if name == "" || !strings.Contains(alike, `"`+name[:1]) {
-		return cmderr.Usagef("there is no command %q: see %s --help", p.name+" "+name, p.name)
+		return textfile.Usagef("there is no command %q: see %s --help", p.name+" "+name, p.name)
 	}
-	return cmderr.Usagef("there is no command %q: %s See %s --help", p.name+" "+name, strings.ToLower(alike), p.name)
+	return textfile.Usagef("there is no command %q: %s See %s --help", p.name+" "+name, strings.ToLower(alike), p.name)
 }
 
 // flag finds a flag by a word such as --name=N. A flag of the command hides a global one
@@ -100,9 +100,9 @@ func (p *position) flag(word string) (_ cli.Flag, global bool, _ error) {
 	}
 	alike := cli.SuggestFlag(slices.Concat(p.flags, p.app.Flags), name, false)
 	if name == "" || !strings.HasPrefix(alike, "--"+name[:1]) {
-		return nil, false, cmderr.Usagef("there is no flag %s: see %s --help", word, p.name)
+		return nil, false, textfile.Usagef("there is no flag %s: see %s --help", word, p.name)
 	}
-	return nil, false, cmderr.Usagef("there is no flag %s: did you mean %s? See %s --help", word, alike, p.name)
+	return nil, false, textfile.Usagef("there is no flag %s: did you mean %s? See %s --help", word, alike, p.name)
 }
 
 func find(flags []cli.Flag, name string) cli.Flag {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
 // check refuses a wrong command line before any flag is read.
@@ -17,16 +17,16 @@ func (cmd Command) check(parsed *cli.Context) error {
 	switch n := parsed.NArg(); {
 	case cmd.SeveralArguments:
 	case argument == "" && n > 0:
-		return cmderr.Usagef("%s takes no argument, but got %q: %s", cmd.Name, parsed.Args().First(), see)
+		return textfile.Usagef("%s takes no argument, but got %q: %s", cmd.Name, parsed.Args().First(), see)
 	case strings.HasPrefix(cmd.Argument, "[") && n == 0:
 	case argument != "" && n != 1:
-		return cmderr.Usagef("%s takes one argument, %s, but got %d: %s", cmd.Name, argument, n, see)
+		return textfile.Usagef("%s takes one argument, %s, but got %d: %s", cmd.Name, argument, n, see)
 	case argument != "" && parsed.Args().First() == "":
-		return cmderr.Usagef("%s got an empty %s: %s", cmd.Name, argument, see)
+		return textfile.Usagef("%s got an empty %s: %s", cmd.Name, argument, see)
 	}
 
 	if flag := cmd.Flags.Missing(parsed); flag != "" {
-		return cmderr.Usagef("%s needs --%s: %s", cmd.Name, flag, see)
+		return textfile.Usagef("%s needs --%s: %s", cmd.Name, flag, see)
 	}
 	if err := refuseFlagsOfParent(parsed); err != nil {
 		return err
@@ -46,7 +46,7 @@ func refuseFlagsOfParent(parsed *cli.Context) error {
 	}
 
 	flag := parent.LocalFlagNames()[0]
-	return cmderr.Usagef("--%s has no effect before %s: write %s --%[1]s", flag, parsed.Command.Name, parsed.Command.HelpName)
+	return textfile.Usagef("--%s has no effect before %s: write %s --%[1]s", flag, parsed.Command.Name, parsed.Command.HelpName)
 }
 
 // refuseFlagsAsValues catches "--reason $UNSET --dry-run", where the shell leaves --dry-run as the reason.
@@ -61,7 +61,7 @@ func refuseFlagsAsValues(c *cli.Context) error {
 
 		if _, _, err := p.flag(value); err == nil {
 			swallowed, _, _ := strings.Cut(value, "=") // the rest may be a token
-			return cmderr.Usagef("--%s needs a value, but got the flag %s: give one, and put variables in quotes", name, swallowed)
+			return textfile.Usagef("--%s needs a value, but got the flag %s: give one, and put variables in quotes", name, swallowed)
 		}
 	}
 	return nil

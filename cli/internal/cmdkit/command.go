@@ -7,7 +7,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/client"
 )
 
@@ -62,7 +62,7 @@ func (cmd Command) build(p *program) *cli.Command {
 
 	if cmd.Run == nil {
 		c.Action = func(*cli.Context) error {
-			return cmderr.Usagef("%s needs a command: add one of %s", cmd.Name, strings.Join(names, ", "))
+			return textfile.Usagef("%s needs a command: add one of %s", cmd.Name, strings.Join(names, ", "))
 		}
 		return c
 	}
@@ -100,5 +100,5 @@ func (cmd Command) execute(p *program, parsed *cli.Context) error {
 
 // wrongUsage rewords an error of the flag package.
 func wrongUsage(c *cli.Context, err error, _ bool) error {
-	return cmderr.Usagef("%s: see %s --help", strings.Replace(err.Error(), "for flag -", "for --", 1), c.Command.HelpName)
+	return textfile.Usagef("%s: see %s --help", strings.Replace(err.Error(), "for flag -", "for --", 1), c.Command.HelpName)
 }

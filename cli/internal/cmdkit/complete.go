@@ -8,7 +8,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
 // CompleteFlag is the last word of a line that a shell wants to complete. All programs with
@@ -95,7 +95,7 @@ func Completion() Command {
 		Run: func(_ context.Context, s *Session) error {
 			script, ok := scripts[s.Arg()]
 			if !ok {
-				return cmderr.Usagef("there is no completion for %q: use bash, zsh or fish", s.Arg())
+				return textfile.Usagef("there is no completion for %q: use bash, zsh or fish", s.Arg())
 			}
 			return s.Term.Print(script)
 		},

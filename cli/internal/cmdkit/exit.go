@@ -7,8 +7,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
 // Exit statuses.
@@ -43,11 +43,11 @@ func Report(t *terminal.Terminal, err error) int {
 	}
 
 	t.Note("%s", text)
-	if noted, ok := errors.AsType[*cmderr.NotedError](err); ok && noted.Note != "" {
+	if noted, ok := errors.AsType[*textfile.NotedError](err); ok && noted.Note != "" {
 		t.Note("%s", noted.Note)
 	}
 
-	if _, wrong := errors.AsType[*cmderr.UsageError](err); wrong {
+	if _, wrong := errors.AsType[*textfile.UsageError](err); wrong {
 		return ExitUsage
 	}
 	return ExitFailed

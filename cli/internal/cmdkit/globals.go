@@ -2,8 +2,8 @@ package cmdkit
 
 import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -40,13 +40,13 @@ func (o *globalOptions) flags() bind.Flags {
 func (o *globalOptions) validate() error {
 	switch conn := o.conn; {
 	case o.output != outputTable && o.output != outputJSON:
-		return cmderr.Usagef("there is no format %q: use -o table or -o json", o.output)
+		return textfile.Usagef("there is no format %q: use -o table or -o json", o.output)
 	case !api.ValidUserID(conn.User):
-		return cmderr.Usagef("%q is not a user id: correct --user or BELFRY_USER", conn.User)
+		return textfile.Usagef("%q is not a user id: correct --user or BELFRY_USER", conn.User)
 	case conn.Prefix == "" || !api.SubjectPrefix(conn.Prefix).Valid():
-		return cmderr.Usagef("--prefix %q cannot be used: give 1 to 32 of a-z, 0-9 and -, beginning with a letter or digit", conn.Prefix)
+		return textfile.Usagef("--prefix %q cannot be used: give 1 to 32 of a-z, 0-9 and -, beginning with a letter or digit", conn.Prefix)
 	case len(conn.RequestID) > api.RequestIDLengthMax:
-		return cmderr.Usagef("--request-id has %d characters: use at most %d", len(conn.RequestID), api.RequestIDLengthMax)
+		return textfile.Usagef("--request-id has %d characters: use at most %d", len(conn.RequestID), api.RequestIDLengthMax)
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
@@ -59,7 +59,7 @@ func PrintResponse[A any](s *Session, raw jsontext.Value, print func(A) error) e
 	if s.JSON {
 		return s.Term.PrintJSON(raw)
 	}
-	response, err := lenient.Decode[A](raw)
+	response, err := render.Decode[A](raw)
 	if err != nil {
 		return err
 	}

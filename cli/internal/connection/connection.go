@@ -11,7 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -157,7 +157,7 @@ func (c *Connection) ID(ctx context.Context, entity, idOrName string) (string, e
 	if err != nil {
 		return "", err
 	}
-	record, err := lenient.Decode[api.Meta](raw)
+	record, err := render.Decode[api.Meta](raw)
 	return record.ID, err
 }
 

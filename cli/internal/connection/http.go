@@ -17,7 +17,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -68,7 +68,7 @@ func sendHTTP(transport http.RoundTripper, req *http.Request, secret string) (js
 	if err != nil || answer.StatusCode == http.StatusOK {
 		return raw, err
 	}
-	if refusal, err := lenient.Decode[api.ErrorBody](raw); err == nil && refusal.Error != nil {
+	if refusal, err := render.Decode[api.ErrorBody](raw); err == nil && refusal.Error != nil {
 		return nil, refusal.Error
 	}
 	return nil, fmt.Errorf("%s responds with %s", req.URL.Host, answer.Status)
@@ -96,7 +96,7 @@ func FindLocalNode(dir string) (LocalNode, error) {
 
 // Ask sends a verb of users, as a user.
 func (n LocalNode) Ask(ctx context.Context, user, verb string, in any) (jsontext.Value, error) {
-	body, err := json.Marshal(in, lenient.Options())
+	body, err := json.Marshal(in, render.Lenient())
 	if err != nil {
 		return nil, err
 	}

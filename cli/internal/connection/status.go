@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -50,7 +50,7 @@ func getStatus(ctx context.Context, addr string, cfg client.Config) (jsontext.Va
 	if raw, err := sendThroughProxy(req, cfg.Token, cfg.Fingerprint); !errors.Is(err, http.ErrSchemeMismatch) {
 		return raw, err
 	}
-	if cfg.Token != "" && !address.IsLoopback(req.URL.Hostname()) && !cfg.AllowUnencrypted {
+	if cfg.Token != "" && !credential.IsLoopback(req.URL.Hostname()) && !cfg.AllowUnencrypted {
 		return nil, api.Errorf(api.Invalid, "", "%s does not encrypt, so the token was not sent: check the address, or accept that with --allow-unencrypted", addr)
 	}
 	req.URL.Scheme = "http"

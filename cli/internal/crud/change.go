@@ -8,10 +8,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -64,7 +64,7 @@ func (n Entity[R]) Create(check func(context.Context, *cmdkit.Session) error) cm
 
 // noteChanged says that the record of a repeated create has changed since the first one, so it may have other fields.
 func noteChanged(term *terminal.Terminal, entity string, raw jsontext.Value) {
-	if r, err := lenient.Decode[api.Meta](raw); err == nil && r.ModifiedDate > r.CreatedDate {
+	if r, err := render.Decode[api.Meta](raw); err == nil && r.ModifiedDate > r.CreatedDate {
 		term.Note("%s was created before, and has changed since: to set these fields, use belfry %s update", r.ID, entity)
 	}
 }
@@ -99,7 +99,7 @@ func (n Entity[R]) update(ctx context.Context, s *cmdkit.Session, opts updateOpt
 		request["applied"] = nil
 	}
 	if len(request) == 0 {
-		return cmderr.Usagef("update needs a flag that says what to change: see %s --help", s.Command)
+		return textfile.Usagef("update needs a flag that says what to change: see %s --help", s.Command)
 	}
 
 	id, err := opts.which.ID(ctx, s, n.Name)

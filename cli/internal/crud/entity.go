@@ -8,7 +8,6 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
@@ -116,7 +115,7 @@ func (n Entity[R]) Get() cmdkit.Command {
 }
 
 func (n Entity[R]) printRecord(ctx context.Context, s *cmdkit.Session, raw jsontext.Value) error {
-	record, unreadable := lenient.Decode[R](raw) // a later version may have other types: then it shows their JSON
+	record, unreadable := render.Decode[R](raw) // a later version may have other types: then it shows their JSON
 	var inWords map[string]string
 	if n.InWords != nil && unreadable == nil {
 		inWords = n.InWords(record)
@@ -156,7 +155,7 @@ func (n Entity[R]) PrintOrAwait(ctx context.Context, s *cmdkit.Session, raw json
 		return n.printRow(ctx, s, raw)
 	}
 
-	record, err := lenient.Decode[api.Meta](raw)
+	record, err := render.Decode[api.Meta](raw)
 	if err != nil {
 		return err
 	}

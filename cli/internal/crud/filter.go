@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -74,10 +74,10 @@ func parseWhere(v bind.Value) (*api.Where, error) {
 	for _, text := range v.Texts {
 		path, value, ok := strings.Cut(text, "=")
 		if !ok || path == "" || strings.TrimRight(path, " !<>") != path { // "a = 1" and "a!=1" would find nothing, and not say why
-			return nil, cmderr.Usagef("--where %q is not FIELD=VALUE: write it like email=ann@example.com", text)
+			return nil, textfile.Usagef("--where %q is not FIELD=VALUE: write it like email=ann@example.com", text)
 		}
 		if _, twice := where[path]; twice {
-			return nil, cmderr.Usagef("--where names %s twice: keep one value", path)
+			return nil, textfile.Usagef("--where names %s twice: keep one value", path)
 		}
 		where[path] = value
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -85,7 +85,7 @@ func (f *Form) HasAny(fields ...string) bool {
 // NeedsTarget refuses a create without a function or an automation.
 func (f *Form) NeedsTarget(_ context.Context, s *cmdkit.Session) error {
 	if !f.HasAny("function", "automation") {
-		return cmderr.Usagef("create needs --function or --automation: see %s --help", s.Command)
+		return textfile.Usagef("create needs --function or --automation: see %s --help", s.Command)
 	}
 	return nil
 }
@@ -176,7 +176,7 @@ func parseList(v bind.Value, field api.Field) (any, error) {
 	}
 
 	if list.Kind() != jsontext.KindBeginArray {
-		return nil, cmderr.Usagef("--%s is not a list of %s: write it like '%s'", v.Name, strings.ReplaceAll(field.Name, "_", " "), field.Example)
+		return nil, textfile.Usagef("--%s is not a list of %s: write it like '%s'", v.Name, strings.ReplaceAll(field.Name, "_", " "), field.Example)
 	}
 	return list, nil
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -24,7 +24,7 @@ func (sel *Selector) OrKey(cmd cmdkit.Command) cmdkit.Command {
 	keyed.Flags = append(keyed.Flags, KeyFlag(&sel.Key, cmd.Argument))
 	keyed.Run = func(ctx context.Context, s *cmdkit.Session) error {
 		if (s.Arg() == "") == (sel.Key == "") {
-			return cmderr.Usagef("%s takes either %s or --key: see %s --help", cmd.Name, cmd.Argument, s.Command)
+			return textfile.Usagef("%s takes either %s or --key: see %s --help", cmd.Name, cmd.Argument, s.Command)
 		}
 		return cmd.Run(ctx, s)
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
@@ -28,7 +27,7 @@ func (p *pagePrinter[R]) print(raw jsontext.Value) error {
 		return p.term.PrintJSON(raw)
 	}
 
-	page, err := lenient.Decode[api.Page[jsontext.Value]](raw)
+	page, err := render.Decode[api.Page[jsontext.Value]](raw)
 	if err != nil {
 		return err
 	}
@@ -67,7 +66,7 @@ func (p *pagePrinter[R]) printRows(raws []jsontext.Value) (err error) {
 
 	records := make([]R, len(raws))
 	for i, raw := range raws {
-		records[i], err = lenient.Decode[R](raw)
+		records[i], err = render.Decode[R](raw)
 		if err != nil {
 			return err
 		}

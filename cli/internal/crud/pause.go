@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -28,10 +28,10 @@ func UntilFlag(until *string, zone string) bind.Flag {
 // parseUntil asks for the sign of a duration, since other flags read 2h as two hours ago.
 func parseUntil(v bind.Value) (string, error) {
 	if _, err := eventlog.ParseDuration(v.Text); err == nil && !strings.HasPrefix(v.Text, "+") {
-		return "", cmderr.Usagef("--%s %s is in the past: write +%s for that long from now", v.Name, v.Text, strings.TrimPrefix(v.Text, "-"))
+		return "", textfile.Usagef("--%s %s is in the past: write +%s for that long from now", v.Name, v.Text, strings.TrimPrefix(v.Text, "-"))
 	}
 	if v.Text == "" {
-		return "", cmderr.Usagef("--%s is empty: give a time, or leave it out for a pause without an end", v.Name)
+		return "", textfile.Usagef("--%s is empty: give a time, or leave it out for a pause without an end", v.Name)
 	}
 	return v.Time(), nil
 }

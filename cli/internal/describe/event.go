@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -48,17 +47,17 @@ func Message(m eventlog.MessageSent) string {
 func StepEvent(e api.Event) string {
 	switch _, verb, _ := strings.Cut(strings.TrimPrefix(string(e.Type), "belfry."), "."); verb {
 	case "step_ended":
-		if d, err := lenient.Decode[eventlog.StepEnded](e.Data); err == nil && d.Skipped {
+		if d, err := render.Decode[eventlog.StepEnded](e.Data); err == nil && d.Skipped {
 			return d.Name + ": skipped"
 		} else if err == nil {
 			return d.Name + ": " + cmp.Or(resultText(d.Kind, d.Signal, d.FromRule, d.Result, d.Error), "over")
 		}
 	case "snoozed":
-		if d, err := lenient.Decode[eventlog.Snoozed](e.Data); err == nil {
+		if d, err := render.Decode[eventlog.Snoozed](e.Data); err == nil {
 			return snoozeInShort(d)
 		}
 	case "suspended":
-		if d, err := lenient.Decode[eventlog.Suspended](e.Data); err == nil {
+		if d, err := render.Decode[eventlog.Suspended](e.Data); err == nil {
 			calls := cmp.Or(d.Calls, new(eventlog.Calls)).Count()
 			return "waits " + Wait(&api.Wait{Wait: d.Wait, Calls: calls, CallsLeft: calls})
 		}

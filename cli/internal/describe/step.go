@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
@@ -58,7 +57,7 @@ func resultText(kind eventlog.StepKind, signal string, rule eventlog.Ref, result
 	case signal == "":
 		return "timed out"
 	}
-	taken, _ := lenient.Decode[struct {
+	taken, _ := render.Decode[struct {
 		api.Signal
 		User string `json:"user"`
 	}](result) // if it has another form, its name is enough

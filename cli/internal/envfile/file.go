@@ -13,7 +13,6 @@ import (
 	"syscall"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
@@ -46,7 +45,7 @@ func (f File) ReadSecret(what string) (string, error) {
 
 	secret := strings.TrimSpace(text)
 	if secret == "" || strings.ContainsAny(secret, "\r\n\x00") {
-		return "", cmderr.Usagef("--%s %s must contain exactly one line: put %s into it, and nothing else", f.flag, f.Path, what)
+		return "", textfile.Usagef("--%s %s must contain exactly one line: put %s into it, and nothing else", f.flag, f.Path, what)
 	}
 	return secret, nil
 }
@@ -84,7 +83,7 @@ func (f *Variables) Read(log *slog.Logger) (plain, secrets map[string]string, er
 
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {
 		if _, twice := plain[name]; twice {
-			return nil, nil, cmderr.Usagef("--env-file and --secrets-file both contain %s: remove it from one of them", name)
+			return nil, nil, textfile.Usagef("--env-file and --secrets-file both contain %s: remove it from one of them", name)
 		}
 	}
 	return plain, secrets, nil
@@ -126,29 +125,29 @@ func IsCredential(path string) bool {
 func readEnvFile(flag, path string) (text string, mode fs.FileMode, err error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return "", 0, cmderr.Usagef("--%s: %v", flag, err)
+		return "", 0, textfile.Usagef("--%s: %v", flag, err)
 	}
 	defer func() { _ = f.Close() }() // it was only read
 	info, err := f.Stat()
 	switch {
 	case err != nil:
-		return "", 0, cmderr.Usagef("--%s: %v", flag, err)
+		return "", 0, textfile.Usagef("--%s: %v", flag, err)
 	case !info.Mode().IsRegular():
-		return "", 0, cmderr.Usagef("--%s %s is not a file: name a file with lines KEY=value", flag, path)
+		return "", 0, textfile.Usagef("--%s %s is not a file: name a file with lines KEY=value", flag, path)
 	case info.Mode().Perm()&0o002 != 0:
-		return "", 0, cmderr.Usagef("--%s %s can be written by every user of this machine: run chmod 600 %s", flag, path, path)
+		return "", 0, textfile.Usagef("--%s %s can be written by every user of this machine: run chmod 600 %s", flag, path, path)
 	}
 	raw, err := io.ReadAll(io.LimitReader(f, envFileBytesMax+1))
 	switch {
 	case err != nil:
-		return "", 0, cmderr.Usagef("--%s: %v", flag, err)
+		return "", 0, textfile.Usagef("--%s: %v", flag, err)
 	case len(raw) > envFileBytesMax:
-		return "", 0, cmderr.Usagef("--%s %s has more than %d bytes: remove variables that functions do not need", flag, path, envFileBytesMax)
+		return "", 0, textfile.Usagef("--%s %s has more than %d bytes: remove variables that functions do not need", flag, path, envFileBytesMax)
 	}
 
 	raw, err = textfile.Decode(path, raw)
 	if err != nil {
-		return "", 0, cmderr.Usagef("--%s: %v", flag, err)
+		return "", 0, textfile.Usagef("--%s: %v", flag, err)
 	}
 	return string(raw), info.Mode().Perm(), nil
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
 func TestParseEnv(t *testing.T) {
@@ -66,7 +66,7 @@ func TestParseEnvRejectsInvalidLines(t *testing.T) {
 		"export without =":          "export hunter2",
 	} {
 		_, err := parseEnv("secrets-file", "secrets.env", "A=1\n\n# c\n"+line+"\nB=2\n", slog.New(slog.DiscardHandler))
-		if _, wrong := errors.AsType[*cmderr.UsageError](err); !wrong || !strings.Contains(err.Error(), "secrets.env, line 4 ") ||
+		if _, wrong := errors.AsType[*textfile.UsageError](err); !wrong || !strings.Contains(err.Error(), "secrets.env, line 4 ") ||
 			strings.Contains(err.Error(), "hunter2") || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: got error %q, want one line that names line 4 and hides its text", name, err)
 		}
@@ -100,7 +100,7 @@ func TestReadEnvFile(t *testing.T) {
 		"a file of the maximum size": {path: file("full", strings.Repeat("#", envFileBytesMax), 0o600)},
 	} {
 		_, _, err := readEnvFile("env-file", c.path)
-		switch _, wrong := errors.AsType[*cmderr.UsageError](err); {
+		switch _, wrong := errors.AsType[*textfile.UsageError](err); {
 		case c.err == "" && err != nil:
 			t.Errorf("%s: got error %v, want none", name, err)
 		case c.err != "" && (!wrong || !strings.Contains(err.Error(), c.err) || strings.Contains(err.Error(), "\n")):

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
-	"github.com/belfryhq/belfry/exec/envlist"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/exec/wire"
 )
 
 var envName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
@@ -23,7 +23,7 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 
 	for n := 1; rest != ""; {
 		wrong := func(format string, args ...any) error {
-			return cmderr.Usagef("--%s %s, line %d %s", flag, path, n, fmt.Sprintf(format, args...))
+			return textfile.Usagef("--%s %s, line %d %s", flag, path, n, fmt.Sprintf(format, args...))
 		}
 
 		line, after, _ := strings.Cut(rest, "\n")
@@ -52,7 +52,7 @@ func parseEnv(flag, path, text string, log *slog.Logger) (map[string]string, err
 		if _, twice := env[name]; twice {
 			repeated = append(repeated, place)
 		}
-		if envlist.Reserved(name) {
+		if wire.IsReservedEnv(name) {
 			reserved = append(reserved, place)
 		}
 		if reference.MatchString(value.text) {

@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/go-json-experiment/json/jsontext"
-
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 )
 
 // Hidden stands for a content that the caller's role may not see. An empty cell would look like an empty value.
@@ -21,7 +19,7 @@ func OrHidden(text, name string, hidden []string) string {
 
 // markHidden puts Hidden into the empty fields that a record names in its field hidden.
 func markHidden(record jsontext.Value, fields []field) {
-	named, _ := lenient.Decode[struct {
+	named, _ := Decode[struct {
 		Hidden []string `json:"hidden"`
 	}](record) // a user may have a free field of this name, with any type
 	for n, f := range fields {

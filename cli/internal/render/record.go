@@ -11,7 +11,6 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -63,7 +62,7 @@ type field struct {
 }
 
 func fieldsOf(object jsontext.Value) ([]field, error) {
-	d := jsontext.NewDecoder(bytes.NewReader(object), lenient.Options())
+	d := jsontext.NewDecoder(bytes.NewReader(object), Lenient())
 	if _, err := d.ReadToken(); err != nil || object.Kind() != '{' {
 		return nil, fmt.Errorf("the response is not a record: use -o json to see it")
 	}
@@ -120,7 +119,7 @@ func (f field) show() (text string, block bool) {
 	}
 	if len(f.value) > valueWidth {
 		indented := f.value.Clone()
-		if err := indented.Indent(jsontext.WithIndent("  "), lenient.Options()); err == nil {
+		if err := indented.Indent(jsontext.WithIndent("  "), Lenient()); err == nil {
 			return ansi.Visible(string(indented)), true // Record would drop the controls, and change the value
 		}
 	}
@@ -160,7 +159,7 @@ func (f field) reference() string {
 // rows shows a list of flat objects, such as lines of output, and returns "" for other lists.
 func (f field) rows() string {
 	var lines []string
-	d := jsontext.NewDecoder(bytes.NewReader(f.value), lenient.Options())
+	d := jsontext.NewDecoder(bytes.NewReader(f.value), Lenient())
 	_, _ = d.ReadToken() // "[", as the kind said
 	for d.PeekKind() != ']' {
 		value, err := d.ReadValue()

@@ -5,7 +5,6 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/connection"
 	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/eventlog"
@@ -48,7 +47,7 @@ func (n *Notes) askHeld(ctx context.Context, conn *connection.Connection, run st
 		raw, _ = conn.Ask(ctx, "item", "get", api.Get{ID: eventlog.PrefixItem + eventlog.Suffix(run)})
 	}
 
-	o, err := lenient.Decode[outcome](raw)
+	o, err := render.Decode[outcome](raw)
 	if err == nil {
 		n.seeHeld(o.Held)
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -39,7 +39,7 @@ func (o *Options) awaitSuccessor(ctx context.Context, s *cmdkit.Session, run, id
 		return errUnfollowed(err, run)
 	}
 
-	item, err := lenient.Decode[successor](raw)
+	item, err := render.Decode[successor](raw)
 	switch {
 	case err != nil:
 		return err
@@ -62,7 +62,7 @@ func (o *Options) awaitWork(ctx context.Context, s *cmdkit.Session, run string) 
 		return errUnfollowed(err, run)
 	}
 
-	end, err := lenient.Decode[outcome](raw)
+	end, err := render.Decode[outcome](raw)
 	switch {
 	case err != nil || end.Work == nil:
 		return err

@@ -11,10 +11,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -80,7 +80,7 @@ func Poll[R any](ctx context.Context, s *cmdkit.Session, entity string, pause ti
 		next := time.After(pause)
 		raw, err := s.Conn.Ask(ctx, entity, "get", request)
 		if err == nil {
-			if record, err := lenient.Decode[R](raw); err != nil || ended(record) {
+			if record, err := render.Decode[R](raw); err != nil || ended(record) {
 				return raw, err
 			}
 		} else if failed, ok := errors.AsType[*api.Error](err); !ok || failed.Outcome() == api.Rejected {
@@ -135,7 +135,7 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 		return fmt.Errorf("%w; only the wait has failed, see belfry %s get %s", err, entity, id)
 	}
 
-	end, err := lenient.Decode[outcome](raw)
+	end, err := render.Decode[outcome](raw)
 	if end.Successor != "" {
 		s.Term.Note("%s %s has handed its work on to item %s", entity, id, end.Successor)
 		return o.awaitSuccessor(waiting, s, run, end.Successor)
@@ -150,7 +150,7 @@ func (o *Options) Await(ctx context.Context, s *cmdkit.Session, entity, id strin
 		return fmt.Errorf("%s %s has ended %s %s: see belfry %s get %s", entity, id, end.Status, describe.Why(nil, end.CanceledBy, end.CancelReason), entity, id)
 	case end.Error != nil:
 		err = fmt.Errorf("%s %s has ended %s: %s: %s: see belfry %s get %s", entity, id, end.Status, end.Error.Type, end.Error.Message, entity, id)
-		return &cmderr.NotedError{Err: err, Note: SeeManual(end.Error)}
+		return &textfile.NotedError{Err: err, Note: SeeManual(end.Error)}
 	}
 	return fmt.Errorf("%s %s has ended %s: see belfry %s get %s", entity, id, end.Status, entity, id)
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/mattn/go-isatty"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/ansi"
@@ -49,7 +48,7 @@ func (t *Terminal) PrintJSON(raw jsontext.Value) error { return t.Print(string(r
 
 // PrintAsJSON prints a value of this program.
 func (t *Terminal) PrintAsJSON(v any) error {
-	raw, err := json.Marshal(v, lenient.Options())
+	raw, err := json.Marshal(v, render.Lenient())
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-// Package httpwire defines the headers and frames that the Go client and the web server exchange.
+// Package httpwire defines the headers, frames and trace context that clients and nodes exchange.
 //
 // A backup and a long wait begin their response before its outcome is known. Such a response is a sequence of frames:
 //

@@ -8,7 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 )
 
 // cipher serves the expressions of one message or attempt.
@@ -29,7 +29,7 @@ func (c *cipher) intake() *Intake {
 }
 
 func (c *cipher) Decrypt(value jsontext.Value) (jsontext.Value, error) {
-	actual, found, err := unmask.Decrypt(value, c.keeper.Ring)
+	actual, found, err := secretkey.DecryptData(value, c.keeper.Ring)
 	if err != nil {
 		return nil, fmt.Errorf("a value cannot be decrypted, because %w: bring back secrets.key", err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/fileset"
-	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 )
 
 // edit encrypts data that replaces stored data. People send back what they saw, so a value that is unchanged from its masked
@@ -32,7 +32,7 @@ func (in *Intake) edit(to Target, given, stored jsontext.Value) (jsontext.Value,
 		return stored, nil
 	}
 
-	before, found, err := unmask.Decrypt(stored, in.keeper.Ring)
+	before, found, err := secretkey.DecryptData(stored, in.keeper.Ring)
 	switch {
 	case err != nil && isUnchanged:
 		return stored, nil
@@ -91,7 +91,7 @@ func (e editor) restoreMembers(path string, given, stored, actual jsontext.Value
 	actualMembers := partsOf[api.Fields](actual)
 	e.isUnmatched = e.isUnmatched || storedMembers == nil && encrypted.In(stored)
 
-	return unmask.MapMembers(given, func(name string, member jsontext.Value) (jsontext.Value, error) {
+	return secretkey.MapMembers(given, func(name string, member jsontext.Value) (jsontext.Value, error) {
 		return e.restore(path+"."+name, member, storedMembers[name], actualMembers[name])
 	})
 }
@@ -178,8 +178,8 @@ func (k *Keeper) SameData(a, b jsontext.Value) bool {
 		return false
 	}
 
-	actualA, _, errA := unmask.Decrypt(a, k.Ring)
-	actualB, _, errB := unmask.Decrypt(b, k.Ring)
+	actualA, _, errA := secretkey.DecryptData(a, k.Ring)
+	actualB, _, errB := secretkey.DecryptData(b, k.Ring)
 	if errA != nil || errB != nil {
 		return equalJSON(encrypted.Mask(a), encrypted.Mask(b))
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/belfryhq/belfry/node/internal/confidential"
 	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/node/internal/signature"
-	"github.com/belfryhq/belfry/node/internal/unmask"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -63,7 +62,7 @@ func withSecrets(mask secretmask.Mask, secrets []wire.Secret) secretmask.Mask {
 
 // Concerns says whether JSON may have something to encrypt.
 func (in *Intake) Concerns(text []byte) bool {
-	return in.declared || eventlog.HasConfidentialNames(text) || unmask.Encrypter{Secrets: in.secrets}.HasSecret(text)
+	return in.declared || eventlog.HasConfidentialNames(text) || secretkey.Encrypter{Secrets: in.secrets}.HasSecret(text)
 }
 
 // Key returns the key with which something was encrypted, or nil.
@@ -101,7 +100,7 @@ func (in *Intake) arguments(secrets secretmask.Mask, to Target, data jsontext.Va
 	}
 	in.foundConfidential = in.foundConfidential || len(parts) > 0
 
-	data, err = unmask.Encrypter{Secrets: secrets, Key: in.needKey}.Parts(parts, data)
+	data, err = secretkey.Encrypter{Secrets: secrets, Key: in.needKey}.Parts(parts, data)
 	return withAdvice(data, err)
 }
 
@@ -112,10 +111,10 @@ func isExpression(_ jsontext.Pointer, arguments []confidential.Argument) bool {
 
 // withAdvice turns the errors of an encryption into those of the API.
 func withAdvice(data jsontext.Value, err error) (jsontext.Value, error) {
-	if errors.Is(err, unmask.ErrSecretInName) {
+	if errors.Is(err, secretkey.ErrSecretInName) {
 		return nil, api.Errorf(api.Invalid, "data", "the name of an argument contains a secret, and only values can be encrypted: pass the secret as a value")
 	}
-	if errors.Is(err, unmask.ErrConfidentialFile) {
+	if errors.Is(err, secretkey.ErrConfidentialFile) {
 		return nil, api.Errorf(api.Invalid, "data", "a confidential argument has a file or a large value, and Belfry cannot encrypt files: pass it by name in another argument")
 	}
 	return data, err
@@ -126,7 +125,7 @@ func (in *Intake) Value(value jsontext.Value) (jsontext.Value, error) {
 	if !value.IsValid() {
 		return value, nil // its reader refuses it
 	}
-	return unmask.Encrypter{Secrets: in.secrets, Key: in.needKey}.Value(value)
+	return secretkey.Encrypter{Secrets: in.secrets, Key: in.needKey}.Value(value)
 }
 
 func (in *Intake) confidentialParts(to Target, data jsontext.Value) (parts confidential.Parts, err error) {
@@ -160,7 +159,7 @@ func (in *Intake) confidentialParts(to Target, data jsontext.Value) (parts confi
 
 // maskFor returns what the texts beside some encrypted data must not show. That includes its confidential arguments.
 func (in *Intake) maskFor(data jsontext.Value) secretmask.Mask {
-	_, found, _ := unmask.Decrypt(data, in.keeper.Ring) // without the key, an edit has the known secrets
+	_, found, _ := secretkey.DecryptData(data, in.keeper.Ring) // without the key, an edit has the known secrets
 	return withSecrets(in.secrets, found)
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/belfryhq/belfry/exec/secretmask"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/internal/fileset"
-	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 )
 
 // Stored is what a request edits. It is zero for a new record.
@@ -251,7 +251,7 @@ func (in *Intake) RuleTest(request jsontext.Value, _ Stored) (jsontext.Value, er
 
 func (in *Intake) objects(o *object, fields ...string) error {
 	for _, field := range fields {
-		value, err := withAdvice(unmask.Encrypter{Secrets: in.secrets, Key: in.needKey}.Message(o.fields[field]))
+		value, err := withAdvice(secretkey.Encrypter{Secrets: in.secrets, Key: in.needKey}.Message(o.fields[field]))
 		if err != nil {
 			return err
 		}

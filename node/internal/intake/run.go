@@ -14,7 +14,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/unmask"
+	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -52,7 +52,7 @@ func (in *Intake) identityOf(run, name string, secrets secretmask.Mask) (string,
 		return "", err
 	}
 
-	_, inherited, err := unmask.Decrypt(data, in.keeper.Ring)
+	_, inherited, err := secretkey.DecryptData(data, in.keeper.Ring)
 	if err != nil {
 		return "", ErrNoKey
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/belfryhq/belfry/exec/lifecycle"
 	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/node/broker"
-	"github.com/belfryhq/belfry/node/internal/timers"
 	"github.com/belfryhq/belfry/node/leader"
 	"github.com/belfryhq/belfry/node/retry"
 )
@@ -25,7 +24,7 @@ const (
 	// find another server.
 	externalBeats = 12
 	// raftBeats is how long a node may know no leader of Raft before that is a problem.
-	raftBeats = int(timers.FailoverMax / timers.NodeHeartbeat)
+	raftBeats = int(retry.FailoverMax / retry.NodeHeartbeat)
 
 	logTopic = "isolation"
 )

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/internal/csvcell"
 )
 
 // header begins with a byte order mark, without which Excel does not read UTF-8.
@@ -45,7 +44,7 @@ func (l line) cells(zone *time.Location, names map[string]string) []string {
 		l.state, timeText(l.started), timeText(l.finished),
 	}
 	for n, cell := range cells {
-		cells[n] = csvcell.AsText(cell)
+		cells[n] = asText(cell)
 	}
 	return cells
 }

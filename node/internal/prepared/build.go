@@ -14,8 +14,6 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/blocks"
-	"github.com/belfryhq/belfry/node/internal/progress"
-	"github.com/belfryhq/belfry/node/internal/replay"
 	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
@@ -41,7 +39,7 @@ type Config struct {
 	// DiskSize is disk.Size.
 	DiskSize func(dir string) (total, free int64, err error)
 	// Progress is called after each file of the log.
-	Progress func(progress.Estimate)
+	Progress func(retry.Progress)
 	Logger   *slog.Logger
 }
 
@@ -141,7 +139,7 @@ func (b *builder) continueStore(ctx context.Context) (uint64, error) {
 
 // catchUp folds up to the end of the newest file. The start folds what the node appends during that last file.
 func (b *builder) catchUp(ctx context.Context, state *projection.State, to *store.Store) error {
-	folding := replay.New(state, to, replay.Config{Fold: fold})
+	folding := store.NewReplay(state, to, store.ReplayConfig{Fold: fold})
 	err := b.foldFiles(ctx, state, folding)
 
 	if _, failed := folding.Finish(); failed != nil || err != nil {
@@ -151,7 +149,7 @@ func (b *builder) catchUp(ctx context.Context, state *projection.State, to *stor
 	return err
 }
 
-func (b *builder) foldFiles(ctx context.Context, state *projection.State, folding *replay.Replay) error {
+func (b *builder) foldFiles(ctx context.Context, state *projection.State, folding *store.Replay) error {
 	begun := time.Now()
 	for files := uint64(1); ; files++ {
 		batch, err := b.read(ctx, state)
@@ -174,7 +172,7 @@ func (b *builder) foldFiles(ctx context.Context, state *projection.State, foldin
 		if batch.Later == 0 {
 			return nil
 		}
-		b.Progress(progress.After(time.Since(begun), files, files+uint64(batch.Later)))
+		b.Progress(retry.ProgressAfter(time.Since(begun), files, files+uint64(batch.Later)))
 	}
 }
 

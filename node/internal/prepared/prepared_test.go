@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/node/internal/progress"
+	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/store"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -34,7 +34,7 @@ func stoppedNode(t *testing.T, release string) Config {
 		StateDir:  filepath.Join(dir, "data1/state"),
 		StreamDir: filepath.Join(dir, "data1/nats/jetstream/BELFRY/streams/BELFRY_EVENTS"),
 		DiskSize:  func(string) (int64, int64, error) { return 100 << 30, 50 << 30, nil },
-		Progress:  func(progress.Estimate) {},
+		Progress:  func(retry.Progress) {},
 		Logger:    slog.New(slog.DiscardHandler),
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/filestream"
-	"github.com/belfryhq/belfry/node/internal/uploadid"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -56,7 +55,7 @@ func (k *Keeper) Read(ctx context.Context, file projection.File, offset int64) (
 
 func (k *Keeper) chunk(ctx context.Context, id string, index int) (filestream.Chunk, error) {
 	chunk, err := k.cfg.Stream.Get(ctx, id, index)
-	if errors.Is(err, filestream.ErrGone) && uploadid.Is(id) {
+	if errors.Is(err, filestream.ErrGone) && command.IsUploadID(id) {
 		return chunk, api.Errorf(api.NotFound, "", "the large value %s has expired, was erased, or belongs to another Belfry: send the task again", id)
 	}
 	if errors.Is(err, filestream.ErrGone) {

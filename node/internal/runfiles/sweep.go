@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/internal/filestream"
-	"github.com/belfryhq/belfry/node/internal/uploadid"
 	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/projection"
 )
@@ -128,7 +128,7 @@ func (k *Keeper) unneeded(state *projection.State, all []candidate) []candidate 
 
 // isUsed says that the data of a job keeps a file, or that an upload still waits for its item.
 func (k *Keeper) isUsed(state *projection.State, c candidate, use projection.FileUse) bool {
-	if uploadid.Is(c.file) {
+	if command.IsUploadID(c.file) {
 		return use.Open || time.Now().Before(k.uploadExpiry(state, c.upload, use))
 	}
 	return use.Open || use.Ended != 0 && time.Since(use.Ended.Std()) < k.cfg.Keep

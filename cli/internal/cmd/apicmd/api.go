@@ -7,7 +7,6 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
@@ -45,9 +44,9 @@ func run(ctx context.Context, s *cmdkit.Session) error {
 	case len(s.Args) == 0:
 		return listOperations(s)
 	case !strings.Contains(s.Arg(), "."):
-		return cmderr.Usagef("%.100q is not an operation: write it like item.list; belfry api lists them all", s.Arg())
+		return textfile.Usagef("%.100q is not an operation: write it like item.list; belfry api lists them all", s.Arg())
 	case len(s.Args) > 2:
-		return cmderr.Usagef("api takes an operation and one request, but got %d arguments: put the JSON in single quotes", len(s.Args))
+		return textfile.Usagef("api takes an operation and one request, but got %d arguments: put the JSON in single quotes", len(s.Args))
 	}
 
 	argument := "{}"
@@ -59,7 +58,7 @@ func run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if request.Kind() != '{' {
-		return cmderr.Usagef("the request is not a JSON object: write it like %s", example)
+		return textfile.Usagef("the request is not a JSON object: write it like %s", example)
 	}
 
 	operation := strings.ReplaceAll(s.Arg(), "-", "_") // commands spell it create-many
@@ -79,7 +78,7 @@ func readRequest(files textfile.Reader, argument string) (jsontext.Value, error)
 
 	text, err := files.Read(path, textfile.ValueFileMax, fmt.Sprintf("Belfry takes at most %v in a request", eventlog.Size(api.RequestBytesMax)))
 	if err != nil {
-		return nil, cmderr.Usagef("%v", err)
+		return nil, textfile.Usagef("%v", err)
 	}
 
 	if path == "-" {

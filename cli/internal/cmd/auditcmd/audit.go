@@ -11,11 +11,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -138,7 +137,7 @@ func auditAt() cmdkit.Command {
 
 func (o *atOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if !o.timeGiven && o.seq == nil {
-		return cmderr.Usagef("at needs --time or --seq: see belfry audit at --help")
+		return textfile.Usagef("at needs --time or --seq: see belfry audit at --help")
 	}
 
 	id, err := auditID(ctx, s, o.entity, s.Arg())
@@ -194,18 +193,18 @@ const dataWidthMax = 80
 
 func printEvent(s *cmdkit.Session, raw jsontext.Value) error {
 	if s.JSON {
-		if err := raw.Compact(lenient.Options()); err != nil {
+		if err := raw.Compact(render.Lenient()); err != nil {
 			return err
 		}
 		return s.Term.PrintJSON(raw)
 	}
-	e, err := lenient.Decode[api.Event](raw)
+	e, err := render.Decode[api.Event](raw)
 	if err != nil {
 		return err
 	}
 	data := cmp.Or(describe.StepEvent(e), string(e.Data))
 	if e.Type.Entity() == eventlog.EntityMessage {
-		if sent, err := lenient.Decode[eventlog.MessageSent](e.Data); err == nil {
+		if sent, err := render.Decode[eventlog.MessageSent](e.Data); err == nil {
 			data = describe.Message(sent)
 		}
 	}

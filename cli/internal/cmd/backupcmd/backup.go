@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/backup"
 )
@@ -43,14 +43,14 @@ func Command() cmdkit.Command {
 
 func (o *options) run(ctx context.Context, s *cmdkit.Session) error {
 	if o.check && o.dataDir != nil {
-		return cmderr.Usagef("--check reads only the file: leave --data out")
+		return textfile.Usagef("--check reads only the file: leave --data out")
 	}
 	if o.check {
 		return checkBackup(ctx, s)
 	}
 
 	if s.Arg() == "-" && s.Term.IsTerminal(s.Term.Out) {
-		return cmderr.Usagef("a backup is binary data: name a file, or redirect standard output")
+		return textfile.Usagef("a backup is binary data: name a file, or redirect standard output")
 	}
 
 	if o.dataDir != nil {
@@ -123,7 +123,7 @@ func showProgress(s *cmdkit.Session) func(kind string, done, total uint64) {
 // withDevice opens a pipe or a device, which a new file must not replace.
 func withDevice(path string, info fs.FileInfo, write func(io.Writer) error) error {
 	if info.IsDir() {
-		return cmderr.Usagef("%s is a folder: name a file in it", path)
+		return textfile.Usagef("%s is a folder: name a file in it", path)
 	}
 	device, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
@@ -20,7 +19,7 @@ func checkBackup(ctx context.Context, s *cmdkit.Session) error {
 		name = "standard input"
 	}
 	if s.Arg() == "-" && s.Term.IsTerminal(s.Term.In) {
-		return cmderr.Usagef("standard input is a terminal: name a file, or send a backup through a pipe")
+		return textfile.Usagef("standard input is a terminal: name a file, or send a backup through a pipe")
 	}
 
 	found, err := verify(ctx, s, name)

@@ -4,9 +4,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/icalendar"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
@@ -16,7 +14,7 @@ const icsFileMax = 50e6
 // icsOptions name iCalendar files, and choose among their events.
 type icsOptions struct {
 	paths  []string
-	filter icalendar.Filter
+	filter icsFilter
 }
 
 func (o *icsOptions) fileFlag(usage string) bind.Flag { return bind.Strings(&o.paths, "ics", usage) }
@@ -25,7 +23,7 @@ func (o *icsOptions) fileFlag(usage string) bind.Flag { return bind.Strings(&o.p
 func (o *icsOptions) filterFlags() bind.Flags {
 	parse := func(v bind.Value) ([]string, error) {
 		if o.paths == nil {
-			return nil, cmderr.Usagef("--%s chooses among the events of a file: add --ics FILE", v.Name)
+			return nil, textfile.Usagef("--%s chooses among the events of a file: add --ics FILE", v.Name)
 		}
 		return v.Texts, nil
 	}
@@ -50,13 +48,13 @@ func (o *icsOptions) dates(s *cmdkit.Session) ([]string, error) {
 	var all []string
 	for _, file := range files {
 		all = append(all, file.Dates()...)
-		if icalendar.MayHaveObservances(file) {
+		if mayHaveObservances(file) {
 			s.Term.Note("the file may also close working days, such as observances: list them with belfry calendar preview --ics FILE, then add --ics-only or --ics-except")
 		}
 	}
 
 	if len(all) == 0 {
-		return nil, cmderr.Usagef("the filter leaves no dates: check it with belfry calendar preview")
+		return nil, textfile.Usagef("the filter leaves no dates: check it with belfry calendar preview")
 	}
 
 	slices.Sort(all)
@@ -64,16 +62,16 @@ func (o *icsOptions) dates(s *cmdkit.Session) ([]string, error) {
 }
 
 // read reads the files of --ics through the filter, and says what each contributes.
-func (o *icsOptions) read(s *cmdkit.Session) (files []*icalendar.ClosedDays, _ error) {
+func (o *icsOptions) read(s *cmdkit.Session) (files []*closedDays, _ error) {
 	for _, path := range o.paths {
 		content, err := s.Files.ReadBytes(path, icsFileMax, "export only the calendar of the closed days")
 		if err != nil {
-			return nil, cmderr.Usagef("--ics: %v", err)
+			return nil, textfile.Usagef("--ics: %v", err)
 		}
 
-		days, err := textfile.UntilInterrupted(s.Files.Interrupted, func() (*icalendar.ClosedDays, error) { return icalendar.Read(content, s.Term.Now().Year(), o.filter) })
+		days, err := textfile.UntilInterrupted(s.Files.Interrupted, func() (*closedDays, error) { return readClosedDays(content, s.Term.Now().Year(), o.filter) })
 		if err != nil {
-			return nil, cmderr.Usagef("--ics %s: %v", path, err)
+			return nil, textfile.Usagef("--ics %s: %v", path, err)
 		}
 		files = append(files, days)
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/icalendar"
 	"github.com/belfryhq/belfry/cli/internal/render"
 )
 
@@ -36,15 +35,15 @@ func (o *previewOptions) run(_ context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	days := icalendar.List(files, o.year)
+	days := listICSDays(files, o.year)
 	if s.JSON {
 		return s.Term.PrintAsJSON(map[string]any{"days": days})
 	}
-	return s.Term.Print(render.Table([]render.Column[icalendar.Day]{
-		{Head: "DATE", Cell: func(d icalendar.Day) string { return d.Date }},
-		{Head: "DAY", Cell: func(d icalendar.Day) string { return d.Weekday }},
-		{Head: "OUTCOME", Cell: func(d icalendar.Day) string { return string(d.Outcome) }},
-		{Head: "CATEGORY", Cell: func(d icalendar.Day) string { return d.Category }},
-		{Head: "NAME", Cell: func(d icalendar.Day) string { return d.Name }},
+	return s.Term.Print(render.Table([]render.Column[icsDay]{
+		{Head: "DATE", Cell: func(d icsDay) string { return d.Date }},
+		{Head: "DAY", Cell: func(d icsDay) string { return d.Weekday }},
+		{Head: "OUTCOME", Cell: func(d icsDay) string { return string(d.Outcome) }},
+		{Head: "CATEGORY", Cell: func(d icsDay) string { return d.Category }},
+		{Head: "NAME", Cell: func(d icsDay) string { return d.Name }},
 	}, days, true))
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -62,7 +61,7 @@ func (o *statusOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	status, err := lenient.Decode[api.ClusterStatus](raw)
+	status, err := render.Decode[api.ClusterStatus](raw)
 	if err != nil {
 		return err
 	}

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -45,7 +45,7 @@ Ctrl-C and --timeout end only the wait. The exit status is 1 if a run is lost wi
 func (o *drainOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	name := s.Arg()
 	if o.timeout < 0 {
-		return cmderr.Usagef("--timeout is negative: give a duration such as 10m")
+		return textfile.Usagef("--timeout is negative: give a duration such as 10m")
 	}
 
 	all, err := askDrains(ctx, s, "drain", api.ClusterDrain{Name: name, Undo: o.undo})
@@ -157,7 +157,7 @@ func askDrains(ctx context.Context, s *cmdkit.Session, verb string, request any)
 	if err != nil {
 		return api.Drains{}, err
 	}
-	return lenient.Decode[api.Drains](raw)
+	return render.Decode[api.Drains](raw)
 }
 
 // drainProgress prints whole lines, since drains often run in scripts, whose logs should show them.

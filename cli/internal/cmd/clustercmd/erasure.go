@@ -8,10 +8,9 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -43,7 +42,7 @@ The erasure starts after ten minutes, because Belfry needs history to recognize 
 
 func (o *eraseOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if !o.now {
-		return cmderr.Usagef("cut needs --now, which erases all history so far: to delete only old history, use belfry history set")
+		return textfile.Usagef("cut needs --now, which erases all history so far: to delete only old history, use belfry history set")
 	}
 
 	if !o.yes {
@@ -61,7 +60,7 @@ func (o *eraseOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if err != nil {
 		return err
 	}
-	asked, err := lenient.Decode[api.HistoryErasing](raw)
+	asked, err := render.Decode[api.HistoryErasing](raw)
 	if err != nil {
 		return err
 	}

@@ -8,11 +8,10 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -74,7 +73,7 @@ func askStatus(ctx context.Context, s *cmdkit.Session) (api.ClusterStatus, error
 	if err != nil {
 		return api.ClusterStatus{}, err
 	}
-	return lenient.Decode[api.ClusterStatus](raw)
+	return render.Decode[api.ClusterStatus](raw)
 }
 
 // historyRows are the rows of cluster status about history. A node that is starting sends none.
@@ -135,7 +134,7 @@ func limitParser[T comparable](parse func(string) (T, error)) func(bind.Value) (
 			err = errors.New("0 is too small")
 		}
 		if err != nil {
-			return nil, cmderr.Usagef("--%s: %v; %s removes the limit", v.Name, err, keepAll)
+			return nil, textfile.Usagef("--%s: %v; %s removes the limit", v.Name, err, keepAll)
 		}
 		return &limit, nil
 	}
@@ -144,7 +143,7 @@ func limitParser[T comparable](parse func(string) (T, error)) func(bind.Value) (
 func (o *setOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	in := o.request
 	if in.Keep == nil && in.KeepBytes == nil {
-		return cmderr.Usagef("set needs a limit: give --keep 90d, --keep-bytes 50GiB, or both")
+		return textfile.Usagef("set needs a limit: give --keep 90d, --keep-bytes 50GiB, or both")
 	}
 
 	if !in.DryRun && !o.yes {
@@ -193,7 +192,7 @@ func confirmLoss(ctx context.Context, term *terminal.Terminal, warnings []string
 		term.Note("%s", line)
 	}
 	if !term.IsTerminal(term.In) {
-		return cmderr.Usagef("this deletes history and cannot be undone: add --yes to continue; nothing was changed")
+		return textfile.Usagef("this deletes history and cannot be undone: add --yes to continue; nothing was changed")
 	}
 	if !term.Confirm(ctx, question) {
 		return errors.New("nothing was changed")

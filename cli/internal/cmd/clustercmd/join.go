@@ -14,7 +14,7 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -82,7 +82,7 @@ func askSettings(ctx context.Context, s *cmdkit.Session) (member api.ClusterSett
 		return member, "", err
 	}
 
-	member, err = lenient.Decode[api.ClusterSettings](raw)
+	member, err = render.Decode[api.ClusterSettings](raw)
 	if err == nil && len(member.Flags) == 0 {
 		return member, "the members are embedded in another program", nil
 	}
@@ -96,7 +96,7 @@ func usesSecretsKey(ctx context.Context, s *cmdkit.Session) bool {
 		return false
 	}
 
-	list, err := lenient.Decode[api.Secrets](raw)
+	list, err := render.Decode[api.Secrets](raw)
 	return err == nil && (len(list.Secrets) > 0 || list.KeyID != "")
 }
 

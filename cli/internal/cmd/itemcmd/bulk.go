@@ -4,15 +4,15 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/bulk"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
 type cancelManyOptions struct {
 	request api.CancelMany
-	bulk    bulk.Options
+	bulk    crud.BulkOptions
 }
 
 func cancelItems() cmdkit.Command {
@@ -32,7 +32,7 @@ belfry item cancel-many --key 'lead/42/*'`,
 
 func (o *cancelManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	in := o.request
-	return o.bulk.Run(ctx, s, bulk.Change{
+	return o.bulk.Run(ctx, s, crud.BulkChange{
 		Entity: "item", Name: "cancel-many", Verb: "cancel", Done: "canceled",
 		HasFilter: !in.IsZero(), Filters: "--function or --due-before", All: "queued item, give --status Queued",
 		Missed: "the others have started meanwhile",
@@ -48,7 +48,7 @@ type updateManyOptions struct {
 	at     string
 	by     string
 	due    dueOptions
-	bulk   bulk.Options
+	bulk   crud.BulkOptions
 }
 
 func moveItems() cmdkit.Command {
@@ -74,17 +74,17 @@ func (o *updateManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if (at == "") == (o.by == "") {
-		return cmderr.Usagef("update-many needs either --at or --by: see belfry item update-many --help")
+		return textfile.Usagef("update-many needs either --at or --by: see belfry item update-many --help")
 	}
 	if err := o.due.check(s, at); err != nil {
-		return cmderr.Usagef("--at: %v", err)
+		return textfile.Usagef("--at: %v", err)
 	}
 	if err := checkZoneOfMove(ctx, s, at, o.filter); err != nil {
 		return err
 	}
 
 	in := api.UpdateMany{ItemFilter: o.filter, Set: api.ItemMove{RunDateTime: at, TimeZone: o.due.zone, By: o.by}}
-	return o.bulk.Run(ctx, s, bulk.Change{
+	return o.bulk.Run(ctx, s, crud.BulkChange{
 		Entity: "item", Name: "update-many", Verb: "move", Done: "moved",
 		HasFilter: !in.IsZero(), Filters: "--function or --due-before", All: "queued item, give --status Queued",
 		Missed: "the others have started meanwhile",

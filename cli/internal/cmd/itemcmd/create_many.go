@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
@@ -61,7 +60,7 @@ stores the file once.`,
 
 func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if o.textCells && o.strictTypes {
-		return cmderr.Usagef("--text-cells converts no cell, so --strict-types has nothing to check: leave one out")
+		return textfile.Usagef("--text-cells converts no cell, so --strict-types has nothing to check: leave one out")
 	}
 
 	f, err := o.read(ctx, s)
@@ -95,7 +94,7 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 func (o *createManyOptions) read(ctx context.Context, s *cmdkit.Session) (file, error) {
 	path := s.Arg()
 	if path == "" {
-		return file{}, cmderr.Usagef("create-many needs one FILE: see belfry item create-many --help")
+		return file{}, textfile.Usagef("create-many needs one FILE: see belfry item create-many --help")
 	}
 
 	cfg, err := s.Conn.Config()

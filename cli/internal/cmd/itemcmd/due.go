@@ -4,16 +4,16 @@ import (
 	"fmt"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/itemfile"
 	"github.com/belfryhq/belfry/node/zone"
 )
 
-var errZoneWithoutTime = cmderr.Usagef("--time-zone applies only to --at: add --at, or leave out --time-zone")
+var errZoneWithoutTime = textfile.Usagef("--time-zone applies only to --at: add --at, or leave out --time-zone")
 
 // dueOptions say how to read the time at which an item is due.
 type dueOptions struct {
@@ -42,9 +42,9 @@ func (o *dueOptions) inUTC(s *cmdkit.Session, text string) (string, error) {
 	at, change, err := command.Zones(new(zone.Database).Load).LocalTime("run_date_time", text, o.zone)
 	switch {
 	case api.FieldOf(err) == "time_zone":
-		return "", cmderr.Usagef("--time-zone: %s", api.AsError(err).Message)
+		return "", textfile.Usagef("--time-zone: %s", api.AsError(err).Message)
 	case err != nil:
-		return "", cmderr.Usagef("--at: %s", api.AsError(err).Message)
+		return "", textfile.Usagef("--at: %s", api.AsError(err).Message)
 	}
 
 	if change != "" {

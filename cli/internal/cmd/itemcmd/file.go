@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/batchfile"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
@@ -55,24 +53,24 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 	case connectErr != nil:
 		return file{}, connectErr
 	case field == "file":
-		return file{}, cmderr.Usagef("%s: %s", path, api.AsError(err).Message)
+		return file{}, textfile.Usagef("%s: %s", path, api.AsError(err).Message)
 	case flagOf(field) != "":
-		return file{}, cmderr.Usagef("%s: %s", flagOf(field), render.Printable(api.AsError(err).Message))
+		return file{}, textfile.Usagef("%s: %s", flagOf(field), render.Printable(api.AsError(err).Message))
 	case err != nil:
 		return file{}, fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w", err)
 	case len(items.Rows) == 0 && len(items.Sheets) > 1:
-		return file{}, cmderr.Usagef("%s: the sheet has no items: choose one of %s with --sheet", path, render.Printable(strings.Join(items.Sheets, ", ")))
+		return file{}, textfile.Usagef("%s: the sheet has no items: choose one of %s with --sheet", path, render.Printable(strings.Join(items.Sheets, ", ")))
 	case len(items.Rows) == 0:
-		return file{}, cmderr.Usagef("%s: it has no items", path)
+		return file{}, textfile.Usagef("%s: it has no items", path)
 	}
 	return file{items, path, in.Unit}, nil
 }
 
 // load gives an import its sheet, or the items of JSON.
 func (o *createManyOptions) load(s *cmdkit.Session, path string, in *itemfile.Import) error {
-	content, err := s.Files.ReadBytes(path, batchfile.BytesMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(batchfile.BytesMax/1e6)))
+	content, err := s.Files.ReadBytes(path, textfile.BatchBytesMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(textfile.BatchBytesMax/1e6)))
 	if err != nil {
-		return cmderr.Usagef("%v", err)
+		return textfile.Usagef("%v", err)
 	}
 
 	in.Unit = "line"
@@ -87,12 +85,12 @@ func (o *createManyOptions) load(s *cmdkit.Session, path string, in *itemfile.Im
 	}
 
 	if o.sheet.needsSheet() {
-		return cmderr.Usagef("%s is JSON, whose items have all their fields: leave out the flags for the columns of a sheet", path)
+		return textfile.Usagef("%s is JSON, whose items have all their fields: leave out the flags for the columns of a sheet", path)
 	}
 
-	rows, inLines, err := batchfile.ReadJSONRows(in.File, "items")
+	rows, inLines, err := textfile.ReadJSONRows(in.File, "items")
 	if err != nil {
-		return cmderr.Usagef("%s: %v", path, err)
+		return textfile.Usagef("%s: %v", path, err)
 	}
 
 	in.Items = make([]itemfile.Row, len(rows))
@@ -112,7 +110,7 @@ func decode(path string, content []byte, encoding string) (text []byte, err erro
 	case encoding == "":
 		text, err = textfile.Decode(path, content)
 	case from == nil:
-		return nil, cmderr.Usagef("--encoding: %.60q is unknown: use a name such as windows-1252, windows-1250 or shift_jis", encoding)
+		return nil, textfile.Usagef("--encoding: %.60q is unknown: use a name such as windows-1252, windows-1250 or shift_jis", encoding)
 	default:
 		text, err = textfile.DecodeAs(path, content, from)
 	}
@@ -121,11 +119,11 @@ func decode(path string, content []byte, encoding string) (text []byte, err erro
 	case err == nil:
 		return text, nil
 	case encoding != "":
-		return nil, cmderr.Usagef("--encoding %s: %v", encoding, err)
+		return nil, textfile.Usagef("--encoding %s: %v", encoding, err)
 	case errors.Is(err, textfile.ErrNotUTF8) && !textfile.IsJSON(content):
-		return nil, cmderr.Usagef("%v, or add --encoding windows-1252", err)
+		return nil, textfile.Usagef("%v, or add --encoding windows-1252", err)
 	}
-	return nil, cmderr.Usagef("%v", err)
+	return nil, textfile.Usagef("%v", err)
 }
 
 // review prints what the user should know about a file. It fails if nothing may be stored.
@@ -150,7 +148,7 @@ func (o *createManyOptions) review(s *cmdkit.Session, f file) error {
 
 	for _, row := range f.Rows {
 		if err := o.due.check(s, row.Field(dueField)); err != nil {
-			return cmderr.Usagef("%s: %s, %q: %v", f.path, f.place(row), row.Field("name"), err)
+			return textfile.Usagef("%s: %s, %q: %v", f.path, f.place(row), row.Field("name"), err)
 		}
 	}
 	return o.reviewMisfits(s, f)
@@ -184,12 +182,12 @@ func (o *createManyOptions) reviewColumns(s *cmdkit.Session, f file) error {
 
 	switch {
 	case slices.Contains(f.Unset, dueField):
-		return cmderr.Usagef("no column has the due time: add --column COLUMN=due, and a second one if the time of day has its own column; to skip a title, add --header-line")
+		return textfile.Usagef("no column has the due time: add --column COLUMN=due, and a second one if the time of day has its own column; to skip a title, add --header-line")
 	case len(f.Unset) > 0:
 		name := strings.TrimPrefix(f.Unset[0], "data.")
-		return cmderr.Usagef("no column has the argument %s, so each run would fail: add --column COLUMN=data.%[1]s, or --set data.%[1]s=VALUE", name)
+		return textfile.Usagef("no column has the argument %s, so each run would fail: add --column COLUMN=data.%[1]s, or --set data.%[1]s=VALUE", name)
 	case len(f.Unknown) > 0:
-		return cmderr.Usagef("the task has no parameter %q, so each run would fail: leave it out, or choose another with --column", f.Unknown[0])
+		return textfile.Usagef("the task has no parameter %q, so each run would fail: leave it out, or choose another with --column", f.Unknown[0])
 	}
 	return nil
 }
@@ -208,7 +206,7 @@ func (o *createManyOptions) reviewMisfits(s *cmdkit.Session, f file) error {
 	switch {
 	case len(f.Misfits) == 0:
 	case o.strictTypes:
-		return cmderr.Usagef("%s cannot be converted, so nothing was stored: correct the file", cells)
+		return textfile.Usagef("%s cannot be converted, so nothing was stored: correct the file", cells)
 	default:
 		s.Term.Note("%s cannot be converted, so the function gets the text: to refuse such a file, add --strict-types", cells)
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/node/api"
@@ -32,7 +31,7 @@ type itemResults struct {
 func (s *itemResults) add(part []itemfile.Row, answer manyAnswer) error {
 	rows := make([]result, len(part))
 	for n, raw := range answer.Results {
-		r, err := lenient.Decode[api.ItemResult](raw)
+		r, err := render.Decode[api.ItemResult](raw)
 		if err != nil {
 			return err
 		}

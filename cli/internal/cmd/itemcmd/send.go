@@ -9,7 +9,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/itemfile"
@@ -74,7 +74,7 @@ func askMany(ctx context.Context, c *client.Client, part []itemfile.Row) (manyAn
 	if err != nil {
 		return manyAnswer{}, err
 	}
-	answer, err := lenient.Decode[manyAnswer](raw)
+	answer, err := render.Decode[manyAnswer](raw)
 	if err == nil && len(answer.Results) != len(part) {
 		err = fmt.Errorf("%d items have %d results", len(part), len(answer.Results))
 	}
@@ -149,7 +149,7 @@ func askUntilSettled(ctx context.Context, c *client.Client, part []itemfile.Row)
 
 // unsettled reports whether the result of an item is an error that may pass.
 func unsettled(raw jsontext.Value) bool {
-	r, err := lenient.Decode[api.ErrorBody](raw)
+	r, err := render.Decode[api.ErrorBody](raw)
 	return err == nil && r.Error != nil && r.Error.Outcome() != api.Rejected
 }
 

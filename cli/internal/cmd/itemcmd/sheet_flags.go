@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/itemfile"
 )
@@ -55,12 +55,12 @@ func (o *sheetOptions) choices() (itemfile.Import, error) {
 	in.DecimalMark = cmp.Or(map[string]string{".": "point", ",": "comma"}[in.DecimalMark], in.DecimalMark)
 
 	if in.Function != "" && in.Automation != "" {
-		return in, cmderr.Usagef("an item runs --function or --automation: leave one out")
+		return in, textfile.Usagef("an item runs --function or --automation: leave one out")
 	}
 
 	if o.headerLine != nil {
 		if *o.headerLine < 0 {
-			return in, cmderr.Usagef("--header-line: %d is no line: count from 1, or give 0 for a sheet without a header", *o.headerLine)
+			return in, textfile.Usagef("--header-line: %d is no line: count from 1, or give 0 for a sheet without a header", *o.headerLine)
 		}
 
 		in.HeaderLine = *o.headerLine
@@ -89,12 +89,12 @@ func (o *sheetOptions) columnsByName() (map[string]string, error) {
 	for _, text := range o.columns {
 		at := strings.LastIndex(text, "=")
 		if at < 0 {
-			return nil, cmderr.Usagef("--column: %.60q has no =: write it like Date=due, or E-Mail=data.to", text)
+			return nil, textfile.Usagef("--column: %.60q has no =: write it like Date=due, or E-Mail=data.to", text)
 		}
 
 		name := text[:at]
 		if _, twice := columns[name]; twice {
-			return nil, cmderr.Usagef("--column: %.60q is named twice: for a second field, add --set 'FIELD={{ %.60[1]s }}'", name)
+			return nil, textfile.Usagef("--column: %.60q is named twice: for a second field, add --set 'FIELD={{ %.60[1]s }}'", name)
 		}
 		columns[name] = fieldOf(text[at+1:])
 	}
@@ -106,12 +106,12 @@ func (o *sheetOptions) valuesByField() (map[string]string, error) {
 	for _, text := range o.values {
 		written, value, hasValue := strings.Cut(text, "=")
 		if !hasValue {
-			return nil, cmderr.Usagef("--set: %.60q has no =: write it like data.language=en", text)
+			return nil, textfile.Usagef("--set: %.60q has no =: write it like data.language=en", text)
 		}
 
 		field := fieldOf(written)
 		if values[field] != "" {
-			return nil, cmderr.Usagef("--set: %.60s has two values: leave one out", field)
+			return nil, textfile.Usagef("--set: %.60s has two values: leave one out", field)
 		}
 		values[field] = value
 	}

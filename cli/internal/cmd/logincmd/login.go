@@ -12,12 +12,12 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -53,7 +53,7 @@ func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if s.Conn.OwnCredentials() {
-		return cmderr.Usagef("an external NATS does its own authentication, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
+		return textfile.Usagef("an external NATS does its own authentication, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
 	}
 	if o.dataDir != nil {
 		err = loginOfLocalNode(ctx, *o.dataDir, s.Conn.Options.User, &cfg)
@@ -64,7 +64,7 @@ func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if cfg.Token == "" {
-		return cmderr.Usagef(`login got no token: make one with "belfry user token create", and give it at the prompt or on standard input`)
+		return textfile.Usagef(`login got no token: make one with "belfry user token create", and give it at the prompt or on standard input`)
 	}
 	c, err := connectAndTrust(ctx, s.Term, &cfg)
 	if err != nil {
@@ -93,9 +93,9 @@ func (o *loginOptions) takeAddress(s *cmdkit.Session) error {
 	case len(s.Args) == 0:
 		return nil
 	case len(s.Args) > 1 || !strings.Contains(s.Arg(), "://"):
-		return cmderr.Usagef("login takes no argument except a URL such as https://belfry.example.com: give the token at the prompt or on standard input, since others can see arguments")
+		return textfile.Usagef("login takes no argument except a URL such as https://belfry.example.com: give the token at the prompt or on standard input, since others can see arguments")
 	case o.dataDir != nil:
-		return cmderr.Usagef("a URL and --data are both given: keep one")
+		return textfile.Usagef("a URL and --data are both given: keep one")
 	}
 
 	s.Conn.Options.URL = s.Arg()
@@ -140,14 +140,14 @@ func loginOfLocalNode(ctx context.Context, dir, user string, cfg *client.Config)
 	if err != nil {
 		return err
 	}
-	status, err := lenient.Decode[api.ClusterStatus](raw)
+	status, err := render.Decode[api.ClusterStatus](raw)
 	if err != nil || status.ExternalNATS {
-		return cmp.Or(err, cmderr.Usagef("an external NATS does its own authentication, so it needs no login: use its credentials with --nats"))
+		return cmp.Or(err, textfile.Usagef("an external NATS does its own authentication, so it needs no login: use its credentials with --nats"))
 	}
 	if raw, err = local.Ask(ctx, user, "token_create", api.TokenCreate{Name: "command line"}); err != nil {
 		return err
 	}
-	made, err := lenient.Decode[api.NewTokenInfo](raw)
+	made, err := render.Decode[api.NewTokenInfo](raw)
 	cfg.Token, cfg.Fingerprint = made.Token, ""
 	for _, node := range status.Nodes {
 		if node.Name == status.Node {
@@ -165,7 +165,7 @@ func loginOfLocalNode(ctx context.Context, dir, user string, cfg *client.Config)
 func seenFrom(natsURL, addr string) string {
 	dialed, _ := connection.SplitAddress(connection.Servers(natsURL)[0])
 	host, port := connection.SplitAddress(addr)
-	if net.ParseIP(host).IsUnspecified() || address.IsLoopback(host) && !address.IsLoopback(dialed) {
+	if net.ParseIP(host).IsUnspecified() || credential.IsLoopback(host) && !credential.IsLoopback(dialed) {
 		host = dialed
 	}
 	return net.JoinHostPort(host, strconv.Itoa(port))

@@ -7,9 +7,9 @@ import (
 	"log/slog"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/exec/python"
@@ -27,7 +27,7 @@ type masker func(text string) string
 // run returns the mask of the secrets, which the application's warnings may contain too.
 func (i appImporter) run(ctx context.Context, term *terminal.Terminal, p *project.Project) (mask masker, _ error) {
 	if p.App() == "" && i.variables.Env.Path+i.variables.Secrets.Path != "" {
-		return nil, cmderr.Usagef("--env-file and --secrets-file apply only to the import of an application: give --app, or leave them out")
+		return nil, textfile.Usagef("--env-file and --secrets-file apply only to the import of an application: give --app, or leave them out")
 	}
 
 	env, mask, err := i.environment(term)

@@ -13,15 +13,14 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/belfryhq/belfry/cli/internal/application"
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/describe"
 	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/ansi"
 	"github.com/belfryhq/belfry/node/api"
@@ -55,7 +54,7 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 			bind.Bool(&options.AllowSplit, "allow-split", "in a deploy that is too large for one commit, also separate rules and schedules that affect each other"),
 			bind.String(&module, "app", "the `MODULE` of an application, such as shop.tasks or shop.celery").NotEmpty().DefaultText("app in belfry.toml"),
 			bind.String(&name, "project", "the `NAME` of the project; each application needs its own").NotEmpty().DefaultText("project in belfry.toml, or the package of --app"),
-			bind.String(&importer.python, "python", "`PROGRAM` that imports the application").Default(venv.DefaultPython()),
+			bind.String(&importer.python, "python", "`PROGRAM` that imports the application").Default(application.DefaultPython()),
 			envfile.Bind(&importer.variables.Env, "env-file", "`FILE` with variables for the import of the application, KEY=value"),
 			envfile.Bind(&importer.variables.Secrets, "secrets-file", "`FILE` with more variables, whose values are masked in its errors; without it, those of --env-file are masked"),
 		},
@@ -67,7 +66,7 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 
 func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer appImporter, options project.Options) error {
 	if s.Arg() == "" && module == "" {
-		return cmderr.Usagef("DIR is missing: name the project's directory, as in belfry apply ., or give --app")
+		return textfile.Usagef("DIR is missing: name the project's directory, as in belfry apply ., or give --app")
 	}
 
 	p, err := project.OpenWithApp(cmp.Or(s.Arg(), "."), module, textfile.Decode)

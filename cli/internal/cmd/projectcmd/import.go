@@ -15,7 +15,6 @@ import (
 
 	"github.com/belfryhq/belfry/cli/crontab"
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
@@ -57,7 +56,7 @@ func Import() cmdkit.Command {
 func (o *importOptions) run(_ context.Context, s *cmdkit.Session) error {
 	info, err := os.Stat(o.dir)
 	if o.dir == "" || err == nil && !info.IsDir() {
-		return cmderr.Usagef("--to %q is not a directory: name the directory of the project", o.dir)
+		return textfile.Usagef("--to %q is not a directory: name the directory of the project", o.dir)
 	}
 
 	options, err := o.crontabOptions(s.Arg())
@@ -66,11 +65,11 @@ func (o *importOptions) run(_ context.Context, s *cmdkit.Session) error {
 	}
 	content, err := s.Files.Read(s.Arg(), crontabBytesMax, "give a crontab, or split it")
 	if err != nil {
-		return cmderr.Usagef("%v", err)
+		return textfile.Usagef("%v", err)
 	}
 	imported, err := crontab.Read(string(content), options)
 	if err != nil {
-		return cmderr.Usagef("%v", err)
+		return textfile.Usagef("%v", err)
 	}
 
 	if err := writeImport(o.dir, imported.Jobs); err != nil {
@@ -96,10 +95,10 @@ func (o *importOptions) crontabOptions(file string) (crontab.Options, error) {
 	cronZone := cmp.Or(strings.TrimSpace(o.zone), machineZone())
 	err := checkZone(cronZone)
 	if err != nil && o.zoneGiven {
-		return crontab.Options{}, cmderr.Usagef("--time-zone: %v", err)
+		return crontab.Options{}, textfile.Usagef("--time-zone: %v", err)
 	}
 	if err != nil || cronZone == "" {
-		return crontab.Options{}, cmderr.Usagef("the time zone of this machine is unknown: add --time-zone, such as Europe/Berlin")
+		return crontab.Options{}, textfile.Usagef("the time zone of this machine is unknown: add --time-zone, such as Europe/Berlin")
 	}
 
 	isSystemFile := strings.HasSuffix(filepath.ToSlash(file), "etc/crontab") || filepath.Base(filepath.Dir(file)) == "cron.d"

@@ -9,12 +9,10 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/application"
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/internal/venv"
 	"github.com/belfryhq/belfry/cli/internal/wayback"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/node/api"
@@ -45,7 +43,7 @@ belfry item move-to-broker --app shop.celery --env-file redis.env
 belfry item move-to-broker --app shop.celery --undo`,
 		Flags: bind.Flags{
 			bind.String(&opts.module, "app", "the `MODULE` of the application, as for celery -A").NotEmpty().DefaultText("app in belfry.toml"),
-			bind.String(&opts.importer.python, "python", "`PROGRAM` that imports the application").Default(venv.DefaultPython()),
+			bind.String(&opts.importer.python, "python", "`PROGRAM` that imports the application").Default(application.DefaultPython()),
 			envfile.Bind(&opts.importer.variables.Env, "env-file", "`FILE` with variables for the application, KEY=value"),
 			envfile.Bind(&opts.importer.variables.Secrets, "secrets-file", "`FILE` with more variables, whose values are masked in errors; without it, those of --env-file are masked"),
 			bind.OptionalInt(&opts.batch, "batch", "publish `N` tasks before Belfry cancels them; 1 is slow, and sends at most one task twice").DefaultText("100"),
@@ -60,10 +58,10 @@ belfry item move-to-broker --app shop.celery --undo`,
 func (o *moveOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	batch := *cmp.Or(o.batch, new(batchDefault))
 	if batch < 1 || batch > api.ManyMax {
-		return cmderr.Usagef("--batch is %d: give a number from 1 to %d", batch, api.ManyMax)
+		return textfile.Usagef("--batch is %d: give a number from 1 to %d", batch, api.ManyMax)
 	}
 	if s.Arg() == "" && o.module == "" {
-		return cmderr.Usagef("the application is missing: give --app, or the directory of its belfry.toml")
+		return textfile.Usagef("the application is missing: give --app, or the directory of its belfry.toml")
 	}
 
 	dir := cmp.Or(s.Arg(), ".")
@@ -72,7 +70,7 @@ func (o *moveOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return reportFaults(s, err, "nothing was moved")
 	}
 	if p.App() == "" {
-		return cmderr.Usagef("the project %s has no application: give --app", p.Name)
+		return textfile.Usagef("the project %s has no application: give --app", p.Name)
 	}
 
 	env, mask, err := o.importer.environment(s.Term)

@@ -6,11 +6,10 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -48,7 +47,7 @@ func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
 
 func (o *replayOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if s.Conn.Options.RequestID != "" {
-		return cmderr.Usagef("replay is idempotent without --request-id: leave it out")
+		return textfile.Usagef("replay is idempotent without --request-id: leave it out")
 	}
 
 	rule, err := s.Conn.ID(ctx, "rule", s.Arg())
@@ -148,7 +147,7 @@ func replayMessages(ctx context.Context, s *cmdkit.Session, failed []failedMessa
 
 	for n, m := range failed {
 		raw, err := s.Conn.Ask(ctx, "message", "send", m.Message)
-		sent, _ := lenient.Decode[api.Sent](raw) // it is empty after an error
+		sent, _ := render.Decode[api.Sent](raw) // it is empty after an error
 
 		switch {
 		case err != nil && api.AsError(err).Field == "data":

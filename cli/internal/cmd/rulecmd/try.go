@@ -11,7 +11,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
 	"github.com/belfryhq/belfry/eventlog"
@@ -45,7 +44,7 @@ func try(ctx context.Context, s *cmdkit.Session, in api.RuleTest) error {
 		return err
 	}
 
-	if t, err := lenient.Decode[api.RuleTested](raw); err == nil && t.Failed {
+	if t, err := render.Decode[api.RuleTested](raw); err == nil && t.Failed {
 		return fmt.Errorf("the rule would fail: %s", t.Why)
 	}
 	return nil
@@ -94,7 +93,7 @@ func printTested(term *terminal.Terminal, t api.RuleTested) error {
 	} else if t.Paused {
 		term.Note("the rule is paused, so it creates no items now: resume it with belfry rule resume")
 	}
-	raw, err := json.Marshal(shown, lenient.Options())
+	raw, err := json.Marshal(shown, render.Lenient())
 	if err == nil {
 		err = term.Print(text, "\n")
 	}

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/bulk"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -14,7 +14,7 @@ type cancelManyOptions struct {
 	reason   string
 	ids      []string
 	runsOnly bool
-	bulk     bulk.Options
+	bulk     crud.BulkOptions
 }
 
 func cancelRuns() cmdkit.Command {
@@ -44,7 +44,7 @@ func (o *cancelManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		in.IDs = &o.ids
 	}
 
-	return o.bulk.Run(ctx, s, bulk.Change{
+	return o.bulk.Run(ctx, s, crud.BulkChange{
 		Entity: "run", Name: "cancel-many", Verb: "cancel", Done: "canceled",
 		HasFilter: in.HasFilter(), Filters: "--function or --key", All: "queued run and item, give --status Queued",
 		Missed: "the others were told to stop and have not ended yet, see belfry run list --status Processing",
@@ -58,7 +58,7 @@ func (o *cancelManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 type retryManyOptions struct {
 	filter  filterOptions
 	request api.RetryMany // without the filter
-	bulk    bulk.Options
+	bulk    crud.BulkOptions
 }
 
 func retryRuns() cmdkit.Command {
@@ -90,7 +90,7 @@ func (o *retryManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	in := o.request
 	in.RunList = o.filter.request
 
-	return o.bulk.Run(ctx, s, bulk.Change{
+	return o.bulk.Run(ctx, s, crud.BulkChange{
 		Entity: "run", Name: "retry-many", Verb: "retry", Done: "retried",
 		HasFilter: in.HasFilter(), Filters: "--function or --since", All: "failed run, give --status Failed",
 		Missed: "the others were rerun or lost their function meanwhile, or the queue of their key is full: try those again later",

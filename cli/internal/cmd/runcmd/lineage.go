@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -29,7 +29,7 @@ func runFamily() cmdkit.Command {
 				at := strings.LastIndex(page, "=")
 				number, err := strconv.Atoi(page[at+1:])
 				if at < 0 || err != nil {
-					return cmderr.Usagef("--page %q has no number: write ROW=1, as the folded row shows it", page)
+					return textfile.Usagef("--page %q has no number: write ROW=1, as the folded row shows it", page)
 				}
 				in.Pages[page[:at]] = number
 			}
@@ -99,7 +99,7 @@ func askFamily(ctx context.Context, s *cmdkit.Session, id string) (api.LineageVi
 	if err != nil {
 		return api.LineageView{}, err
 	}
-	return lenient.Decode[api.LineageView](raw)
+	return render.Decode[api.LineageView](raw)
 }
 
 func printFamily(s *cmdkit.Session, id string, view api.LineageView) error {

@@ -7,7 +7,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
+	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -58,7 +58,7 @@ func (o *retryOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return cmdkit.RerunError(err)
 	}
 
-	if rerun, err := lenient.Decode[api.Run](raw); err == nil {
+	if rerun, err := render.Decode[api.Run](raw); err == nil {
 		cmdkit.NoteWarnings(s, rerun.Note)
 	}
 	return runEntity().PrintOrAwait(ctx, s, raw, o.wait)
@@ -67,7 +67,7 @@ func (o *retryOptions) run(ctx context.Context, s *cmdkit.Session) error {
 // confirmsWarning asks if the rerun cannot achieve what a person expects. An error is left to the request for the rerun.
 func (o *retryOptions) confirmsWarning(ctx context.Context, s *cmdkit.Session, id string) bool {
 	raw, _ := s.Conn.Ask(ctx, "run", "get", api.Get{ID: id, Key: o.which.Key})
-	run, err := lenient.Decode[api.Run](raw)
+	run, err := render.Decode[api.Run](raw)
 	if err != nil || run.RerunWarning == "" {
 		return true
 	}

@@ -10,7 +10,6 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
@@ -42,9 +41,9 @@ func (o *setOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	name := s.Arg()
 	switch {
 	case name == "":
-		return cmderr.Usagef("set needs a NAME: see belfry secret set --help")
+		return textfile.Usagef("set needs a NAME: see belfry secret set --help")
 	case len(s.Args) > 1 || strings.Contains(name, "="):
-		return cmderr.Usagef("set takes only the NAME, because other processes can see arguments: give the value on standard input")
+		return textfile.Usagef("set takes only the NAME, because other processes can see arguments: give the value on standard input")
 	}
 
 	input, err := readInput(ctx, s)
@@ -76,23 +75,23 @@ func readInput(ctx context.Context, s *cmdkit.Session) ([]byte, error) {
 // valueOf checks the input, and removes what shells and editors add. Its errors quote no part of the input.
 func (o *setOptions) valueOf(input []byte) (string, error) {
 	if len(input) > inputBytesMax {
-		return "", cmderr.Usagef("the value has more than %d KiB: store only the key", api.SecretBytesMax>>10)
+		return "", textfile.Usagef("the value has more than %d KiB: store only the key", api.SecretBytesMax>>10)
 	}
 
 	value := string(input)
 	if !o.raw {
 		text, err := textfile.DecodeAs("the value", input, unicode.UTF8)
 		if err != nil {
-			return "", cmderr.Usagef("%v, or encode it with base64 and decode it in the function", err)
+			return "", textfile.Usagef("%v, or encode it with base64 and decode it in the function", err)
 		}
 		value = normalize(string(text))
 	}
 
 	switch {
 	case !utf8.ValidString(value) || strings.Contains(value, "\x00"):
-		return "", cmderr.Usagef("the value is not UTF-8 text: encode it with base64, and decode it in the function")
+		return "", textfile.Usagef("the value is not UTF-8 text: encode it with base64, and decode it in the function")
 	case strings.TrimSpace(value) == "": // such as an unset variable of the shell
-		return "", cmderr.Usagef("the value is empty, so nothing was sent: give it on standard input")
+		return "", textfile.Usagef("the value is empty, so nothing was sent: give it on standard input")
 	}
 	return value, nil
 }

@@ -4,7 +4,7 @@ package servercmd
 
 import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node"
 )
 
@@ -26,11 +26,11 @@ func (o *backupOptions) flags(cfg *node.Config) bind.Flags {
 func (o *backupOptions) check(cfg node.Config) error {
 	switch {
 	case (o.everyGiven || o.keepGiven) && !o.dirGiven:
-		return cmderr.Usagef("--backup-every and --backup-keep need a directory: name it with --backup-dir")
+		return textfile.Usagef("--backup-every and --backup-keep need a directory: name it with --backup-dir")
 	case o.everyGiven && cfg.BackupEvery == 0:
-		return cmderr.Usagef("--backup-every 0s is too short: use a duration such as 6h, or leave --backup-dir out")
+		return textfile.Usagef("--backup-every 0s is too short: use a duration such as 6h, or leave --backup-dir out")
 	case o.keepGiven && cfg.BackupKeep == 0:
-		return cmderr.Usagef("--backup-keep 0 would keep no backup: use 1 or more")
+		return textfile.Usagef("--backup-keep 0 would keep no backup: use 1 or more")
 	}
 	return nil
 }

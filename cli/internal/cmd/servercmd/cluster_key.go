@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/clusterkey"
 	"github.com/belfryhq/belfry/node/datadir"
@@ -48,7 +48,7 @@ func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 	}
 
 	if err := makeKeyDir(*o.dataDir); err != nil {
-		return cmderr.Usagef("%v: name a directory that this user may write to with --data", err)
+		return textfile.Usagef("%v: name a directory that this user may write to with --data", err)
 	}
 	if o.secrets {
 		return writeSecretsKey(s, *o.dataDir)
@@ -58,7 +58,7 @@ func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 	err := key.Create(path)
 	switch {
 	case errors.Is(err, fs.ErrExist):
-		return cmderr.Usagef("%s exists: copy it to the other nodes, or remove it first to renew the key", path)
+		return textfile.Usagef("%s exists: copy it to the other nodes, or remove it first to renew the key", path)
 	case err != nil:
 		return fmt.Errorf("%w: run this command as the user of the node", err)
 	}
@@ -81,7 +81,7 @@ func writeSecretsKey(s *cmdkit.Session, dir string) error {
 		return err
 	}
 	if !created {
-		return cmderr.Usagef("%s exists, and stored secrets may need it: copy it to the other nodes", path)
+		return textfile.Usagef("%s exists, and stored secrets may need it: copy it to the other nodes", path)
 	}
 
 	s.Term.Note("made %s: copy it into the data directory of each other node, and keep a copy, because no backup has it; no restart is needed", path)

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/exec/atomicfile"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node"
@@ -59,7 +59,7 @@ func (o *secretsOptions) run(_ context.Context, s *cmdkit.Session) error {
 	}
 
 	if path := o.foreignFile(credential.Fingerprint(cert.Leaf)); path != "" {
-		return cmderr.Usagef("%s belongs to other keys than those in %s: move it away, or name another directory with --executors", path, o.nodesDir)
+		return textfile.Usagef("%s belongs to other keys than those in %s: move it away, or name another directory with --executors", path, o.nodesDir)
 	}
 
 	_, _, err = node.EnsureSecretsKey(o.nodesDir)
@@ -99,7 +99,7 @@ func (o *secretsOptions) foreignFile(fingerprint string) string {
 func (o *secretsOptions) makeDirs() error {
 	for _, dir := range []string{o.nodesDir, o.executorsDir} {
 		if err := makeKeyDir(dir); err != nil {
-			return cmderr.Usagef("%v: name directories that this user may write to", err)
+			return textfile.Usagef("%v: name directories that this user may write to", err)
 		}
 	}
 
@@ -115,7 +115,7 @@ func (o *secretsOptions) makeDirs() error {
 	_, err = os.Lstat(filepath.Join(executors, clusterkey.File))
 	hasKey := err == nil
 	if hasKey || within(nodes, executors) {
-		return cmderr.Usagef("--executors %s would contain the cluster key, which executors must never get: name two separate directories", o.executorsDir)
+		return textfile.Usagef("--executors %s would contain the cluster key, which executors must never get: name two separate directories", o.executorsDir)
 	}
 	return nil
 }

@@ -13,9 +13,9 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/exec/address"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node"
 )
 
@@ -51,7 +51,7 @@ A save with an error keeps the last good code. No other Belfry is changed, whate
 
 func (o *devOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if s.JSON {
-		return cmderr.Usagef("belfry dev prints for people: leave -o json out, or use belfry up --log-output --log-format json")
+		return textfile.Usagef("belfry dev prints for people: leave -o json out, or use belfry up --log-output --log-format json")
 	}
 
 	o.server.log.format = "text"
@@ -89,13 +89,13 @@ func (o *devOptions) config(s *cmdkit.Session, dir string, console *devConsole, 
 
 func checkDevAddresses(cfg node.Config) error {
 	if _, port, _ := net.SplitHostPort(cfg.HTTPAddr); port == "0" {
-		return cmderr.Usagef("belfry dev needs a fixed port, which it tells the application: give one in --http-addr")
+		return textfile.Usagef("belfry dev needs a fixed port, which it tells the application: give one in --http-addr")
 	}
 
 	for _, addr := range []string{cfg.HTTPAddr, cfg.NATSAddr, cfg.RaftAddr} {
 		host, _, _ := net.SplitHostPort(addr) // Validate has checked it
-		if !address.IsLoopback(host) && !cfg.Insecure {
-			return cmderr.Usagef("other machines can reach %s, and belfry dev has no authentication: use 127.0.0.1, or add --insecure", addr)
+		if !credential.IsLoopback(host) && !cfg.Insecure {
+			return textfile.Usagef("other machines can reach %s, and belfry dev has no authentication: use 127.0.0.1, or add --insecure", addr)
 		}
 	}
 	return nil

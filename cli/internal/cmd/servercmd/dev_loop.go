@@ -12,9 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/internal/watch"
 	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
@@ -35,7 +33,7 @@ type devLoop struct {
 // run returns when ctx ends or the node fails.
 func (l *devLoop) run(ctx context.Context, envFiles []string) error {
 	if err := l.open(); l.project == nil {
-		return &cmderr.NotedError{Err: cmderr.Usagef("%v", err), Note: "for an application without belfry.toml, use belfry dev --app MODULE"}
+		return &textfile.NotedError{Err: textfile.Usagef("%v", err), Note: "for an application without belfry.toml, use belfry dev --app MODULE"}
 	}
 	if err := makeDevDir(l.dir); err != nil {
 		return err
@@ -44,7 +42,7 @@ func (l *devLoop) run(ctx context.Context, envFiles []string) error {
 	running, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 
-	watcher := watch.New(watch.Config{Dir: l.dir, Match: l.watches, Files: envFiles})
+	watcher := newWatcher(watchConfig{Dir: l.dir, Match: l.watches, Files: envFiles})
 	for running.Err() == nil {
 		err := l.update(running, fail)
 		if err != nil && running.Err() == nil {

@@ -13,10 +13,10 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	executor "github.com/belfryhq/belfry/exec/process"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/datadir"
@@ -68,7 +68,7 @@ func Exec() cmdkit.Command {
 // run runs an executor until it is interrupted.
 func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if connection.IsHTTP(s.Conn.Options.URL) {
-		return cmderr.Usagef("an executor cannot connect over HTTP: give the address of Belfry's NATS with --nats")
+		return textfile.Usagef("an executor cannot connect over HTTP: give the address of Belfry's NATS with --nats")
 	}
 
 	hangups := catchHangups()
@@ -89,7 +89,7 @@ func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 	p, err := executor.New(cfg)
 	if err != nil {
-		return cmderr.Usagef("%v: see belfry exec --help", err)
+		return textfile.Usagef("%v: see belfry exec --help", err)
 	}
 	return serve(ctx, s.Term.Out, log, p, StopTimeout+cfg.Executor.Grace, hangups, systemd)
 }

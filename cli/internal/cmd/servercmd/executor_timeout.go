@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node"
 )
@@ -19,7 +19,7 @@ func executorTimeoutFlag(cfg *node.Config) bind.Flag {
 func readExecutorTimeout(v bind.Value) (time.Duration, error) {
 	timeout, err := v.Duration()
 	if err == nil && timeout < wire.LostAfter {
-		return 0, cmderr.Usagef("--executor-timeout %s is too short: use %s or more", v.Text, wire.LostAfter)
+		return 0, textfile.Usagef("--executor-timeout %s is too short: use %s or more", v.Text, wire.LostAfter)
 	}
 	return timeout, err
 }

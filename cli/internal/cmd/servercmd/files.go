@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node"
 )
@@ -29,7 +29,7 @@ func sizeFlag(field *int64, name, usage string) bind.Flag {
 
 		size, err := eventlog.ParseSize(v.Text)
 		if err != nil || size == 0 {
-			return 0, cmderr.Usagef("--%s %q is not a size: write it like 4GiB", name, v.Text)
+			return 0, textfile.Usagef("--%s %q is not a size: write it like 4GiB", name, v.Text)
 		}
 		return int64(size), nil
 	})
@@ -38,7 +38,7 @@ func sizeFlag(field *int64, name, usage string) bind.Flag {
 func readKeepFiles(v bind.Value) (time.Duration, error) {
 	keep, err := v.Duration()
 	if err == nil && keep <= 0 {
-		return 0, cmderr.Usagef("--keep-files %s is too short: use a duration such as 7d", v.Text)
+		return 0, textfile.Usagef("--keep-files %s is too short: use a duration such as 7d", v.Text)
 	}
 	return keep, err
 }

@@ -23,7 +23,7 @@ func catchHangups() <-chan os.Signal {
 }
 
 // reloadOn reloads a server after each signal, until ctx ends.
-func reloadOn(ctx context.Context, hangups <-chan os.Signal, n server) {
+func reloadOn(ctx context.Context, hangups <-chan os.Signal, n program) {
 	for {
 		select {
 		case <-hangups:

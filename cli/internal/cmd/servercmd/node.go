@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/backup"
 )
@@ -103,7 +103,7 @@ func (o *nodeOptions) backup(ctx context.Context, s *cmdkit.Session, cfg node.Co
 	isShared := cfg.Cluster.RestoreOn != ""
 	switch {
 	case isShared && (o.backupPath == nil || *o.backupPath == "-" || *o.backupPath == ""):
-		return nil, cmderr.Usagef("--restore-on needs the file of a backup: name it with --restore")
+		return nil, textfile.Usagef("--restore-on needs the file of a backup: name it with --restore")
 	case isShared:
 		file, err := node.AwaitBackup(ctx, cfg, *o.backupPath)
 		return file, lasting(err)
@@ -113,7 +113,7 @@ func (o *nodeOptions) backup(ctx context.Context, s *cmdkit.Session, cfg node.Co
 
 	file, err := openBackup(ctx, s, *o.backupPath)
 	if err != nil {
-		return nil, cmderr.Usagef("%v; a node that was restored already starts without --restore", err)
+		return nil, textfile.Usagef("%v; a node that was restored already starts without --restore", err)
 	}
 	return file, nil
 }
@@ -128,13 +128,13 @@ func (o *nodeOptions) checkNATS() error {
 	isExternal := o.external.URL != ""
 	switch {
 	case !isExternal && o.credsGiven:
-		return cmderr.Usagef(needsExternal, "--nats-creds")
+		return textfile.Usagef(needsExternal, "--nats-creds")
 	case !isExternal && o.replicasGiven:
-		return cmderr.Usagef(needsExternal, "--nats-replicas")
+		return textfile.Usagef(needsExternal, "--nats-replicas")
 	case isExternal && o.server.natsAddrGiven:
-		return cmderr.Usagef(needsEmbedded, "--nats-addr")
+		return textfile.Usagef(needsEmbedded, "--nats-addr")
 	case isExternal && o.member.addrGiven:
-		return cmderr.Usagef(needsEmbedded, "--cluster-addr")
+		return textfile.Usagef(needsEmbedded, "--cluster-addr")
 	}
 	return nil
 }
@@ -200,7 +200,7 @@ func (o *initOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if cfg.Cluster.Expect == 0 {
-		return cmderr.Usagef("init starts a new cluster: give --bootstrap-expect 3 or 5, see belfry cluster init --help")
+		return textfile.Usagef("init starts a new cluster: give --bootstrap-expect 3 or 5, see belfry cluster init --help")
 	}
 
 	cfg.Restore, err = node.InitCluster(ctx, cfg)

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/envfile"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/packages"
 	"github.com/belfryhq/belfry/exec/python"
@@ -43,7 +43,7 @@ func (o *packageOptions) config() (packages.Config, error) {
 
 	cfg := packages.Config{Index: o.index, Password: password, Cache: o.cache}
 	if err := cfg.Validate(); err != nil {
-		return cfg, cmderr.Usagef("%v", err)
+		return cfg, textfile.Usagef("%v", err)
 	}
 	return cfg, nil
 }

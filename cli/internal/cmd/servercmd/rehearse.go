@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/cli/project"
@@ -147,14 +146,14 @@ func functionsOf(script *rehearsal.Script) []*rehearsal.Function {
 func readFunction(files textfile.Reader, name, path string) (rehearsal.Function, error) {
 	code, err := files.Read(path, textfile.ValueFileMax, fmt.Sprintf("Belfry takes at most %v", api.CodeBytesMax))
 	if err != nil {
-		return rehearsal.Function{}, cmderr.Usagef("%v", err)
+		return rehearsal.Function{}, textfile.Usagef("%v", err)
 	}
 
 	var f project.Function
 	if path != "-" {
 		f, _, err = project.ReadFunction(path, textfile.Decode)
 		if err != nil {
-			return rehearsal.Function{}, cmderr.Usagef("%v", err)
+			return rehearsal.Function{}, textfile.Usagef("%v", err)
 		}
 	}
 
@@ -172,7 +171,7 @@ func readCalled(files textfile.Reader, texts []string) (called []rehearsal.Funct
 	for _, text := range texts {
 		name, path, _ := strings.Cut(text, "=")
 		if name == "" || path == "" {
-			return nil, cmderr.Usagef("--function %s is not NAME=FILE: write it like mail=mail.py", text)
+			return nil, textfile.Usagef("--function %s is not NAME=FILE: write it like mail=mail.py", text)
 		}
 
 		f, err := readFunction(files, name, path)
@@ -188,7 +187,7 @@ func readResults(v bind.Value) (called []rehearsal.Function, _ error) {
 	for _, text := range v.Texts {
 		name, value, _ := strings.Cut(text, "=")
 		if name == "" || value == "" {
-			return nil, cmderr.Usagef(`--result %s is not NAME=JSON: write it like 'mail={"sent": true}'`, text)
+			return nil, textfile.Usagef(`--result %s is not NAME=JSON: write it like 'mail={"sent": true}'`, text)
 		}
 
 		result, err := textfile.ParseJSON("--result "+name, []byte(value), `write it like 'mail={"sent": true}', in single quotes`)
@@ -207,11 +206,11 @@ func readSignals(v bind.Value) (signals []rehearsal.Signal, _ error) {
 	for _, text := range v.Texts {
 		part := signalFlag.FindStringSubmatch(text)
 		if part == nil {
-			return nil, cmderr.Usagef(`--signal %s is not NAME@DURATION: write it like replied@1d, or 'approved@2h={"note": "fine"}'`, text)
+			return nil, textfile.Usagef(`--signal %s is not NAME@DURATION: write it like replied@1d, or 'approved@2h={"note": "fine"}'`, text)
 		}
 		after, err := eventlog.ParseDuration(part[2])
 		if err != nil {
-			return nil, cmderr.Usagef("--signal %s: %v", part[1], err)
+			return nil, textfile.Usagef("--signal %s: %v", part[1], err)
 		}
 
 		signal := rehearsal.Signal{Name: part[1], After: after}
@@ -229,14 +228,14 @@ func readSignals(v bind.Value) (signals []rehearsal.Signal, _ error) {
 func readStart(v bind.Value) (time.Time, error) {
 	at, err := command.ParseTime(v.Name, v.Text)
 	if err != nil {
-		return time.Time{}, cmderr.Usagef("--%s: %s", v.Name, api.AsError(err).Message)
+		return time.Time{}, textfile.Usagef("--%s: %s", v.Name, api.AsError(err).Message)
 	}
 	return at.Std(), nil
 }
 
 func readWaitsMax(v bind.Value) (int, error) {
 	if v.Int < 1 {
-		return 0, cmderr.Usagef("--%s %d is too small: give 1 or more", v.Name, v.Int)
+		return 0, textfile.Usagef("--%s %d is too small: give 1 or more", v.Name, v.Int)
 	}
 	return v.Int, nil
 }

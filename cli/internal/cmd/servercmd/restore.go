@@ -7,7 +7,6 @@ import (
 	"errors"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node"
@@ -75,5 +74,5 @@ func openBackup(ctx context.Context, s *cmdkit.Session, path string) (*backup.Fi
 	case ctx.Err() != nil:
 		return nil, errors.New("interrupted: nothing was restored")
 	}
-	return nil, cmderr.Usagef("%v", err)
+	return nil, textfile.Usagef("%v", err)
 }

@@ -7,10 +7,10 @@ import (
 	"os"
 	"time"
 
+	"github.com/belfryhq/belfry/cli/internal/application"
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/envfile"
-	"github.com/belfryhq/belfry/cli/internal/venv"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/exec/python"
 )
 
@@ -32,7 +32,7 @@ func (o *runtimeOptions) pythonFlags() bind.Flags {
 }
 
 func pythonFlag(field *string) bind.Flag {
-	return bind.String(field, "python", "`PROGRAM` that runs the functions").Default(venv.DefaultPython())
+	return bind.String(field, "python", "`PROGRAM` that runs the functions").Default(application.DefaultPython())
 }
 
 // config reads the files that the options name. It refuses to let functions reach these files or the secretPaths.
@@ -78,7 +78,7 @@ func slotsFlag(field *int) bind.Flag {
 
 func readIdleWorkers(v bind.Value) (*int, error) {
 	if v.Int < 0 {
-		return nil, cmderr.Usagef("--%s %d is negative: use 0 or more", v.Name, v.Int)
+		return nil, textfile.Usagef("--%s %d is negative: use 0 or more", v.Name, v.Int)
 	}
 	return &v.Int, nil
 }

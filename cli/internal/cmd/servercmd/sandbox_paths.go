@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 )
 
 // sandboxPaths are the paths that functions can use besides their own directories.
@@ -30,12 +30,12 @@ func (p *sandboxPaths) flags() bind.Flags {
 func (p *sandboxPaths) resolve(secrets ...string) (read, write []string, err error) {
 	read, err = resolvePaths(p.read, secrets)
 	if err != nil {
-		return nil, nil, cmderr.Usagef("--read %v", err)
+		return nil, nil, textfile.Usagef("--read %v", err)
 	}
 
 	write, err = resolvePaths(p.write, secrets)
 	if err != nil {
-		return nil, nil, cmderr.Usagef("--write %v", err)
+		return nil, nil, textfile.Usagef("--write %v", err)
 	}
 	return read, write, nil
 }

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node"
@@ -23,8 +23,8 @@ import (
 // StopTimeout bounds a clean stop, besides the grace for runs. The next start completes the rest from the log.
 const StopTimeout = 30 * time.Second
 
-// server is a *node.Node or a *process.Process.
-type server interface {
+// program is a *node.Node or a *process.Process.
+type program interface {
 	Start(context.Context) error
 	Ready() string
 	Reload() error
@@ -44,7 +44,7 @@ func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan
 
 	n, err := node.New(cfg)
 	if err != nil {
-		return cmderr.Usagef("%v", err)
+		return textfile.Usagef("%v", err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -54,7 +54,7 @@ func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan
 
 // serve runs a server until ctx ends or it stops by itself. It prints "ready …" when the
 // server is ready. timeout bounds a clean stop.
-func serve(ctx context.Context, out io.Writer, log *slog.Logger, n server, timeout time.Duration, hangups <-chan os.Signal, systemd *notifier) error {
+func serve(ctx context.Context, out io.Writer, log *slog.Logger, n program, timeout time.Duration, hangups <-chan os.Signal, systemd *notifier) error {
 	reloading, stopReloading := context.WithCancel(ctx)
 	defer stopReloading()
 	go reloadOn(reloading, hangups, n)
@@ -87,14 +87,14 @@ func lasting(err error) error {
 	_, setting := errors.AsType[*python.SettingError](err)
 	_, directory := errors.AsType[*node.LastingError](err)
 	if setting || directory || slices.ContainsFunc([]error{fs.ErrPermission, syscall.EROFS, syscall.ENOTDIR, eventlog.ErrNewer}, func(lasts error) bool { return errors.Is(err, lasts) }) {
-		return cmderr.Usagef("%v", err)
+		return textfile.Usagef("%v", err)
 	}
 	return err
 }
 
 // sayReady prints the line "ready …". If standard output is full, or its reader has ended or
 // hangs, the server goes on.
-func sayReady(out io.Writer, log *slog.Logger, n server) {
+func sayReady(out io.Writer, log *slog.Logger, n program) {
 	said := make(chan error, 1)
 	go func() {
 		_, err := fmt.Fprintln(out, "ready", n.Ready())

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node"
 )
 
@@ -148,7 +148,7 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 	cfg.ReadVariables = rereadVariables(o.runtime.variables, log)
 
 	if err := cfg.WithDefaults().Validate(); err != nil {
-		return cfg, cmderr.Usagef("%v: see %s --help", err, s.Command)
+		return cfg, textfile.Usagef("%v: see %s --help", err, s.Command)
 	}
 	return cfg, nil
 }

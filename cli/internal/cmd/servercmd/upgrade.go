@@ -14,8 +14,8 @@ import (
 	"syscall"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/datadir"
 )
@@ -101,7 +101,7 @@ func becomeOwner(dataDir string) error {
 	identity := filepath.Join(dataDir, datadir.IdentityFile)
 	info, err := os.Lstat(identity)
 	if errors.Is(err, fs.ErrPermission) { // a node's advice, to change the owner, would break the one that runs there
-		return cmderr.Usagef("you may not read %s: run the command as the node's user, or as root", dataDir)
+		return textfile.Usagef("you may not read %s: run the command as the node's user, or as root", dataDir)
 	}
 	if err != nil {
 		return nil //nolint:nilerr // the next step explains it
@@ -114,7 +114,7 @@ func becomeOwner(dataDir string) error {
 	case owner.Uid == 0 && syscall.Access(identity, readWrite) == nil: // through its group, as with Kubernetes' fsGroup
 		return nil
 	case self != 0:
-		return cmderr.Usagef("%s belongs to user %d: run the command as that user, or as root", dataDir, owner.Uid)
+		return textfile.Usagef("%s belongs to user %d: run the command as that user, or as root", dataDir, owner.Uid)
 	}
 
 	err = syscall.Setgroups(groupsOf(owner.Uid))
@@ -129,7 +129,7 @@ func becomeOwner(dataDir string) error {
 	}
 
 	if _, err := os.Lstat(identity); errors.Is(err, fs.ErrPermission) {
-		return cmderr.Usagef("user %d, who owns %s, may not reach it from here: give --data the path that the node uses", owner.Uid, dataDir)
+		return textfile.Usagef("user %d, who owns %s, may not reach it from here: give --data the path that the node uses", owner.Uid, dataDir)
 	}
 	return nil
 }

@@ -8,13 +8,12 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
 	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/runwait"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -56,11 +55,11 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 	ranged := in.From != "" || in.To != "" || in.Missing || in.IgnoreOtherRuns || in.Restart || in.Repeat
 	switch {
 	case in.Cancel && (ranged || in.DryRun || o.wait):
-		return cmderr.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
+		return textfile.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
 	case in.DryRun && o.wait:
-		return cmderr.Usagef("--dry-run starts nothing to wait for: leave out --wait")
+		return textfile.Usagef("--dry-run starts nothing to wait for: leave out --wait")
 	case !in.Cancel && in.From == "" && (ranged || !o.wait):
-		return cmderr.Usagef("backfill needs --from: see belfry trigger backfill --help")
+		return textfile.Usagef("backfill needs --from: see belfry trigger backfill --help")
 	}
 
 	in.ID, err = s.Conn.Target(ctx, "trigger", s.Arg())
@@ -70,7 +69,7 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 
 	if in.Cancel { // the response to a cancel does not say whether the trigger was the right one
 		raw, _ := s.Conn.Ask(ctx, "trigger", "get", api.Get{ID: in.ID, Strong: true})
-		if t, err := lenient.Decode[api.Trigger](raw); err == nil && t.Backfill == nil {
+		if t, err := render.Decode[api.Trigger](raw); err == nil && t.Backfill == nil {
 			return errNoBackfill
 		}
 	}
@@ -85,7 +84,7 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 			return explainRefusal(ctx, s, in, err)
 		}
 
-		started, err := lenient.Decode[api.Backfilled](raw)
+		started, err := render.Decode[api.Backfilled](raw)
 		if err != nil || started.Count == 0 { // waiting would report an earlier backfill
 			return cmdkit.PrintResponse(s, raw, func(b api.Backfilled) error { return printBackfilled(s, in, b) })
 		}
@@ -103,7 +102,7 @@ func explainRefusal(ctx context.Context, s *cmdkit.Session, in api.TriggerBackfi
 
 	in.DryRun = true
 	raw, _ := s.Conn.Ask(ctx, "trigger", "backfill", in) // the refusal names the first runs itself
-	if plan, err := lenient.Decode[api.Backfilled](raw); err == nil && plan.Doubts != nil && !s.JSON {
+	if plan, err := render.Decode[api.Backfilled](raw); err == nil && plan.Doubts != nil && !s.JSON {
 		cmdkit.NoteWarnings(s, describe.Doubts(plan.Doubts))
 		s.Term.Note("if a time is done: belfry trigger settle %s --time TIME, with --run RUN or --waive REASON", render.ShellWord(s.Arg()))
 	}

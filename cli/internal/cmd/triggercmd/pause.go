@@ -9,11 +9,10 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -56,7 +55,7 @@ func (o *pauseOptions) command(usage, usageOfAll string) cmdkit.Command {
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) error {
 		switch {
 		case o.all == (s.Arg() != ""):
-			return cmderr.Usagef("%s takes the name or id of a schedule, or --all: see %s --help", o.verb, s.Command)
+			return textfile.Usagef("%s takes the name or id of a schedule, or --all: see %s --help", o.verb, s.Command)
 		case o.all:
 			return o.changeAll(ctx, s)
 		}
@@ -82,7 +81,7 @@ func (o *pauseOptions) changeAll(ctx context.Context, s *cmdkit.Session) error {
 		}
 
 		// The node resumes an active trigger only if it waits because the clock was ahead.
-		if now, err := lenient.Decode[api.Trigger](raw); err == nil && (now.Active != t.Active || now.DecidedUpTo < t.DecidedUpTo) {
+		if now, err := render.Decode[api.Trigger](raw); err == nil && (now.Active != t.Active || now.DecidedUpTo < t.DecidedUpTo) {
 			changed = append(changed, raw)
 		}
 		s.Term.Progress("looked at %d of %d schedules", done+1, len(triggers))

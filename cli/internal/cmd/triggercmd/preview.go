@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -102,7 +102,7 @@ func (o *previewOptions) run(ctx context.Context, s *cmdkit.Session) (err error)
 	in := o.request
 	switch {
 	case o.cronGiven == (s.Arg() != ""):
-		return cmderr.Usagef("preview takes the name or id of a schedule, or --cron: see belfry trigger preview --help")
+		return textfile.Usagef("preview takes the name or id of a schedule, or --cron: see belfry trigger preview --help")
 	case isExpression(s.Arg()):
 		in.CronSchedule = s.Arg()
 	case s.Arg() != "":

@@ -5,9 +5,9 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -40,11 +40,11 @@ func (o *settleOptions) run(ctx context.Context, s *cmdkit.Session) (err error) 
 	in := o.request
 	switch {
 	case in.Time == "":
-		return cmderr.Usagef("settle needs --time: see belfry trigger settle --help")
+		return textfile.Usagef("settle needs --time: see belfry trigger settle --help")
 	case in.Run == "" && o.waive == "" && !in.Undo:
-		return cmderr.Usagef("settle needs --run, --waive or --undo: see belfry trigger settle --help")
+		return textfile.Usagef("settle needs --run, --waive or --undo: see belfry trigger settle --help")
 	case o.waive != "" && (in.Run != "" || in.Reason != "" || in.Undo):
-		return cmderr.Usagef("--waive takes the place of --run, --reason and --undo: leave those out")
+		return textfile.Usagef("--waive takes the place of --run, --reason and --undo: leave those out")
 	}
 
 	in.Reason = cmp.Or(o.waive, in.Reason)

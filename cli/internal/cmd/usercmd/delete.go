@@ -10,7 +10,6 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/lenient"
 	"github.com/belfryhq/belfry/cli/internal/render"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -104,7 +103,7 @@ func askToDelete(ctx context.Context, s *cmdkit.Session, in api.UserDelete) (api
 	if err != nil {
 		return api.UserDeleted{}, err
 	}
-	return lenient.Decode[api.UserDeleted](raw)
+	return render.Decode[api.UserDeleted](raw)
 }
 
 // describeWork returns paragraphs that each end with an empty line. It returns "" for nil.

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmderr"
 	"github.com/belfryhq/belfry/cli/internal/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/textfile"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -32,7 +32,7 @@ func linkIdentity() cmdkit.Command {
 			case len(args) == 2 && in.Issuer == "" && in.Subject == "":
 				in.Identity = args[1]
 			case len(args) != 1 || in.Issuer == "" || in.Subject == "":
-				return cmderr.Usagef("link takes USER and IDENTITY, or USER with --issuer and --subject: see belfry user identity link --help")
+				return textfile.Usagef("link takes USER and IDENTITY, or USER with --issuer and --subject: see belfry user identity link --help")
 			}
 			in.ID = s.Args[0]
 
@@ -68,7 +68,7 @@ func unlinkIdentity() cmdkit.Command {
 		Example: "belfry user identity unlink ann k3j4h5g6f7d2s7a2",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			if len(s.Args) != 2 || slices.Contains(s.Args, "") {
-				return cmderr.Usagef("unlink takes two arguments, USER and IDENTITY: see belfry user identity unlink --help")
+				return textfile.Usagef("unlink takes two arguments, USER and IDENTITY: see belfry user identity unlink --help")
 			}
 
 			in := api.IdentityUnlink{ID: s.Args[0], Identity: s.Args[1]}

@@ -1,0 +1,154 @@
+package calendarcmd
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/belfryhq/belfry/cli/internal/render"
+)
+
+// This file reads the closed days of an iCalendar file.
+
+// The whole years around this one whose days are read. Repetitions have no end, and a backfill needs past days.
+const (
+	icsYearsBack  = 5
+	icsYearsAhead = 10
+)
+
+// closedDays are the days of the all-day events of an iCalendar file. A day is a time at midnight UTC.
+type closedDays struct {
+	first, last time.Time // the span that is read
+	days        map[string]bool
+	entries     []icsEntry
+	doubts      []string  // notes about rules that may mean something else
+	outside     bool      // events have days outside of the span
+	lastSingle  time.Time // the last day of an event that does not repeat, also before the span
+}
+
+// icsEntry is an event with its days within the span. Of a timed event, it has only the first.
+type icsEntry struct {
+	label   icsLabel
+	outcome icsOutcome
+	days    []time.Time
+}
+
+// icsOutcome says that an event closes its days, or why it leaves them open.
+type icsOutcome string
+
+const (
+	icsClosed   icsOutcome = "closed"
+	icsFiltered icsOutcome = "filtered"
+	icsTimed    icsOutcome = "timed"
+)
+
+func (c *closedDays) count(outcome icsOutcome) (n int) {
+	for _, e := range c.entries {
+		if e.outcome == outcome {
+			n++
+		}
+	}
+	return n
+}
+
+// Dates returns the closed days in order, such as 2026-12-25.
+func (c *closedDays) Dates() []string { return slices.Sorted(maps.Keys(c.days)) }
+
+// readClosedDays returns at least one day, unless the filter has left out events.
+func readClosedDays(file []byte, year int, filter icsFilter) (*closedDays, error) {
+	events, err := parseICS(file)
+	if err != nil {
+		return nil, err
+	}
+	c := &closedDays{
+		first: time.Date(year-icsYearsBack, 1, 1, 0, 0, 0, 0, time.UTC), last: time.Date(year+icsYearsAhead, 12, 31, 0, 0, 0, 0, time.UTC),
+		days: map[string]bool{},
+	}
+	replaced := map[string][]string{} // by UID: the days of a series for which other events stand
+	for _, e := range events {
+		replaced[e.value("UID")] = append(replaced[e.value("UID")], e.values("RECURRENCE-ID")...)
+	}
+	for _, e := range events {
+		switch {
+		case e.value("STATUS") == "CANCELLED", e.value("X-APPLE-SPECIAL-DAY") == "ALTERNATE-WORKDAY": // Apple lists these among China's holidays
+		case !e.allDay():
+			c.addTimed(e)
+		case !filter.takes(e.label()):
+			days, _ := c.daysOf(e, replaced[e.value("UID")]) // the filter is also the way around a damaged event
+			c.entries = append(c.entries, icsEntry{e.label(), icsFiltered, days})
+		default:
+			if err := c.add(e, replaced[e.value("UID")]); err != nil {
+				return nil, fmt.Errorf("the event %.60q: %w: correct it, or leave it out with --ics-except", e.value("SUMMARY"), err)
+			}
+		}
+	}
+	switch {
+	case len(c.days) > 0 || c.count(icsFiltered) > 0:
+		return c, nil
+	case c.outside:
+		return nil, fmt.Errorf("it has no all-day events from %d to %d: export a newer calendar", c.first.Year(), c.last.Year())
+	}
+	return nil, fmt.Errorf("it has no all-day events (and %s): export a calendar that has the closed days as all-day events", render.Count(c.count(icsTimed), "timed event"))
+}
+
+// add closes the days of an all-day event.
+func (c *closedDays) add(e *icsEvent, replaced []string) error {
+	days, err := c.daysOf(e, replaced)
+	if err != nil {
+		return err
+	}
+
+	for _, day := range days {
+		c.days[day.Format(time.DateOnly)] = true
+	}
+	c.entries = append(c.entries, icsEntry{e.label(), icsClosed, days})
+	if e.doubt != "" && len(days) > 0 {
+		c.doubts = append(c.doubts, fmt.Sprintf("the event %.60q %s", e.value("SUMMARY"), e.doubt))
+	}
+	return nil
+}
+
+func (c *closedDays) addTimed(e *icsEvent) {
+	entry := icsEntry{label: e.label(), outcome: icsTimed}
+	if start, err := parseICSTime(e.value("DTSTART")); err == nil {
+		entry.days = []time.Time{e.localClock(start).Truncate(icsDayLength)}
+	}
+	c.entries = append(c.entries, entry)
+}
+
+// daysOf returns the days of an all-day event within the span, and notes how far the file reaches.
+func (c *closedDays) daysOf(e *icsEvent, replaced []string) (days []time.Time, _ error) {
+	start, length, err := e.span()
+	if err != nil {
+		return nil, err
+	}
+	starts, err := e.starts(start, c.last)
+	if err != nil {
+		return nil, err
+	}
+	if e.value("RECURRENCE-ID") != "" {
+		starts, replaced = []time.Time{start}, nil // some programs repeat the rule of the series in it
+	}
+	excluded, err := e.days(slices.Concat(e.values("EXDATE"), replaced))
+	if err != nil {
+		return nil, err
+	}
+	var next time.Time // the days before it are added, so long events that overlap cost no time
+	for _, start := range starts {
+		if slices.Contains(excluded, start) {
+			continue
+		}
+		end := start.AddDate(0, 0, length-1)
+		c.outside = c.outside || start.Before(c.first) || end.After(c.last)
+		for next = latest(next, start, c.first); !next.After(end) && !next.After(c.last); next = next.AddDate(0, 0, 1) {
+			days = append(days, next)
+		}
+		if e.value("RRULE") == "" && !start.After(c.last) {
+			c.lastSingle = latest(c.lastSingle, end)
+		}
+	}
+	return days, nil
+}
+
+func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }

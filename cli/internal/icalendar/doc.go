@@ -1,2 +1,0 @@
-// Package icalendar reads the closed days of an iCalendar file.
-package icalendar
