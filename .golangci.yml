@@ -37,10 +37,10 @@ linters:
             - pkg: github.com/teambition/rrule-go
               desc: only cli reads iCalendar files
         consensus:
-          files: ["$all", "!**/node/membership/**"]
+          files: ["$all", "!**/node/cluster/membership/**"]
           deny:
             - pkg: github.com/hashicorp/raft
-              desc: only node/membership knows Raft
+              desc: only node/cluster/membership knows Raft
         products:
           files: ["$all", "!$test", "!**/testing/**"]
           deny:

@@ -23,7 +23,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/cmd/servercmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/triggercmd"
 	"github.com/belfryhq/belfry/cli/internal/cmd/usercmd"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 )
 
 // commands lists the commands in the order of the help.

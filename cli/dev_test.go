@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/testing/logged"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/setting"

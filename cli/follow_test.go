@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 )
 
 // A terminal shows a progress bar while it grows, and the colours of the code. Nothing else that the code prints

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 )
 
 // guides returns the page or section of the manual for each command. A subcommand without an entry has the page of its parent.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 

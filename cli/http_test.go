@@ -9,9 +9,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/kit/connection"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/service/login"
 	"github.com/belfryhq/belfry/node/web"
 	"github.com/belfryhq/belfry/testing/wait"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 )
 
 // lineCounter is an output that calls done when it has the given number of lines.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 )
 
 func TestCreateManyConvertsCells(t *testing.T) {

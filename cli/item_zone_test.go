@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 )
 
 // executeIn runs a command in winter, on a machine with that time zone.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/cli/internal/cmd/servercmd"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 )
 
 func TestTheMemoryOfAVerificationIsASize(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/cli/internal/cmd/servercmd"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 )
 
 // Main runs a command line and returns the exit status: 0 done, 1 refused or failed, 2

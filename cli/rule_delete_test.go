@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 )
 
 func TestRuleDeleteContinuesWhileItemsAreLeft(t *testing.T) {

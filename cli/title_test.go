@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 )
 
 // Scripts read the tables of a pipe, so these have names in place of titles. The other columns are the same.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/machine"
+	"github.com/belfryhq/belfry/exec/sys/machine"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -3,7 +3,7 @@ package exec
 import (
 	"sync/atomic"
 
-	"github.com/belfryhq/belfry/exec/machine"
+	"github.com/belfryhq/belfry/exec/sys/machine"
 )
 
 // FakeMachine has 32 GiB of memory, so an executor reserves 4 GiB.

@@ -154,7 +154,7 @@ func (h *harness) settle() {
 func (h *harness) receive(msg *nats.Msg) {
 	h.t.Helper()
 	switch {
-	case strings.HasPrefix(msg.Subject, "belfry.logs."+name+".checkpoint."): // node/output tests these
+	case strings.HasPrefix(msg.Subject, "belfry.logs."+name+".checkpoint."): // node/service/output tests these
 	case strings.HasPrefix(msg.Subject, "belfry.logs."):
 		var lines []wire.LogLine
 		h.decode(msg.Data, &lines)

@@ -3,7 +3,7 @@ package exec
 import (
 	"os"
 
-	"github.com/belfryhq/belfry/exec/machine"
+	"github.com/belfryhq/belfry/exec/sys/machine"
 )
 
 // reading is the state of the machine.

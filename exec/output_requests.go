@@ -12,7 +12,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -47,10 +47,10 @@ RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKil
 # SIMULATED have it for their short tests.
 SIMULATED := ./node/scheduler ./node/service ./testing/sim
 # UNRACED have few goroutines, or test Python code.
-UNRACED := ./cli/... ./node/itemfile ./eventlog/blocks ./eventlog/check/... ./projection \
-	./exec/credential ./exec/ansi ./exec/credential ./exec/lock ./exec/python/shim ./exec/script ./exec/wire ./exec/workflows \
-	./node/access ./node/api ./node/command/... ./node/hook ./node/judge ./node/manual ./node/membership/boltfile ./node/query \
-	./node/record ./node/retry ./node/scheduler/fair ./node/template ./node/internal/docs ./node/internal/ledger ./node/internal/signature \
+UNRACED := ./cli/... ./node/web/sheet ./eventlog/blocks ./eventlog/check/... ./projection \
+	./exec/credential ./exec/sys/ansi ./exec/credential ./exec/packages/lock ./exec/python/shim ./exec/packages/script ./exec/wire ./exec/workflows \
+	./node/auth/access ./node/api ./node/command/... ./node/command/webhook ./node/service/verify ./node/manual ./node/cluster/boltfile ./node/query \
+	./node/record ./node/clock ./node/scheduler/fair ./node/service/template ./node/manual/search ./node/query/ledger ./node/record/signature \
 	./testing/arch ./testing/compat ./testing/property ./testing/reference \
 	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"github.com/belfryhq/belfry/exec/atomicfile"
+	"github.com/belfryhq/belfry/exec/sys/atomicfile"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/belfryhq/belfry/exec/atomicfile"
+	"github.com/belfryhq/belfry/exec/sys/atomicfile"
 )
 
 // UnpackNewest makes the newest block of the stream in dir plain if it is compressed. Call it before a server opens the

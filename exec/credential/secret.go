@@ -17,7 +17,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"github.com/belfryhq/belfry/exec/atomicfile"
+	"github.com/belfryhq/belfry/exec/sys/atomicfile"
 )
 
 // File is the name of the secret's file in a node's data directory.

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/exec/packages/lock"
 )
 
 const (

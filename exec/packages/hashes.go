@@ -17,7 +17,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/exec/packages/lock"
 )
 
 // release is a version of a package in a pylock.toml, as PEP 751 defines it.

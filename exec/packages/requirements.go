@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/exec/packages/lock"
 )
 
 const requirementsFile = "dependencies.in"

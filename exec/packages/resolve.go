@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/exec/packages/lock"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

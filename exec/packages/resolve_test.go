@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/exec/lock"
 	"github.com/belfryhq/belfry/exec/packages"
+	"github.com/belfryhq/belfry/exec/packages/lock"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wheels"

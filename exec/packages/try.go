@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/exec/packages/lock"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec"
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

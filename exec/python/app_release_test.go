@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/exec"
-	"github.com/belfryhq/belfry/exec/logging"
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/sys/logging"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 

@@ -7,8 +7,8 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/machine"
 	"github.com/belfryhq/belfry/exec/packages"
+	"github.com/belfryhq/belfry/exec/sys/machine"
 )
 
 // Limits and times of the runtime, each with its reason.

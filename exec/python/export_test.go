@@ -3,7 +3,7 @@ package python
 import (
 	"time"
 
-	measure "github.com/belfryhq/belfry/exec/machine"
+	measure "github.com/belfryhq/belfry/exec/sys/machine"
 )
 
 // FakeFreeMemory puts the runtime on a machine of 1 GiB. Call it before the first run.

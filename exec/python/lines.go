@@ -6,7 +6,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/exec/sys/ansi"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	measure "github.com/belfryhq/belfry/exec/machine"
+	measure "github.com/belfryhq/belfry/exec/sys/machine"
 )
 
 const (

@@ -3,7 +3,7 @@ package python
 import (
 	"strings"
 
-	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/exec/sys/ansi"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -3,7 +3,7 @@ package python
 import (
 	"slices"
 
-	"github.com/belfryhq/belfry/exec/secretmask"
+	"github.com/belfryhq/belfry/exec/python/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/node/rehearsal"
+	"github.com/belfryhq/belfry/node/scheduler/rehearsal"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 

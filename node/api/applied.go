@@ -12,7 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
-	"github.com/belfryhq/belfry/node/internal/fileset"
+	"github.com/belfryhq/belfry/node/api/fileset"
 )
 
 // Applied says which file of a project owns a record.

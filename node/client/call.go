@@ -11,9 +11,9 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/newfield"
-	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/node/api/newfield"
+	"github.com/belfryhq/belfry/node/api/protocol"
+	"github.com/belfryhq/belfry/node/clock"
 )
 
 // Limits of retries.
@@ -165,10 +165,10 @@ func sendWithRetries[R any](ctx context.Context, t transport, q outgoing, send f
 		}
 
 		overdue := time.Since(started) > leaderlessMax+q.wait
-		inFailover := q.hasStandby && time.Since(started) < retry.ClientRetry
+		inFailover := q.hasStandby && time.Since(started) < clock.ClientRetry
 		enough := t.givesUp(failures{unavailable: unavailable, unknown: unknown, overdue: overdue, patient: patient || inFailover})
 		tooLate := q.mayBeStored && time.Since(started) > repeatMax
-		if enough || tooLate || httpwire.NoRetry(ctx) || !sleep(ctx, pause) {
+		if enough || tooLate || protocol.NoRetry(ctx) || !sleep(ctx, pause) {
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return none, context.Cause(ctx)
 			}

@@ -15,7 +15,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 // httpRequestsMax bounds the concurrent requests of a client, since each takes a connection, and nginx has 512 by default.
@@ -130,14 +130,14 @@ func (t *httpTransport) post(ctx context.Context, server *httpServer, q outgoing
 		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("Accept", "application/json, "+httpwire.ContentType)
-	request.Header.Set(httpwire.HeaderNoRetry, "true")
-	request.Header.Set(httpwire.HeaderUser, q.user)
-	request.Header.Set(httpwire.HeaderPrefix, string(q.prefix))
+	request.Header.Set("Accept", "application/json, "+protocol.ContentType)
+	request.Header.Set(protocol.HeaderNoRetry, "true")
+	request.Header.Set(protocol.HeaderUser, q.user)
+	request.Header.Set(protocol.HeaderPrefix, string(q.prefix))
 	if q.id != "" {
 		request.Header.Set(api.HeaderRequestID, q.id)
 	}
-	httpwire.WriteTrace(request.Header, httpwire.TraceFrom(ctx))
+	protocol.WriteTrace(request.Header, protocol.TraceFrom(ctx))
 
 	response, err := server.conns.RoundTrip(request)
 	if err != nil && !connected.Load() {

@@ -9,12 +9,12 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 // saveStream retries only until the first chunk, since it cannot take back what it has written.
 func (t *httpTransport) saveStream(ctx context.Context, q outgoing, stream string, to io.Writer) (saved api.SavedStream, err error) {
-	q.body, err = json.Marshal(httpwire.Backup{Stream: stream}, lenient())
+	q.body, err = json.Marshal(protocol.Backup{Stream: stream}, lenient())
 	if err != nil {
 		return saved, err
 	}
@@ -27,7 +27,7 @@ func (t *httpTransport) saveStream(ctx context.Context, q outgoing, stream strin
 		chunks.silence = time.AfterFunc(chunks.timeout, func() { cancel(errSilent) })
 		defer chunks.silence.Stop()
 
-		result, err := t.attempt(ctx, q, httpwire.BackupPath, chunks)
+		result, err := t.attempt(ctx, q, protocol.BackupPath, chunks)
 		if chunks.begun {
 			truncated = err
 			return result, nil

@@ -10,7 +10,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 // failoverTimeout is how long one of several servers may take to accept a connection, or to respond to a probe.
@@ -93,7 +93,7 @@ func (t *httpTransport) probe(ctx context.Context, server *httpServer) (prefix s
 	ctx, cancel := context.WithTimeoutCause(ctx, t.cfg.probeTimeout(), errSilent)
 	defer cancel()
 
-	request, err := t.newRequest(ctx, http.MethodGet, server.url+httpwire.SessionPath, nil)
+	request, err := t.newRequest(ctx, http.MethodGet, server.url+protocol.SessionPath, nil)
 	if err != nil {
 		return "", err
 	}
@@ -123,5 +123,5 @@ func (t *httpTransport) probe(ctx context.Context, server *httpServer) (prefix s
 	case *session.Closed && !session.LoggedIn:
 		return "", api.Errorf(api.Unauthorized, "", `%s needs a login: run "belfry login %s", or give a token in BELFRY_TOKEN or Config.Token`, server.url, t.cfg.URL)
 	}
-	return response.Header.Get(httpwire.HeaderPrefix), nil
+	return response.Header.Get(protocol.HeaderPrefix), nil
 }

@@ -12,14 +12,14 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 var errNotJSON = errors.New("the response is not complete JSON")
 
 // readResponse returns the result or the error in a response. Frames of data go to data.
 func (s *httpServer) readResponse(q outgoing, response *http.Response, data io.Writer) (jsontext.Value, error) {
-	if strings.HasPrefix(response.Header.Get("Content-Type"), httpwire.ContentType) {
+	if strings.HasPrefix(response.Header.Get("Content-Type"), protocol.ContentType) {
 		return s.readFrames(q, response.Body, data)
 	}
 
@@ -36,24 +36,24 @@ func (s *httpServer) readResponse(q outgoing, response *http.Response, data io.W
 }
 
 func readBody(response *http.Response) (jsontext.Value, error) {
-	return io.ReadAll(io.LimitReader(response.Body, httpwire.PayloadBytesMax))
+	return io.ReadAll(io.LimitReader(response.Body, protocol.PayloadBytesMax))
 }
 
 func (s *httpServer) readFrames(q outgoing, body io.Reader, data io.Writer) (jsontext.Value, error) {
 	for {
-		frame, err := httpwire.ReadFrame(body)
+		frame, err := protocol.ReadFrame(body)
 		if err != nil {
 			return nil, s.interrupted(q, err)
 		}
 
 		switch frame.Kind {
-		case httpwire.Data:
+		case protocol.Data:
 			if _, err := data.Write(frame.Payload); err != nil {
 				return nil, err
 			}
-		case httpwire.Result:
+		case protocol.Result:
 			return frame.Payload, nil
-		case httpwire.Failure:
+		case protocol.Failure:
 			if refused := errorIn(frame.Payload); refused != nil {
 				return nil, refused
 			}

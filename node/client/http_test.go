@@ -18,8 +18,8 @@ import (
 
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -141,7 +141,7 @@ func TestTheOutcomeOfAWriteOverHTTP(t *testing.T) {
 }
 
 func TestAWriteThatWasNotSentIsUnavailable(t *testing.T) {
-	once := httpwire.WithNoRetry(t.Context())
+	once := protocol.WithNoRetry(t.Context())
 	s := startSite(t, hangUp)
 	behindProxy := connectTo(t, s.URL)
 	direct := connectTo(t, s.URL)
@@ -232,7 +232,7 @@ func TestConnectExplainsAWrongHTTPAddress(t *testing.T) {
 		{client.Config{URL: plain, Fingerprint: strings.Repeat("0", 64)}, "has no fingerprint"},
 		{client.Config{URL: secure.URL, Fingerprint: strings.Repeat("0", 64)}, "another fingerprint"},
 	} {
-		_, err := client.Connect(httpwire.WithNoRetry(t.Context()), test.cfg)
+		_, err := client.Connect(protocol.WithNoRetry(t.Context()), test.cfg)
 		if got := refusal(t, err).Error(); !strings.Contains(got, test.want) || strings.Contains(got, "secret") {
 			t.Errorf("%s: got %q, want %q and no secret", test.cfg.URL, got, test.want)
 		}
@@ -293,13 +293,13 @@ func TestCloseAndCancelEndAnHTTPRequest(t *testing.T) {
 // Each response is complete for HTTP, as nginx makes it when a node dies.
 func TestABackupThatEndsAtAnyByteIsAnError(t *testing.T) {
 	var whole bytes.Buffer
-	httpwire.WriteFrame(&whole, httpwire.Frame{Kind: httpwire.Data, Payload: []byte("ab")})
+	protocol.WriteFrame(&whole, protocol.Frame{Kind: protocol.Data, Payload: []byte("ab")})
 	firstChunk := whole.Len()
-	httpwire.WriteFrame(&whole, httpwire.Frame{Kind: httpwire.Data, Payload: []byte("cd")})
-	httpwire.WriteFrame(&whole, httpwire.Frame{Kind: httpwire.Result, Payload: []byte(`{"id":"s"}`)})
+	protocol.WriteFrame(&whole, protocol.Frame{Kind: protocol.Data, Payload: []byte("cd")})
+	protocol.WriteFrame(&whole, protocol.Frame{Kind: protocol.Result, Payload: []byte(`{"id":"s"}`)})
 	upTo := func(n int) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Type", httpwire.ContentType)
+			w.Header().Set("Content-Type", protocol.ContentType)
 			w.Write(whole.Bytes()[:n])
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/ledgercsv"
+	"github.com/belfryhq/belfry/node/api/csvexport"
 )
 
 // exportPageRows is the largest page of a ledger.
@@ -26,5 +26,5 @@ func (c *Client) ExportLedger(ctx context.Context, in api.TriggerLedger, w io.Wr
 	if in.Limit == nil {
 		in.Limit = new(exportPageRows)
 	}
-	return ledgercsv.WriteLedger(w, Pages[api.Ledger](ctx, c, "trigger.ledger", in))
+	return csvexport.WriteLedger(w, Pages[api.Ledger](ctx, c, "trigger.ledger", in))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 // natsTransport sends requests on a NATS connection, which reconnects by itself.
@@ -33,10 +33,10 @@ func (t *natsTransport) send(ctx context.Context, q outgoing) (jsontext.Value, e
 	if q.id != "" {
 		msg.Header.Set(api.HeaderRequestID, q.id)
 	}
-	if token := httpwire.Token(ctx); token != "" {
-		msg.Header.Set(httpwire.HeaderToken, token)
+	if token := protocol.Token(ctx); token != "" {
+		msg.Header.Set(protocol.HeaderToken, token)
 	}
-	httpwire.WriteTrace(msg.Header, httpwire.TraceFrom(ctx))
+	protocol.WriteTrace(msg.Header, protocol.TraceFrom(ctx))
 
 	attempt, end := t.attempts.begin(ctx, msg.Subject, q.timeout+q.wait)
 	defer end()

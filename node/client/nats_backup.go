@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 // saveStream prefers to request each chunk, since only responses pass between the accounts of an external NATS. Nodes with
@@ -41,7 +41,7 @@ func (t *natsTransport) beginBackup(ctx context.Context, q outgoing, in api.Back
 
 func (t *natsTransport) requestChunks(ctx context.Context, subject string, to io.Writer) (saved api.SavedStream, err error) {
 	for {
-		key := httpwire.NewChunkKey()
+		key := protocol.NewChunkKey()
 		m, err := t.nextChunk(ctx, func(ctx context.Context) (*nats.Msg, error) { return t.nc.RequestWithContext(ctx, subject, key) })
 		if err != nil {
 			return saved, err
@@ -50,7 +50,7 @@ func (t *natsTransport) requestChunks(ctx context.Context, subject string, to io
 			return savedStreamOf(m)
 		}
 
-		chunk, err := httpwire.OpenChunk(key, m.Data)
+		chunk, err := protocol.OpenChunk(key, m.Data)
 		if err != nil {
 			return saved, fmt.Errorf("decrypt a chunk of the backup: %w", err)
 		}

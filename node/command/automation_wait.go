@@ -14,8 +14,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/cron"
+	"github.com/belfryhq/belfry/node/command/datetext"
 	"github.com/belfryhq/belfry/node/command/expression"
-	"github.com/belfryhq/belfry/node/internal/datetext"
 )
 
 // readWait reads the wait of a step. Callers write an expression in for, too.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/node/internal/fileset"
+	"github.com/belfryhq/belfry/node/api/fileset"
 )
 
 // Body is the JSON of a request, split into its fields. It never changes. A malformed body has no fields:

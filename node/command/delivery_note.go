@@ -7,7 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command/expression"
-	"github.com/belfryhq/belfry/node/hook"
+	"github.com/belfryhq/belfry/node/command/webhook"
 )
 
 // DeliveryNote warns of the headers and body fields that a rule reads and no hook names. A condition on them is false without
@@ -35,6 +35,6 @@ func DeliveryNote(r *eventlog.RuleSpec, hooks func() []eventlog.HookSpec) string
 }
 
 func withoutNames(names []string, list string) []string {
-	listed := hook.SplitNames(list)
+	listed := webhook.SplitNames(list)
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(listed, name) })
 }

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/generation"
+	"github.com/belfryhq/belfry/node/auth/access"
+	"github.com/belfryhq/belfry/node/cluster/generation"
 	"github.com/belfryhq/belfry/projection"
 )
 

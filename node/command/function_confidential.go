@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/signature"
+	"github.com/belfryhq/belfry/node/record/signature"
 )
 
 // argumentName also allows the keys of **kwargs that come from a form or a header, such as reset-code.

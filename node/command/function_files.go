@@ -13,7 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/fileset"
+	"github.com/belfryhq/belfry/node/api/fileset"
 )
 
 // CheckFiles refuses files that some executor could not write or import, and a version that is too large for its event.

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/hook"
-	"github.com/belfryhq/belfry/node/internal/keyshape"
+	"github.com/belfryhq/belfry/node/auth/access"
+	"github.com/belfryhq/belfry/node/command/webhook"
+	"github.com/belfryhq/belfry/node/record/keyshape"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -49,8 +49,8 @@ func (h *hookDraft) check(_ By, old draft) []error {
 	isPasted := h.Secret != before[hookDraft](old).Secret && keyshape.IsValue(h.Secret)
 	signatures := []eventlog.Signature{"", eventlog.SignatureGitHub, eventlog.SignatureStripe, eventlog.SignatureStandard, eventlog.SignatureSlack, eventlog.SignatureShopify}
 	return []error{
-		must(h.Vendor == "" || slices.Contains(hook.VendorNames(), h.Vendor), api.Invalid, "vendor",
-			"%s is not a known vendor: use one of %s, or leave vendor out and set the other options", show(h.Vendor), strings.Join(hook.VendorNames(), ", ")),
+		must(h.Vendor == "" || slices.Contains(webhook.VendorNames(), h.Vendor), api.Invalid, "vendor",
+			"%s is not a known vendor: use one of %s, or leave vendor out and set the other options", show(h.Vendor), strings.Join(webhook.VendorNames(), ", ")),
 		checkText("each", h.Each, 0, api.NameLengthMax),
 		must(listPlace.MatchString(h.Each), api.Invalid, "each", "%s is not the path of a list: write body if the body is the list, or a path such as body.events", show(h.Each)),
 		checkSubject(h.Subject),
@@ -86,10 +86,10 @@ func checkDeliveryPart(field, part string) error {
 // checkHeaders quotes only valid names: a user may have pasted a header with its value.
 func checkHeaders(list string) error {
 	errs := []error{checkNameList("headers", list)}
-	for _, name := range hook.SplitNames(list) {
+	for _, name := range webhook.SplitNames(list) {
 		errs = append(errs,
 			must(headerName.MatchString(name), api.Invalid, "headers", "headers is not a list of names: write it like X-Shop-Domain, X-Api-Version"),
-			must(!hook.IsCredential(name), api.Invalid, "headers", "%s contains a credential or a signature, which the audit log would keep: leave it out", show(name)),
+			must(!webhook.IsCredential(name), api.Invalid, "headers", "%s contains a credential or a signature, which the audit log would keep: leave it out", show(name)),
 			must(!strings.EqualFold(name, "Host"), api.Invalid, "headers", "a webhook cannot read Host: leave it out, or name the X-Forwarded-Host of your proxy"),
 		)
 	}
@@ -100,12 +100,12 @@ func checkBodyFields(list string) error {
 	isPath := func(name string) bool { return strings.HasPrefix(name, eventlog.HookBody+".") }
 	return cmp.Or(
 		checkNameList("body_fields", list),
-		must(!slices.ContainsFunc(hook.SplitNames(list), isPath), api.Invalid, "body_fields", "body_fields takes no paths: name fields at the top of the body, such as validationTokens"),
+		must(!slices.ContainsFunc(webhook.SplitNames(list), isPath), api.Invalid, "body_fields", "body_fields takes no paths: name fields at the top of the body, such as validationTokens"),
 	)
 }
 
 func checkNameList(field, list string) error {
-	names := hook.SplitNames(list)
+	names := webhook.SplitNames(list)
 	return cmp.Or(
 		must(len(names) <= api.HookNamesMax, api.Invalid, field, "%s has %d names: give at most %d", field, len(names), api.HookNamesMax),
 		must(!slices.Contains(names, ""), api.Invalid, field, "%s has an empty name: put one comma between two names", field),
@@ -124,7 +124,7 @@ func (h *hookDraft) resolve(runner, *projection.State, draft) error {
 
 // checkInElement refuses a place that would give all elements of a batch the value of the first one.
 func (h *hookDraft) checkInElement(field, places string) error {
-	right := hook.InElement(h.Each, places)
+	right := webhook.InElement(h.Each, places)
 	return must(places == right, api.Invalid, field, "%s reads only the first element: with each, write %s", show(places), right)
 }
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/samework"
-	"github.com/belfryhq/belfry/node/internal/signature"
-	"github.com/belfryhq/belfry/node/internal/title"
+	"github.com/belfryhq/belfry/node/command/samework"
+	"github.com/belfryhq/belfry/node/record/signature"
+	"github.com/belfryhq/belfry/node/record/title"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"
 )

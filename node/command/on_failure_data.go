@@ -9,7 +9,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/signature"
+	"github.com/belfryhq/belfry/node/record/signature"
 	"github.com/belfryhq/belfry/projection"
 )
 

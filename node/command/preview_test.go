@@ -5,8 +5,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/clock/zone"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/zone"
 )
 
 // An interval does not run at its start, and does not follow the clocks. The note says both, before and after it is stored.

@@ -4,7 +4,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -17,7 +17,7 @@ func (c *Create) takeTrace(request Body) Body {
 	var given *eventlog.Trace
 	_ = json.Unmarshal(request.fields["trace"], &given) // like a header, an invalid one refuses nothing
 	if given != nil {
-		c.Trace = httpwire.ValidTrace(*given)
+		c.Trace = protocol.ValidTrace(*given)
 	}
 	return request.With(nil, "trace")
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/internal/samework"
+	"github.com/belfryhq/belfry/node/command/samework"
 	"github.com/belfryhq/belfry/projection"
 )
 

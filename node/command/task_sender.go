@@ -8,8 +8,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/internal/celery"
-	"github.com/belfryhq/belfry/node/internal/signature"
+	"github.com/belfryhq/belfry/node/command/celery"
+	"github.com/belfryhq/belfry/node/record/signature"
 	"github.com/belfryhq/belfry/projection"
 )
 

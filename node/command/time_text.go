@@ -6,7 +6,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/datetext"
+	"github.com/belfryhq/belfry/node/command/datetext"
 )
 
 // timeLayouts are tried in order.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/celery"
+	"github.com/belfryhq/belfry/node/auth/access"
+	"github.com/belfryhq/belfry/node/command/celery"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/keyshape"
+	"github.com/belfryhq/belfry/node/auth/access"
+	"github.com/belfryhq/belfry/node/record/keyshape"
 	"github.com/belfryhq/belfry/projection"
 )
 

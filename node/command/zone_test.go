@@ -7,8 +7,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/clock/zone"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/zone"
 )
 
 // zones returns a database with one zone, Test/City, whose clocks are some hours ahead of UTC.

@@ -25,8 +25,8 @@ contents:
   - {src: bin/release/completion/bash, dst: /usr/share/bash-completion/completions/belfry}
   - {src: bin/release/completion/zsh, dst: /usr/share/zsh/vendor-completions/_belfry}
   - {src: bin/release/completion/fish, dst: /usr/share/fish/vendor_completions.d/belfry.fish}
-  - {src: node/metrics/alerts.yml, dst: /usr/share/belfry/alerts.yml}
-  - {src: node/metrics/grafana-dashboard.json, dst: /usr/share/belfry/grafana-dashboard.json}
+  - {src: node/ops/metrics/alerts.yml, dst: /usr/share/belfry/alerts.yml}
+  - {src: node/ops/metrics/grafana-dashboard.json, dst: /usr/share/belfry/grafana-dashboard.json}
   - {src: LICENSE, dst: /usr/share/doc/belfry/copyright}
   - {dst: /etc/belfry, type: dir}
 scripts:

@@ -11,7 +11,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/belfryhq/belfry/node/internal/docs"
+	"github.com/belfryhq/belfry/node/manual/search"
 )
 
 //go:embed *.md reference/*.md pictures/*.png pictures/*.svg
@@ -30,7 +30,7 @@ type Hit struct {
 
 // Search returns up to ten pages for some words, the best first. Each call indexes the manual.
 func Search(words string) ([]Hit, error) {
-	manual, err := docs.Load(files)
+	manual, err := search.Load(files)
 	if err != nil {
 		return nil, err
 	}
@@ -54,9 +54,9 @@ func Read(target string) (string, error) {
 	file, anchor, _ := strings.Cut(target, "#")
 	name := strings.TrimSuffix(path.Base(file), ".md")
 
-	page, err := docs.ReadPage(files, name)
+	page, err := search.ReadPage(files, name)
 	if err != nil {
-		page, err = docs.ReadPage(files, "reference/"+name)
+		page, err = search.ReadPage(files, "reference/"+name)
 	}
 	if err != nil {
 		return "", fmt.Errorf("the manual has no page %.100q", file)

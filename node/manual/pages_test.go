@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/node/internal/docs"
 	"github.com/belfryhq/belfry/node/manual"
+	"github.com/belfryhq/belfry/node/manual/search"
 )
 
-func rendered(t *testing.T, page *docs.Page) string {
+func rendered(t *testing.T, page *search.Page) string {
 	t.Helper()
 	var out strings.Builder
 	if err := page.WriteHTML(&out, func(target string) string { return target }); err != nil {
@@ -23,9 +23,9 @@ func rendered(t *testing.T, page *docs.Page) string {
 }
 
 func TestEachGuideIsInTheContentsAndHasKeywords(t *testing.T) {
-	contents := string(load(t).Page(docs.Contents).Source)
+	contents := string(load(t).Page(search.Contents).Source)
 	for _, page := range pages(t, "*.md") {
-		if page.Name == docs.Contents {
+		if page.Name == search.Contents {
 			continue
 		}
 
@@ -40,8 +40,8 @@ func TestEachGuideIsInTheContentsAndHasKeywords(t *testing.T) {
 
 func TestEdgeCasesComeLast(t *testing.T) {
 	for _, page := range pages(t, "*.md") {
-		parts := slices.DeleteFunc(page.Sections, func(s docs.Section) bool { return s.Level != 2 })
-		at := slices.IndexFunc(parts, func(s docs.Section) bool { return s.Heading == "Edge cases" })
+		parts := slices.DeleteFunc(page.Sections, func(s search.Section) bool { return s.Level != 2 })
+		at := slices.IndexFunc(parts, func(s search.Section) bool { return s.Heading == "Edge cases" })
 		if at >= 0 && at != len(parts)-1 {
 			t.Errorf("%s.md has %q after its edge cases", page.Name, parts[at+1].Heading)
 		}

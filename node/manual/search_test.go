@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/node/internal/docs"
 	"github.com/belfryhq/belfry/node/manual"
+	"github.com/belfryhq/belfry/node/manual/search"
 )
 
-func load(t *testing.T) *docs.Manual {
+func load(t *testing.T) *search.Manual {
 	t.Helper()
-	loaded, err := docs.Load(manual.Files())
+	loaded, err := search.Load(manual.Files())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -20,7 +20,7 @@ func load(t *testing.T) *docs.Manual {
 }
 
 // pages returns the pages whose files match a pattern.
-func pages(t *testing.T, patterns ...string) (all []*docs.Page) {
+func pages(t *testing.T, patterns ...string) (all []*search.Page) {
 	t.Helper()
 	for _, pattern := range patterns {
 		files, err := fs.Glob(manual.Files(), pattern)
@@ -29,7 +29,7 @@ func pages(t *testing.T, patterns ...string) (all []*docs.Page) {
 		}
 
 		for _, file := range files {
-			page, err := docs.ReadPage(manual.Files(), strings.TrimSuffix(file, ".md"))
+			page, err := search.ReadPage(manual.Files(), strings.TrimSuffix(file, ".md"))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -39,7 +39,7 @@ func pages(t *testing.T, patterns ...string) (all []*docs.Page) {
 	return all
 }
 
-func firstThree(t *testing.T, loaded *docs.Manual, query string) (names []string) {
+func firstThree(t *testing.T, loaded *search.Manual, query string) (names []string) {
 	t.Helper()
 	hits, err := loaded.Search(query)
 	if err != nil {
@@ -125,7 +125,7 @@ func TestTheTitleOfAGuideFindsItFirst(t *testing.T) {
 	loaded := load(t)
 	for _, page := range pages(t, "*.md") {
 		found := firstThree(t, loaded, page.Title)
-		if page.Name != docs.Contents && slices.Index(found, page.Name) != 0 {
+		if page.Name != search.Contents && slices.Index(found, page.Name) != 0 {
 			t.Errorf("%q finds %q, want %s first", page.Title, found, page.Name)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/title"
+	"github.com/belfryhq/belfry/node/record/title"
 	"github.com/belfryhq/belfry/projection"
 )
 

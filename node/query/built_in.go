@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/internal/title"
+	"github.com/belfryhq/belfry/node/record/title"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/lineage"
-	"github.com/belfryhq/belfry/node/internal/title"
+	"github.com/belfryhq/belfry/node/auth/access"
+	"github.com/belfryhq/belfry/node/query/family"
 	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/node/record/title"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -28,7 +28,7 @@ func (rd *Reader) Lineage(ctx context.Context, by Caller, in api.Lineage) (any, 
 	}
 
 	var job *projection.Job
-	var family lineage.Family
+	var relatives family.Family
 	err = rd.query(ctx, by, func(v *snapshot) {
 		source.Snapshot = v.Snapshot
 		source.Begins = v.begins.Mark
@@ -37,7 +37,7 @@ func (rd *Reader) Lineage(ctx context.Context, by Caller, in api.Lineage) (any, 
 
 		job = findMember(source, in.ID)
 		if job != nil && source.Allows(job) {
-			family = lineage.Of(source, job, in)
+			relatives = family.Of(source, job, in)
 		}
 	})
 	if err != nil {
@@ -48,7 +48,7 @@ func (rd *Reader) Lineage(ctx context.Context, by Caller, in api.Lineage) (any, 
 			api.Cut(in.ID, api.NameLengthMax), rd.beginning().orEnded(eventlog.EntityRun))
 	}
 
-	return rd.nameFamily(ctx, by, job, family)
+	return rd.nameFamily(ctx, by, job, relatives)
 }
 
 // halfwayTo returns a function that says whether half of the time to the deadline has passed. A part of a huge family is more
@@ -77,7 +77,7 @@ func checkLineage(in api.Lineage) error {
 }
 
 // lineageSource returns the part of a source that comes from the state.
-func (rd *Reader) lineageSource(ctx context.Context, by Caller) (source lineage.Source, err error) {
+func (rd *Reader) lineageSource(ctx context.Context, by Caller) (source family.Source, err error) {
 	source.Allowed, err = rd.allowedTargets(ctx, by)
 	if err != nil {
 		return source, err
@@ -96,7 +96,7 @@ func (rd *Reader) lineageSource(ctx context.Context, by Caller) (source lineage.
 
 // findMember returns the job with an id, or else a job in the canvas that has the id; nil if there is neither. It prefers
 // one that the caller may see.
-func findMember(source lineage.Source, id string) (found *projection.Job) {
+func findMember(source family.Source, id string) (found *projection.Job) {
 	if strings.HasPrefix(id, eventlog.PrefixRun) || strings.HasPrefix(id, eventlog.PrefixItem) {
 		if job := source.JobOf(id); job != nil {
 			return job
@@ -120,7 +120,7 @@ func findMember(source lineage.Source, id string) (found *projection.Job) {
 }
 
 // nameFamily adds what the state and the log know. It fails if the caller's token is not for the job that was asked for.
-func (rd *Reader) nameFamily(ctx context.Context, by Caller, asked *projection.Job, family lineage.Family) (any, error) {
+func (rd *Reader) nameFamily(ctx context.Context, by Caller, asked *projection.Job, family family.Family) (any, error) {
 	message, err := rd.messageOf(ctx, by, family.First)
 	if err != nil {
 		return nil, err

@@ -7,8 +7,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trend"
 	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/node/scheduler/forecast"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -80,7 +80,7 @@ type census struct {
 	now      eventlog.Time
 	complete bool
 	defaults defaultQueues
-	history  trend.History
+	history  forecast.History
 	queues   map[queueID]*countedQueue
 	samples  []lateSample
 }
@@ -94,7 +94,7 @@ type countedQueue struct {
 // countedFunction has the jobs of a function or an automation in one queue.
 type countedFunction struct {
 	api.QueueFunction
-	series trend.Series
+	series forecast.Series
 }
 
 // lateSample stands for consecutive jobs of a mixed class, whose time has come.
@@ -352,7 +352,7 @@ func (c *census) rowsOf(functions []*countedFunction) []api.QueueFunction {
 
 // sum adds up some functions, and forecasts their backlog.
 func (c *census) sum(functions ...*countedFunction) (sum api.QueueCounts) {
-	var moving, stopped trend.Series
+	var moving, stopped forecast.Series
 	backlog := 0
 	for _, f := range functions {
 		addCounts(&sum, f.QueueCounts)

@@ -9,8 +9,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/ledger"
-	"github.com/belfryhq/belfry/node/internal/samework"
+	"github.com/belfryhq/belfry/node/command/samework"
+	"github.com/belfryhq/belfry/node/query/ledger"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"
 )

@@ -10,9 +10,9 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"
-	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/exec/sys/ansi"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/title"
+	"github.com/belfryhq/belfry/node/record/title"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/title"
+	"github.com/belfryhq/belfry/node/record/title"
 	"github.com/belfryhq/belfry/projection"
 )
 

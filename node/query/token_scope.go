@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/signature"
+	"github.com/belfryhq/belfry/node/record/signature"
 	"github.com/belfryhq/belfry/projection"
 )
 

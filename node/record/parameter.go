@@ -5,7 +5,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/signature"
+	"github.com/belfryhq/belfry/node/record/signature"
 )
 
 // Parameters reads those of execute from the text of the code, so it knows them for the functions of all releases. It

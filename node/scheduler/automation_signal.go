@@ -3,8 +3,8 @@ package scheduler
 import (
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/auth/secretkey"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/secretkey"
 )
 
 // maskSignal gives the result of an automation a mask, if it is a signal with references. In a result, those are only text.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/clock"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -32,7 +32,7 @@ func (t *attempts) stageEach(ctx context.Context, job *projection.Job, wait comm
 		case failed.Outcome() == api.Rejected:
 			wait.Refusal = failed.Message
 			return wait
-		case !retry.Sleep(ctx, stagePause):
+		case !clock.Sleep(ctx, stagePause):
 			return wait
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/logging"
-	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/exec/sys/logging"
+	"github.com/belfryhq/belfry/node/clock"
 )
 
 // committer appends commits to the log, one after the other, and the elections of this node: see elect.
@@ -89,7 +89,7 @@ const (
 // stored, or another message has its place (errTaken). An unknown outcome is not a failure.
 func (w *committer) store(ctx context.Context, after uint64, id string, body []byte) error {
 	begun, warned := time.Now(), false
-	err := retry.Backoff(ctx, 10*time.Millisecond, appendBackoffMax, func() (bool, error) {
+	err := clock.Backoff(ctx, 10*time.Millisecond, appendBackoffMax, func() (bool, error) {
 		err := w.cfg.Log.Append(ctx, w.cfg.Node, after, id, body)
 		if errors.Is(err, eventlog.ErrOccupied) {
 			err = w.findCopy(ctx, after+1, id)

@@ -8,11 +8,11 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/node/auth/secretkey"
+	"github.com/belfryhq/belfry/node/clock"
+	"github.com/belfryhq/belfry/node/clock/zone"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/secretkey"
-	"github.com/belfryhq/belfry/node/retry"
-	"github.com/belfryhq/belfry/node/store"
-	"github.com/belfryhq/belfry/node/zone"
+	"github.com/belfryhq/belfry/node/storage/store"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -159,7 +159,7 @@ func (c Config) WithDefaults() Config {
 		c.HeartbeatEvery = wire.HeartbeatEvery
 	}
 	if c.ExecutorTimeout == 0 {
-		c.ExecutorTimeout = c.scaled(retry.ExecutorTimeout)
+		c.ExecutorTimeout = c.scaled(clock.ExecutorTimeout)
 	}
 	if c.MayHideExecutors == nil {
 		c.MayHideExecutors = func(context.Context) bool { return false }
@@ -187,14 +187,14 @@ func (c Config) audits(seq uint64) bool { return !c.Alone && seq != 0 && seq%c.A
 
 // scaled returns one of the executors' timers for this HeartbeatEvery.
 func (c Config) scaled(timer time.Duration) time.Duration {
-	return timer / retry.ExecutorHeartbeat * c.HeartbeatEvery
+	return timer / clock.ExecutorHeartbeat * c.HeartbeatEvery
 }
 
 // lateAfter is the silence after which an executor gets no new runs.
-func (c Config) lateAfter() time.Duration { return c.scaled(retry.ExecutorLate) }
+func (c Config) lateAfter() time.Duration { return c.scaled(clock.ExecutorLate) }
 
 // lostAfter is the silence after which an executor no longer counts as alive. It may keep its runs: see silence.go.
-func (c Config) lostAfter() time.Duration { return c.scaled(retry.ExecutorGone) }
+func (c Config) lostAfter() time.Duration { return c.scaled(clock.ExecutorGone) }
 
 // Limits, each with its reason.
 const (

@@ -7,7 +7,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/intake"
+	"github.com/belfryhq/belfry/node/command/intake"
 )
 
 // askEnqueue passes a request of the Python client on to Config.Enqueue, outside of the loop.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/node/clock"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -29,7 +29,7 @@ type follower struct {
 // run brings every message of the stream to the loop.
 func (f *follower) run(ctx context.Context) {
 	from := f.stats.LastSeq.Load() + 1
-	_ = retry.Until(ctx, followAgainAfter, func() (bool, error) { // it ends with ctx
+	_ = clock.Until(ctx, followAgainAfter, func() (bool, error) { // it ends with ctx
 		err := f.cfg.Log.Follow(ctx, from, func(m eventlog.Message) error {
 			select {
 			case f.loop.stream <- func() { f.followed(m) }:

@@ -14,7 +14,7 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
-	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/node/storage/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 	"github.com/belfryhq/belfry/testing/setting"

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/exec/sys/logging"
 	"github.com/belfryhq/belfry/node/command"
 )
 

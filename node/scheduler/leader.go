@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/exec/sys/logging"
+	"github.com/belfryhq/belfry/node/clock"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -27,7 +27,7 @@ func (s *Scheduler) Lead(ctx context.Context) {
 			if time.Since(begun) > storeWarnAfter && ctx.Err() == nil {
 				s.cfg.Logger.WarnContext(logging.Alarm(topicLead), "this node leads the cluster and cannot decide yet: trying again", "error", err)
 			}
-			retry.Sleep(ctx, followAgainAfter)
+			clock.Sleep(ctx, followAgainAfter)
 			continue
 		}
 		if _, kept := s.Election(); s.LeaderProcess() == s.cfg.Process { // else the next one is elected already
@@ -36,7 +36,7 @@ func (s *Scheduler) Lead(ctx context.Context) {
 			case <-ctx.Done():
 			}
 		}
-		retry.Sleep(ctx, s.cfg.Housekeeping) // if this node leads no more, it learns so meanwhile
+		clock.Sleep(ctx, s.cfg.Housekeeping) // if this node leads no more, it learns so meanwhile
 		begun = time.Now()
 	}
 }

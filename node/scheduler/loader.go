@@ -7,9 +7,9 @@ import (
 	"fmt"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/logging"
-	"github.com/belfryhq/belfry/node/retry"
-	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/exec/sys/logging"
+	"github.com/belfryhq/belfry/node/clock"
+	"github.com/belfryhq/belfry/node/storage/store"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -148,7 +148,7 @@ func (l *loader) checkHistory(ctx context.Context, state *projection.State, last
 		return asUnusable(fmt.Errorf("it has message %d, and the event log ends at %d", seq, last))
 	}
 	var m eventlog.Message
-	err := retry.Until(ctx, followAgainAfter, func() (done bool, err error) { // a change of the stream's leader must not cost the store
+	err := clock.Until(ctx, followAgainAfter, func() (done bool, err error) { // a change of the stream's leader must not cost the store
 		if m, err = l.cfg.Log.Get(ctx, seq); err == nil || l.cfg.Alone || errors.Is(err, eventlog.ErrDamaged) {
 			return true, err
 		}

@@ -16,11 +16,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/exec/sys/logging"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"
-	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/node/storage/store"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 	"github.com/belfryhq/belfry/testing/setting"

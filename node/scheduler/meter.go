@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/node/clock"
 )
 
 const (
@@ -44,7 +44,7 @@ func (p *meter) count(ctx context.Context, m eventlog.Message) {
 }
 
 // estimate counts bytes if it can, since one message may have a thousand events. The log knows only its whole size.
-func (p *meter) estimate(ctx context.Context, seq uint64) retry.Progress {
+func (p *meter) estimate(ctx context.Context, seq uint64) clock.Progress {
 	if p.asksSize {
 		p.asksSize = false
 		info, _ := p.cfg.Log.Info(ctx) // without an answer, messages count
@@ -52,7 +52,7 @@ func (p *meter) estimate(ctx context.Context, seq uint64) retry.Progress {
 	}
 
 	if p.total == 0 {
-		return retry.ProgressAfter(time.Since(p.begun), seq-p.from, p.last-p.from)
+		return clock.ProgressAfter(time.Since(p.begun), seq-p.from, p.last-p.from)
 	}
-	return retry.ProgressAfter(time.Since(p.begun), p.done, p.total)
+	return clock.ProgressAfter(time.Since(p.begun), p.done, p.total)
 }

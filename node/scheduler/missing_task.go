@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/exec/sys/logging"
 )
 
 type taskInPool struct{ task, pool string }

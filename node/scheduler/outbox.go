@@ -6,7 +6,7 @@ import (
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/intake"
+	"github.com/belfryhq/belfry/node/command/intake"
 )
 
 // askOutbox creates the items of rows that an application executor relays, outside of the loop.

@@ -7,11 +7,11 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/trend"
+	"github.com/belfryhq/belfry/node/scheduler/forecast"
 )
 
 // Trend returns the recent samples of the backlog. Every node takes them, so a new leader has them, too.
-func (l Live) Trend() trend.History { return l.dispatcher.trend }
+func (l Live) Trend() forecast.History { return l.dispatcher.trend }
 
 // NamedPools returns the pools that live executors name, for stored code and for tasks. A pool may come several times.
 func (l Live) NamedPools() (ofCode, ofTasks []string) {

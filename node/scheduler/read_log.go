@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/logging"
-	"github.com/belfryhq/belfry/node/retry"
-	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/exec/sys/logging"
+	"github.com/belfryhq/belfry/node/clock"
+	"github.com/belfryhq/belfry/node/storage/store"
 )
 
 // readLog builds the state from the store and the rest of the log. It refuses a stream
@@ -48,7 +48,7 @@ func (f *follower) newLoader(open *store.Store) *loader {
 func (f *follower) wholeInfo(ctx context.Context, remembered uint64) (info eventlog.Info, err error) {
 	var damage eventlog.DamageCheck
 	var last error
-	err = retry.Until(ctx, followAgainAfter, func() (bool, error) {
+	err = clock.Until(ctx, followAgainAfter, func() (bool, error) {
 		before := last
 		if info, last = f.cfg.Log.Info(ctx); last == nil {
 			last = damage.Confirm(info.Check(remembered), info.Replicas, time.Now())
@@ -82,7 +82,7 @@ func (f *follower) reload() {
 	d.state.Detach()
 	least, l := max(f.received, d.commits.folded), f.newLoader(d.store)
 	f.loop.life.Go(func(ctx context.Context) {
-		err := retry.Until(ctx, followAgainAfter, func() (bool, error) {
+		err := clock.Until(ctx, followAgainAfter, func() (bool, error) {
 			info, err := f.cfg.Log.Info(ctx)
 			if err == nil {
 				err = l.load(ctx, info.FirstSeq, max(info.LastSeq, least))

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/scheduler"
-	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/node/storage/store"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 

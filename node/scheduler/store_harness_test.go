@@ -2,7 +2,7 @@ package scheduler_test
 
 import (
 	"github.com/belfryhq/belfry/node/scheduler"
-	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/node/storage/store"
 	"github.com/belfryhq/belfry/projection"
 )
 

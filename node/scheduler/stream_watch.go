@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/node/clock"
 )
 
 // streamWatch notices that the stream is damaged, or that another process writes to the stream of a single node.
@@ -24,7 +24,7 @@ type streamWatch struct {
 // run checks once a second whether the stream is complete, and, on a single node, whether
 // another process writes to it.
 func (w *streamWatch) run(ctx context.Context) {
-	for retry.Sleep(ctx, w.cfg.Housekeeping) {
+	for clock.Sleep(ctx, w.cfg.Housekeeping) {
 		asked := time.Now()
 		info, err := w.cfg.Log.Info(ctx)
 		switch {

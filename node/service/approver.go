@@ -5,8 +5,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/record"

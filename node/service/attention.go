@@ -7,8 +7,8 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/node/service/losses"
 )
 
 // Attention lists the work that is not being done, for metrics: see query.Reader.Attention.

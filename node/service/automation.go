@@ -9,7 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/signature"
+	"github.com/belfryhq/belfry/node/record/signature"
 	"github.com/belfryhq/belfry/projection"
 )
 

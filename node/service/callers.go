@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/script"
+	"github.com/belfryhq/belfry/exec/packages/script"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/node/scheduler"

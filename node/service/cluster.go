@@ -10,11 +10,11 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/problem"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/problem"
-	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/service/login"
 	"github.com/belfryhq/belfry/projection"
 )
 

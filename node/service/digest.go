@@ -7,10 +7,10 @@ import (
 	"reflect"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/fileset"
+	"github.com/belfryhq/belfry/node/auth/secretkey"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/fileset"
-	"github.com/belfryhq/belfry/node/internal/intake"
-	"github.com/belfryhq/belfry/node/internal/secretkey"
+	"github.com/belfryhq/belfry/node/command/intake"
 )
 
 // digestBytes is the length of a digest. It only tells requests of one caller apart, so it need

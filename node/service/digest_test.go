@@ -6,7 +6,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/fileset"
+	"github.com/belfryhq/belfry/node/api/fileset"
 )
 
 // Events store digests and hashes, so all nodes and releases must compute the same ones.

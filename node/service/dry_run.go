@@ -9,8 +9,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/fileset"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/fileset"
 	"github.com/belfryhq/belfry/node/record"
 	"github.com/belfryhq/belfry/projection"
 )

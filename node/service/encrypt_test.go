@@ -10,8 +10,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/secretkey"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/secretkey"
 	"github.com/belfryhq/belfry/projection"
 )
 

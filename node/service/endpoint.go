@@ -11,9 +11,9 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/budget"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/service/budget"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -39,8 +39,8 @@ func (s *Service) endpoint(name string) micro.Handler {
 			return
 		}
 
-		trace := httpwire.ReadTrace(m.Headers())
-		token := m.Headers().Get(httpwire.HeaderToken)
+		trace := protocol.ReadTrace(m.Headers())
+		token := m.Headers().Get(protocol.HeaderToken)
 		size := messageSize(nats.Header(m.Headers()), data)
 		waits := mayWait(operation, data)
 		isPage := operation.Has(api.TraitLarge) && !waits

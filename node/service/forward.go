@@ -16,11 +16,11 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/newfield"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/budget"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/newfield"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/service/budget"
 )
 
 // Headers of forwarded requests and their answers.
@@ -92,9 +92,9 @@ func (p *peers) forwardMessage(ctx context.Context, r *request, leader string, e
 	m.Header.Set(headerWithin, strconv.FormatInt(time.Until(until).Milliseconds(), 10))
 	m.Header.Set(headerElection, strconv.FormatUint(election, 10))
 	if r.token.Functions != nil {
-		m.Header.Set(httpwire.HeaderToken, r.token.ID())
+		m.Header.Set(protocol.HeaderToken, r.token.ID())
 	}
-	httpwire.WriteTrace(m.Header, r.trace)
+	protocol.WriteTrace(m.Header, r.trace)
 	m.Data = r.body.JSON
 	return m
 }
@@ -180,10 +180,10 @@ func (p *peers) answer(m *nats.Msg, name string, do verb) {
 	if !strings.HasPrefix(id, eventlog.GeneratedCause) {
 		r.digest = digest(name, m.Data)
 	}
-	r.trace = httpwire.ReadTrace(m.Header)
+	r.trace = protocol.ReadTrace(m.Header)
 	r.election, _ = strconv.ParseUint(m.Header.Get(headerElection), 10, 64)
 
-	r.token, err = findToken(ctx, p.scheduler, r.user, m.Header.Get(httpwire.HeaderToken))
+	r.token, err = findToken(ctx, p.scheduler, r.user, m.Header.Get(protocol.HeaderToken))
 	if err != nil {
 		p.reply(m, nil, err)
 		return

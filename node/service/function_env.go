@@ -12,9 +12,9 @@ import (
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/fileset"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/fileset"
-	"github.com/belfryhq/belfry/node/internal/keyshape"
+	"github.com/belfryhq/belfry/node/record/keyshape"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/projection"
 )

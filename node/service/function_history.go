@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/script"
+	"github.com/belfryhq/belfry/exec/packages/script"
 	"github.com/belfryhq/belfry/projection"
 )
 

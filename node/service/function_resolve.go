@@ -9,8 +9,8 @@ import (
 
 	"github.com/go-json-experiment/json"
 
-	"github.com/belfryhq/belfry/exec/lock"
-	"github.com/belfryhq/belfry/exec/script"
+	"github.com/belfryhq/belfry/exec/packages/lock"
+	"github.com/belfryhq/belfry/exec/packages/script"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 )

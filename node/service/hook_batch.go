@@ -11,7 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/hook"
+	"github.com/belfryhq/belfry/node/command/webhook"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -19,7 +19,7 @@ import (
 //
 // A refused element does not stop the others, but the delivery gets its error: after a 200, the vendor would forget the element.
 func (h *hooks) sendBatch(ctx context.Context, r *request, to *projection.Hook, post api.HookPost, d *api.HookDelivery) error {
-	if !hook.OptionalID(to.Spec.HookSpec) {
+	if !webhook.OptionalID(to.Spec.HookSpec) {
 		return h.sendElements(ctx, r, to, post, r.cause, d)
 	}
 
@@ -41,14 +41,14 @@ func (h *hooks) sendBatch(ctx context.Context, r *request, to *projection.Hook, 
 
 // sendElements carries out sendBatch. first is the request that began the batch.
 func (h *hooks) sendElements(ctx context.Context, r *request, to *projection.Hook, post api.HookPost, first string, d *api.HookDelivery) error {
-	elements, err := hook.ReadBatch(to.Spec.HookSpec, post, first)
+	elements, err := webhook.ReadBatch(to.Spec.HookSpec, post, first)
 	if err != nil {
 		return err
 	}
 	d.Elements = len(elements)
 	d.Subject = sharedSubject(to, elements)
 
-	delivery, err := hook.Delivery(to.Spec.HookSpec, post)
+	delivery, err := webhook.Delivery(to.Spec.HookSpec, post)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (h *hooks) sendElements(ctx context.Context, r *request, to *projection.Hoo
 	}
 
 	err = batchError(elements)
-	comparesBodies := !hook.OptionalID(to.Spec.HookSpec) && !slices.ContainsFunc(elements, func(e hook.Element) bool { return e.HasID })
+	comparesBodies := !webhook.OptionalID(to.Spec.HookSpec) && !slices.ContainsFunc(elements, func(e webhook.Element) bool { return e.HasID })
 	if err == nil && d.Repeated && comparesBodies {
 		h.countIdentical(to)
 	}
@@ -78,8 +78,8 @@ func (h *hooks) sendElements(ctx context.Context, r *request, to *projection.Hoo
 }
 
 // sendPart sends the messages of some elements, and sets Err of those that are refused.
-func (h *hooks) sendPart(ctx context.Context, r request, to *projection.Hook, part []hook.Element, d *api.HookDelivery) error {
-	var valid []*hook.Element
+func (h *hooks) sendPart(ctx context.Context, r request, to *projection.Hook, part []webhook.Element, d *api.HookDelivery) error {
+	var valid []*webhook.Element
 	var messages []jsontext.Value
 	for n := range part {
 		e := &part[n]
@@ -109,20 +109,20 @@ func (h *hooks) sendPart(ctx context.Context, r request, to *projection.Hook, pa
 }
 
 // sharedSubject returns the subject that all elements have, or else a pattern for them.
-func sharedSubject(to *projection.Hook, elements []hook.Element) string {
+func sharedSubject(to *projection.Hook, elements []webhook.Element) string {
 	if len(elements) == 0 {
 		return ""
 	}
 
 	first := elements[0].Message.Subject
-	if slices.ContainsFunc(elements, func(e hook.Element) bool { return e.Message.Subject != first }) {
+	if slices.ContainsFunc(elements, func(e webhook.Element) bool { return e.Message.Subject != first }) {
 		return to.Spec.Subject + ".>"
 	}
 	return api.Cut(first, api.SubjectLengthMax)
 }
 
 // batchError returns the error of a refused element, or nil. It prefers a temporary one, as some vendors retry only after a 5xx.
-func batchError(elements []hook.Element) error {
+func batchError(elements []webhook.Element) error {
 	var refused, shown int
 	for n, e := range elements {
 		if e.Err == nil {
@@ -146,7 +146,7 @@ func batchError(elements []hook.Element) error {
 
 // batchNote returns the warning for a hook without each that receives a batch, or "".
 func batchNote(to *projection.Hook, post api.HookPost) string {
-	place := hook.BatchPlace(to.Spec.HookSpec, post)
+	place := webhook.BatchPlace(to.Spec.HookSpec, post)
 	if place == "" {
 		return ""
 	}

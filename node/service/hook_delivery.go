@@ -14,8 +14,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/hook"
-	"github.com/belfryhq/belfry/node/internal/losses"
+	"github.com/belfryhq/belfry/node/command/webhook"
+	"github.com/belfryhq/belfry/node/service/losses"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -55,7 +55,7 @@ func (h *hooks) deliver(ctx context.Context, r *request) (any, error) {
 	}
 
 	h.record(to, d, err)
-	return hook.Accepted{HookAnswer: d.HookAnswer, Challenge: challenge, Vendor: to.Spec.Vendor}, err
+	return webhook.Accepted{HookAnswer: d.HookAnswer, Challenge: challenge, Vendor: to.Spec.Vendor}, err
 }
 
 func (h *hooks) hasChanged(checked *projection.Hook) bool {
@@ -95,7 +95,7 @@ func (h *hooks) accept(ctx context.Context, r *request, to *projection.Hook, pos
 		return "", err
 	}
 
-	challenge = hook.Challenge(post.Body)
+	challenge = webhook.Challenge(post.Body)
 	if challenge != "" {
 		d.Handshake = true
 		return challenge, nil
@@ -125,12 +125,12 @@ func (h *hooks) verify(to *projection.Hook, post api.HookPost) error {
 		h.logger.Warn("a hook refuses deliveries, as its secret is missing or invalid: store it with belfry secret set, or correct it in --secrets-file", "hook", to.Name, "secret_name", to.Spec.Secret)
 		return api.Errorf(api.Unavailable, "", "%v", err)
 	}
-	return hook.Verify(to.Spec.Signature, key, post, time.Now())
+	return webhook.Verify(to.Spec.Signature, key, post, time.Now())
 }
 
 // sendOne sends a delivery as one message, and notes in d what the rules did.
 func (h *hooks) sendOne(ctx context.Context, r *request, to *projection.Hook, post api.HookPost, d *api.HookDelivery) error {
-	m, err := hook.Message(to.Spec.HookSpec, post)
+	m, err := webhook.Message(to.Spec.HookSpec, post)
 	d.Subject = api.Cut(m.Subject, api.SubjectLengthMax)
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func (h *hooks) sendOne(ctx context.Context, r *request, to *projection.Hook, po
 		return err
 	}
 
-	delivery, err := hook.Delivery(to.Spec.HookSpec, post)
+	delivery, err := webhook.Delivery(to.Spec.HookSpec, post)
 	if err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func (h *hooks) sendOne(ctx context.Context, r *request, to *projection.Hook, po
 
 // countIdentical counts a delivery that did nothing only because an earlier one had the same body. It may have been a new event.
 func (h *hooks) countIdentical(to *projection.Hook) {
-	if v, _ := hook.FindVendor(to.Spec.Vendor); !v.UniqueBodies {
+	if v, _ := webhook.FindVendor(to.Spec.Vendor); !v.UniqueBodies {
 		h.messages.losses.Add(losses.Key{Record: to.ID, Reason: losses.Identical})
 	}
 }

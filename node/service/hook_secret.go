@@ -7,7 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/hook"
+	"github.com/belfryhq/belfry/node/command/webhook"
 )
 
 // key returns the key that checks a hook's signatures. It is empty for a hook without signatures.
@@ -30,7 +30,7 @@ func (h *hooks) key(spec eventlog.HookSpec) ([]byte, error) {
 func (h *hooks) findSecret(spec eventlog.HookSpec) ([]byte, api.Variable) {
 	own := h.secrets.Secret(spec.Secret)
 	stored, err := h.scheduler.Secret(spec.Secret)
-	key := hook.Key(spec.Signature, cmp.Or(own, stored))
+	key := webhook.Key(spec.Signature, cmp.Or(own, stored))
 
 	v := api.Variable{Name: spec.Secret, Stored: stored != "", InFile: own != ""}
 	switch {

@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
 )
 
 const pollTask = `{"name":"p","task":{"name":"celery.chord_unlock","module":"shop"}}`
@@ -212,7 +212,7 @@ func TestATokenGetsNoFateThatDependsOnHiddenMembers(t *testing.T) {
 
 		k.must("a", "user.create", "", `{"id":"vic"}`)
 		token := k.must("a", "user.token_create", "", `{"id":"vic","only":["run.family"],"functions":["a"]}`)
-		answer, _, err := k.nodes["a"].Ask(httpwire.WithToken(k.t.Context(), token), "run.family", "vic", "", []byte(`{"id":"a1"}`))
+		answer, _, err := k.nodes["a"].Ask(protocol.WithToken(k.t.Context(), token), "run.family", "vic", "", []byte(`{"id":"a1"}`))
 
 		var view api.LineageView
 		if err != nil || json.Unmarshal(answer, &view) != nil || outline(view) != "chord(1) | . member a1 Completed | token" {

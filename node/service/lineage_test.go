@@ -13,8 +13,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/testing/memlog"
 )
 
@@ -415,7 +415,7 @@ func TestAFamilyShowsOnlyWhatItsReaderMaySee(t *testing.T) {
 
 		token := k.must("a", "user.token_create", "", `{"id":"vic","only":["run.family"],"functions":["a"]}`)
 		ask := func(id string) (view api.LineageView, err error) {
-			answer, _, err := k.nodes["a"].Ask(httpwire.WithToken(k.t.Context(), token), "run.family", "vic", "", []byte(`{"id":"`+id+`"}`))
+			answer, _, err := k.nodes["a"].Ask(protocol.WithToken(k.t.Context(), token), "run.family", "vic", "", []byte(`{"id":"`+id+`"}`))
 			if err != nil {
 				return view, err
 			}

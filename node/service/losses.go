@@ -12,8 +12,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/losses"
 	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/node/service/losses"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/secretkey"
+	"github.com/belfryhq/belfry/node/auth/secretkey"
 )
 
 func TestTheStatusComparesTheKeysOfMembersWithoutStoredSecrets(t *testing.T) {

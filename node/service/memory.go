@@ -7,7 +7,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/service/budget"
 )
 
 // messageSize includes the headers, which share their memory with the body.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/service/budget"
 )
 
 // The decoder would complain about the first element of these lists.

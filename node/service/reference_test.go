@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 
 	"github.com/belfryhq/belfry/eventlog/encrypted"
-	"github.com/belfryhq/belfry/node/internal/secretkey"
+	"github.com/belfryhq/belfry/node/auth/secretkey"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/fileset"
+	"github.com/belfryhq/belfry/node/api/fileset"
 )
 
 // replyBytesMax leaves room for the headers of a reply.

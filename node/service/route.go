@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/node/clock"
 )
 
 // route carries out a request here, or forwards it to the leader. It tries again, until the deadline, while there is no
@@ -88,7 +88,7 @@ func (t *retries) isFinal(election uint64, err error) bool {
 // pause waits between two attempts, longer each time. It returns false when the time is over.
 func (t *retries) pause(ctx context.Context) bool {
 	t.wait = min(max(2*t.wait, 10*time.Millisecond), 250*time.Millisecond)
-	return retry.Sleep(ctx, t.wait)
+	return clock.Sleep(ctx, t.wait)
 }
 
 // timeout is the error when the time is over.

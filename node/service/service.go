@@ -12,26 +12,26 @@ import (
 	"github.com/nats-io/nats.go/micro"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
+	"github.com/belfryhq/belfry/node/clock"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/budget"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/losses"
-	"github.com/belfryhq/belfry/node/internal/runfiles"
-	"github.com/belfryhq/belfry/node/judge"
-	"github.com/belfryhq/belfry/node/login"
 	"github.com/belfryhq/belfry/node/query"
-	"github.com/belfryhq/belfry/node/retry"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/service/budget"
+	"github.com/belfryhq/belfry/node/service/login"
+	"github.com/belfryhq/belfry/node/service/losses"
+	"github.com/belfryhq/belfry/node/service/runfiles"
+	"github.com/belfryhq/belfry/node/service/verify"
 )
 
 const (
 	// requestsMax bounds concurrent requests: enough to fill commits, few enough for memory.
 	requestsMax = 1024
 	// deadline of a request.
-	deadline = retry.RequestTimeout
+	deadline = clock.RequestTimeout
 	// drainEvery is the pause between two looks at the queues of a stopping node.
 	drainEvery = 10 * time.Millisecond
 )
@@ -84,8 +84,8 @@ type Config struct {
 	Budget *budget.Budget
 	// Members changes the members of the cluster; nil for a single node.
 	Members Members
-	Output  query.Output // the output of runs that is not in events; optional
-	Judge   judge.Config // how audit.verify judges the log
+	Output  query.Output  // the output of runs that is not in events; optional
+	Judge   verify.Config // how audit.verify judges the log
 	// Files reads the files that runs have attached. It is optional.
 	Files *runfiles.Keeper
 	// Secrets are those of the node, by name. Hooks check signatures with them.
@@ -243,9 +243,9 @@ func (s *Service) Ask(ctx context.Context, name, user, id string, body []byte) (
 	if err != nil {
 		return nil, "", err
 	}
-	r.trace = httpwire.TraceFrom(ctx)
+	r.trace = protocol.TraceFrom(ctx)
 
-	r.token, err = s.tokenOf(ctx, r, httpwire.Token(ctx))
+	r.token, err = s.tokenOf(ctx, r, protocol.Token(ctx))
 	if err != nil {
 		return nil, "", err
 	}

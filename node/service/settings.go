@@ -9,7 +9,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/problem"
+	"github.com/belfryhq/belfry/node/api/problem"
 )
 
 const (

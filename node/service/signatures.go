@@ -8,8 +8,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command/expression"
-	"github.com/belfryhq/belfry/node/internal/signature"
 	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/node/record/signature"
 	"github.com/belfryhq/belfry/projection"
 )
 

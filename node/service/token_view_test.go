@@ -12,8 +12,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
 )
 
 // payroll is a cluster in which admin has one record of each kind, whose payloads contain the word confidential. The user
@@ -60,7 +60,7 @@ type holder func(verb, requestID, body string) (string, error)
 
 func (p *payroll) token(user, fields string) holder {
 	id := p.must("a", "user.token_create", "", `{"id":"`+user+`",`+fields+`}`)
-	ctx := httpwire.WithToken(p.t.Context(), id)
+	ctx := protocol.WithToken(p.t.Context(), id)
 
 	return func(verb, requestID, body string) (string, error) {
 		answer, _, err := p.nodes[p.node].Ask(ctx, verb, user, requestID, []byte(p.ids.Replace(body)))

@@ -7,7 +7,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 const (
@@ -54,7 +54,7 @@ func TestAStandbyForwardsTheTraceOfARequest(t *testing.T) {
 		defer c.stop()
 		c.createFunction()
 		c.must("a", "trigger.create", "", `{"name":"t","cron_schedule":"0 0 1 1 *","function":"hello"}`)
-		ctx := httpwire.WithTrace(t.Context(), &eventlog.Trace{Parent: firstParent, State: "a=1"})
+		ctx := protocol.WithTrace(t.Context(), &eventlog.Trace{Parent: firstParent, State: "a=1"})
 
 		const item = `"name":"i",` + inAnHour
 		for verb, body := range map[string]string{

@@ -6,8 +6,8 @@ import (
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/confidential"
 	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/node/record/confidential"
 	"github.com/belfryhq/belfry/projection"
 )
 

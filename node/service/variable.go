@@ -8,8 +8,8 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/keyshape"
 	"github.com/belfryhq/belfry/node/query"
+	"github.com/belfryhq/belfry/node/record/keyshape"
 	"github.com/belfryhq/belfry/projection"
 )
 

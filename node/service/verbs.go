@@ -7,11 +7,11 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/lifecycle"
-	"github.com/belfryhq/belfry/node/access"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/node/query"
 )
 
@@ -109,8 +109,8 @@ func (ch *changer) withTraits(operation api.Operation, do verb) verb {
 func doorVerbs(cfg Config, changer *changer, hooks *hooks) map[string]verb {
 	tokens := &tokens{scheduler: cfg.Scheduler, reader: changer.reader, changer: changer, site: cfg.Site}
 	return map[string]verb{
-		httpwire.LocalPrefix + "token_create": onMachine(changer.reader, tokens.create),
-		httpwire.LocalPrefix + "link":         onMachine(changer.reader, tokens.link),
+		protocol.LocalPrefix + "token_create": onMachine(changer.reader, tokens.create),
+		protocol.LocalPrefix + "link":         onMachine(changer.reader, tokens.link),
 
 		verbDeliver:      hooks.deliver,
 		verbBodyPart:     decoded(changer.reader, hooks.bodies.part),

@@ -12,11 +12,11 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/judge"
 	"github.com/belfryhq/belfry/node/query"
 	"github.com/belfryhq/belfry/node/scheduler"
+	"github.com/belfryhq/belfry/node/service/verify"
 )
 
 const (
@@ -30,7 +30,7 @@ type verifications struct {
 	reader    *query.Reader
 	scheduler *scheduler.Scheduler
 	log       eventlog.Log
-	judge     judge.Config
+	judge     verify.Config
 	waits     *waitSlots
 	life      *lifecycle.Life
 	logger    *slog.Logger
@@ -175,7 +175,7 @@ func (h *verifications) run(ctx context.Context, v *verification) {
 	var verdict api.AuditVerdict
 	var err error
 	_, defect := recoverPanic(h.logger, &request{verb: "audit.verify", stored: new(bool)}, func() (any, error) {
-		verdict, err = h.judge.Verify(ctx, h.log, h.scheduler, judge.Scope{Target: target, Seal: v.seal}, func(counts api.AuditVerdict) {
+		verdict, err = h.judge.Verify(ctx, h.log, h.scheduler, verify.Scope{Target: target, Seal: v.seal}, func(counts api.AuditVerdict) {
 			h.mu.Lock()
 			defer h.mu.Unlock()
 			v.answer = counts
@@ -205,11 +205,11 @@ func (h *verifications) run(ctx context.Context, v *verification) {
 
 // failure logs why there is no verdict, and returns the error for callers.
 func (h *verifications) failure(err error, checked uint64) error {
-	if _, full := errors.AsType[*judge.FullError](err); full {
+	if _, full := errors.AsType[*verify.FullError](err); full {
 		h.logger.Warn("belfry audit verify needs more memory: start the node with a larger --verify-memory", "seq", checked, "error", err)
 		return api.Errorf(api.TooLarge, "", "the event log is too long to check it here: %v; start the node with a larger --verify-memory, or start belfry on a copy of its data on a larger machine, and verify there", err)
 	}
-	if crash, crashed := errors.AsType[*judge.CrashError](err); crashed {
+	if crash, crashed := errors.AsType[*verify.CrashError](err); crashed {
 		h.logger.Error("a defect of belfry: please report it with this stack", "verb", "audit.verify", "seq", checked, "error", err, "stack", crash.Output)
 		return api.Errorf(api.Internal, "", "a defect of belfry, nothing was stored: the node's log has the details")
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/belfryhq/belfry/exec/lifecycle"
-	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
+	"github.com/belfryhq/belfry/node/service/budget"
 )
 
 const (

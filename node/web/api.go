@@ -14,17 +14,17 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/feed"
-	"github.com/belfryhq/belfry/node/internal/budget"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/internal/isolation"
+	"github.com/belfryhq/belfry/node/cluster/isolation"
+	"github.com/belfryhq/belfry/node/service/budget"
+	"github.com/belfryhq/belfry/node/web/feed"
 )
 
 // HeaderUser names the calling user of a request. Without it, the user of the token calls, or admin on an open Belfry.
-const HeaderUser = httpwire.HeaderUser
+const HeaderUser = protocol.HeaderUser
 
 // API is what the paths below /api need of a node.
 type API struct {
@@ -85,7 +85,7 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) {
 
 	out := &frameWriter{w: w}
 	stopHeartbeat := func() {}
-	if strings.Contains(r.Header.Get("Accept"), httpwire.ContentType) {
+	if strings.Contains(r.Header.Get("Accept"), protocol.ContentType) {
 		stopHeartbeat = out.startHeartbeat(s.cfg.Heartbeat)
 	}
 	response, err := s.respond(r, opened, body)
@@ -98,7 +98,7 @@ func (s *Server) call(w http.ResponseWriter, r *http.Request) {
 // readRequest checks a request of the API, and returns its body as readBody does.
 func (s *Server) readRequest(w http.ResponseWriter, r *http.Request, opened *session) ([]byte, *budget.Lease, *api.Error) {
 	id := r.Header[api.HeaderRequestID]
-	prefix := r.Header.Get(httpwire.HeaderPrefix)
+	prefix := r.Header.Get(protocol.HeaderPrefix)
 	switch {
 	case !isJSON(r):
 		return nil, nil, api.Errorf(api.Invalid, "Content-Type", "the request has the wrong type: send Content-Type: application/json")
@@ -125,9 +125,9 @@ func (s *session) prefix() string { return api.SubjectPrefix(s.Prefix).Service()
 // clientOf returns a client of the calling user, and the context for its request.
 func (s *session) clientOf(r *http.Request) (context.Context, *client.Client) {
 	ctx := client.WithRequestID(r.Context(), r.Header.Get(api.HeaderRequestID))
-	ctx = httpwire.WithTrace(ctx, httpwire.ReadTrace(r.Header))
-	if r.Header.Get(httpwire.HeaderNoRetry) == "true" { // retries here would multiply the caller's, and delay its failover
-		ctx = httpwire.WithNoRetry(ctx)
+	ctx = protocol.WithTrace(ctx, protocol.ReadTrace(r.Header))
+	if r.Header.Get(protocol.HeaderNoRetry) == "true" { // retries here would multiply the caller's, and delay its failover
+		ctx = protocol.WithNoRetry(ctx)
 	}
 	return ctx, client.New(s.Callers, userOf(r)).WithPrefix(s.Prefix)
 }
@@ -151,7 +151,7 @@ func (s *session) forward(r *http.Request, body []byte) (jsontext.Value, error) 
 	if err != nil {
 		return nil, err
 	}
-	question := fmt.Sprintf("%s %s %s.%s %s", caller.User(), httpwire.Token(ctx), entity, verb, body)
+	question := fmt.Sprintf("%s %s %s.%s %s", caller.User(), protocol.Token(ctx), entity, verb, body)
 	return s.answers.get(ctx, question, after, s.Feed.LastSeq(), ask)
 }
 

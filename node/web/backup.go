@@ -8,7 +8,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 // backup sends one stream of a backup in frames. It ends with the token, and when the node stops.
@@ -21,7 +21,7 @@ func (s *Server) backup(w http.ResponseWriter, r *http.Request) {
 	}
 	memory.Release() // the download does not keep the body
 
-	var in httpwire.Backup
+	var in protocol.Backup
 	if err := json.Unmarshal(body, &in, json.RejectUnknownMembers(true)); err != nil {
 		refuse(w, api.Errorf(api.Invalid, "", `the request cannot be read: send {"stream":"events"} or {"stream":"output"}`))
 		return

@@ -7,9 +7,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/service/budget"
 )
 
 const (

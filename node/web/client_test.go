@@ -11,8 +11,8 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
 )
 
 func (p *testServer) client() *client.Client {
@@ -37,7 +37,7 @@ func TestTheServerLeavesRetriesToTheGoClient(t *testing.T) {
 		m.RespondMsg(unavailableReply())
 	}
 
-	_, err := p.client().Ask(httpwire.WithNoRetry(t.Context()), "item", "create", struct{}{})
+	_, err := p.client().Ask(protocol.WithNoRetry(t.Context()), "item", "create", struct{}{})
 
 	if !api.Is(err, api.Unavailable) || attempts.Load() != 1 {
 		t.Errorf("got %v after %d attempts, want unavailable after one", err, attempts.Load())
@@ -45,21 +45,21 @@ func TestTheServerLeavesRetriesToTheGoClient(t *testing.T) {
 }
 
 func TestALongWaitHasHeartbeats(t *testing.T) {
-	for want, reply := range map[httpwire.Kind]*nats.Msg{httpwire.Result: {Data: []byte(`{"id":"run_1"}`)}, httpwire.Failure: unavailableReply()} {
+	for want, reply := range map[protocol.Kind]*nats.Msg{protocol.Result: {Data: []byte(`{"id":"run_1"}`)}, protocol.Failure: unavailableReply()} {
 		p := startWith(t, time.Millisecond)
 		waiting := make(chan *nats.Msg, 1)
 		p.reply = func(m *nats.Msg) { waiting <- m }
 
 		response := p.request(http.MethodPost, "/api/run/get", `{"wait":"30s"}`,
-			"Content-Type", "application/json", "Accept", httpwire.ContentType, httpwire.HeaderNoRetry, "true")
-		frame, err := httpwire.ReadFrame(response.Body)
-		if err != nil || frame.Kind != httpwire.Data || response.Header.Get("X-Accel-Buffering") != "no" {
+			"Content-Type", "application/json", "Accept", protocol.ContentType, protocol.HeaderNoRetry, "true")
+		frame, err := protocol.ReadFrame(response.Body)
+		if err != nil || frame.Kind != protocol.Data || response.Header.Get("X-Accel-Buffering") != "no" {
 			t.Fatalf("got %q, %v and %v, want an unbuffered heartbeat", frame, err, response.Header)
 		}
 
 		(<-waiting).RespondMsg(reply)
-		for err == nil && frame.Kind == httpwire.Data {
-			frame, err = httpwire.ReadFrame(response.Body)
+		for err == nil && frame.Kind == protocol.Data {
+			frame, err = protocol.ReadFrame(response.Body)
 		}
 		if err != nil || frame.Kind != want || string(frame.Payload) != string(reply.Data) {
 			t.Errorf("got %q and %v, want %s", frame, err, reply.Data)
@@ -88,7 +88,7 @@ func TestABackupEndsWhenTheNodeStops(t *testing.T) {
 		p.Close()
 	}
 
-	_, err := p.client().SaveStream(httpwire.WithNoRetry(t.Context()), api.BackupEvents, io.Discard)
+	_, err := p.client().SaveStream(protocol.WithNoRetry(t.Context()), api.BackupEvents, io.Discard)
 
 	if !api.Is(err, api.Unavailable) || !strings.Contains(err.Error(), "stops") {
 		t.Errorf("got %v, want that the node stops", err)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/feed"
+	"github.com/belfryhq/belfry/node/web/feed"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 
 	"github.com/go-json-experiment/json"
 
-	"github.com/belfryhq/belfry/exec/lifecycle"
+	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 // frameTimeout is how long a caller may take to accept a frame before it is disconnected.
@@ -25,7 +25,7 @@ type frameWriter struct {
 
 // Write sends a frame of data.
 func (f *frameWriter) Write(data []byte) (int, error) {
-	if err := f.send(httpwire.Data, data); err != nil {
+	if err := f.send(protocol.Data, data); err != nil {
 		return 0, err
 	}
 	return len(data), nil
@@ -38,7 +38,7 @@ func (f *frameWriter) startHeartbeat(every time.Duration) (stop func()) {
 		for {
 			select {
 			case <-time.After(every):
-				_ = f.send(httpwire.Data, nil) // a failed write ends the context of the request
+				_ = f.send(protocol.Data, nil) // a failed write ends the context of the request
 			case <-ctx.Done():
 				return
 			}
@@ -49,14 +49,14 @@ func (f *frameWriter) startHeartbeat(every time.Duration) (stop func()) {
 
 // finish ends the response with a result or an error.
 func (f *frameWriter) finish(result []byte, err error) {
-	kind := httpwire.Result
+	kind := protocol.Result
 	status := http.StatusOK
 	if err != nil {
 		apiErr, ok := errors.AsType[*api.Error](err)
 		if !ok {
 			apiErr = api.Errorf(api.Internal, "", "%v", err)
 		}
-		kind = httpwire.Failure
+		kind = protocol.Failure
 		status = apiErr.Code.Status()
 		result, _ = json.Marshal(api.ErrorBody{Error: apiErr}) // api.Errorf makes its strings valid
 	}
@@ -71,17 +71,17 @@ func (f *frameWriter) finish(result []byte, err error) {
 	_ = f.send(kind, result) // the reader went away
 }
 
-func (f *frameWriter) send(kind httpwire.Kind, payload []byte) error {
+func (f *frameWriter) send(kind protocol.Kind, payload []byte) error {
 	if !f.begun {
 		f.begun = true
-		setStreamHeaders(f.w, httpwire.ContentType)
+		setStreamHeaders(f.w, protocol.ContentType)
 	}
 
 	conn := http.NewResponseController(f.w)
 	if err := conn.SetWriteDeadline(time.Now().Add(frameTimeout)); err != nil {
 		return err
 	}
-	if err := httpwire.WriteFrame(f.w, httpwire.Frame{Kind: kind, Payload: payload}); err != nil {
+	if err := protocol.WriteFrame(f.w, protocol.Frame{Kind: kind, Payload: payload}); err != nil {
 		return err
 	}
 	return conn.Flush()

@@ -19,9 +19,9 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/feed"
-	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/service/login"
 	"github.com/belfryhq/belfry/node/web"
+	"github.com/belfryhq/belfry/node/web/feed"
 	"github.com/belfryhq/belfry/testing/memlog"
 	"github.com/belfryhq/belfry/testing/natstest"
 )

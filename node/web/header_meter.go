@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/service/budget"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/hook"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
+	"github.com/belfryhq/belfry/node/command/webhook"
 )
 
 // withHooks answers at the URLs of hooks, and passes all other requests on. A hook needs neither a login nor the guard: its
@@ -70,8 +70,8 @@ func (s *Server) takeDelivery(w http.ResponseWriter, r *http.Request, post api.H
 	post.Body = raw
 
 	// This node responds itself, because a probe is no delivery.
-	if text, isProbe := hook.Probe(r.Method, r.URL.Query(), post.Body); isProbe {
-		return hook.PlainText, text, nil
+	if text, isProbe := webhook.Probe(r.Method, r.URL.Query(), post.Body); isProbe {
+		return webhook.PlainText, text, nil
 	}
 	if r.Method != http.MethodPost {
 		return "", "", errNotPost
@@ -88,13 +88,13 @@ func (s *Server) takeDelivery(w http.ResponseWriter, r *http.Request, post api.H
 		delete(post.Header, login)
 	}
 	request, _ := json.Marshal(post, jsontext.AllowInvalidUTF8(true)) // strings and bytes only
-	ctx := httpwire.WithTrace(r.Context(), httpwire.ReadTrace(r.Header))
+	ctx := protocol.WithTrace(r.Context(), protocol.ReadTrace(r.Header))
 	answer, _, err := opened.Ask(ctx, "hook.deliver", "", "", request)
 	if err != nil {
 		return "", "", err
 	}
 
-	var accepted hook.Accepted
+	var accepted webhook.Accepted
 	_ = json.Unmarshal(answer, &accepted) // the delivery is stored, whatever the leader says about it
 	contentType, body = accepted.Response(r.Header)
 	return contentType, body, nil

@@ -7,12 +7,12 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/budget"
-	"github.com/belfryhq/belfry/node/itemfile"
+	"github.com/belfryhq/belfry/node/service/budget"
+	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
 // importBytesMax has room for the largest file in base64, and for the choices.
-const importBytesMax = itemfile.PreviewBytesMax*4/3 + api.RequestBytesMax
+const importBytesMax = sheet.PreviewBytesMax*4/3 + api.RequestBytesMax
 
 // previewImport turns a sheet into items, which the web UI shows and then sends to item.create_many. It is no operation
 // of the API, because a sheet may be larger than a message.
@@ -41,7 +41,7 @@ func (s *Server) importPreview(w http.ResponseWriter, r *http.Request) ([]byte, 
 	defer memory.Release()
 
 	if len(body) > importBytesMax {
-		return nil, itemfile.ErrTooLarge()
+		return nil, sheet.ErrTooLarge()
 	}
 
 	select {
@@ -51,7 +51,7 @@ func (s *Server) importPreview(w http.ResponseWriter, r *http.Request) ([]byte, 
 		return nil, budget.Exhausted()
 	}
 
-	var in itemfile.Import
+	var in sheet.Import
 	if err := json.Unmarshal(body, &in, json.RejectUnknownMembers(true)); err != nil || !isJSON(r) {
 		return nil, api.Errorf(api.Invalid, "", "the request cannot be read: send JSON with the sheet in file, as base64")
 	}

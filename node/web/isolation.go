@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
+	"github.com/belfryhq/belfry/node/api/protocol"
 )
 
 // leaveIfIsolated returns a request that an isolated node does not keep for long, so that its caller tries another node.
@@ -14,7 +14,7 @@ import (
 func (s *Server) leaveIfIsolated(r *http.Request, body []byte) (_ *http.Request, done func()) {
 	ctx := r.Context()
 	if s.cfg.Isolation.Isolated() {
-		ctx = httpwire.WithNoRetry(ctx)
+		ctx = protocol.WithNoRetry(ctx)
 	}
 
 	done = func() {}

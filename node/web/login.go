@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
-	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/api/protocol"
+	"github.com/belfryhq/belfry/node/auth/access"
+	"github.com/belfryhq/belfry/node/service/login"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -55,7 +55,7 @@ func (s *Server) admit(verb string, next http.HandlerFunc) http.HandlerFunc {
 		ctx, cancel := context.WithCancelCause(context.WithValue(r.Context(), callerKey{}, caller.User.ID))
 		defer cancel(nil)
 		if caller.Token.Only != nil {
-			ctx = httpwire.WithToken(ctx, caller.Token.ID())
+			ctx = protocol.WithToken(ctx, caller.Token.ID())
 		}
 		defer s.cfg.Logins.Watch(caller, verb, func() {
 			cancel(api.Errorf(api.Unauthorized, "", "the token has expired or was deleted during the request: give another one; a change may have been stored"))

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/budget"
+	"github.com/belfryhq/belfry/node/service/budget"
 )
 
 // pipeServer reads requests from pipes, so that its time can be that of a bubble.

@@ -8,10 +8,10 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/service/login"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/exec/sys/logging"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/login"
+	"github.com/belfryhq/belfry/node/service/login"
 	"github.com/belfryhq/belfry/node/web"
 	"github.com/belfryhq/belfry/testing/logged"
 )

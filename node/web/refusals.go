@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/losses"
+	"github.com/belfryhq/belfry/node/service/losses"
 	"github.com/belfryhq/belfry/projection"
 )
 

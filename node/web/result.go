@@ -7,7 +7,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/internal/ledgercsv"
+	"github.com/belfryhq/belfry/node/api/csvexport"
 )
 
 // exportResult sends the result of a run as CSV. It reads the run as the calling user.
@@ -39,7 +39,7 @@ func (s *Server) exportResult(w http.ResponseWriter, r *http.Request) {
 	}
 
 	out := &csvResponse{w: w}
-	if err := ledgercsv.WriteResult(out, run.Result); err != nil && !out.begun { // later, the reader went away
+	if err := csvexport.WriteResult(out, run.Result); err != nil && !out.begun { // later, the reader went away
 		refuse(w, api.AsError(err))
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/protocol"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/internal/httpwire"
 	"github.com/belfryhq/belfry/projection"
 )
 
@@ -58,7 +58,7 @@ func errNotServing() *api.Error {
 
 // showSession tells the web UI and the Go client who is logged in.
 func (s *Server) showSession(w http.ResponseWriter, r *http.Request, opened *session) {
-	w.Header().Set(httpwire.HeaderPrefix, opened.prefix())
+	w.Header().Set(protocol.HeaderPrefix, opened.prefix())
 
 	switch caller, err := s.caller(r); {
 	case api.Is(err, api.Unauthorized):

@@ -12,13 +12,13 @@ func TestOptionsHavePointerReceivers(t *testing.T) { report(t, copiedOptions(loa
 // flagLookups finds packages of cli that could ask the parser for a flag by its name.
 func flagLookups(source *tree) (found []finding) {
 	for _, f := range source.goFiles() {
-		if f.isTest() || !within(f.pkg(), "cli") || f.pkg() == "cli/internal/bind" || f.pkg() == "cli/internal/cmdkit" {
+		if f.isTest() || !within(f.pkg(), "cli") || f.pkg() == "cli/internal/kit/bind" || f.pkg() == "cli/internal/kit/cmdkit" {
 			continue
 		}
 
 		f.imports(func(spec *ast.ImportSpec, path, _ string) {
 			if within(path, "github.com/urfave/cli") {
-				found = append(found, f.at(spec, "bind the flag to a field with cli/internal/bind", "only bind and cmdkit may import urfave"))
+				found = append(found, f.at(spec, "bind the flag to a field with cli/internal/kit/bind", "only bind and cmdkit may import urfave"))
 			}
 		})
 	}

@@ -116,8 +116,8 @@ func strayLibraries(source *tree) (found []finding) {
 		"github.com/urfave/cli":          "cli",
 		"github.com/arran4/golang-ical":  "cli",
 		"github.com/teambition/rrule-go": "cli",
-		"github.com/xuri/excelize":       "node/itemfile",
-		"github.com/hashicorp/raft":      "node/membership",
+		"github.com/xuri/excelize":       "node/web/sheet",
+		"github.com/hashicorp/raft":      "node/cluster/membership",
 	}
 	for _, f := range source.goFiles() {
 		if f.isTest() || f.isTesting() {

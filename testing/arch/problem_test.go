@@ -6,12 +6,12 @@ import (
 	"testing"
 )
 
-// A problem that bypasses node/internal/problem has no kind, and so no metric and no alert.
+// A problem that bypasses node/api/problem has no kind, and so no metric and no alert.
 func TestEachProblemOfTheStatusHasAKind(t *testing.T) { report(t, problemsWithoutKind(load(t))) }
 
 func problemsWithoutKind(source *tree) (found []finding) {
 	for _, f := range source.goFiles() {
-		if f.isTest() || !strings.HasPrefix(f.name, "node/") || f.pkg() == "node/internal/problem" {
+		if f.isTest() || !strings.HasPrefix(f.name, "node/") || f.pkg() == "node/api/problem" {
 			continue
 		}
 

@@ -11,7 +11,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/disk"
+	"github.com/belfryhq/belfry/node/storage/disk"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 )

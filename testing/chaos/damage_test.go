@@ -21,7 +21,7 @@ import (
 	"github.com/klauspost/compress/s2"
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/node/server"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 )
@@ -220,7 +220,7 @@ func (l *killedNode) checkStart(t *testing.T, dir string, damaged []string) {
 // the node starts, start checks that it has all data.
 func (l *killedNode) start(t *testing.T, dir string) error {
 	t.Helper()
-	n, err := node.New(node.Config{
+	n, err := server.New(server.Config{
 		DataDir: dir, NATSAddr: "127.0.0.1:0", HTTPAddr: "127.0.0.1:0", RaftAddr: "127.0.0.1:0", NoExec: true, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

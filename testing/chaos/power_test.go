@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/eventlog/check"
-	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/cluster/broker"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/history"
 	"github.com/belfryhq/belfry/testing/setting"
@@ -113,7 +113,7 @@ func TestPowerCut(t *testing.T) {
 // setting for that, so the test builds it with one changed line.
 func TestPowerCutControl(t *testing.T) {
 	setting.Long(t)
-	program := cluster.BuildChanged(t, cluster.Change{File: "node/broker/broker.go", Old: "SyncAlways:             !cfg.Unsynced,", New: "SyncAlways:             false,"})
+	program := cluster.BuildChanged(t, cluster.Change{File: "node/cluster/broker/broker.go", Old: "SyncAlways:             !cfg.Unsynced,", New: "SyncAlways:             false,"})
 	v := cutPowerDuringCreates(t, program)
 	if !slices.ContainsFunc(v.Violations, func(x check.Violation) bool { return x.Property == "L1" }) {
 		t.Errorf("the judge found %v, want a violation of L1", v.Violations)

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	alertRules = "../../node/metrics/alerts.yml"
-	alertTests = "../../node/metrics/alerts_test.yml"
+	alertRules = "../../node/ops/metrics/alerts.yml"
+	alertTests = "../../node/ops/metrics/alerts_test.yml"
 )
 
 func TestAlertRules(t *testing.T) {

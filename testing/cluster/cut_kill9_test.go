@@ -78,8 +78,8 @@ func TestCuts(t *testing.T) {
 	t.Parallel()
 	const made, after = "n.scheduler = scheduler.New(cfg)", "// checkFormer returns"
 	program := cluster.BuildChanged(t,
-		cluster.Change{File: "node/init.go", Old: after, New: trapCode + after},
-		cluster.Change{File: "node/scheduler.go", Old: made, New: "p := trap{cfg.Log, n.cfg.DataDir}; cfg.CutGrace, cfg.Log, cfg.Purge = 2e9, p, p.purge(cfg.Purge); " + made})
+		cluster.Change{File: "node/server/init.go", Old: after, New: trapCode + after},
+		cluster.Change{File: "node/server/scheduler.go", Old: made, New: "p := trap{cfg.Log, n.cfg.DataDir}; cfg.CutGrace, cfg.Log, cfg.Purge = 2e9, p, p.purge(cfg.Purge); " + made})
 	parts := map[string]func(*cuts){"kills of a single node": func(c *cuts) { c.begin(1, program); c.kills(); c.backups(); c.lostFile() }}
 	if os.Getenv("CUTS") != "" {
 		parts["kills in a cluster"] = func(c *cuts) { c.begin(3, program); c.kills(); c.absentMember(); c.backups(); c.lostFile() }

@@ -33,7 +33,7 @@ func TestTheQueriesOfTheDashboard(t *testing.T) {
 			Targets []struct{ Expr, LegendFormat string }
 		}
 	}
-	if err := json.Unmarshal(readFile(t, "../../node/metrics/grafana-dashboard.json"), &dashboard); err != nil || len(dashboard.Panels) == 0 {
+	if err := json.Unmarshal(readFile(t, "../../node/ops/metrics/grafana-dashboard.json"), &dashboard); err != nil || len(dashboard.Panels) == 0 {
 		t.Fatalf("the dashboard has no panels: %v", err)
 	}
 

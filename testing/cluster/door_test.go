@@ -273,7 +273,7 @@ func TestACallerActsOnlyAsItself(t *testing.T) {
 	d.wantRefusals(api.Forbidden, 10+3+4+1)
 }
 
-// Each row of the manual is tried as each role. Tests of node/web and node/broker check that no row is missing.
+// Each row of the manual is tried as each role. Tests of node/web and node/cluster/broker check that no row is missing.
 func TestRoutesAndSubjectsFollowTheManual(t *testing.T) {
 	setting.Long(t)
 	t.Parallel()

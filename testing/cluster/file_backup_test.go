@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/broker"
-	"github.com/belfryhq/belfry/node/disk"
+	"github.com/belfryhq/belfry/node/cluster/broker"
+	"github.com/belfryhq/belfry/node/storage/disk"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"

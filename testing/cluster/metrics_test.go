@@ -209,7 +209,7 @@ func (s scraped) documented(t *testing.T) {
 			t.Errorf("the reference of metrics is missing the row %s", row)
 		}
 	}
-	rules, err := os.ReadFile("../../node/metrics/alerts.yml")
+	rules, err := os.ReadFile("../../node/ops/metrics/alerts.yml")
 	if err != nil {
 		t.Fatal(err)
 	}

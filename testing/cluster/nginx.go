@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/exec/credential"
-	"github.com/belfryhq/belfry/node/clusterkey"
+	"github.com/belfryhq/belfry/node/auth/clusterkey"
 	"github.com/belfryhq/belfry/testing/logged"
 	"github.com/belfryhq/belfry/testing/port"
 	"github.com/belfryhq/belfry/testing/wait"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog/blocks"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/membership"
+	"github.com/belfryhq/belfry/node/cluster/membership"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"

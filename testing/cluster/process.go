@@ -17,7 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/storage/datadir"
 	"github.com/belfryhq/belfry/testing/internal/slowdisk"
 	"github.com/belfryhq/belfry/testing/logged"
 	"github.com/belfryhq/belfry/testing/port"

@@ -147,6 +147,6 @@ func TestGitAndBelfryKeepTheirFilesFromEachOther(t *testing.T) {
 	git := exec.Command("sh", "-c", `git init -q --bare "$0" && git --git-dir "$0" --work-tree . add --dry-run .`, t.TempDir())
 	git.Dir = r.p.Dir
 	if taken, err := git.CombinedOutput(); err != nil || len(taken) > 0 {
-		t.Errorf("git takes files of the data directory, which need a pattern in node/datadir/git.go: %s %v", taken, err)
+		t.Errorf("git takes files of the data directory, which need a pattern in node/storage/datadir/git.go: %s %v", taken, err)
 	}
 }

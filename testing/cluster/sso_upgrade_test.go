@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/clusterkey"
+	"github.com/belfryhq/belfry/node/auth/clusterkey"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/internal/oidcmock"
 	"github.com/belfryhq/belfry/testing/setting"

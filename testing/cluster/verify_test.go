@@ -14,7 +14,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/jetstream"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/cluster/broker"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"

@@ -15,7 +15,7 @@ import (
 	"github.com/belfryhq/belfry/eventlog"
 	eventstream "github.com/belfryhq/belfry/eventlog/jetstream"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/backup"
+	"github.com/belfryhq/belfry/node/storage/backup"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/natstest"
 	"github.com/belfryhq/belfry/testing/wait"

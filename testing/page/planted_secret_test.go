@@ -18,9 +18,9 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
-	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/server"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/internal/unpack"
 	"github.com/belfryhq/belfry/testing/setting"
@@ -117,7 +117,7 @@ func startPlantation(t *testing.T) *plantation {
 
 	p := &plantation{t: t, members: cluster.NewMembers(t, 3, "--log-level", "debug"), dir: t.TempDir()}
 	p.check(os.CopyFS(p.dir, os.DirFS("testdata/planted")))
-	p.writeKeys(node.NewSecretsKey())
+	p.writeKeys(server.NewSecretsKey())
 
 	p.members.Start()
 	p.admin = p.members.Client(api.Admin)
@@ -260,7 +260,7 @@ func (p *plantation) writeKeys(keys string) {
 func (p *plantation) rekey() {
 	first := p.members.Nodes[0]
 	former := must(os.ReadFile(filepath.Join(first.Dir, "secrets.key")))(p.t)
-	key := node.NewSecretsKey()
+	key := server.NewSecretsKey()
 
 	p.writeKeys(key + string(former))
 	p.belfry(first, "secret", "rekey")

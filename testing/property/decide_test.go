@@ -10,8 +10,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/clock/zone"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/zone"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -107,7 +107,7 @@ func errorTypesInCode(t *testing.T) map[string]string {
 	}
 
 	// The Python client and the test library also work without a run, and have their own pages. Templates are functions.
-	skipped := regexp.MustCompile(`_test\.go$|/test_\w+\.py$|/valstorm/(client|testing)/|/node/template/`)
+	skipped := regexp.MustCompile(`_test\.go$|/test_\w+\.py$|/valstorm/(client|testing)/|/node/service/template/`)
 
 	types := map[string]string{}
 	for extension, list := range patterns {

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/server"
+	"github.com/belfryhq/belfry/node/storage/datadir"
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
@@ -116,7 +116,7 @@ func TestAnOldCopyOfTheEventsIsRefused(t *testing.T) {
 		w.must(os.RemoveAll(filepath.Join(w.dir, "nats")))
 		w.must(os.Rename(old, filepath.Join(w.dir, "nats")))
 		w.must(os.RemoveAll(filepath.Join(w.dir, datadir.StoreDir))) // it would reveal the lost events, too
-		n, err := node.New(node.Config{DataDir: w.dir, DontListen: true, NoExec: true, Idle: w.idle, Logger: testLogger(w.t)})
+		n, err := server.New(server.Config{DataDir: w.dir, DontListen: true, NoExec: true, Idle: w.idle, Logger: testLogger(w.t)})
 		w.must(err)
 		if err := n.Start(w.t.Context()); !errors.Is(err, eventlog.ErrDamaged) {
 			t.Errorf("the start returned %v, want ErrDamaged", err)

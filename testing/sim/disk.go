@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/node/storage/store"
 )
 
 const (

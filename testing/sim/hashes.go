@@ -11,7 +11,7 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/check"
-	"github.com/belfryhq/belfry/node/store"
+	"github.com/belfryhq/belfry/node/storage/store"
 	"github.com/belfryhq/belfry/projection"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/leader"
-	"github.com/belfryhq/belfry/node/membership"
+	"github.com/belfryhq/belfry/node/cluster/leader"
+	"github.com/belfryhq/belfry/node/cluster/membership"
 	"github.com/belfryhq/belfry/node/scheduler"
 	"github.com/belfryhq/belfry/node/service"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/node/leader"
-	"github.com/belfryhq/belfry/node/membership"
-	"github.com/belfryhq/belfry/node/retry"
+	"github.com/belfryhq/belfry/node/clock"
+	"github.com/belfryhq/belfry/node/cluster/leader"
+	"github.com/belfryhq/belfry/node/cluster/membership"
 )
 
 // raftModel replaces Raft: it elects one of the processes that answer. It replaces a leader that does not answer, and
@@ -194,7 +194,7 @@ func (a agreement) Transfer(ctx context.Context, to string) error {
 	switch {
 	case a.leading() != a.process:
 		return membership.ErrNotLeader
-	case !retry.Sleep(ctx, takes) || !c.waitResumed(ctx.Done()) || a.leading() != a.process:
+	case !clock.Sleep(ctx, takes) || !c.waitResumed(ctx.Done()) || a.leading() != a.process:
 		return fmt.Errorf("%w: this node leads no more", membership.ErrUnknownOutcome)
 	case slow && c.random.oneIn(2):
 		return fmt.Errorf("%w: node %s does not answer in time", membership.ErrUnknownOutcome, to)

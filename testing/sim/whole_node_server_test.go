@@ -6,10 +6,10 @@ import (
 	"time"
 	"unsafe" // also for go:linkname
 
-	"github.com/nats-io/nats-server/v2/server"
+	natsserver "github.com/nats-io/nats-server/v2/server"
 
-	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/broker"
+	"github.com/belfryhq/belfry/node/cluster/broker"
+	"github.com/belfryhq/belfry/node/server"
 )
 
 // The NATS server updates its statistics every 1, 10 and 30 seconds, which no setting changes. Each update takes some
@@ -30,9 +30,9 @@ func slowStats(every time.Duration) (undo func()) {
 }
 
 // slowServer sets another interval of a running server: how often it resets its limit of repeated log lines.
-func slowServer(n *node.Node, every time.Duration) {
+func slowServer(n *server.Node, every time.Duration) {
 	handle := unexported[struct{ hidden any }](unexported[*broker.Broker](n, "broker"), "server")
-	embedded := handle.hidden.(*server.Server)
+	embedded := handle.hidden.(*natsserver.Server)
 	unexported[chan time.Duration](embedded, "rateLimitLoggingCh") <- every
 }
 

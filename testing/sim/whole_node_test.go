@@ -18,9 +18,9 @@ import (
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/server"
 	"github.com/belfryhq/belfry/testing/sim"
 )
 
@@ -35,7 +35,7 @@ type simulatedNode struct {
 	outages []check.Fault
 	open    int // how many items are still queued when judge is called
 
-	node         *node.Node
+	node         *server.Node
 	executor     *exec.Executor
 	executorConn *nats.Conn
 	runtime      *fakePython
@@ -76,7 +76,7 @@ func emptyPools() {
 // start starts the node and its executor, and connects a client.
 func (w *simulatedNode) start() {
 	w.t.Helper()
-	n, err := node.New(node.Config{
+	n, err := server.New(server.Config{
 		DataDir: w.dir, DontListen: true, NoExec: true, Idle: w.idle, Logger: testLogger(w.t),
 	})
 	w.must(err)
@@ -99,7 +99,7 @@ func (w *simulatedNode) startExecutor() {
 	w.must(err)
 	w.runtime = &fakePython{journal: w.journal, takes: w.takes, killed: make(chan struct{})}
 	w.executor, err = exec.New(exec.Config{
-		Name: node.Name, Slots: 8, HeartbeatEvery: w.idle, LeaderSilence: 5 * w.idle, Logger: testLogger(w.t),
+		Name: server.Name, Slots: 8, HeartbeatEvery: w.idle, LeaderSilence: 5 * w.idle, Logger: testLogger(w.t),
 	}, w.executorConn, w.runtime)
 	w.must(err)
 	w.must(w.executor.Start(w.t.Context()))
@@ -152,7 +152,7 @@ func (w *simulatedNode) killFor(until time.Time) {
 
 // outage records when the node or its executor was down, for the judge.
 func (w *simulatedNode) outage(kind string, from time.Time) {
-	w.outages = append(w.outages, check.Fault{Kind: kind, Node: node.Name, From: from, To: time.Now()})
+	w.outages = append(w.outages, check.Fault{Kind: kind, Node: server.Name, From: from, To: time.Now()})
 }
 
 // loseExecutor ends the executor as kill -9 does, without a message to the node.
@@ -264,7 +264,7 @@ func (w *simulatedNode) judge() *check.Verdict {
 	if w.open == 0 {
 		v.AllEnded()
 	}
-	v.Owned(node.Name)
+	v.Owned(server.Name)
 	for _, violation := range v.Violations[:min(20, len(v.Violations))] {
 		w.t.Error(violation)
 	}
@@ -317,7 +317,7 @@ func (r *fakePython) Run(ctx context.Context, spec *wire.RunSpec, _ exec.Callbac
 		id = spec.Source.ID
 	}
 	began := time.Now()
-	line := r.journal.Begin(check.Line{ID: id, Run: spec.Run, Attempt: spec.Attempt, Executor: node.Name, Start: began})
+	line := r.journal.Begin(check.Line{ID: id, Run: spec.Run, Attempt: spec.Attempt, Executor: server.Name, Start: began})
 	select {
 	case <-time.After(r.takes):
 	case <-r.killed:

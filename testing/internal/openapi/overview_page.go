@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/node/access"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 )
 
 // rolesOf lists the roles that may call an operation.
@@ -23,7 +23,7 @@ func rolesOf(op api.Operation) string {
 
 // writeOperations lists all operations by entity and by role. A test of node/service compares the roles with a running node.
 func (m *manual) writeOperations() {
-	p := m.newPage("operations.md", "operations", "node/api, node/access")
+	p := m.newPage("operations.md", "operations", "node/api, node/auth/access")
 
 	p.heading(2, "All operations")
 	p.tableHead("Operation", "Purpose")

@@ -7,9 +7,9 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -44,9 +44,9 @@ func run(ctx context.Context, s *cmdkit.Session) error {
 	case len(s.Args) == 0:
 		return listOperations(s)
 	case !strings.Contains(s.Arg(), "."):
-		return textfile.Usagef("%.100q is not an operation: write it like item.list; belfry api lists them all", s.Arg())
+		return input.Usagef("%.100q is not an operation: write it like item.list; belfry api lists them all", s.Arg())
 	case len(s.Args) > 2:
-		return textfile.Usagef("api takes an operation and one request, but got %d arguments: put the JSON in single quotes", len(s.Args))
+		return input.Usagef("api takes an operation and one request, but got %d arguments: put the JSON in single quotes", len(s.Args))
 	}
 
 	argument := "{}"
@@ -58,7 +58,7 @@ func run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if request.Kind() != '{' {
-		return textfile.Usagef("the request is not a JSON object: write it like %s", example)
+		return input.Usagef("the request is not a JSON object: write it like %s", example)
 	}
 
 	operation := strings.ReplaceAll(s.Arg(), "-", "_") // commands spell it create-many
@@ -70,21 +70,21 @@ func run(ctx context.Context, s *cmdkit.Session) error {
 }
 
 // readRequest reads JSON, @FILE or -.
-func readRequest(files textfile.Reader, argument string) (jsontext.Value, error) {
+func readRequest(files input.Reader, argument string) (jsontext.Value, error) {
 	path, isFile := strings.CutPrefix(argument, "@")
 	if !isFile && argument != "-" {
-		return textfile.ParseJSON("the request", []byte(argument), "write it like '"+example+"', in single quotes, or name a file with @FILE")
+		return input.ParseJSON("the request", []byte(argument), "write it like '"+example+"', in single quotes, or name a file with @FILE")
 	}
 
-	text, err := files.Read(path, textfile.ValueFileMax, fmt.Sprintf("Belfry takes at most %v in a request", eventlog.Size(api.RequestBytesMax)))
+	text, err := files.Read(path, input.ValueFileMax, fmt.Sprintf("Belfry takes at most %v in a request", eventlog.Size(api.RequestBytesMax)))
 	if err != nil {
-		return nil, textfile.Usagef("%v", err)
+		return nil, input.Usagef("%v", err)
 	}
 
 	if path == "-" {
 		path = "standard input"
 	}
-	return textfile.ParseJSON(path, text, "write it like "+example)
+	return input.ParseJSON(path, text, "write it like "+example)
 }
 
 // listedOperation is an operation in the list with -o json.

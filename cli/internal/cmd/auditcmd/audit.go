@@ -10,11 +10,11 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/describe"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -137,7 +137,7 @@ func auditAt() cmdkit.Command {
 
 func (o *atOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if !o.timeGiven && o.seq == nil {
-		return textfile.Usagef("at needs --time or --seq: see belfry audit at --help")
+		return input.Usagef("at needs --time or --seq: see belfry audit at --help")
 	}
 
 	id, err := auditID(ctx, s, o.entity, s.Arg())

@@ -11,12 +11,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/backup"
+	"github.com/belfryhq/belfry/node/storage/backup"
 )
 
 // backupProgressEvery is how often a terminal shows how far a backup is.
@@ -43,14 +43,14 @@ func Command() cmdkit.Command {
 
 func (o *options) run(ctx context.Context, s *cmdkit.Session) error {
 	if o.check && o.dataDir != nil {
-		return textfile.Usagef("--check reads only the file: leave --data out")
+		return input.Usagef("--check reads only the file: leave --data out")
 	}
 	if o.check {
 		return checkBackup(ctx, s)
 	}
 
 	if s.Arg() == "-" && s.Term.IsTerminal(s.Term.Out) {
-		return textfile.Usagef("a backup is binary data: name a file, or redirect standard output")
+		return input.Usagef("a backup is binary data: name a file, or redirect standard output")
 	}
 
 	if o.dataDir != nil {
@@ -123,7 +123,7 @@ func showProgress(s *cmdkit.Session) func(kind string, done, total uint64) {
 // withDevice opens a pipe or a device, which a new file must not replace.
 func withDevice(path string, info fs.FileInfo, write func(io.Writer) error) error {
 	if info.IsDir() {
-		return textfile.Usagef("%s is a folder: name a file in it", path)
+		return input.Usagef("%s is a folder: name a file in it", path)
 	}
 	device, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {

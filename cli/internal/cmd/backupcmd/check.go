@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/backup"
+	"github.com/belfryhq/belfry/node/storage/backup"
 )
 
 // checkBackup is belfry backup with --check. It needs no node.
@@ -19,7 +19,7 @@ func checkBackup(ctx context.Context, s *cmdkit.Session) error {
 		name = "standard input"
 	}
 	if s.Arg() == "-" && s.Term.IsTerminal(s.Term.In) {
-		return textfile.Usagef("standard input is a terminal: name a file, or send a backup through a pipe")
+		return input.Usagef("standard input is a terminal: name a file, or send a backup through a pipe")
 	}
 
 	found, err := verify(ctx, s, name)
@@ -47,7 +47,7 @@ func checkBackup(ctx context.Context, s *cmdkit.Session) error {
 func verify(ctx context.Context, s *cmdkit.Session, name string) (found backup.Verified, err error) {
 	s.Term.Progress("comparing the checksums")
 
-	file, err := textfile.UntilInterrupted(ctx.Done(), func() (*backup.File, error) {
+	file, err := input.UntilInterrupted(ctx.Done(), func() (*backup.File, error) {
 		if s.Arg() == "-" {
 			return backup.Read(s.Term.In, name)
 		}

@@ -11,9 +11,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/node/backup"
-	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/node/storage/backup"
+	"github.com/belfryhq/belfry/node/storage/datadir"
 )
 
 // backupStopped is belfry backup with --data. That may also name streams that a node has moved aside in its directory.

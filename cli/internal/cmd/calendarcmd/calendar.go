@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -54,7 +54,7 @@ func (o *formOptions) addDates(s *cmdkit.Session) error {
 }
 
 // words splits the texts of a repeated flag at commas and spaces.
-func words(texts []string) []string { return textfile.Words(strings.Join(texts, ",")) }
+func words(texts []string) []string { return input.Words(strings.Join(texts, ",")) }
 
 func datesInShort(c api.Calendar) string {
 	if len(c.Dates) < 3 {

@@ -3,9 +3,9 @@ package calendarcmd
 import (
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 )
 
 // icsFileMax bounds an iCalendar file, in bytes. Years of a person's meetings have a few MB.
@@ -23,7 +23,7 @@ func (o *icsOptions) fileFlag(usage string) bind.Flag { return bind.Strings(&o.p
 func (o *icsOptions) filterFlags() bind.Flags {
 	parse := func(v bind.Value) ([]string, error) {
 		if o.paths == nil {
-			return nil, textfile.Usagef("--%s chooses among the events of a file: add --ics FILE", v.Name)
+			return nil, input.Usagef("--%s chooses among the events of a file: add --ics FILE", v.Name)
 		}
 		return v.Texts, nil
 	}
@@ -54,7 +54,7 @@ func (o *icsOptions) dates(s *cmdkit.Session) ([]string, error) {
 	}
 
 	if len(all) == 0 {
-		return nil, textfile.Usagef("the filter leaves no dates: check it with belfry calendar preview")
+		return nil, input.Usagef("the filter leaves no dates: check it with belfry calendar preview")
 	}
 
 	slices.Sort(all)
@@ -66,12 +66,12 @@ func (o *icsOptions) read(s *cmdkit.Session) (files []*closedDays, _ error) {
 	for _, path := range o.paths {
 		content, err := s.Files.ReadBytes(path, icsFileMax, "export only the calendar of the closed days")
 		if err != nil {
-			return nil, textfile.Usagef("--ics: %v", err)
+			return nil, input.Usagef("--ics: %v", err)
 		}
 
-		days, err := textfile.UntilInterrupted(s.Files.Interrupted, func() (*closedDays, error) { return readClosedDays(content, s.Term.Now().Year(), o.filter) })
+		days, err := input.UntilInterrupted(s.Files.Interrupted, func() (*closedDays, error) { return readClosedDays(content, s.Term.Now().Year(), o.filter) })
 		if err != nil {
-			return nil, textfile.Usagef("--ics %s: %v", path, err)
+			return nil, input.Usagef("--ics %s: %v", path, err)
 		}
 		files = append(files, days)
 	}

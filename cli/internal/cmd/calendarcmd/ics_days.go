@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 )
 
 // This file reads the closed days of an iCalendar file.

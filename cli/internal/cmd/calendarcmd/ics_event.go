@@ -11,7 +11,7 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 )
 
 // icsEvent reads the days of an event.
@@ -32,7 +32,7 @@ func (e *icsEvent) value(name ics.ComponentProperty) string {
 // values are those of a property that may have several lines, each with a list.
 func (e *icsEvent) values(name ics.ComponentProperty) (all []string) {
 	for _, p := range e.event.GetProperties(name) {
-		all = append(all, textfile.Words(p.Value)...)
+		all = append(all, input.Words(p.Value)...)
 	}
 	return all
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 )
 
 // icsFilter chooses events by parts of their name or category. The zero value takes all.
@@ -27,7 +27,7 @@ func (f icsFilter) Check(files []*closedDays) error {
 
 	for _, text := range slices.Concat(f.Only, f.Except) {
 		if !slices.ContainsFunc(events, func(e icsEntry) bool { return e.label.contains(text) }) {
-			return textfile.Usagef("no event has %q in its name or category: list them with belfry calendar preview --ics FILE", text)
+			return input.Usagef("no event has %q in its name or category: list them with belfry calendar preview --ics FILE", text)
 		}
 	}
 	return nil

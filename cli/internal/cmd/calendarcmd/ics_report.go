@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 )
 
 // icsDay is a day of an event in an iCalendar file.

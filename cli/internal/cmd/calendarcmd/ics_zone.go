@@ -7,7 +7,7 @@ import (
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/belfryhq/belfry/node/zone"
+	"github.com/belfryhq/belfry/node/clock/zone"
 )
 
 const icsDayLength = 24 * time.Hour

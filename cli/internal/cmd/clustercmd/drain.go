@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -45,7 +45,7 @@ Ctrl-C and --timeout end only the wait. The exit status is 1 if a run is lost wi
 func (o *drainOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	name := s.Arg()
 	if o.timeout < 0 {
-		return textfile.Usagef("--timeout is negative: give a duration such as 10m")
+		return input.Usagef("--timeout is negative: give a duration such as 10m")
 	}
 
 	all, err := askDrains(ctx, s, "drain", api.ClusterDrain{Name: name, Undo: o.undo})

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -42,7 +42,7 @@ The erasure starts after ten minutes, because Belfry needs history to recognize 
 
 func (o *eraseOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if !o.now {
-		return textfile.Usagef("cut needs --now, which erases all history so far: to delete only old history, use belfry history set")
+		return input.Usagef("cut needs --now, which erases all history so far: to delete only old history, use belfry history set")
 	}
 
 	if !o.yes {

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -134,7 +134,7 @@ func limitParser[T comparable](parse func(string) (T, error)) func(bind.Value) (
 			err = errors.New("0 is too small")
 		}
 		if err != nil {
-			return nil, textfile.Usagef("--%s: %v; %s removes the limit", v.Name, err, keepAll)
+			return nil, input.Usagef("--%s: %v; %s removes the limit", v.Name, err, keepAll)
 		}
 		return &limit, nil
 	}
@@ -143,7 +143,7 @@ func limitParser[T comparable](parse func(string) (T, error)) func(bind.Value) (
 func (o *setOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	in := o.request
 	if in.Keep == nil && in.KeepBytes == nil {
-		return textfile.Usagef("set needs a limit: give --keep 90d, --keep-bytes 50GiB, or both")
+		return input.Usagef("set needs a limit: give --keep 90d, --keep-bytes 50GiB, or both")
 	}
 
 	if !in.DryRun && !o.yes {
@@ -192,7 +192,7 @@ func confirmLoss(ctx context.Context, term *terminal.Terminal, warnings []string
 		term.Note("%s", line)
 	}
 	if !term.IsTerminal(term.In) {
-		return textfile.Usagef("this deletes history and cannot be undone: add --yes to continue; nothing was changed")
+		return input.Usagef("this deletes history and cannot be undone: add --yes to continue; nothing was changed")
 	}
 	if !term.Confirm(ctx, question) {
 		return errors.New("nothing was changed")

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/connection"
+	"github.com/belfryhq/belfry/cli/internal/kit/connection"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/port"
 )

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -23,7 +23,7 @@ func resumeCommand() cmdkit.Command {
 		},
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			if in.Overdue == "" {
-				return textfile.Usagef("--overdue is missing: give run or skip; belfry cluster status shows what is overdue")
+				return input.Usagef("--overdue is missing: give run or skip; belfry cluster status shows what is overdue")
 			}
 
 			return cmdkit.AskAndPrint(ctx, s, "cluster", "resume", in, func(r api.Resumed) error { return s.Term.Print(resumedText(r)) })

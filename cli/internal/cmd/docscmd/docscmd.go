@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/node/manual"
 )
 
@@ -42,7 +42,7 @@ func run(_ context.Context, s *cmdkit.Session) error {
 func printPage(s *cmdkit.Session, target string) error {
 	text, err := manual.Read(target)
 	if err != nil {
-		return textfile.Usagef("%v: search with belfry docs WORDS, or list the pages with belfry docs", err)
+		return input.Usagef("%v: search with belfry docs WORDS, or list the pages with belfry docs", err)
 	}
 
 	if s.JSON {
@@ -54,7 +54,7 @@ func printPage(s *cmdkit.Session, target string) error {
 func search(s *cmdkit.Session, words string) error {
 	hits, err := manual.Search(words)
 	if err != nil {
-		return textfile.Usagef("%v", err)
+		return input.Usagef("%v", err)
 	}
 
 	if s.JSON {

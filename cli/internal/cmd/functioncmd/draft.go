@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/runwait"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/kit/runwait"
+	"github.com/belfryhq/belfry/cli/internal/project"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -46,7 +46,7 @@ func (o *draftOptions) readProject(ctx context.Context, s *cmdkit.Session) error
 		return nil
 	}
 
-	warning, err := project.FillDraft(ctx, &o.request, o.file, textfile.Decode, func() (api.Function, error) {
+	warning, err := project.FillDraft(ctx, &o.request, o.file, input.Decode, func() (api.Function, error) {
 		saved, err := client.Call[api.Function](ctx, s.Conn, "function.get", api.Get{ID: o.request.ID})
 		if api.Is(err, api.Forbidden) { // a narrowed token may only run drafts
 			return saved, nil

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
 	"github.com/belfryhq/belfry/cli/internal/cmd/runcmd"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/runwait"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/kit/runwait"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -46,7 +46,7 @@ func (o *runOptions) run(ctx context.Context, s *cmdkit.Session) error {
 // sendTest sends a test message. All ready functions take the same data, so a copy may have any name.
 func (o *runOptions) sendTest(ctx context.Context, s *cmdkit.Session) error {
 	if o.call.Data != nil {
-		return textfile.Usagef("--test and --data are both given: keep one")
+		return input.Usagef("--test and --data are both given: keep one")
 	}
 
 	template, err := templateNamed(ctx, s.Conn, "")
@@ -88,5 +88,5 @@ func stopFailedTest(ctx context.Context, s *cmdkit.Session, run string, timeout 
 	}
 
 	err = fmt.Errorf("the test has failed: %s: %s", first.Error.Type, first.Error.Message)
-	return &textfile.NotedError{Err: err, Note: runwait.SeeManual(first.Error)}
+	return &input.NotedError{Err: err, Note: runwait.SeeManual(first.Error)}
 }

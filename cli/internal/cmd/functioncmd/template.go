@@ -5,10 +5,10 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/connection"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -64,9 +64,9 @@ func (o *formOptions) applyTemplate(ctx context.Context, s *cmdkit.Session) erro
 	if o.template == "" {
 		switch {
 		case !o.form.HasAny("name"):
-			return textfile.Usagef("create needs --name: see belfry function create --help")
+			return input.Usagef("create needs --name: see belfry function create --help")
 		case !o.form.HasAny("code"):
-			return textfile.Usagef("create needs --file: see belfry function create --help")
+			return input.Usagef("create needs --file: see belfry function create --help")
 		}
 		return nil
 	}

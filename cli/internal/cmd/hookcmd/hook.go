@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -38,7 +38,7 @@ func createHook(n crud.Entity[api.Hook]) cmdkit.Command {
 	n.Form.Required = []string{"name"}
 	return n.Create(func(context.Context, *cmdkit.Session) error {
 		if !n.Form.HasAny("subject", "vendor") {
-			return textfile.Usagef("create needs --subject or --vendor: see belfry hook create --help")
+			return input.Usagef("create needs --subject or --vendor: see belfry hook create --help")
 		}
 		return nil
 	})

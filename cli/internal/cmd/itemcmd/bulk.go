@@ -3,10 +3,10 @@ package itemcmd
 import (
 	"context"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -74,10 +74,10 @@ func (o *updateManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if (at == "") == (o.by == "") {
-		return textfile.Usagef("update-many needs either --at or --by: see belfry item update-many --help")
+		return input.Usagef("update-many needs either --at or --by: see belfry item update-many --help")
 	}
 	if err := o.due.check(s, at); err != nil {
-		return textfile.Usagef("--at: %v", err)
+		return input.Usagef("--at: %v", err)
 	}
 	if err := checkZoneOfMove(ctx, s, at, o.filter); err != nil {
 		return err

@@ -5,13 +5,13 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/runwait"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/kit/runwait"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -54,7 +54,7 @@ func (o *formOptions) addTime(s *cmdkit.Session) error {
 	case o.at == nil:
 		return nil
 	case o.form.HasAny("after"):
-		return textfile.Usagef("--at and --in are both given: keep one")
+		return input.Usagef("--at and --in are both given: keep one")
 	}
 
 	at, err := o.due.inUTC(s, *o.at)
@@ -62,7 +62,7 @@ func (o *formOptions) addTime(s *cmdkit.Session) error {
 		return err
 	}
 	if err := o.due.check(s, at); err != nil {
-		return textfile.Usagef("--at: %v", err)
+		return input.Usagef("--at: %v", err)
 	}
 
 	o.form.Fields["run_date_time"] = at
@@ -92,7 +92,7 @@ func create(ctx context.Context, s *cmdkit.Session, n crud.Entity[api.Item], wai
 		return err
 	}
 	if !n.Form.HasAny("run_date_time", "after") {
-		return textfile.Usagef("create needs --at or --in: see belfry item create --help")
+		return input.Usagef("create needs --at or --in: see belfry item create --help")
 	}
 
 	at, _ := n.Form.Fields["run_date_time"].(string) // with --time-zone, it has an offset by now

@@ -3,9 +3,9 @@ package itemcmd
 import (
 	"context"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 )
 
 type createManyOptions struct {
@@ -60,7 +60,7 @@ stores the file once.`,
 
 func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if o.textCells && o.strictTypes {
-		return textfile.Usagef("--text-cells converts no cell, so --strict-types has nothing to check: leave one out")
+		return input.Usagef("--text-cells converts no cell, so --strict-types has nothing to check: leave one out")
 	}
 
 	f, err := o.read(ctx, s)
@@ -94,7 +94,7 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 func (o *createManyOptions) read(ctx context.Context, s *cmdkit.Session) (file, error) {
 	path := s.Arg()
 	if path == "" {
-		return file{}, textfile.Usagef("create-many needs one FILE: see belfry item create-many --help")
+		return file{}, input.Usagef("create-many needs one FILE: see belfry item create-many --help")
 	}
 
 	cfg, err := s.Conn.Config()
@@ -104,5 +104,5 @@ func (o *createManyOptions) read(ctx context.Context, s *cmdkit.Session) (file, 
 
 	s.Term.Progress("reading %s", path)
 	defer s.Term.EndProgress()
-	return textfile.UntilInterrupted(ctx.Done(), func() (file, error) { return o.readFile(ctx, s, path, cfg.WithDefaults().User) })
+	return input.UntilInterrupted(ctx.Done(), func() (file, error) { return o.readFile(ctx, s, path, cfg.WithDefaults().User) })
 }

@@ -8,11 +8,11 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/itemfile"
+	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
 // previewRow is a row of create-many --dry-run.
@@ -61,7 +61,7 @@ func printPreview(s *cmdkit.Session, f file) error {
 
 func previewColumns(unit string) []render.Column[previewRow] {
 	field := func(name string) func(previewRow) string {
-		return func(r previewRow) string { return itemfile.Row{Item: r.Item}.Field(name) }
+		return func(r previewRow) string { return sheet.Row{Item: r.Item}.Field(name) }
 	}
 
 	return []render.Column[previewRow]{

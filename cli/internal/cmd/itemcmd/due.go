@@ -3,17 +3,17 @@ package itemcmd
 import (
 	"fmt"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/clock/zone"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/itemfile"
-	"github.com/belfryhq/belfry/node/zone"
+	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
-var errZoneWithoutTime = textfile.Usagef("--time-zone applies only to --at: add --at, or leave out --time-zone")
+var errZoneWithoutTime = input.Usagef("--time-zone applies only to --at: add --at, or leave out --time-zone")
 
 // dueOptions say how to read the time at which an item is due.
 type dueOptions struct {
@@ -42,9 +42,9 @@ func (o *dueOptions) inUTC(s *cmdkit.Session, text string) (string, error) {
 	at, change, err := command.Zones(new(zone.Database).Load).LocalTime("run_date_time", text, o.zone)
 	switch {
 	case api.FieldOf(err) == "time_zone":
-		return "", textfile.Usagef("--time-zone: %s", api.AsError(err).Message)
+		return "", input.Usagef("--time-zone: %s", api.AsError(err).Message)
 	case err != nil:
-		return "", textfile.Usagef("--at: %s", api.AsError(err).Message)
+		return "", input.Usagef("--at: %s", api.AsError(err).Message)
 	}
 
 	if change != "" {
@@ -53,14 +53,14 @@ func (o *dueOptions) inUTC(s *cmdkit.Session, text string) (string, error) {
 	return at.String(), nil
 }
 
-// check returns an error if a time is more than itemfile.OverdueMax ago.
+// check returns an error if a time is more than sheet.OverdueMax ago.
 func (o *dueOptions) check(s *cmdkit.Session, at string) error {
 	due, err := command.ParseTime("", at)
 	if err != nil || o.overdue {
 		return nil // Belfry checks the format
 	}
 
-	if ago := s.Term.Now().Sub(due.Std()); ago > itemfile.OverdueMax {
+	if ago := s.Term.Now().Sub(due.Std()); ago > sheet.OverdueMax {
 		return fmt.Errorf("%s was %s ago: correct the time, or add --overdue to run it at once", at, render.Span(ago))
 	}
 	return nil

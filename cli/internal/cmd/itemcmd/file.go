@@ -7,22 +7,22 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/itemfile"
+	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
 // file is a file of items.
 type file struct {
-	*itemfile.File
+	*sheet.File
 	path string
 	unit string // "line", or "item" if the rows are numbered as in a JSON array
 }
 
-func (f file) place(row itemfile.Row) string { return fmt.Sprintf("%s %d", f.unit, row.Line) }
+func (f file) place(row sheet.Row) string { return fmt.Sprintf("%s %d", f.unit, row.Line) }
 
 // readFile reads a file of items. Their ids depend on the user who sends them.
 func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, path, user string) (file, error) {
@@ -53,49 +53,49 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 	case connectErr != nil:
 		return file{}, connectErr
 	case field == "file":
-		return file{}, textfile.Usagef("%s: %s", path, api.AsError(err).Message)
+		return file{}, input.Usagef("%s: %s", path, api.AsError(err).Message)
 	case flagOf(field) != "":
-		return file{}, textfile.Usagef("%s: %s", flagOf(field), render.Printable(api.AsError(err).Message))
+		return file{}, input.Usagef("%s: %s", flagOf(field), render.Printable(api.AsError(err).Message))
 	case err != nil:
 		return file{}, fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w", err)
 	case len(items.Rows) == 0 && len(items.Sheets) > 1:
-		return file{}, textfile.Usagef("%s: the sheet has no items: choose one of %s with --sheet", path, render.Printable(strings.Join(items.Sheets, ", ")))
+		return file{}, input.Usagef("%s: the sheet has no items: choose one of %s with --sheet", path, render.Printable(strings.Join(items.Sheets, ", ")))
 	case len(items.Rows) == 0:
-		return file{}, textfile.Usagef("%s: it has no items", path)
+		return file{}, input.Usagef("%s: it has no items", path)
 	}
 	return file{items, path, in.Unit}, nil
 }
 
 // load gives an import its sheet, or the items of JSON.
-func (o *createManyOptions) load(s *cmdkit.Session, path string, in *itemfile.Import) error {
-	content, err := s.Files.ReadBytes(path, textfile.BatchBytesMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(textfile.BatchBytesMax/1e6)))
+func (o *createManyOptions) load(s *cmdkit.Session, path string, in *sheet.Import) error {
+	content, err := s.Files.ReadBytes(path, input.BatchBytesMax, fmt.Sprintf("create-many reads less than %d MB at once, so split it", int64(input.BatchBytesMax/1e6)))
 	if err != nil {
-		return textfile.Usagef("%v", err)
+		return input.Usagef("%v", err)
 	}
 
 	in.Unit = "line"
 	in.File = content
-	if itemfile.IsWorkbook(content) {
+	if sheet.IsWorkbook(content) {
 		return nil
 	}
 
 	in.File, err = decode(path, content, o.sheet.encoding)
-	if err != nil || !textfile.IsJSON(in.File) {
+	if err != nil || !input.IsJSON(in.File) {
 		return err
 	}
 
 	if o.sheet.needsSheet() {
-		return textfile.Usagef("%s is JSON, whose items have all their fields: leave out the flags for the columns of a sheet", path)
+		return input.Usagef("%s is JSON, whose items have all their fields: leave out the flags for the columns of a sheet", path)
 	}
 
-	rows, inLines, err := textfile.ReadJSONRows(in.File, "items")
+	rows, inLines, err := input.ReadJSONRows(in.File, "items")
 	if err != nil {
-		return textfile.Usagef("%s: %v", path, err)
+		return input.Usagef("%s: %v", path, err)
 	}
 
-	in.Items = make([]itemfile.Row, len(rows))
+	in.Items = make([]sheet.Row, len(rows))
 	for n, row := range rows {
-		in.Items[n] = itemfile.Row{Line: row.At, Item: row.Item}
+		in.Items[n] = sheet.Row{Line: row.At, Item: row.Item}
 	}
 
 	if !inLines {
@@ -106,24 +106,24 @@ func (o *createManyOptions) load(s *cmdkit.Session, path string, in *itemfile.Im
 
 // decode converts a file to UTF-8. The flag --encoding overrides a coding line.
 func decode(path string, content []byte, encoding string) (text []byte, err error) {
-	switch from := textfile.Encoding(encoding); {
+	switch from := input.Encoding(encoding); {
 	case encoding == "":
-		text, err = textfile.Decode(path, content)
+		text, err = input.Decode(path, content)
 	case from == nil:
-		return nil, textfile.Usagef("--encoding: %.60q is unknown: use a name such as windows-1252, windows-1250 or shift_jis", encoding)
+		return nil, input.Usagef("--encoding: %.60q is unknown: use a name such as windows-1252, windows-1250 or shift_jis", encoding)
 	default:
-		text, err = textfile.DecodeAs(path, content, from)
+		text, err = input.DecodeAs(path, content, from)
 	}
 
 	switch {
 	case err == nil:
 		return text, nil
 	case encoding != "":
-		return nil, textfile.Usagef("--encoding %s: %v", encoding, err)
-	case errors.Is(err, textfile.ErrNotUTF8) && !textfile.IsJSON(content):
-		return nil, textfile.Usagef("%v, or add --encoding windows-1252", err)
+		return nil, input.Usagef("--encoding %s: %v", encoding, err)
+	case errors.Is(err, input.ErrNotUTF8) && !input.IsJSON(content):
+		return nil, input.Usagef("%v, or add --encoding windows-1252", err)
 	}
-	return nil, textfile.Usagef("%v", err)
+	return nil, input.Usagef("%v", err)
 }
 
 // review prints what the user should know about a file. It fails if nothing may be stored.
@@ -148,7 +148,7 @@ func (o *createManyOptions) review(s *cmdkit.Session, f file) error {
 
 	for _, row := range f.Rows {
 		if err := o.due.check(s, row.Field(dueField)); err != nil {
-			return textfile.Usagef("%s: %s, %q: %v", f.path, f.place(row), row.Field("name"), err)
+			return input.Usagef("%s: %s, %q: %v", f.path, f.place(row), row.Field("name"), err)
 		}
 	}
 	return o.reviewMisfits(s, f)
@@ -182,12 +182,12 @@ func (o *createManyOptions) reviewColumns(s *cmdkit.Session, f file) error {
 
 	switch {
 	case slices.Contains(f.Unset, dueField):
-		return textfile.Usagef("no column has the due time: add --column COLUMN=due, and a second one if the time of day has its own column; to skip a title, add --header-line")
+		return input.Usagef("no column has the due time: add --column COLUMN=due, and a second one if the time of day has its own column; to skip a title, add --header-line")
 	case len(f.Unset) > 0:
 		name := strings.TrimPrefix(f.Unset[0], "data.")
-		return textfile.Usagef("no column has the argument %s, so each run would fail: add --column COLUMN=data.%[1]s, or --set data.%[1]s=VALUE", name)
+		return input.Usagef("no column has the argument %s, so each run would fail: add --column COLUMN=data.%[1]s, or --set data.%[1]s=VALUE", name)
 	case len(f.Unknown) > 0:
-		return textfile.Usagef("the task has no parameter %q, so each run would fail: leave it out, or choose another with --column", f.Unknown[0])
+		return input.Usagef("the task has no parameter %q, so each run would fail: leave it out, or choose another with --column", f.Unknown[0])
 	}
 	return nil
 }
@@ -206,7 +206,7 @@ func (o *createManyOptions) reviewMisfits(s *cmdkit.Session, f file) error {
 	switch {
 	case len(f.Misfits) == 0:
 	case o.strictTypes:
-		return textfile.Usagef("%s cannot be converted, so nothing was stored: correct the file", cells)
+		return input.Usagef("%s cannot be converted, so nothing was stored: correct the file", cells)
 	default:
 		s.Term.Note("%s cannot be converted, so the function gets the text: to refuse such a file, add --strict-types", cells)
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/node/command"
@@ -15,7 +15,7 @@ import (
 // Outside of UTC, a time without any zone could mean the machine's clock as well as UTC. So the commands refuse it.
 
 func errZoneMissing(what string) error {
-	return textfile.Usagef("%s has no time zone, and this machine is not in UTC: add --time-zone, such as Europe/Berlin or UTC", what)
+	return input.Usagef("%s has no time zone, and this machine is not in UTC: add --time-zone, such as Europe/Berlin or UTC", what)
 }
 
 // isInUTC also looks at the other season. Otherwise a script in London would begin to fail in summer.

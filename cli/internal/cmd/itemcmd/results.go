@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/itemfile"
+	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
 // itemResults prints and counts what became of the items of a file.
@@ -28,7 +28,7 @@ type itemResults struct {
 
 // add prints the results of a part. Items of a failed part appear only in JSON; people read
 // the error at the end.
-func (s *itemResults) add(part []itemfile.Row, answer manyAnswer) error {
+func (s *itemResults) add(part []sheet.Row, answer manyAnswer) error {
 	rows := make([]result, len(part))
 	for n, raw := range answer.Results {
 		r, err := render.Decode[api.ItemResult](raw)
@@ -85,11 +85,11 @@ func (s *itemResults) add(part []itemfile.Row, answer manyAnswer) error {
 }
 
 // isStoredOtherwise reports whether an earlier import has stored the row, for example before its function had annotations.
-func isStoredOtherwise(row itemfile.Row, err *api.Error) bool {
+func isStoredOtherwise(row sheet.Row, err *api.Error) bool {
 	return row.MayDiffer && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
 }
 
-func (s *itemResults) countWarning(row itemfile.Row, note string) {
+func (s *itemResults) countWarning(row sheet.Row, note string) {
 	if note == "" {
 		return
 	}
@@ -101,7 +101,7 @@ func (s *itemResults) countWarning(row itemfile.Row, note string) {
 }
 
 // addFailed adds a part that has no answer.
-func (s *itemResults) addFailed(part []itemfile.Row, err error) error {
+func (s *itemResults) addFailed(part []sheet.Row, err error) error {
 	if s.failure == nil {
 		s.failure = fmt.Errorf("%s %d to %d: %w", s.file.unit+"s", part[0].Line, part[len(part)-1].Line, err)
 	}

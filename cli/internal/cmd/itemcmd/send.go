@@ -9,10 +9,10 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/render"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/itemfile"
+	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
 const (
@@ -27,7 +27,7 @@ const (
 func storeAll(ctx context.Context, c *client.Client, sent *itemResults) error {
 	inARow := 0
 	var err error
-	for _, part := range api.Parts(sent.file.Rows, func(row itemfile.Row) int { return len(row.Item) }) {
+	for _, part := range api.Parts(sent.file.Rows, func(row sheet.Row) int { return len(row.Item) }) {
 		if inARow < FailedPartsMax {
 			var answer manyAnswer
 			answer, err = askUnlessRefused(ctx, c, part)
@@ -58,7 +58,7 @@ type manyAnswer struct {
 	failed   bool             // there was no answer
 }
 
-func askMany(ctx context.Context, c *client.Client, part []itemfile.Row) (manyAnswer, error) {
+func askMany(ctx context.Context, c *client.Client, part []sheet.Row) (manyAnswer, error) {
 	items := make([]jsontext.Value, len(part))
 	for n, r := range part {
 		items[n] = r.Item
@@ -82,9 +82,9 @@ func askMany(ctx context.Context, c *client.Client, part []itemfile.Row) (manyAn
 }
 
 // askUnlessRefused is askUntilSettled. A row that the import has refused gets that as its result, and is not sent.
-func askUnlessRefused(ctx context.Context, c *client.Client, part []itemfile.Row) (manyAnswer, error) {
+func askUnlessRefused(ctx context.Context, c *client.Client, part []sheet.Row) (manyAnswer, error) {
 	all := manyAnswer{Results: make([]jsontext.Value, len(part))}
-	var sent []itemfile.Row
+	var sent []sheet.Row
 	var places []int
 
 	for n, row := range part {
@@ -117,7 +117,7 @@ func askUnlessRefused(ctx context.Context, c *client.Client, part []itemfile.Row
 }
 
 // askUntilSettled is askMany. It sends the items that timed out again, in small groups, until a group gets no further.
-func askUntilSettled(ctx context.Context, c *client.Client, part []itemfile.Row) (manyAnswer, error) {
+func askUntilSettled(ctx context.Context, c *client.Client, part []sheet.Row) (manyAnswer, error) {
 	answer, err := askMany(ctx, c, part)
 	if err != nil {
 		return answer, err
@@ -129,7 +129,7 @@ func askUntilSettled(ctx context.Context, c *client.Client, part []itemfile.Row)
 		}
 	}
 	for places := range slices.Chunk(open, askAgainMax) {
-		group := make([]itemfile.Row, len(places))
+		group := make([]sheet.Row, len(places))
 		for n, place := range places {
 			group[n] = part[place]
 		}
@@ -154,7 +154,7 @@ func unsettled(raw jsontext.Value) bool {
 }
 
 // failedAnswer makes the results of a part without an answer.
-func failedAnswer(part []itemfile.Row, err error) manyAnswer {
+func failedAnswer(part []sheet.Row, err error) manyAnswer {
 	apiErr, ok := errors.AsType[*api.Error](err)
 	if !ok {
 		apiErr = api.Errorf(api.Timeout, "", "%v", err)

@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/itemfile"
+	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
 // sheetOptions say how to read a sheet.
 type sheetOptions struct {
-	in         itemfile.Import // has the flags that need no conversion
+	in         sheet.Import // has the flags that need no conversion
 	columns    []string
 	values     []string
 	name, key  string
@@ -49,18 +49,18 @@ func (o *sheetOptions) needsSheet() bool {
 	return o.mapsColumns() || o.headerLine != nil || o.in.Sheet+o.in.DecimalMark != ""
 }
 
-func (o *sheetOptions) choices() (itemfile.Import, error) {
+func (o *sheetOptions) choices() (sheet.Import, error) {
 	in := o.in
 	in.Exact = !o.mapsColumns()
 	in.DecimalMark = cmp.Or(map[string]string{".": "point", ",": "comma"}[in.DecimalMark], in.DecimalMark)
 
 	if in.Function != "" && in.Automation != "" {
-		return in, textfile.Usagef("an item runs --function or --automation: leave one out")
+		return in, input.Usagef("an item runs --function or --automation: leave one out")
 	}
 
 	if o.headerLine != nil {
 		if *o.headerLine < 0 {
-			return in, textfile.Usagef("--header-line: %d is no line: count from 1, or give 0 for a sheet without a header", *o.headerLine)
+			return in, input.Usagef("--header-line: %d is no line: count from 1, or give 0 for a sheet without a header", *o.headerLine)
 		}
 
 		in.HeaderLine = *o.headerLine
@@ -89,12 +89,12 @@ func (o *sheetOptions) columnsByName() (map[string]string, error) {
 	for _, text := range o.columns {
 		at := strings.LastIndex(text, "=")
 		if at < 0 {
-			return nil, textfile.Usagef("--column: %.60q has no =: write it like Date=due, or E-Mail=data.to", text)
+			return nil, input.Usagef("--column: %.60q has no =: write it like Date=due, or E-Mail=data.to", text)
 		}
 
 		name := text[:at]
 		if _, twice := columns[name]; twice {
-			return nil, textfile.Usagef("--column: %.60q is named twice: for a second field, add --set 'FIELD={{ %.60[1]s }}'", name)
+			return nil, input.Usagef("--column: %.60q is named twice: for a second field, add --set 'FIELD={{ %.60[1]s }}'", name)
 		}
 		columns[name] = fieldOf(text[at+1:])
 	}
@@ -106,12 +106,12 @@ func (o *sheetOptions) valuesByField() (map[string]string, error) {
 	for _, text := range o.values {
 		written, value, hasValue := strings.Cut(text, "=")
 		if !hasValue {
-			return nil, textfile.Usagef("--set: %.60q has no =: write it like data.language=en", text)
+			return nil, input.Usagef("--set: %.60q has no =: write it like data.language=en", text)
 		}
 
 		field := fieldOf(written)
 		if values[field] != "" {
-			return nil, textfile.Usagef("--set: %.60s has two values: leave one out", field)
+			return nil, input.Usagef("--set: %.60s has two values: leave one out", field)
 		}
 		values[field] = value
 	}

@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/describe"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -48,7 +48,7 @@ func parseBound(v bind.Value) (any, error) {
 
 	n, err := strconv.Atoi(v.Text)
 	if err != nil {
-		return nil, textfile.Usagef("--%s %q is not a whole number: give one such as 10, or '' to remove that limit", v.Name, v.Text)
+		return nil, input.Usagef("--%s %q is not a whole number: give one such as 10, or '' to remove that limit", v.Name, v.Text)
 	}
 	return n, nil
 }

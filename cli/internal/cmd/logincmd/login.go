@@ -11,12 +11,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/connection"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -53,7 +53,7 @@ func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if s.Conn.OwnCredentials() {
-		return textfile.Usagef("an external NATS does its own authentication, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
+		return input.Usagef("an external NATS does its own authentication, so it needs no login: leave out --nats-creds and the credentials in --nats, or use them without a login")
 	}
 	if o.dataDir != nil {
 		err = loginOfLocalNode(ctx, *o.dataDir, s.Conn.Options.User, &cfg)
@@ -64,7 +64,7 @@ func (o *loginOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if cfg.Token == "" {
-		return textfile.Usagef(`login got no token: make one with "belfry user token create", and give it at the prompt or on standard input`)
+		return input.Usagef(`login got no token: make one with "belfry user token create", and give it at the prompt or on standard input`)
 	}
 	c, err := connectAndTrust(ctx, s.Term, &cfg)
 	if err != nil {
@@ -93,9 +93,9 @@ func (o *loginOptions) takeAddress(s *cmdkit.Session) error {
 	case len(s.Args) == 0:
 		return nil
 	case len(s.Args) > 1 || !strings.Contains(s.Arg(), "://"):
-		return textfile.Usagef("login takes no argument except a URL such as https://belfry.example.com: give the token at the prompt or on standard input, since others can see arguments")
+		return input.Usagef("login takes no argument except a URL such as https://belfry.example.com: give the token at the prompt or on standard input, since others can see arguments")
 	case o.dataDir != nil:
-		return textfile.Usagef("a URL and --data are both given: keep one")
+		return input.Usagef("a URL and --data are both given: keep one")
 	}
 
 	s.Conn.Options.URL = s.Arg()
@@ -142,7 +142,7 @@ func loginOfLocalNode(ctx context.Context, dir, user string, cfg *client.Config)
 	}
 	status, err := render.Decode[api.ClusterStatus](raw)
 	if err != nil || status.ExternalNATS {
-		return cmp.Or(err, textfile.Usagef("an external NATS does its own authentication, so it needs no login: use its credentials with --nats"))
+		return cmp.Or(err, input.Usagef("an external NATS does its own authentication, so it needs no login: use its credentials with --nats"))
 	}
 	if raw, err = local.Ask(ctx, user, "token_create", api.TokenCreate{Name: "command line"}); err != nil {
 		return err

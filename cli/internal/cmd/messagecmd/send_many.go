@@ -10,10 +10,10 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -43,7 +43,7 @@ a message on which rules have already acted. Without ids, --request-id does that
 func (o *sendManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	path := cmp.Or(s.Arg(), o.file)
 	if path == "" || s.Arg() != "" && o.fileGiven {
-		return textfile.Usagef("send-many needs one FILE: see belfry message send-many --help")
+		return input.Usagef("send-many needs one FILE: see belfry message send-many --help")
 	}
 
 	file, err := readMessageFile(s.Files, path)
@@ -59,33 +59,33 @@ func (o *sendManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	return printSent(s, file, all, failure)
 }
 
-func readMessageFile(files textfile.Reader, path string) (*textfile.Batch, error) {
-	text, err := files.Read(path, textfile.BatchBytesMax, fmt.Sprintf("send-many reads less than %d MB at once, so split it", int64(textfile.BatchBytesMax/1e6)))
+func readMessageFile(files input.Reader, path string) (*input.Batch, error) {
+	text, err := files.Read(path, input.BatchBytesMax, fmt.Sprintf("send-many reads less than %d MB at once, so split it", int64(input.BatchBytesMax/1e6)))
 	if err != nil {
-		return nil, textfile.Usagef("%v", err)
+		return nil, input.Usagef("%v", err)
 	}
-	if !textfile.IsJSON(text) {
-		return nil, textfile.Usagef(`%s has no JSON: write a line for each message, like {"subject": "crm.lead.created", "data": {"id": 42}}`, path)
+	if !input.IsJSON(text) {
+		return nil, input.Usagef(`%s has no JSON: write a line for each message, like {"subject": "crm.lead.created", "data": {"id": 42}}`, path)
 	}
 
-	f := &textfile.Batch{}
-	f.Rows, f.InLines, err = textfile.ReadJSONRows(text, "messages")
+	f := &input.Batch{}
+	f.Rows, f.InLines, err = input.ReadJSONRows(text, "messages")
 	if err != nil {
-		return nil, textfile.Usagef(`%s: %v: write each message like {"subject": "crm.lead.created", "data": {"id": 42}}`, path, err)
+		return nil, input.Usagef(`%s: %v: write each message like {"subject": "crm.lead.created", "data": {"id": 42}}`, path, err)
 	}
 	if len(f.Rows) == 0 {
-		return nil, textfile.Usagef("%s: it has no messages", path)
+		return nil, input.Usagef("%s: it has no messages", path)
 	}
 
 	for _, row := range f.Rows {
 		if len(row.Item) >= api.PartBytesMax {
-			return nil, textfile.Usagef("%s: %s has %d KiB: Belfry takes at most %v of data", path, messagePlace(f, row), len(row.Item)>>10, eventlog.Size(api.MessageBytesMax))
+			return nil, input.Usagef("%s: %s has %d KiB: Belfry takes at most %v of data", path, messagePlace(f, row), len(row.Item)>>10, eventlog.Size(api.MessageBytesMax))
 		}
 	}
 	return f, nil
 }
 
-func messagePlace(f *textfile.Batch, row textfile.Row) string {
+func messagePlace(f *input.Batch, row input.Row) string {
 	if f.InLines {
 		return "line " + strconv.Itoa(row.At)
 	}
@@ -93,10 +93,10 @@ func messagePlace(f *textfile.Batch, row textfile.Row) string {
 }
 
 // sendAll sends a file part by part. It stops at a part that fails, as later messages must not overtake it.
-func sendAll(ctx context.Context, s *cmdkit.Session, c *client.Client, file *textfile.Batch) (all api.SentMany, _ error) {
+func sendAll(ctx context.Context, s *cmdkit.Session, c *client.Client, file *input.Batch) (all api.SentMany, _ error) {
 	defer s.Term.EndProgress()
 	all.Names = map[string]string{}
-	for n, part := range api.Parts(file.Rows, func(row textfile.Row) int { return len(row.Item) }) {
+	for n, part := range api.Parts(file.Rows, func(row input.Row) int { return len(row.Item) }) {
 		in := api.Messages{Messages: make([]jsontext.Value, len(part))}
 		for place, row := range part {
 			in.Messages[place] = row.Item
@@ -137,7 +137,7 @@ func sendAll(ctx context.Context, s *cmdkit.Session, c *client.Client, file *tex
 }
 
 // printSent prints what the messages of a file did. It returns an error unless all of them were taken.
-func printSent(s *cmdkit.Session, file *textfile.Batch, all api.SentMany, failure error) error {
+func printSent(s *cmdkit.Session, file *input.Batch, all api.SentMany, failure error) error {
 	var refused, repeated, unmatched, created, canceled, failed int
 	for n, sent := range all.Results {
 		switch {

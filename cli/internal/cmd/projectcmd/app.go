@@ -7,12 +7,12 @@ import (
 	"log/slog"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/envfile"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/sys/ansi"
 )
 
 // appImporter imports the application of a project.
@@ -27,7 +27,7 @@ type masker func(text string) string
 // run returns the mask of the secrets, which the application's warnings may contain too.
 func (i appImporter) run(ctx context.Context, term *terminal.Terminal, p *project.Project) (mask masker, _ error) {
 	if p.App() == "" && i.variables.Env.Path+i.variables.Secrets.Path != "" {
-		return nil, textfile.Usagef("--env-file and --secrets-file apply only to the import of an application: give --app, or leave them out")
+		return nil, input.Usagef("--env-file and --secrets-file apply only to the import of an application: give --app, or leave them out")
 	}
 
 	env, mask, err := i.environment(term)

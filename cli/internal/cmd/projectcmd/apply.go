@@ -13,16 +13,16 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/application"
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/envfile"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/internal/project/application"
+	"github.com/belfryhq/belfry/cli/internal/show/describe"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
+	"github.com/belfryhq/belfry/exec/sys/ansi"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -66,10 +66,10 @@ Manual changes stay. If the file has changed the same field, apply refuses. A pa
 
 func apply(ctx context.Context, s *cmdkit.Session, module, name string, importer appImporter, options project.Options) error {
 	if s.Arg() == "" && module == "" {
-		return textfile.Usagef("DIR is missing: name the project's directory, as in belfry apply ., or give --app")
+		return input.Usagef("DIR is missing: name the project's directory, as in belfry apply ., or give --app")
 	}
 
-	p, err := project.OpenWithApp(cmp.Or(s.Arg(), "."), module, textfile.Decode)
+	p, err := project.OpenWithApp(cmp.Or(s.Arg(), "."), module, input.Decode)
 	if err == nil && name != "" {
 		err = p.SetName(name)
 	}

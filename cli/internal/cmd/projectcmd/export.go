@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 )
 
 // Export is belfry export.
@@ -35,7 +35,7 @@ func export(ctx context.Context, s *cmdkit.Session, options project.ExportOption
 	}
 
 	options.User = belfry.User()
-	done, err := project.Export(ctx, belfry, s.Arg(), textfile.Decode, options)
+	done, err := project.Export(ctx, belfry, s.Arg(), input.Decode, options)
 	switch {
 	case err != nil:
 		return reportFaults(s, err, "nothing was written")

@@ -13,16 +13,16 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/crontab"
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/internal/project/crontab"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/clock/zone"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/zone"
 )
 
 // crontabBytesMax bounds a crontab. One of a thousand lines has about 100 kB.
@@ -56,7 +56,7 @@ func Import() cmdkit.Command {
 func (o *importOptions) run(_ context.Context, s *cmdkit.Session) error {
 	info, err := os.Stat(o.dir)
 	if o.dir == "" || err == nil && !info.IsDir() {
-		return textfile.Usagef("--to %q is not a directory: name the directory of the project", o.dir)
+		return input.Usagef("--to %q is not a directory: name the directory of the project", o.dir)
 	}
 
 	options, err := o.crontabOptions(s.Arg())
@@ -65,11 +65,11 @@ func (o *importOptions) run(_ context.Context, s *cmdkit.Session) error {
 	}
 	content, err := s.Files.Read(s.Arg(), crontabBytesMax, "give a crontab, or split it")
 	if err != nil {
-		return textfile.Usagef("%v", err)
+		return input.Usagef("%v", err)
 	}
 	imported, err := crontab.Read(string(content), options)
 	if err != nil {
-		return textfile.Usagef("%v", err)
+		return input.Usagef("%v", err)
 	}
 
 	if err := writeImport(o.dir, imported.Jobs); err != nil {
@@ -95,10 +95,10 @@ func (o *importOptions) crontabOptions(file string) (crontab.Options, error) {
 	cronZone := cmp.Or(strings.TrimSpace(o.zone), machineZone())
 	err := checkZone(cronZone)
 	if err != nil && o.zoneGiven {
-		return crontab.Options{}, textfile.Usagef("--time-zone: %v", err)
+		return crontab.Options{}, input.Usagef("--time-zone: %v", err)
 	}
 	if err != nil || cronZone == "" {
-		return crontab.Options{}, textfile.Usagef("the time zone of this machine is unknown: add --time-zone, such as Europe/Berlin")
+		return crontab.Options{}, input.Usagef("the time zone of this machine is unknown: add --time-zone, such as Europe/Berlin")
 	}
 
 	isSystemFile := strings.HasSuffix(filepath.ToSlash(file), "etc/crontab") || filepath.Base(filepath.Dir(file)) == "cron.d"
@@ -148,7 +148,7 @@ func pythonFiles(dir string) map[string]string {
 			texts[entry.Name()] = string(text)
 		}
 	}
-	if p, err := project.Open(dir, textfile.Decode); err == nil { // else apply will name its faults
+	if p, err := project.Open(dir, input.Decode); err == nil { // else apply will name its faults
 		for _, name := range p.Names() {
 			texts[name+".py"] += ""
 		}

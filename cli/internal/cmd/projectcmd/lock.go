@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/exec/lock"
-	"github.com/belfryhq/belfry/exec/script"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/exec/packages/lock"
+	"github.com/belfryhq/belfry/exec/packages/script"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -42,7 +42,7 @@ type lockFile struct {
 }
 
 func (o *lockOptions) run(ctx context.Context, s *cmdkit.Session) error {
-	p, err := project.Open(s.Arg(), textfile.Decode)
+	p, err := project.Open(s.Arg(), input.Decode)
 	if err != nil {
 		return reportFaults(s, err, "no lock was written")
 	}

@@ -7,14 +7,14 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/application"
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/envfile"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/internal/wayback"
-	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/internal/project/application"
+	"github.com/belfryhq/belfry/cli/internal/project/tobroker"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -58,19 +58,19 @@ belfry item move-to-broker --app shop.celery --undo`,
 func (o *moveOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	batch := *cmp.Or(o.batch, new(batchDefault))
 	if batch < 1 || batch > api.ManyMax {
-		return textfile.Usagef("--batch is %d: give a number from 1 to %d", batch, api.ManyMax)
+		return input.Usagef("--batch is %d: give a number from 1 to %d", batch, api.ManyMax)
 	}
 	if s.Arg() == "" && o.module == "" {
-		return textfile.Usagef("the application is missing: give --app, or the directory of its belfry.toml")
+		return input.Usagef("the application is missing: give --app, or the directory of its belfry.toml")
 	}
 
 	dir := cmp.Or(s.Arg(), ".")
-	p, err := project.OpenWithApp(dir, o.module, textfile.Decode)
+	p, err := project.OpenWithApp(dir, o.module, input.Decode)
 	if err != nil {
 		return reportFaults(s, err, "nothing was moved")
 	}
 	if p.App() == "" {
-		return textfile.Usagef("the project %s has no application: give --app", p.Name)
+		return input.Usagef("the project %s has no application: give --app", p.Name)
 	}
 
 	env, mask, err := o.importer.environment(s.Term)
@@ -88,7 +88,7 @@ func (o *moveOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	}
 	defer publisher.Close()
 
-	cfg := wayback.Config{Belfry: belfry, Publisher: publisher, Module: p.App(), BatchSize: batch, DryRun: o.dryRun}
+	cfg := tobroker.Config{Belfry: belfry, Publisher: publisher, Module: p.App(), BatchSize: batch, DryRun: o.dryRun}
 	do := o.move
 	if o.undo {
 		do = o.resume
@@ -96,14 +96,14 @@ func (o *moveOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	return printTraceback(s.Term, masked(do(ctx, s, cfg), mask))
 }
 
-func (o *moveOptions) move(ctx context.Context, s *cmdkit.Session, cfg wayback.Config) error {
+func (o *moveOptions) move(ctx context.Context, s *cmdkit.Session, cfg tobroker.Config) error {
 	cfg.Progress = func(moved int) { s.Term.Progress("%s %s", o.tense("moved", "can move"), render.Count(moved, "task")) }
 	cfg.Waiting = func(running int) {
 		s.Term.EndProgress()
 		s.Term.Note("waiting for %s: see belfry run list --status Processing", render.Count(running, "running task"))
 	}
 
-	move, err := wayback.Prepare(ctx, cfg)
+	move, err := tobroker.Prepare(ctx, cfg)
 	if err != nil {
 		s.Term.Note("nothing was changed")
 		return err
@@ -129,7 +129,7 @@ func (o *moveOptions) move(ctx context.Context, s *cmdkit.Session, cfg wayback.C
 	return o.printMove(s, result)
 }
 
-func (o *moveOptions) printMove(s *cmdkit.Session, result wayback.Result) error {
+func (o *moveOptions) printMove(s *cmdkit.Session, result tobroker.Result) error {
 	var b strings.Builder
 	for _, stay := range result.Stayed {
 		fmt.Fprintf(&b, "%s %d of %s: %s\n", o.tense("left", "would leave"), stay.Count, render.Printable(stay.Function), render.Printable(stay.Reason))
@@ -152,8 +152,8 @@ func (o *moveOptions) printMove(s *cmdkit.Session, result wayback.Result) error 
 	return err
 }
 
-func (o *moveOptions) resume(ctx context.Context, s *cmdkit.Session, cfg wayback.Config) error {
-	resumed, err := wayback.Undo(ctx, cfg)
+func (o *moveOptions) resume(ctx context.Context, s *cmdkit.Session, cfg tobroker.Config) error {
+	resumed, err := tobroker.Undo(ctx, cfg)
 	if err != nil {
 		return err
 	}

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
@@ -47,7 +47,7 @@ func replayRule(n crud.Entity[api.Rule]) cmdkit.Command {
 
 func (o *replayOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if s.Conn.Options.RequestID != "" {
-		return textfile.Usagef("replay is idempotent without --request-id: leave it out")
+		return input.Usagef("replay is idempotent without --request-id: leave it out")
 	}
 
 	rule, err := s.Conn.ID(ctx, "rule", s.Arg())

@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -50,10 +50,10 @@ Unsafe characters in a name, such as a leading dot, become underscores.`,
 
 func (o *downloadOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if o.stdout && (o.dir != "" || o.overwrite) {
-		return textfile.Usagef("--stdout saves no file: leave --dir and --overwrite out")
+		return input.Usagef("--stdout saves no file: leave --dir and --overwrite out")
 	}
 	if o.stdout && s.Term.IsTerminal(s.Term.Out) {
-		return textfile.Usagef("a file may be binary data: redirect standard output, or leave --stdout out")
+		return input.Usagef("a file may be binary data: redirect standard output, or leave --stdout out")
 	}
 
 	listed, err := listFiles(ctx, s, o.which)
@@ -69,7 +69,7 @@ func (o *downloadOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return o.saveAll(ctx, s, files)
 	}
 	if len(files) > 1 {
-		return textfile.Usagef("--stdout writes one file, and %d match: give --file a name or an id from belfry run files", len(files))
+		return input.Usagef("--stdout writes one file, and %d match: give --file a name or an id from belfry run files", len(files))
 	}
 	return download(ctx, s, files[0], s.Term.DataOut())
 }

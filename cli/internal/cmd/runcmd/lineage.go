@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/describe"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -29,7 +29,7 @@ func runFamily() cmdkit.Command {
 				at := strings.LastIndex(page, "=")
 				number, err := strconv.Atoi(page[at+1:])
 				if at < 0 || err != nil {
-					return textfile.Usagef("--page %q has no number: write ROW=1, as the folded row shows it", page)
+					return input.Usagef("--page %q has no number: write ROW=1, as the folded row shows it", page)
 				}
 				in.Pages[page[:at]] = number
 			}

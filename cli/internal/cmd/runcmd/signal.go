@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -28,7 +28,7 @@ func signalRun(n crud.Entity[api.Run]) cmdkit.Command {
 	}
 	return n.Change(cmd, func(ctx context.Context, s *cmdkit.Session) (_ any, err error) {
 		if slices.Contains(s.Args, "") || in.Key == "" && len(s.Args) != 2 || in.Key != "" && len(s.Args) != 1 {
-			return nil, textfile.Usagef("signal takes %s or --key, and the name of the signal: see belfry run signal --help", n.Argument)
+			return nil, input.Usagef("signal takes %s or --key, and the name of the signal: see belfry run signal --help", n.Argument)
 		}
 
 		in.Name = s.Args[len(s.Args)-1]

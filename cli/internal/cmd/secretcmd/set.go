@@ -9,10 +9,10 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -41,9 +41,9 @@ func (o *setOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	name := s.Arg()
 	switch {
 	case name == "":
-		return textfile.Usagef("set needs a NAME: see belfry secret set --help")
+		return input.Usagef("set needs a NAME: see belfry secret set --help")
 	case len(s.Args) > 1 || strings.Contains(name, "="):
-		return textfile.Usagef("set takes only the NAME, because other processes can see arguments: give the value on standard input")
+		return input.Usagef("set takes only the NAME, because other processes can see arguments: give the value on standard input")
 	}
 
 	input, err := readInput(ctx, s)
@@ -69,29 +69,29 @@ func readInput(ctx context.Context, s *cmdkit.Session) ([]byte, error) {
 	if s.Term.IsTerminal(s.Term.In) {
 		return s.Term.AskHidden(ctx, "paste the value of "+render.Printable(s.Arg())+", then press Enter")
 	}
-	return textfile.UntilInterrupted(ctx.Done(), func() ([]byte, error) { return io.ReadAll(io.LimitReader(s.Term.In, inputBytesMax+1)) })
+	return input.UntilInterrupted(ctx.Done(), func() ([]byte, error) { return io.ReadAll(io.LimitReader(s.Term.In, inputBytesMax+1)) })
 }
 
 // valueOf checks the input, and removes what shells and editors add. Its errors quote no part of the input.
-func (o *setOptions) valueOf(input []byte) (string, error) {
-	if len(input) > inputBytesMax {
-		return "", textfile.Usagef("the value has more than %d KiB: store only the key", api.SecretBytesMax>>10)
+func (o *setOptions) valueOf(in []byte) (string, error) {
+	if len(in) > inputBytesMax {
+		return "", input.Usagef("the value has more than %d KiB: store only the key", api.SecretBytesMax>>10)
 	}
 
-	value := string(input)
+	value := string(in)
 	if !o.raw {
-		text, err := textfile.DecodeAs("the value", input, unicode.UTF8)
+		text, err := input.DecodeAs("the value", in, unicode.UTF8)
 		if err != nil {
-			return "", textfile.Usagef("%v, or encode it with base64 and decode it in the function", err)
+			return "", input.Usagef("%v, or encode it with base64 and decode it in the function", err)
 		}
 		value = normalize(string(text))
 	}
 
 	switch {
 	case !utf8.ValidString(value) || strings.Contains(value, "\x00"):
-		return "", textfile.Usagef("the value is not UTF-8 text: encode it with base64, and decode it in the function")
+		return "", input.Usagef("the value is not UTF-8 text: encode it with base64, and decode it in the function")
 	case strings.TrimSpace(value) == "": // such as an unset variable of the shell
-		return "", textfile.Usagef("the value is empty, so nothing was sent: give it on standard input")
+		return "", input.Usagef("the value is empty, so nothing was sent: give it on standard input")
 	}
 	return value, nil
 }

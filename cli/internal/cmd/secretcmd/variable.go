@@ -7,10 +7,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -67,9 +67,9 @@ func readAssignment(ctx context.Context, s *cmdkit.Session) (name, value string,
 
 	switch {
 	case len(args) != 2 || strings.Contains(args[0], "="):
-		return "", "", textfile.Usagef("set takes one NAME and one VALUE: put a value with spaces between quotes")
+		return "", "", input.Usagef("set takes one NAME and one VALUE: put a value with spaces between quotes")
 	case !utf8.ValidString(args[1]):
-		return "", "", textfile.Usagef("the value is not UTF-8 text: encode it with base64, and decode it in the function")
+		return "", "", input.Usagef("the value is not UTF-8 text: encode it with base64, and decode it in the function")
 	}
 	return args[0], args[1], nil
 }

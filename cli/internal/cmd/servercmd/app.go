@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/exec/python"
 )
 
@@ -67,7 +67,7 @@ func appFlags(app *python.AppConfig) bind.Flags {
 func readPools(v bind.Value) ([]string, error) {
 	pools := v.List()
 	if len(pools) == 0 {
-		return nil, textfile.Usagef("--pool is empty: name pools, or leave it out for the application's queues")
+		return nil, input.Usagef("--pool is empty: name pools, or leave it out for the application's queues")
 	}
 	return pools, nil
 }
@@ -83,7 +83,7 @@ func (o *execOptions) appPools() ([]string, error) {
 func refuseStoredCodeFlags(given []bind.Given) error {
 	for _, flag := range given {
 		if slices.Contains([]string{"sandbox", "read", "write", "base-slots", "idle-workers"}, flag.Name) || strings.HasPrefix(flag.Name, "package-") {
-			return textfile.Usagef("--%s applies only to stored code, which an executor with --app does not run: leave it out", flag.Name)
+			return input.Usagef("--%s applies only to stored code, which an executor with --app does not run: leave it out", flag.Name)
 		}
 	}
 	return nil

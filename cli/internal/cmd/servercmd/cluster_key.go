@@ -10,12 +10,12 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/clusterkey"
-	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/node/auth/clusterkey"
+	"github.com/belfryhq/belfry/node/server"
+	"github.com/belfryhq/belfry/node/storage/datadir"
 )
 
 type keyOptions struct {
@@ -39,7 +39,7 @@ func ClusterKey() cmdkit.Command {
 
 func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 	if o.secrets && o.dataDir == nil {
-		return s.Term.Print(node.NewSecretsKey())
+		return s.Term.Print(server.NewSecretsKey())
 	}
 
 	key := clusterkey.New()
@@ -48,7 +48,7 @@ func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 	}
 
 	if err := makeKeyDir(*o.dataDir); err != nil {
-		return textfile.Usagef("%v: name a directory that this user may write to with --data", err)
+		return input.Usagef("%v: name a directory that this user may write to with --data", err)
 	}
 	if o.secrets {
 		return writeSecretsKey(s, *o.dataDir)
@@ -58,7 +58,7 @@ func (o *keyOptions) run(_ context.Context, s *cmdkit.Session) error {
 	err := key.Create(path)
 	switch {
 	case errors.Is(err, fs.ErrExist):
-		return textfile.Usagef("%s exists: copy it to the other nodes, or remove it first to renew the key", path)
+		return input.Usagef("%s exists: copy it to the other nodes, or remove it first to renew the key", path)
 	case err != nil:
 		return fmt.Errorf("%w: run this command as the user of the node", err)
 	}
@@ -76,12 +76,12 @@ func makeKeyDir(dir string) error {
 }
 
 func writeSecretsKey(s *cmdkit.Session, dir string) error {
-	path, created, err := node.EnsureSecretsKey(dir)
+	path, created, err := server.EnsureSecretsKey(dir)
 	if err != nil {
 		return err
 	}
 	if !created {
-		return textfile.Usagef("%s exists, and stored secrets may need it: copy it to the other nodes", path)
+		return input.Usagef("%s exists, and stored secrets may need it: copy it to the other nodes", path)
 	}
 
 	s.Term.Note("made %s: copy it into the data directory of each other node, and keep a copy, because no backup has it; no restart is needed", path)

@@ -8,13 +8,13 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/exec/atomicfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/exec/credential"
-	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/clusterkey"
+	"github.com/belfryhq/belfry/exec/sys/atomicfile"
+	"github.com/belfryhq/belfry/node/auth/clusterkey"
+	"github.com/belfryhq/belfry/node/server"
 )
 
 type secretsOptions struct {
@@ -59,10 +59,10 @@ func (o *secretsOptions) run(_ context.Context, s *cmdkit.Session) error {
 	}
 
 	if path := o.foreignFile(credential.Fingerprint(cert.Leaf)); path != "" {
-		return textfile.Usagef("%s belongs to other keys than those in %s: move it away, or name another directory with --executors", path, o.nodesDir)
+		return input.Usagef("%s belongs to other keys than those in %s: move it away, or name another directory with --executors", path, o.nodesDir)
 	}
 
-	_, _, err = node.EnsureSecretsKey(o.nodesDir)
+	_, _, err = server.EnsureSecretsKey(o.nodesDir)
 	if err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (o *secretsOptions) foreignFile(fingerprint string) string {
 func (o *secretsOptions) makeDirs() error {
 	for _, dir := range []string{o.nodesDir, o.executorsDir} {
 		if err := makeKeyDir(dir); err != nil {
-			return textfile.Usagef("%v: name directories that this user may write to", err)
+			return input.Usagef("%v: name directories that this user may write to", err)
 		}
 	}
 
@@ -115,7 +115,7 @@ func (o *secretsOptions) makeDirs() error {
 	_, err = os.Lstat(filepath.Join(executors, clusterkey.File))
 	hasKey := err == nil
 	if hasKey || within(nodes, executors) {
-		return textfile.Usagef("--executors %s would contain the cluster key, which executors must never get: name two separate directories", o.executorsDir)
+		return input.Usagef("--executors %s would contain the cluster key, which executors must never get: name two separate directories", o.executorsDir)
 	}
 	return nil
 }

@@ -12,11 +12,11 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/exec/credential"
-	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/node/server"
 )
 
 // devDir has the data of belfry dev, in the project. No flag moves it, since belfry dev overwrites and deletes records.
@@ -51,7 +51,7 @@ A save with an error keeps the last good code. No other Belfry is changed, whate
 
 func (o *devOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if s.JSON {
-		return textfile.Usagef("belfry dev prints for people: leave -o json out, or use belfry up --log-output --log-format json")
+		return input.Usagef("belfry dev prints for people: leave -o json out, or use belfry up --log-output --log-format json")
 	}
 
 	o.server.log.format = "text"
@@ -73,7 +73,7 @@ func (o *devOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	return loop.run(ctx, []string{variables.Env.Path, variables.Secrets.Path, filepath.Join(dir, ".env")})
 }
 
-func (o *devOptions) config(s *cmdkit.Session, dir string, console *devConsole, log *slog.Logger) (node.Config, error) {
+func (o *devOptions) config(s *cmdkit.Session, dir string, console *devConsole, log *slog.Logger) (server.Config, error) {
 	o.server.cfg.DataDir = filepath.Join(dir, devDir, "data")
 	o.server.graceGiven = true // an application's default would delay Ctrl-C
 
@@ -87,15 +87,15 @@ func (o *devOptions) config(s *cmdkit.Session, dir string, console *devConsole, 
 	return cfg, checkDevAddresses(cfg)
 }
 
-func checkDevAddresses(cfg node.Config) error {
+func checkDevAddresses(cfg server.Config) error {
 	if _, port, _ := net.SplitHostPort(cfg.HTTPAddr); port == "0" {
-		return textfile.Usagef("belfry dev needs a fixed port, which it tells the application: give one in --http-addr")
+		return input.Usagef("belfry dev needs a fixed port, which it tells the application: give one in --http-addr")
 	}
 
 	for _, addr := range []string{cfg.HTTPAddr, cfg.NATSAddr, cfg.RaftAddr} {
 		host, _, _ := net.SplitHostPort(addr) // Validate has checked it
 		if !credential.IsLoopback(host) && !cfg.Insecure {
-			return textfile.Usagef("other machines can reach %s, and belfry dev has no authentication: use 127.0.0.1, or add --insecure", addr)
+			return input.Usagef("other machines can reach %s, and belfry dev has no authentication: use 127.0.0.1, or add --insecure", addr)
 		}
 	}
 	return nil

@@ -12,17 +12,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/node/server"
 )
 
 // devLoop keeps a node in agreement with the files of a project.
 type devLoop struct {
 	dir     string
-	cfg     node.Config // from the flags
+	cfg     server.Config // from the flags
 	console *devConsole
 
 	project *project.Project // the last one that was read, even with faults
@@ -33,7 +33,7 @@ type devLoop struct {
 // run returns when ctx ends or the node fails.
 func (l *devLoop) run(ctx context.Context, envFiles []string) error {
 	if err := l.open(); l.project == nil {
-		return &textfile.NotedError{Err: textfile.Usagef("%v", err), Note: "for an application without belfry.toml, use belfry dev --app MODULE"}
+		return &input.NotedError{Err: input.Usagef("%v", err), Note: "for an application without belfry.toml, use belfry dev --app MODULE"}
 	}
 	if err := makeDevDir(l.dir); err != nil {
 		return err
@@ -67,7 +67,7 @@ func (l *devLoop) watches(file string) bool {
 }
 
 func (l *devLoop) open() error {
-	p, err := project.OpenWithApp(l.dir, l.cfg.App.Module, textfile.Decode)
+	p, err := project.OpenWithApp(l.dir, l.cfg.App.Module, input.Decode)
 	l.project = cmp.Or(p, l.project)
 	return err
 }
@@ -107,7 +107,7 @@ func (l *devLoop) update(ctx context.Context, fail context.CancelCauseFunc) erro
 }
 
 // load reads the project and imports its application. It returns the configuration of a node for them.
-func (l *devLoop) load(ctx context.Context) (cfg node.Config, err error) {
+func (l *devLoop) load(ctx context.Context) (cfg server.Config, err error) {
 	if err := l.open(); err != nil {
 		return cfg, err
 	}
@@ -137,7 +137,7 @@ func (l *devLoop) load(ctx context.Context) (cfg node.Config, err error) {
 	return cfg, nil
 }
 
-func (l *devLoop) appConfig(cfg node.Config) python.AppConfig {
+func (l *devLoop) appConfig(cfg server.Config) python.AppConfig {
 	if l.project.App() == "" {
 		return python.AppConfig{}
 	}
@@ -152,7 +152,7 @@ func (l *devLoop) appConfig(cfg node.Config) python.AppConfig {
 	}
 }
 
-func (l *devLoop) restartNode(ctx context.Context, cfg node.Config, fail func(error)) (err error) {
+func (l *devLoop) restartNode(ctx context.Context, cfg server.Config, fail func(error)) (err error) {
 	if err := l.stopNode(ctx); err != nil {
 		return err
 	}

@@ -7,24 +7,24 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/internal/project"
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/node"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
-	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/server"
+	"github.com/belfryhq/belfry/node/storage/datadir"
 )
 
 // devNode is the node of belfry dev.
 type devNode struct {
-	cfg    node.Config
-	node   *node.Node
+	cfg    server.Config
+	node   *server.Node
 	client *client.Client // connected within the process, so it can reach no other Belfry
 }
 
 // startDevNode calls fail if the node fails before ctx ends.
-func startDevNode(ctx context.Context, cfg node.Config, fail func(error)) (*devNode, error) {
-	n, err := node.New(cfg)
+func startDevNode(ctx context.Context, cfg server.Config, fail func(error)) (*devNode, error) {
+	n, err := server.New(cfg)
 	if err != nil {
 		return nil, err
 	}

@@ -12,14 +12,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	executor "github.com/belfryhq/belfry/exec/process"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/connection"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	executor "github.com/belfryhq/belfry/exec/standalone"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/node/storage/datadir"
 )
 
 type execOptions struct {
@@ -68,7 +68,7 @@ func Exec() cmdkit.Command {
 // run runs an executor until it is interrupted.
 func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if connection.IsHTTP(s.Conn.Options.URL) {
-		return textfile.Usagef("an executor cannot connect over HTTP: give the address of Belfry's NATS with --nats")
+		return input.Usagef("an executor cannot connect over HTTP: give the address of Belfry's NATS with --nats")
 	}
 
 	hangups := catchHangups()
@@ -89,7 +89,7 @@ func (o *execOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 	p, err := executor.New(cfg)
 	if err != nil {
-		return textfile.Usagef("%v: see belfry exec --help", err)
+		return input.Usagef("%v: see belfry exec --help", err)
 	}
 	return serve(ctx, s.Term.Out, log, p, StopTimeout+cfg.Executor.Grace, hangups, systemd)
 }

@@ -5,13 +5,13 @@ package servercmd
 import (
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/node/server"
 )
 
-func executorTimeoutFlag(cfg *node.Config) bind.Flag {
+func executorTimeoutFlag(cfg *server.Config) bind.Flag {
 	const usage = "let a silent executor keep its runs for this `DURATION`; after a crash they start again in 5s"
 	return bind.Parsed(&cfg.ExecutorTimeout, "executor-timeout", usage, readExecutorTimeout).Default("60s")
 }
@@ -19,7 +19,7 @@ func executorTimeoutFlag(cfg *node.Config) bind.Flag {
 func readExecutorTimeout(v bind.Value) (time.Duration, error) {
 	timeout, err := v.Duration()
 	if err == nil && timeout < wire.LostAfter {
-		return 0, textfile.Usagef("--executor-timeout %s is too short: use %s or more", v.Text, wire.LostAfter)
+		return 0, input.Usagef("--executor-timeout %s is too short: use %s or more", v.Text, wire.LostAfter)
 	}
 	return timeout, err
 }

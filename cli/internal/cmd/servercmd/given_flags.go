@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -19,7 +19,7 @@ func isOwnFlag(name string) bool {
 	}, name)
 }
 
-// describeFlags returns node.Config.Flags: with absolute paths, and without secrets.
+// describeFlags returns server.Config.Flags: with absolute paths, and without secrets.
 func describeFlags(given []bind.Given) (flags []api.NodeFlag) {
 	for _, g := range given {
 		flag := api.NodeFlag{Name: g.Name, Value: g.Value, Own: isOwnFlag(g.Name)}

@@ -10,7 +10,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/belfryhq/belfry/cli/internal/envfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
 	"github.com/belfryhq/belfry/exec"
 )
 

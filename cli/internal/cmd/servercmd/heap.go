@@ -6,7 +6,7 @@ import (
 	"os"
 	"runtime/debug"
 
-	"github.com/belfryhq/belfry/exec/machine"
+	"github.com/belfryhq/belfry/exec/sys/machine"
 )
 
 // limitHeap makes Go collect garbage sooner beyond two thirds of the memory of the container or the machine. Otherwise the

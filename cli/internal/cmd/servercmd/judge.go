@@ -8,13 +8,13 @@ import (
 	"os"
 	"os/exec"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/node/judge"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/node/service/verify"
 )
 
 // ServeJudge runs the process that verifies the log: see JudgeWord.
 func ServeJudge(ctx context.Context, in io.Reader, out io.Writer) error {
-	return judge.Serve(ctx, in, out)
+	return verify.Serve(ctx, in, out)
 }
 
 // judgeCommand makes the command of that process.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/exec"
-	"github.com/belfryhq/belfry/exec/logging"
+	"github.com/belfryhq/belfry/exec/sys/logging"
 )
 
 // logOptions describe the log of a server.
@@ -43,7 +43,7 @@ func (o *logOptions) outputFlag() bind.Flag {
 func (o *logOptions) open(errs io.Writer) (_ *slog.Logger, closeLog func(), _ error) {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(o.level)); err != nil {
-		return nil, nil, textfile.Usagef("there is no log level %q: use --log-level debug, info, warn or error", o.level)
+		return nil, nil, input.Usagef("there is no log level %q: use --log-level debug, info, warn or error", o.level)
 	}
 
 	var log *slog.Logger
@@ -53,7 +53,7 @@ func (o *logOptions) open(errs io.Writer) (_ *slog.Logger, closeLog func(), _ er
 	handler, err := logging.New(queue, o.format, level)
 	if err != nil {
 		queue.Close()
-		return nil, nil, textfile.Usagef("there is no log format %q: use --log-format %s", o.format, strings.Join(logging.Formats(), " or "))
+		return nil, nil, input.Usagef("there is no log format %q: use --log-format %s", o.format, strings.Join(logging.Formats(), " or "))
 	}
 
 	// From now on, a write to a closed pipe is an error. By default Go ends the process, which is

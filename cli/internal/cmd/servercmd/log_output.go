@@ -9,7 +9,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/exec/ansi"
+	"github.com/belfryhq/belfry/exec/sys/ansi"
 	"github.com/belfryhq/belfry/exec/wire"
 )
 

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/backup"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/node/server"
+	"github.com/belfryhq/belfry/node/storage/backup"
 )
 
 type nodeOptions struct {
@@ -19,7 +19,7 @@ type nodeOptions struct {
 	member     memberOptions
 	backupPath *string
 
-	external      node.ExternalConfig
+	external      server.ExternalConfig
 	credsGiven    bool
 	replicasGiven bool
 }
@@ -87,7 +87,7 @@ func (o *nodeOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 	for {
 		err := runNode(ctx, s.Term.Out, cfg, hangups, systemd)
-		if !errors.Is(err, node.ErrRenamed) {
+		if !errors.Is(err, server.ErrRenamed) {
 			return err
 		}
 
@@ -99,13 +99,13 @@ func (o *nodeOptions) run(ctx context.Context, s *cmdkit.Session) error {
 }
 
 // backup returns the backup that this start restores, or nil.
-func (o *nodeOptions) backup(ctx context.Context, s *cmdkit.Session, cfg node.Config) (*backup.File, error) {
+func (o *nodeOptions) backup(ctx context.Context, s *cmdkit.Session, cfg server.Config) (*backup.File, error) {
 	isShared := cfg.Cluster.RestoreOn != ""
 	switch {
 	case isShared && (o.backupPath == nil || *o.backupPath == "-" || *o.backupPath == ""):
-		return nil, textfile.Usagef("--restore-on needs the file of a backup: name it with --restore")
+		return nil, input.Usagef("--restore-on needs the file of a backup: name it with --restore")
 	case isShared:
-		file, err := node.AwaitBackup(ctx, cfg, *o.backupPath)
+		file, err := server.AwaitBackup(ctx, cfg, *o.backupPath)
 		return file, lasting(err)
 	case o.backupPath == nil:
 		return nil, nil
@@ -113,7 +113,7 @@ func (o *nodeOptions) backup(ctx context.Context, s *cmdkit.Session, cfg node.Co
 
 	file, err := openBackup(ctx, s, *o.backupPath)
 	if err != nil {
-		return nil, textfile.Usagef("%v; a node that was restored already starts without --restore", err)
+		return nil, input.Usagef("%v; a node that was restored already starts without --restore", err)
 	}
 	return file, nil
 }
@@ -128,20 +128,20 @@ func (o *nodeOptions) checkNATS() error {
 	isExternal := o.external.URL != ""
 	switch {
 	case !isExternal && o.credsGiven:
-		return textfile.Usagef(needsExternal, "--nats-creds")
+		return input.Usagef(needsExternal, "--nats-creds")
 	case !isExternal && o.replicasGiven:
-		return textfile.Usagef(needsExternal, "--nats-replicas")
+		return input.Usagef(needsExternal, "--nats-replicas")
 	case isExternal && o.server.natsAddrGiven:
-		return textfile.Usagef(needsEmbedded, "--nats-addr")
+		return input.Usagef(needsEmbedded, "--nats-addr")
 	case isExternal && o.member.addrGiven:
-		return textfile.Usagef(needsEmbedded, "--cluster-addr")
+		return input.Usagef(needsEmbedded, "--cluster-addr")
 	}
 	return nil
 }
 
 // memberOptions place a node in a cluster.
 type memberOptions struct {
-	cfg       node.ClusterConfig
+	cfg       server.ClusterConfig
 	addrGiven bool
 }
 
@@ -200,10 +200,10 @@ func (o *initOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 	if cfg.Cluster.Expect == 0 {
-		return textfile.Usagef("init starts a new cluster: give --bootstrap-expect 3 or 5, see belfry cluster init --help")
+		return input.Usagef("init starts a new cluster: give --bootstrap-expect 3 or 5, see belfry cluster init --help")
 	}
 
-	cfg.Restore, err = node.InitCluster(ctx, cfg)
+	cfg.Restore, err = server.InitCluster(ctx, cfg)
 	if ctx.Err() != nil {
 		return nil // the next init continues
 	}

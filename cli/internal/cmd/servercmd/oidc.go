@@ -3,15 +3,15 @@
 package servercmd
 
 import (
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/envfile"
-	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
+	"github.com/belfryhq/belfry/node/server"
 )
 
 // oidcOptions describe the login with OpenID Connect.
 type oidcOptions struct {
-	provider   node.OIDCConfig // without Secret and Allowed
-	allowed    node.OIDCAllowed
+	provider   server.OIDCConfig // without Secret and Allowed
+	allowed    server.OIDCAllowed
 	secretFile envfile.File
 }
 
@@ -29,7 +29,7 @@ func (o *oidcOptions) flags() bind.Flags {
 }
 
 // config reads the secret. It returns nil if all flags are absent.
-func (o *oidcOptions) config() (*node.OIDCConfig, error) {
+func (o *oidcOptions) config() (*server.OIDCConfig, error) {
 	secret, err := o.secretFile.ReadSecret("the client's secret")
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (o *oidcOptions) config() (*node.OIDCConfig, error) {
 		cfg.Allowed = &o.allowed
 	}
 
-	if cfg == (node.OIDCConfig{}) {
+	if cfg == (server.OIDCConfig{}) {
 		return nil, nil
 	}
 	return &cfg, nil

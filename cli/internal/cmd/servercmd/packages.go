@@ -7,16 +7,16 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/envfile"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/exec/lock"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/exec/packages"
+	"github.com/belfryhq/belfry/exec/packages/lock"
+	"github.com/belfryhq/belfry/exec/packages/script"
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/exec/script"
 	"github.com/belfryhq/belfry/exec/wire"
-	"github.com/belfryhq/belfry/node/rehearsal"
+	"github.com/belfryhq/belfry/node/scheduler/rehearsal"
 )
 
 // packageOptions say where an executor gets the packages of functions.
@@ -43,7 +43,7 @@ func (o *packageOptions) config() (packages.Config, error) {
 
 	cfg := packages.Config{Index: o.index, Password: password, Cache: o.cache}
 	if err := cfg.Validate(); err != nil {
-		return cfg, textfile.Usagef("%v", err)
+		return cfg, input.Usagef("%v", err)
 	}
 	return cfg, nil
 }

@@ -15,15 +15,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
-	"github.com/belfryhq/belfry/node/rehearsal"
+	"github.com/belfryhq/belfry/node/scheduler/rehearsal"
 )
 
 type rehearseOptions struct {
@@ -143,17 +143,17 @@ func functionsOf(script *rehearsal.Script) []*rehearsal.Function {
 }
 
 // readFunction reads a file, and what its project says of it. name defaults to that of the project, or of the file.
-func readFunction(files textfile.Reader, name, path string) (rehearsal.Function, error) {
-	code, err := files.Read(path, textfile.ValueFileMax, fmt.Sprintf("Belfry takes at most %v", api.CodeBytesMax))
+func readFunction(files input.Reader, name, path string) (rehearsal.Function, error) {
+	code, err := files.Read(path, input.ValueFileMax, fmt.Sprintf("Belfry takes at most %v", api.CodeBytesMax))
 	if err != nil {
-		return rehearsal.Function{}, textfile.Usagef("%v", err)
+		return rehearsal.Function{}, input.Usagef("%v", err)
 	}
 
 	var f project.Function
 	if path != "-" {
-		f, _, err = project.ReadFunction(path, textfile.Decode)
+		f, _, err = project.ReadFunction(path, input.Decode)
 		if err != nil {
-			return rehearsal.Function{}, textfile.Usagef("%v", err)
+			return rehearsal.Function{}, input.Usagef("%v", err)
 		}
 	}
 
@@ -167,11 +167,11 @@ func readFunction(files textfile.Reader, name, path string) (rehearsal.Function,
 	return rehearsal.Function{Name: name, Code: string(code), Files: f.Files, Lock: f.Lock, Prefer: f.VersionsOfUV(), Settings: f.Fields}, nil
 }
 
-func readCalled(files textfile.Reader, texts []string) (called []rehearsal.Function, _ error) {
+func readCalled(files input.Reader, texts []string) (called []rehearsal.Function, _ error) {
 	for _, text := range texts {
 		name, path, _ := strings.Cut(text, "=")
 		if name == "" || path == "" {
-			return nil, textfile.Usagef("--function %s is not NAME=FILE: write it like mail=mail.py", text)
+			return nil, input.Usagef("--function %s is not NAME=FILE: write it like mail=mail.py", text)
 		}
 
 		f, err := readFunction(files, name, path)
@@ -187,10 +187,10 @@ func readResults(v bind.Value) (called []rehearsal.Function, _ error) {
 	for _, text := range v.Texts {
 		name, value, _ := strings.Cut(text, "=")
 		if name == "" || value == "" {
-			return nil, textfile.Usagef(`--result %s is not NAME=JSON: write it like 'mail={"sent": true}'`, text)
+			return nil, input.Usagef(`--result %s is not NAME=JSON: write it like 'mail={"sent": true}'`, text)
 		}
 
-		result, err := textfile.ParseJSON("--result "+name, []byte(value), `write it like 'mail={"sent": true}', in single quotes`)
+		result, err := input.ParseJSON("--result "+name, []byte(value), `write it like 'mail={"sent": true}', in single quotes`)
 		if err != nil {
 			return nil, err
 		}
@@ -206,16 +206,16 @@ func readSignals(v bind.Value) (signals []rehearsal.Signal, _ error) {
 	for _, text := range v.Texts {
 		part := signalFlag.FindStringSubmatch(text)
 		if part == nil {
-			return nil, textfile.Usagef(`--signal %s is not NAME@DURATION: write it like replied@1d, or 'approved@2h={"note": "fine"}'`, text)
+			return nil, input.Usagef(`--signal %s is not NAME@DURATION: write it like replied@1d, or 'approved@2h={"note": "fine"}'`, text)
 		}
 		after, err := eventlog.ParseDuration(part[2])
 		if err != nil {
-			return nil, textfile.Usagef("--signal %s: %v", part[1], err)
+			return nil, input.Usagef("--signal %s: %v", part[1], err)
 		}
 
 		signal := rehearsal.Signal{Name: part[1], After: after}
 		if part[3] != "" {
-			signal.Data, err = textfile.ParseJSON("--signal "+part[1], []byte(part[3]), `write it like 'approved@2h={"note": "fine"}', in single quotes`)
+			signal.Data, err = input.ParseJSON("--signal "+part[1], []byte(part[3]), `write it like 'approved@2h={"note": "fine"}', in single quotes`)
 			if err != nil {
 				return nil, err
 			}
@@ -228,14 +228,14 @@ func readSignals(v bind.Value) (signals []rehearsal.Signal, _ error) {
 func readStart(v bind.Value) (time.Time, error) {
 	at, err := command.ParseTime(v.Name, v.Text)
 	if err != nil {
-		return time.Time{}, textfile.Usagef("--%s: %s", v.Name, api.AsError(err).Message)
+		return time.Time{}, input.Usagef("--%s: %s", v.Name, api.AsError(err).Message)
 	}
 	return at.Std(), nil
 }
 
 func readWaitsMax(v bind.Value) (int, error) {
 	if v.Int < 1 {
-		return 0, textfile.Usagef("--%s %d is too small: give 1 or more", v.Name, v.Int)
+		return 0, input.Usagef("--%s %d is too small: give 1 or more", v.Name, v.Int)
 	}
 	return v.Int, nil
 }

@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/show/describe"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/eventlog"
-	"github.com/belfryhq/belfry/node/rehearsal"
+	"github.com/belfryhq/belfry/node/scheduler/rehearsal"
 )
 
 // printReport prints the timeline of a rehearsal, and its warnings.

@@ -6,11 +6,11 @@ import (
 	"context"
 	"errors"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/backup"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/node/server"
+	"github.com/belfryhq/belfry/node/storage/backup"
 )
 
 type restoreOptions struct {
@@ -40,12 +40,12 @@ func (o *restoreOptions) run(ctx context.Context, s *cmdkit.Session) error {
 		return err
 	}
 
-	cfg := node.Config{DataDir: o.dataDir, Prefix: file.Manifest.Prefix, Restore: file, Version: s.Version, Logger: log}
+	cfg := server.Config{DataDir: o.dataDir, Prefix: file.Manifest.Prefix, Restore: file, Version: s.Version, Logger: log}
 	if s.Conn.Options.PrefixGiven {
 		cfg.Prefix = s.Conn.Options.Prefix
 	}
 
-	err = node.Restore(ctx, cfg)
+	err = server.Restore(ctx, cfg)
 	closeLog() // the notes follow the log
 	if err != nil {
 		return lasting(err)
@@ -61,7 +61,7 @@ func (o *restoreOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 // openBackup opens and checks a backup. No further start would accept one that is refused.
 func openBackup(ctx context.Context, s *cmdkit.Session, path string) (*backup.File, error) {
-	file, err := textfile.UntilInterrupted(ctx.Done(), func() (*backup.File, error) {
+	file, err := input.UntilInterrupted(ctx.Done(), func() (*backup.File, error) {
 		if path == "-" {
 			return backup.Read(s.Term.In, "standard input")
 		}
@@ -74,5 +74,5 @@ func openBackup(ctx context.Context, s *cmdkit.Session, path string) (*backup.Fi
 	case ctx.Err() != nil:
 		return nil, errors.New("interrupted: nothing was restored")
 	}
-	return nil, textfile.Usagef("%v", err)
+	return nil, input.Usagef("%v", err)
 }

@@ -7,10 +7,10 @@ import (
 	"os"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/application"
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/envfile"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/project/application"
 	"github.com/belfryhq/belfry/exec/python"
 )
 
@@ -78,7 +78,7 @@ func slotsFlag(field *int) bind.Flag {
 
 func readIdleWorkers(v bind.Value) (*int, error) {
 	if v.Int < 0 {
-		return nil, textfile.Usagef("--%s %d is negative: use 0 or more", v.Name, v.Int)
+		return nil, input.Usagef("--%s %d is negative: use 0 or more", v.Name, v.Int)
 	}
 	return &v.Int, nil
 }

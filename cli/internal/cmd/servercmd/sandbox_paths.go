@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 )
 
 // sandboxPaths are the paths that functions can use besides their own directories.
@@ -30,12 +30,12 @@ func (p *sandboxPaths) flags() bind.Flags {
 func (p *sandboxPaths) resolve(secrets ...string) (read, write []string, err error) {
 	read, err = resolvePaths(p.read, secrets)
 	if err != nil {
-		return nil, nil, textfile.Usagef("--read %v", err)
+		return nil, nil, input.Usagef("--read %v", err)
 	}
 
 	write, err = resolvePaths(p.write, secrets)
 	if err != nil {
-		return nil, nil, textfile.Usagef("--write %v", err)
+		return nil, nil, input.Usagef("--write %v", err)
 	}
 	return read, write, nil
 }

@@ -14,16 +14,16 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
-	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/node/server"
 )
 
 // StopTimeout bounds a clean stop, besides the grace for runs. The next start completes the rest from the log.
 const StopTimeout = 30 * time.Second
 
-// program is a *node.Node or a *process.Process.
+// program is a *server.Node or a *standalone.Process.
 type program interface {
 	Start(context.Context) error
 	Ready() string
@@ -37,14 +37,14 @@ type program interface {
 const readyMax = time.Second
 
 // runNode runs a node until ctx ends.
-func runNode(ctx context.Context, out io.Writer, cfg node.Config, hangups <-chan os.Signal, systemd *notifier) error {
+func runNode(ctx context.Context, out io.Writer, cfg server.Config, hangups <-chan os.Signal, systemd *notifier) error {
 	cfg.WaitsForCluster = systemd.waitsForCluster
 	cfg.StartProgress = systemd.status
 	limitHeap()
 
-	n, err := node.New(cfg)
+	n, err := server.New(cfg)
 	if err != nil {
-		return textfile.Usagef("%v", err)
+		return input.Usagef("%v", err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -85,9 +85,9 @@ func serve(ctx context.Context, out io.Writer, log *slog.Logger, n program, time
 // service managers not to start Belfry again.
 func lasting(err error) error {
 	_, setting := errors.AsType[*python.SettingError](err)
-	_, directory := errors.AsType[*node.LastingError](err)
+	_, directory := errors.AsType[*server.LastingError](err)
 	if setting || directory || slices.ContainsFunc([]error{fs.ErrPermission, syscall.EROFS, syscall.ENOTDIR, eventlog.ErrNewer}, func(lasts error) bool { return errors.Is(err, lasts) }) {
-		return textfile.Usagef("%v", err)
+		return input.Usagef("%v", err)
 	}
 	return err
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"io"
 
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 )
 
 // Up is belfry up.
@@ -40,17 +40,17 @@ func Rehearse() cmdkit.Command {
 	cmd := unsupported("rehearse")
 	cmd.Argument = "[FILE]"
 	cmd.Run = func(context.Context, *cmdkit.Session) error {
-		return textfile.Usagef("functions do not run on Windows: rehearse them on Linux or macOS, such as in WSL")
+		return input.Usagef("functions do not run on Windows: rehearse them on Linux or macOS, such as in WSL")
 	}
 	return cmd
 }
 
 // ServeJudge fails, since no node runs on Windows.
-func ServeJudge(context.Context, io.Reader, io.Writer) error { return textfile.ErrWindows }
+func ServeJudge(context.Context, io.Reader, io.Writer) error { return input.ErrWindows }
 
 func unsupported(name string) cmdkit.Command {
 	return cmdkit.Command{
 		Name: name, Usage: "not on Windows: Belfry runs on Linux and macOS", Example: "belfry --nats nats://127.0.0.1:4222 cluster status",
-		Run: func(context.Context, *cmdkit.Session) error { return textfile.ErrWindows },
+		Run: func(context.Context, *cmdkit.Session) error { return input.ErrWindows },
 	}
 }

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/node"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/connection"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/node/server"
 )
 
 type upOptions struct {
@@ -55,7 +55,7 @@ func (o *upOptions) run(ctx context.Context, s *cmdkit.Session) error {
 
 // serverOptions are what up, node and cluster init share.
 type serverOptions struct {
-	cfg           node.Config // the fields that are just a flag
+	cfg           server.Config // the fields that are just a flag
 	natsAddrGiven bool
 	graceGiven    bool
 	given         []bind.Given
@@ -104,7 +104,7 @@ func (o *serverOptions) flags() bind.Flags {
 
 // config reads the files that the options name, and checks the result. member is nil for belfry up.
 // natsCreds is a further file that functions must not reach.
-func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node.ClusterConfig, natsCreds string) (node.Config, error) {
+func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *server.ClusterConfig, natsCreds string) (server.Config, error) {
 	cfg := o.cfg
 	if err := o.backups.check(cfg); err != nil {
 		return cfg, err
@@ -148,7 +148,7 @@ func (o *serverOptions) config(s *cmdkit.Session, log *slog.Logger, member *node
 	cfg.ReadVariables = rereadVariables(o.runtime.variables, log)
 
 	if err := cfg.WithDefaults().Validate(); err != nil {
-		return cfg, textfile.Usagef("%v: see %s --help", err, s.Command)
+		return cfg, input.Usagef("%v: see %s --help", err, s.Command)
 	}
 	return cfg, nil
 }

@@ -13,11 +13,11 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
-	"github.com/belfryhq/belfry/node"
-	"github.com/belfryhq/belfry/node/datadir"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/node/server"
+	"github.com/belfryhq/belfry/node/storage/datadir"
 )
 
 type upgradeOptions struct {
@@ -65,7 +65,7 @@ func (o *upgradeOptions) prepare(ctx context.Context, s *cmdkit.Session) error {
 	}
 	limitHeap()
 
-	seq, err := node.PrepareUpgrade(ctx, node.Config{DataDir: o.dataDir, Logger: log})
+	seq, err := server.PrepareUpgrade(ctx, server.Config{DataDir: o.dataDir, Logger: log})
 	closeLog() // the notes follow the log
 
 	switch {
@@ -87,7 +87,7 @@ func (o *upgradeOptions) discard(_ context.Context, s *cmdkit.Session) error {
 	if err := becomeOwner(o.dataDir); err != nil {
 		return err
 	}
-	if err := node.DiscardUpgrade(o.dataDir); err != nil {
+	if err := server.DiscardUpgrade(o.dataDir); err != nil {
 		return lasting(err)
 	}
 
@@ -101,7 +101,7 @@ func becomeOwner(dataDir string) error {
 	identity := filepath.Join(dataDir, datadir.IdentityFile)
 	info, err := os.Lstat(identity)
 	if errors.Is(err, fs.ErrPermission) { // a node's advice, to change the owner, would break the one that runs there
-		return textfile.Usagef("you may not read %s: run the command as the node's user, or as root", dataDir)
+		return input.Usagef("you may not read %s: run the command as the node's user, or as root", dataDir)
 	}
 	if err != nil {
 		return nil //nolint:nilerr // the next step explains it
@@ -114,7 +114,7 @@ func becomeOwner(dataDir string) error {
 	case owner.Uid == 0 && syscall.Access(identity, readWrite) == nil: // through its group, as with Kubernetes' fsGroup
 		return nil
 	case self != 0:
-		return textfile.Usagef("%s belongs to user %d: run the command as that user, or as root", dataDir, owner.Uid)
+		return input.Usagef("%s belongs to user %d: run the command as that user, or as root", dataDir, owner.Uid)
 	}
 
 	err = syscall.Setgroups(groupsOf(owner.Uid))
@@ -129,7 +129,7 @@ func becomeOwner(dataDir string) error {
 	}
 
 	if _, err := os.Lstat(identity); errors.Is(err, fs.ErrPermission) {
-		return textfile.Usagef("user %d, who owns %s, may not reach it from here: give --data the path that the node uses", owner.Uid, dataDir)
+		return input.Usagef("user %d, who owns %s, may not reach it from here: give --data the path that the node uses", owner.Uid, dataDir)
 	}
 	return nil
 }

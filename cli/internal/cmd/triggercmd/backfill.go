@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/describe"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/runwait"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/kit/runwait"
+	"github.com/belfryhq/belfry/cli/internal/show/describe"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -55,11 +55,11 @@ func (o *backfillOptions) run(ctx context.Context, s *cmdkit.Session) (err error
 	ranged := in.From != "" || in.To != "" || in.Missing || in.IgnoreOtherRuns || in.Restart || in.Repeat
 	switch {
 	case in.Cancel && (ranged || in.DryRun || o.wait):
-		return textfile.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
+		return input.Usagef("--cancel takes no other flag: see belfry trigger backfill --help")
 	case in.DryRun && o.wait:
-		return textfile.Usagef("--dry-run starts nothing to wait for: leave out --wait")
+		return input.Usagef("--dry-run starts nothing to wait for: leave out --wait")
 	case !in.Cancel && in.From == "" && (ranged || !o.wait):
-		return textfile.Usagef("backfill needs --from: see belfry trigger backfill --help")
+		return input.Usagef("backfill needs --from: see belfry trigger backfill --help")
 	}
 
 	in.ID, err = s.Conn.Target(ctx, "trigger", s.Arg())

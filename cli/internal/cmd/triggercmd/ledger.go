@@ -6,9 +6,9 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -39,7 +39,7 @@ func ledgerOfTrigger() cmdkit.Command {
 
 func (o *ledgerOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if o.csv && s.JSON {
-		return textfile.Usagef("--csv and -o json are both given: keep one")
+		return input.Usagef("--csv and -o json are both given: keep one")
 	}
 
 	id, err := s.Conn.ID(ctx, "trigger", s.Arg())

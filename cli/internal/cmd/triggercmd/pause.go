@@ -8,11 +8,11 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -55,7 +55,7 @@ func (o *pauseOptions) command(usage, usageOfAll string) cmdkit.Command {
 	cmd.Run = func(ctx context.Context, s *cmdkit.Session) error {
 		switch {
 		case o.all == (s.Arg() != ""):
-			return textfile.Usagef("%s takes the name or id of a schedule, or --all: see %s --help", o.verb, s.Command)
+			return input.Usagef("%s takes the name or id of a schedule, or --all: see %s --help", o.verb, s.Command)
 		case o.all:
 			return o.changeAll(ctx, s)
 		}

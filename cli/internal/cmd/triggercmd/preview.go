@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/terminal"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )
@@ -102,7 +102,7 @@ func (o *previewOptions) run(ctx context.Context, s *cmdkit.Session) (err error)
 	in := o.request
 	switch {
 	case o.cronGiven == (s.Arg() != ""):
-		return textfile.Usagef("preview takes the name or id of a schedule, or --cron: see belfry trigger preview --help")
+		return input.Usagef("preview takes the name or id of a schedule, or --cron: see belfry trigger preview --help")
 	case isExpression(s.Arg()):
 		in.CronSchedule = s.Arg()
 	case s.Arg() != "":

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -40,11 +40,11 @@ func (o *settleOptions) run(ctx context.Context, s *cmdkit.Session) (err error) 
 	in := o.request
 	switch {
 	case in.Time == "":
-		return textfile.Usagef("settle needs --time: see belfry trigger settle --help")
+		return input.Usagef("settle needs --time: see belfry trigger settle --help")
 	case in.Run == "" && o.waive == "" && !in.Undo:
-		return textfile.Usagef("settle needs --run, --waive or --undo: see belfry trigger settle --help")
+		return input.Usagef("settle needs --run, --waive or --undo: see belfry trigger settle --help")
 	case o.waive != "" && (in.Run != "" || in.Reason != "" || in.Undo):
-		return textfile.Usagef("--waive takes the place of --run, --reason and --undo: leave those out")
+		return input.Usagef("--waive takes the place of --run, --reason and --undo: leave those out")
 	}
 
 	in.Reason = cmp.Or(o.waive, in.Reason)

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -32,7 +32,7 @@ func linkIdentity() cmdkit.Command {
 			case len(args) == 2 && in.Issuer == "" && in.Subject == "":
 				in.Identity = args[1]
 			case len(args) != 1 || in.Issuer == "" || in.Subject == "":
-				return textfile.Usagef("link takes USER and IDENTITY, or USER with --issuer and --subject: see belfry user identity link --help")
+				return input.Usagef("link takes USER and IDENTITY, or USER with --issuer and --subject: see belfry user identity link --help")
 			}
 			in.ID = s.Args[0]
 
@@ -68,7 +68,7 @@ func unlinkIdentity() cmdkit.Command {
 		Example: "belfry user identity unlink ann k3j4h5g6f7d2s7a2",
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			if len(s.Args) != 2 || slices.Contains(s.Args, "") {
-				return textfile.Usagef("unlink takes two arguments, USER and IDENTITY: see belfry user identity unlink --help")
+				return input.Usagef("unlink takes two arguments, USER and IDENTITY: see belfry user identity unlink --help")
 			}
 
 			in := api.IdentityUnlink{ID: s.Args[0], Identity: s.Args[1]}

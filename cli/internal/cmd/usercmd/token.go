@@ -7,11 +7,11 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/connection"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/connection"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 )
 
@@ -62,7 +62,7 @@ func createToken() cmdkit.Command {
 func parseOperations(v bind.Value) (*[]string, error) {
 	names := bind.Value{Text: strings.Join(v.Texts, ",")}.List()
 	if len(names) == 0 {
-		return nil, textfile.Usagef("--only is empty: name operations such as item.create, or leave it out for all rights of the user")
+		return nil, input.Usagef("--only is empty: name operations such as item.create, or leave it out for all rights of the user")
 	}
 	return &names, nil
 }
@@ -71,7 +71,7 @@ func parseOperations(v bind.Value) (*[]string, error) {
 func parseFunctions(v bind.Value) (*[]string, error) {
 	names := bind.Value{Text: strings.Join(v.Texts, ",")}.List()
 	if len(names) == 0 {
-		return nil, textfile.Usagef("--functions is empty: give names or patterns such as 'shop.*', or leave it out for all functions")
+		return nil, input.Usagef("--functions is empty: give names or patterns such as 'shop.*', or leave it out for all functions")
 	}
 	return &names, nil
 }
@@ -121,7 +121,7 @@ func deleteToken() cmdkit.Command {
 func revoke(ctx context.Context, s *cmdkit.Session, in api.TokenDelete) (err error) {
 	switch args := s.Args; {
 	case in.All && (len(args) != 1 || args[0] == ""):
-		return textfile.Usagef("--all takes only the USER: see belfry user token delete --help")
+		return input.Usagef("--all takes only the USER: see belfry user token delete --help")
 	case in.All:
 		in.ID = args[0]
 	case len(args) == 1:
@@ -130,7 +130,7 @@ func revoke(ctx context.Context, s *cmdkit.Session, in api.TokenDelete) (err err
 		in.ID = args[0]
 		in.Token = args[1]
 	default:
-		return textfile.Usagef("delete takes the ID of a token, after its USER if that is not you: see belfry user token delete --help")
+		return input.Usagef("delete takes the ID of a token, after its USER if that is not you: see belfry user token delete --help")
 	}
 
 	if in.Token == "-" {
@@ -172,7 +172,7 @@ func askForUser(ctx context.Context, s *cmdkit.Session, dataDir *string, verb st
 		return s.Conn.Ask(ctx, "user", verb, req)
 	}
 	if !api.ValidUserID(s.Arg()) {
-		return nil, textfile.Usagef("--data needs the id of a user, such as admin: see %s --help", s.Command)
+		return nil, input.Usagef("--data needs the id of a user, such as admin: see %s --help", s.Command)
 	}
 
 	local, err := connection.FindLocalNode(*dataDir)

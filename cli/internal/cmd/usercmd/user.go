@@ -8,11 +8,11 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/belfryhq/belfry/cli/internal/bind"
-	"github.com/belfryhq/belfry/cli/internal/cmdkit"
-	"github.com/belfryhq/belfry/cli/internal/crud"
-	"github.com/belfryhq/belfry/cli/internal/render"
-	"github.com/belfryhq/belfry/cli/internal/textfile"
+	"github.com/belfryhq/belfry/cli/internal/kit/bind"
+	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
+	"github.com/belfryhq/belfry/cli/internal/kit/crud"
+	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -51,7 +51,7 @@ func setRole() cmdkit.Command {
 		Run: func(ctx context.Context, s *cmdkit.Session) error {
 			args := s.Args
 			if len(args) != 2 || slices.Contains(args, "") {
-				return textfile.Usagef("set-role takes two arguments, USER and ROLE: see belfry user set-role --help")
+				return input.Usagef("set-role takes two arguments, USER and ROLE: see belfry user set-role --help")
 			}
 			return cmdkit.AskAndPrint(ctx, s, "user", "set_role", api.SetRole{ID: args[0], Role: eventlog.Role(args[1])}, func(set api.SetRole) error {
 				defer cmdkit.NoteWarnings(s, set.Note)
@@ -81,12 +81,12 @@ func addFields(fields map[string]any, pairs []string) error {
 	for _, pair := range pairs {
 		key, text, ok := strings.Cut(pair, "=")
 		if !ok || key == "" {
-			return textfile.Usagef("--field %s has no value: write KEY=JSON", pair)
+			return input.Usagef("--field %s has no value: write KEY=JSON", pair)
 		}
 
 		value := jsontext.Value(text)
 		if !value.IsValid() {
-			return textfile.Usagef("--field %s: %s is not JSON: write text in double quotes, as in --field '%s=\"%s\"'", key, text, key, text)
+			return input.Usagef("--field %s: %s is not JSON: write text in double quotes, as in --field '%s=\"%s\"'", key, text, key, text)
 		}
 		fields[key] = value
 	}

@@ -1,4 +1,4 @@
-"""Confidential arguments, as senders and workers see them. node/internal/confidential finds and encrypts them."""
+"""Confidential arguments, as senders and workers see them. node/record/confidential finds and encrypts them."""
 
 from __future__ import annotations
 

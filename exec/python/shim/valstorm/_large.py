@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
     Record = dict[str, Any]
 
-FIELD = "belfry_value"  # has the size and the beginning, for people; node/internal/celery knows this name
+FIELD = "belfry_value"  # has the size and the beginning, for people; node/command/celery knows this name
 FILE_NAME = "argument.json"  # the node has the same name
 ENVELOPE = "_celery"
 

@@ -12,7 +12,7 @@ from valstorm._run import run
 Event = dict[str, Any]
 Filter = Callable[[Event, Event], Optional[Event]]
 
-_LENGTH_MIN = 4  # as in exec/secretmask
+_LENGTH_MIN = 4  # as in exec/python/secretmask
 
 # The members of an event that have texts of the code. In others, such as ids, a short secret occurs by chance.
 _TEXTS = (

@@ -1,6 +1,6 @@
 // Finds an API key that somebody has pasted into code, data or another field. The audit log would keep it.
 
-/** Whole keys of well-known vendors. node/internal/keyshape has the same list. A key may follow an escape of JSON. */
+/** Whole keys of well-known vendors. node/record/keyshape has the same list. A key may follow an escape of JSON. */
 const vendorKeys = /(?:\b|\\[nt])((?:[sr]k_(?:live|test)|whsec|gh[pousr]|github_pat|shp(?:at|ss))_[A-Za-z0-9+/]{16,}|(?:xox[abp]|glpat|sk-(?:proj|ant))-[\w-]{20,}|AIza[\w-]{35}|hooks\.slack\.com\/services\/\w+\/\w+\/\w{20,})/g
 
 /** The node refuses a key in these fields. */

@@ -3,7 +3,7 @@ import type { Data } from "./api"
 import { isObject } from "./data"
 import type { Parameter } from "./records"
 
-/** As in node/internal/signature. */
+/** As in node/record/signature. */
 export const envelopeField = "_celery"
 
 export function envelopeOf(data?: Data): Data | undefined {

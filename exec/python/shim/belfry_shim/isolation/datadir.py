@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from belfry_shim.isolation import paths
 
-# What any release writes into a data directory: see node/datadir. Temporary files, and those moved aside, add a
+# What any release writes into a data directory: see node/storage/datadir. Temporary files, and those moved aside, add a
 # suffix after a dot. New names begin with "belfry", so that executors of earlier releases protect them, too.
 _OWN = (
     ".gitignore", "before-cluster", "certificate.pem", "cluster-init", "cluster.key", "executors.key",

@@ -1,4 +1,4 @@
-"""A JSON Schema of the data of a typed task, with which node/itemfile converts the cells of a sheet.
+"""A JSON Schema of the data of a typed task, with which node/web/sheet converts the cells of a sheet.
 
 It may allow more than the codecs do, but never less. So it leaves out the rules and validators of pydantic.
 """

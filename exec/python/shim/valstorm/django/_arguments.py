@@ -10,7 +10,7 @@ from typing import Any
 from valstorm._parameters import read_signature
 from valstorm.client._request import Record
 
-POSITIONAL = "_django_args"  # as in node/internal/signature
+POSITIONAL = "_django_args"  # as in node/record/signature
 
 _PREFIX = "_django_"
 _KEYS = {"current_user": _PREFIX + "current_user"}  # Belfry refuses this name in data

@@ -1,4 +1,4 @@
-// Has the node read a sheet, with the same code as the command line. node/itemfile defines the types.
+// Has the node read a sheet, with the same code as the command line. node/web/sheet defines the types.
 import { useEffect, useState } from "preact/hooks"
 import { ApiError, type Data, failure, parseJSON } from "../api"
 import { post } from "../post"

@@ -8,7 +8,7 @@ import { exportInterrupted, post } from "../post"
 import { fileName, saveFile } from "../save-file"
 import { useShowMore } from "../show-more"
 
-const columnsMax = 200 // as in node/internal/ledgercsv
+const columnsMax = 200 // as in node/api/csvexport
 const rowsShown = 20
 
 /** The keys of a list of records; none for any other result. */

@@ -1,2 +1,0 @@
-// Package hook reads the webhooks of vendors: it checks their signatures, and turns them into messages.
-package hook

@@ -1,4 +1,0 @@
-// Package ledgercsv writes ledgers and results as CSV that is safe for spreadsheets.
-//
-// node/manual/reference/api-trigger.md describes the file of a ledger.
-package ledgercsv

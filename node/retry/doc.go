@@ -1,2 +1,0 @@
-// Package retry has what nodes and clients share about time: retries, the timers that notice failures, and estimates of progress.
-package retry

@@ -1,0 +1,156 @@
+package sheet
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command/datetext"
+)
+
+var (
+	yearLast = regexp.MustCompile(`^(\d{1,2})[./-] ?(\d{1,2})[./-] ?(\d{4}|\d{2})(?:,?\p{Zs}+(.*))?$`)
+	// namedMonth matches Excel's 5-Jan-99.
+	namedMonth = regexp.MustCompile(`^(\d{1,2}[- ][A-Za-z]{3,9}[- ])(\d\d)(\p{Zs}.*)?$`)
+
+	// localClock matches 9.30, 9h30, 9h, 9:30 Uhr and 9 Uhr.
+	localClock   = regexp.MustCompile(`(?i)^(0?[1-9]|1\d|2[0-3]|00|0\b)(?:[.:h](\d\d)\p{Zs}?(?:h|hrs|uhr)?|\p{Zs}?(?:h|uhr))$`)
+	dottedHours  = regexp.MustCompile(`(?i)^(\d{1,2})\.(\d\d\p{Zs}?[ap]\.?m\.?)$`)
+	compactClock = regexp.MustCompile(`^([01]\d|2[0-3])([0-5]\d)$`)
+	// timeRange matches the end of 9:00-10:00, which would pass for an offset from UTC.
+	timeRange = regexp.MustCompile(`(?:^|\p{Zs})(\d{1,2}):\d\d ?[-–] ?(\d{1,2})(:\d\d)?$`)
+	midnight  = regexp.MustCompile(`^(0?0:00(:00(\.0+)?)?)?$`)
+)
+
+// cellDate is the date at the beginning of a cell.
+type cellDate struct {
+	date      string // such as 2099-01-05
+	rest      string // the time of day, if there is one
+	shortYear bool
+}
+
+var errNoDate = errors.New("is not a date: write it like 2099-01-05")
+
+// readDate calls order only for a date with the year last. A year of two digits is from 2000 to 2099.
+func readDate(text string, order func() string) (cellDate, error) {
+	var d cellDate
+
+	if part := namedMonth.FindStringSubmatch(text); part != nil {
+		d.shortYear = true
+		text = part[1] + "20" + part[2] + part[3]
+	}
+
+	part := yearLast.FindStringSubmatch(text)
+	if part != nil {
+		chosen := order()
+		if chosen == "" {
+			return d, api.Errorf(api.InvalidTime, "date_order", "has an unclear date: choose the order of day and month")
+		}
+
+		year := part[3]
+		if len(year) == 2 {
+			d.shortYear = true
+			year = "20" + year
+		}
+
+		day := part[1+strings.Index(chosen, "d")]
+		month := part[1+strings.Index(chosen, "m")]
+		text = strings.TrimSpace(fmt.Sprintf("%s-%02s-%02s %s", year, month, day, part[4]))
+	}
+
+	text = datetext.Plain(text)
+	d.date = text[:min(len(text), len(time.DateOnly))]
+	d.rest = plainClock(strings.TrimLeft(text[len(d.date):], "T "))
+
+	_, err := time.Parse(time.DateOnly, d.date)
+	switch {
+	case err != nil && part != nil:
+		return d, api.Errorf(api.InvalidTime, "date_order", "is not a time with the date as %s: correct it, or choose another order of day and month", order())
+	case err != nil, len(text) > len(d.date) && !strings.ContainsAny(text[len(d.date):][:1], "T "):
+		return d, errNoDate
+	}
+	return d, nil
+}
+
+// hasDate reports whether a text begins with a date, in any order.
+func hasDate(text string) bool {
+	_, err := readDate(text, func() string { return "" })
+	return !errors.Is(err, errNoDate)
+}
+
+// orderShownBy returns the order of a date that has only one reading; else "". 25/12/30 may begin with its year.
+func orderShownBy(text string) string {
+	part := yearLast.FindStringSubmatch(text)
+	if part == nil {
+		return ""
+	}
+
+	first, _ := strconv.Atoi(part[1])  // digits
+	second, _ := strconv.Atoi(part[2]) // digits
+
+	switch {
+	case first > 12 && first <= 31 && second <= 12 && len(part[3]) == 4:
+		return dayFirst
+	case second > 12 && second <= 31 && first <= 12:
+		return monthFirst
+	}
+	return ""
+}
+
+// westernmostOffset is in hours behind UTC.
+const westernmostOffset = 12
+
+var errRange = errors.New("ends with a range of times: remove its end, or write seconds before an offset from UTC")
+
+// endOfRange returns the last hour of a range at the end of a text; else 0.
+func endOfRange(text string) int {
+	part := timeRange.FindStringSubmatch(text)
+	if part == nil {
+		return 0
+	}
+
+	start, _ := strconv.Atoi(part[1]) // digits
+	end, _ := strconv.Atoi(part[2])   // digits
+
+	if end < start && end != 1 { // 12:30-1:30 is a range too, and hardly anybody lives one hour behind UTC
+		return 0
+	}
+	return end
+}
+
+// plainClock writes a time of day like 21:30. It leaves any other text as it is.
+func plainClock(text string) string {
+	text = strings.Join(strings.Fields(text), " ")
+	if part := localClock.FindStringSubmatch(text); part != nil && !strings.HasPrefix(text, "0.") { // 0.25 is a part of a day
+		return fmt.Sprintf("%s:%02s", part[1], part[2])
+	}
+
+	text = compactClock.ReplaceAllString(text, "$1:$2")
+	return datetext.PlainHours(dottedHours.ReplaceAllString(text, "$1:$2"))
+}
+
+// isoClock writes a plainClock as each Python reads it.
+func isoClock(text string) (string, bool) {
+	for _, zone := range []string{"", "Z07:00", "Z0700", "Z07", " Z07:00", " Z0700"} {
+		for _, clock := range []string{"15:04", "15:04:05"} {
+			t, err := time.Parse(clock+zone, text)
+			if err != nil {
+				continue
+			}
+
+			layout := time.TimeOnly
+			if t.Nanosecond() != 0 {
+				layout += ".000000"
+			}
+			if zone != "" {
+				layout += "-07:00"
+			}
+			return t.Format(layout), true
+		}
+	}
+	return "", false
+}

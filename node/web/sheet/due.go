@@ -1,0 +1,254 @@
+package sheet
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command"
+)
+
+// joinDue makes one cell of a due time, or of a date and a time of day in either order.
+func joinDue(cells []cell) (cell, error) {
+	if len(cells) == 1 {
+		return cells[0], nil
+	}
+
+	date := cells[0]
+	clock := cells[1]
+	if !hasDate(date.text) && hasDate(clock.text) {
+		date = cells[1]
+		clock = cells[0]
+	}
+
+	refuse := func(format string, args ...any) (cell, error) {
+		return date, api.Errorf(api.InvalidTime, dueField, format, args...)
+	}
+
+	day := strings.TrimSpace(midnightAtEnd.ReplaceAllString(date.text, "")) // as databases write a date
+	_, isClock := isoClock(plainClock(clock.text))
+
+	switch {
+	case !hasDate(date.text):
+		return refuse("neither %.60q nor %.60q is a date: write it like 2099-01-05", date.text, clock.text)
+	case clock.text == "":
+		return cell{text: day}, nil
+	case hasDate(clock.text):
+		return refuse("both %.60q and %.60q have a date: choose one column with the date, and one with the time of day", date.text, clock.text)
+	case strings.Contains(day, ":"):
+		return refuse("%.60q has a time of day, and so has %.60q: leave one column out", date.text, clock.text)
+	case timeRange.MatchString(clock.text):
+		return refuse("%.60q is a range of times: put its start in a column of its own", clock.text)
+	case !isClock || clock.isNumber:
+		return refuse("%.60q is not a time of day: write it like 09:30", clock.text)
+	}
+	return cell{text: day + " " + plainClock(clock.text)}, nil
+}
+
+var midnightAtEnd = regexp.MustCompile(`(?i)[T\p{Zs}](0?0:00(:00(\.0+)?)?|12:00(:00)?\p{Zs}?AM)$`)
+
+// setDueTimesAndIDs gives the items their form in the API. It replaces local times by those in UTC, so that an item has the
+// same id in any zone. Belfry says what is wrong with a row that stays as it is.
+func (r *importer) setDueTimesAndIDs() {
+	rows := r.file.Rows
+	zones := make([]string, len(rows))
+	noted := map[string]bool{}
+
+	for n := range rows {
+		row := &rows[n]
+		fields := membersOf(row.Item)
+		if fields == nil {
+			continue
+		}
+
+		renamed := plain(fields)
+		zoneName := cmp.Or(textOf(fields["time_zone"]), r.in.Zone)
+
+		completed, err := r.complete(fields)
+		row.refuse(err)
+
+		change, inUTC := r.toUTC(fields)
+		if inUTC {
+			zones[n] = zoneName
+		}
+
+		if r.in.Offset != "" {
+			change = "" // it concerns the time before the offset
+			row.refuse(r.applyOffset(fields, zoneName))
+		}
+
+		if change != "" && !noted[change] {
+			noted[change] = true
+			r.file.Notes = append(r.file.Notes, r.place(*row)+": "+change)
+		}
+		if renamed || completed || inUTC || r.in.Offset != "" {
+			row.Item = encode(fields)
+		}
+	}
+
+	if r.in.TimeOfDay != "" && !r.usesTimeOfDay {
+		r.note("the chosen time of day is unused, since each due time has its own")
+	}
+
+	addIDs(rows, r.in.User, r.in.Salt)
+
+	for n, name := range zones { // the run may use it
+		rows[n].addField("time_zone", name)
+	}
+
+	if again := strings.TrimSpace(r.in.Values["again"]); again != "" {
+		r.addAgain(again)
+	}
+}
+
+func (r *importer) place(row Row) string {
+	return fmt.Sprintf("%s %d", cmp.Or(r.in.Unit, "line"), row.Line)
+}
+
+// addField leaves the id as it is. It ignores an empty text.
+func (r *Row) addField(name, text string) {
+	if text != "" {
+		r.Item = fmt.Appendf(nil, `%s,%s:%s}`, r.Item[:len(r.Item)-1], encode(name), encode(text))
+	}
+}
+
+func (r *importer) addAgain(again string) {
+	for n := range r.file.Rows {
+		row := &r.file.Rows[n]
+		if fields := membersOf(row.Item); fields["key"] != nil && fields["again"] == nil {
+			row.addField("again", again)
+			row.MayDiffer = true
+		}
+	}
+}
+
+// complete rewrites a due time that the API would refuse, and reports whether it has.
+func (r *importer) complete(fields map[string]jsontext.Value) (bool, error) {
+	written := textOf(fields[dueField])
+	if endOfRange(written) > westernmostOffset || !r.in.Exact && r.forms.isRange(dueField, written) {
+		return false, about(fmt.Sprintf("%.60q", written), errRange)
+	}
+
+	if r.isWorkbook && !r.forms.dueHasClock { // programs give dates the format of a time
+		written = midnightAtEnd.ReplaceAllString(written, "")
+	}
+
+	if written == "" || isTime(written) {
+		return false, nil
+	}
+
+	d, err := readDate(written, func() string { return r.forms.orderOf(dueField) })
+	switch {
+	case errors.Is(err, errNoDate) && storedNumber.MatchString(written):
+		return false, api.Errorf(api.InvalidTime, dueField, "%.60q is a number, not a time: give its column the format of a date", written)
+	case errors.Is(err, errNoDate):
+		return false, nil
+	case err != nil:
+		return false, about(fmt.Sprintf("%.60q", written), r.forms.explain(dueField, err))
+	}
+
+	r.usesTimeOfDay = r.usesTimeOfDay || d.rest == ""
+	clock := cmp.Or(d.rest, r.in.TimeOfDay)
+	if _, ownClock := splitOffset(r.in.Offset); clock == "" && ownClock != "" {
+		clock = "12:00" // the offset replaces it
+	}
+	if clock == "" {
+		return false, api.Errorf(api.InvalidTime, "time_of_day", "%.60q has no time of day: let a second column set the due time, or choose one time for all such rows", written)
+	}
+
+	fields[dueField] = encode(d.date + " " + clock)
+	return true, nil
+}
+
+// about puts a subject before an error that continues a sentence.
+func about(subject string, err error) *api.Error {
+	if question, ok := errors.AsType[*api.Error](err); ok {
+		return api.Errorf(question.Code, question.Field, "%s %s", subject, question.Message)
+	}
+	return api.Errorf(api.Invalid, "", "%s %v", subject, err)
+}
+
+func isTime(text string) bool {
+	_, err := command.ParseTime("", text)
+	return err == nil
+}
+
+// toUTC replaces the local time of an item, and reports whether it has. If the clocks change just then, change says when
+// the item runs.
+func (r *importer) toUTC(fields map[string]jsontext.Value) (change string, ok bool) {
+	var text, zoneName string
+	if json.Unmarshal(fields[dueField], &text) != nil || fields["time_zone"] != nil && json.Unmarshal(fields["time_zone"], &zoneName) != nil {
+		return "", false
+	}
+
+	zoneName = cmp.Or(zoneName, r.in.Zone)
+	if zoneName == "" {
+		r.file.ReadAsUTC = r.file.ReadAsUTC || command.IsLocal(text)
+		if fields["time_zone"] == nil {
+			return "", false
+		}
+	}
+
+	at, change, err := r.zones.LocalTime("", text, zoneName)
+	if err != nil {
+		return "", false
+	}
+
+	delete(fields, "time_zone")
+	fields[dueField] = encode(at)
+	return change, true
+}
+
+// offsetForm matches "a day before", "2h after" and "-1d", each with an optional "at 9:00".
+var offsetForm = regexp.MustCompile(`(?i)^(?:([-+])(.+?)|(.+? (?:before|after)))(?: at (.+))?$`)
+
+// splitOffset returns the arguments of [command.Zones.Shift]. shift is "" for another text.
+func splitOffset(offset string) (shift, clock string) {
+	part := offsetForm.FindStringSubmatch(strings.Join(strings.Fields(offset), " "))
+	switch {
+	case part == nil:
+		return "", ""
+	case part[1] == "-":
+		return part[2] + " before", part[4]
+	case part[1] == "+":
+		return part[2] + " after", part[4]
+	}
+	return part[3], part[4]
+}
+
+func checkOffset(offset string, zones command.Zones) error {
+	const anyTime eventlog.Time = 4e12 // in the year 2096
+
+	shift, clock := splitOffset(offset)
+	if shift == "" && offset != "" {
+		return api.Errorf(api.Invalid, "offset", "%.60q is not an offset: write it like 2h before, 30 days after, or 1 day before at 18:00", offset)
+	}
+
+	if _, err := zones.Shift(anyTime, shift, clock, ""); err != nil {
+		return api.Errorf(api.Invalid, "offset", "%s", api.AsError(err).Message)
+	}
+	return nil
+}
+
+func (r *importer) applyOffset(fields map[string]jsontext.Value, zone string) error {
+	if fields["after"] != nil {
+		return api.Errorf(api.Invalid, "after", "an offset moves a due time, and this row has a delay: give it a due time")
+	}
+
+	at, err := command.ParseTime(dueField, textOf(fields[dueField]))
+	if err != nil {
+		return nil // Belfry refuses it
+	}
+
+	shift, clock := splitOffset(r.in.Offset)
+	at, err = r.zones.Shift(at, shift, clock, zone)
+	fields[dueField] = encode(at)
+	return err
+}

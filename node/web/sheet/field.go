@@ -1,0 +1,134 @@
+package sheet
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// Columns of items: fields, of which data and retry hold JSON, and data.KEY for the argument KEY.
+const (
+	columns    = " name description run_date_time after key again time_zone function automation running_user priority status id data retry start_within "
+	dataColumn = "data."
+	dueField   = "run_date_time"
+)
+
+// fieldName returns the name that the API gives a field, from "Run Date Time" and the like.
+func fieldName(written string) string {
+	return strings.ReplaceAll(strings.ToLower(strings.TrimSpace(written)), " ", "_")
+}
+
+func isColumn(name string) bool {
+	return !strings.Contains(name, " ") && strings.Contains(columns, " "+name+" ")
+}
+
+// checkField checks a field that the user has named in a choice of the Import.
+func checkField(choice, field string) error {
+	if isColumn(field) || strings.HasPrefix(field, dataColumn) && field != dataColumn {
+		return nil
+	}
+	return api.Errorf(api.Invalid, choice, "there is no field %.60q: use a field of an item, or data.%.60[1]s for an argument", field)
+}
+
+// exactFields reads a header that names fields, which may be in upper case. Keys are case-sensitive, so DATA.TO is an error:
+// a program that writes all names in capitals may mean data.to.
+func exactFields(header sheetRow) ([]string, error) {
+	line := header.line
+	namesFields := slices.ContainsFunc(header.cells, func(c cell) bool { return isColumn(fieldName(c.text)) })
+
+	fields := make([]string, len(header.cells))
+	for n, head := range header.cells {
+		field := fieldName(head.text)
+		prefix, key, hasDot := strings.Cut(head.text, ".")
+
+		switch {
+		case hasDot && prefix == "DATA" && key == strings.ToUpper(key) && key != strings.ToLower(key):
+			return nil, errFile("line %d: there is no field %q: write data.%s or data.%s, as the function names the argument", line, head.text, strings.ToLower(key), key)
+		case hasDot && strings.EqualFold(prefix+".", dataColumn):
+			field = dataColumn + key
+		case field == "", isColumn(field):
+		case namesFields:
+			return nil, errFile("line %d: there is no field %q: remove the column, or name it data.%[2]s if it is an argument, or choose its field with --column", line, head.text)
+		default:
+			return nil, errFile("line %d: there is no field %q: the first line names the fields name, run_date_time, function and so on, and arguments as data.KEY, unless you add --function and --column", line, head.text)
+		}
+
+		if field != "" && slices.Contains(fields[:n], field) {
+			return nil, errFile("line %d: two columns are named %s: remove one", line, field)
+		}
+		fields[n] = field
+	}
+	return fields, nil
+}
+
+// itemOf makes an item of the cells that set its fields.
+func itemOf(cells map[string]cell) (jsontext.Value, error) {
+	item := map[string]any{}
+	data := map[string]any{}
+
+	for field, c := range cells {
+		key, isData := strings.CutPrefix(field, dataColumn)
+		switch {
+		case isData:
+			data[key] = c.text
+		case field == "retry" && strings.Trim(c.text, "0123456789") == "":
+			item[field] = map[string]any{"max_attempts": jsontext.Value(cmp.Or(strings.TrimLeft(c.text, "0"), "0"))}
+		case (field == "data" || field == "retry") && jsontext.Value(c.text).IsValid():
+			item[field] = jsontext.Value(c.text)
+		default:
+			item[field] = c.text // Belfry checks it
+		}
+	}
+
+	if len(data) > 0 {
+		if err := addJSON(data, cells["data"].text); err != nil {
+			return nil, err
+		}
+		item["data"] = data
+	}
+	return json.Marshal(item, json.Deterministic(true))
+}
+
+// addJSON adds the arguments in the cell of the column data.
+func addJSON(data map[string]any, text string) error {
+	var more map[string]jsontext.Value
+	if text != "" && json.Unmarshal([]byte(text), &more) != nil {
+		return api.Errorf(api.Invalid, "data", "data must be a JSON object, not %.200s", text)
+	}
+
+	for key, value := range more {
+		if _, twice := data[key]; twice {
+			return api.Errorf(api.Invalid, "data", "%q is in data and in a column of its own: remove one", key)
+		}
+		data[key] = value
+	}
+	return nil
+}
+
+// plain gives the fields of an item their names and forms in the API, and reports whether it has changed some. Other
+// programs write "Run Date Time", and 1.0 or "1" for the priority 1.
+func plain(fields map[string]jsontext.Value) (changed bool) {
+	for written, value := range fields {
+		if name := fieldName(written); name != written && isColumn(name) && fields[name] == nil {
+			fields[name], changed = value, true
+			delete(fields, written)
+		}
+	}
+	var priority string
+	if json.Unmarshal(fields["priority"], &priority) != nil { // some programs write all values as text
+		priority = string(fields["priority"])
+	}
+	if number, err := strconv.ParseFloat(priority, 64); err == nil && math.Abs(number) <= api.PriorityMax {
+		short := jsontext.Value(strconv.AppendFloat(nil, number, 'f', -1, 64))
+		changed = changed || string(short) != string(fields["priority"])
+		fields["priority"] = short
+	}
+	return changed
+}

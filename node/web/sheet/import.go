@@ -1,0 +1,198 @@
+package sheet
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/clock/zone"
+	"github.com/belfryhq/belfry/node/command"
+)
+
+// OverdueMax is how long ago an item may have been due, unless the user accepts more. An older time is probably a typing
+// error in the year or the month.
+const OverdueMax = 24 * time.Hour
+
+// Import is a sheet, and what the user has chosen for it. The web UI sends the fields that have a name in JSON.
+type Import struct {
+	// File is CSV in UTF-8 or in UTF-16 with a byte order mark, or an .xlsx workbook.
+	File       []byte `json:"file"`
+	Sheet      string `json:"sheet"`       // of a workbook; defaults to the first of File.Sheets
+	HeaderLine int    `json:"header_line"` // the line with the names of the columns; defaults to the first
+	NoHeader   bool   `json:"no_header"`   // the rows begin in HeaderLine
+	// Items replace File. They come from JSON, so only the choices for times apply.
+	Items []Row `json:"-"`
+
+	// Columns has the field that a column sets, by its index. Belfry proposes the others.
+	Columns map[int]string `json:"columns"`
+	// ColumnsByName is like Columns. Its keys are the names of columns, or their numbers from 1.
+	ColumnsByName map[string]string `json:"-"`
+	// Values are for rows without their own, by field. In them, {{ NAME }} stands for the cell of a column.
+	// That of again is plain text, and no part of the ids: users add it when they import an edited sheet.
+	Values map[string]string `json:"values"`
+	// Name, and Function or Automation, are plain text for rows without their own.
+	Name       string `json:"name"`
+	Function   string `json:"function"`
+	Automation string `json:"automation"`
+
+	Zone        string `json:"time_zone"`    // of times without an offset from UTC; defaults to UTC
+	DateOrder   string `json:"date_order"`   // dmy or mdy; defaults to what each column shows
+	DecimalMark string `json:"decimal_mark"` // point or comma; defaults to what each column shows
+	TimeOfDay   string `json:"time_of_day"`  // such as 09:00, for due dates without a time
+	Offset      string `json:"offset"`       // moves each due time, such as "1 day before at 18:00"
+	Overdue     bool   `json:"overdue"`      // Check accepts times that are more than OverdueMax ago
+
+	// Exact makes each column name a field, and refuses the whole file for a malformed row. A cell that does not fit the
+	// annotation of a stored function then stays text, and is listed in File.Misfits.
+	Exact bool `json:"-"`
+	// TextCells converts no cell.
+	TextCells bool `json:"-"`
+	// TypesOptional leaves the cells as text if the user may not read their function.
+	TypesOptional bool `json:"-"`
+	// Check also refuses the rows that Belfry would refuse, as far as that needs no state.
+	Check bool `json:"-"`
+
+	// The ids of the items depend on User and Salt.
+	User string `json:"-"`
+	Salt string `json:"-"`
+	Unit string `json:"-"` // notes put this word before a Row.Line; defaults to "line"
+}
+
+// File has the items of an import.
+type File struct {
+	Sheets  []string // those of a workbook that are visible and not empty
+	Columns []Column
+	Rows    []Row
+	Notes   []string
+	Misfits []Row // see Import.Exact; each has only a Line and the Refusal that it would have had
+	// Unset has the fields that all rows need, and that no column or value sets: the due time, and required arguments.
+	Unset     []string
+	Unknown   []string // the arguments for which a typed task has no parameter
+	ReadAsUTC bool     // a time has neither an offset nor a zone
+}
+
+// Row is an item of a file.
+type Row struct {
+	Line int
+	Item jsontext.Value
+	// Refusal is nil unless the row must be left out. Its Field may be that of the Import that would help.
+	Refusal *api.Error
+	// DerivedID is true if the id follows from the content.
+	DerivedID bool
+	// MayDiffer says that an earlier import may have stored the same id with other types or settings.
+	MayDiffer bool
+
+	cells []argument
+}
+
+// argument is a key of the data whose value is a cell, and so has no type of its own.
+type argument struct {
+	key string
+	cell
+}
+
+func (r *Row) refuse(err error) {
+	if r.Refusal == nil {
+		r.Refusal = api.AsError(err)
+	}
+}
+
+// Read makes the items, and stores nothing. It calls connect only if it needs the parameters of a function.
+// An error about the file or a choice is an [api.Error] with that field.
+func (in Import) Read(ctx context.Context, now time.Time, connect func() (*client.Client, error)) (*File, error) {
+	return in.read(ctx, now, fileLimits, func(t target) (definition, error) {
+		c, err := connect()
+		if err != nil {
+			return definition{}, err
+		}
+		return fetch(ctx, c, t)
+	})
+}
+
+// importer reads one file.
+type importer struct {
+	in      Import
+	limits  limits
+	zones   command.Zones
+	targets definitions
+	forms   *columnForms
+	file    File
+
+	isWorkbook    bool
+	usesTimeOfDay bool // a due date has no time of day
+}
+
+func (in Import) read(ctx context.Context, now time.Time, most limits, lookUp lookUp) (*File, error) {
+	in.Offset = strings.TrimSpace(in.Offset)
+
+	r := &importer{in: in, limits: most, zones: new(zone.Database).Load, forms: newColumnForms(in)}
+	r.targets = definitions{lookUp: r.forgiving(lookUp), most: most.targets, known: map[target]definition{}}
+
+	if err := r.checkChoices(); err != nil {
+		return nil, err
+	}
+
+	r.file.Rows = in.Items
+	if in.Items == nil {
+		if err := r.readSheet(ctx); err != nil {
+			return nil, err
+		}
+	}
+
+	r.setDueTimesAndIDs()
+
+	if err := r.applyTypes(); err != nil {
+		return nil, err
+	}
+
+	if in.Check {
+		if err := r.check(now); err != nil {
+			return nil, err
+		}
+	}
+
+	r.file.Notes = append(r.file.Notes, r.forms.notes()...)
+	return &r.file, nil
+}
+
+func (r *importer) checkChoices() error {
+	in := r.in
+	_, clockErr := time.Parse("15:04", in.TimeOfDay)
+	_, _, zoneErr := r.zones.LocalTime("", "2000-01-01 00:00", in.Zone)
+
+	switch {
+	case !slices.Contains([]string{"", dayFirst, monthFirst}, in.DateOrder):
+		return api.Errorf(api.Invalid, "date_order", "%.20q is not an order of dates: use dmy for day first, or mdy for month first", in.DateOrder)
+	case !slices.Contains([]string{"", point, comma}, in.DecimalMark):
+		return api.Errorf(api.Invalid, "decimal_mark", "%.20q is not a decimal mark: use point or comma", in.DecimalMark)
+	case clockErr != nil && in.TimeOfDay != "":
+		return api.Errorf(api.Invalid, "time_of_day", "%.20q is not a time of day: write it like 09:00", in.TimeOfDay)
+	case zoneErr != nil:
+		return zoneErr
+	}
+	return checkOffset(in.Offset, r.zones)
+}
+
+// forgiving applies Import.TypesOptional.
+func (r *importer) forgiving(lookUp lookUp) lookUp {
+	return func(t target) (definition, error) {
+		found, err := lookUp(t)
+		if r.in.TypesOptional && api.Is(err, api.Forbidden) {
+			r.note("the cells for %q stay strings: to convert them, use a token that allows %s.get", t.name, t.kind)
+			return definition{found: true}, nil
+		}
+		return found, err
+	}
+}
+
+func (r *importer) note(format string, args ...any) {
+	if note := fmt.Sprintf(format, args...); !slices.Contains(r.file.Notes, note) {
+		r.file.Notes = append(r.file.Notes, note)
+	}
+}

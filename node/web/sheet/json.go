@@ -1,0 +1,33 @@
+package sheet
+
+import (
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// Field returns a field of the item; "" unless it is a string.
+func (r Row) Field(name string) string { return textOf(membersOf(r.Item)[name]) }
+
+// lenient accepts invalid UTF-8 and duplicate names, so that Belfry refuses only the row that has them.
+func lenient() json.Options {
+	return json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
+}
+
+// membersOf returns nil unless the value is an object.
+func membersOf(value jsontext.Value) (members map[string]jsontext.Value) {
+	if json.Unmarshal(value, &members, lenient()) != nil {
+		return nil
+	}
+	return members
+}
+
+func textOf(value jsontext.Value) (text string) {
+	_ = json.Unmarshal(value, &text, lenient()) // it stays "" for another type
+	return text
+}
+
+// encode writes strings, and values that were read from JSON.
+func encode(value any) jsontext.Value {
+	text, _ := json.Marshal(value, json.Deterministic(true), lenient()) // these always have JSON
+	return text
+}

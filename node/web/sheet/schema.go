@@ -1,0 +1,116 @@
+package sheet
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// schema is the part of JSON Schema that valstorm/_tasks/schema.py writes. The zero schema allows any value.
+type schema struct {
+	Type   string           `json:"type,omitzero"`
+	Format string           `json:"format,omitzero"` // of a string
+	Enum   []jsontext.Value `json:"enum,omitzero"`
+	AnyOf  []*schema        `json:"anyOf,omitzero"`
+
+	Items       *schema            `json:"items,omitzero"`
+	PrefixItems []*schema          `json:"prefixItems,omitzero"` // of a tuple
+	Properties  map[string]*schema `json:"properties,omitzero"`  // an object with these has no others, unless Others allows them
+	Required    []string           `json:"required,omitzero"`
+	Others      *schema            `json:"additionalProperties,omitzero"`
+}
+
+// takesText reports whether any text fits.
+func (s *schema) takesText() bool {
+	if s == nil {
+		return true
+	}
+	if s.AnyOf != nil {
+		return slices.ContainsFunc(s.AnyOf, (*schema).takesText)
+	}
+	return (s.Type == "" || s.Type == "string") && s.Format == "" && s.Enum == nil
+}
+
+// hasNull reports whether None is one type of a union.
+func (s *schema) hasNull() bool {
+	return s != nil && slices.ContainsFunc(s.AnyOf, func(other *schema) bool { return other != nil && other.Type == "null" })
+}
+
+// member returns nil if the schema does not know a key.
+func (s *schema) member(key string) *schema { return cmp.Or(s.Properties[key], s.Others) }
+
+// check says why JSON does not fit. It converts nothing, since JSON has its own types.
+func (s *schema) check(value jsontext.Value) error {
+	var fits bool
+
+	switch kind := value.Kind(); {
+	case s == nil, s.Type == "" && s.AnyOf == nil && s.Enum == nil:
+		return nil
+	case s.AnyOf != nil:
+		fits = slices.ContainsFunc(s.AnyOf, func(other *schema) bool { return other.check(value) == nil })
+	case s.Enum != nil:
+		fits = slices.ContainsFunc(s.Enum, func(other jsontext.Value) bool { return string(encode(other)) == string(encode(value)) })
+	case s.Type == "array" && kind == jsontext.KindBeginArray:
+		return s.checkElements(value)
+	case s.Type == "object" && kind == jsontext.KindBeginObject:
+		return s.checkMembers(membersOf(value))
+	case kind == jsontext.KindString:
+		fits = s.Type == "string" && hasFormat(textOf(value), s.Format)
+	case kind == jsontext.KindNumber:
+		fits = s.Type == "number" || s.Format == "decimal" || s.Type == "integer" && !strings.ContainsAny(string(value), ".eE")
+	case kind == jsontext.KindTrue, kind == jsontext.KindFalse:
+		fits = s.Type == "boolean"
+	default:
+		fits = s.Type == "null" && kind == jsontext.KindNull
+	}
+
+	if !fits {
+		return fmt.Errorf("has %.60s, which does not fit its type: correct it", value)
+	}
+	return nil
+}
+
+func (s *schema) checkElements(list jsontext.Value) error {
+	var elements []jsontext.Value
+	_ = json.Unmarshal(list, &elements) // it is a valid array
+
+	if s.PrefixItems != nil && len(elements) != len(s.PrefixItems) {
+		return fmt.Errorf("has a list of %d values: give it %d", len(elements), len(s.PrefixItems))
+	}
+
+	for n, element := range elements {
+		of := s.Items
+		if s.PrefixItems != nil {
+			of = s.PrefixItems[n]
+		}
+
+		if err := of.check(element); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *schema) checkMembers(members map[string]jsontext.Value) error {
+	for _, key := range s.Required {
+		if members[key] == nil {
+			return fmt.Errorf("is missing the field %.60q: add it", key)
+		}
+	}
+
+	for _, key := range slices.Sorted(maps.Keys(members)) {
+		if s.Properties != nil && s.member(key) == nil {
+			return fmt.Errorf("has the unknown field %.60q: remove it", key)
+		}
+
+		if err := s.member(key).check(members[key]); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+package sheet
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// applyTypes converts cells to the annotated types of their parameters. It asks once for each target.
+func (r *importer) applyTypes() error {
+	hasArguments := slices.ContainsFunc(r.file.Columns, func(c Column) bool { return strings.HasPrefix(c.Field, dataColumn) })
+
+	for n := range r.file.Rows {
+		row := &r.file.Rows[n]
+		if r.in.TextCells || row.Item == nil || len(row.cells) == 0 && !hasArguments {
+			row.MayDiffer = row.MayDiffer || len(row.cells) > 0
+			continue
+		}
+
+		fields := membersOf(row.Item)
+		t := targetOfItem(fields)
+
+		runs, err := r.targets.of(t)
+		if err != nil {
+			return err
+		}
+
+		data := map[string]jsontext.Value{}
+		if fields["data"] != nil {
+			data = membersOf(fields["data"])
+		}
+
+		isConverted := r.convert(row, data, runs)
+		r.noteUnknownTypes(*row, t, runs)
+
+		if t.kind == kindAutomation && runs.found {
+			r.noteUntyped(*row, runs)
+		}
+
+		if isConverted {
+			row.MayDiffer = true
+			fields["data"] = encode(data)
+			row.Item = encode(fields)
+		}
+	}
+	return nil
+}
+
+// convert changes data in place, and reports whether it has.
+func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs definition) (isConverted bool) {
+	for _, argument := range row.cells {
+		key := argument.key
+		wanted := runs.typeOf(key)
+		if wanted.takesText() {
+			r.noteUndeclared(key, runs)
+			continue
+		}
+
+		passesText := r.in.Exact && !wanted.isEnforced
+		c := argument.cell
+
+		if wanted.hasOtherUses {
+			r.note("the cells of %q get the type that a typed task takes, and other steps use them too: check that these expect that type", key)
+		}
+
+		reader := cellReader{cell: c, field: dataColumn + key, forms: r.forms, dropsCurrency: !passesText}
+
+		value, err := reader.valueAs(wanted.schema)
+		if err == nil {
+			data[key] = value
+			isConverted = true
+			continue
+		}
+
+		misfit := about(fmt.Sprintf("%.60q for %s", c.text, key), err)
+		if passesText {
+			r.file.Misfits = append(r.file.Misfits, Row{Line: row.Line, Refusal: misfit})
+		} else {
+			row.refuse(misfit)
+		}
+	}
+
+	for _, column := range r.file.Columns { // an empty cell is None for a task that has no other default
+		key, isData := strings.CutPrefix(column.Field, dataColumn)
+		if isData && data != nil && data[key] == nil && runs.needsNull(key) {
+			data[key] = jsontext.Value("null")
+			isConverted = true
+		}
+	}
+	return isConverted
+}
+
+// noteUnknownTypes warns of a task whose types only belfry apply can tell.
+func (r *importer) noteUnknownTypes(row Row, t target, runs definition) {
+	hasOtherType := func(a argument) bool { return runs.types[a.key].schema != nil && runs.types[a.key].Type == "" }
+
+	switch {
+	case t.kind == kindFunction && t.name != "" && !runs.found && !r.in.Check && len(row.cells) > 0:
+		r.note("there is no function %.60q, so its cells stay strings: if it is a task, run belfry apply first", t.name)
+	case runs.isOldTask && slices.ContainsFunc(row.cells, hasOtherType):
+		r.note("cells for %.60q stay strings, since an earlier release has applied it: if it is a typed task, run belfry apply first", t.name)
+	}
+}
+
+// noteUndeclared warns of a parameter whose default suggests a type that no annotation declares.
+func (r *importer) noteUndeclared(key string, runs definition) {
+	n := slices.IndexFunc(runs.fields, func(p api.Parameter) bool { return p.Name == key })
+	if n < 0 || runs.typeOf(key).schema != nil {
+		return
+	}
+
+	p := runs.fields[n]
+	if annotation := map[string]string{"boolean": "bool", "number": "float", "array": "list", "object": "dict"}[p.Type]; annotation != "" {
+		r.note("the cells of %q stay strings, although its default is %s: to convert them, declare a parameter such as %[1]s: %[3]s", p.Name, p.Default, annotation)
+	}
+}
+
+// noteUntyped warns of the cells for an automation that look like a bool, a number or JSON, and have no type.
+func (r *importer) noteUntyped(row Row, runs definition) {
+	for _, argument := range row.cells {
+		if runs.typeOf(argument.key).schema == nil && looksTyped(argument.text) {
+			r.note(`the cells of %q stay strings, so Python counts "false" and "0" as true: to convert them, `+
+				"let the steps only pass the field whole to annotated parameters, or give it as JSON in a column data", argument.key)
+		}
+	}
+}
+
+func looksTyped(text string) bool {
+	_, isNumber := readNumber(text, cmp.Or(markShownBy(text), point))
+	return isNumber || trueWords.MatchString(text) || falseWords.MatchString(text) || jsontext.Value(text).IsValid()
+}
