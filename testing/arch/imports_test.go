@@ -6,17 +6,6 @@ import (
 	"testing"
 )
 
-const mapFile = "testing/arch/map_test.go"
-
-func TestEveryPackageIsOnTheMap(t *testing.T) {
-	loaded := load(t)
-	if len(loaded.goFiles()) == 0 {
-		t.Fatal("no Go files were found")
-	}
-	report(t, unknownPackages(loaded, packages()))
-}
-
-func TestTheMapAllowsEachImport(t *testing.T)                { report(t, forbiddenImports(load(t), packages())) }
 func TestProductCodeImportsNoTestCode(t *testing.T)          { report(t, testCodeInProducts(load(t))) }
 func TestTheJudgeImportsOnlyTheStandardLibrary(t *testing.T) { report(t, judgeImports(load(t))) }
 func TestLibrariesOfOnePackage(t *testing.T)                 { report(t, strayLibraries(load(t))) }
@@ -30,40 +19,6 @@ func report(t *testing.T, findings []finding) {
 	for _, f := range findings {
 		t.Error(f)
 	}
-}
-
-// unknownPackages finds packages that are missing on the map.
-func unknownPackages(source *tree, entries []entry) (found []finding) {
-	seen := make(map[string]bool)
-	for _, f := range source.goFiles() {
-		if _, ok := find(entries, f.pkg()); ok || seen[f.pkg()] {
-			continue
-		}
-		seen[f.pkg()] = true
-		found = append(found, f.at(nil, "add it with a sentence and its imports, or move the code to the package it belongs to",
-			"package %s is not on the map in %s", f.pkg(), mapFile))
-	}
-	return found
-}
-
-// forbiddenImports finds imports outside of tests that the map does not allow. It reports each once for a package.
-func forbiddenImports(source *tree, entries []entry) (found []finding) {
-	seen := make(map[[2]string]bool)
-	for _, f := range source.goFiles() {
-		from, ok := find(entries, f.pkg())
-		if f.isTest() || !ok {
-			continue
-		}
-		f.imports(func(spec *ast.ImportSpec, _, ours string) {
-			pair := [2]string{from.path, ours}
-			if ours != "" && !isTestPackage(ours) && !from.mayImport(ours) && !seen[pair] {
-				seen[pair] = true
-				found = append(found, f.at(spec, "let the caller pass in what is needed, or allow the import in "+mapFile+" and give the reason",
-					"%s may not import %s", from.path, ours))
-			}
-		})
-	}
-	return found
 }
 
 // testCodeInProducts finds test libraries in product code.

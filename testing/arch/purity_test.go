@@ -2,11 +2,36 @@ package arch
 
 import (
 	"go/ast"
+	"slices"
 	"strings"
 	"testing"
 )
 
-func TestPurePackagesArePure(t *testing.T) { report(t, impurities(load(t), packages())) }
+func TestPurePackagesArePure(t *testing.T) { report(t, impurities(load(t), purePackages())) }
+
+// purePackages use no clock, no I/O and no random numbers.
+func purePackages() []string {
+	return []string{
+		"cli/internal/project/crontab",
+		"node/scheduler/fair", "node/scheduler/forecast",
+		"node/command", "node/command/celery", "node/command/cron", "node/command/datetext", "node/command/expression", "node/command/samework",
+		"node/cluster/generation", "node/auth/access",
+		"node/record", "node/record/confidential", "node/record/signature", "node/record/title",
+		"node/api", "node/api/fileset", "node/api/problem",
+		"projection", "projection/canvas", "projection/internal/traceback", "projection/work",
+		"eventlog", "eventlog/encrypted",
+		"exec/packages/lock", "exec/packages/script", "exec/sys/ansi",
+	}
+}
+
+func TestPurePackagesExist(t *testing.T) {
+	files := load(t).goFiles()
+	for _, pkg := range purePackages() {
+		if !slices.ContainsFunc(files, func(f file) bool { return f.pkg() == pkg }) {
+			t.Errorf("%s is on the list of pure packages, but has no Go files", pkg)
+		}
+	}
+}
 
 // impureLibraries use the clock, files, the network or random numbers.
 func impureLibraries() []string {
@@ -24,11 +49,11 @@ func clockNames() []string {
 	}
 }
 
-// impurities finds impure code in the packages that the map calls pure.
-func impurities(source *tree, entries []entry) (found []finding) {
+// impurities finds impure code in packages that must be pure.
+func impurities(source *tree, pure []string) (found []finding) {
 	const remedy = "let the caller pass in the value: decisions must be the same on every node and in every replay"
 	for _, f := range source.goFiles() {
-		if e, ok := find(entries, f.pkg()); !ok || !e.pure || f.isTest() {
+		if !slices.Contains(pure, f.pkg()) || f.isTest() {
 			continue
 		}
 		f.imports(func(spec *ast.ImportSpec, path, _ string) {
