@@ -16,7 +16,7 @@ import (
 // frameTimeout is how long a caller may take to accept a frame before it is disconnected.
 const frameTimeout = time.Minute
 
-// frameWriter writes a response that may begin before its outcome is known: see httpwire. Without a Write or a heartbeat
+// frameWriter writes a response that may begin before its outcome is known: see package protocol. Without a Write or a heartbeat
 // before finish, the response is plain JSON with its usual status.
 type frameWriter struct {
 	w     http.ResponseWriter
