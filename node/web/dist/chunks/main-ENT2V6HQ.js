@@ -1,1 +1,0 @@
-import"./chunk-EWLMV45O.js";

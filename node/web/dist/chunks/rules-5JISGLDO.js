@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-P36HIXKS.js";import"./chunk-35NMLAMZ.js";import"./chunk-YQLDYPZJ.js";import"./chunk-J67KAOF4.js";import"./chunk-CKYHLK64.js";import"./chunk-RHTBHIKH.js";import"./chunk-GWXBOKFS.js";import"./chunk-UFUUX625.js";import"./chunk-DBDRSIFD.js";import"./chunk-EWLMV45O.js";export{r as Rules,m as counted};
