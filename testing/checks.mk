@@ -48,8 +48,8 @@ RACED := '^Test(Kill9|StepsKill9OfTheLeader|MessagesKill9OfTheLeader|TriggersKil
 SIMULATED := ./node/scheduler ./node/service ./testing/sim
 # UNRACED have few goroutines, or test Python code.
 UNRACED := ./cli/... ./node/web/sheet ./eventlog/blocks ./eventlog/check/... ./projection \
-	./exec/credential ./exec/sys/ansi ./exec/credential ./exec/packages/lock ./exec/python/shim ./exec/packages/script ./exec/wire ./exec/workflows \
-	./node/auth/access ./node/api ./node/command/... ./node/command/webhook ./node/service/verify ./node/manual ./node/cluster/boltfile ./node/query \
+	./exec/credential ./exec/sys/ansi ./exec/packages/lock ./exec/python/shim ./exec/packages/script ./exec/wire ./exec/workflows \
+	./node/auth/access ./node/api ./node/command/... ./node/service/verify ./node/manual ./node/cluster/boltfile ./node/query \
 	./node/record ./node/clock ./node/scheduler/fair ./node/service/template ./node/manual/search ./node/query/ledger ./node/record/signature \
 	./testing/arch ./testing/compat ./testing/property ./testing/reference \
 	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
