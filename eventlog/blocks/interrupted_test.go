@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 func TestAnInterruptedChangeOfSettingsIsCompleted(t *testing.T) {
@@ -44,6 +46,7 @@ func TestAnInterruptedChangeOfSettingsIsCompleted(t *testing.T) {
 
 // One wrong bit can set a limit, by which the server would delete events.
 func TestAFlippedBitIsNeverAnInterruptedChange(t *testing.T) {
+	setting.Long(t)
 	dir := t.TempDir()
 	before := settingsWith(t, 5, "")
 

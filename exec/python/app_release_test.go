@@ -14,6 +14,7 @@ import (
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/sys/logging"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -70,6 +71,7 @@ func startRelease(t *testing.T, workIn, pythonIn string) *testApp {
 }
 
 func TestAReloadFollowsAMovedLink(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	for _, pythonIn := range []string{"current", "releases/1"} {
 		a := startRelease(t, "current", pythonIn)
@@ -86,6 +88,7 @@ func TestAReloadFollowsAMovedLink(t *testing.T) {
 }
 
 func TestALinkThatMovesDuringTheStartIsFollowed(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	a := startRelease(t, "current", "current")
 	a.deploy("2")
@@ -101,6 +104,7 @@ func TestALinkThatMovesDuringTheStartIsFollowed(t *testing.T) {
 }
 
 func TestAReloadFailsIfTheLinkOfTheShellHadMovedBeforeTheStart(t *testing.T) {
+	setting.Long(t)
 	a := newTestApp(t)
 	a.deploy("1")
 	a.deploy("2")
@@ -119,6 +123,7 @@ func TestAReloadFailsIfTheLinkOfTheShellHadMovedBeforeTheStart(t *testing.T) {
 }
 
 func TestOnlyAReloadChangesTheRelease(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	a := startRelease(t, "current", "current")
 	a.deploy("2")
@@ -132,6 +137,7 @@ func TestOnlyAReloadChangesTheRelease(t *testing.T) {
 }
 
 func TestAReloadFailsIfItCannotKnowWhetherToFollowALink(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	a := startRelease(t, "releases/1", "releases/1")
 	if err := a.Reload(a.cfg.Env, nil); err != nil {

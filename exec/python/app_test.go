@@ -12,6 +12,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -189,6 +190,7 @@ DESCRIPTION = {"workers": 1, "runs_per_process": 3, "memory_per_process": used +
 }
 
 func TestAReloadImportsTheApplicationAgain(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	a := startApp(t, 1, gated+"VERSION = 1")
 
@@ -222,6 +224,7 @@ func TestAReloadImportsTheApplicationAgain(t *testing.T) {
 }
 
 func TestTheDeadParentOfAnApplicationIsReplaced(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	a := startApp(t, 1, gated+"assert not os.path.exists('broken')")
 	parent := a.pid("os.getppid()")

@@ -1,8 +1,13 @@
 package python_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/belfryhq/belfry/testing/setting"
+)
 
 func TestAReloadHandsBackTheRunsThatWereClaimedForOtherCode(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	a := startApp(t, 1, "")
 	spec := evaluation("1")
@@ -19,6 +24,7 @@ func TestAReloadHandsBackTheRunsThatWereClaimedForOtherCode(t *testing.T) {
 }
 
 func TestAReloadTakesTheLockOfAnIdleWorker(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	for _, mode := range []string{"fcntl.LOCK_EX | fcntl.LOCK_NB", "fcntl.LOCK_EX"} {
 		locking := `

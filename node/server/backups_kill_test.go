@@ -18,12 +18,14 @@ import (
 	"github.com/belfryhq/belfry/node/storage/backup"
 	"github.com/belfryhq/belfry/node/storage/disk"
 	"github.com/belfryhq/belfry/testing/natstest"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // The node runs in a child process, which sends itself SIGKILL at an exact point of its second backup. It keeps only one
 // backup, so an early deletion would leave none.
 func TestAScheduledBackupRestoresAfterAKillDuringTheNext(t *testing.T) {
+	setting.Long(t)
 	if point := os.Getenv("BACKUP_KILL_POINT"); point != "" {
 		backUpUntilKilled(t, os.Getenv("BACKUP_KILL_DIR"), point)
 	}

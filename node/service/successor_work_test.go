@@ -12,6 +12,7 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/testing/memlog"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 // job returns a hand for another job, such as a successor.
@@ -80,6 +81,7 @@ func (r *byHand) wantFired(want int) {
 }
 
 func TestAScheduleWaitsForTheLastSuccessor(t *testing.T) {
+	setting.Long(t)
 	for overlap, firedAtTheEnd := range map[string]int{"skip": 1, "queue": 2} {
 		withScheduledTask(t, func(r *byHand, first string) {
 			r.tell(`trigger.update {"id":"t","overlap":"` + overlap + `"}`)

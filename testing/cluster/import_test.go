@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -30,6 +31,7 @@ def bill(amount: Money, day: typing.Optional[dt.date], at: dt.datetime, clock: d
 
 // Go converts the cells, and Python reads them when the item is due.
 func TestAnImportedRowFitsItsTypedTask(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 
 	const head = "amount\tday\tat\tclock\tgrace\tlevel\tstate\tcustomer\tto\tlines\n"

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const describedApp = `{"description": {"warnings": ["worker_pool: it has no effect"], "tasks": [
@@ -27,6 +28,7 @@ func describingPython(t *testing.T) string {
 }
 
 func TestTheTasksOfAnApplicationAreRecordsOfItsProject(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	apply := "apply ." + describingPython(t)
 	r := newRepo(t, start(cluster.New(t)), map[string]string{

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/belfryhq/belfry/testing/cluster"
+	"github.com/belfryhq/belfry/testing/setting"
 	"github.com/belfryhq/belfry/testing/wait"
 )
 
@@ -53,6 +54,7 @@ func (r *repo) enqueue(tasks ...string) {
 }
 
 func TestApplyTakesTheFirstSendsOfItsApplication(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	const apply = "apply . --app shop"
 	r := newRepo(t, start(cluster.New(t)), map[string]string{"shop.py": withTasks("old"), "worker.py": "import shop"})

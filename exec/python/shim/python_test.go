@@ -13,8 +13,8 @@ import (
 	"github.com/belfryhq/belfry/testing/setting"
 )
 
-// slowFiles wait for threads or servers.
-var slowFiles = []string{"tests/test_client.py", "tests/test_order.py", "tests/test_choices.py", "tests/test_step_failures.py"}
+// slowFiles wait for threads or servers, or try many combinations.
+var slowFiles = []string{"tests/test_client.py", "tests/test_order.py", "tests/test_choices.py", "tests/test_step_failures.py", "tests/test_patches.py"}
 
 func TestPython(t *testing.T) {
 	t.Parallel()

@@ -10,6 +10,7 @@ import (
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/record"
+	"github.com/belfryhq/belfry/testing/setting"
 )
 
 const (
@@ -110,6 +111,7 @@ func TestAnAlertOmitsArgumentsAndResults(t *testing.T) {
 }
 
 func TestATemplateWarnsOfWhatItIgnores(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	type warningCase struct{ rule, data, want string }
 
@@ -187,6 +189,7 @@ func TestTheActionOfAPagerDutyAlert(t *testing.T) {
 }
 
 func TestALongMessageFitsItsReceiver(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	long := []string{strings.Replace(syncFailed, "runs/1", strings.Repeat("😀", 40_000), 1)}
 	for _, unit := range []string{"x", "&", "語", "😀", `😀\n`, `\u0001`} {

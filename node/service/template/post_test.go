@@ -39,6 +39,7 @@ func (f ready) attempt(t *testing.T, number int) wire.Outcome {
 }
 
 func TestTheWaitAfterARefusal(t *testing.T) {
+	setting.Long(t)
 	t.Parallel()
 	for name, variable := range posters() {
 		var status atomic.Int64
