@@ -49,7 +49,8 @@ SIMULATED := ./node/scheduler ./node/service ./testing/sim
 # UNRACED have few goroutines, or test Python code.
 UNRACED := ./cli/... ./node/web/sheet ./eventlog/blocks ./eventlog/check/... ./projection \
 	./exec/credential ./exec/sys/ansi ./exec/packages/lock ./exec/python/shim ./exec/packages/script ./exec/wire ./exec/workflows \
-	./node/auth/access ./node/api ./node/command/... ./node/service/verify ./node/manual ./node/cluster/boltfile ./node/query \
+	./node/auth/access ./node/api ./node/service/verify ./node/manual ./node/cluster/boltfile ./node/query \
+	./node/command ./node/command/celery ./node/command/cron ./node/command/datetext ./node/command/expression ./node/command/webhook \
 	./node/record ./node/clock ./node/scheduler/fair ./node/service/template ./node/manual/search ./node/query/ledger ./node/record/signature \
 	./testing/arch ./testing/compat ./testing/property ./testing/reference \
 	./testing/internal/longtests ./testing/internal/openapi ./testing/internal/timecases
