@@ -25,7 +25,7 @@ func folders() []string {
 	return []string{
 		"testing",
 
-		"cli/belfry", "cli", "cli/internal/cmd", "cli/internal/project", "cli/internal/kit", "cli/internal/show",
+		"cli/belfry", "cli", "cli/internal/cmd", "cli/project", "cli/internal/kit", "cli/internal/show",
 
 		"node/server", "node/web", "node/ops", "node/service", "node/query", "node/scheduler", "node/command",
 		"node/storage", "node/cluster", "node/auth", "node/record", "node/manual", "node/client", "node/api", "node/clock",

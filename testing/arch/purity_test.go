@@ -12,7 +12,7 @@ func TestPurePackagesArePure(t *testing.T) { report(t, impurities(load(t), pureP
 // purePackages use no clock, no I/O and no random numbers.
 func purePackages() []string {
 	return []string{
-		"cli/internal/project/crontab",
+		"cli/project/crontab",
 		"node/scheduler/fair", "node/scheduler/forecast",
 		"node/command", "node/command/celery", "node/command/cron", "node/command/datetext", "node/command/expression", "node/command/samework",
 		"node/cluster/generation", "node/auth/access",

@@ -11,7 +11,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/crud"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/cli/internal/kit/runwait"
-	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )

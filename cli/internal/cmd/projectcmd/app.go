@@ -9,8 +9,8 @@ import (
 
 	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
-	"github.com/belfryhq/belfry/cli/internal/project"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/sys/ansi"
 )

@@ -17,11 +17,11 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
-	"github.com/belfryhq/belfry/cli/internal/project"
-	"github.com/belfryhq/belfry/cli/internal/project/application"
 	"github.com/belfryhq/belfry/cli/internal/show/describe"
 	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"
+	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/project/application"
 	"github.com/belfryhq/belfry/exec/sys/ansi"
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -7,8 +7,8 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
-	"github.com/belfryhq/belfry/cli/internal/project"
 	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/project"
 )
 
 // Export is belfry export.

@@ -11,10 +11,10 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
-	"github.com/belfryhq/belfry/cli/internal/project"
-	"github.com/belfryhq/belfry/cli/internal/project/application"
-	"github.com/belfryhq/belfry/cli/internal/project/tobroker"
 	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/cli/project"
+	"github.com/belfryhq/belfry/cli/project/application"
+	"github.com/belfryhq/belfry/cli/project/tobroker"
 	"github.com/belfryhq/belfry/node/api"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/project"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"

@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/project"
 	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
-	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/server"

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"

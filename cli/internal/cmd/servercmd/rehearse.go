@@ -18,7 +18,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
-	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/project"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/node/api"

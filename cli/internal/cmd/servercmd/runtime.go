@@ -10,7 +10,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/envfile"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
-	"github.com/belfryhq/belfry/cli/internal/project/application"
+	"github.com/belfryhq/belfry/cli/project/application"
 	"github.com/belfryhq/belfry/exec/python"
 )
 

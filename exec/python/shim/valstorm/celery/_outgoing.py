@@ -1,4 +1,4 @@
-"""Turns a queued job back into the message that its sender has made. Job in cli/internal/project/application has its fields."""
+"""Turns a queued job back into the message that its sender has made. Job in cli/project/application has its fields."""
 
 from __future__ import annotations
 

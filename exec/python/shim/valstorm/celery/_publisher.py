@@ -1,4 +1,4 @@
-"""Publishes queued jobs to another broker, for belfry item move-to-broker. cli/internal/project/application calls it."""
+"""Publishes queued jobs to another broker, for belfry item move-to-broker. cli/project/application calls it."""
 
 from __future__ import annotations
 

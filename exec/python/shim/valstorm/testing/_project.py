@@ -1,4 +1,4 @@
-"""What a function includes, found as cli/internal/project finds it."""
+"""What a function includes, found as cli/project finds it."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@ package tobroker
 import (
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/project/application"
+	"github.com/belfryhq/belfry/cli/project/application"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )

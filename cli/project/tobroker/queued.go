@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/belfryhq/belfry/cli/internal/project/application"
+	"github.com/belfryhq/belfry/cli/project/application"
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/project/crontab"
+	"github.com/belfryhq/belfry/cli/project/crontab"
 )
 
 func options() crontab.Options {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/project"
 )
 
 type files = map[string]string

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/belfryhq/belfry/cli/internal/project/application"
+	"github.com/belfryhq/belfry/cli/project/application"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/project"
+	"github.com/belfryhq/belfry/cli/project"
 )
 
 const named = "project = 'shop'\n"

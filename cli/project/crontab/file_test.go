@@ -12,7 +12,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/belfryhq/belfry/cli/internal/project/crontab"
+	"github.com/belfryhq/belfry/cli/project/crontab"
 	"github.com/belfryhq/belfry/exec/packages/script"
 	"github.com/belfryhq/belfry/node/command/cron"
 )
