@@ -37,7 +37,7 @@ const (
 // Timing of the wire.
 const (
 	HeartbeatEvery = time.Second
-	// LostAfter is how long an executor may be silent before the leader considers it lost.
+	// LostAfter is how long an executor may be silent before it no longer counts as alive. Without a connection, it is then lost.
 	LostAfter = 5 * HeartbeatEvery
 	// ReportEvery is how often an executor repeats a report that is not stored yet.
 	ReportEvery = 500 * time.Millisecond
