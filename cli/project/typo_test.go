@@ -42,9 +42,9 @@ func TestAMisspelledTableIsNamed(t *testing.T) {
 
 func TestACharacterThatBreaksTOMLIsNamed(t *testing.T) {
 	for line, want := range map[string]string{
-		"was =\u00a0'a'": "U+00A0", "was\u00a0= 'a'": "U+00A0", "\u00a0was = 'a'": "U+00A0", "was = 'ä'\u00a0": "U+00A0",
-		"was = 1\u00a0": "U+00A0", "was = “a”": "U+201C '“'", "was = \"a”": "straight quotes", "\u200bwas = 'a'": "U+200B", "was ＝ 'a'": "U+FF1D",
-		"was = –1": "U+2013", "wäs = 'a'": "'ä'", "was = 90s # a – b": "straight quotes",
+		"was =\u00a0'a'": "no-break space", "was\u00a0= 'a'": "no-break space", "\u00a0was = 'a'": "no-break space", "was = 'ä'\u00a0": "no-break space",
+		"was = 1\u00a0": "no-break space", "was = “a”": "curly quote", "was = \"a”": "straight quotes", "\u200bwas = 'a'": "invisible", "was ＝ 'a'": "wide character",
+		"was = –1": "long dash", "wäs = 'a'": "'ä' outside of quotes", "was = 90s # a – b": "straight quotes",
 	} {
 		for _, given := range []files{{"belfry.toml": named + "\n" + line + "\n"}, {"a.py": function(line)}} {
 			_, err := project.Open(write(t, given), onlyUTF8)

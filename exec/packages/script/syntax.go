@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -22,7 +23,8 @@ func ExplainTOML(text string, err error) (line int, message string) {
 		// The parser reports only the first byte of a character, so it calls a no-break space "Â".
 		rest := strings.SplitN(text, "\n", line)[line-1][column-1:]
 		if c, _ := utf8.DecodeRuneInString(rest); c > unicode.MaxASCII {
-			return line, fmt.Sprintf("unexpected character %#U", c)
+			unquoted := fmt.Sprintf("%q outside of quotes: put its key or string between straight quotes", c)
+			return line, "the line has " + cmp.Or(Lookalike(string(c)), unquoted)
 		}
 	}
 	return line, message + "; strings and durations need straight quotes"
