@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -164,6 +165,34 @@ func TestEachPathAndSuiteOfTheTablesExists(t *testing.T) {
 	for _, path := range paths {
 		if found, err := filepath.Glob(filepath.Join(root, path)); len(found) == 0 || err != nil {
 			t.Errorf("%s does not exist: correct .ci/suites or testing/checks.mk", path)
+		}
+	}
+}
+
+// The guides that always run leave out the examples that need a proxy, several machines or a library.
+func TestASuiteNamesThePagesThatItsTestsRead(t *testing.T) {
+	table := read(t, ".ci/suites")
+	files := map[string][]string{"page": {"testing/page/*.go"}, "libraries": {"testing/internal/libraries/*.go"}}
+	for _, row := range captures(`(?m)^(\S+ +tests:.*)`, table) {
+		words := strings.Fields(row)
+		for _, name := range words[2:] {
+			files[words[0]] = append(files[words[0]], "testing/cluster/"+name+"_test.go")
+		}
+	}
+	delete(files, "guides")
+	delete(files, "old-data")
+
+	for suite, patterns := range files {
+		paths := strings.Join(captures(`(?m)^`+suite+` (.*)`, table), " ")
+		for _, pattern := range patterns {
+			found, _ := fs.Glob(os.DirFS(root), pattern) // another test checks the patterns
+			for _, file := range found {
+				for _, page := range captures(`["/]([a-z-]+\.md)"`, read(t, file)) {
+					if !strings.Contains(paths, "/"+page) {
+						t.Errorf("%s reads %s: add that page to the suite %s in .ci/suites", file, page, suite)
+					}
+				}
+			}
 		}
 	}
 }
