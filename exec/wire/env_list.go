@@ -26,7 +26,7 @@ func IsEnvPattern(entry string) bool { return strings.HasSuffix(entry, "*") }
 // IsRequiredEnv reports whether an entry is neither a pattern nor an optional name.
 func IsRequiredEnv(entry string) bool { return !IsEnvPattern(entry) && !strings.HasSuffix(entry, "?") }
 
-// IsAllRequiredEnv reports whether a list has only required names, as all lists of release 0.5.0 do.
+// IsAllRequiredEnv reports whether a list has only required names.
 func IsAllRequiredEnv(entries []string) bool {
 	return !slices.ContainsFunc(entries, func(entry string) bool { return !IsRequiredEnv(entry) })
 }

@@ -7,7 +7,7 @@ type Secret struct {
 	Name  string `json:"name"`
 	Value string `json:"value,omitzero"`
 	Error string `json:"error,omitzero"` // why the leader has no Value, and what to do
-	// Plain marks a stored variable, which is never masked. Only executors with Heartbeat.Patterns get any.
+	// Plain marks a stored variable, which is never masked.
 	Plain bool `json:"plain,omitzero"`
 }
 

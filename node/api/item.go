@@ -11,7 +11,7 @@ import (
 // Item is a scheduled item: it asks for one run at one time.
 type Item struct {
 	Meta
-	Title  string `json:"title,omitzero"` // its name for people; earlier releases leave it out
+	Title  string `json:"title,omitzero"` // its name for people
 	Status Status `json:"status"`
 	eventlog.ItemSpec
 	Timeout     eventlog.Duration `json:"timeout,omitzero"`

@@ -31,5 +31,5 @@ const (
 	ReloadDone        ReloadStatus = "reloaded"
 	ReloadFailed      ReloadStatus = "failed"      // nothing has changed
 	ReloadNoAnswer    ReloadStatus = "no_answer"   // it may have reloaded
-	ReloadUnsupported ReloadStatus = "unsupported" // it runs an earlier release
+	ReloadUnsupported ReloadStatus = "unsupported" // no supported release reports it
 )

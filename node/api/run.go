@@ -17,7 +17,7 @@ type Source struct {
 // Run is one execution, with its attempts.
 type Run struct {
 	Meta
-	Title           string             `json:"title,omitzero"` // its name for people; earlier releases leave it out
+	Title           string             `json:"title,omitzero"` // its name for people
 	Source          Source             `json:"source"`
 	ScheduledFor    eventlog.Time      `json:"scheduled_for"`
 	Status          Status             `json:"status"`

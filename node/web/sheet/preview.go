@@ -85,7 +85,7 @@ func (in Import) preview(ctx context.Context, now time.Time, lookUp lookUp) (pre
 	return p, nil
 }
 
-// addZoneToDelay gives a zone to an item with after that has none. The CLI does not, since a node of 0.5.0 would refuse it.
+// addZoneToDelay gives a zone to an item with after that has none. The CLI does not.
 func (r *Row) addZoneToDelay(name string) {
 	if fields := membersOf(r.Item); fields["after"] != nil && fields["time_zone"] == nil && name != "UTC" {
 		r.addField("time_zone", name)

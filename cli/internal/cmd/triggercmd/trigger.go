@@ -81,7 +81,7 @@ func listFilter() crud.Filter {
 
 func triggerEntity() crud.Entity[api.Trigger] {
 	n := crud.Of(eventlog.EntityTrigger, crud.Cells[api.Trigger]{
-		"ZONE":   func(t api.Trigger) string { return cmp.Or(t.TimeZone, "UTC") }, // earlier releases have no zones
+		"ZONE":   func(t api.Trigger) string { return cmp.Or(t.TimeZone, "UTC") }, // UTC is stored as ""
 		"ACTIVE": func(t api.Trigger) string { return render.YesNo(bool(t.Active)) + render.Until(t.PausedUntil) },
 		"LAST": func(t api.Trigger) string {
 			if t.LastRun == nil {
