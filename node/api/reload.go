@@ -28,8 +28,7 @@ type ReloadStatus string
 
 // The outcomes.
 const (
-	ReloadDone        ReloadStatus = "reloaded"
-	ReloadFailed      ReloadStatus = "failed"      // nothing has changed
-	ReloadNoAnswer    ReloadStatus = "no_answer"   // it may have reloaded
-	ReloadUnsupported ReloadStatus = "unsupported" // no supported release reports it
+	ReloadDone     ReloadStatus = "reloaded"
+	ReloadFailed   ReloadStatus = "failed"    // nothing has changed
+	ReloadNoAnswer ReloadStatus = "no_answer" // it may have reloaded
 )

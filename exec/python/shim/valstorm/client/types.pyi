@@ -2509,7 +2509,7 @@ class ReloadResult(TypedDict):
     """ReloadResult says whether one executor or node has reloaded."""
     name: str
     """the name of the executor or the node"""
-    status: Literal["reloaded", "failed", "no_answer", "unsupported"]
+    status: Literal["reloaded", "failed", "no_answer"]
     """the outcome"""
     error: NotRequired[str]
     """the cause and its remedy, unless the status is `reloaded`"""
