@@ -3,14 +3,13 @@
 package cli
 
 import (
+	"encoding/json/v2"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/cli/internal/cmd/servercmd"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"

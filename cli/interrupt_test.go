@@ -3,10 +3,9 @@ package cli
 import (
 	"bytes"
 	"context"
+	"encoding/json/jsontext"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 )

@@ -2,14 +2,13 @@ package cli
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/cmd/itemcmd"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"

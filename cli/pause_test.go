@@ -1,11 +1,10 @@
 package cli
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/node/api"

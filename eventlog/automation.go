@@ -1,6 +1,6 @@
 package eventlog
 
-import "github.com/go-json-experiment/json/jsontext"
+import "encoding/json/jsontext"
 
 // Step is one step of an automation. It has one of Function, Automation and Wait.
 type Step struct {

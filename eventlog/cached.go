@@ -2,12 +2,11 @@ package eventlog
 
 import (
 	"context"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"sync"
 	"sync/atomic"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // cachedBytesMax bounds the commits that a Cached remembers, and likewise its histories.

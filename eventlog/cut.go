@@ -1,6 +1,6 @@
 package eventlog
 
-import "github.com/go-json-experiment/json/jsontext"
+import "encoding/json/jsontext"
 
 // The events of the entity history let a log lose its beginning. Each has revision 1. Only those of HistoryRestated share
 // their subjects.

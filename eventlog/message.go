@@ -1,9 +1,8 @@
 package eventlog
 
 import (
+	"encoding/json/jsontext"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // MessageSent is a message on which rules have acted. It is the only event of its message. The events of the items follow it

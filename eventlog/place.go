@@ -1,11 +1,10 @@
 package eventlog
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Place is the place of an event in the log. Its text is such as 4711.00002: the sequence of the commit, then the

@@ -2,12 +2,12 @@ package eventlog_test
 
 import (
 	stdjson "encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"reflect"
 	"strconv"
 	"testing"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"pgregory.net/rapid"
 
 	"github.com/belfryhq/belfry/eventlog"

@@ -1,10 +1,9 @@
 package eventlog_test
 
 import (
+	"encoding/json/jsontext"
 	"reflect"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 )

@@ -1,6 +1,6 @@
 package eventlog
 
-import "github.com/go-json-experiment/json"
+import "encoding/json/v2"
 
 // FieldResolved is the field of an Updated by which somebody is done with a failure. The event has no other field.
 const FieldResolved = "resolved"

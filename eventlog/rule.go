@@ -1,11 +1,10 @@
 package eventlog
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Again says what happens when something is created under a key that an open item or run has.

@@ -1,11 +1,10 @@
 package eventlog_test
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"reflect"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 )

@@ -3,9 +3,8 @@ package eventlog
 import (
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json/jsontext"
 	"slices"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // A run may have steps. Each one that has ended is an event. When the run goes on, its code begins anew and gets what its

@@ -1,6 +1,6 @@
 package eventlog
 
-import "github.com/go-json-experiment/json/jsontext"
+import "encoding/json/jsontext"
 
 // Overlap says whether a trigger may start a run while another of its runs is open.
 type Overlap string

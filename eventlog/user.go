@@ -1,6 +1,6 @@
 package eventlog
 
-import "github.com/go-json-experiment/json/jsontext"
+import "encoding/json/jsontext"
 
 // UserID is a record's reference to a user.
 type UserID string

@@ -1,13 +1,12 @@
 package eventlog
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // TimeLayout is the format of every stored and sent time: RFC 3339, UTC, milliseconds.

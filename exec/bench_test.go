@@ -1,13 +1,13 @@
 package exec_test
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"log/slog"
 	"strconv"
 	"testing"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/exec"

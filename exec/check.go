@@ -2,10 +2,10 @@ package exec
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"errors"
 	"time"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/exec/sys/lifecycle"

@@ -2,10 +2,10 @@ package exec
 
 import (
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"log/slog"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/exec/wire"

@@ -2,10 +2,9 @@ package exec_test
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"sync"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"

@@ -1,11 +1,10 @@
 package exec
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"sync"
 	"time"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/wire"
 )

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"encoding/json/v2"
 	"maps"
 	"math"
 	"slices"
@@ -9,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/exec/sys/lifecycle"

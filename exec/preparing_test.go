@@ -2,13 +2,12 @@ package exec_test
 
 import (
 	"context"
+	"encoding/json/v2"
 	"errors"
 	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/wire"

@@ -1,10 +1,9 @@
 package projection
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"iter"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 )

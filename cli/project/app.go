@@ -3,13 +3,12 @@ package project
 import (
 	"cmp"
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/cli/project/application"
 	"github.com/belfryhq/belfry/eventlog"

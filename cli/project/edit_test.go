@@ -1,9 +1,9 @@
 package project
 
 import (
+	"encoding/json/jsontext"
 	"testing"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"pgregory.net/rapid"
 
 	"github.com/belfryhq/belfry/node/api"

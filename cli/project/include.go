@@ -2,14 +2,13 @@ package project
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"errors"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 )

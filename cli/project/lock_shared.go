@@ -2,11 +2,10 @@ package project
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 	"sync"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/packages/script"
 	"github.com/belfryhq/belfry/node/api"

@@ -3,13 +3,12 @@ package blocks
 import (
 	"bytes"
 	"encoding/hex"
+	"encoding/json/jsontext"
 	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Names of the settings of a stream and of their checksum.

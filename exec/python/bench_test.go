@@ -3,6 +3,7 @@ package python_test
 import (
 	"bufio"
 	"encoding/binary"
+	"encoding/json/jsontext"
 	"io"
 	"os"
 	osexec "os/exec"
@@ -12,8 +13,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"

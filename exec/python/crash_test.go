@@ -2,12 +2,11 @@ package python_test
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"strings"
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"

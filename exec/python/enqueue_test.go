@@ -2,10 +2,10 @@ package python_test
 
 import (
 	"context"
+	"encoding/json/v2"
 	"strings"
 	"testing"
 
-	"github.com/go-json-experiment/json"
 	"golang.org/x/sys/unix"
 
 	"github.com/belfryhq/belfry/exec/wire"

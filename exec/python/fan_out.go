@@ -2,8 +2,7 @@ package python
 
 import (
 	"context"
-
-	"github.com/go-json-experiment/json"
+	"encoding/json/v2"
 
 	"github.com/belfryhq/belfry/exec/wire"
 )

@@ -1,11 +1,10 @@
 package python
 
 import (
+	"encoding/json/v2"
 	"io"
 	"sync"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/wire"
 )

@@ -1,10 +1,9 @@
 package python_test
 
 import (
+	"encoding/json/jsontext"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"

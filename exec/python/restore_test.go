@@ -1,11 +1,10 @@
 package python_test
 
 import (
+	"encoding/json/jsontext"
 	"os"
 	"slices"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/setting"

@@ -2,11 +2,10 @@ package python_test
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"

@@ -2,6 +2,7 @@ package python_test
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"fmt"
 	"net"
 	"os"
@@ -11,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"golang.org/x/sys/unix"
 
 	"github.com/belfryhq/belfry/exec/python"

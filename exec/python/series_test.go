@@ -2,6 +2,7 @@ package python_test
 
 import (
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,8 +11,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec"
 	"github.com/belfryhq/belfry/exec/python"

@@ -1,11 +1,10 @@
 package python_test
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python"
 	"github.com/belfryhq/belfry/exec/wire"

@@ -1,11 +1,10 @@
 package python
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"maps"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python/secretmask"
 	"github.com/belfryhq/belfry/exec/wire"

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	_ "embed" // for packages.py
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"os"
@@ -11,8 +12,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/python"
 )

@@ -1,10 +1,9 @@
 package wire
 
 import (
+	"encoding/json/v2"
 	"reflect"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 )
 
 // During an upgrade, executors and nodes of different releases work together. So messages are read and written as in

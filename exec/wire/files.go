@@ -1,8 +1,8 @@
 package wire
 
 import (
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 )
 
 // Files are the further files of a function: the JSON of an object from path to text, or "" without files. The executor

@@ -2,10 +2,9 @@ package wire
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Own has the fields of a RunSpec that differ between the attempts of one function and user. After the first of such

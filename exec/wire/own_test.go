@@ -1,10 +1,9 @@
 package wire
 
 import (
+	"encoding/json/v2"
 	"reflect"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 )
 
 // A new field of RunSpec must stand in Own or in Like. Otherwise a run would get the value of the run before it.

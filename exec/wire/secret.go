@@ -1,6 +1,6 @@
 package wire
 
-import "github.com/go-json-experiment/json/jsontext"
+import "encoding/json/jsontext"
 
 // Secret is a stored secret or a stored variable that the Env of a run asks for. A variable of the executor with the same name wins.
 type Secret struct {

@@ -1,6 +1,6 @@
 package api
 
-import "github.com/go-json-experiment/json/jsontext"
+import "encoding/json/jsontext"
 
 // DraftRun is the request of function.run_draft.
 type DraftRun struct {

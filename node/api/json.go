@@ -1,8 +1,8 @@
 package api
 
 import (
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 )
 
 // Belfry uses the next version of encoding/json. For types whose JSON is not that of a plain struct,

@@ -1,7 +1,7 @@
 package api
 
 import (
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
 )
 
 // Short names for the table: roles, traits, and the usual sets of traits.

@@ -1,11 +1,10 @@
 package api
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"maps"
 	"slices"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Where selects items or runs by their data. Each entry is a path, such as customer.id, with the value that the data must

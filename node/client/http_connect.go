@@ -3,11 +3,10 @@ package client
 import (
 	"cmp"
 	"context"
+	"encoding/json/v2"
 	"net/http"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/api/protocol"

@@ -3,10 +3,10 @@ package client
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
 	"strings"
 	"time"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

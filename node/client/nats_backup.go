@@ -2,10 +2,10 @@ package client
 
 import (
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"io"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

@@ -1,11 +1,11 @@
 package client_test
 
 import (
+	"encoding/json/jsontext"
 	"errors"
 	"slices"
 	"testing"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

@@ -2,11 +2,10 @@ package command
 
 import (
 	"cmp"
+	"encoding/json/v2"
 	"io/fs"
 	"maps"
 	"slices"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

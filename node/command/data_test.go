@@ -1,11 +1,10 @@
 package command_test
 
 import (
+	"encoding/json/jsontext"
 	"reflect"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

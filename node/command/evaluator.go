@@ -2,9 +2,8 @@ package command
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"errors"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/command/expression"
 	"github.com/belfryhq/belfry/projection"

@@ -2,11 +2,10 @@ package command
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"hash/fnv"
 	"strconv"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

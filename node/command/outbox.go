@@ -2,8 +2,7 @@ package command
 
 import (
 	"cmp"
-
-	"github.com/go-json-experiment/json"
+	"encoding/json/v2"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/wire"

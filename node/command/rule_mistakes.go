@@ -1,13 +1,12 @@
 package command
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

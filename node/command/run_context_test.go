@@ -2,12 +2,11 @@ package command
 
 import (
 	"bytes"
+	"encoding/json/v2"
 	"os/exec"
 	"reflect"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/projection"

@@ -3,13 +3,12 @@ package command
 import (
 	"bytes"
 	"cmp"
+	"encoding/json/jsontext"
 	"math"
 	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"

@@ -3,7 +3,7 @@
 #   docker build -f node/deploy/Dockerfile --build-arg COMMIT="$(git show -s --format=%h.%cs)" -t belfry .
 #   docker run -d --name belfry -v belfry:/data belfry
 #   docker exec belfry belfry cluster status
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -8,12 +8,12 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 LICENSE = Path(__file__).resolve().parents[2] / "LICENSE"
 
-# Without cgo the program needs no C library, so one wheel serves glibc and musl. Go 1.26 needs macOS 12.
+# Without cgo the program needs no C library, so one wheel serves glibc and musl. Go 1.27 needs macOS 13.
 PLATFORM_TAGS = {
     "linux/amd64": ["manylinux2014_x86_64", "manylinux_2_17_x86_64", "musllinux_1_1_x86_64"],
     "linux/arm64": ["manylinux2014_aarch64", "manylinux_2_17_aarch64", "musllinux_1_1_aarch64"],
-    "darwin/amd64": ["macosx_12_0_x86_64"],
-    "darwin/arm64": ["macosx_12_0_arm64"],
+    "darwin/amd64": ["macosx_13_0_x86_64"],
+    "darwin/arm64": ["macosx_13_0_arm64"],
     "windows/amd64": ["win_amd64"],
 }
 

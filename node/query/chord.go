@@ -2,11 +2,10 @@ package query
 
 import (
 	"bytes"
+	"encoding/json/v2"
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/projection"
 	"github.com/belfryhq/belfry/projection/work"

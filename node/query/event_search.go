@@ -2,11 +2,10 @@ package query
 
 import (
 	"context"
+	"encoding/json/v2"
 	"errors"
 	"slices"
 	"strconv"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

@@ -3,10 +3,9 @@ package query
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"

@@ -2,9 +2,8 @@ package query
 
 import (
 	"context"
+	"encoding/json/v2"
 	"strconv"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

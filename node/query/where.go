@@ -2,10 +2,9 @@ package query
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"

@@ -2,9 +2,8 @@ package record
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"

@@ -1,11 +1,10 @@
 package scheduler
 
 import (
+	"encoding/json/v2"
 	"errors"
 	"sync"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/wire"
 )

@@ -1,11 +1,10 @@
 package scheduler_test
 
 import (
+	"encoding/json/v2"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/wire"
 )

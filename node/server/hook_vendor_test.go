@@ -3,14 +3,13 @@ package server
 import (
 	"cmp"
 	"context"
+	"encoding/json/v2"
 	"io"
 	"log/slog"
 	"net/http"
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 )

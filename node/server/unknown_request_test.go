@@ -1,12 +1,12 @@
 package server
 
 import (
+	"encoding/json/v2"
 	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

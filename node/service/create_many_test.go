@@ -1,6 +1,7 @@
 package service
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"strings"
 	"sync"
@@ -8,7 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

@@ -2,13 +2,12 @@ package service
 
 import (
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"iter"
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/node/api"

@@ -3,11 +3,10 @@ package service
 import (
 	"cmp"
 	"context"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"slices"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/packages/lock"
 	"github.com/belfryhq/belfry/exec/packages/script"

@@ -2,9 +2,8 @@ package service
 
 import (
 	"context"
+	"encoding/json/v2"
 	"sync"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"

@@ -2,11 +2,10 @@ package service
 
 import (
 	"context"
+	"encoding/json/v2"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

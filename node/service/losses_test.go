@@ -1,11 +1,10 @@
 package service
 
 import (
+	"encoding/json/v2"
 	"slices"
 	"testing"
 	"testing/synctest"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/setting"

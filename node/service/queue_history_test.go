@@ -1,12 +1,11 @@
 package service
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

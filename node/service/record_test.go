@@ -1,11 +1,10 @@
 package service
 
 import (
+	"encoding/json/v2"
 	"strings"
 	"testing"
 	"testing/synctest"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -2,8 +2,7 @@ package service
 
 import (
 	"encoding/base64"
-
-	"github.com/go-json-experiment/json"
+	"encoding/json/v2"
 
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -1,11 +1,10 @@
 package service
 
 import (
+	"encoding/json/jsontext"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 )

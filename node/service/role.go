@@ -3,10 +3,9 @@ package service
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"reflect"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/auth/access"

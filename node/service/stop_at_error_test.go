@@ -1,13 +1,13 @@
 package service
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"maps"
 	"strings"
 	"testing"
 	"testing/synctest"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"regexp"
 	"strings"
@@ -8,8 +9,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

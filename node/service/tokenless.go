@@ -2,11 +2,10 @@ package service
 
 import (
 	"context"
+	"encoding/json/v2"
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -2,9 +2,8 @@ package service
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"maps"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/sys/lifecycle"

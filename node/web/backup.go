@@ -3,9 +3,8 @@ package web
 import (
 	"cmp"
 	"context"
+	"encoding/json/v2"
 	"net/http"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/api/protocol"

@@ -2,11 +2,10 @@ package web
 
 import (
 	"context"
+	"encoding/json/v2"
 	"errors"
 	"net/http"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/sys/lifecycle"
 	"github.com/belfryhq/belfry/node/api"

@@ -1,9 +1,8 @@
 package web
 
 import (
+	"encoding/json/v2"
 	"net/http"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 )

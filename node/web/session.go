@@ -3,11 +3,10 @@ package web
 import (
 	"cmp"
 	"crypto/rand"
+	"encoding/json/v2"
 	"net/http"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

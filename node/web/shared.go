@@ -2,11 +2,10 @@ package web
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"strconv"
 	"sync"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 )

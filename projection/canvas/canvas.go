@@ -6,10 +6,9 @@ package canvas
 import (
 	"bytes"
 	"cmp"
+	"encoding/json/v2"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 )
 
 type object = map[string]any

@@ -2,11 +2,11 @@ package bench
 
 import (
 	"bytes"
+	"encoding/json/v2"
 	"fmt"
 	"testing"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

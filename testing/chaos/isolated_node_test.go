@@ -3,6 +3,7 @@
 package chaos
 
 import (
+	"encoding/json/v2"
 	"io"
 	"net/http"
 	"os"
@@ -12,7 +13,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

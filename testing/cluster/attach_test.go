@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"mime"
 	"net/http"
@@ -9,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"

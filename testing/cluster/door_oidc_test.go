@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"crypto/rand"
 	"crypto/rsa"
+	"encoding/json/v2"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -15,7 +16,6 @@ import (
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc/oidctest"
-	"github.com/go-json-experiment/json"
 	"golang.org/x/oauth2"
 
 	"github.com/belfryhq/belfry/node/api"

@@ -1,13 +1,12 @@
 package cluster_test
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"os"
 	"os/exec"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"

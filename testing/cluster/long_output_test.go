@@ -2,12 +2,11 @@ package cluster_test
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"

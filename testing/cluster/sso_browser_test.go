@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"encoding/json/v2"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
@@ -9,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"

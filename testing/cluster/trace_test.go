@@ -2,10 +2,9 @@ package cluster_test
 
 import (
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"

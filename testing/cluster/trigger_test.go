@@ -1,12 +1,11 @@
 package cluster_test
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"path/filepath"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"

@@ -1,12 +1,12 @@
 package page_test
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -1,12 +1,11 @@
 package page_test
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"math"
 	"sync"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"

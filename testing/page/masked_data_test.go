@@ -1,10 +1,9 @@
 package page_test
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"testing"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -2,6 +2,7 @@ package page_test
 
 import (
 	"encoding/base64"
+	"encoding/json/v2"
 	"fmt"
 	"io"
 	"io/fs"
@@ -15,7 +16,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/node/api"

@@ -1,12 +1,12 @@
 package page_test
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

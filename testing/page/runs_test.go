@@ -1,11 +1,11 @@
 package page_test
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"

@@ -2,12 +2,12 @@ package property
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"flag"
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"pgregory.net/rapid"
 
 	"github.com/belfryhq/belfry/eventlog"

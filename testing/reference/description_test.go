@@ -1,12 +1,11 @@
 package reference_test
 
 import (
+	"encoding/json/v2"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 )
 
 type describedSchema struct {

@@ -1,12 +1,12 @@
 package reference_test
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"os/exec"
 	"strings"
 	"testing"
 
-	"github.com/go-json-experiment/json"
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/belfryhq/belfry/testing/internal/examples"

@@ -1,6 +1,7 @@
 package reference_test
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"maps"
 	"reflect"
@@ -9,8 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

@@ -1,14 +1,13 @@
 package sequence_test
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"io"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -2,11 +2,10 @@ package sim
 
 import (
 	"context"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/node/api"

@@ -2,12 +2,11 @@ package sim
 
 import (
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"reflect"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

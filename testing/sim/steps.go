@@ -2,10 +2,9 @@ package sim
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"fmt"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog/check"
 	"github.com/belfryhq/belfry/exec"

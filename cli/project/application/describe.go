@@ -3,15 +3,14 @@ package application
 import (
 	"context"
 	_ "embed" // for the script
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/python/shim"
 	"github.com/belfryhq/belfry/exec/wire"

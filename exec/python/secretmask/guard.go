@@ -1,14 +1,13 @@
 package secretmask
 
 import (
+	"encoding/json/v2"
 	"maps"
 	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
-
-	"github.com/go-json-experiment/json"
 )
 
 var (

@@ -5,13 +5,12 @@ package newfield
 
 import (
 	"bytes"
+	"encoding/json/v2"
 	"fmt"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 )

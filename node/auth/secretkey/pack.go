@@ -3,8 +3,7 @@ package secretkey
 import (
 	"bytes"
 	"compress/flate"
-
-	"github.com/go-json-experiment/json"
+	"encoding/json/v2"
 )
 
 // plainFillsMax is how many fills are no longer than their packed form.

@@ -1,9 +1,8 @@
 package leader
 
 import (
+	"encoding/json/v2"
 	"sync/atomic"
-
-	"github.com/go-json-experiment/json"
 )
 
 func (c Config) heartbeatSubject() string { return c.Prefix + ".node.alive" }

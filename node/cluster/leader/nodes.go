@@ -1,12 +1,11 @@
 package leader
 
 import (
+	"encoding/json/v2"
 	"maps"
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/cluster/membership"
 )

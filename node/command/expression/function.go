@@ -1,6 +1,7 @@
 package expression
 
 import (
+	"encoding/json/jsontext"
 	"errors"
 	"math"
 	"strconv"
@@ -9,7 +10,6 @@ import (
 	"github.com/expr-lang/expr/builtin"
 	"github.com/expr-lang/expr/conf"
 	"github.com/expr-lang/expr/vm/runtime"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // correction takes the place of a function of the library, which it may call.

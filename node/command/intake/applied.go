@@ -1,8 +1,8 @@
 package intake
 
 import (
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 
 	"github.com/belfryhq/belfry/eventlog/encrypted"
 	"github.com/belfryhq/belfry/node/api"

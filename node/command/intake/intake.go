@@ -2,10 +2,9 @@ package intake
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"maps"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/eventlog/encrypted"

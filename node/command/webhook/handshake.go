@@ -2,10 +2,9 @@ package webhook
 
 import (
 	"bytes"
+	"encoding/json/v2"
 	"net/http"
 	"net/url"
-
-	"github.com/go-json-experiment/json"
 )
 
 // Probe returns the text that answers an unsigned request without an event. Such a request only tests the URL.

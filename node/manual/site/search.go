@@ -1,11 +1,10 @@
 package site
 
 import (
+	"encoding/json/v2"
 	"net/http"
 	"path"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/api"
 )

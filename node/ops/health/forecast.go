@@ -2,14 +2,13 @@ package health
 
 import (
 	"context"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"sync/atomic"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/exec/sys/atomicfile"
 	"github.com/belfryhq/belfry/node/clock"

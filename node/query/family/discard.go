@@ -1,7 +1,7 @@
 package family
 
 import (
-	"github.com/go-json-experiment/json"
+	"encoding/json/v2"
 
 	"github.com/belfryhq/belfry/projection"
 )

@@ -3,13 +3,12 @@ package ledger
 import (
 	"cmp"
 	"context"
+	"encoding/json/v2"
 	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

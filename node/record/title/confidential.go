@@ -1,9 +1,8 @@
 package title
 
 import (
+	"encoding/json/jsontext"
 	"strconv"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/record/confidential"
 	"github.com/belfryhq/belfry/projection"

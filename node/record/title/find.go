@@ -1,10 +1,9 @@
 package title
 
 import (
+	"encoding/json/jsontext"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // FindArgument says whether a string or a number among the arguments in some data equals a text, in upper or lower case.

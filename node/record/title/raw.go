@@ -2,9 +2,8 @@ package title
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"iter"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // raw is stored JSON. Its methods return parts of it, and take a value of another kind as empty. A list makes a title for

@@ -2,11 +2,10 @@ package losses
 
 import (
 	"context"
+	"encoding/json/v2"
 	"log/slog"
 	"maps"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/clock"
 )

@@ -2,13 +2,13 @@ package output
 
 import (
 	"context"
+	"encoding/json/v2"
 	"errors"
 	"maps"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/exec/wire"

@@ -2,9 +2,9 @@ package output
 
 import (
 	"context"
+	"encoding/json/v2"
 	"errors"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/belfryhq/belfry/exec/wire"

@@ -3,7 +3,7 @@
 package template
 
 import (
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
 
 	"github.com/belfryhq/belfry/node/api"
 )

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,8 +10,6 @@ import (
 	"regexp"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json"
 )
 
 // catalogFile is in the data directory. A restored or emptied node starts without it, and so deletes no earlier backup.

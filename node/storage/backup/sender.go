@@ -5,12 +5,12 @@ package backup
 import (
 	"bufio"
 	"context"
+	"encoding/json/v2"
 	"io"
 	"log/slog"
 	"sync/atomic"
 	"time"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 	"github.com/oklog/ulid/v2"
 

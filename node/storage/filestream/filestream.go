@@ -6,11 +6,11 @@ package filestream
 
 import (
 	"context"
+	"encoding/json/v2"
 	"errors"
 	"strconv"
 	"strings"
 
-	"github.com/go-json-experiment/json"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 

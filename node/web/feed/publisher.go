@@ -2,10 +2,9 @@ package feed
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"log/slog"
 	"sync/atomic"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/sys/lifecycle"

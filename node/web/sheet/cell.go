@@ -2,12 +2,11 @@ package sheet
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"regexp"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // The words for booleans include those that Excel writes in several languages.

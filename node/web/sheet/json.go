@@ -1,8 +1,8 @@
 package sheet
 
 import (
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 )
 
 // Field returns a field of the item; "" unless it is a string.

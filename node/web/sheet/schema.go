@@ -2,13 +2,12 @@ package sheet
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // schema is the part of JSON Schema that valstorm/_tasks/schema.py writes. The zero schema allows any value.

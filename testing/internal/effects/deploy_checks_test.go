@@ -1,12 +1,11 @@
 package effects_test
 
 import (
+	"encoding/json/v2"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
-
-	"github.com/go-json-experiment/json"
 )
 
 // deployLine is a line of the journal. A function writes "begin" and "end", and the deployer "apply" and "live".

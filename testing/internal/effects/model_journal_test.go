@@ -2,12 +2,11 @@ package effects_test
 
 import (
 	"cmp"
+	"encoding/json/v2"
 	"os"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

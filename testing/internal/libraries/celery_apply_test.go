@@ -1,6 +1,7 @@
 package libraries_test
 
 import (
+	"encoding/json/v2"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -8,8 +9,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/node/command/cron"
 	"github.com/belfryhq/belfry/testing/wait"

@@ -2,11 +2,10 @@ package openapi
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"regexp"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // fieldDepth is the depth of components.schemas.Item.properties.name. One line for each field keeps diffs readable.

@@ -1,10 +1,9 @@
 package openapi
 
 import (
+	"encoding/json/v2"
 	"reflect"
 	"slices"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"

@@ -2,10 +2,10 @@ package openapi
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"reflect"
 	"slices"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/invopop/jsonschema"
 
 	"github.com/belfryhq/belfry/eventlog"

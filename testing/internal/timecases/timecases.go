@@ -3,9 +3,8 @@ package timecases
 
 import (
 	_ "embed" // for cases.json
+	"encoding/json/v2"
 	"testing"
-
-	"github.com/go-json-experiment/json"
 )
 
 //go:embed cases.json

@@ -1,11 +1,10 @@
 package timecases_test
 
 import (
+	"encoding/json/v2"
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/exec/python"

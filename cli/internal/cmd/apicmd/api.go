@@ -2,10 +2,9 @@ package apicmd
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"fmt"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"

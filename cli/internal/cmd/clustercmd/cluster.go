@@ -3,13 +3,12 @@ package clustercmd
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"

@@ -1,12 +1,11 @@
 package itemcmd
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/show/render"

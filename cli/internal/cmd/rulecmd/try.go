@@ -2,10 +2,9 @@ package rulecmd
 
 import (
 	"context"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"

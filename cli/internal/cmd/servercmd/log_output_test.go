@@ -1,10 +1,9 @@
 package servercmd
 
 import (
+	"encoding/json/jsontext"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/exec/wire"
 	"github.com/belfryhq/belfry/testing/logged"

@@ -3,9 +3,8 @@ package usercmd
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"

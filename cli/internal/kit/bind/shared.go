@@ -1,6 +1,6 @@
 package bind
 
-import "github.com/go-json-experiment/json/jsontext"
+import "encoding/json/jsontext"
 
 // This file has the flags that commands of several packages share.
 

@@ -2,9 +2,9 @@ package cmdkit
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"strings"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/urfave/cli/v2"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/connection"

@@ -4,11 +4,11 @@ package connection
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
 	"os"
 	"strings"
 	"time"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nats.go"
 
 	"github.com/belfryhq/belfry/cli/internal/show/render"

@@ -1,6 +1,7 @@
 package connection
 
 import (
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"net"
@@ -9,8 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json"
 )
 
 // KeptLogin is the content of the file that belfry login writes.

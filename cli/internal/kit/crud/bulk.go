@@ -3,10 +3,10 @@ package crud
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
 	"fmt"
 	"strings"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/nats-io/nuid"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"

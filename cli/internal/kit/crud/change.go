@@ -2,10 +2,9 @@ package crud
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"maps"
 	"slices"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"

@@ -2,8 +2,7 @@ package crud
 
 import (
 	"bytes"
-
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
 
 	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"

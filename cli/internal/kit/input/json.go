@@ -2,10 +2,9 @@ package input
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // ParseJSON returns JSON in its shortest form. An error names what it is, and gives an example.

@@ -1,9 +1,8 @@
 package render
 
 import (
+	"encoding/json/jsontext"
 	"slices"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Hidden stands for a content that the caller's role may not see. An empty cell would look like an empty value.

@@ -1,10 +1,9 @@
 package render
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // This file decodes JSON that may have invalid UTF-8 or duplicate names.
