@@ -1,0 +1,1 @@
+import"./chunk-IHFJD2X2.js";

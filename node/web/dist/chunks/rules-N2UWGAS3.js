@@ -1,1 +1,0 @@
-import{i as r,j as m}from"./chunk-APP2TQ7K.js";import"./chunk-I5GH74KQ.js";import"./chunk-6M6YL7S6.js";import"./chunk-NRBQGHVP.js";import"./chunk-IGPX6VBV.js";import"./chunk-XBX4XW7Z.js";import"./chunk-GWXBOKFS.js";import"./chunk-QARMVQPR.js";import"./chunk-R6JNIWYY.js";import"./chunk-O6HIDFPY.js";export{r as Rules,m as counted};
