@@ -3,12 +3,12 @@ package search
 import (
 	"fmt"
 	"html"
+	"io"
 	"regexp"
 	"strings"
 
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/renderer"
-	"github.com/yuin/goldmark/util"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/renderer"
 )
 
 // The syntax of a language is a pattern whose groups are named after the classes of their tokens. That is enough for
@@ -28,20 +28,17 @@ const (
 	jsonSyntax     = `(?P<keyword>"\w*"):|` + quotedToken + `|` + numberToken
 )
 
-// codeRenderer renders blocks of code with classes for their colours. A block takes the focus, so that keys scroll it.
-type codeRenderer struct{}
+// renderCode renders a block of code with classes for its colours. The block takes the focus, so that keys scroll it.
+func renderCode(w io.Writer, source []byte, node ast.Node, entering bool, _ renderer.Context) (ast.WalkStatus, error) {
+	block, isCode := node.(*ast.CodeBlock)
+	if !isCode || !entering {
+		return ast.WalkContinue, nil
+	}
 
-func (codeRenderer) RegisterFuncs(registry renderer.NodeRendererFuncRegisterer) {
-	registry.Register(ast.KindFencedCodeBlock, func(w util.BufWriter, source []byte, node ast.Node, entering bool) (ast.WalkStatus, error) {
-		block, isCode := node.(*ast.FencedCodeBlock)
-		if !isCode || !entering {
-			return ast.WalkContinue, nil
-		}
-
-		code := highlight(string(block.Language(source)), string(block.Lines().Value(source)))
-		_, err := fmt.Fprintf(w, "<div class=\"code\"><pre tabindex=\"0\"><code>%s</code></pre></div>\n", code)
-		return ast.WalkContinue, err
-	})
+	language, _ := block.Language(source)
+	code := highlight(language, block.Value.Str(source))
+	_, err := fmt.Fprintf(w, "<div class=\"code\"><pre tabindex=\"0\"><code>%s</code></pre></div>\n", code)
+	return ast.WalkContinue, err
 }
 
 // highlight returns code as HTML.

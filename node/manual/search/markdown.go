@@ -6,25 +6,20 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	tables "github.com/yuin/goldmark/extension/ast"
-	"github.com/yuin/goldmark/renderer"
-	"github.com/yuin/goldmark/text"
-	"github.com/yuin/goldmark/util"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	tables "github.com/yuin/goldmark/v2/extension/ast"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/renderer/html"
+	"github.com/yuin/goldmark/v2/text"
 )
-
-// dialect is Markdown with GitHub's tables. It drops HTML, and aligns cells without styles, which the content policy forbids.
-func dialect() goldmark.Markdown {
-	return goldmark.New(goldmark.WithExtensions(extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute))))
-}
 
 var notInAnchors = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 
-// parse gives headings the anchors that GitHub gives them, so that links work in both places. Those of goldmark differ.
+// parse reads Markdown with GitHub's tables.
+// It gives headings the anchors that GitHub gives them, so that links work in both places. Those of goldmark differ.
 func parse(source []byte) ast.Node {
-	document := dialect().Parser().Parse(text.NewReader(source))
+	document := parser.New(parser.WithExtensions(extension.NewTableParser())).Parse(source)
 	uses := map[string]int{}
 
 	visit(document, func(node ast.Node) {
@@ -40,15 +35,9 @@ func parse(source []byte) ast.Node {
 		}
 
 		uses[base]++
-		node.SetAttributeString("id", []byte(anchor))
+		node.SetAttribute("id", text.NewMultiLineValue(anchor, text.IdentityDecoder))
 	})
 	return document
-}
-
-func anchorOf(heading *ast.Heading) string {
-	id, _ := heading.AttributeString("id")
-	anchor, _ := id.([]byte)
-	return string(anchor)
 }
 
 // visit calls a function for a node and all nodes below it.
@@ -69,14 +58,11 @@ func plainText(root ast.Node, source []byte) string {
 				plain.WriteString(" · ")
 			}
 		case *ast.AutoLink:
-			plain.Write(node.Label(source))
+			plain.WriteString(node.Label.Value(source))
+		case *ast.CodeSpan:
+			plain.WriteString(node.Value.Value(source))
 		case *ast.Text:
-			value := node.Value(source)
-			if !node.IsRaw() {
-				value = util.ResolveEntityNames(util.UnescapePunctuations(value))
-			}
-
-			plain.Write(value)
+			plain.WriteString(node.Value.Value(source))
 			if node.SoftLineBreak() {
 				plain.WriteByte(' ')
 			}
@@ -85,21 +71,24 @@ func plainText(root ast.Node, source []byte) string {
 	return plain.String()
 }
 
-// WriteHTML renders the page. urlOf translates the targets of its links and pictures.
+// WriteHTML renders the page and drops its raw HTML. urlOf translates the targets of its links and pictures.
 func (p *Page) WriteHTML(w io.Writer, urlOf func(target string) string) error {
 	document := parse(p.Source)
 	visit(document, func(node ast.Node) {
 		switch node := node.(type) {
 		case *ast.Link:
-			node.Destination = []byte(urlOf(string(node.Destination)))
+			node.Destination = text.NewSingleLineValue(urlOf(node.Destination.Value(p.Source)), text.IdentityDecoder)
 		case *ast.Image:
-			node.Destination = []byte(urlOf(string(node.Destination)))
+			node.Destination = text.NewSingleLineValue(urlOf(node.Destination.Value(p.Source)), text.IdentityDecoder)
 		case *tables.Table:
-			node.SetAttributeString("tabindex", []byte("0")) // keys scroll a wide table
+			node.SetAttribute("tabindex", text.NewMultiLineValue("0", text.IdentityDecoder)) // keys scroll a wide table
 		}
 	})
 
-	output := dialect().Renderer()
-	output.AddOptions(renderer.WithNodeRenderers(util.Prioritized(codeRenderer{}, 0)))
+	alignment := extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute) // the content policy forbids styles
+	output := html.New(
+		html.WithExtensions(extension.NewTableHTMLRenderer(alignment)),
+		html.WithNodeRenderer(ast.KindCodeBlock, html.NodeRendererFunc(renderCode)),
+	)
 	return output.Render(w, p.Source, document)
 }

@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/yuin/goldmark/ast"
-	tables "github.com/yuin/goldmark/extension/ast"
+	"github.com/yuin/goldmark/v2/ast"
+	tables "github.com/yuin/goldmark/v2/extension/ast"
 )
 
 // Page is one Markdown file.
@@ -50,7 +50,7 @@ func ReadPage(files fs.FS, name string) (*Page, error) {
 	page := &Page{Name: name, Source: source}
 
 	for block := parse(source).FirstChild(); block != nil; block = block.NextSibling() {
-		if heading, ok := block.(*ast.Heading); ok && heading.Lines().Len() > 0 {
+		if heading, ok := block.(*ast.Heading); ok && len(heading.Source()) > 0 {
 			page.Sections = append(page.Sections, newSection(heading, source))
 		} else if len(page.Sections) > 0 {
 			page.Sections[len(page.Sections)-1].read(block, source)
@@ -65,11 +65,12 @@ func ReadPage(files fs.FS, name string) (*Page, error) {
 }
 
 func newSection(heading *ast.Heading, source []byte) Section {
+	id, _ := heading.Attribute("id")
 	return Section{
 		Heading: plainText(heading, source),
-		Anchor:  anchorOf(heading),
+		Anchor:  id.Value(source),
 		Level:   heading.Level,
-		start:   bytes.LastIndexByte(source[:heading.Lines().At(0).Start], '\n') + 1,
+		start:   bytes.LastIndexByte(source[:heading.Source()[0].Start], '\n') + 1,
 	}
 }
 
@@ -77,20 +78,20 @@ func newSection(heading *ast.Heading, source []byte) Section {
 func (s *Section) read(block ast.Node, source []byte) {
 	visit(block, func(node ast.Node) {
 		switch node := node.(type) {
-		case *ast.Paragraph, *ast.TextBlock, *tables.TableRow:
+		case *ast.Paragraph, *tables.TableRow:
 			s.passages = append(s.passages, plainText(node, source))
-		case *ast.FencedCodeBlock:
-			for line := range strings.Lines(string(node.Lines().Value(source))) {
+		case *ast.CodeBlock:
+			for line := range strings.Lines(node.Value.Str(source)) {
 				s.passages = append(s.passages, strings.TrimSpace(line))
 			}
 		case *ast.HTMLBlock:
-			if found := keywordsComment.FindSubmatch(node.Lines().Value(source)); found != nil {
+			if found := keywordsComment.FindSubmatch(node.Value.Bytes(source)); found != nil {
 				s.keywords = strings.Split(string(found[1]), ", ")
 			}
 		case *ast.Link:
-			s.Links = append(s.Links, Link{Text: plainText(node, source), Target: string(node.Destination)})
+			s.Links = append(s.Links, Link{Text: plainText(node, source), Target: node.Destination.Str(source)})
 		case *ast.Image:
-			s.Links = append(s.Links, Link{Text: plainText(node, source), Target: string(node.Destination)})
+			s.Links = append(s.Links, Link{Text: plainText(node, source), Target: node.Destination.Str(source)})
 		}
 	})
 }
