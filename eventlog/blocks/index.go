@@ -16,7 +16,7 @@ import (
 const (
 	// indexedServer is the release of nats-server whose index this file writes. The format is private to the server.
 	// Before you change this, read _writeFullState and recoverFullState in its filestore.go.
-	indexedServer = "2.15.3"
+	indexedServer = "2.15.4"
 
 	indexFile = "index.db"
 	indexHead = "\x0b\x04" // the server's magic number, and the version of the format

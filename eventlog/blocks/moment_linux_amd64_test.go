@@ -77,6 +77,73 @@ func TestAReplicaIsGoodAtEachMoment(t *testing.T) {
 	}
 }
 
+// A server may be killed at any moment of a change of settings. They then count as whole, and the next server has the stream.
+func TestSettingsAreWholeAtEachMoment(t *testing.T) {
+	setting.Long(t)
+	if store := os.Getenv(serversIn); store != "" {
+		changeSettings(t, store)
+		return
+	}
+
+	store := t.TempDir()
+	s := natstest.Start(t, server.Options{DontListen: true, JetStream: true, StoreDir: store})
+	publish(t, s, jetstream.NoCompression, 1)
+	natstest.Stop(s)
+
+	program, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(program, "-test.run=^"+t.Name()+"$")
+	cmd.Env = append(os.Environ(), serversIn+"="+store)
+
+	var killed []string
+	beforeEachChange(t, cmd, store, func(file string) {
+		if strings.HasPrefix(filepath.Base(file), "meta.") {
+			left := t.TempDir()
+			if err := os.CopyFS(left, os.DirFS(store)); err != nil {
+				t.Fatal(err)
+			}
+			killed = append(killed, left)
+		}
+	})
+	if len(killed) == 0 {
+		t.Fatal("inconclusive: the server has not written the settings")
+	}
+
+	for moment, left := range killed {
+		if fault := CheckSettings(streamDir(left)); fault != nil {
+			t.Errorf("at moment %d, the settings count as damaged: %v", moment, fault)
+		}
+
+		s := natstest.Start(t, server.Options{DontListen: true, JetStream: true, StoreDir: left})
+		stream, err := natstest.JetStream(t, natstest.Connect(t, s)).Stream(t.Context(), "EVENTS")
+		if err != nil || stream.CachedInfo().State.Msgs != 1 {
+			t.Errorf("after moment %d, the next server does not have the stream with its message: %v", moment, err)
+		}
+		natstest.Stop(s)
+	}
+}
+
+// changeSettings gives the stream in a store another description.
+func changeSettings(t *testing.T, store string) {
+	t.Helper()
+	s := natstest.Start(t, server.Options{DontListen: true, JetStream: true, StoreDir: store, SyncAlways: true})
+	defer natstest.Stop(s)
+
+	js := natstest.JetStream(t, natstest.Connect(t, s))
+	stream, err := js.Stream(t.Context(), "EVENTS")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	cfg := stream.CachedInfo().Config
+	cfg.Description = "changed"
+	if _, err := js.UpdateStream(t.Context(), cfg); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // groupOf returns the Raft group of the stream: the one that is not JetStream's own.
 func groupOf(t *testing.T, stream string) string {
 	t.Helper()

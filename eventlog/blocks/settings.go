@@ -15,6 +15,8 @@ import (
 const (
 	settingsFile = "meta.inf"
 	sumFile      = "meta.sum"
+	// stagedFile has new settings while the server writes their checksum. After a crash, the next server renames or deletes it.
+	stagedFile = "meta.inf.new"
 )
 
 // settingsChanges are the changes that Belfry makes between two known values. The old checksum proves that nothing else differs.
@@ -45,21 +47,27 @@ func FinishSettings(dir string) error {
 }
 
 // unfinished returns the right checksum if that of the stream in dir is still the one from before such a change.
-// The server writes the settings first. It returns "" if the checksum is right.
+// The servers of releases up to 0.7.0 replaced the settings first. It returns "" if the checksum is right.
 func unfinished(dir string) (sum string, _ *Fault) {
-	var content [2][]byte
-	for i, name := range []string{settingsFile, sumFile} {
-		file := filepath.Join(dir, name)
-		var err error
-		if content[i], err = read(file, nil); err != nil {
-			return "", &Fault{File: file, Err: err}
-		}
-	}
-	settings, stored := content[0], string(content[1])
 	sumOf := func(settings []byte) string {
 		hash := hashOf(filepath.Base(dir))
 		_, _ = hash.Write(settings)
 		return hex.EncodeToString(hash.Sum(nil))
+	}
+
+	content, err := read(filepath.Join(dir, sumFile), nil)
+	if err != nil {
+		return "", &Fault{File: filepath.Join(dir, sumFile), Err: err}
+	}
+	stored := string(content)
+
+	if staged, err := read(filepath.Join(dir, stagedFile), nil); err == nil && stored == sumOf(staged) {
+		return "", nil
+	}
+
+	settings, err := read(filepath.Join(dir, settingsFile), nil)
+	if err != nil {
+		return "", &Fault{File: filepath.Join(dir, settingsFile), Err: err}
 	}
 
 	sum = sumOf(settings)
