@@ -80,13 +80,15 @@ func wantCallerRefusals(t *testing.T, caller *nats.Conn) {
 		wantPublishRefused(t, caller, subject)
 	}
 	for _, subject := range []string{
-		"belfry.>", "belfry.events.>", "belfry.api.>", "belfry.run.>", "belfry.result.>", "belfry.node.>",
+		"belfry.events.>", "belfry.api.>", "belfry.run.>", "belfry.result.>", "belfry.node.>",
 		"belfry.api.admin.item.get.n1", "$SRV.>", "$JS.>", "$SYS.>", "_INBOX_NODE.>",
 	} {
 		wantSubscribeRefused(t, caller, subject)
 	}
-	must(caller.QueueSubscribeSync(">", micro.DefaultQueueGroup))(t)
-	wantViolation(t, caller, "Subscription to", ">")
+	for _, subject := range []string{">", "belfry.>"} {
+		must(caller.QueueSubscribeSync(subject, micro.DefaultQueueGroup))(t)
+		wantViolation(t, caller, "Subscription to", subject)
+	}
 }
 
 func TestExecutorsUseOnlyTheirOwnSubjects(t *testing.T) {
@@ -203,7 +205,7 @@ func TestACallerReceivesOnlyAnswers(t *testing.T) {
 	echo(t, service, "belfry.api.>")
 	listener, caller := anonymousConn(t, b), anonymousConn(t, b)
 	var subscriptions []*nats.Subscription
-	for _, subject := range []string{">", "*.>", "*.*.*", "_INBOX_e1.>"} {
+	for _, subject := range []string{">", "*.>", "belfry.>", "*.*.*", "_INBOX_e1.>"} {
 		subscriptions = append(subscriptions, must(listener.SubscribeSync(subject))(t))
 	}
 	flush(t, listener)
