@@ -92,8 +92,6 @@ linters:
           - errcheck # a test looks at the error it is about
       - linters: [unused] # it misses calls through a generic interface
         text: 'func \(\*cachedTable\[V\]\)\.(cached|edit|insert|inMemory|readOne|readAll|fork|detach) is unused'
-      - linters: [staticcheck] # go-json-experiment/json has this option, and this staticcheck does not know it
-        text: "SA5008: invalid appearance of unknown `embed` tag option"
 
 formatters:
   enable:

@@ -78,7 +78,7 @@ generate: ## write all that follows from the code: OpenAPI, the manual's referen
 	$(GO) test ./testing/reference -update
 	$(MAKE) --no-print-directory ui
 
-ui: ## build the web UI from node/web/ui; needs Node and npm
+ui: ## build the web UI from node/web/ui; needs Node.js 26
 	cd node/web/ui && npm ci --no-audit --no-fund && npm run build
 
 release: ## make the packages of a release in bin/release, and try them outside of the checkout

@@ -157,10 +157,10 @@ compat: ## check that no public name of the last release is gone
 
 ui-built: # the committed page is what its sources make
 	@if command -v npm >/dev/null; then $(MAKE) --no-print-directory ui && git diff --exit-code --stat -- node/web/dist; \
-	else .ci/missing npm "install Node and npm"; fi
+	else .ci/missing npm "install Node.js 26"; fi
 
-# The linters are pinned: a new version finds new things, in a change of its own. Choose versions that conda-forge has.
-GOLANGCI_LINT_VERSION := 2.12.2
+# The linters are pinned: a new version finds new things, in a change of its own.
+GOLANGCI_LINT_VERSION := 2.16.0
 GOLANGCI_LINT := bin/golangci-lint-$(GOLANGCI_LINT_VERSION)/bin/golangci-lint
 ACTIONLINT_VERSION := 1.7.12
 ACTIONLINT := bin/actionlint-$(ACTIONLINT_VERSION)/bin/actionlint
@@ -181,10 +181,9 @@ lint-workflows:
 	@if $(MAKE) -s $(ACTIONLINT); then $(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml; \
 	else .ci/missing actionlint "fix what kept go install from building it"; fi
 
-# Building the linter takes four minutes of processor time, so it is fetched if micromamba is there.
+# The build of conda-forge is too old for Go 1.27.
 $(GOLANGCI_LINT):
-	command -v micromamba >/dev/null && micromamba create -qy -p "$(abspath $(@D)/..)" --override-channels -c conda-forge golangci-lint=$(GOLANGCI_LINT_VERSION) || \
-		GOBIN="$(abspath $(@D))" $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(GOLANGCI_LINT_VERSION)
+	GOBIN="$(abspath $(@D))" $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(GOLANGCI_LINT_VERSION)
 
 $(ACTIONLINT):
 	command -v micromamba >/dev/null && micromamba create -qy -p "$(abspath $(@D)/..)" --override-channels -c conda-forge --no-deps actionlint=$(ACTIONLINT_VERSION) || \
