@@ -37,7 +37,7 @@ linters:
             - pkg: github.com/teambition/rrule-go
               desc: only cli reads iCalendar files
         consensus:
-          files: ["$all", "!**/node/cluster/membership/**"]
+          files: ["$all", "!**/node/cluster/membership/**", "!**/node/cluster/boltfile/*_test.go"]
           deny:
             - pkg: github.com/hashicorp/raft
               desc: only node/cluster/membership knows Raft

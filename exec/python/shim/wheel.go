@@ -49,7 +49,7 @@ func Wheel(belfryVersion string) (name string, content []byte, err error) {
 func store(archive *zip.Writer, path string, text []byte) error {
 	header := &zip.FileHeader{
 		Name: path, ReaderVersion: 20, CRC32: crc32.ChecksumIEEE(text), CompressedSize64: uint64(len(text)), UncompressedSize64: uint64(len(text)),
-		ModifiedDate: firstDay, // CreateRaw ignores Modified
+		ModifiedDate: firstDay, //nolint:staticcheck // CreateRaw ignores Modified
 	}
 	header.SetMode(0o644)
 	w, err := archive.CreateRaw(header)
