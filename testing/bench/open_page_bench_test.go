@@ -69,12 +69,12 @@ func BenchmarkOpenPage(b *testing.B) {
 // startBrowser returns the context of a tab in headless Chromium.
 func startBrowser(b *testing.B) context.Context {
 	b.Helper()
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.WSURLReadTimeout(time.Minute))
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.StartTimeout(time.Minute))
 	allocator, _ := chromedp.NewExecAllocator(b.Context(), options...)
 
 	tab, cancel := chromedp.NewContext(allocator, chromedp.WithErrorf(func(string, ...any) {})) // they name events that chromedp does not know
 	b.Cleanup(cancel)
-	if err := chromedp.Run(tab); err != nil {
+	if err := chromedp.Do(tab); err != nil {
 		b.Fatalf("Chromium does not start, so install it: %v", err)
 	}
 	return tab
@@ -84,7 +84,7 @@ func startBrowser(b *testing.B) context.Context {
 func openPage(tab context.Context, b *testing.B, url, text string) {
 	b.Helper()
 	shows := fmt.Sprintf("!document.hidden && document.body.innerText.includes(%q)", text)
-	if err := chromedp.Run(tab, chromedp.Navigate(url), chromedp.Poll(shows, nil)); err != nil {
+	if err := chromedp.Do(tab, chromedp.Navigate(url), chromedp.Poll[chromedp.Void](shows)); err != nil {
 		b.Fatalf("%s does not show %q: %v", url, text, err)
 	}
 }

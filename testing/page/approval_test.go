@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -36,7 +35,7 @@ func TestAnApprovalShowsItsDataAndCountsForOneStep(t *testing.T) {
 		["billing", "email"].map(name => [...document.querySelectorAll("dt")].find(dt => dt.textContent === name)))`)
 	u.screenshot("phone")
 
-	u.run(emulation.SetDeviceMetricsOverride(375, 400, 1, false))
+	u.resize(375, 400, false)
 	u.click("Send “approved”…")
 	u.until("a dialog that is taller than the screen opens at its top, and its button names the signal", `(dialog => dialog && dialog.scrollHeight > dialog.clientHeight &&
 		dialog.scrollTop === 0 && dialog.querySelector("button.main").textContent === "Send “approved”")(document.querySelector("dialog[open]"))`)

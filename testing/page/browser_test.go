@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/chromedp/cdproto"
+	"github.com/chromedp/cdproto/browser"
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/page"
@@ -55,50 +57,89 @@ func visit(t *testing.T, p *cluster.Process, path string) *user {
 		cluster.Missing(t, errors.New("Chromium is not installed"))
 	}
 	allocator, _ := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.WSURLReadTimeout(browserTimeout),
+		chromedp.ExecPath(program), chromedp.NoSandbox, chromedp.WindowSize(1280, 900), chromedp.StartTimeout(browserTimeout),
 		chromedp.Flag("disable-smooth-scrolling", true),
 		chromedp.Flag("allow-pre-commit-input", true), // else Chromium drops clicks and keys until it has drawn the page
 	)...)
-	ctx, cancel := chromedp.NewContext(allocator, chromedp.WithErrorf(func(string, ...any) {}), // they name events that chromedp does not know
-		chromedp.WithBrowserOption(chromedp.WithDialTimeout(browserTimeout)))
+
+	ctx, cancel := chromedp.NewContext(allocator, chromedp.WithErrorf(func(string, ...any) {})) // they name events that chromedp does not know
 	t.Cleanup(cancel)
+
 	u := &user{t, ctx}
-	chromedp.ListenTarget(ctx, func(event any) {
+	u.listen(func(event any) {
 		if thrown, ok := event.(*runtime.EventExceptionThrown); ok {
-			t.Errorf("the page's script failed: %s", thrown.ExceptionDetails.Error())
+			t.Errorf("the page's script failed: %v", &chromedp.ExceptionError{ExceptionDetails: thrown.ExceptionDetails})
 		}
 	})
-	u.run(emulation.SetTimezoneOverride(zone), chromedp.ActionFunc(func(ctx context.Context) error {
-		_, err := page.AddScriptToEvaluateOnNewDocument(userScript).Do(ctx)
-		return err
-	}), chromedp.Navigate("http://"+p.HTTP+path))
+
+	u.setZone(zone)
+	u.send(page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: userScript})
+	u.run(chromedp.Navigate("http://" + p.HTTP + path))
 	return u
 }
 
-func (u *user) run(actions ...chromedp.Action) {
+// listen calls handle with each later event of the tab, in order. Commands wait for handle, so it must send none.
+func (u *user) listen(handle func(event any)) {
 	u.t.Helper()
-	if err := chromedp.Run(u.ctx, actions...); err != nil {
+	if err := chromedp.Listen(u.ctx, handle); err != nil {
 		u.t.Fatal(err)
 	}
 }
 
-// try is run, but returns false if the browser loads another page meanwhile.
-func (u *user) try(action chromedp.Action) bool {
+func (u *user) run(actions ...chromedp.Action[chromedp.Void]) {
 	u.t.Helper()
-	err := chromedp.Run(u.ctx, action)
-	if loading := new(cdproto.Error); errors.As(err, &loading) {
-		return false
+	if err := chromedp.Do(u.ctx, actions...); err != nil {
+		u.t.Fatal(err)
+	}
+}
+
+// get runs an action, and returns its value.
+func (u *user) get[T any](action chromedp.Action[T]) T {
+	u.t.Helper()
+	value, err := chromedp.Run(u.ctx, action)
+	if err != nil {
+		u.t.Fatal(err)
+	}
+	return value
+}
+
+// send sends a command of the DevTools protocol to the tab.
+func (u *user) send[P, R any](command cdp.Command[P, R], params P) {
+	u.t.Helper()
+	if _, err := chromedp.Call(u.ctx, command, params); err != nil {
+		u.t.Fatal(err)
+	}
+}
+
+// try is get, but returns false if the browser loads another page meanwhile.
+func (u *user) try[T any](action chromedp.Action[T]) (T, bool) {
+	u.t.Helper()
+	value, err := chromedp.Run(u.ctx, action)
+	if _, loading := errors.AsType[*cdproto.Error](err); loading {
+		return value, false
 	}
 	if err != nil {
 		u.t.Fatal(err)
 	}
-	return true
+	return value, true
 }
 
-// evaluate runs a script in the page, and stores what it returns in result.
+// evaluate runs a script in the page, and stores what it returns in result. Unless result is nil, undefined fails the test.
 func (u *user) evaluate(script string, result any) {
 	u.t.Helper()
-	wait.Until(u.t, "the page has loaded, so that it can run "+script, func() bool { return u.try(chromedp.Evaluate(script, result)) })
+
+	var value []byte
+	wait.Until(u.t, "the page has loaded, so that it can run "+script, func() (loaded bool) {
+		value, loaded = u.try(chromedp.Evaluate[[]byte](script))
+		return loaded
+	})
+	if result == nil {
+		return
+	}
+
+	if err := json.Unmarshal(value, result); err != nil {
+		u.t.Fatalf("%s returns %q: %v", script, value, err)
+	}
 }
 
 // call returns a script that calls a function of user.js.
@@ -111,7 +152,7 @@ func call(function string, arguments ...string) string {
 func (u *user) until(condition, script string) {
 	u.t.Helper()
 	wait.Until(u.t, condition, func() (holds bool) {
-		u.evaluate("!!("+script+")", &holds) // chromedp fails if a value is undefined
+		u.evaluate("!!("+script+")", &holds) // evaluate fails if a value is undefined
 		return holds
 	})
 }
@@ -198,7 +239,7 @@ func (u *user) fillTime(name, at string) {
 // write types into the field that has the focus.
 func (u *user) write(text string) {
 	u.t.Helper()
-	u.run(input.InsertText(text))
+	u.send(input.InsertText, input.InsertTextParams{Text: text})
 }
 
 // choose selects the option of a list that begins with a text.
@@ -226,11 +267,12 @@ func (u *user) press(keys ...string) {
 	u.t.Helper()
 	for _, key := range keys {
 		if len(key) == 1 { // one event, so that the page can keep the letter out of a field that it opens
-			u.run(input.DispatchKeyEvent(input.KeyDown).WithKey(key).WithText(key), input.DispatchKeyEvent(input.KeyUp).WithKey(key))
+			u.send(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: kb.KeyDown, Key: key, Text: key})
+			u.send(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: kb.KeyUp, Key: key})
 			continue
 		}
-		if key == "Ctrl Enter" { // chromedp would send its character separately, which presses the focused button
-			u.run(input.DispatchKeyEvent(input.KeyDown).WithKey("Enter").WithText("\r").WithModifiers(input.ModifierCtrl))
+		if key == "Ctrl Enter" { // chromedp would omit the character that a keyboard sends with this key
+			u.send(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: kb.KeyDown, Key: "Enter", Text: "\r", Modifiers: int64(kb.ModifierCtrl)})
 			continue
 		}
 		plain, control := strings.CutPrefix(key, "Ctrl ")
@@ -239,15 +281,39 @@ func (u *user) press(keys ...string) {
 		}
 		var options []chromedp.KeyOption
 		if control {
-			options = append(options, chromedp.KeyModifiers(input.ModifierCtrl))
+			options = append(options, chromedp.KeyModifiers(kb.ModifierCtrl))
 		}
 		u.run(chromedp.KeyEvent(plain, options...))
 	}
 }
 
+// resize sets the size of the window in pixels. A mobile window follows the page's viewport tag, and overlays its scrollbars.
+func (u *user) resize(width, height int64, mobile bool) {
+	u.t.Helper()
+	u.send(emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: width, Height: height, DeviceScaleFactor: 1, Mobile: mobile})
+}
+
 // phone and desktop set the size of the window.
-func (u *user) phone()   { u.run(emulation.SetDeviceMetricsOverride(390, 800, 1, false)) }
-func (u *user) desktop() { u.run(emulation.SetDeviceMetricsOverride(1280, 900, 1, false)) }
+func (u *user) phone()   { u.resize(390, 800, false) }
+func (u *user) desktop() { u.resize(1280, 900, false) }
+
+// setZone sets the time zone of the browser, such as "Europe/Berlin".
+func (u *user) setZone(name string) {
+	u.t.Helper()
+	u.send(emulation.SetTimezoneOverride, emulation.SetTimezoneOverrideParams{TimezoneID: name})
+}
+
+// setColorScheme makes the browser prefer "light" or "dark".
+func (u *user) setColorScheme(scheme string) {
+	u.t.Helper()
+	u.send(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}})
+}
+
+// downloadTo makes the browser save its downloads in dir.
+func (u *user) downloadTo(dir string) {
+	u.t.Helper()
+	u.send(browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{Behavior: browser.SetDownloadBehaviorBehaviorAllow, DownloadPath: dir})
+}
 
 // screenshot writes a picture of the page to the folder PAGE_SHOTS, if that is set.
 func (u *user) screenshot(name string) {
@@ -256,8 +322,7 @@ func (u *user) screenshot(name string) {
 	if dir == "" {
 		return
 	}
-	var png []byte
-	u.run(chromedp.FullScreenshot(&png, 100))
+	png := u.get(chromedp.FullScreenshot(100))
 	if err := os.WriteFile(filepath.Join(dir, strings.ReplaceAll(u.t.Name(), "/", "-")+"-"+name+".png"), png, 0o600); err != nil {
 		u.t.Error(err)
 	}

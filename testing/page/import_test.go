@@ -24,7 +24,7 @@ func (u *user) chooseFile(content string) {
 	}
 
 	u.find("field", "CSV or Excel file")
-	u.run(chromedp.SetUploadFiles("input[type=file]", []string{path}, chromedp.ByQuery))
+	u.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{path}))
 }
 
 // fitsAPhone checks that only tables scroll sideways.

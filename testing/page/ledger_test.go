@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -80,7 +79,7 @@ func novemberRows() []string {
 func (u *user) export(name string) string {
 	u.t.Helper()
 	dir := u.t.TempDir()
-	u.run(browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow).WithDownloadPath(dir))
+	u.downloadTo(dir)
 	u.click("Export as CSV")
 
 	var file []byte

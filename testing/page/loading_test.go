@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
@@ -121,7 +122,7 @@ func TestEachFirstScreenStaysWithinTheBudget(t *testing.T) {
 	b.fail("/editor.js", http.StatusBadGateway)
 
 	for _, path := range pagePaths(t) {
-		u.run(network.ClearBrowserCache())
+		u.send(network.ClearBrowserCache, cdp.Empty{})
 		b.fileBytes.Store(0)
 
 		u.run(chromedp.Navigate(b.url + path))

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -109,7 +108,7 @@ func (u *user) screenshots(name string) {
 	}
 	u.phone()
 	u.screenshot(name + " 390")
-	u.run(emulation.SetDeviceMetricsOverride(1400, 900, 1, false))
+	u.resize(1400, 900, false)
 	u.screenshot(name + " 1400")
 }
 

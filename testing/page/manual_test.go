@@ -195,7 +195,8 @@ func TestCodeInTheManualScrollsByKeyAndIsCopied(t *testing.T) {
 	u.run(chromedp.Navigate("http://" + p.HTTP + "/docs/recipes"))
 	u.screenshots("code")
 
-	u.run(emulation.SetScriptExecutionDisabled(true), chromedp.Reload())
+	u.send(emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
+	u.run(chromedp.Reload())
 	u.until("without scripts, code has colours and no button", `document.querySelector("pre .keyword") && !document.querySelector(".code button")`)
 }
 

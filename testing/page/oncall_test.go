@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -34,15 +33,14 @@ func TestThePersonOnCall(t *testing.T) {
 			fails(t, c, bills, "has no address", 3)
 			fails(t, c, mail, "has left", 2)
 			u := visit(t, p, "/")
-			u.run(emulation.SetDeviceMetricsOverride(width, screen, 1, size == "phone"))
+			u.resize(width, screen, size == "phone")
 			u.sees("customer 2 has no address", "3 runs", "customer 1 has left", "2 runs")
-			var bottom float64
-			u.run(chromedp.Evaluate(`Math.max(...[...document.querySelectorAll(".failure button")].map(b => b.getBoundingClientRect().bottom + scrollY))`, &bottom))
+			bottom := u.get(chromedp.Evaluate[float64](`Math.max(...[...document.querySelectorAll(".failure button")].map(b => b.getBoundingClientRect().bottom + scrollY))`))
 			if bottom > screen {
 				t.Errorf("the failures end at %g, so one has to scroll", bottom)
 			}
 			u.screenshot("first")
-			u.run(emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}}))
+			u.setColorScheme("dark")
 			u.screenshot("dark")
 
 			u.click("Resolve: " + mail)
@@ -89,11 +87,9 @@ func TestFailuresKeepTheirPlaces(t *testing.T) {
 	fails(t, c, "export", "has no orders", 2)
 	u := visit(t, p, "/?hours=168")
 	places := func() string {
-		text := ""
-		u.run(chromedp.Evaluate(`[...document.querySelectorAll(".failure > a")].map(row => row.textContent + " " + (row.getBoundingClientRect().top + scrollY)).join(", ")`, &text))
-		return text
+		return u.get(chromedp.Evaluate[string](`[...document.querySelectorAll(".failure > a")].map(row => row.textContent + " " + (row.getBoundingClientRect().top + scrollY)).join(", ")`))
 	}
-	u.run(emulation.SetDeviceMetricsOverride(390, screen, 1, true))
+	u.resize(390, screen, true)
 	u.sees("5 failed") // it stands above the rows
 	for _, name := range []string{"export", "bills", "mail"} {
 		u.find("control", "Resolve: "+name)

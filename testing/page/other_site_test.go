@@ -29,7 +29,7 @@ type traffic struct {
 
 func (u *user) watchTraffic() *traffic {
 	seen := &traffic{all: map[network.RequestID]exchange{}}
-	chromedp.ListenTarget(u.ctx, func(event any) {
+	u.listen(func(event any) {
 		switch e := event.(type) {
 		case *network.EventRequestWillBeSent:
 			seen.change(e.RequestID, func(x *exchange) { x.url = e.Request.URL + e.Request.URLFragment })

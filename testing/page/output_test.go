@@ -1,7 +1,6 @@
 package page_test
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -52,18 +50,18 @@ func TestReadALongOutput(t *testing.T) {
 	u.sees("111 of 111 lines", "row 10099 of the customers")
 	u.screenshot("found")
 
-	u.run(emulation.SetFocusEmulationEnabled(true), chromedp.ActionFunc(func(ctx context.Context) error {
-		return browser.GrantPermissions([]browser.PermissionType{browser.PermissionTypeClipboardReadWrite, browser.PermissionTypeClipboardSanitizedWrite}).Do(ctx)
-	}))
+	u.send(emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
+	for _, name := range []string{"clipboard-read", "clipboard-write"} {
+		u.send(browser.SetPermission, browser.SetPermissionParams{Permission: &browser.PermissionDescriptor{Name: name}, Setting: browser.PermissionSettingGranted})
+	}
 	u.click("Copy")
 	u.hears("lines copied")
-	var copied string
-	u.run(chromedp.Evaluate("navigator.clipboard.readText()", &copied, func(p *runtime.EvaluateParams) *runtime.EvaluateParams { return p.WithAwaitPromise(true) }))
+	copied := u.get(chromedp.Evaluate[string]("navigator.clipboard.readText()", chromedp.EvalAwaitPromise))
 	if lines := strings.Split(copied, "\n"); lines[0] != "row 0 of the customers" || lines[len(lines)-2] != "row 60000 has no name" {
 		t.Errorf("the copy begins with %q and ends with %q, want the first and the last line without colours", lines[0], lines[len(lines)-2])
 	}
 
-	u.run(browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow).WithDownloadPath(dir))
+	u.downloadTo(dir)
 	u.click("Download")
 	file := filepath.Join(dir, "Import-"+run.ID+"-attempt-2.txt")
 	wait.Until(t, "the output is downloaded", func() bool {

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -75,21 +73,21 @@ func TestEveryPageIsAccessible(t *testing.T) {
 			if scheme == "phone" {
 				width = 390
 			}
-			u.run(emulation.SetDeviceMetricsOverride(width, 900, 1, false),
-				emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: strings.Replace(scheme, "phone", "light", 1)}}),
-				chromedp.Navigate("http://"+p.HTTP+path))
+			u.resize(width, 900, false)
+			u.setColorScheme(strings.Replace(scheme, "phone", "light", 1))
+			u.run(chromedp.Navigate("http://" + p.HTTP + path))
 			u.sees(shows)
 			wait.Until(t, path+" is loaded", func() bool { return !u.shows("text", "Loading…") })
 			u.screenshot(scheme + strings.NewReplacer("/", "-", "?", "-").Replace(strings.Split(path, "_")[0]))
-			var violations []string
-			u.run(chromedp.Evaluate(string(checker), nil), chromedp.Evaluate(
+			u.run(chromedp.Evaluate[chromedp.Void](string(checker)))
+			violations := u.get(chromedp.Evaluate[[]string](
 				`axe.run().then(found => found.violations.map(v => v.id + ": " + v.help + ": " + v.nodes.map(n => n.html).slice(0, 3).join(" ")))`,
-				&violations, func(p *runtime.EvaluateParams) *runtime.EvaluateParams { return p.WithAwaitPromise(true) }))
+				chromedp.EvalAwaitPromise))
 			for _, violation := range violations {
 				t.Errorf("%s, %s: %s", path, scheme, violation)
 			}
-			var wider, covered bool
-			u.run(chromedp.Evaluate(`document.documentElement.scrollWidth > innerWidth`, &wider), chromedp.Evaluate(coversMarks, &covered))
+			wider := u.get(chromedp.Evaluate[bool](`document.documentElement.scrollWidth > innerWidth`))
+			covered := u.get(chromedp.Evaluate[bool](coversMarks))
 			if wider {
 				t.Errorf("%s, %s: the page scrolls sideways", path, scheme)
 			}
@@ -107,7 +105,8 @@ func TestTimesAreInTheZoneOfTheBrowser(t *testing.T) {
 	must(c.Triggers().Create(patient(t), api.TriggerInput{Name: new("Noon in Berlin"), CronSchedule: new("0 11 1 1 *"), StartsAt: new("2100-01-01T00:00:00Z"), Function: &api.RefInput{IDOrName: "greets"}}))(t)
 	u := visit(t, p, "/schedules")
 	u.sees("1 Jan 2100, 12:00")
-	u.run(emulation.SetTimezoneOverride("America/New_York"), chromedp.Reload())
+	u.setZone("America/New_York")
+	u.run(chromedp.Reload())
 	u.sees("1 Jan 2100, 06:00", "Times in America/New York")
 	u.click("Runs")
 	u.evaluate(`window.fetch = (fetch => (url, init) => { if (url.endsWith("/run/list")) window.asked = JSON.parse(init.body); return fetch(url, init) })(fetch)`, nil)
@@ -137,8 +136,7 @@ Promise.allSettled([
 	u := visit(t, p, "/")
 	u.run(chromedp.Navigate(site.URL))
 	u.sees("attacked")
-	var title string
-	u.run(chromedp.Title(&title))
+	title := u.get(chromedp.Title())
 	if title != "…" {
 		t.Errorf("the other site %s", title)
 	}

@@ -6,9 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -20,12 +22,12 @@ import (
 func TestAFirstFunctionOverPlainHTTP(t *testing.T) {
 	p, _ := startNode(t)
 	u := visit(t, p, "/functions?new=1")
-	chromedp.ListenTarget(u.ctx, func(event any) {
+	u.listen(func(event any) {
 		if added, ok := event.(*log.EventEntryAdded); ok && strings.Contains(added.Entry.Text, "Content Security Policy") {
 			t.Error(added.Entry.Text)
 		}
 	})
-	u.run(log.Enable())
+	u.send(log.Enable, cdp.Empty{})
 	u.fill("Name", "hello")
 	u.until("the editor is loaded", `document.querySelector(".code").shadowRoot`)
 	u.fill("Code", "def execute(current_user, **kwargs):\n    return 1\n")
@@ -39,7 +41,7 @@ func TestAFirstFunctionOverPlainHTTP(t *testing.T) {
 	u.evaluate(`window.fetch = (fetch => { window.answerAgain = () => { window.fetch = fetch }; return (url, init) => url.includes("/api/") ? new Promise(() => {}) : fetch(url, init) })(fetch)`, nil)
 	u.press("Ctrl k")
 	u.find("field", "A name, a key, an id")
-	u.run(input.DispatchKeyEvent(input.KeyDown).WithKey("v").WithModifiers(input.ModifierCtrl).WithCommands([]string{"paste"}))
+	u.send(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: kb.KeyDown, Key: "v", Modifiers: int64(kb.ModifierCtrl), Commands: []string{"paste"}})
 	u.until("the link is pasted", `document.querySelector("dialog input").value === location.href`)
 	u.sees("Looking…")
 	u.press("Escape")

@@ -60,7 +60,7 @@ func TestTheBarFollowsARunThroughAWaitToItsFailure(t *testing.T) {
 	u.click("Timeline")
 	u.sees("25% (500 of 2,000)")
 
-	u.run(chromedp.Evaluate(`document.querySelector(".line a[data-row]").click()`, nil))
+	u.run(chromedp.Evaluate[chromedp.Void](`document.querySelector(".line a[data-row]").click()`))
 	u.click("a scheduled item")
 	u.sees("Output and attempts", "25% (500 of 2,000)", "<b>orders.csv</b>")
 	u.click("Output and attempts")

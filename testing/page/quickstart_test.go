@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 )
 
@@ -20,14 +19,13 @@ func (u *user) picture(name string, height int64) {
 		return
 	}
 
-	u.run(emulation.SetDeviceMetricsOverride(1280, height, 1, false))
+	u.resize(1280, height, false)
 	defer u.desktop()
 
 	u.until("the message in the corner is gone", `!document.querySelector(".said").textContent`)
 	u.evaluate("scrollTo(0, 0)", nil)
 
-	var png []byte
-	u.run(chromedp.CaptureScreenshot(&png))
+	png := u.get(chromedp.CaptureScreenshot())
 	if err := os.WriteFile(filepath.Join(dir, name+".png"), png, 0o600); err != nil {
 		u.t.Error(err)
 	}

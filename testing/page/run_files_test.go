@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/browser"
-
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/wait"
 )
@@ -36,7 +34,7 @@ func TestThePagesOfAnItemAndItsRunOfferTheFiles(t *testing.T) {
 	u.screenshots("run")
 
 	dir := t.TempDir()
-	u.run(browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow).WithDownloadPath(dir))
+	u.downloadTo(dir)
 	u.click("<b>north.csv")
 	wait.Until(t, "the browser has saved the file", func() bool {
 		saved, _ := os.ReadFile(filepath.Join(dir, "_b_north.csv"))

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
-
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
 	"github.com/belfryhq/belfry/testing/wait"
@@ -39,8 +37,7 @@ func TestRunFailedRunsAgain(t *testing.T) {
 	p, c := startNode(t)
 	createFailures(t, c, 120)
 	u := visit(t, p, "/items")
-	phone := emulation.SetDeviceMetricsOverride(390, 844, 1, true)
-	u.run(phone)
+	u.resize(390, 844, true)
 	u.sees("StepFailed: ")
 	u.screenshot("items")
 	u.click("Runs")

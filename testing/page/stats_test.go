@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -36,7 +35,7 @@ func TestPagesTellHowOftenRunsSucceed(t *testing.T) {
 	u.run(chromedp.Navigate("http://" + p.HTTP + function))
 	u.sees("67 % of 3 runs succeeded, 1 failed. A run typically takes")
 	u.screenshot("function")
-	u.run(emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}}))
+	u.setColorScheme("dark")
 	u.screenshot("dark")
 
 	// Each number is a link to as many records.

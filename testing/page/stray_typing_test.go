@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp/kb"
 
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -21,11 +21,11 @@ func (u *user) typeText(text string) {
 		switch key := string(character); key {
 		case "\n":
 			u.untilIdle()
-			u.run(input.DispatchKeyEvent(input.KeyDown).WithKey("Enter").WithText("\r").WithWindowsVirtualKeyCode('\r'))
+			u.send(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: kb.KeyDown, Key: "Enter", Text: "\r", WindowsVirtualKeyCode: '\r'})
 		case " ":
 			u.press(key)
 		default: // only the space bar acts on its release, and each event takes time
-			u.run(input.DispatchKeyEvent(input.KeyDown).WithKey(key).WithText(key))
+			u.send(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: kb.KeyDown, Key: key, Text: key})
 		}
 	}
 	u.untilIdle()
@@ -135,7 +135,7 @@ func TestProseOutsideTheFieldsChangesNothing(t *testing.T) {
 	requireEachPage(t, pages)
 
 	u := visit(t, n.Process, "/")
-	u.run(emulation.SetDeviceMetricsOverride(1000, 250, 1, false)) // a small window is drawn faster
+	u.resize(1000, 250, false) // a small window is drawn faster
 	u.logIn(api.Admin, n.token)
 	u.sees("declined")
 	u.evaluate("user.watchRequests()", nil)

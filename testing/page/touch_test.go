@@ -14,7 +14,7 @@ func TestEnterBeginsANewLineOnAPhone(t *testing.T) {
 
 	u := visit(t, p, "/items?new=1")
 	u.phone()
-	u.run(emulation.SetTouchEmulationEnabled(true))
+	u.send(emulation.SetTouchEmulationEnabled, emulation.SetTouchEmulationEnabledParams{Enabled: true})
 	u.choose("What runs", "remind")
 
 	u.fill("email", "ann@example.com")

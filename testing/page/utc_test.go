@@ -3,7 +3,6 @@ package page_test
 import (
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -62,7 +61,8 @@ func TestChartsAndOutputFollowUTC(t *testing.T) {
 	printed := run.Logs[0].Time.String()[11:23]
 
 	u := visit(t, p, "/runs/"+run.ID)
-	u.run(emulation.SetTimezoneOverride("Asia/Kathmandu"), chromedp.Reload())
+	u.setZone("Asia/Kathmandu")
+	u.run(chromedp.Reload())
 	u.sees("Times in Asia/Kathmandu", "hello")
 	u.click("Switch to UTC")
 	u.sees(printed)

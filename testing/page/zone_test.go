@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/eventlog"
@@ -19,7 +18,8 @@ func TestEveryWeekdayAtNineInPeoplesOwnTime(t *testing.T) {
 	createGreets(t, c)
 	u := visit(t, p, "/")
 	for _, zone := range []string{"Europe/Berlin", "America/New_York", "Asia/Kolkata"} {
-		u.run(emulation.SetTimezoneOverride(zone), chromedp.Navigate("http://"+p.HTTP))
+		u.setZone(zone)
+		u.run(chromedp.Navigate("http://" + p.HTTP))
 		u.click("New schedule")
 		u.fill("Name", zone)
 		u.choose("Days", "On days of the week") // Monday to Friday at 09:00
