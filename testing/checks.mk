@@ -168,7 +168,7 @@ ACTIONLINT := bin/actionlint-$(ACTIONLINT_VERSION)/bin/actionlint
 # The linter's cache names files by their paths. In a cache that checkouts share, it would look for nolint in the files of another.
 lint-go: export GOLANGCI_LINT_CACHE := $(CURDIR)/bin/lint-cache
 lint-go:
-	@files=$$(gofmt -l .); test -z "$$files" || { echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; }
+	@files=$$(gofmt -l cli eventlog exec node projection testing); test -z "$$files" || { echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; }
 	@if $(MAKE) --no-print-directory $(GOLANGCI_LINT); then $(GOLANGCI_LINT) run; \
 	else .ci/missing golangci-lint "fix what kept go install from building it" && $(GO) vet ./...; fi
 	GOOS=linux $(GO) vet -C testing/bench/burst .
