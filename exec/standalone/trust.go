@@ -39,11 +39,22 @@ func trust(cfg Config) (_ nats.Option, err error) {
 		}
 		return err
 	}
-	return func(o *nats.Options) error {
-		// An impostor would just offer no TLS. Only a node's loopback address may lack it.
-		o.TLSConfig, o.Secure = pinned, !isLoopback(cfg.URL)
-		return nil
-	}, nil
+	return nats.Secure(pinned), nil
+}
+
+// dial connects once. An impostor would just offer no TLS, so only a node's loopback address may lack it.
+func dial(addresses string, options []nats.Option) (*nats.Conn, error) {
+	nc, err := nats.Connect(addresses, options...)
+	if errors.Is(err, nats.ErrSecureConnWanted) && isLoopback(addresses) {
+		return nats.Connect(addresses, append(options, withoutTLS)...)
+	}
+	return nc, err
+}
+
+func withoutTLS(o *nats.Options) error {
+	o.Secure = false
+	o.TLSConfig = nil
+	return nil
 }
 
 // readFingerprint returns "" if the file is missing.
