@@ -115,7 +115,7 @@ func connect(ctx context.Context, cfg Config, login []nats.Option) (*nats.Conn, 
 	}
 
 	for n := 1; ; n++ {
-		nc, err := dial(cfg.URL, options)
+		nc, err := nats.Connect(cfg.URL, options...)
 		switch {
 		case err == nil:
 			if n > 1 {

@@ -39,22 +39,12 @@ func trust(cfg Config) (_ nats.Option, err error) {
 		}
 		return err
 	}
-	return nats.Secure(pinned), nil
-}
 
-// dial connects once. An impostor would just offer no TLS, so only a node's loopback address may lack it.
-func dial(addresses string, options []nats.Option) (*nats.Conn, error) {
-	nc, err := nats.Connect(addresses, options...)
-	if errors.Is(err, nats.ErrSecureConnWanted) && isLoopback(addresses) {
-		return nats.Connect(addresses, append(options, withoutTLS)...)
+	// An impostor would just offer no TLS. Only a node's loopback address may lack it.
+	if isLoopback(cfg.URL) {
+		return nats.SetCustomDialer(optionalTLS{pinned}), nil
 	}
-	return nc, err
-}
-
-func withoutTLS(o *nats.Options) error {
-	o.Secure = false
-	o.TLSConfig = nil
-	return nil
+	return nats.Secure(pinned), nil
 }
 
 // readFingerprint returns "" if the file is missing.
