@@ -1,3 +1,6 @@
+// On macOS and Windows, SSL_CERT_FILE would otherwise replace the system's authorities, such as a company's in the keychain.
+//go:debug x509sslcertoverrideplatform=0
+
 // Command belfry is Belfry: the server, and the command line that asks it.
 package main
 

@@ -94,7 +94,7 @@ func trust(fingerprint string) (*tls.Config, error) {
 		return pinned, nil
 	}
 
-	file := os.Getenv("SSL_CERT_FILE") // Go itself ignores it on macOS and Windows
+	file := os.Getenv("SSL_CERT_FILE") // with the GODEBUG of belfry, Go itself ignores it on macOS and Windows
 	if file == "" {
 		return &tls.Config{}, nil
 	}
