@@ -171,6 +171,7 @@ lint-go:
 	@files=$$(gofmt -l cli eventlog exec node projection testing); test -z "$$files" || { echo "not formatted, run gofmt -w on:"; echo "$$files"; exit 1; }
 	@if $(MAKE) --no-print-directory $(GOLANGCI_LINT); then $(GOLANGCI_LINT) run; \
 	else .ci/missing golangci-lint "fix what kept go install from building it" && $(GO) vet ./...; fi
+	GOOS=windows $(GO) build -o /dev/null ./cli/belfry
 	GOOS=linux $(GO) vet -C testing/bench/burst .
 	GOOS=linux $(GO) vet -C testing/internal/kubernetes .
 

@@ -11,7 +11,7 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/cli/project"
-	"github.com/belfryhq/belfry/exec/python"
+	"github.com/belfryhq/belfry/exec/python/secretmask"
 	"github.com/belfryhq/belfry/exec/sys/ansi"
 )
 
@@ -51,7 +51,7 @@ func (i appImporter) environment(term *terminal.Terminal) (env []string, mask ma
 			env = append(env, name+"="+value)
 		}
 	}
-	return env, python.NewMasker(secrets), nil
+	return env, secretmask.New(secrets).Text, nil
 }
 
 func masked(err error, mask masker) error {
