@@ -17,6 +17,7 @@ import (
 
 	"github.com/belfryhq/belfry/exec/credential"
 	"github.com/belfryhq/belfry/testing/natstest"
+	"github.com/belfryhq/belfry/testing/wait"
 )
 
 // A node with a certificate for its HTTP port has no TLS on a NATS port on loopback.
@@ -61,7 +62,7 @@ func TestAnExecutorOnLoopbackReconnectsAfterAChangeOfTLS(t *testing.T) {
 		{"the node loses TLS", secure, nil},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			node := natstest.Start(t, server.Options{TLSConfig: test.before, TLSTimeout: patience.Seconds()})
+			node := natstest.Start(t, server.Options{TLSConfig: test.before, TLSTimeout: wait.Timeout.Seconds()})
 			port := node.Addr().(*net.TCPAddr).Port
 
 			cfg := Config{URL: "nats://" + node.Addr().String(), External: true, Fingerprint: fingerprint, Logger: slog.New(slog.DiscardHandler)}
@@ -80,11 +81,11 @@ func TestAnExecutorOnLoopbackReconnectsAfterAChangeOfTLS(t *testing.T) {
 			nc.SetReconnectHandler(func(*nats.Conn) { reconnected <- struct{}{} })
 
 			natstest.Stop(node)
-			natstest.Start(t, server.Options{Host: "127.0.0.1", Port: port, TLSConfig: test.after, TLSTimeout: patience.Seconds()})
+			natstest.Start(t, server.Options{Host: "127.0.0.1", Port: port, TLSConfig: test.after, TLSTimeout: wait.Timeout.Seconds()})
 
 			select {
 			case <-reconnected:
-			case <-time.After(patience):
+			case <-time.After(wait.Timeout):
 				t.Fatalf("the executor has not reconnected: %v", nc.LastError())
 			}
 		})
@@ -94,7 +95,7 @@ func TestAnExecutorOnLoopbackReconnectsAfterAChangeOfTLS(t *testing.T) {
 func TestAnExecutorOnLoopbackRefusesAnotherCertificate(t *testing.T) {
 	secure, _ := selfSigned(t)
 	_, other := selfSigned(t)
-	node := natstest.Start(t, server.Options{TLSConfig: secure, TLSTimeout: patience.Seconds()})
+	node := natstest.Start(t, server.Options{TLSConfig: secure, TLSTimeout: wait.Timeout.Seconds()})
 
 	cfg := Config{URL: "nats://" + node.Addr().String(), External: true, Fingerprint: other, Logger: slog.New(slog.DiscardHandler)}
 	options, err := login(cfg)
@@ -106,9 +107,6 @@ func TestAnExecutorOnLoopbackRefusesAnotherCertificate(t *testing.T) {
 		t.Errorf("got error %v, want %v", err, credential.ErrFingerprint)
 	}
 }
-
-// patience bounds a handshake and a reconnect. It is long, since other tests may slow down the machine.
-const patience = 20 * time.Second
 
 // selfSigned returns the settings of a server with a new certificate, and the fingerprint of that certificate.
 func selfSigned(t *testing.T) (*tls.Config, string) {
