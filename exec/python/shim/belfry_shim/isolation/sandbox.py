@@ -70,6 +70,9 @@ class Sandbox:
         etc = paths.public("/etc") if own_user is None or self.read_all else ("/etc",)
         self.readable = paths.outermost((*paths.READABLE, *etc, *python, *read))
         self.writable = tuple(write)
+        for path in (*self.readable, *self.writable):
+            if paths.contains("/proc", path):
+                _pin(path)
         self.abi = _landlock_abi()
         self.filter = _filter(os.uname().machine) if _libc is not None else None
 
@@ -198,6 +201,7 @@ class Sandbox:
         read = _EXECUTE | _READ_FILE | _READ_DIR
         for path in self.readable:
             _allow(ruleset, path, read & handled)
+        _pin("/proc/self")
         _allow(ruleset, "/proc/self", read & handled)
         write = _READ_FILE | _WRITE_FILE | _TRUNCATE
         for path in paths.WRITABLE_DEVICES:
@@ -422,6 +426,15 @@ def _allow(ruleset, path, rights):
         _add_rule(ruleset, _PATH_BENEATH, struct.pack("=Qi", rights, fd), 0)
     finally:
         os.close(fd)
+
+
+def _pin(path: str) -> None:
+    """Keeps an entry of /proc open until this process ends. When memory is short, the kernel forgets unused entries.
+    It then makes them again with new inodes, which no rule allows."""
+    try:
+        os.open(path, os.O_PATH | os.O_CLOEXEC)
+    except OSError:
+        pass  # it does not exist
 
 
 def _restrict(ruleset):
