@@ -136,7 +136,7 @@ func (r *Runtime) checkOnce(ctx context.Context, c wire.Check) (wire.Checked, er
 		return flaw(fmt.Sprintf("Python's parser needs more than %s of processor time for the code: make it simpler", r.checker.limit)), nil
 	case reused:
 		return wire.Checked{}, errStale
-	case errors.Is(err, errSandbox):
+	case errors.Is(err, errStart):
 		return wire.Checked{}, err
 	}
 	how, killed := w.proc.exit()

@@ -6,9 +6,11 @@ import (
 	"encoding/json/jsontext"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -33,6 +35,20 @@ func open(t *testing.T, cfg python.Config) *python.Runtime {
 		}
 	})
 	return r
+}
+
+// launcher returns a program that starts Python through a command, such as env.
+func launcher(t *testing.T, command string) string {
+	t.Helper()
+	program := filepath.Join(t.TempDir(), "python")
+
+	syscall.ForkLock.RLock() // else the child of another test may have the file open when it is executed
+	defer syscall.ForkLock.RUnlock()
+
+	if err := os.WriteFile(program, []byte("#!/bin/sh\nexec "+command+" python3 \"$@\"\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	return program
 }
 
 // runtimes are those that no test has borrowed at the moment.

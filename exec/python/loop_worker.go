@@ -137,7 +137,7 @@ func (w *loopWorker) handleNext() error {
 	case m.Hello != nil && !w.base.ready:
 		w.base.ready = true
 		if *m.Hello != "" {
-			return fmt.Errorf("%w: %s", errSandbox, *m.Hello)
+			return fmt.Errorf("%w: %s", errStart, *m.Hello)
 		}
 	case m.Stream != "":
 		return w.outputOf(r).take(m.Stream, m.Log, logRecord{level: m.Level, extra: m.Extra})

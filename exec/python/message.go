@@ -63,7 +63,7 @@ func (w *worker) requestFor(c *call, further []*wire.RunSpec) request {
 // response is a message of a worker: one line of JSON, or of output; see lineStreams. The worker sends
 // Hello, Loaded, output, questions, and finally Checked or Done.
 type response struct {
-	Hello     *string         `json:"hello"`  // why the worker could not enter its sandbox or open its application, or ""
+	Hello     *string         `json:"hello"`  // why the worker could not start, or ""
 	Loaded    int64           `json:"loaded"` // when the code of the function was loaded, in Unix nanoseconds
 	Alone     bool            `json:"alone"`  // with Loaded: the function's setup would change other shared functions
 	Log       string          `json:"log"`    // text that was printed on Stream

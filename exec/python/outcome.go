@@ -86,7 +86,7 @@ func (w *worker) crashed(err error) wire.Outcome {
 	}
 
 	switch {
-	case errors.Is(err, errSandbox), !w.ready && errors.Is(err, errGone):
+	case errors.Is(err, errStart), !w.ready && errors.Is(err, errGone):
 		return lost(fmt.Errorf("%w: %s", err, how))
 	case !errors.Is(err, errGone):
 		how = "it sent " + err.Error()

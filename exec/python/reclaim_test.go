@@ -2,12 +2,9 @@ package python_test
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/belfryhq/belfry/exec/python"
@@ -20,14 +17,7 @@ func pythonWithOwnProc(t *testing.T) string {
 		t.Skipf("this user cannot mount /proc: %v: %s", err, out)
 	}
 
-	program := filepath.Join(t.TempDir(), "python")
-	syscall.ForkLock.RLock() // else the child of another test may have the file open when it is executed
-	defer syscall.ForkLock.RUnlock()
-
-	if err := os.WriteFile(program, []byte("#!/bin/sh\nexec unshare --mount-proc python3 \"$@\"\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	return program
+	return launcher(t, "unshare --mount-proc")
 }
 
 // reclaimProc makes the kernel forget the unused entries of the /proc that a process sees, as it does when memory is short.

@@ -184,3 +184,25 @@ func kill(t *testing.T, pid int) {
 		t.Fatal(err)
 	}
 }
+
+func TestAWorkerThatCannotStartDoesNotBlameTheCode(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	const breakForks = "import os\ndef fail(): raise OSError('no working directory')\n" +
+		"os.register_at_fork(after_in_child=lambda: setattr(os, 'getcwd', fail))\n"
+	if err := os.WriteFile(filepath.Join(dir, "sitecustomize.py"), []byte(breakForks), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	r := open(t, python.Config{Python: launcher(t, "env PYTHONPATH="+dir)})
+	j := job(t, execute("return 1"))
+
+	checked, err := r.Check(t.Context(), wire.Check{Name: "f", Code: j.Code})
+	if checked.Error != nil || err == nil || !strings.Contains(err.Error(), "no working directory") {
+		t.Errorf("the check finds the flaw %+v and the error %v, want only an error with the cause", checked.Error, err)
+	}
+
+	outcome, _ := run(t, r, j)
+	if outcome.Kind != wire.Lost || !strings.Contains(outcome.Error.Message, "no working directory") {
+		t.Errorf("got the outcome %s (%+v), want a lost attempt with the cause", outcome.Kind, outcome.Error)
+	}
+}

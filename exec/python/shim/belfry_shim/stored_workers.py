@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from belfry_shim.code.stored import StoredCode
 from belfry_shim.process.channel import Channel
@@ -12,19 +12,22 @@ from belfry_shim.serial.keeping import Keeping
 from belfry_shim.serial.resetting import Resetting
 from belfry_shim.serial.worker import Worker
 
+if TYPE_CHECKING:
+    from belfry_shim.loop.worker import LoopWorker
 
-def serve_in_turn(channel: Channel, stacks: LastStacks, code: StoredCode, processes: int, keep_worker: bool) -> None:
+
+def in_turn(channel: Channel, stacks: LastStacks, code: StoredCode, processes: int, keep_worker: bool) -> Worker:
     life: Any = Keeping(channel, processes) if keep_worker else Resetting(channel, processes, code.sources)
 
     worker = Worker(channel, stacks, life, code)
     worker.install()
-    worker.serve()
+    return worker
 
 
-def serve_on_loop(channel: Channel, code: StoredCode, processes: int) -> None:
+def on_loop(channel: Channel, code: StoredCode, processes: int) -> LoopWorker:
     from belfry_shim.loop.channel import RunChannel  # most workers need neither module
     from belfry_shim.loop.worker import LoopWorker
 
     output = RunChannel(channel)
     capture = Capture(output, output.in_background)
-    LoopWorker(channel, output, capture, code, threads=max(1, processes // 2)).serve()
+    return LoopWorker(channel, output, capture, code, threads=max(1, processes // 2))

@@ -5,7 +5,7 @@ fourth takes the output that belongs to no run.
                        {"runs", "spec", "failure"}        tell Sentry that this run has failed in another worker
                        {"check": {"code", "files", "locked"}, "same_files": those of the last check apply}
                        {"scheduled": {"id", "run_date_time"} or {"error"}}
-    from the worker    {"hello": why the worker could not enter its sandbox, or ""}
+    from the worker    {"hello": why the worker could not start, or ""}
                        {"loaded": when the code of the function was loaded, in nanoseconds, "sentry": it has set that up}
                        {"stream": "stdout", "stderr" or "log", "log": text, "level", "extra"}
                        1, 2 or 3, and the text of a whole line: the same for stdout, stderr and log, but cheaper
