@@ -142,13 +142,12 @@ func (x *pair) isFromCode(field string) bool {
 	return x.ofApp && r.isFirstSent() && (r.ModifiedBy == eventlog.System || r.asFirstSent != nil || field == "task")
 }
 
-// settable is api.Settable without the new fields that the pair does not use. An earlier leader refuses their names, even with null.
+// settable is api.Settable without confidential, unless the pair uses it. A leader of 0.7.0 refuses that name, even with null.
 func (x *pair) settable() []string {
 	return slices.DeleteFunc(api.Settable(x.entity), func(field string) bool {
 		r := x.record
 		isStored := r != nil && (r.fields[field] != nil || r.Applied != nil && r.Applied.Sent[field] != "")
-		isNew := slices.Contains([]string{"signal", "keep_worker", "runs_per_worker", "kill_after", "task", "retry_on", "no_retry_on", "cancel_on_prune", onFailureKey, confidentialKey}, field)
-		return isNew && x.wanted[field] == nil && !isStored
+		return field == confidentialKey && x.wanted[field] == nil && !isStored
 	})
 }
 
