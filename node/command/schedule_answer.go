@@ -71,7 +71,7 @@ func (c ScheduleItem) storeAnswer(state *projection.State, job *projection.Job, 
 		answer.Name = c.terms
 		answer.Item = existing.ID
 		answer.RunDateTime = state.Job(existing.ID).RunDateTime
-	case c.request == "" || api.OutcomeOf(outcome) != api.Rejected:
+	case api.OutcomeOf(outcome) != api.Rejected:
 		return nil, outcome
 	default:
 		refused := api.AsError(outcome)

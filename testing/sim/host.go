@@ -237,7 +237,7 @@ func (r *runtime) next(ctx context.Context, spec *wire.RunSpec, do exec.Callback
 	after := rng.between(0, 10*r.h.w.plan.scale).Milliseconds()
 	item := wire.Item{
 		Name: name, Function: jsontext.Value(fmt.Sprintf(`{"id":%q}`, spec.Function)),
-		After: fmt.Sprintf("%dms", after),
+		After: fmt.Sprintf("%dms", after), Try: 1,
 	}
 	if rng.oneIn(4) {
 		item.Key, item.Again = drawKey(rng), "replace"

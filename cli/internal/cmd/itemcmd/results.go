@@ -147,8 +147,8 @@ func (s *itemResults) summary() string {
 	return text
 }
 
-// countExisting counts an item that was there before. One that was canceled has an error; earlier releases answer with
-// its record.
+// countExisting counts an item that was there before. One that was canceled has an error, unless a duplicate
+// request has returned its record.
 func (s *itemResults) countExisting(r api.ItemResult) {
 	switch {
 	case r.Error != nil, r.Status == api.Canceled:
