@@ -4,6 +4,7 @@ sandbox  the levels of isolation that a worker enters
 paths    the files that a worker can open in its sandbox
 allowed  notices when the entries around protected paths change
 datadir  Belfry's own files in a data directory
+seccomp  the system calls that a worker cannot use
 mounts   a worker's own view of the file system
 user     the name of a worker's user
 killer   kills all processes of a user
