@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	osexec "os/exec"
 	"path/filepath"
@@ -193,7 +194,14 @@ func TestAWorkerThatCannotStartDoesNotBlameTheCode(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "sitecustomize.py"), []byte(breakForks), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	r := open(t, python.Config{Python: launcher(t, "env PYTHONPATH="+dir)})
+
+	log, err := os.Create(filepath.Join(dir, "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = log.Close() })
+
+	r := open(t, python.Config{Python: launcher(t, "env PYTHONPATH="+dir), Logger: slog.New(slog.NewTextHandler(log, nil))})
 	j := job(t, execute("return 1"))
 
 	checked, err := r.Check(t.Context(), wire.Check{Name: "f", Code: j.Code})
@@ -204,5 +212,8 @@ func TestAWorkerThatCannotStartDoesNotBlameTheCode(t *testing.T) {
 	outcome, _ := run(t, r, j)
 	if outcome.Kind != wire.Lost || !strings.Contains(outcome.Error.Message, "no working directory") {
 		t.Errorf("got the outcome %s (%+v), want a lost attempt with the cause", outcome.Kind, outcome.Error)
+	}
+	if logged, err := os.ReadFile(log.Name()); !strings.Contains(string(logged), "no working directory") {
+		t.Errorf("want the cause in the executor's log (%v):\n%s", err, logged)
 	}
 }
