@@ -18,7 +18,7 @@ type spot struct {
 	Top float64
 }
 
-const readSpot = `(row => row && { row: row.innerText, top: row.getBoundingClientRect().top })`
+const readSpot = `(row => row ? { row: row.innerText, top: row.getBoundingClientRect().top } : null)`
 
 // returnsTo opens the nth row, goes back, and waits until the row has the focus and is where it was.
 func (u *user) returnsTo(n int, shows string, meanwhile func()) {
