@@ -1,7 +1,11 @@
 package page_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
 )
@@ -50,6 +54,58 @@ func TestSavingTheCodeKeepsTypedSettings(t *testing.T) {
 		t.Errorf("got version %d with the description %q, want version 2 with \"Says hello\"", f.Version, f.Description)
 	}
 	u.screenshot("saved")
+}
+
+// No form takes unreadable input for a default. Each error stands at its field, and names fields by their labels.
+func TestAFormRefusesAtItsFieldAndByItsLabels(t *testing.T) {
+	p, c := startNode(t)
+	createGreets(t, c)
+	before := must(c.Functions().Get(patient(t), "greets"))(t)
+	u := visit(t, p, "/?hours=abc")
+	u.sees("Timeline")
+
+	settings := "/functions/" + before.ID
+	for _, given := range []struct{ page, open, label, text, submit, field, want string }{
+		{settings, "Settings", "Maximum attempts", "3 times", "Save the settings", "max_attempts", "“3 times” is not a whole number"},
+		{settings, "Settings", "Backoff multiplier", "1,5", "Save the settings", "multiplier", "“1,5” is not a number"},
+		{settings, "Settings", "First retry delay", "keep_worker", "Save the settings", "backoff", `"keep_worker"`},
+		{"/items?new=1&function=" + before.ID, "More", "Priority", "1,5", "Create", "priority", "“1,5” is not a whole number"},
+		{"/items?new=1&function=" + before.ID, "More", "Longest retry delay", "soon", "Create", "max_backoff", `"soon"`},
+		{"/limits?new=1", "", "Runs at once", "1.000", "Create", "concurrency", "“1.000” is not a whole number"},
+		{"/limits?new=1", "", "Runs at once", "2", "Create", "functions", "“Functions” is missing"},
+		{"/cluster", "Change the retention…", "Keep for", "3m", "Show what is deleted", "keep", "“Keep for” is 3m"},
+	} {
+		u.evaluate("sessionStorage.clear()", nil)
+		u.run(chromedp.Navigate("http://" + p.HTTP + given.page))
+		if strings.Contains(given.page, "new=1") {
+			u.fill("Name", "Trial")
+		}
+		if given.open != "" {
+			u.click(given.open)
+		}
+
+		u.fill(given.label, given.text)
+		u.click(given.submit)
+		u.seesError(given.field, given.want)
+	}
+
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/items?new=1&function=" + before.ID))
+	u.fill("Name", "Trial")
+	u.fillTime("run_date_time", "")
+	u.click("Create")
+	u.seesError("run_date_time", "“When” is missing: choose a day and a time")
+
+	if after := must(c.Functions().Get(patient(t), "greets"))(t); after.Revision != before.Revision {
+		t.Errorf("got the revision %d of the function, want %d", after.Revision, before.Revision)
+	}
+}
+
+// seesError waits until the field with a name has an error that contains a text.
+func (u *user) seesError(field, text string) {
+	u.t.Helper()
+	u.sees(text)
+	u.until(fmt.Sprintf("the error %q stands at %s", text, field),
+		fmt.Sprintf(`document.querySelector(".field:has([name=%s]) .error")?.textContent.includes(%q)`, field, text))
 }
 
 // A user leaves a schedule before saving a change. The page restores the typed text, also after new runs of the

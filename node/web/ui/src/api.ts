@@ -23,7 +23,7 @@ export class ApiError extends Error {
   /** The pause that the node asks for before a retry, in ms; 0 if it asks for none. */
   retryAfter = 0
 
-  constructor(readonly code: string, message: string, readonly field = "") {
+  constructor(readonly code: string, message: string, public field = "") {
     super(message)
   }
   /** The same request may succeed in a moment. */

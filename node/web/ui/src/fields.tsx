@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { ask, askAll, failure, Question, type ApiError, type Data, type Func, type Meta, type Page, type Ref, type Retry } from "./api"
 import { differences } from "./differences"
 import { now, saved, useAnswer } from "./live"
+import { readDecimal, readWhole } from "./numbers"
 import { Field, type Fields, InputField } from "./parts"
 import { place } from "./route"
 import { actsForOthers, me } from "./session"
@@ -103,21 +104,21 @@ export function UserField({ of, error }: { of?: Runnable; error?: ApiError }) {
 
 export function RetryFields({ retry, error }: { retry?: Retry | null; error?: ApiError }) {
   return <div class="pair">
-    <InputField label="Maximum attempts" name="retry" error={error} type="number" min="1" placeholder="the function’s setting" defaultValue={retry ? String(retry.max_attempts) : ""} />
+    <InputField label="Maximum attempts" name="retry" error={error} inputMode="numeric" placeholder="the function’s setting" defaultValue={retry ? String(retry.max_attempts) : ""} />
     <InputField label="First retry delay" name="backoff" placeholder="10s" defaultValue={retry?.backoff ?? ""} />
-    <InputField label="Backoff multiplier" name="multiplier" type="number" min="1" step="any" placeholder="2" defaultValue={retry ? String(retry.multiplier) : ""} />
+    <InputField label="Backoff multiplier" name="multiplier" placeholder="2" defaultValue={retry ? String(retry.multiplier) : ""} />
     <InputField label="Longest retry delay" name="max_backoff" placeholder="10m" defaultValue={retry?.max_backoff ?? ""} />
   </div>
 }
 
 /** The retry of a form, as the API takes it; null is the function's. */
 export function readRetry(fields: Fields): object | null {
-  const { retry, backoff, multiplier, max_backoff } = fields
-  if (!retry && !backoff && !multiplier && !max_backoff) return null
-  return {
-    ...(retry && { max_attempts: Number(retry) }), ...(backoff && { backoff }),
-    ...(multiplier && { multiplier: Number(multiplier) }), ...(max_backoff && { max_backoff }),
+  const retry = {
+    max_attempts: readWhole(fields, "retry"), backoff: fields.backoff || null,
+    multiplier: readDecimal(fields, "multiplier"), max_backoff: fields.max_backoff || null,
   }
+  const given = Object.entries(retry).filter(([, value]) => value !== null)
+  return given.length ? Object.fromEntries(given) : null
 }
 
 export function StartWithinField({ of, error }: { of?: { start_within?: string }; error?: ApiError }) {
@@ -125,7 +126,7 @@ export function StartWithinField({ of, error }: { of?: { start_within?: string }
 }
 
 export function PriorityField({ of, error }: { of?: { priority?: number }; error?: ApiError }) {
-  return <InputField label="Priority" name="priority" error={error} hint="Of the runs that are due, those with a higher number start first." type="number" placeholder="0" defaultValue={of?.priority ? String(of.priority) : ""} />
+  return <InputField label="Priority" name="priority" error={error} hint="Of the runs that are due, those with a higher number start first." placeholder="0" defaultValue={of?.priority ? String(of.priority) : ""} />
 }
 
 /** When a pause ends by itself. */

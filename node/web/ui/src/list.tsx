@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks"
 import type { ApiError, Meta, Page } from "./api"
 import { BuiltInOptions, useFunctionNames, useNames } from "./fields"
 import { now, useAnswer, useLast } from "./live"
-import { place, setQuery, turnTo, useHere, withQuery } from "./route"
+import { hoursIn, place, setQuery, turnTo, useHere, withQuery } from "./route"
 import { type Searching, usePage } from "./search"
 import { dayAfter, fromInput, midnight, toInput } from "./time"
 
@@ -175,7 +175,9 @@ export function pastFilter(): Record<string, string> {
   if (!range || range === "between") return range ? filtersOf("since", "until") : {}
   if (range === "today") return { since: midnight(now.peek()) }
   if (range === "yesterday") return { since: midnight(now.peek(), -1), until: midnight(now.peek()) }
-  return { since: new Date(Math.floor(now.peek() / minute - parseInt(range) * 60) * minute).toISOString() }
+
+  const hours = hoursIn(range) // without them, the node says that this is no time
+  return { since: hours ? new Date(Math.floor(now.peek() / minute - hours * 60) * minute).toISOString() : range }
 }
 
 /** A filter by function, by rule, or by the user that something runs as. A single user is no choice. */

@@ -1,9 +1,10 @@
 // What all pages are built from.
 import { signal } from "@preact/signals"
-import type { ComponentChildren, JSX, TargetedEvent } from "preact"
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
+import { type ComponentChildren, createContext, type JSX, type TargetedEvent } from "preact"
+import { useContext, useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import { type ApiError, ask, failure, type Meta, parseJSON, Question, type Ref, type Status } from "./api"
 import { focusInert, focusOpened } from "./focus"
+import { controlOf, withLabels } from "./form-error"
 import { readMembers } from "./json-text"
 import { keepForm } from "./kept"
 import { lostSince, now, refresh } from "./live"
@@ -214,19 +215,10 @@ export type Fields = Record<string, string>
 
 export const fieldsOf = (form: HTMLFormElement): Fields => Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value)]))
 
-/** The name of a field in a message, and the value after it. A name of one word may be plain English, so those are listed. */
-const fieldInMessage = /\b([a-z]+(?:_[a-z]+)+|burst|(?<!a )rate|^to|^from|from(?=:))\b(?: "(\w+)")?/g
+export { withLabels }
 
-/** Names the fields and choices of an error as the form does: “Not after” instead of ends_at. */
-export function withLabels(error: ApiError, form?: HTMLFormElement | null): ApiError {
-  error.message = error.message.replace(fieldInMessage, (text, name: string, value?: string) => {
-    const field = form?.elements.namedItem(name)
-    const label = field instanceof HTMLElement && field.closest("label")?.firstChild?.textContent
-    const choice = field instanceof HTMLSelectElement && [...field.options].find(option => option.value === value)?.text
-    return !label ? text : choice ? `“${label}: ${choice}”` : text.replace(name, `“${label}”`)
-  })
-  return error
-}
+/** The error of the form around a field. */
+const FormError = createContext<ApiError | undefined>(undefined)
 
 interface FormProps {
   /** The page of the manual that explains the form. */
@@ -282,12 +274,13 @@ export function Form({ manual, send, submit, close, keep = "Cancel", danger, dra
     }
   }
   const question = state.error instanceof Question ? state.error : undefined
-  const placed = state.error?.field ? form.current?.elements.namedItem(state.error.field.split(/[.[]/)[0]!) as HTMLElement | null : null
+  const placed = controlOf(state.error, form.current)
   useLayoutEffect(() => { // a second Enter must neither answer the question nor discard the form
     if (question) focusInert(form.current!.querySelector<HTMLElement>(".error") ?? form.current)
   }, [question])
   useEffect(() => {
-    if (!question) placed?.focus?.()
+    placed?.closest("form details")?.setAttribute("open", "")
+    if (!question) placed?.focus()
     if (state.error) form.current?.querySelector(".error")?.scrollIntoView({ block: "nearest" })
   }, [state.error])
   const onInput = (event: TargetedEvent<HTMLFormElement>) => { // another answer is another question
@@ -296,8 +289,8 @@ export function Form({ manual, send, submit, close, keep = "Cancel", danger, dra
   return <form ref={form} onSubmit={onSubmit} onInput={onInput}>
     <Owner of={of} form />
     {restored && <div class="field buttons"><span>Not saved yet: this is what you typed before.</span><button type="button" onClick={() => { drop(); location.reload() }}>Start over</button></div>}
-    {children(state.error)}
-    {!placed && <ErrorNote error={state.error} />}
+    <FormError.Provider value={state.error}>{children(state.error)}</FormError.Provider>
+    {!placed?.closest(".field") && <ErrorNote error={state.error} />}
     <p class="buttons">
       <button class={danger ? "main danger" : "main"} aria-busy={state.busy} data-key="Ctrl s" data-safe={keep ? undefined : true}>{question?.yes ?? submit}</button>
       {more}
@@ -311,6 +304,7 @@ interface FieldProps {
   label: string
   /** The field's name in the API. */
   name: string
+  /** An error that does not come from sending the form, such as that of a preview. */
   error?: ApiError
   hint?: ComponentChildren
   children: ComponentChildren
@@ -318,7 +312,8 @@ interface FieldProps {
 
 /** A labelled field, with the error that names it. */
 export function Field({ label, name, error, hint, children }: FieldProps) {
-  const mine = error && error.field.split(/[.[]/)[0] === name ? error : undefined
+  const ofForm = useContext(FormError)
+  const mine = [error, ofForm].find(one => one?.field.split(/[.[]/)[0] === name)
   return <div class="field"><label>{label}{children}</label>{hint && <small>{hint}</small>}<ErrorNote error={mine} /></div>
 }
 

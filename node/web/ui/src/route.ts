@@ -142,3 +142,11 @@ document.addEventListener("click", event => {
   event.preventDefault()
   go(to.pathname + to.search, link)
 })
+
+const hoursMax = 100_000 // about 11 years
+
+/** The hours that a parameter of the address has, as in "6" or "24h"; undefined for any other text. */
+export function hoursIn(text: string | null): number | undefined {
+  const hours = Number(text?.replace(/h$/, ""))
+  return hours > 0 && hours <= hoursMax ? hours : undefined
+}

@@ -4,6 +4,7 @@ import { ask, type Item } from "../api"
 import { checkCopied, DataField } from "../data-form"
 import { changed, checkDue, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useUpdate, UserField, ZoneField } from "../fields"
 import { now } from "../live"
+import { readWhole } from "../numbers"
 import { Field, type Fields, Form, InputField, readData, say, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
 import { envelopeOf, onlyArguments } from "../task-message"
@@ -19,7 +20,7 @@ function read(fields: Fields): object {
   return {
     name: fields.name, description: fields.description, run_date_time: fromInput(fields.run_date_time, fields.time_zone), data: readData(fields.data!),
     ...readTarget(fields), running_user: fields.running_user ? { id: fields.running_user } : null,
-    priority: fields.priority ? Number(fields.priority) : null, start_within: fields.start_within!.trim() || null, retry: readRetry(fields), ...(fields.key && { key: fields.key, again: fields.again }),
+    priority: readWhole(fields, "priority"), start_within: fields.start_within!.trim() || null, retry: readRetry(fields), ...(fields.key && { key: fields.key, again: fields.again }),
     ...(fields.pool !== undefined && { pool: fields.pool.trim() || null, timeout: fields.timeout!.trim() || null }),
   }
 }

@@ -4,7 +4,7 @@ import { resultText } from "../file-reference"
 import { Bound, Choice, filtersOf, Pages, RefChoice, Search, SelectBox, Selected, statusOptions, useOrder, useSelection } from "../list"
 import { now, useAnswer, useLast } from "../live"
 import { Action, count, Empty, Hidden, hides, StatusMark, statusOf, When } from "../parts"
-import { go, place } from "../route"
+import { go, hoursIn, place } from "../route"
 import { Contents, Searched, searchField, searchFilter, SearchScope, unfinishedSearch, usePage } from "../search"
 import { actsFor, may, seesContents } from "../session"
 import { midnight } from "../time"
@@ -35,8 +35,12 @@ function useFilters(): Record<string, string> {
   if (due === "between") return { ...filters, ...filtersOf("due_after", "due_before") }
   if (due === "today") return { ...filters, due_after: midnight(now.value), due_before: midnight(now.value, 1) }
   if (due === "tomorrow") return { ...filters, due_after: midnight(now.value, 1), due_before: midnight(now.value, 2) }
+
+  const hours = hoursIn(due)
+  if (!hours) return { ...filters, due_before: due } // the node says that this is no time
+
   const from = Math.floor(now.value / 60_000) * 60_000 // to the minute, so that the same request is not sent each second
-  return { ...filters, due_after: new Date(from).toISOString(), due_before: new Date(from + Number(due) * hour).toISOString() }
+  return { ...filters, due_after: new Date(from).toISOString(), due_before: new Date(from + hours * hour).toISOString() }
 }
 
 function ItemList() {

@@ -1,8 +1,9 @@
 // The form for a new limit, or for one to change.
 import { useState } from "preact/hooks"
-import { ask, askAll, type ApiError, type Page } from "../api"
+import { ApiError, ask, askAll, type Page } from "../api"
 import { changed, draftOf, More, NameField, useChosen, useFunctionNames, useUpdate } from "../fields"
 import { useAnswer } from "../live"
+import { readWhole } from "../numbers"
 import { ErrorNote, Field, type Fields, Form, InputField, say, useHeading } from "../parts"
 import type { Limit } from "../records"
 import { goBack, place, replace, setQuery } from "../route"
@@ -12,8 +13,13 @@ export const useLimits = () => useAnswer<Page<Limit>>("limit.list", {}, ["limit"
 
 /** What the form says, as the API takes it. null removes a bound. */
 function read(fields: Fields): object {
-  const number = (name: string) => fields[name] ? Number(fields[name]) : null
-  const rate = (name: string) => fields[name] ? `${fields[name]}/${fields[name + "_period"]!.trim() || "1s"}` : null
+  const number = (name: string) => readWhole(fields, name)
+  const rate = (name: string) => {
+    const starts = number(name), periodName = name + "_period", period = fields[periodName]!.trim()
+    if (starts === null) return null
+    if (!period) throw new ApiError("invalid", "Give a period, such as 1s or 1h.", periodName)
+    return `${starts}/${period}`
+  }
   return {
     name: fields.name, description: fields.description, functions: fields.functions!.split(" ").filter(Boolean).map(id => ({ id })),
     concurrency: number("concurrency"), rate: rate("rate"), burst: number("burst"),
@@ -69,11 +75,11 @@ function FunctionsField({ limit, first, error }: { limit?: Limit; first: string[
 /** The bounds of the whole limit, or those of each group. */
 function Bounds({ limit, of, error }: { limit?: Limit; of: "" | "group_"; error?: ApiError }) {
   const [starts = "", period = ""] = limit?.[`${of}rate`]?.split("/") ?? [], each = of && " in a group"
-  const number = (name: string, value: number | string | undefined, placeholder: string, min = 1) => <input name={of + name} type="number" min={min} placeholder={placeholder} defaultValue={String(value || "")} />
+  const number = (name: string, value: number | string | undefined, placeholder: string) => <input name={of + name} inputMode="numeric" placeholder={placeholder} defaultValue={String(value || "")} />
   return <div class="pair">
     <Field label={`Starts per period${each}`} name={of + "rate"} error={error} hint="They are spread evenly.">{number("rate", starts, "no limit")}</Field>
     <Field label={`Period${each}`} name={of + "rate_period"} hint="Such as 1s, 1m, 1h or 1d."><input name={of + "rate_period"} autocomplete="off" defaultValue={period || "1s"} /></Field>
     <Field label={`Runs at once${each}`} name={of + "concurrency"} error={error}>{number("concurrency", limit?.[`${of}concurrency`], "no limit")}</Field>
-    <Field label={`Burst${each}`} name={of + "burst"} error={error} hint="Extra runs that may start at once after a quiet period.">{number("burst", limit?.[`${of}burst`], "none", 0)}</Field>
+    <Field label={`Burst${each}`} name={of + "burst"} error={error} hint="Extra runs that may start at once after a quiet period.">{number("burst", limit?.[`${of}burst`], "none")}</Field>
   </div>
 }

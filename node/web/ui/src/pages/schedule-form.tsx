@@ -4,6 +4,7 @@ import { ask, type ApiError, type Ref, type Trigger } from "../api"
 import { checkCopied, DataField } from "../data-form"
 import { changed, draftOf, FunctionField, More, NameField, Options, PriorityField, readRetry, readTarget, RetryFields, StartWithinField, useNames, useUpdate, UserField, ZoneField } from "../fields"
 import { now, useAnswer } from "../live"
+import { readWhole } from "../numbers"
 import { ErrorNote, Field, type Fields, Form, InputField, readData, say, sentenceOf, useHeading } from "../parts"
 import { goBack, place, replace, setQuery } from "../route"
 import { fromInput, momentIn, relative, stepOf, toInput, utc } from "../time"
@@ -35,7 +36,7 @@ function read(fields: Fields): object {
     ...readTarget(fields), running_user: fields.running_user ? { id: fields.running_user } : null,
     overlap: fields.overlap, catch_up: fields.catch_up, catch_up_window: fields.catch_up_window || null, jitter: fields.jitter || null,
     starts_at: fromInput(fields.starts_at, fields.time_zone), ends_at: fromInput(fields.ends_at, fields.time_zone), retry: readRetry(fields),
-    priority: fields.priority ? Number(fields.priority) : null, start_within: fields.start_within!.trim() || null,
+    priority: readWhole(fields, "priority"), start_within: fields.start_within!.trim() || null,
     ...(fields.pool !== undefined && { pool: fields.pool.trim() || null, timeout: fields.timeout!.trim() || null }),
     calendar: fields.calendar ? { id: fields.calendar } : null, on_closed: fields.calendar ? fields.on_closed : null,
   }

@@ -2,6 +2,7 @@
 import { useRef, useState } from "preact/hooks"
 import type { ApiError, Func } from "../api"
 import { useUpdate } from "../fields"
+import { readDecimal, readWhole } from "../numbers"
 import { Action, askToDelete, count, Field, type Fields, Form, InputField, say } from "../parts"
 import { CallersWarning } from "./callers"
 import { EnvField, offerToStore, readEnv } from "./settings-env"
@@ -27,13 +28,15 @@ function valuesOf(f: Func): Fields {
 const draftOf = (f: Func) => `settings of ${f.id} ${JSON.stringify(valuesOf(f))}`
 
 const ofRetry = ["max_attempts", "backoff", "multiplier", "max_backoff"]
-const numbers = ["max_attempts", "multiplier", "slots", "runs_per_worker", "process_limit", "file_limit"]
+const wholeNumbers = ["max_attempts", "slots", "runs_per_worker", "process_limit", "file_limit"]
 
-function typed(name: string, text: string): unknown {
+function typed(fields: Fields, name: string): unknown {
+  const text = fields[name]!
   if (name === "env") return readEnv(text)
   if (name === "retry_on" || name === "no_retry_on" || name === "confidential") return text.split(/[\s,]+/).filter(Boolean)
   if (name === "keep_worker") return text === "true"
-  return numbers.includes(name) ? Number(text) : text
+  if (name === "multiplier") return readDecimal(fields, name) ?? 0
+  return wholeNumbers.includes(name) ? readWhole(fields, name) ?? 0 : text
 }
 
 /** The request that changes what differs. */
@@ -41,7 +44,7 @@ function changes(was: Fields, is: Fields): object {
   const input: Record<string, unknown> = {}, retry: Record<string, unknown> = {}
   for (const [name, text] of Object.entries(is)) {
     if (text === was[name]) continue
-    const value = typed(name, text)
+    const value = typed(is, name)
     if (ofRetry.includes(name)) retry[name] = value
     else input[name] = value
   }

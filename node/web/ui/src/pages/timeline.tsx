@@ -3,7 +3,7 @@ import { useState } from "preact/hooks"
 import { overlay } from "../keys"
 import { now, useAnswer, usePace } from "../live"
 import { Action, Empty } from "../parts"
-import { go, place, setQuery } from "../route"
+import { go, hoursIn, place, setQuery } from "../route"
 import { Approvals } from "./approvals"
 import { Attention } from "./attention"
 import { HistoryBegins } from "./retention"
@@ -17,7 +17,7 @@ const spans: Record<string, string> = { "1": "1 h", "6": "6 h", "24": "24 h", "1
 const hour = 3_600_000
 
 export function Timeline() {
-  const hours = Number(place.value.query.get("hours") ?? 6)
+  const hours = hoursIn(place.value.query.get("hours")) ?? 6
   const step = Math.max(10_000, hours * hour / 150)
   const middle = Math.ceil(now.value / step) * step // the window moves on by whole steps
   const input = { since: new Date(middle - hours * hour).toISOString(), until: new Date(middle + hours * hour).toISOString() }
