@@ -44,6 +44,7 @@ type Item struct {
 	Match *TextMatch `json:"match,omitzero"` // only in searches
 
 	DataFrom string `json:"data_from,omitzero"` // only in lists: see eventlog.ItemCreated
+	Batch    string `json:"batch,omitzero"`     // only in lists: the same for the items of one create_many
 
 	// Note names the required parameters that the data is missing. Only the response to a change has it.
 	Note string `json:"note,omitzero"`
@@ -123,6 +124,7 @@ type ItemFilter struct {
 	Name        string    `json:"name,omitzero"`       // a part of the name, in upper or lower case
 	Key         string    `json:"key,omitzero"`        // selects by key; with * at its end, by the beginning of the key
 	Rule        *RefInput `json:"rule,omitzero"`       // selects the items that this rule has made
+	ListName    string    `json:"list,omitzero"`       // selects the items that imports of the list with this name have made
 	DueAfter    string    `json:"due_after,omitzero"`  // selects the items that are due at or after this time
 	DueBefore   string    `json:"due_before,omitzero"` // selects the items that are due before this time
 }
@@ -216,6 +218,7 @@ func itemKind() Kind {
 		Field{Name: "title", Means: "its name for people: the `name` that a person, a schedule or a rule has given, or else its function and first arguments, such as `shop.charge(order_id=4711)`. Its form may change"},
 		Field{Name: "about", Means: "the first strings and numbers of its data, as a label; only in lists"},
 		dataFromField(),
+		Field{Name: "batch", Means: "an opaque string that the items of one `item.create_many` share; only in lists"},
 		Field{Name: "match", Means: "where `item.search` has found its text"},
 	)
 	return Kind{

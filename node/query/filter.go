@@ -23,7 +23,7 @@ func (rd *Reader) selectItems(ctx context.Context, by Caller, in api.ItemFilter)
 	if err != nil {
 		return s, err
 	}
-	return s.withIDs(in.IDs, eventlog.PrefixItem)
+	return s.ofList(in.ListName).withIDs(in.IDs, eventlog.PrefixItem)
 }
 
 // dueBetween bounds the time for which items or runs are scheduled. An empty string is no bound.

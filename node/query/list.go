@@ -34,6 +34,7 @@ func (rd *Reader) listItems(ctx context.Context, by Caller, in api.ItemList, tex
 		item := record.Item(found.job, st)
 		item.About = record.Summary(item.Data)
 		item.DataFrom = found.job.Live.DataFrom
+		item.Batch = batchOfItem(found.job)
 		item.Match = found.match
 		if in.Brief {
 			abridgeItem(item)

@@ -64,7 +64,7 @@ func harmless() map[reflect.Type]string {
 		reflect.TypeFor[api.GroupUse]():    "running waiting held",
 		reflect.TypeFor[api.Held]():        "reason limit until behind",
 
-		reflect.TypeFor[api.Item](): job + `title task_aliases data_from status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
+		reflect.TypeFor[api.Item](): job + `title task_aliases data_from batch status run_date_time time_zone priority retry scheduled_by rule count led_by trace run waiting
 			started_date finished_date canceled_by start_within pool timeout held progress cold_start omitted successor first_run`,
 		reflect.TypeFor[api.Run](): job + `title task_aliases data_from source scheduled_for status attempt priority pool manual backfill function_version retry_of try draft rule called_by trace
 			called waiting has_steps file_count executor started_date finished_date lateness_ms retry_at canceled_by sandbox stopped held progress cold_start history_since

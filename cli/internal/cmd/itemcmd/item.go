@@ -43,6 +43,7 @@ func filterFlags(in *api.ItemFilter) bind.Flags {
 		crud.NameFilter(&in.Name),
 		crud.KeyFilter(&in.Key),
 		bind.Ref(&in.Rule, "rule", "only items that the rule `NAME_OR_ID` has created").NotEmpty(),
+		bind.String(&in.ListName, "list", "only items that imports of the list `NAME` have created"),
 		bind.Time(&in.DueAfter, "due-after", "only items due at `TIME` or later; 12h is 12 hours ago, +12h in 12 hours"),
 		bind.Time(&in.DueBefore, "due-before", "only items due before `TIME`; 12h is 12 hours ago, +12h in 12 hours"),
 	}

@@ -656,6 +656,8 @@ export interface Item extends Meta {
   match?: TextMatch
   /** `rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists */
   data_from?: string
+  /** an opaque string that the items of one `item.create_many` share; only in lists */
+  batch?: string
   /** names the required parameters that `data` is missing; only in the response to a change */
   note?: string
   /** the fields that a list with `brief` has left out or shortened */

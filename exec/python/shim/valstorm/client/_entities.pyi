@@ -803,6 +803,7 @@ class ItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -824,6 +825,7 @@ class ItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             order: sorts by due time if it is `due`. Defaults to the newest first
@@ -843,6 +845,7 @@ class ItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -866,6 +869,7 @@ class ItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             order: sorts by due time if it is `due`. Defaults to the newest first
@@ -887,6 +891,7 @@ class ItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -907,6 +912,7 @@ class ItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             order: sorts by due time if it is `due`. Defaults to the newest first
@@ -973,6 +979,7 @@ class ItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         set: ItemMoveInput | _Object,
@@ -989,6 +996,7 @@ class ItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             set: the new time
@@ -1027,6 +1035,7 @@ class ItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         reason: _String | None = ...,
@@ -1043,6 +1052,7 @@ class ItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             reason: the reason, for people
@@ -3228,6 +3238,7 @@ class Entities:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -3250,6 +3261,7 @@ class Entities:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -4256,6 +4268,7 @@ class AsyncItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -4277,6 +4290,7 @@ class AsyncItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             order: sorts by due time if it is `due`. Defaults to the newest first
@@ -4296,6 +4310,7 @@ class AsyncItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -4319,6 +4334,7 @@ class AsyncItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             order: sorts by due time if it is `due`. Defaults to the newest first
@@ -4340,6 +4356,7 @@ class AsyncItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -4360,6 +4377,7 @@ class AsyncItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             order: sorts by due time if it is `due`. Defaults to the newest first
@@ -4426,6 +4444,7 @@ class AsyncItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         set: ItemMoveInput | _Object,
@@ -4442,6 +4461,7 @@ class AsyncItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             set: the new time
@@ -4480,6 +4500,7 @@ class AsyncItemOperations:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         reason: _String | None = ...,
@@ -4496,6 +4517,7 @@ class AsyncItemOperations:
             name: a part of the name, in upper or lower case
             key: selects by key; with * at its end, by the beginning of the key
             rule: selects the items that this rule has made
+            list: selects the items that imports of the list with this name have made
             due_after: selects the items that are due at or after this time
             due_before: selects the items that are due before this time
             reason: the reason, for people
@@ -6681,6 +6703,7 @@ class AsyncEntities:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,
@@ -6703,6 +6726,7 @@ class AsyncEntities:
         name: _String | None = ...,
         key: _String | None = ...,
         rule: _String | RefByID | _Object | None = ...,
+        list: _String | None = ...,
         due_after: _String | None = ...,
         due_before: _String | None = ...,
         order: Literal["due", ""] | _String | None = ...,

@@ -1427,6 +1427,8 @@ class Item(TypedDict):
     """where `item.search` has found its text"""
     data_from: NotRequired[str]
     """`rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists"""
+    batch: NotRequired[str]
+    """an opaque string that the items of one `item.create_many` share; only in lists"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
     omitted: NotRequired[list[str]]
@@ -1594,6 +1596,8 @@ class ItemResult(TypedDict):
     """where `item.search` has found its text"""
     data_from: NotRequired[str]
     """`rule`, `message` or `code`, if one of these has given it its data, as in `run.data_from`; only in lists"""
+    batch: NotRequired[str]
+    """an opaque string that the items of one `item.create_many` share; only in lists"""
     note: NotRequired[str]
     """names the required parameters that `data` is missing; only in the response to a change"""
     omitted: NotRequired[list[str]]
