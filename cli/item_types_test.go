@@ -22,13 +22,13 @@ func TestCreateManyConvertsCells(t *testing.T) {
 		sent, said                   string
 	}{
 		"a cell that fits":   {"false", "", function, queued, cmdkit.ExitDone, `"refund":false`, "stored 1 item"},
-		"another cell":       {"maybe", "", function, queued, cmdkit.ExitDone, `"refund":"maybe"`, `line 2: "maybe" for refund is not a bool`},
+		"another cell":       {"maybe", "", function, queued, cmdkit.ExitFailed, "", "1 refused"},
 		"strict types":       {"maybe", "--strict-types", function, queued, cmdkit.ExitUsage, "", "nothing was stored"},
 		"text cells":         {"false", "--text-cells", function, queued, cmdkit.ExitDone, `"refund":"false"`, "stored 1 item"},
 		"text needs no read": {"007", "--text-cells", `{"error":{"code":"internal","message":"no"}}`, queued, cmdkit.ExitDone, `"refund":"007"`, "stored 1 item"},
 		"text and strict":    {"false", "--text-cells --strict-types", function, queued, cmdkit.ExitUsage, "", "leave one out"},
 		"stored with a type": {"false", "--text-cells", function, `{"error":{"code":"already_exists","field":"id"}}`, cmdkit.ExitDone, `"refund":"false"`, "1 stored before"},
-		"a narrowed token":   {"false", "", `{"error":{"code":"forbidden","message":"no"}}`, queued, cmdkit.ExitDone, `"refund":"false"`, "allows function.get"},
+		"a narrowed token":   {"false", "", `{"error":{"code":"forbidden","message":"no"}}`, queued, cmdkit.ExitFailed, "", "add --text-cells"},
 		"a failed read":      {"false", "", `{"error":{"code":"internal","message":"no"}}`, queued, cmdkit.ExitFailed, "", "nothing was stored"},
 		"stored as a string": {"false", "", function, `{"error":{"code":"already_exists","field":"id"}}`, cmdkit.ExitDone, `"refund":false`, "1 stored before"},
 	} {

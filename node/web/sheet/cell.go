@@ -1,113 +1,51 @@
 package sheet
 
-import (
-	"cmp"
-	"encoding/json/jsontext"
-	"errors"
-	"fmt"
-	"regexp"
-	"strings"
-)
+import "cmp"
 
-// The words for booleans include those that Excel writes in several languages.
-var (
-	trueWords  = regexp.MustCompile(`(?i)^(true|t|yes|y|on|1|wahr|ja|vrai|oui|verdadero|verdadeiro|vero|waar)$`)
-	falseWords = regexp.MustCompile(`(?i)^(false|f|no|n|off|0|falsch|nein|faux|non|falso|onwaar|nee)$`)
-)
+// cell is a cell of a sheet, without spaces around it. Only a cell of a workbook has more than a text.
+type cell struct {
+	// text is the value, which reads the same in each language, such as 1200.5 or 2099-01-05.
+	text string
+	// show applies the cell's number format; nil if that changes nothing. It is slow, and few cells need it.
+	show func() string
+	// code is what the cell shows if its format adds leading zeros, such as INV-0007; else "".
+	code string
+	// former is the text that 0.7.0 has read, if that was another. The ids of stored items depend on it.
+	former *string
 
-// cellReader converts one cell. Its errors continue a sentence about the cell.
-type cellReader struct {
-	cell
-	field         string
-	forms         *columnForms
-	dropsCurrency bool
+	order    string // in which a date shows its day and month as numbers: dayFirst, monthFirst, localOrder or ""
+	fault    string // why the cell has no value
+	isNumber bool
+	isClock  bool // a time of day or a duration, in hours and minutes
+	isMerged bool // it repeats the cell above
 }
 
-func (r cellReader) valueAs(s *schema) (jsontext.Value, error) {
+// shown returns the text that the sheet shows, such as 1,200.50 € or 05/01/2099.
+func (c cell) shown() string {
+	if c.show == nil {
+		return c.text
+	}
+	return cmp.Or(c.show(), c.text)
+}
+
+// untyped returns the text for a parameter that is not annotated as a str. Its code may parse the text as a number or a date.
+func (c cell) untyped() string { return cmp.Or(c.code, c.text) }
+
+// textFor returns the text that a field of an item gets. A key has the value, so that another format keeps the key.
+func (c cell) textFor(field string) string {
 	switch {
-	case s.takesText():
-		return encode(r.text), nil
-	case s.AnyOf != nil:
-		return r.firstFitting(s.AnyOf)
-	case s.Enum != nil:
-		return r.choice(s.Enum)
+	case field == "name", field == "description":
+		return c.shown()
+	case isArgument(field):
+		return c.untyped()
 	}
-
-	switch s.Type {
-	case "string":
-		text, err := r.formatted(s.Format)
-		return encode(text), err
-	case "boolean":
-		if !trueWords.MatchString(r.text) && !falseWords.MatchString(r.text) {
-			return nil, errors.New("is not a bool: write true or false")
-		}
-		return encode(trueWords.MatchString(r.text)), nil
-	case "integer":
-		return r.numberAs(true, number.integer)
-	case "number":
-		return r.numberAs(false, number.float)
-	case "array":
-		return r.jsonAs(s, "a list", `["a", "b"]`)
-	case "object":
-		return r.jsonAs(s, "a dict", `{"name": "value"}`)
-	}
-	return nil, errors.New("is not empty: delete it")
+	return c.text
 }
 
-// firstFitting asks a question of one alternative before it tries the next, which might read 1.200 in the wrong way.
-func (r cellReader) firstFitting(alternatives []*schema) (jsontext.Value, error) {
-	var first error
-	for _, s := range alternatives {
-		if s == nil || s.Type == "null" {
-			continue
-		}
-
-		value, err := r.valueAs(s)
-		if err == nil || about("", err).Field != "" {
-			return value, err
-		}
-		first = cmp.Or(first, err)
+// formerText returns the text that 0.7.0 has read.
+func (c cell) formerText() string {
+	if c.former == nil {
+		return c.text
 	}
-	return nil, cmp.Or(first, errors.New("is not empty: delete it"))
-}
-
-// choice takes the value of an enum in any case, unless that is ambiguous.
-func (r cellReader) choice(values []jsontext.Value) (jsontext.Value, error) {
-	var texts []string
-	var similar []jsontext.Value
-
-	for _, value := range values {
-		text := cmp.Or(textOf(value), string(value))
-		if text == r.text {
-			return value, nil
-		}
-
-		texts = append(texts, text)
-		if strings.EqualFold(text, r.text) {
-			similar = append(similar, value)
-		}
-	}
-
-	if len(similar) != 1 {
-		return nil, fmt.Errorf("is not one of its values: write one of %.300s", strings.Join(texts, ", "))
-	}
-	return similar[0], nil
-}
-
-func (r cellReader) numberAs(isWhole bool, write func(number) (string, error)) (jsontext.Value, error) {
-	n, err := r.number(isWhole)
-	if err != nil {
-		return nil, err
-	}
-
-	text, err := write(n)
-	return jsontext.Value(text), err
-}
-
-func (r cellReader) jsonAs(s *schema, what, example string) (jsontext.Value, error) {
-	value := jsontext.Value(r.text)
-	if !value.IsValid() || value.Kind() != jsontext.Value(example).Kind() {
-		return nil, fmt.Errorf("is not %s: write it like %s", what, example)
-	}
-	return value, s.check(value)
+	return *c.former
 }

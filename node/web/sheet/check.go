@@ -37,7 +37,7 @@ func (r *importer) check(now time.Time) error {
 			return err
 		}
 
-		row.refuse(r.checkItem(by, row.Item, textOf(fields[dueField])))
+		row.refuse(r.checkItem(by, *row, textOf(fields[dueField])))
 		if t.name != "" && !runs.found {
 			row.refuse(api.Errorf(api.NotFound, "", "there is no %s %.60q: create it first, or deploy it with belfry apply", t.kind, t.name))
 		}
@@ -85,18 +85,32 @@ func (k *keyLines) add(key string, line int) {
 	}
 }
 
-func (r *importer) checkItem(by command.By, item jsontext.Value, at string) error {
+func (r *importer) checkItem(by command.By, row Row, at string) error {
+	item := row.Item
 	if len(item) > api.PartBytesMax {
 		return api.Errorf(api.TooLarge, "", "the row has %d bytes, and its data may have %d: shorten it", len(item), api.DataBytesMax)
 	}
 
 	due, err := command.ParseTime("", at)
 	if err == nil && !r.in.Overdue && by.Now.Std().Sub(due.Std()) > OverdueMax {
-		return api.Errorf(api.InvalidTime, "overdue", "it was due more than a day ago, at %s: correct the time, or accept overdue rows", at)
+		return api.Errorf(api.InvalidTime, "overdue", "%s is more than a day ago: correct the time, or accept overdue rows", row.ShownDue(r.in.Offset))
 	}
 
 	_, err = command.NewCreate(by, eventlog.EntityItem, item, "")
 	return err
+}
+
+// ShownDue names the due time as the sheet shows it, with the offset of the import, so that people find the cell.
+func (r Row) ShownDue(offset string) string {
+	if r.due.text == "" { // an item of JSON
+		return r.Field(dueField)
+	}
+
+	shown := fmt.Sprintf("%.60q", r.due.shown())
+	if offset == "" {
+		return shown
+	}
+	return fmt.Sprintf("%s with the offset %.60q", shown, offset)
 }
 
 // faultOf says why a run would fail for its data; else "".

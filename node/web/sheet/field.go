@@ -28,6 +28,8 @@ func isColumn(name string) bool {
 	return !strings.Contains(name, " ") && strings.Contains(columns, " "+name+" ")
 }
 
+func isArgument(field string) bool { return strings.HasPrefix(field, dataColumn) }
+
 // checkField checks a field that the user has named in a choice of the Import.
 func checkField(choice, field string) error {
 	if isColumn(field) || strings.HasPrefix(field, dataColumn) && field != dataColumn {
@@ -76,13 +78,13 @@ func itemOf(cells map[string]cell) (jsontext.Value, error) {
 		key, isData := strings.CutPrefix(field, dataColumn)
 		switch {
 		case isData:
-			data[key] = c.text
+			data[key] = c.textFor(field)
 		case field == "retry" && strings.Trim(c.text, "0123456789") == "":
 			item[field] = map[string]any{"max_attempts": jsontext.Value(cmp.Or(strings.TrimLeft(c.text, "0"), "0"))}
 		case (field == "data" || field == "retry") && jsontext.Value(c.text).IsValid():
 			item[field] = jsontext.Value(c.text)
 		default:
-			item[field] = c.text // Belfry checks it
+			item[field] = c.textFor(field) // Belfry checks it
 		}
 	}
 

@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
 )
@@ -95,18 +94,9 @@ func TestAColumnHasOneForm(t *testing.T) {
 	}
 }
 
-// Without flags for columns, the CLI passes a cell that does not fit to stored code. A typed task would fail for it.
-func TestOnlyStoredCodeGetsTheTextOfAMisfit(t *testing.T) {
-	in := Import{Exact: true, File: []byte("function;data.n\nrefund;$5\nbill;$5\nbill;five\n")}
-
-	f, err := in.read(context.Background(), today, fileLimits, lookUpRefund)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	dataOf := func(row Row) string { return string(membersOf(row.Item)["data"]) }
-	got := fmt.Sprint(dataOf(f.Rows[0]), dataOf(f.Rows[1]), f.Rows[0].Refusal == nil, f.Rows[2].Refusal == nil, len(f.Misfits))
-	if want := `{"n":"$5"}{"n":5}true false 1`; got != want {
+func TestACellThatDoesNotFitRefusesItsRowWithoutFlagsForColumns(t *testing.T) {
+	got := column(t, Import{Exact: true, Function: "refund"}, "data.refund", "n/a", "-", "no")
+	if want := "refused: refused: false"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/command"
@@ -24,6 +25,7 @@ func addIDs(rows []Row, user, again string) {
 		if json.Unmarshal(rows[n].Item, &fields, lenient()) != nil || fields == nil || fields["id"] != nil {
 			continue // if it is not an item, Belfry refuses it
 		}
+		rows[n].restoreFormer(fields)
 		content := fmt.Appendf(nil, "%q %q %s ", user, again, canonicalItem(fields))
 		first := sha256.Sum256(append(content, '1'))
 		equal[first]++
@@ -35,6 +37,46 @@ func addIDs(rows []Row, user, again string) {
 		}
 		rows[n].DerivedID = true
 		rows[n].Item = slices.Concat([]byte(`{"id":`), id, []byte(comma), members)
+	}
+}
+
+// keepFormer records the text that 0.7.0 gave a field, if the item gets another.
+func (r *Row) keepFormer(field string, c cell) {
+	if c.formerText() == c.textFor(field) {
+		return
+	}
+
+	if r.former == nil {
+		r.former = map[string]string{}
+	}
+	r.former[field] = c.formerText()
+}
+
+// restoreFormer changes the fields of the row's item to those that 0.7.0 has hashed.
+func (r Row) restoreFormer(fields map[string]jsontext.Value) {
+	if len(r.former) == 0 {
+		return
+	}
+
+	data := membersOf(fields["data"])
+	for field, text := range r.former {
+		members := fields
+		name, isData := strings.CutPrefix(field, dataColumn)
+		if isData {
+			members = data
+		}
+
+		members[name] = encode(text)
+		if text == "" {
+			delete(members, name)
+		}
+
+		if isData {
+			fields["data"] = encode(data)
+		}
+		if isData && len(data) == 0 {
+			delete(fields, "data")
+		}
 	}
 }
 

@@ -47,13 +47,10 @@ type Import struct {
 	Offset      string `json:"offset"`       // moves each due time, such as "1 day before at 18:00"
 	Overdue     bool   `json:"overdue"`      // Check accepts times that are more than OverdueMax ago
 
-	// Exact makes each column name a field, and refuses the whole file for a malformed row. A cell that does not fit the
-	// annotation of a stored function then stays text, and is listed in File.Misfits.
+	// Exact makes each column name a field, and refuses the whole file for a malformed row.
 	Exact bool `json:"-"`
-	// TextCells converts no cell.
+	// TextCells converts and checks no cell, so the user need not be allowed to read the function.
 	TextCells bool `json:"-"`
-	// TypesOptional leaves the cells as text if the user may not read their function.
-	TypesOptional bool `json:"-"`
 	// Check also refuses the rows that Belfry would refuse, as far as that needs no state.
 	Check bool `json:"-"`
 
@@ -69,7 +66,6 @@ type File struct {
 	Columns []Column
 	Rows    []Row
 	Notes   []string
-	Misfits []Row // see Import.Exact; each has only a Line and the Refusal that it would have had
 	// Unset has the fields that all rows need, and that no column or value sets: the due time, and required arguments.
 	Unset     []string
 	Unknown   []string // the arguments for which a typed task has no parameter
@@ -86,8 +82,13 @@ type Row struct {
 	DerivedID bool
 	// MayDiffer says that an earlier import may have stored the same id with other types or settings.
 	MayDiffer bool
+	// HasWrongType says that a cell does not fit its parameter, so the row is refused.
+	HasWrongType bool
 
 	cells []argument
+	due   cell
+	// former has the texts that 0.7.0 gave the fields, where the item now has others. The derived id is a hash of these.
+	former map[string]string
 }
 
 // argument is a key of the data whose value is a cell, and so has no type of its own.
@@ -178,12 +179,11 @@ func (r *importer) checkChoices() error {
 	return checkOffset(in.Offset, r.zones)
 }
 
-// forgiving applies Import.TypesOptional.
+// forgiving applies Import.TextCells.
 func (r *importer) forgiving(lookUp lookUp) lookUp {
 	return func(t target) (definition, error) {
 		found, err := lookUp(t)
-		if r.in.TypesOptional && api.Is(err, api.Forbidden) {
-			r.note("the cells for %q stay strings: to convert them, use a token that allows %s.get", t.name, t.kind)
+		if r.in.TextCells && api.Is(err, api.Forbidden) {
 			return definition{found: true}, nil
 		}
 		return found, err

@@ -89,11 +89,7 @@ func (r cellReader) number(isWhole bool) (number, error) {
 		return n, nil
 	}
 
-	amount := r.text
-	sign := ""
-	if r.dropsCurrency {
-		amount, sign = cutCurrency(r.text)
-	}
+	amount, sign := cutCurrency(r.text)
 
 	withPoint, fitsPoint := readNumber(amount, point)
 	withComma, fitsComma := readNumber(amount, comma)

@@ -68,21 +68,28 @@ func patternOf(text string, columns []Column) (pattern, error) {
 
 // fill returns the value for a row, and the cells that it has used. If all of these are empty, so is the value.
 func (p pattern) fill(from sheetRow) (value cell, used []cell) {
-	var text strings.Builder
-	for _, part := range p {
-		text.WriteString(part.text)
-
-		if part.column >= 0 {
-			used = append(used, from.at(part.column))
-			text.WriteString(from.at(part.column).text)
-		}
+	for _, part := range p[:len(p)-1] {
+		used = append(used, from.at(part.column))
 	}
+
+	join := func(textOf func(cell) string) string {
+		var text strings.Builder
+		for n, part := range p {
+			text.WriteString(part.text)
+			if n < len(used) {
+				text.WriteString(textOf(used[n]))
+			}
+		}
+		return strings.TrimSpace(text.String())
+	}
+
+	text := join(func(c cell) string { return c.text })
 
 	switch {
 	case len(used) > 0 && isBlank(used):
 		return cell{}, used
-	case len(used) == 1 && used[0].text == text.String():
+	case len(used) == 1 && used[0].text == text:
 		return used[0], used
 	}
-	return cell{text: strings.TrimSpace(text.String())}, used
+	return cell{text: text, show: func() string { return join(cell.shown) }, code: join(cell.untyped), former: new(join(cell.formerText))}, used
 }

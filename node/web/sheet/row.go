@@ -25,11 +25,14 @@ func (r *importer) rowOf(m mapping, from sheetRow) Row {
 
 	for _, field := range slices.Sorted(maps.Keys(cells)) {
 		r.forms.observe(field, cells[field], from.line)
+		row.keepFormer(field, cells[field])
 
 		if key, isData := strings.CutPrefix(field, dataColumn); isData {
 			row.cells = append(row.cells, argument{key, cells[field]})
 		}
 	}
+
+	row.due = cells[dueField]
 
 	item, err := itemOf(cells)
 	row.Item = item
@@ -86,14 +89,14 @@ func (m mapping) cellsOf(from sheetRow, row *Row) map[string]cell {
 			due = append(due, c)
 		case c.text != "":
 			cells[column.Field] = c
-			row.refuse(checkFormulas(c))
+			row.refuse(checkFaults(c))
 		}
 	}
 
 	if !isBlank(due) {
 		joined, err := joinDue(due)
 		cells[dueField] = joined
-		row.refuse(cmp.Or(checkFormulas(due...), err))
+		row.refuse(cmp.Or(checkFaults(due...), err))
 	}
 
 	for _, field := range slices.Sorted(maps.Keys(m.values)) {
@@ -106,7 +109,7 @@ func (m mapping) cellsOf(from sheetRow, row *Row) map[string]cell {
 			cells[field] = value
 		}
 
-		row.refuse(checkFormulas(used...))
+		row.refuse(checkFaults(used...))
 		if field == "key" && slices.ContainsFunc(used, func(c cell) bool { return c.text == "" }) { // such rows would share a key
 			row.refuse(api.Errorf(api.Invalid, "key", "a cell of the key is empty: fill it in"))
 		}
@@ -114,9 +117,9 @@ func (m mapping) cellsOf(from sheetRow, row *Row) map[string]cell {
 	return cells
 }
 
-func checkFormulas(cells ...cell) error {
+func checkFaults(cells ...cell) error {
 	if n := slices.IndexFunc(cells, func(c cell) bool { return c.fault != "" }); n >= 0 {
-		return api.Errorf(api.Invalid, "", "a formula %s", cells[n].fault)
+		return api.Errorf(api.Invalid, "", "%s", cells[n].fault)
 	}
 	return nil
 }

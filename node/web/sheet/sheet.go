@@ -11,16 +11,6 @@ import (
 	"github.com/belfryhq/belfry/node/api"
 )
 
-// cell is a cell of a sheet, without spaces around it.
-type cell struct {
-	text string
-	// isNumber marks a number of a workbook. Its text has a decimal point, whatever the language of the workbook.
-	isNumber bool
-	isClock  bool   // a time of day or a duration of a workbook, in hours and minutes
-	isMerged bool   // it repeats the cell above
-	fault    string // why a formula of a workbook has no value
-}
-
 type sheetRow struct {
 	line   int
 	cells  []cell

@@ -60,14 +60,13 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 			continue
 		}
 
-		passesText := r.in.Exact && !wanted.isEnforced
 		c := argument.cell
 
 		if wanted.hasOtherUses {
 			r.note("the cells of %q get the type that a typed task takes, and other steps use them too: check that these expect that type", key)
 		}
 
-		reader := cellReader{cell: c, field: dataColumn + key, forms: r.forms, dropsCurrency: !passesText}
+		reader := cellReader{cell: c, field: dataColumn + key, forms: r.forms}
 
 		value, err := reader.valueAs(wanted.schema)
 		if err == nil {
@@ -76,12 +75,8 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 			continue
 		}
 
-		misfit := about(fmt.Sprintf("%.60q for %s", c.text, key), err)
-		if passesText {
-			r.file.Misfits = append(r.file.Misfits, Row{Line: row.Line, Refusal: misfit})
-		} else {
-			row.refuse(misfit)
-		}
+		row.HasWrongType = true
+		row.refuse(about(fmt.Sprintf("%.60q for %s", c.shown(), key), err))
 	}
 
 	for _, column := range r.file.Columns { // an empty cell is None for a task that has no other default

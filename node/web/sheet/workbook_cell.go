@@ -53,9 +53,9 @@ func workbookCell(value string) cell {
 	case value == "", strings.Contains(value, textMark):
 		return cell{text: text}
 	case strings.Contains(value, formulaMark):
-		return cell{text: "=", fault: "was never calculated: open the workbook in a spreadsheet, recalculate it, and save it"}
+		return cell{text: "=", fault: "a formula was never calculated: open the workbook in a spreadsheet, recalculate it, and save it"}
 	case slices.Contains(formulaErrors, text):
-		return cell{text: text, fault: "has the error " + text + ": correct it"}
+		return cell{text: text, fault: "a formula has the error " + text + ": correct it"}
 	case !storedNumber.MatchString(text):
 		return cell{text: text, isClock: storedClock.MatchString(text)}
 	}

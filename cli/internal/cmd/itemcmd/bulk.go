@@ -76,7 +76,7 @@ func (o *updateManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if (at == "") == (o.by == "") {
 		return input.Usagef("update-many needs either --at or --by: see belfry item update-many --help")
 	}
-	if err := o.due.check(s, at); err != nil {
+	if err := o.due.check(s, at, at); err != nil {
 		return input.Usagef("--at: %v", err)
 	}
 	if err := checkZoneOfMove(ctx, s, at, o.filter); err != nil {

@@ -60,7 +60,7 @@ func (o *formOptions) addTime(s *cmdkit.Session) error {
 	if err != nil {
 		return err
 	}
-	if err := o.due.check(s, at); err != nil {
+	if err := o.due.check(s, at, at); err != nil {
 		return input.Usagef("--at: %v", err)
 	}
 

@@ -35,7 +35,8 @@ With --function, --automation, --column or --set, a sheet may have any columns. 
 header or its number; COLUMN= leaves it out. A date and a time of day may both set due. Without
 these flags, the first line names the fields.
 
-A cell takes the type of its parameter's annotation. With --text-cells, all cells stay strings.
+A cell takes the type of its parameter's annotation, and a cell that does not fit refuses its row.
+With --text-cells, all cells stay strings.
 
 Each item is stored or refused separately. After a failure, or when you have corrected the file,
 run the same command again: it stores what is missing. Belfry recognizes an item by its content, so
@@ -49,7 +50,7 @@ To store the same file a second time, add --request-id with an id of your choice
 stores the file once.`,
 		Flags: append(opts.sheet.flags(),
 			opts.due.zoneFlag("times without an offset", "UTC on a machine in UTC"),
-			bind.Bool(&opts.strictTypes, "strict-types", "store nothing if a cell does not fit the type of its parameter"),
+			bind.Bool(&opts.strictTypes, "strict-types", "store no row at all if a cell does not fit the type of its parameter"),
 			bind.Bool(&opts.textCells, "text-cells", "pass the cells of data.KEY as strings, whatever the types of their parameters"),
 			opts.due.overdueFlag(),
 			bind.Bool(&opts.dryRun, "dry-run", "print the items, and store nothing"),

@@ -53,15 +53,15 @@ func (o *dueOptions) inUTC(s *cmdkit.Session, text string) (string, error) {
 	return at.String(), nil
 }
 
-// check returns an error if a time is more than sheet.OverdueMax ago.
-func (o *dueOptions) check(s *cmdkit.Session, at string) error {
+// check returns an error if a time is more than sheet.OverdueMax ago. shown is that time as the user knows it.
+func (o *dueOptions) check(s *cmdkit.Session, at, shown string) error {
 	due, err := command.ParseTime("", at)
 	if err != nil || o.overdue {
 		return nil // Belfry checks the format
 	}
 
 	if ago := s.Term.Now().Sub(due.Std()); ago > sheet.OverdueMax {
-		return fmt.Errorf("%s was %s ago: correct the time, or add --overdue to run it at once", at, render.Span(ago))
+		return fmt.Errorf("%s was %s ago: correct the time, or add --overdue to run it at once", shown, render.Span(ago))
 	}
 	return nil
 }

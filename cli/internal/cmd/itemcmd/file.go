@@ -34,7 +34,6 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 	in.Zone = o.due.zone
 	in.Overdue = o.due.overdue
 	in.TextCells = o.textCells
-	in.TypesOptional = in.Exact && !o.strictTypes || o.textCells
 	in.Check = !in.Exact || o.dryRun
 	in.User = user
 	in.Salt = s.Conn.Options.RequestID
@@ -56,6 +55,8 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 		return file{}, input.Usagef("%s: %s", path, api.AsError(err).Message)
 	case flagOf(field) != "":
 		return file{}, input.Usagef("%s: %s", flagOf(field), render.Printable(api.AsError(err).Message))
+	case api.Is(err, api.Forbidden):
+		return file{}, fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w; to pass all cells as strings, add --text-cells", err)
 	case err != nil:
 		return file{}, fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w", err)
 	case len(items.Rows) == 0 && len(items.Sheets) > 1:
@@ -142,16 +143,21 @@ func (o *createManyOptions) review(s *cmdkit.Session, f file) error {
 		s.Term.Note("%s", render.Printable(note))
 	}
 
+	if n := slices.IndexFunc(f.Rows, func(row sheet.Row) bool { return row.HasWrongType }); n >= 0 && o.strictTypes {
+		reason, _ := withFlag(f.Rows[n].Refusal)
+		return input.Usagef("nothing was stored: %s: %s", f.place(f.Rows[n]), render.Printable(reason.Message))
+	}
+
 	if o.sheet.mapsColumns() { // people keep past rows in their sheets, so the import refuses each of these alone
 		return nil
 	}
 
 	for _, row := range f.Rows {
-		if err := o.due.check(s, row.Field(dueField)); err != nil {
+		if err := o.due.check(s, row.Field(dueField), row.ShownDue(o.sheet.in.Offset)); err != nil {
 			return input.Usagef("%s: %s, %q: %v", f.path, f.place(row), row.Field("name"), err)
 		}
 	}
-	return o.reviewMisfits(s, f)
+	return nil
 }
 
 // reviewColumns says what each column sets, since Belfry has proposed some.
@@ -188,27 +194,6 @@ func (o *createManyOptions) reviewColumns(s *cmdkit.Session, f file) error {
 		return input.Usagef("no column has the argument %s, so each run would fail: add --column COLUMN=data.%[1]s, or --set data.%[1]s=VALUE", name)
 	case len(f.Unknown) > 0:
 		return input.Usagef("the task has no parameter %q, so each run would fail: leave it out, or choose another with --column", f.Unknown[0])
-	}
-	return nil
-}
-
-// misfitsShown bounds the warnings about single cells.
-const misfitsShown = 10
-
-// reviewMisfits warns of the cells that stay strings.
-func (o *createManyOptions) reviewMisfits(s *cmdkit.Session, f file) error {
-	for _, misfit := range f.Misfits[:min(len(f.Misfits), misfitsShown)] {
-		reason, _ := withFlag(misfit.Refusal)
-		s.Term.Note("%s: %s", f.place(misfit), render.Printable(reason.Message))
-	}
-
-	cells := render.Count(len(f.Misfits), "cell")
-	switch {
-	case len(f.Misfits) == 0:
-	case o.strictTypes:
-		return input.Usagef("%s cannot be converted, so nothing was stored: correct the file", cells)
-	default:
-		s.Term.Note("%s cannot be converted, so the function gets the text: to refuse such a file, add --strict-types", cells)
 	}
 	return nil
 }
