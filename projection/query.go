@@ -2,6 +2,7 @@ package projection
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 
@@ -29,8 +30,8 @@ func (s *State) Superusers() int {
 
 // HasDeleted says whether a record that is deleted now had this name. It reads all deletions.
 func (s *State) HasDeleted(entity eventlog.Entity, name string) bool {
-	for key, d := range s.deleted.inMemory() {
-		if d.Name == name && strings.HasPrefix(key, entityKey(entity, "")) {
+	for _, d := range s.Deletions(entity) {
+		if d.Name == name {
 			return true
 		}
 	}
@@ -40,6 +41,19 @@ func (s *State) HasDeleted(entity eventlog.Entity, name string) bool {
 // Deletion is the last event of a record that is deleted now; zero for any other.
 func (s *State) Deletion(entity eventlog.Entity, id string) Deletion {
 	return s.deleted.get(entityKey(entity, id))
+}
+
+// Deletions visits the records of an entity that are deleted now, by id and in no order. It reads all deletions.
+func (s *State) Deletions(entity eventlog.Entity) iter.Seq2[string, Deletion] {
+	prefix := entityKey(entity, "")
+
+	return func(yield func(string, Deletion) bool) {
+		for key, d := range s.deleted.inMemory() {
+			if id, ok := strings.CutPrefix(key, prefix); ok && !yield(id, d) {
+				return
+			}
+		}
+	}
 }
 
 // Trigger finds a trigger by its id; nil if there is none. It is read-only; Copy it to keep it.

@@ -13,7 +13,7 @@ type AuditEvents struct {
 	Entity string `json:"entity,omitzero"` // selects the events of one entity, such as item
 	ID     string `json:"id,omitzero"`     // selects the events of one record
 	Actor  string `json:"actor,omitzero"`  // the id of the user who caused it
-	// ByUsers leaves out what Belfry did by itself, such as the runs of schedules.
+	// ByUsers leaves out deliveries to webhooks, and what Belfry did by itself, such as the runs of schedules.
 	ByUsers bool `json:"by_users,omitzero"`
 	// Verbs selects events by the last word of their type, such as "paused". Defaults to all.
 	Verbs []string `json:"verbs,omitzero"`
@@ -36,13 +36,35 @@ type AuditPage struct {
 	// LastSeq is the last commit that was searched. The last page in the order of the log has it, once the log has a retention
 	// boundary. A follower continues after it, so that pruning of events that it has skipped does not concern it.
 	LastSeq uint64 `json:"last_seq,omitzero"`
-	// Names are the names of the records that the events are about, and of the functions and automations
-	// that they name, by id. Deleted records have their last name.
+	// Names are the names of the records that the events are about, and of the functions, automations and
+	// webhooks that they name, by id. Deleted records have their last name.
 	Names map[string]string `json:"names,omitzero"`
 	// Titles come with Names. They are those of the items and runs whose title differs from their name.
 	Titles map[string]string `json:"titles,omitzero"`
 	// HistorySince is when history begins. It is set only if pruning may have shortened this response.
 	HistorySince eventlog.Time `json:"history_since,omitzero"`
+}
+
+// AuditRecords asks for the records whose events a person may look for, whether they exist or were deleted.
+type AuditRecords struct {
+	Text   string `json:"text,omitzero"`   // a part of the name or of a user's id, or a whole id, in any case; defaults to all records
+	Entity string `json:"entity,omitzero"` // selects one kind of record, such as trigger or secret
+	Limit  *int   `json:"limit,omitzero"`
+	Strong bool   `json:"strong,omitzero"`
+}
+
+// AuditedRecords is the response to audit.records.
+type AuditedRecords struct {
+	Records []AuditedRecord `json:"records"` // whole matches first, and then by name
+	Count   int             `json:"count"`   // how many records match, which may be more than the limit
+}
+
+// AuditedRecord names a record that has events.
+type AuditedRecord struct {
+	Entity  string `json:"entity"`  // the kind of the record, such as trigger
+	ID      string `json:"id"`      // the id, which audit.events takes
+	Name    string `json:"name"`    // the last name of the record
+	Deleted bool   `json:"deleted"` // true if the record is deleted now
 }
 
 // AuditAt asks for a record as it was at a time, or right after the commit with a sequence. The

@@ -353,6 +353,8 @@ var operations = []Operation{
 
 	row[AuditEvents, AuditPage]("audit.events", editor, list,
 		"Returns a page of events in the order of the log; its cursor is the field after."),
+	row[AuditRecords, AuditedRecords]("audit.records", editor, scan,
+		"Finds records by name or id, including deleted ones, but no items or runs."),
 	row[AuditAt, jsontext.Value]("audit.at", editor, scan,
 		"Returns a record as it was at a time or a sequence.").
 		requires("id"),

@@ -89,6 +89,7 @@ func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Valu
 			Data    struct {
 				Function   eventlog.Ref `json:"function"`
 				Automation eventlog.Ref `json:"automation"`
+				Hook       string       `json:"hook"`
 			} `json:"data"`
 		}
 		if err := json.Unmarshal(event, &e); err != nil {
@@ -98,6 +99,7 @@ func (rd *Reader) namesIn(ctx context.Context, by Caller, events []jsontext.Valu
 			ids[e.Subject] = e.Entity
 		}
 		ids[e.Data.Function.ID], ids[e.Data.Automation.ID] = eventlog.EntityFunction, eventlog.EntityAutomation
+		ids[e.Data.Hook] = eventlog.EntityHook
 	}
 	delete(ids, "") // the references that are not set
 	err := rd.Read(ctx, by, func(st *projection.State) {

@@ -2,6 +2,8 @@ package query
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"slices"
 	"strings"
 
@@ -12,7 +14,7 @@ import (
 // eventFilter selects events. Empty fields select all.
 type eventFilter struct {
 	entity, id, actor string
-	byUsers           bool // without what Belfry did by itself
+	byUsers           bool // without deliveries to webhooks, and what Belfry did by itself
 	upkeep            bool // with the events of upkeep
 	verbs             []string
 	from, to          eventlog.Time // to is exclusive
@@ -52,6 +54,20 @@ func (f *eventFilter) matches(e *eventHead) bool {
 		(f.actor == "" || e.Actor == f.actor) && (!f.byUsers || e.Actor != eventlog.System) &&
 		(len(f.verbs) == 0 || slices.Contains(f.verbs, e.Type.Verb())) &&
 		(f.upkeep || !e.Type.Upkeep()) && e.Time >= f.from && (f.to == 0 || e.Time < f.to)
+}
+
+// leavesOutDelivery says whether an event is a delivery that the filter leaves out. Its actor is only the webhook's sender.
+func (f *eventFilter) leavesOutDelivery(e *eventHead, raw jsontext.Value) bool {
+	if !f.byUsers || e.Entity != string(eventlog.EntityMessage) {
+		return false
+	}
+
+	var message struct {
+		Data struct {
+			Hook string `json:"hook"`
+		} `json:"data"`
+	}
+	return json.Unmarshal(raw, &message) == nil && message.Data.Hook != ""
 }
 
 // kindList lists the kinds of records, and others, for an error.

@@ -218,7 +218,7 @@ func (s *eventSearch) take(m eventlog.Message) (full bool, _ error) {
 		if err := json.Unmarshal(raws[n], &head); err != nil {
 			return true, LogError(err)
 		}
-		if !s.filter.matches(&head) {
+		if !s.filter.matches(&head) || s.filter.leavesOutDelivery(&head, raws[n]) {
 			continue
 		}
 		place := eventlog.Place{Seq: m.Seq, Index: n}

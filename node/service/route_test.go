@@ -212,6 +212,7 @@ var exampleRequests = []exampleRequest{
 	{"", "cluster.record_backup", "b1", `{"seq":1,"bytes":9}`},
 	{"", "cluster.backup", "", `{"stream":"none"}`},
 	{"", "audit.events", "", `{"limit":3}`},
+	{"", "audit.records", "", `{"text":"hello"}`},
 	{"", "audit.at", "", `{"id":"$t","seq":1}`},
 	{"", "audit.seal", "", `{}`},
 	{"", "audit.verify", "", `{"wait":"1m"}`},

@@ -36,7 +36,7 @@ func reads() map[string]string {
 		"cluster.settings":  ``,
 		"run.family":        `"id":"sci_1234567890123456"`,
 		"run.files":         `"name":"hello"`,
-		"audit.events":      `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.verify": ``, "audit.seal": ``,
+		"audit.events":      `"entity":"function"`, "audit.at": `"id":"sts_1234567890123456","seq":99`, "audit.records": ``, "audit.verify": ``, "audit.seal": ``,
 	}
 	for _, operation := range api.Operations() {
 		if _, listed := fields[operation.Name]; !listed && operation.Has(api.TraitRead) {

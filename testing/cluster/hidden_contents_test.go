@@ -209,6 +209,7 @@ func markedReads() []markedRead {
 		{"function.health", `{}`, `"p95_ms"`, plain},
 		{"audit.events", `{}`, forbidden, marked},
 		{"audit.at", `{"id":"$item","seq":9999}`, forbidden, marked},
+		{"audit.records", `{}`, forbidden, plain},
 		{"audit.seal", `{}`, forbidden, plain},
 		{"audit.verify", `{}`, forbidden, plain},
 		{"cluster.status", `{}`, `"alive":true`, plain},

@@ -61,7 +61,7 @@ func auditEvents() cmdkit.Command {
 		Flags: append(filterFlags(&opts.request),
 			bind.Time(&opts.request.Until, "until", "only events until `TIME`, or a duration ago such as 2h"),
 			bind.String(&opts.request.Actor, "actor", "only events caused by the `USER` with this id"),
-			bind.Bool(&opts.request.ByUsers, "by-users", "leave out what Belfry did by itself, such as starting the runs of schedules"),
+			bind.Bool(&opts.request.ByUsers, "by-users", "leave out deliveries to webhooks, and what Belfry did by itself, such as starting the runs of schedules"),
 			bind.String(&opts.verbs, "verbs", "only events of these kinds, such as `created,paused`"),
 			bind.Bool(&opts.request.Upkeep, "upkeep", "include the events that Belfry writes when it prunes history, such as restated"),
 			bind.Bool(&opts.request.Newest, "newest", "list the newest events first"),

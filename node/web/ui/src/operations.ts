@@ -64,6 +64,7 @@ export const reads: ReadonlySet<string> = new Set([
   "run.read_file",
   "message.unmatched",
   "audit.events",
+  "audit.records",
   "audit.at",
   "audit.verify",
   "audit.seal",

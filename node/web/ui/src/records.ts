@@ -70,6 +70,18 @@ export interface AuditVerdict {
   took_ms: number
 }
 
+export interface AuditedRecord {
+  entity: string
+  id: string
+  name: string
+  deleted: boolean
+}
+
+export interface AuditedRecords {
+  records: AuditedRecord[]
+  count: number
+}
+
 export interface Automation extends Meta {
   /** a description for people, at most 10,000 characters */
   description: string

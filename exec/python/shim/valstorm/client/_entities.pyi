@@ -2961,7 +2961,7 @@ class AuditOperations:
             entity: selects the events of one entity, such as item
             id: selects the events of one record
             actor: the id of the user who caused it
-            by_users: leaves out what Belfry did by itself, such as the runs of schedules
+            by_users: leaves out deliveries to webhooks, and what Belfry did by itself, such as the runs of schedules
             verbs: selects events by the last word of their type, such as "paused". Defaults to all
             upkeep: includes the events that only keep a pruned log complete, such as restated. `verbs` may name them, too
             newest: lists the newest events first
@@ -2969,6 +2969,22 @@ class AuditOperations:
             since: selects the events from this time on
             until: selects the events before this time
             after: the position of an event, or the field next of the previous page
+            limit: the most entries in a page: 100 by default, at most 1,000
+            strong: makes the read linearizable, even during a network partition
+        """
+    def records(
+        self, *,
+        text: _String | None = ...,
+        entity: _String | None = ...,
+        limit: int | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> AuditedRecords:
+        """Finds records by name or id, including deleted ones, but no items or runs.
+
+        Args:
+            text: a part of the name or of a user's id, or a whole id, in any case; defaults to all records
+            entity: selects one kind of record, such as trigger or secret
             limit: the most entries in a page: 100 by default, at most 1,000
             strong: makes the read linearizable, even during a network partition
         """
@@ -6426,7 +6442,7 @@ class AsyncAuditOperations:
             entity: selects the events of one entity, such as item
             id: selects the events of one record
             actor: the id of the user who caused it
-            by_users: leaves out what Belfry did by itself, such as the runs of schedules
+            by_users: leaves out deliveries to webhooks, and what Belfry did by itself, such as the runs of schedules
             verbs: selects events by the last word of their type, such as "paused". Defaults to all
             upkeep: includes the events that only keep a pruned log complete, such as restated. `verbs` may name them, too
             newest: lists the newest events first
@@ -6434,6 +6450,22 @@ class AsyncAuditOperations:
             since: selects the events from this time on
             until: selects the events before this time
             after: the position of an event, or the field next of the previous page
+            limit: the most entries in a page: 100 by default, at most 1,000
+            strong: makes the read linearizable, even during a network partition
+        """
+    async def records(
+        self, *,
+        text: _String | None = ...,
+        entity: _String | None = ...,
+        limit: int | None = ...,
+        strong: bool | None = ...,
+        request_id: str | None = ...,
+    ) -> AuditedRecords:
+        """Finds records by name or id, including deleted ones, but no items or runs.
+
+        Args:
+            text: a part of the name or of a user's id, or a whole id, in any case; defaults to all records
+            entity: selects one kind of record, such as trigger or secret
             limit: the most entries in a page: 100 by default, at most 1,000
             strong: makes the read linearizable, even during a network partition
         """

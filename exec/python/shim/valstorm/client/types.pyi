@@ -121,7 +121,7 @@ class AuditPage(TypedDict):
     last_seq: NotRequired[int]
     """the last commit that was searched. The last page in the order of the log has it, once the log has a retention boundary. A follower continues after it, so that pruning of events that it has skipped does not concern it"""
     names: NotRequired[dict[str, str]]
-    """the names of the records that the events are about, and of the functions and automations that they name, by id. Deleted records have their last name"""
+    """the names of the records that the events are about, and of the functions, automations and webhooks that they name, by id. Deleted records have their last name"""
     titles: NotRequired[dict[str, str]]
     """come with `names`. They are those of the items and runs whose title differs from their name"""
     history_since: NotRequired[str]
@@ -167,6 +167,24 @@ class AuditVerdict(TypedDict):
     """sentences that say what was not verified, and why"""
     took_ms: int
     """how long it took, in milliseconds"""
+
+class AuditedRecord(TypedDict):
+    """AuditedRecord names a record that has events."""
+    entity: str
+    """the kind of the record, such as trigger"""
+    id: str
+    """the id, which audit.events takes"""
+    name: str
+    """the last name of the record"""
+    deleted: bool
+    """true if the record is deleted now"""
+
+class AuditedRecords(TypedDict):
+    """AuditedRecords is the response to audit.records."""
+    records: list[AuditedRecord]
+    """whole matches first, and then by name"""
+    count: int
+    """how many records match, which may be more than the limit"""
 
 class Automation(TypedDict):
     """Automation is a named sequence of steps."""

@@ -1,6 +1,5 @@
 import { useEffect, useState } from "preact/hooks"
-import { ask, known, type Meta, type Page } from "../api"
-import { useNames } from "../fields"
+import { ask, known } from "../api"
 import { Choice, filtersOf, PastChoice, pastFilter } from "../list"
 import { useAnswer, useLast } from "../live"
 import { Action, addressOf, Empty, entityWord, ErrorNote, json, When } from "../parts"
@@ -8,6 +7,7 @@ import { go, place, setQuery, withQuery } from "../route"
 import { useShowMore } from "../show-more"
 import type { Event, Events } from "./audit-event"
 import { inRows, summaryOf } from "./audit-groups"
+import { RecordSearch, useActors } from "./audit-records"
 import { searchRows } from "./audit-search"
 import { itself, Said } from "./history"
 import { HistoryBegins } from "./retention"
@@ -15,7 +15,7 @@ import { askForSeal, Verify } from "./verify"
 
 const kinds = {
   "": "Any kind", function: "Functions", trigger: "Schedules", item: "Scheduled items", run: "Runs", rule: "Rules", hook: "Webhooks", message: "Messages", user: "Users", automation: "Automations",
-  limit: "Limits", calendar: "Calendars", secret: "Secrets", history: "Retention", cluster: "Backups, restores and rekeys", node: "Nodes", partitions: "Partitions",
+  limit: "Limits", calendar: "Calendars", secret: "Secrets", variable: "Variables", history: "Retention", cluster: "Backups, restores and rekeys", node: "Nodes", partitions: "Partitions",
 }
 /** Stands for all actors. It is no id of a user. */
 const anybody = "*"
@@ -26,7 +26,7 @@ export function Audit() {
   const filters: Record<string, string | boolean> = { ...others, ...pastFilter(), ...(actor ? actor !== anybody && { actor } : !others.id && { by_users: true }) }
   const { id } = others
   const answer = useAnswer<Events>("audit.events", { ...filters, after: cursor, newest: true, names: true }, [], searchRows)
-  const users = useNames("user")
+  const users = useActors()
   const [verifying, setVerifying] = useState<{ turn: number; seal?: string }>()
   const verify = (seal?: string) => setVerifying(last => ({ turn: (last?.turn ?? 0) + 1, seal }))
   const { events = [], next = "", names = {} } = useLast(answer) ?? {}
@@ -57,7 +57,7 @@ export function Audit() {
         ? <table>
           <thead><tr><th>When</th>{!id && <th>Record</th>}<th>What happened</th><th>By</th><th><span class="unseen">Details</span></th></tr></thead>
           <tbody>{rows.map(row => row.length === 1
-            ? <Row key={row[0]!.id} event={row[0]!} name={nameOf(row[0]!)} />
+            ? <Row key={row[0]!.id} event={row[0]!} name={nameOf(row[0]!)} hook={names[row[0]!.data?.hook]} />
             : <Group key={row[0]!.id} events={row} nameOf={nameOf} mayContinue={!!next && row === rows.at(-1)} />)}</tbody>
         </table>
         : <Empty answer={answer} what="events">{next ? "No event matches in the latest part of the log." : "No event matches."}</Empty>}
@@ -117,46 +117,41 @@ function Group({ events, nameOf, mayContinue }: { events: Event[]; nameOf: (even
   </>
 }
 
-function Row({ event, name }: { event: Event; name?: string }) {
+/** hook is the name of the webhook at which a message has arrived. */
+function Row({ event, name, hook }: { event: Event; name?: string; hook?: string }) {
   const [open, setOpen] = useState(false)
   const run = event.entity === "trigger" && event.data.run
+  const version = event.entity === "function" && event.data?.version
   return <>
     <tr>
       <td><When at={event.time} seconds away={false} /></td>
       {name !== undefined && <td>{name && <a href={"/audit?id=" + event.subject}>{name}</a>} <small>{entityWord(event.entity)}</small></td>}
-      <td><Said event={event} />{run && <>. <a class="text" href={"/runs/" + run}>Open the run</a></>}</td>
-      <td class="whole">{event.actor === itself ? <span class="soft">Belfry</span> : event.actor}</td>
+      <td><Said event={event} />{run && <>. <a class="text" href={"/runs/" + run}>Open the run</a></>}{!!version && <>. <VersionLink id={event.subject} version={version} /></>}</td>
+      <td class="whole">{hook ? <>webhook {hook} <small>as {event.actor}</small></> : event.actor === itself ? <span class="soft">Belfry</span> : event.actor}</td>
       <td class="num"><button type="button" class="link soft" data-row={event.id} aria-expanded={open} onClick={() => setOpen(!open)}>Details</button></td>
     </tr>
     {open && <tr><td colSpan={5}><Details event={event} /></td></tr>}
   </>
 }
 
+function VersionLink({ id, version }: { id: string; version: number }) {
+  return <a class="text" href={`/functions/${id}?version=${version}`}>Open version {version}</a>
+}
+
+/** Code is unreadable as a string of JSON, so it stands below. */
+const withoutCode = (fields: Event["data"]) => fields?.code ? { ...fields, code: "(see below)" } : fields
+
 /** The event as it is stored, and the record right after it. */
 function Details({ event }: { event: Event }) {
   const isRecord = !["cluster", "history", "node", "partitions", "message"].includes(event.entity)
-  const then = useAnswer<object>("audit.at", isRecord ? { id: event.subject, seq: event.seq } : undefined)
-  return <div class="two first">
-    <div><h2>The event</h2><pre>{json(event)}</pre></div>
-    {isRecord && <div><h2>The record as it was then</h2>{then.value ? <pre>{json(then.value)}</pre> : <Empty answer={then} what="record" />}</div>}
-  </div>
-}
-
-/** Finds a record by a part of its name, or by its id. */
-function RecordSearch() {
-  const [text, setText] = useState("")
-  const words = text.trim()
-  const input = words ? { name: words, limit: 5 } : undefined
-  const found = [
-    ["schedule", useAnswer<Page<Meta>>("trigger.list", input)], ["function", useAnswer<Page<Meta>>("function.list", input)],
-    ["rule", useAnswer<Page<Meta>>("rule.list", input)], ["automation", useAnswer<Page<Meta>>("automation.list", input)],
-    ["item", useAnswer<Page<Meta>>("item.list", input && { ...input, order: "due", brief: true })], ["user", useAnswer<Page<Meta>>("user.list", input)],
-  ] as const
-  const records = found.flatMap(([kind, answer]) => (answer.value?.records ?? []).map(record => ({ kind, ...record })))
-  const open = (id?: string) => { if (id) setQuery({ id, entity: "", cursor: "" }) }
-  return <form class="menu" onSubmit={event => { event.preventDefault(); open(addressOf(words) ? words : records[0]?.id) }}>
-    <input type="search" placeholder="Name or id of a record" aria-label="Name or id of a record" value={text} onInput={event => setText(event.currentTarget.value)} />
-    {records.length > 0 && <ul class="sheet">{records.map(r => <li key={r.id}><button type="button" class="link" onClick={() => open(r.id)}>{r.name} <small>{r.kind}</small></button></li>)}</ul>}
-    {words && !records.length && found.every(([, answer]) => answer.value) && !addressOf(words) && <ul class="sheet"><li class="soft">No name matches. To find a deleted record, type its id.</li></ul>}
-  </form>
+  const then = useAnswer<Event["data"]>("audit.at", isRecord ? { id: event.subject, seq: event.seq } : undefined)
+  const code = event.entity === "function" && (event.data?.code ?? then.value?.code)
+  const shown = (fields: Event["data"]) => code ? withoutCode(fields) : fields
+  return <>
+    <div class="two first">
+      <div><h2>The event</h2><pre>{json({ ...event, data: shown(event.data) })}</pre></div>
+      {isRecord && <div><h2>The record as it was then</h2>{then.value ? <pre>{json(shown(then.value))}</pre> : <Empty answer={then} what="record" />}</div>}
+    </div>
+    {code && <><h2>The code as it was then</h2><pre>{code}</pre></>}
+  </>
 }

@@ -7,6 +7,7 @@ import { count, Empty, visible } from "../parts"
 import { moment, span, utc } from "../time"
 import type { Event, Events } from "./audit-event"
 import { search } from "./audit-search"
+import { TokenDeleted } from "./audit-token"
 import { HistoryBegins, historyEvent } from "./retention"
 import { waitWords } from "./waiting"
 import type { Effect, RunStep } from "../records"
@@ -38,6 +39,7 @@ export function Said({ event }: { event: Event }) {
     return () => abort.abort()
   }, [event.id])
   if (event.entity === "message") return <>{(event.data.effects as Effect[]).map((effect, n) => <>{n > 0 && "; "}<Did effect={effect} /></>)}</>
+  if (event.type.endsWith(".token_deleted")) return <TokenDeleted event={event} />
   const applied = event.data?.applied, said = changes.length ? "changed " + changes.join("; ") : sentence(event)
   return <>{applied?.file ? `applied ${applied.file} of ${applied.project}${said && ": "}` : updated && applied !== undefined && `left its project${said && ": "}`}{said}</>
 }
@@ -91,7 +93,6 @@ function sentence(event: Event): string {
     case "token_created": return d.kind === "session" ? "logged in" : d.kind === "link" ? "got a login link" : `got the token “${d.name}”`
     case "token_narrowed": return `the token was narrowed to ${(d.only as string[]).join(", ")}`
     case "token_scoped": return `the token was limited to the functions ${(d.patterns as string[]).join(", ")}`
-    case "token_deleted": return "a token, a session or a link was deleted"
     case "identity_linked": return `the single sign-on identity ${d.identity} was linked`
     case "identity_unlinked": return `the single sign-on identity ${d.identity} was unlinked`
     case "hand_over_started": return `was locked out, and the hand-over to ${d.to} began`
