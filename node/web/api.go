@@ -167,7 +167,7 @@ func interruption(r *http.Request) error {
 	case !api.Is(cause, api.Unauthorized): // a caller that has closed only its sending side still reads this
 		return api.Errorf(api.Timeout, "", "the connection was closed, so the outcome is unknown: repeat the request with the same request id")
 	case id != "":
-		return api.Errorf(api.Unauthorized, "", "%s, with the request id %s", api.AsError(cause).Message, id)
+		return api.Errorf(api.Unauthorized, api.HeaderRequestID, "%s, with the request id %s", api.AsError(cause).Message, id)
 	}
 	return cause
 }

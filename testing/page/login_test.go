@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/auth/access"
 	"github.com/belfryhq/belfry/testing/cluster"
 	"github.com/belfryhq/belfry/testing/setting"
 )
@@ -43,9 +44,10 @@ func startWithToken(t *testing.T, p *cluster.Process) closedNode {
 
 // answer holds the fields of answers that the tests read.
 type answer struct {
-	ID, Run, Token string
-	Waiting        *struct{}
-	Stream         struct {
+	ID, Run, Token, URL string
+	Revision            uint64
+	Waiting             *struct{}
+	Stream              struct {
 		LastSeq uint64 `json:"last_seq"`
 	}
 }
@@ -170,6 +172,9 @@ func TestAnInvitedPersonLogsInAndOut(t *testing.T) {
 	n.ask("user.token_create", `{"id": "ada", "name": "made elsewhere"}`)
 	u.sees("made elsewhere") // the page is live again
 
+	u.run(chromedp.Navigate("http://" + n.HTTP + "/audit?id=ada"))
+	u.sees("used a login link", "logged out")
+
 	u.logOut()
 	u.run(chromedp.Navigate(link))
 	u.click("Log in as ada")
@@ -191,6 +196,16 @@ func TestASuperuserManagesUsersThatExist(t *testing.T) {
 	n.ask("user.delete", `{"id": "bob"}`)
 	u.click("Create the link")
 	u.sees("Is this the same person?")
+
+	// If the link fails, the form says that the user exists, and continues with that user.
+	u.evaluate(`void (window.fetch = (fetch => (url, init) => {
+		if (!url.endsWith("/user/link")) return fetch(url, init)
+
+		window.fetch = fetch
+		return Promise.resolve(new Response("", {status: 502}))
+	})(fetch))`, nil)
+	u.click("Create the link")
+	u.sees("The user bob-2 is created, but the rest has failed")
 	u.click("Create the link")
 	u.sees("Login link for bob-2")
 	u.secret()
@@ -202,4 +217,35 @@ func TestASuperuserManagesUsersThatExist(t *testing.T) {
 	u.fill("Role", "viewer")
 	u.click("Change the role")
 	u.sees("role viewer")
+
+	// The last superuser cannot step down, and the refusal stores nothing.
+	before := n.ask("user.get", `{"id": "admin"}`).Revision
+	u.click("Users")
+	u.click("admin")
+	u.click("Change the role…")
+	u.fill("Role", "viewer")
+	u.click("Change the role")
+	u.until("the dialog has an error", `document.querySelector("dialog .error")`)
+	if after := n.ask("user.get", `{"id": "admin"}`).Revision; after != before {
+		t.Errorf("got the revision %d of admin, want %d", after, before)
+	}
+	u.click("Cancel")
+
+	// The dialog names a webhook for exactly the roles that would stop it.
+	creator := closedNode{n.Process, t, n.addUser("cy", "editor")}
+	creator.ask("hook.create", `{"name": "Shop orders", "subject": "shop"}`)
+	u.click("Users")
+	u.click("cy")
+	u.click("Change the role…")
+	for _, role := range append(access.Assignable(), access.Superuser) {
+		u.fill("Role", role.String())
+		if named := u.shows("text", "Shop orders"); named == role.May("message.send") {
+			t.Errorf("the dialog names the webhook for the role %s: %t", role, named)
+		}
+	}
+
+	u.fill("Role", "operator")
+	u.click("Let these webhooks refuse deliveries")
+	u.click("Change the role")
+	u.hears("cy has the role operator")
 }

@@ -111,6 +111,14 @@ func TestHearOfFailuresFromTheStarters(t *testing.T) {
 	u.click("Tell us when any schedule fails")
 	u.click("Slack…")
 	u.fill("SLACK_WEBHOOK_URL", slack.URL)
+	u.fill("Name of the function", "greets")
+	u.click("Create the function")
+	u.seesError("name", "another function is named")
+	if stored := must(c.Secrets(patient(t)))(t).Secrets; len(stored) > 0 {
+		t.Errorf("the refused function has left the secrets %v", stored)
+	}
+
+	u.fill("Name of the function", "slack")
 	u.screenshot("dialog")
 	u.click("Create the function")
 	u.click("Send a test")

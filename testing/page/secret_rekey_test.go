@@ -3,6 +3,7 @@ package page_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/belfryhq/belfry/node/api"
@@ -17,7 +18,10 @@ func TestARekeyRetiresTheOldKey(t *testing.T) {
 	next, _, _ := p.Belfry("cluster", "key", "--secrets")
 
 	u := visit(t, p, "/secrets")
-	u.sees(secret.KeyID)
+	u.sees("API_KEY")
+	if strings.Contains(u.text(), secret.KeyID) {
+		t.Error("the list shows the id of the key, which looks like a part of the value")
+	}
 
 	rekeyWith := func(keys string) {
 		if err := os.WriteFile(path, []byte(keys), 0o600); err != nil {
@@ -35,5 +39,5 @@ func TestARekeyRetiresTheOldKey(t *testing.T) {
 
 	rekeyWith(next + old)
 	u.sees("Encrypted 1 secret and 0 other values.")
-	u.sees(must(c.Secrets(patient(t)))(t).KeyID)
+	u.until("no secret has an older key", `!/older key|cannot decrypt/.test(document.querySelector("table").innerText)`)
 }

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/testing/cluster"
 )
@@ -118,15 +120,17 @@ func TestAPastedKeyBecomesASecret(t *testing.T) {
 	u.checkHidden(p, firstKey, secondKey, "two, words")
 }
 
-func TestAHookGetsItsSecretInTheForm(t *testing.T) {
+func TestAHookGetsItsSecretOnItsPage(t *testing.T) {
 	p, _ := startNode(t)
 	u := visit(t, p, "/hooks?new=1")
 	u.fill("Name", "Repository")
 	u.choose("Vendor", "GitHub")
-	u.fill("Value of the secret", firstKey+" \n")
+	u.run(chromedp.Reload())
+	u.sees("this is what you typed before")
 	u.screenshot("form")
 	u.click("Create")
-	u.sees("Give this URL to the vendor", "A stored secret")
+	u.setSecret("Set GITHUB_SIGNING_SECRET", firstKey+" \n")
+	u.sees("Give this URL to the vendor", "Repository", "A stored secret")
 	u.screenshot("hook")
 
 	url := regexp.MustCompile(`http://\S+/hooks/hok_\w+`).FindString(u.text())
@@ -152,4 +156,11 @@ func TestAHookGetsItsSecretInTheForm(t *testing.T) {
 	deliver(firstKey, http.StatusUnauthorized)
 	deliver(secondKey, http.StatusOK)
 	u.checkHidden(p, firstKey, secondKey)
+
+	u.click("Webhooks")
+	u.click("New webhook")
+	u.fill("Name", "Second repository")
+	u.choose("Vendor", "GitHub")
+	u.click("Create")
+	u.seesError("secret", "The webhook “Repository” uses the secret GITHUB_SIGNING_SECRET")
 }

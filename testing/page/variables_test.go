@@ -27,6 +27,13 @@ func TestAVariableIsStoredShownChangedAndDeleted(t *testing.T) {
 	u.sees("https://shop.example/two")
 	u.screenshots("list")
 
+	u.click("New secret")
+	u.fill("Name", "SHOP_URL")
+	u.fill("Value", secondKey)
+	u.click("Store the secret")
+	u.seesError("name", "A variable SHOP_URL exists")
+	u.find("control", "Override the variable")
+
 	u = visit(t, p, "/functions/"+f.ID)
 	u.click("Settings")
 	u.sees("A stored variable", "A stored secret")

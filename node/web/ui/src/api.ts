@@ -4,7 +4,7 @@ import { signal } from "@preact/signals"
 import { bulkChanges, reads } from "./operations"
 import { warnOfPastedKey } from "./pasted-key"
 import type { Trigger as Answer } from "./records"
-import { loadSession, loggedOut } from "./session"
+import { loadSession, loggedOut, session } from "./session"
 
 export type { Automation, Error as Failure, Function as Func, Item, LogLine as Line, Meta, Ref, Retry, Rule, Run, Status } from "./records"
 export type Trigger = Answer & { time_zone: string } // the API always names the zone
@@ -112,6 +112,17 @@ export async function askAll<R>(name: string, filters: object, signal?: AbortSig
   }
 }
 
+/** Awaits the rest of an action whose first part is stored. If the rest fails, its error says what is done. */
+export async function afterStoring<T>(done: string, rest: Promise<T>): Promise<T> {
+  try {
+    return await rest
+  } catch (caught) {
+    const error = failure(caught)
+    error.message = `${done}, but the rest has failed: ${error.message}`
+    throw error
+  }
+}
+
 const atOnce = 8
 
 /**
@@ -139,8 +150,10 @@ export const known = { seq: 0, wroteAt: -Infinity }
 
 const ownChange = 1000 // ms in which an answer may not be older than what was changed here
 
+const sessionEnded = () => new ApiError("unauthorized", "your session had ended: try again")
+
 async function send<T>(name: string, input: object, id: string, signal?: AbortSignal): Promise<T> {
-  if (loggedOut.peek()) throw new ApiError("unauthorized", "your session had ended: try again") // the node would log a refusal
+  if (loggedOut.peek()) throw sessionEnded() // the node would log a refusal
   const headers: Record<string, string> = { "Content-Type": "application/json" }
   // A read that waits is sent again at once. With a shared response, it would spin.
   const mayShare = !("wait" in input) && known.seq && performance.now() - known.wroteAt > ownChange
@@ -165,6 +178,9 @@ async function send<T>(name: string, input: object, id: string, signal?: AbortSi
   if (response.status === 401 || response.status === 403) void loadSession() // the session may have ended, or the role changed
 
   const error = errorOf(response.status, text)
+  const mayBeStored = error.field === "Belfry-Request-Id"
+  if (error.code === "unauthorized" && !mayBeStored && session.peek()?.logged_in) throw sessionEnded() // the node speaks of tokens
+
   error.retryAfter = 1000 * Number(response.headers.get("Retry-After")) || 0
   throw error
 }

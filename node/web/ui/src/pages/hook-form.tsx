@@ -1,11 +1,10 @@
 import { signal } from "@preact/signals"
 import { useState } from "preact/hooks"
-import { ApiError, ask, failure } from "../api"
-import { changed, NameField, Options, useUpdate } from "../fields"
+import { ask, askAll, Question } from "../api"
+import { changed, draftOf, NameField, Options, useUpdate } from "../fields"
 import { Field, type Fields, Form, useHeading } from "../parts"
 import type { Hook } from "../records"
 import { goBack, replace, setQuery } from "../route"
-import { checkUnused, readValue, ValueField, whoCanRead } from "./secret-form"
 
 export const signatures: Record<string, string> = { "": "Not checked", github: "GitHub", stripe: "Stripe", slack: "Slack", shopify: "Shopify", standard: "Standard Webhooks" }
 
@@ -19,31 +18,26 @@ export const lastAnswer = signal<Hook>()
 /** Belfry checks no signature of these vendors. */
 const unsigned = ["msgraph", "sendgrid", "twilio"]
 
-/** Stores the secret of a hook that was just saved. A failure becomes a note, as the user must still see the URL. */
-async function withSecret(hook: Hook, value: string): Promise<Hook> {
-  try {
-    await ask("secret.set", { name: hook.secret, value })
-    return hook
-  } catch (error) {
-    return { ...hook, note: `${hook.note ?? ""}\nthe webhook is saved, but its secret is not: ${failure(error).message}`.trim() }
-  }
+/** Two webhooks of one vendor get the same name by default, and a new value would then break the older one. */
+async function checkUnshared(secret: string, id?: string): Promise<void> {
+  const { records } = await askAll<Hook>("hook.list", {})
+  const other = records.find(hook => hook.secret === secret && hook.id !== id)
+  if (other) throw new Question(`The webhook “${other.name}” uses the secret ${secret}. Give another name, unless both have the same value.`, "Share the secret", "secret")
 }
 
-export function HookForm({ hook }: { hook?: Hook }) {
+export function HookForm({ hook: latest }: { hook?: Hook }) {
+  const [hook] = useState(latest) // as it was when the form opened
   const update = useUpdate("hook", hook), title = hook ? `Change ${hook.name}` : "New webhook"
   const [vendor, setVendor] = useState(hook?.vendor ?? "")
   const vendorSetsOptions = vendor !== "" && vendor !== hook?.vendor
   useHeading(title)
   const vendorSecret = vendorSetsOptions ? vendor.toUpperCase() + "_SIGNING_SECRET" : ""
-  const send = async ({ value: typed, ...fields }: Fields, before: Fields, sure: boolean) => {
-    const value = readValue(typed)
-    const secret = fields.secret || vendorSecret
-    if (value && !secret) throw new ApiError("invalid", "The secret needs a name, such as SHOP_SIGNING_SECRET.", "secret")
-    if (value && !sure) await checkUnused(secret, "secret")
+  const send = async (fields: Fields, before: Fields, sure: boolean) => {
+    if (vendorSecret && !fields.secret && !sure) await checkUnshared(vendorSecret, hook?.id)
 
     const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== "")) // an empty field would replace its default
     const saved = hook ? { ...await update(changed(before, fields)), url: lastAnswer.peek()?.url } : await ask<Hook>("hook.create", given)
-    lastAnswer.value = value ? await withSecret(saved, value) : saved
+    lastAnswer.value = saved
     replace("/hooks/" + saved.id)
   }
   const input = (name: "subject" | "each" | "subject_from" | "id_from" | "headers" | "body_fields" | "secret", example: string) =>
@@ -51,11 +45,11 @@ export function HookForm({ hook }: { hook?: Hook }) {
   return <>
     <div class="head"><h1>{title}</h1></div>
     <div class="sheet pad">
-      <Form manual="webhooks" send={send} submit={hook ? "Save" : "Create"} close={() => hook ? setQuery({ edit: "" }) : goBack("/hooks")}>{error => <>
+      <Form manual="webhooks" send={send} submit={hook ? "Save" : "Create"} close={() => hook ? setQuery({ edit: "" }) : goBack("/hooks")} draft={hook ? draftOf(hook) : "new webhook"}>{error => <>
         <NameField of={hook} error={error} />
         <div class="pair">
           <Field label="Vendor" name="vendor" error={error} hint="Sets the other options. You can change them afterwards.">
-            <select name="vendor" onChange={event => setVendor(event.currentTarget.value)}><Options of={vendors} chosen={vendor} /></select>
+            <select name="vendor" onInput={event => setVendor(event.currentTarget.value)}><Options of={vendors} chosen={vendor} /></select>
           </Field>
           <Field label="Subject" name="subject" error={error} hint="All its messages begin with it.">{input("subject", vendor || "shop")}</Field>
         </div>
@@ -72,10 +66,8 @@ export function HookForm({ hook }: { hook?: Hook }) {
           <Field label="Signature" name="signature" error={error}><select name="signature"><Options of={signatures} chosen={hook?.signature} /></select></Field>
         </>}
         {vendorSetsOptions && unsigned.includes(vendor) && <p>Belfry checks no signature of {vendors[vendor]}, so keep the URL secret.</p>}
-        {!(vendorSetsOptions && unsigned.includes(vendor)) && <div class="pair">
-          <Field label="Name of the secret" name="secret" error={error} hint="Its name, not its value.">{input("secret", vendorSecret || "SHOP_SIGNING_SECRET")}</Field>
-          <ValueField label="Value of the secret" error={error} hint={"Leave it empty to keep the value, or to set it later. " + whoCanRead} />
-        </div>}
+        {!(vendorSetsOptions && unsigned.includes(vendor)) &&
+          <Field label="Name of the secret" name="secret" error={error} hint="Its name, not its value. You set the value on the next page.">{input("secret", vendorSecret || "SHOP_SIGNING_SECRET")}</Field>}
       </>}</Form>
     </div>
   </>

@@ -1,6 +1,6 @@
 // The invitation of a person: a new user with a role, and a link that logs them in.
 import { useRef, useState } from "preact/hooks"
-import { ApiError, ask } from "../api"
+import { afterStoring, ApiError, ask } from "../api"
 import { Options } from "../fields"
 import { Dialog, Field, type Fields, Form, InputField } from "../parts"
 import type { Link, User } from "../records"
@@ -66,7 +66,7 @@ export function Invite({ close }: { close: () => void }) {
       created.current = { asked, id: user }
     }
 
-    const link = await ask<Link>("user.link", { id: created.current.id })
+    const link = await afterStoring(`The user ${created.current.id} is created`, ask<Link>("user.link", { id: created.current.id }))
     close()
     showLink(created.current.id, link)
   }

@@ -3,6 +3,8 @@ import { useState } from "preact/hooks"
 import { type ApiError, ask } from "../api"
 import { Options } from "../fields"
 import { Field } from "../parts"
+import type { Hook } from "../records"
+import { useShowMore } from "../show-more"
 
 export const roles: Record<string, string> = {
   none: "logs in, and answers approvals that name them",
@@ -17,17 +19,36 @@ export const roles: Record<string, string> = {
 
 export const editorWarning = "An editor can act as anybody through code, also as a superuser, and so can a maintainer. Give these roles only to people whom you trust with everything."
 
-export function RoleField({ chosen, error }: { chosen?: string; error?: ApiError }) {
+/** The roles that may send messages, which a webhook does as its sender. */
+const sendingRoles = ["sender", "editor", "maintainer", "superuser"]
+const hooksShown = 10
+
+/** hooks are the webhooks that send as the user. */
+export function RoleField({ chosen, hooks = [], error }: { chosen?: string; hooks?: Hook[]; error?: ApiError }) {
   const [role, setRole] = useState(chosen ?? "viewer")
-  return <Field label="Role" name="role" error={error} hint={<>This person {roles[role]}. {(role === "editor" || role === "maintainer") && <b>{editorWarning}</b>}</>}>
-    <select name="role" onInput={event => setRole(event.currentTarget.value)}><Options of={Object.fromEntries(Object.keys(roles).map(name => [name, name]))} chosen={role} /></select>
-  </Field>
+  const stopsHooks = hooks.length > 0 && !sendingRoles.includes(role)
+  return <>
+    <Field label="Role" name="role" error={error} hint={<>This person {roles[role]}. {(role === "editor" || role === "maintainer") && <b>{editorWarning}</b>}</>}>
+      <select name="role" onInput={event => setRole(event.currentTarget.value)}><Options of={Object.fromEntries(Object.keys(roles).map(name => [name, name]))} chosen={role} /></select>
+    </Field>
+    {stopsHooks && <StoppedHooks hooks={hooks} role={role} />}
+  </>
 }
 
-/** Sends one request, so a refusal stores nothing. A superuser is a field of the user, and outranks the role. Returns a warning, if any. */
-export async function setRole(id: string, role: string, before: string): Promise<string | undefined> {
-  if (role !== "superuser" && before !== "superuser") return (await ask<{ note?: string }>("user.set_role", { id, role })).note
+function StoppedHooks({ hooks, role }: { hooks: Hook[]; role: string }) {
+  const { shown, more } = useShowMore(hooks, hooksShown)
+  return <div class="warning" role="alert">
+    <p><b>The role {role} cannot send messages, so these webhooks would refuse all deliveries:</b></p>
+    <ul>{shown.map(hook => <li key={hook.id}>{hook.name}</li>)}</ul>
+    {more}
+    <p>To keep one working, first give it a new URL on its page. It then sends as you.</p>
+    <p><label><input type="checkbox" required /> Let these webhooks refuse deliveries</label></p>
+  </div>
+}
 
-  await ask("user.update", role === "superuser" ? { id, is_superuser: true } : { id, is_superuser: false, access_role: role })
-  return undefined
+/** Sends one request, so a refusal stores nothing. A superuser is a field of the user, and outranks the role. */
+export function setRole(id: string, role: string, before: string): Promise<unknown> {
+  if (role !== "superuser" && before !== "superuser") return ask("user.set_role", { id, role })
+
+  return ask("user.update", role === "superuser" ? { id, is_superuser: true } : { id, is_superuser: false, access_role: role })
 }

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact"
 import { useState } from "preact/hooks"
 import { ApiError, ask, Question } from "../api"
 import { askFirst, Field, type Fields, InputField, say } from "../parts"
-import type { Secrets } from "../records"
+import type { Secrets, StoredVariables } from "../records"
 
 export const whoCanRead = "Belfry never shows a value again, but an editor can read any secret through code."
 
@@ -25,11 +25,14 @@ export function readValue(typed = ""): string {
   return text.includes("\n") ? text + "\n" : text
 }
 
-/** Asks before a new secret replaces one with the same name: the old value cannot be brought back. */
-export async function checkUnused(name: string, field: string): Promise<void> {
-  const { secrets } = await ask<Secrets>("secret.list", {})
+/** Asks before a new secret replaces one with the same name, whose value cannot be brought back, or overrides a variable. */
+async function checkUnused(name: string): Promise<void> {
+  const [{ secrets }, { variables }] = await Promise.all([ask<Secrets>("secret.list", {}), ask<StoredVariables>("variable.list", {})])
   if (secrets.some(secret => secret.name === name && !secret.unreadable)) {
-    throw new Question(`A secret ${name} exists. Choose another name, or replace its value for all that use it.`, "Replace the value", field)
+    throw new Question(`A secret ${name} exists. Choose another name, or replace its value for all that use it.`, "Replace the value", "name")
+  }
+  if (variables.some(variable => variable.name === name)) {
+    throw new Question(`A variable ${name} exists. Choose another name, or all that use it get this secret in its place.`, "Override the variable", "name")
   }
 }
 
@@ -61,7 +64,7 @@ interface NewSecret {
 export function askNewSecret({ says, name, value, stored }: NewSecret = {}): void {
   const act = async (fields: Fields, sure: boolean) => {
     const chosen = fields.name!.trim()
-    if (!sure) await checkUnused(chosen, "name")
+    if (!sure) await checkUnused(chosen)
 
     await store(chosen, fields.value)
     stored?.(chosen)

@@ -36,7 +36,7 @@ export function Secrets() {
     <div class="sheet">
       {secrets?.length
         ? <table>
-          <thead><tr><th>Name</th><th>Used by</th><th>Changed</th><th>Key</th><th><span class="unseen">Actions</span></th></tr></thead>
+          <thead><tr><th>Name</th><th>Used by</th><th>Changed</th><th><span class="unseen">Actions</span></th></tr></thead>
           <tbody>{secrets.map(secret => <Row key={secret.name} secret={secret} currentKey={currentKey} inFile={inFiles.has(secret.name)} />)}</tbody>
         </table>
         : <Empty answer={answer} what="secrets">{sought ? "No secret has this in its name." : "A secret is an API key or a password for a function or a webhook. There is none yet."}</Empty>}
@@ -50,11 +50,11 @@ function Row({ secret, currentKey, inFile }: { secret: Secret; currentKey?: stri
     <td>
       <span class="mono" data-row tabIndex={-1}>{secret.name}</span>
       {secret.unreadable && <div class="bad">Belfry cannot decrypt it: set it again.</div>}
+      {secret.key_id !== currentKey && !secret.unreadable && <div class="soft">It is encrypted with an older key, until a rekey.</div>}
       {inFile && <div class="bad">{fileWins}</div>}
     </td>
     <td data-label="used by"><UsedBy of={secret} /></td>
     <td><When at={secret.modified_date} /> <small>by {secret.modified_by}</small></td>
-    <td data-label="key"><span class="mono soft">{secret.key_id}</span>{secret.key_id !== currentKey && !secret.unreadable && <> <small>older key</small></>}</td>
     <td><div class="buttons">
       <SetValue name={secret.name} stored={!secret.unreadable} />
       <Action needs="secret.delete" danger label={`Delete ${secret.name}`} act={() => askDelete(secret)}>Delete…</Action>

@@ -1,6 +1,6 @@
 // Ready functions that tell people something, such as by Slack or e-mail.
 import { useState } from "preact/hooks"
-import { ask, type Func, type Run } from "../api"
+import { afterStoring, ask, type Func, type Run } from "../api"
 import { useAnswer } from "../live"
 import { Action, askFirst, type Fields, InputField, say, StatusMark, When } from "../parts"
 import type { FunctionTemplate as Template } from "../records"
@@ -50,12 +50,20 @@ function SecretFields({ template }: { template: Template }) {
 /** Copies a template as it is, without leaving the page. */
 export function askCopy(template: Template, made: (f: Func) => void): void {
   const create = async ({ name, ...secrets }: Fields) => {
+    const input = { name, code: template.code, ...settingsOf(template) }
+    await ask("function.create", { ...input, dry_run: true }) // a refusal must come before any secret is stored
+
+    const stored: string[] = []
+    const next = <T,>(request: Promise<T>) => stored.length ? afterStoring(`Belfry has stored ${stored.join(", ")}`, request) : request
     for (const [secret, typed] of Object.entries(secrets)) {
       const value = readValue(typed)
-      if (value) await ask("secret.set", { name: secret, value })
+      if (!value) continue
+
+      await next(ask("secret.set", { name: secret, value }))
+      stored.push(secret)
     }
 
-    const f = await ask<Func>("function.create", { name, code: template.code, ...settingsOf(template) })
+    const f = await next(ask<Func>("function.create", input))
     say(`${f.name} is saved`)
     made(f)
   }

@@ -1,10 +1,10 @@
 // One user: the role, and the tokens, sessions and links with which they log in.
 import { useState } from "preact/hooks"
-import { ask } from "../api"
+import { ask, askAll } from "../api"
 import { Options } from "../fields"
 import { useAnswer } from "../live"
 import { Action, askFirst, Empty, Field, type Fields, InputField, say, useHeading, When } from "../parts"
-import type { Link, NewTokenInfo, TokenInfo, Tokens, User } from "../records"
+import type { Hook, Link, NewTokenInfo, TokenInfo, Tokens, User } from "../records"
 import { go } from "../route"
 import { may, me, session } from "../session"
 import { UserIdentities } from "./identities"
@@ -64,13 +64,14 @@ function nameOf({ kind, name = "" }: TokenInfo): string {
 
 const titleOf = (token: TokenInfo) => token.name ? `${token.kind} “${nameOf(token)}”` : token.kind
 
-function askRole(id: string, before: string): void {
+async function askRole(id: string, before: string): Promise<void> {
+  const hooks = (await askAll<Hook>("hook.list", {})).records.filter(hook => hook.sender.id === id)
   const change = async ({ role }: Fields) => {
-    const note = await setRole(id, role!, before)
-    say(`${id} has the role ${role}${note ? `; ${note}` : ""}`)
+    await setRole(id, role!, before)
+    say(`${id} has the role ${role}`)
   }
   const says = id === session.value!.user && "This is your own role. Only another superuser can give it back to you."
-  askFirst({ manual: "roles#choose-a-role", title: `Change the role of ${id}`, says, yes: "Change the role", act: change, fields: error => <RoleField chosen={before} error={error} /> })
+  askFirst({ manual: "roles#choose-a-role", title: `Change the role of ${id}`, says, yes: "Change the role", act: change, fields: error => <RoleField chosen={before} hooks={hooks} error={error} /> })
 }
 
 const lifetimes = { "": "never", "30d": "in 30 days", "90d": "in 90 days", "365d": "in a year" }
