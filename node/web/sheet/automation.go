@@ -24,6 +24,7 @@ var (
 func (d definitions) typesOfFields(steps []eventlog.Step) (map[string]parameterType, error) {
 	uses := map[string][]parameterType{} // the type that each use of a field declares
 	shown := map[string]bool{}
+	computed := map[string]bool{} // an expression reads the field
 
 	for _, step := range steps {
 		called, err := d.of(targetOf(step.Function.ID, step.Automation.ID))
@@ -50,15 +51,22 @@ func (d definitions) typesOfFields(steps []eventlog.Step) (map[string]parameterT
 		}
 
 		step.Data = shownField.ReplaceAll(rest, nil)
-		expression.DataReads(&step, func(field string, _ bool) { uses[field] = append(uses[field], parameterType{}) })
+		expression.DataReads(&step, func(field string, _ bool) {
+			uses[field] = append(uses[field], parameterType{})
+			computed[field] = true
+		})
 	}
 
 	types := map[string]parameterType{}
 	for field, declared := range uses {
-		types[field] = agreedType(declared, shown[field])
+		agreed := agreedType(declared, shown[field])
+		agreed.isFlag = !computed[field] && slices.ContainsFunc(declared, countsAsBool) // else a condition may guard the step
+		types[field] = agreed
 	}
 	return types, nil
 }
+
+func countsAsBool(t parameterType) bool { return t.isFlag || t.schema != nil && t.Type == "boolean" }
 
 func agreedType(uses []parameterType, isShown bool) parameterType {
 	if n := slices.IndexFunc(uses, func(t parameterType) bool { return t.isEnforced && !t.takesText() }); n >= 0 {
@@ -71,7 +79,7 @@ func agreedType(uses []parameterType, isShown bool) parameterType {
 
 	first := uses[0]
 	differs := func(t parameterType) bool { return t.schema == nil || t.Type != first.Type }
-	if first.schema == nil || first.Type == "" || slices.ContainsFunc(uses, differs) || isShown && first.Type != "boolean" {
+	if first.schema == nil || first.Type == "" || slices.ContainsFunc(uses, differs) || isShown && first.Type != "boolean" && !first.isString() {
 		return parameterType{}
 	}
 	return first

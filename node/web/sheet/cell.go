@@ -13,11 +13,12 @@ type cell struct {
 	// former is the text that 0.7.0 has read, if that was another. The ids of stored items depend on it.
 	former *string
 
-	order    string // in which a date shows its day and month as numbers: dayFirst, monthFirst, localOrder or ""
-	fault    string // why the cell has no value
-	isNumber bool
-	isClock  bool // a time of day or a duration, in hours and minutes
-	isMerged bool // it repeats the cell above
+	order       string // in which a date shows its day and month as numbers: dayFirst, monthFirst, localOrder or ""
+	fault       string // why the cell has no value
+	isNumber    bool
+	isClock     bool // a time of day or a duration, in hours and minutes
+	hasOwnClock bool // its time of day comes from another column
+	isMerged    bool // it repeats the cell above
 }
 
 // shown returns the text that the sheet shows, such as 1,200.50 € or 05/01/2099.

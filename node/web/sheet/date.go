@@ -21,9 +21,7 @@ var (
 	localClock   = regexp.MustCompile(`(?i)^(0?[1-9]|1\d|2[0-3]|00|0\b)(?:[.:h](\d\d)\p{Zs}?(?:h|hrs|uhr)?|\p{Zs}?(?:h|uhr))$`)
 	dottedHours  = regexp.MustCompile(`(?i)^(\d{1,2})\.(\d\d\p{Zs}?[ap]\.?m\.?)$`)
 	compactClock = regexp.MustCompile(`^([01]\d|2[0-3])([0-5]\d)$`)
-	// timeRange matches the end of 9:00-10:00, which would pass for an offset from UTC.
-	timeRange = regexp.MustCompile(`(?:^|\p{Zs})(\d{1,2}):\d\d ?[-–] ?(\d{1,2})(:\d\d)?$`)
-	midnight  = regexp.MustCompile(`^(0?0:00(:00(\.0+)?)?)?$`)
+	midnight     = regexp.MustCompile(`^(0?0:00(:00(\.0+)?)?)?$`)
 )
 
 // cellDate is the date at the beginning of a cell.
@@ -99,27 +97,6 @@ func orderShownBy(text string) string {
 		return monthFirst
 	}
 	return ""
-}
-
-// westernmostOffset is in hours behind UTC.
-const westernmostOffset = 12
-
-var errRange = errors.New("ends with a range of times: remove its end, or write seconds before an offset from UTC")
-
-// endOfRange returns the last hour of a range at the end of a text; else 0.
-func endOfRange(text string) int {
-	part := timeRange.FindStringSubmatch(text)
-	if part == nil {
-		return 0
-	}
-
-	start, _ := strconv.Atoi(part[1]) // digits
-	end, _ := strconv.Atoi(part[2])   // digits
-
-	if end < start && end != 1 { // 12:30-1:30 is a range too, and hardly anybody lives one hour behind UTC
-		return 0
-	}
-	return end
 }
 
 // plainClock writes a time of day like 21:30. It leaves any other text as it is.

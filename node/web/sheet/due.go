@@ -6,6 +6,7 @@ import (
 	"encoding/json/v2"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"strings"
 
@@ -27,8 +28,24 @@ func joinDue(cells []cell) (cell, error) {
 		clock = cells[0]
 	}
 
-	refuse := func(format string, args ...any) (cell, error) {
-		return date, api.Errorf(api.InvalidTime, dueField, format, args...)
+	joined, err := joinTexts(date, clock)
+	if err != nil {
+		return date, err
+	}
+
+	c := cell{text: joined, order: date.order, hasOwnClock: true}
+	c.show = func() string { return strings.TrimSpace(date.shown() + " " + clock.shown()) }
+
+	if date.former != nil || clock.former != nil {
+		former, _ := joinTexts(cell{text: date.formerText()}, cell{text: clock.formerText()}) // else 0.7.0 has stored nothing
+		c = c.formerly(cmp.Or(former, joined))
+	}
+	return c, nil
+}
+
+func joinTexts(date, clock cell) (string, error) {
+	refuse := func(format string, args ...any) (string, error) {
+		return "", api.Errorf(api.InvalidTime, dueField, format, args...)
 	}
 
 	day := strings.TrimSpace(midnightAtEnd.ReplaceAllString(date.text, "")) // as databases write a date
@@ -38,17 +55,17 @@ func joinDue(cells []cell) (cell, error) {
 	case !hasDate(date.text):
 		return refuse("neither %.60q nor %.60q is a date: write it like 2099-01-05", date.text, clock.text)
 	case clock.text == "":
-		return cell{text: day}, nil
+		return day, nil
 	case hasDate(clock.text):
 		return refuse("both %.60q and %.60q have a date: choose one column with the date, and one with the time of day", date.text, clock.text)
 	case strings.Contains(day, ":"):
 		return refuse("%.60q has a time of day, and so has %.60q: leave one column out", date.text, clock.text)
-	case timeRange.MatchString(clock.text):
-		return refuse("%.60q is a range of times: put its start in a column of its own", clock.text)
+	case rangeAtEnd(clock.text).text == clock.text:
+		return day + " " + clock.text, nil
 	case !isClock || clock.isNumber:
 		return refuse("%.60q is not a time of day: write it like 09:30", clock.text)
 	}
-	return cell{text: day + " " + plainClock(clock.text)}, nil
+	return day + " " + plainClock(clock.text), nil
 }
 
 var midnightAtEnd = regexp.MustCompile(`(?i)[T\p{Zs}](0?0:00(:00(\.0+)?)?|12:00(:00)?\p{Zs}?AM)$`)
@@ -70,6 +87,10 @@ func (r *importer) setDueTimesAndIDs() {
 		renamed := plain(fields)
 		zoneName := cmp.Or(textOf(fields["time_zone"]), r.in.Zone)
 
+		isReread, err := r.reread(row, fields)
+		row.refuse(err)
+		r.resolveFormerDue(row, fields, zoneName)
+
 		completed, err := r.complete(fields)
 		row.refuse(err)
 
@@ -87,7 +108,7 @@ func (r *importer) setDueTimesAndIDs() {
 			noted[change] = true
 			r.file.Notes = append(r.file.Notes, r.place(*row)+": "+change)
 		}
-		if renamed || completed || inUTC || r.in.Offset != "" {
+		if renamed || isReread || completed || inUTC || r.in.Offset != "" {
 			row.Item = encode(fields)
 		}
 	}
@@ -104,6 +125,54 @@ func (r *importer) setDueTimesAndIDs() {
 
 	if again := strings.TrimSpace(r.in.Values["again"]); again != "" {
 		r.addAgain(again)
+	}
+}
+
+// reread drops the end of a range from the due time, swaps its day and month if the user has chosen that, and reports
+// whether it has changed the time.
+func (r *importer) reread(row *Row, fields map[string]jsontext.Value) (bool, error) {
+	due := row.due
+	due.text = textOf(fields[dueField])
+
+	text, err := r.forms.timeOf(dueField, due)
+	if r.in.Exact && errors.Is(err, errRange) { // programs write such files, so it is an offset from UTC
+		return false, nil
+	}
+	if err != nil {
+		return false, about(fmt.Sprintf("%.60q", due.shown()), err)
+	}
+
+	if text == due.text {
+		return false, nil
+	}
+
+	fields[dueField] = encode(text)
+	if end := rangeAtEnd(due.text).text; end == "" || r.in.Exact && likeOffset.MatchString(end) { // 0.7.0 has refused other ranges
+		row.keepFormer(dueField, cell{text: text, former: new(due.formerText())})
+	}
+	return true, nil
+}
+
+// resolveFormerDue converts the due time that 0.7.0 has read, as 0.7.0 did before it made the id.
+func (r *importer) resolveFormerDue(row *Row, current map[string]jsontext.Value, zoneName string) {
+	written, differs := row.former[dueField]
+	if !differs {
+		return
+	}
+
+	fields := maps.Clone(current)
+	fields[dueField] = encode(written)
+
+	_, err := r.complete(fields)
+	r.toUTC(fields)
+
+	if r.in.Offset != "" {
+		err = cmp.Or(err, r.applyOffset(fields, zoneName))
+	}
+
+	row.former[dueField] = textOf(fields[dueField])
+	if err != nil || !isTime(row.former[dueField]) { // 0.7.0 has stored nothing
+		delete(row.former, dueField)
 	}
 }
 
@@ -131,10 +200,6 @@ func (r *importer) addAgain(again string) {
 // complete rewrites a due time that the API would refuse, and reports whether it has.
 func (r *importer) complete(fields map[string]jsontext.Value) (bool, error) {
 	written := textOf(fields[dueField])
-	if endOfRange(written) > westernmostOffset || !r.in.Exact && r.forms.isRange(dueField, written) {
-		return false, about(fmt.Sprintf("%.60q", written), errRange)
-	}
-
 	if r.isWorkbook && !r.forms.dueHasClock { // programs give dates the format of a time
 		written = midnightAtEnd.ReplaceAllString(written, "")
 	}

@@ -13,6 +13,7 @@ import (
 const (
 	dayFirst   = "dmy"
 	monthFirst = "mdy"
+	localOrder = "local" // of a workbook's default date format, which follows the language of the spreadsheet
 	point      = "point"
 	comma      = "comma"
 )
@@ -25,9 +26,10 @@ type columnForms struct {
 	pointIsDecimal bool
 	dueHasClock    bool // a due time is not at midnight
 
-	orders, marks map[string]*evidence // by field
-	hasRanges     map[string]bool      // by field
-	currencies    map[string][]string  // by field; the first two
+	orders, marks            map[string]*evidence    // by field
+	dates                    map[string]*columnDates // by field
+	hasRanges, mayHaveRanges map[string]bool         // by field
+	currencies               map[string][]string     // by field; the first two
 }
 
 // evidence has the first cell of a column that shows each form.
@@ -39,13 +41,14 @@ type evidence struct {
 func newColumnForms(in Import) *columnForms {
 	return &columnForms{
 		order: in.DateOrder, mark: in.DecimalMark,
-		orders: map[string]*evidence{}, marks: map[string]*evidence{}, hasRanges: map[string]bool{}, currencies: map[string][]string{},
+		orders: map[string]*evidence{}, marks: map[string]*evidence{}, dates: map[string]*columnDates{},
+		hasRanges: map[string]bool{}, mayHaveRanges: map[string]bool{}, currencies: map[string][]string{},
 	}
 }
 
 func (f *columnForms) observe(field string, c cell, line int) {
 	hasForm := !c.isNumber && len(c.text) <= formBytesMax && strings.ContainsAny(c.text, "0123456789")
-	if !hasForm || field != dueField && !strings.HasPrefix(field, dataColumn) {
+	if !hasForm || field != dueField && !isArgument(field) {
 		return
 	}
 
@@ -62,10 +65,8 @@ func (f *columnForms) observe(field string, c cell, line int) {
 		}
 	}
 
-	if endOfRange(c.text) > 0 {
-		f.hasRanges[field] = true
-	}
-
+	f.observeRange(field, c)
+	f.observeDate(field, c, line)
 	record(f.orders, orderShownBy(c.text))
 	if field == dueField {
 		f.dueHasClock = f.dueHasClock || strings.Contains(midnightAtEnd.ReplaceAllString(c.text, ""), ":")
@@ -93,12 +94,6 @@ func (f *columnForms) checkCurrency(field, sign string) error {
 
 // orderOf returns "" if the order of a column's dates is open. Call it only for a date that needs an order.
 func (f *columnForms) orderOf(field string) string { return decide(f.order, f.orders[field]) }
-
-// isRange reports whether a cell ends with a range of times. 22:00-06:00 may also be a time with an offset from UTC, unless its
-// column has other ranges, or its date is not that of a program.
-func (f *columnForms) isRange(field, text string) bool {
-	return endOfRange(text) > 0 || timeRange.MatchString(text) && (f.hasRanges[field] || yearLast.MatchString(text))
-}
 
 // explain names the cells that disagree, if an error asks for the order of a column's dates.
 func (f *columnForms) explain(field string, err error) error {
@@ -131,6 +126,14 @@ func decide(chosen string, shown *evidence) string {
 	return shown.form()
 }
 
+// only returns "" unless the cells show one form.
+func (e *evidence) only() string {
+	if e == nil || len(e.examples) > 1 {
+		return ""
+	}
+	return e.form()
+}
+
 func (e *evidence) form() string { return slices.Min(slices.Collect(maps.Keys(e.examples))) }
 
 // notes say what the columns have decided, since one wrong cell could decide for all.
@@ -151,5 +154,5 @@ func (f *columnForms) notes() (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s are read %s, as %s shows", cells, words[shown.form()], shown.examples[shown.form()]))
 		}
 	}
-	return notes
+	return append(notes, f.notesOfSwaps()...)
 }

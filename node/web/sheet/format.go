@@ -60,11 +60,12 @@ func (r cellReader) formatted(format string) (string, error) {
 }
 
 func (r cellReader) clock() (string, error) {
-	clock, ok := isoClock(plainClock(r.text))
+	start, err := r.forms.withoutEnd(r.field, r.cell)
+	clock, ok := isoClock(plainClock(start))
 
 	switch {
-	case r.forms.isRange(r.field, r.text):
-		return "", errRange
+	case err != nil:
+		return "", err
 	case rareClock.MatchString(r.text) && !r.isNumber:
 		return r.text, nil
 	case !ok || r.isNumber:
@@ -78,14 +79,17 @@ func (r cellReader) date(withTime bool) (string, error) {
 		return r.text, nil
 	}
 
-	d, err := readDate(r.text, func() string { return r.forms.orderOf(r.field) })
+	text, err := r.forms.timeOf(r.field, r.cell)
+	if err != nil {
+		return "", err
+	}
+
+	d, err := readDate(text, func() string { return r.forms.orderOf(r.field) })
 	clock, isClock := isoClock(d.rest)
 
 	switch {
 	case err != nil:
 		return "", r.forms.explain(r.field, err)
-	case r.forms.isRange(r.field, r.text):
-		return "", errRange
 	case d.shortYear && d.date >= "2050": // such as a birthday
 		return "", errors.New("has a year of two digits, which may be in either century: write all four")
 	case !withTime && !midnight.MatchString(d.rest):

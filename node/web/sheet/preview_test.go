@@ -81,8 +81,9 @@ func TestCellsTakeTheAnnotatedType(t *testing.T) {
 		{"email", "false", `{"email":"false"}`},
 		{"zip", "01234", `{"zip":"01234"}`},
 		{"other", "1", `{"other":"1"}`},
-		{"dry", "false", `{"dry":"false"}`},
-		{"dry", "false", "such as dry: bool"},
+		{"dry", "yes", `{"dry":"yes"}`},
+		{"dry", "false", "would count as true"},
+		{"dry", "n/a", "declare the parameter as dry: bool"},
 	} {
 		if got := outcome(Import{}, "after;data."+c.key+"\n1d;"+c.cell); !strings.Contains(got, c.want) {
 			t.Errorf("%s for %s: got %s, want %s", c.cell, c.key, got, c.want)
@@ -97,11 +98,12 @@ func TestDatesAreNeverGuessed(t *testing.T) {
 	}{
 		{Import{}, "1/5/2099 9:00", "choose the order"},
 		{Import{}, "2099-05-01", "no time of day"},
-		{Import{}, "25.04.2099 14:00-15:00", "a range of times"},
+		{Import{}, "25.04.2099 14:00-15:00", "2099-04-25T14:00"},
+		{Import{}, "2099-05-01 09:00 - 10:00", "2099-05-01T09:00"},
 		{Import{}, "2099-05-01 09:00-10", "a range of times"},
 		{Import{}, "2099-05-01 09:00-05:00", "2099-05-01T14:00"},
 		{Import{}, "2099-05-01 12:30 AM", "2099-05-01T00:30"},
-		{Import{}, "2020-05-01 09:00", "more than a day ago"},
+		{Import{Zone: "Asia/Tokyo"}, "25.05.2020 9:00", `"25.05.2020 9:00" is more than a day ago`},
 		{Import{DateOrder: "dmy", Zone: "Europe/Berlin"}, "01.05.2099 09:00", `2099-05-01T07:00:00.000Z","time_zone":"Europe/Berlin"`},
 		{Import{DateOrder: "mdy"}, "1/5/99 9:00:00\u202fPM", "2099-01-05T21:00"},
 		{Import{DateOrder: "mdy"}, "13/5/2099 9:00", "is not a time"},

@@ -35,6 +35,16 @@ func (s *schema) takesText() bool {
 	return (s.Type == "" || s.Type == "string") && s.Format == "" && s.Enum == nil
 }
 
+// isString reports whether the type is str, alone or with None.
+func (s *schema) isString() bool {
+	if s == nil || s.AnyOf == nil {
+		return s != nil && s.Type == "string" && s.takesText()
+	}
+
+	isOther := func(other *schema) bool { return !other.isString() && (other == nil || other.Type != "null") }
+	return !slices.ContainsFunc(s.AnyOf, isOther)
+}
+
 // hasNull reports whether None is one type of a union.
 func (s *schema) hasNull() bool {
 	return s != nil && slices.ContainsFunc(s.AnyOf, func(other *schema) bool { return other != nil && other.Type == "null" })

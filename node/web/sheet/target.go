@@ -48,12 +48,13 @@ type definition struct {
 type parameterType struct {
 	*schema
 	isEnforced   bool // by a typed task, whose run fails for any other value
+	isFlag       bool // it counts as a bool, but gets text: its default is True or False, or its automation converts nothing
 	hasOtherUses bool // in an automation, which may rely on another type
 }
 
 func (d definition) typeOf(key string) parameterType {
 	if d.data != nil {
-		return parameterType{schema: d.data.member(key), isEnforced: true}
+		return parameterType{schema: d.data.member(key), isEnforced: true, isFlag: d.types[key].isFlag}
 	}
 	return d.types[key]
 }
@@ -69,8 +70,11 @@ func definitionOf(f *eventlog.FunctionSpec) definition {
 	d.isOldTask = f.IsTask() && f.Task.Hash == "" && f.Task.Schema == ""
 
 	for _, p := range execute.Fields {
-		if slices.Contains(execute.Annotated, p.Name) {
+		switch {
+		case slices.Contains(execute.Annotated, p.Name):
 			d.types[p.Name] = parameterType{schema: &schema{Type: p.Type}}
+		case p.Type == "boolean":
+			d.types[p.Name] = parameterType{isFlag: true}
 		}
 	}
 

@@ -37,7 +37,7 @@ func (r *importer) applyTypes() error {
 		isConverted := r.convert(row, data, runs)
 		r.noteUnknownTypes(*row, t, runs)
 
-		if t.kind == kindAutomation && runs.found {
+		if t.kind == kindAutomation && runs.found && !row.HasWrongType {
 			r.noteUntyped(*row, runs)
 		}
 
@@ -55,12 +55,29 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 	for _, argument := range row.cells {
 		key := argument.key
 		wanted := runs.typeOf(key)
-		if wanted.takesText() {
-			r.noteUndeclared(key, runs)
+		c := argument.cell
+
+		refuse := func(err error) {
+			row.HasWrongType = true
+			row.refuse(about(fmt.Sprintf("%.60q for %s", c.shown(), key), err))
+		}
+
+		if wanted.isString() && data != nil {
+			if shown := c.shown(); shown != c.untyped() {
+				data[key] = encode(shown)
+				isConverted = true
+			}
 			continue
 		}
 
-		c := argument.cell
+		if wanted.takesText() {
+			if wanted.isFlag && !trueWords.MatchString(c.untyped()) {
+				refuse(fmt.Errorf("would count as true, since it stays text: empty the cell, or declare the parameter as %s: bool", key))
+			}
+
+			r.noteUndeclared(key, runs)
+			continue
+		}
 
 		if wanted.hasOtherUses {
 			r.note("the cells of %q get the type that a typed task takes, and other steps use them too: check that these expect that type", key)
@@ -69,14 +86,13 @@ func (r *importer) convert(row *Row, data map[string]jsontext.Value, runs defini
 		reader := cellReader{cell: c, field: dataColumn + key, forms: r.forms}
 
 		value, err := reader.valueAs(wanted.schema)
-		if err == nil {
-			data[key] = value
-			isConverted = true
+		if err != nil {
+			refuse(err)
 			continue
 		}
 
-		row.HasWrongType = true
-		row.refuse(about(fmt.Sprintf("%.60q for %s", c.shown(), key), err))
+		data[key] = value
+		isConverted = true
 	}
 
 	for _, column := range r.file.Columns { // an empty cell is None for a task that has no other default
@@ -109,7 +125,7 @@ func (r *importer) noteUndeclared(key string, runs definition) {
 	}
 
 	p := runs.fields[n]
-	if annotation := map[string]string{"boolean": "bool", "number": "float", "array": "list", "object": "dict"}[p.Type]; annotation != "" {
+	if annotation := map[string]string{"number": "float", "array": "list", "object": "dict"}[p.Type]; annotation != "" {
 		r.note("the cells of %q stay strings, although its default is %s: to convert them, declare a parameter such as %[1]s: %[3]s", p.Name, p.Default, annotation)
 	}
 }

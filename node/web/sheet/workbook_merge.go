@@ -2,10 +2,7 @@ package sheet
 
 import (
 	"bytes"
-	"encoding/xml"
-	"path"
 	"regexp"
-	"strings"
 
 	"github.com/xuri/excelize/v2"
 )
@@ -24,10 +21,10 @@ type merge struct {
 }
 
 // mergedCellsOf reads the XML itself, since Excelize would load the whole sheet.
-func mergedCellsOf(book *excelize.File, sheet string) mergedCells {
+func mergedCellsOf(sheet []byte) mergedCells {
 	m := mergedCells{byTop: map[int][]merge{}, open: map[int]merge{}}
 
-	_, ranges, _ := bytes.Cut(xmlOfSheet(book, sheet), []byte("mergeCells"))
+	_, ranges, _ := bytes.Cut(sheet, []byte("mergeCells"))
 	for _, corner := range mergedRange.FindAllSubmatch(ranges, -1) {
 		left, top, topErr := excelize.CellNameToCoordinates(string(corner[1]))
 		_, bottom, bottomErr := excelize.CellNameToCoordinates(string(corner[2]))
@@ -37,31 +34,6 @@ func mergedCellsOf(book *excelize.File, sheet string) mergedCells {
 		}
 	}
 	return m
-}
-
-func xmlOfSheet(book *excelize.File, name string) []byte {
-	part := func(name string) []byte {
-		content, _ := book.Pkg.Load(name)
-		text, _ := content.([]byte)
-		return text
-	}
-
-	var relationships struct {
-		All []struct {
-			ID     string `xml:"Id,attr"`
-			Target string `xml:"Target,attr"`
-		} `xml:"Relationship"`
-	}
-	_ = xml.Unmarshal(part("xl/_rels/workbook.xml.rels"), &relationships) // without them, no cell is filled
-
-	for _, sheet := range book.WorkBook.Sheets.Sheet {
-		for _, r := range relationships.All {
-			if sheet.Name == name && sheet.ID == r.ID {
-				return part(path.Join("xl", strings.TrimPrefix(r.Target, "/xl/")))
-			}
-		}
-	}
-	return nil
 }
 
 // fill takes the rows in their order. A row without cells of its own stays empty.

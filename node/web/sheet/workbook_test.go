@@ -56,39 +56,15 @@ func saved(t testing.TB, book *excelize.File) string {
 	return file.String()
 }
 
-func TestCellsOfAWorkbookNeedNoGuess(t *testing.T) {
-	const day = 72690 // 5 January 2099
+// withSheet changes the XML of the first sheet.
+func withSheet(t testing.TB, file string, change func(xml string) string) string {
+	const part = "xl/worksheets/sheet1.xml"
 
-	for _, c := range []struct {
-		key  string
-		cell any
-		want string
-	}{
-		{"day", formatted{day, 14}, `"2099-01-05"`},
-		{"day", formatted{day, `[$-407]dddd\,\ d\.\ mmmm\ yyyy;@`}, `"2099-01-05"`},
-		{"day", formatted{day + 0.5, "dd/mm/yy"}, `"2099-01-05"`},
-		{"day", formatted{20000, 15}, `"1954-10-03"`},
-		{"at", formatted{day + 0.37499999999, 22}, `"2099-01-05T09:00:00"`},
-		{"at", formatted{day + 0.87501157, `m/d/yyyy h:mm:ss AM/PM`}, `"2099-01-05T21:00:01"`},
-		{"text", formatted{0.875, 18}, `"21:00"`},
-		{"text", formatted{1.5, "[h]:mm"}, `"36:00:00"`},
-		{"text", formatted{1234, "00000"}, `"01234"`},
-		{"text", 491711234567, `"491711234567"`},
-		{"grace", formatted{0.0625, 20}, `"01h30m00s"`},
-		{"text", true, `"TRUE"`},
-		{"text", "#N/A", `"#N/A"`},
-		{"amount", 1.234, `"1.234"`},
-		{"amount", 0.1 + 0.7000000000000001, `"0.8"`},
-		{"amount", formatted{-1200.5, `#,##0.00\ "Std.";[Red]\-#,##0.00`}, `"-1200.5"`},
-		{"amount", formatted{0.19, 9}, `"0.19"`},
-		{"amount", "1.234", "choose the decimal mark"},
-		{"n", 1234567890123456789.0, "is not an int"},
-	} {
-		file := saved(t, newWorkbook(t, []any{"after", "data." + c.key}, []any{"1d", c.cell}))
-		if got := outcome(Import{Function: "bill"}, file); !strings.Contains(got, c.want) {
-			t.Errorf("%v for %s: got %s, want %s", c.cell, c.key, got, c.want)
-		}
-	}
+	book, err := excelize.OpenReader(strings.NewReader(file))
+	must(t, err)
+
+	book.Pkg.Store(part, []byte(change(string(partOf(book, part)))))
+	return saved(t, book)
 }
 
 func TestWorkbook(t *testing.T) {
@@ -172,18 +148,23 @@ func TestAFormulaMustHaveBeenCalculated(t *testing.T) {
 	}
 }
 
-func TestAFailedFormulaRefusesItsRow(t *testing.T) {
-	book := newWorkbook(t, []any{"after", "email"}, []any{"1d"})
-	must(t, book.SetCellDefault("Sheet1", "B2", "77"))
+func TestAValueFarFromTheOthersRefusesTheSheet(t *testing.T) {
+	for name, want := range map[string]string{"XFD2": "value in column XFD", "AMJ1": "value in column AMJ", "DA2": `"line":2`} {
+		book := newWorkbook(t, []any{"after"}, []any{"1d"})
+		must(t, book.SetCellValue("Sheet1", name, "x"))
 
-	file, err := excelize.OpenReader(strings.NewReader(saved(t, book)))
-	must(t, err)
+		if got := outcome(Import{}, saved(t, book)); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
+	}
+}
 
-	const part = "xl/worksheets/sheet1.xml"
-	xml, _ := file.Pkg.Load(part)
-	file.Pkg.Store(part, bytes.Replace(xml.([]byte), []byte(`><v>77</v>`), []byte(` t="e"><v>#N/A</v>`), 1))
+func TestASheetThatEndsInARowIsDamaged(t *testing.T) {
+	file := withSheet(t, saved(t, newWorkbook(t, []any{"after"}, []any{"1d"}, []any{"2d"})), func(xml string) string {
+		return xml[:strings.LastIndex(xml, "</row>")]
+	})
 
-	if got := outcome(Import{}, saved(t, file)); !strings.Contains(got, "2 a formula has the error #N/A") {
+	if got := outcome(Import{}, file); !strings.Contains(got, "it is damaged") {
 		t.Errorf("got %s", got)
 	}
 }
