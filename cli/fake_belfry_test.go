@@ -33,6 +33,7 @@ type fakeBelfry struct {
 
 	beforeReply func(verb string)                        // called before each reply; may be nil
 	onRequest   func(verb string, request []byte) string // returns the reply in place of the files; may be nil
+	hasNoItems  bool                                     // item.list is empty, and does not reach onRequest
 	silent      bool                                     // send no replies
 }
 
@@ -83,6 +84,9 @@ func (b *fakeBelfry) answer(msg *nats.Msg) {
 }
 
 func (b *fakeBelfry) reply(verb string, request []byte) string {
+	if b.hasNoItems && verb == "item.list" {
+		return `{"records":[]}`
+	}
 	if b.onRequest != nil {
 		return b.onRequest(verb, request)
 	}

@@ -18,6 +18,7 @@ func TestCreateManyMapsColumns(t *testing.T) {
 	)
 
 	b := startBelfry(t)
+	b.hasNoItems = true
 	for name, c := range map[string]struct {
 		file, flags, function string
 		status                int

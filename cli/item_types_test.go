@@ -16,6 +16,7 @@ func TestCreateManyConvertsCells(t *testing.T) {
 	)
 
 	b := startBelfry(t)
+	b.hasNoItems = true
 	for name, c := range map[string]struct {
 		cell, flag, function, result string
 		status                       int

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/belfryhq/belfry/cli/internal/cmd/itemcmd"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/node/api"
@@ -49,6 +48,7 @@ func (s *store) reply(verb string, request []byte) string {
 // missing ones.
 func TestCreateManyAfterAFailedRequest(t *testing.T) {
 	b := startBelfry(t)
+	b.hasNoItems = true
 	file := filepath.Join(t.TempDir(), "leads.csv")
 	text := "name,function\n"
 	for n := range 3500 {
@@ -67,9 +67,9 @@ func TestCreateManyAfterAFailedRequest(t *testing.T) {
 		requests int
 		failed   int // items in failed requests, which are not printed
 	}{
-		{"the second request fails", func(request int) bool { return request == 2 }, cmdkit.ExitFailed, "stored 2500 items, 1000 failed (lines 1002 to 2001: internal: a defect): run the same command again", 4, 1000},
+		{"the second request fails", func(request int) bool { return request == 2 }, cmdkit.ExitFailed, "stored 2500 items, 1000 failed (line 1002: internal: a defect): run the same command again", 4, 1000},
 		{"no request fails", func(int) bool { return false }, cmdkit.ExitDone, "stored 1000 items, 2500 stored before", 4, 0},
-		{"all requests fail", func(int) bool { return true }, cmdkit.ExitFailed, "stored 0 items, 3500 failed", itemcmd.FailedPartsMax, 3500},
+		{"all requests fail", func(int) bool { return true }, cmdkit.ExitFailed, "stored 0 items, 3500 failed", 3, 3500},
 	} {
 		s.requests, s.fails = 0, c.fails
 		status, out, errs := run(t, "item", "create-many", file)
@@ -89,6 +89,7 @@ func TestCreateManyAfterAFailedRequest(t *testing.T) {
 // file has to be corrected.
 func TestCreateManySendsItemsThatTimedOutAgain(t *testing.T) {
 	b := startBelfry(t)
+	b.hasNoItems = true
 	file := filepath.Join(t.TempDir(), "leads.csv")
 	if err := os.WriteFile(file, []byte("name,function\n"+strings.Repeat("lead,hello\n", 1000)), 0o600); err != nil {
 		t.Fatal(err)
@@ -130,6 +131,7 @@ func TestCreateManySendsItemsThatTimedOutAgain(t *testing.T) {
 // An item that no request has room for is refused like any other. Those around it are stored.
 func TestCreateManyRefusesAnItemThatIsTooLarge(t *testing.T) {
 	b := startBelfry(t)
+	b.hasNoItems = true
 	file := filepath.Join(t.TempDir(), "leads.csv")
 	if err := os.WriteFile(file, []byte("name,data.text\na,\nb,"+strings.Repeat("x", 2<<20)+"\nc,\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -147,6 +149,7 @@ func TestCreateManyRefusesAnItemThatIsTooLarge(t *testing.T) {
 // Items that were there before are counted by what has become of them. None of them is a failure.
 func TestCreateManyCountsWhatWasThereBefore(t *testing.T) {
 	b := startBelfry(t)
+	b.hasNoItems = true
 	file := filepath.Join(t.TempDir(), "leads.csv")
 	if err := os.WriteFile(file, []byte("name,function\na,f\nb,f\nc,f\nd,f\ne,f\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -65,8 +65,10 @@ func TestImportRemindersAsExcelSavesThem(t *testing.T) {
 	u.fitsAPhone("import")
 
 	u.chooseFile("\uFEFF" + strings.NewReplacer("vielleicht", "FALSCH", "\xe9", "é").Replace(file))
-	u.click("Import 200 items")
-	u.sees("Imported 1 item. Skipped 199 rows")
+	u.sees("1 new, 199 unchanged.", "None of them resembles a stored item")
+	u.clickOn("text", "Additions: keep all stored items")
+	u.click("Import 1 item")
+	u.sees("Imported 1 item. Other rows: 199 unchanged.")
 
 	items := must(c.Items().List(patient(t), api.ItemList{List: api.List{Limit: new(1000)}}))(t).Records
 	if len(items) != 200 {
@@ -94,6 +96,7 @@ func TestImportOfAppointmentsInTwoColumns(t *testing.T) {
 	u.choose("Column “Uhrzeit”", "Due time")
 	u.choose("Decimal mark", "Comma")
 	u.fill("Offset", "1 day before")
+	u.choose("Add a value", "Key")
 	u.fill("Key", "visit/{{ Nr }}")
 	u.choose("Add a value", "Argument refund")
 	u.fill("Argument refund", "yes")
@@ -114,14 +117,16 @@ func TestImportOfAppointmentsInTwoColumns(t *testing.T) {
 	}
 }
 
-// loseResponses lets the node store each request of an import, and loses all responses but the first.
-const loseResponses = `{
+// cutImportShort lets the node store only the first 250 rows of a pasted sheet, and loses the end of its response.
+const cutImportShort = `{
 	const send = window.workingFetch = fetch
-	let requests = 0
 	window.fetch = async (url, request) => {
-		const response = await send(url, request)
-		if (String(url).endsWith("create_many") && requests++) throw new TypeError("lost")
-		return response
+		if (!String(url).endsWith("/api/import")) return send(url, request)
+
+		const body = JSON.parse(request.body)
+		body.file = btoa(atob(body.file).split("\n").slice(0, 251).join("\n"))
+		const lines = await (await send(url, { ...request, body: JSON.stringify(body) })).text()
+		return new Response(lines.slice(0, lines.indexOf("\n") + 1))
 	}
 }; true`
 
@@ -134,16 +139,81 @@ func TestImportOfPastedCellsContinuesWithoutDuplicates(t *testing.T) {
 	u.until("the cells are pasted", call("set", "cells", "Due\tEmail\n"+strings.Repeat("2099-03-01\tann@example.com\n", 600)))
 	u.fillTime("time_of_day", "09:00")
 
-	u.evaluate(loseResponses, new(bool))
+	u.evaluate(cutImportShort, new(bool))
 	u.click("Import 600 items")
-	u.sees("Belfry does not respond", "Imported 250 items. 350 rows left.")
+	u.sees("has stopped before its end", "Imported 250 items.", "350 new, 250 unchanged.")
 
 	u.until("the network works", "window.fetch = workingFetch")
-	u.click("Continue")
-	u.sees("Imported 350 items. Skipped 250 rows")
+	u.click("Import 350 items")
+	u.sees("Imported 350 items. Other rows: 250 unchanged.")
 
 	u.click("Show the items")
 	u.sees("600 items")
+}
+
+// appointments returns a sheet of 30 rows, of which each two share a day, with some texts replaced.
+func appointments(replacements ...string) string {
+	sheet := "Date,Time,ID,Email,Status\n"
+	for n := range 30 {
+		sheet += fmt.Sprintf("2099-03-%02d,%d:00,%d,p%[3]d@example.com,open\n", 2+n/2, 10+n%2, n+1)
+	}
+	return strings.NewReplacer(replacements...).Replace(sheet)
+}
+
+func TestACorrectedSheetCorrectsItsItems(t *testing.T) {
+	p, c := startNode(t)
+	must(c.Functions().Create(patient(t), api.FunctionInput{Name: new("remind"), Code: new(remindCode)}))(t)
+
+	queued := func(want int) []api.Item {
+		t.Helper()
+		items := must(c.Items().List(patient(t), api.ItemList{ItemFilter: api.ItemFilter{Status: api.Queued}, Order: api.OrderDue}))(t).Records
+		if len(items) != want {
+			t.Fatalf("%d items are queued, want %d", len(items), want)
+		}
+		return items
+	}
+
+	u := visit(t, p, "/items?import=1")
+	u.chooseFile(appointments())
+	u.choose("What runs", "remind")
+	u.choose("Time zone", "UTC")
+	u.fill("Offset", "1 day before")
+	u.click("Import 30 items")
+	u.sees("Imported 30 items.", "30 unchanged.")
+
+	// Without an identity, the form asks.
+	corrections := []string{"11:00,6,", "12:30,6,", "p9@", "nine@"}
+	u.chooseFile(appointments(corrections...))
+	u.sees("Are the new rows additions or corrections?", "First say what the new rows are.")
+	u.clickOn("text", "Corrections: replace the items that they resemble")
+	u.sees("2 changed, 28 unchanged.", `Argument email: "p9@example.com" → "nine@example.com"`)
+	u.fitsAPhone("import-corrections")
+	u.click("Change 2 items")
+	u.sees("Imported 0 items. Changed 2 items.")
+	queued(30)
+
+	u.fill("List", "Appointments")
+	u.choose("Leave out rows", "Status")
+	u.fill("Leave out if “Status” is", "paid")
+	u.click("Add 30 stored items to the list")
+	u.sees("Other rows: 30 unchanged.")
+
+	items := queued(30)
+	must(c.StartItem(patient(t), api.ItemStart{ID: items[0].ID}))(t)
+	must(c.WaitItem(patient(t), items[0].ID))(t)
+	must(c.CancelItem(patient(t), api.Cancel{ID: items[1].ID}))(t)
+
+	// A reload keeps the choices, among them the proposed ID. The sheet takes its corrections back.
+	u.run(chromedp.Navigate("http://" + p.HTTP + "/items?import=1"))
+	u.chooseFile(appointments("p1@", "one@", "p30@example.com,open", "p30@example.com,Paid"))
+	u.sees("2 changed, 25 unchanged, 1 already run, 1 canceled, 1 left out, 1 no longer in the sheet.", "1 row changed after running")
+	u.fitsAPhone("import-list")
+
+	u.click("Schedule the canceled rows again")
+	u.click("Cancel these items")
+	u.click("Import 1 item, change 2 items, cancel 1 item")
+	u.sees("Imported 0 items. Changed 2 items. Scheduled 1 row again. Canceled 1 item. Other rows: 25 unchanged, 1 already run.", "The import would change nothing.")
+	queued(28)
 }
 
 func TestImportIsOneRowOfTheAuditLog(t *testing.T) {

@@ -58,7 +58,7 @@ func TestCellsOfAnAutomationTakeTheTypeOfItsSteps(t *testing.T) {
 			return definition{fields: fields, steps: steps[runs.name], found: true}, nil
 		})
 
-		got := fmt.Sprint(string(encode(preview.Parts)), preview.Refused, preview.Notes, err)
+		got := fmt.Sprint(string(encode(preview.Accepted)), preview.Refused, preview.Notes, err)
 		if !strings.Contains(got, c.want) || c.want != warning && strings.Contains(got, warning) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}

@@ -15,29 +15,62 @@ import (
 	"github.com/belfryhq/belfry/node/command"
 )
 
-// addIDs gives each item without an id one that is a hash of its content, the user, and the
-// text in again. So Belfry recognises an item that is sent again. Equal rows get different
-// ids. With another text in again, people store the same file once more.
-func addIDs(rows []Row, user, again string) {
-	equal := map[[sha256.Size]byte]int{}
+// addIDs gives each item without an id one that is a hash of its content, the user and the salt. So Belfry recognizes an
+// item that is sent again. With another salt, people store the same file once more.
+func addIDs(rows []Row, user, salt string) {
+	ids := newIDs(user, salt)
+	formerIDs := newIDs(user, salt)
+	hasFormer := slices.ContainsFunc(rows, func(row Row) bool { return len(row.former) > 0 })
+
 	for n := range rows {
-		var fields map[string]jsontext.Value
-		if json.Unmarshal(rows[n].Item, &fields, lenient()) != nil || fields == nil || fields["id"] != nil {
+		row := &rows[n]
+
+		fields := membersOf(row.Item)
+		if fields == nil || fields["id"] != nil {
 			continue // if it is not an item, Belfry refuses it
 		}
-		rows[n].restoreFormer(fields)
-		content := fmt.Appendf(nil, "%q %q %s ", user, again, canonicalItem(fields))
-		first := sha256.Sum256(append(content, '1'))
-		equal[first]++
-		sum := sha256.Sum256(strconv.AppendInt(content, int64(equal[first]), 10))
-		id, _ := json.Marshal(eventlog.PrefixItem + base32.HexEncoding.EncodeToString(sum[:])[:idLength]) // letters and digits
-		members, comma := bytes.TrimSpace(rows[n].Item)[1:], ","
+
+		comma := ","
 		if len(fields) == 0 {
 			comma = ""
 		}
-		rows[n].DerivedID = true
-		rows[n].Item = slices.Concat([]byte(`{"id":`), id, []byte(comma), members)
+
+		id := ids.next(fields)
+		row.DerivedID = true
+		row.Item = slices.Concat([]byte(`{"id":"`+id+`"`+comma), bytes.TrimSpace(row.Item)[1:])
+
+		if hasFormer {
+			row.restoreFormer(fields)
+			row.FormerID = formerIDs.next(fields)
+		}
+		if row.FormerID == id {
+			row.FormerID = ""
+		}
 	}
+}
+
+// ids derives the ids of a file. Equal rows get different ones.
+type ids struct {
+	user, salt string
+	equal      map[[sha256.Size]byte]int
+}
+
+func newIDs(user, salt string) ids { return ids{user, salt, map[[sha256.Size]byte]int{}} }
+
+func (i ids) next(fields map[string]jsontext.Value) string {
+	content := fmt.Appendf(nil, "%q %q %s ", i.user, i.salt, canonicalItem(fields))
+
+	first := sha256.Sum256(append(content, '1'))
+	i.equal[first]++
+	return idOf(strconv.AppendInt(content, int64(i.equal[first]), 10))
+}
+
+// NextID returns the id for a row whose derived id belongs to an item that will not run.
+func NextID(id string) string { return idOf([]byte(id)) }
+
+func idOf(content []byte) string {
+	sum := sha256.Sum256(content)
+	return eventlog.PrefixItem + base32.HexEncoding.EncodeToString(sum[:])[:idLength]
 }
 
 // keepFormer records the text that 0.7.0 gave a field, if the item gets another.

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"bytes"
 	"context"
 	"encoding/json/jsontext"
 	"fmt"
@@ -17,6 +18,9 @@ import (
 // OverdueMax is how long ago an item may have been due, unless the user accepts more. An older time is probably a typing
 // error in the year or the month.
 const OverdueMax = 24 * time.Hour
+
+// DefaultName is that of the items of a sheet that names neither them nor one function for all rows.
+const DefaultName = "Imported item"
 
 // Import is a sheet, and what the user has chosen for it. The web UI sends the fields that have a name in JSON.
 type Import struct {
@@ -39,6 +43,12 @@ type Import struct {
 	Name       string `json:"name"`
 	Function   string `json:"function"`
 	Automation string `json:"automation"`
+
+	// List is the name under which the sheet is imported again and again. Identity are the columns that identify its rows,
+	// by their names or numbers. Both are set, or neither.
+	List     string   `json:"list"`
+	Identity []string `json:"identity"`
+	Skip     []Skip   `json:"skip"`
 
 	Zone        string `json:"time_zone"`    // of times without an offset from UTC; defaults to UTC
 	DateOrder   string `json:"date_order"`   // dmy or mdy; defaults to what each column shows
@@ -65,12 +75,20 @@ type File struct {
 	Sheets  []string // those of a workbook that are visible and not empty
 	Columns []Column
 	Rows    []Row
+	Skipped int // rows, by Import.Skip
 	Notes   []string
+	// UniqueColumn is the name of a column that may identify the rows, or "".
+	UniqueColumn string
 	// Unset has the fields that all rows need, and that no column or value sets: the due time, and required arguments.
 	Unset     []string
 	Unknown   []string // the arguments for which a typed task has no parameter
 	ReadAsUTC bool     // a time has neither an offset nor a zone
+
+	mapping mapping
 }
+
+// Sets reports whether a column or a value sets a field, even if a row leaves it empty.
+func (f *File) Sets(field string) bool { return f.mapping.sets(field) }
 
 // Row is an item of a file.
 type Row struct {
@@ -80,6 +98,10 @@ type Row struct {
 	Refusal *api.Error
 	// DerivedID is true if the id follows from the content.
 	DerivedID bool
+	// FormerID is the id that 0.7.0 has derived, if that has read a cell differently; else "".
+	FormerID string
+	// Identity begins the ids of the row's items in its list: see rowid.OfRow. It is "" without a list, and for some refused rows.
+	Identity string
 	// MayDiffer says that an earlier import may have stored the same id with other types or settings.
 	MayDiffer bool
 	// HasWrongType says that a cell does not fit its parameter, so the row is refused.
@@ -87,7 +109,7 @@ type Row struct {
 
 	cells []argument
 	due   cell
-	// former has the texts that 0.7.0 gave the fields, where the item now has others. The derived id is a hash of these.
+	// former has the texts that 0.7.0 gave the fields, where the item now has others. FormerID is a hash of these.
 	former map[string]string
 }
 
@@ -104,7 +126,7 @@ func (r *Row) refuse(err error) {
 }
 
 // Read makes the items, and stores nothing. It calls connect only if it needs the parameters of a function.
-// An error about the file or a choice is an [api.Error] with that field.
+// An error about the file or a choice is an [api.Error] with that field. The File may then have its columns.
 func (in Import) Read(ctx context.Context, now time.Time, connect func() (*client.Client, error)) (*File, error) {
 	return in.read(ctx, now, fileLimits, func(t target) (definition, error) {
 		c, err := connect()
@@ -141,11 +163,12 @@ func (in Import) read(ctx context.Context, now time.Time, most limits, lookUp lo
 	r.file.Rows = in.Items
 	if in.Items == nil {
 		if err := r.readSheet(ctx); err != nil {
-			return nil, err
+			return &r.file, err
 		}
 	}
 
 	r.setDueTimesAndIDs()
+	r.addZoneToDelays()
 
 	if err := r.applyTypes(); err != nil {
 		return nil, err
@@ -173,10 +196,30 @@ func (r *importer) checkChoices() error {
 		return api.Errorf(api.Invalid, "decimal_mark", "%.20q is not a decimal mark: use point or comma", in.DecimalMark)
 	case clockErr != nil && in.TimeOfDay != "":
 		return api.Errorf(api.Invalid, "time_of_day", "%.20q is not a time of day: write it like 09:00", in.TimeOfDay)
+	case (strings.TrimSpace(in.List) == "") != (len(in.Identity) == 0):
+		return api.Errorf(api.Invalid, "list", "a list needs a name, and the columns that identify its rows: give both")
 	case zoneErr != nil:
 		return zoneErr
 	}
 	return checkOffset(in.Offset, r.zones)
+}
+
+// addZoneToDelays gives the chosen zone to the items with after, whose runs may use it.
+func (r *importer) addZoneToDelays() {
+	if r.in.Zone == "" || r.in.Zone == "UTC" {
+		return
+	}
+
+	for n := range r.file.Rows {
+		row := &r.file.Rows[n]
+		if !bytes.Contains(row.Item, []byte(`"after"`)) {
+			continue
+		}
+
+		if fields := membersOf(row.Item); fields["after"] != nil && fields["time_zone"] == nil {
+			row.Set("time_zone", r.in.Zone)
+		}
+	}
 }
 
 // forgiving applies Import.TextCells.

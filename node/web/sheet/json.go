@@ -8,6 +8,17 @@ import (
 // Field returns a field of the item; "" unless it is a string.
 func (r Row) Field(name string) string { return textOf(membersOf(r.Item)[name]) }
 
+// Set changes a field of the item, or removes it if the text is "".
+func (r *Row) Set(name, text string) {
+	fields := membersOf(r.Item)
+
+	fields[name] = encode(text)
+	if text == "" {
+		delete(fields, name)
+	}
+	r.Item = encode(fields)
+}
+
 // lenient accepts invalid UTF-8 and duplicate names, so that Belfry refuses only the row that has them.
 func lenient() json.Options {
 	return json.JoinOptions(jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))

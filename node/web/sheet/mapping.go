@@ -17,6 +17,7 @@ type Column struct {
 	// Field is a field of an item, data.KEY for an argument, or "" if the column sets none.
 	Field   string `json:"field"`
 	InValue bool   `json:"in_value,omitzero"` // one of Import.Values has its cell
+	Selects bool   `json:"-"`                 // it identifies rows, or leaves some out
 }
 
 // mapping says where the fields of an item come from.

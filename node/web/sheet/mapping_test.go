@@ -61,7 +61,7 @@ func TestAgainCanBeAddedToALaterImport(t *testing.T) {
 	rowWith := func(values map[string]string) Row {
 		preview, err := tryPreview(Import{Values: values}, "after,key\n1d,a")
 		must(t, err)
-		return Row{Item: preview.Parts[0][0].Item}
+		return Row{Item: preview.Accepted[0].Item}
 	}
 
 	first, second := rowWith(nil), rowWith(map[string]string{"again": "replace"})

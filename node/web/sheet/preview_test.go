@@ -3,6 +3,7 @@ package sheet
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
 	"fmt"
 	"math"
 	"strings"
@@ -36,6 +37,23 @@ func lookUpRefund(t target) (definition, error) {
 	return definition{}, nil
 }
 
+// preview has the rows of a file that pass all checks, and the others.
+type preview struct {
+	*File
+	Accepted []accepted
+	Refused  []refused
+}
+
+type accepted struct {
+	Line int            `json:"line"`
+	Item jsontext.Value `json:"item"`
+}
+
+type refused struct {
+	Line          int
+	Reason, Field string
+}
+
 func tryPreview(in Import, file string) (preview, error) {
 	in.File = []byte(file)
 	in.Name = "Reminder"
@@ -44,13 +62,30 @@ func tryPreview(in Import, file string) (preview, error) {
 	return in.preview(context.Background(), today, lookUpRefund)
 }
 
+func (in Import) preview(ctx context.Context, now time.Time, lookUp lookUp) (preview, error) {
+	f, err := in.readOnNode(ctx, now, lookUp)
+	if err != nil {
+		return preview{}, err
+	}
+
+	p := preview{File: f}
+	for _, row := range f.Rows {
+		if row.Refusal == nil {
+			p.Accepted = append(p.Accepted, accepted{row.Line, row.Item})
+		} else {
+			p.Refused = append(p.Refused, refused{row.Line, row.Refusal.Message, row.Refusal.Field})
+		}
+	}
+	return p, nil
+}
+
 // outcome returns the error of a preview, or its items, refusals and notes.
 func outcome(in Import, file string) string {
 	preview, err := tryPreview(in, file)
 	if err != nil {
 		return api.FieldOf(err) + " " + err.Error()
 	}
-	return fmt.Sprint(string(encode(preview.Parts)), preview.Refused, preview.Notes)
+	return fmt.Sprint(string(encode(preview.Accepted)), preview.Refused, preview.Notes)
 }
 
 func TestCellsTakeTheAnnotatedType(t *testing.T) {

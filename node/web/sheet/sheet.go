@@ -64,6 +64,12 @@ func (r *importer) readSheet(ctx context.Context) error {
 		return err
 	}
 
+	l, err := newList(r.in, m)
+	if err != nil {
+		return err
+	}
+
+	r.file.mapping = m
 	r.forms.dueHasClock = m.count(dueField) > 1 // a column of its own has it
 
 	var size sheetSize
@@ -77,6 +83,10 @@ func (r *importer) readSheet(ctx context.Context) error {
 		if merged > 0 && own == 0 { // such as the second position of an invoice
 			continue
 		}
+		if l.leavesOut(from) {
+			r.file.Skipped++
+			continue
+		}
 		if merged > 0 {
 			r.note("some rows repeat a merged cell, and each of them becomes an item")
 		}
@@ -86,6 +96,7 @@ func (r *importer) readSheet(ctx context.Context) error {
 			return errFile("line %d: %s", row.Line, row.Refusal.Message)
 		}
 		r.file.Rows = append(r.file.Rows, row)
+		l.identify(r.file.Rows, from)
 
 		size.add(from, row)
 		if size.rows > r.limits.rows || size.cells > r.limits.cells || size.itemBytes > r.limits.itemBytes {
@@ -93,8 +104,10 @@ func (r *importer) readSheet(ctx context.Context) error {
 		}
 	}
 
+	r.file.UniqueColumn = l.uniqueColumn()
+
 	if size.hidden > 0 {
-		r.note("the workbook hides %d of these rows, and they are imported too: delete those that you do not want", size.hidden)
+		r.note("the workbook hides %d of these rows, and they are imported too: delete those that you do not want, or leave them out by a column", size.hidden)
 	}
 
 	if errors.Is(err, io.EOF) {

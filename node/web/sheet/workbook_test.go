@@ -115,7 +115,7 @@ func TestAMergedCellCountsForEachOfItsRows(t *testing.T) {
 	preview, err := tryPreview(Import{}, saved(t, book))
 	must(t, err)
 
-	if got := string(encode(preview.Parts)); !strings.Contains(got, "2099-01-05T10:00") || len(preview.Refused) != 1 || preview.Refused[0].Line != 5 {
+	if got := string(encode(preview.Accepted)); !strings.Contains(got, "2099-01-05T10:00") || len(preview.Refused) != 1 || preview.Refused[0].Line != 5 {
 		t.Errorf("got %s and the refusals %v, want only line 5 refused", got, preview.Refused)
 	}
 }

@@ -2,15 +2,20 @@ package itemcmd
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	"github.com/belfryhq/belfry/cli/internal/kit/bind"
 	"github.com/belfryhq/belfry/cli/internal/kit/cmdkit"
 	"github.com/belfryhq/belfry/cli/internal/kit/input"
+	"github.com/belfryhq/belfry/cli/internal/show/render"
+	"github.com/belfryhq/belfry/node/web/reconcile"
 )
 
 type createManyOptions struct {
 	due         dueOptions
 	sheet       sheetOptions
+	list        listOptions
 	dryRun      bool
 	strictTypes bool
 	textCells   bool
@@ -24,6 +29,8 @@ func createItems() cmdkit.Command {
 		Example: `belfry item create-many leads.csv
 belfry item create-many visits.xlsx --function remind --column Date=due --column Time=due \
     --column E-Mail=data.to --offset '1 day before' --time-zone Europe/Berlin --dry-run
+belfry item create-many invoices.csv --function remind --list invoices --identify Number \
+    --skip Status=paid --cancel-missing
 echo '[{"name": "greet", "run_date_time": "2099-12-24T18:00:00Z", "function": "hello"}]' | belfry item create-many -`,
 		Notes: `FILE is CSV, an .xlsx workbook, a JSON array or JSON lines; - is standard input.
 
@@ -38,22 +45,26 @@ these flags, the first line names the fields.
 A cell takes the type of its parameter's annotation, and a cell that does not fit refuses its row.
 With --text-cells, all cells stay strings.
 
-Each item is stored or refused separately. After a failure, or when you have corrected the file,
-run the same command again: it stores what is missing. Belfry recognizes an item by its content, so
-it stores no item twice. If you change it in the file, it is a new item: cancel the
-old one.
+For a sheet that you keep and correct, name it with --list, and say with --identify which columns
+identify a row. Each import then adds the new rows, and replaces the queued items of changed ones.
+Nothing that has run runs again. --dry-run shows what would change.
+
+Without --list, Belfry recognizes a row by its content, so a changed row is a new one.
+
+Each item is stored or refused separately. After a failure, run the same command again: it stores
+what is missing, and nothing twice.
 
 If an item was due more than a day ago, nothing is stored: its year may be wrong. To run such
 items at once, add --overdue.
 
 To store the same file a second time, add --request-id with an id of your choice. Each id
 stores the file once.`,
-		Flags: append(opts.sheet.flags(),
+		Flags: append(slices.Concat(opts.sheet.flags(), opts.list.flags()),
 			opts.due.zoneFlag("times without an offset", "UTC on a machine in UTC"),
 			bind.Bool(&opts.strictTypes, "strict-types", "store no row at all if a cell does not fit the type of its parameter"),
 			bind.Bool(&opts.textCells, "text-cells", "pass the cells of data.KEY as strings, whatever the types of their parameters"),
 			opts.due.overdueFlag(),
-			bind.Bool(&opts.dryRun, "dry-run", "print the items, and store nothing"),
+			bind.Bool(&opts.dryRun, "dry-run", "print how the rows differ from the stored items, and store nothing"),
 		),
 		Run: opts.run,
 	}
@@ -75,18 +86,34 @@ func (o *createManyOptions) run(ctx context.Context, s *cmdkit.Session) error {
 	if f.ReadAsUTC && !isInUTC(s.Term.Now()) {
 		return errZoneMissing("a time in " + f.path)
 	}
-	if o.dryRun {
-		return printPreview(s, f)
-	}
 
 	c, err := s.Conn.Client(ctx)
 	if err != nil {
 		return err
 	}
 
-	sent := &itemResults{file: f, term: s.Term, json: s.JSON}
-	err = storeAll(ctx, c, sent)
-	if f.ReadAsUTC && sent.stored > 0 {
+	s.Term.Progress("comparing %s with the stored items", f.path)
+	plan, err := reconcile.Compare(ctx, c, s.Term.Now(), f.in, f.File, o.list.choices)
+	s.Term.EndProgress()
+	if err != nil {
+		return fmt.Errorf("nothing was stored, because the stored items cannot be read: %w", err)
+	}
+
+	for _, note := range plan.Notes {
+		s.Term.Note("%s", render.Printable(note))
+	}
+
+	if err := o.list.ask(ctx, s, f, plan.Question, o.dryRun); err != nil {
+		return err
+	}
+	if o.dryRun {
+		return printPreview(s, f, plan)
+	}
+
+	results := &itemResults{file: f, term: s.Term, json: s.JSON}
+
+	tally, err := results.store(ctx, c, plan)
+	if f.ReadAsUTC && tally.New > 0 && f.in.List == "" {
 		s.Term.Note("times without an offset were read as UTC: if they are local, cancel these items before you run the command again with --time-zone")
 	}
 	return err

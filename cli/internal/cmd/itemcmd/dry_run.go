@@ -11,35 +11,42 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/command"
+	"github.com/belfryhq/belfry/node/web/reconcile"
 	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
-// previewRow is a row of create-many --dry-run.
+// previewRow is a row of create-many --dry-run. An item that the file no longer has is in line 0.
 type previewRow struct {
-	Line  int            `json:"line"`
-	Item  jsontext.Value `json:"item,omitzero"`
-	Error *api.Error     `json:"error,omitzero"`
+	Line    int                `json:"line,omitzero"`
+	State   reconcile.State    `json:"state"`
+	Stores  bool               `json:"stores,omitzero"`
+	Item    jsontext.Value     `json:"item,omitzero"`
+	Changes []reconcile.Change `json:"changes,omitempty"`
+	Error   *api.Error         `json:"error,omitzero"`
 }
 
-// printPreview prints what create-many would send. It returns an error if a row would be refused.
-func printPreview(s *cmdkit.Session, f file) error {
-	rows := make([]previewRow, len(f.Rows))
-	refused := 0
+// printPreview prints what create-many would do. It returns an error if a row would be refused.
+func printPreview(s *cmdkit.Session, f file, plan *reconcile.Plan) error {
+	var rows, missing []previewRow
 
-	for n, row := range f.Rows {
-		rows[n] = previewRow{Line: row.Line, Item: row.Item}
-		if row.Refusal != nil {
+	for _, row := range plan.Rows {
+		shown := previewRow{Line: row.Line, State: row.State, Stores: row.Stores, Item: row.Item, Changes: row.Changes}
+		if row.State == reconcile.Refused {
 			reason, _ := withFlag(row.Refusal)
-			rows[n] = previewRow{Line: row.Line, Error: reason}
-			refused++
+			shown = previewRow{Line: row.Line, State: row.State, Error: reason}
 		}
+		rows = append(rows, shown)
+	}
+
+	for _, item := range plan.Missing {
+		missing = append(missing, previewRow{State: "missing", Item: api.JSON(item)})
 	}
 
 	var err error
 	if s.JSON {
-		err = s.Term.PrintAsJSON(map[string]any{"rows": rows})
+		err = s.Term.PrintAsJSON(map[string]any{"rows": rows, "missing": plan.Missing})
 	} else {
-		err = s.Term.Print(render.Table(previewColumns(f.unit), rows, true))
+		err = s.Term.Print(render.Table(previewColumns(f.unit), append(rows, missing...), true))
 	}
 	if err != nil {
 		return err
@@ -49,9 +56,12 @@ func printPreview(s *cmdkit.Session, f file) error {
 		s.Term.Note("times without an offset were read as UTC: if they are local, add --time-zone")
 	}
 
-	summary := "dry run: would send " + render.Count(len(rows)-refused, "item")
-	if refused > 0 {
-		return fmt.Errorf("%s, %d refused%s", summary, refused, f.firstQuestion())
+	expected := plan.Expected()
+	noteChoices(s.Term, plan, expected)
+
+	summary := "dry run: would send " + render.Count(expected.New, "item") + otherCounts(expected, f.Skipped)
+	if expected.Refused > 0 {
+		return fmt.Errorf("%s%s", summary, f.firstQuestion(plan))
 	}
 
 	s.Term.Note("%s", summary)
@@ -64,7 +74,13 @@ func previewColumns(unit string) []render.Column[previewRow] {
 	}
 
 	return []render.Column[previewRow]{
-		{Head: placeHead(unit), Cell: func(r previewRow) string { return strconv.Itoa(r.Line) }},
+		{Head: placeHead(unit), Cell: func(r previewRow) string {
+			if r.Line == 0 {
+				return ""
+			}
+			return strconv.Itoa(r.Line)
+		}},
+		{Head: "STATE", Cell: previewRow.state},
 		{Head: "NAME", Cell: field("name")},
 		{Head: "DUE", Cell: func(r previewRow) string {
 			if at, err := command.ParseTime("", field(dueField)(r)); err == nil {
@@ -77,9 +93,24 @@ func previewColumns(unit string) []render.Column[previewRow] {
 	}
 }
 
+func (r previewRow) state() string {
+	switch {
+	case r.State == reconcile.Ran && r.Stores:
+		return "runs again"
+	case r.State == reconcile.Ran:
+		return "already run"
+	case r.State == reconcile.Canceled && r.Stores:
+		return "restored"
+	}
+	return string(r.State)
+}
+
 func (r previewRow) outcome() string {
-	if r.Error != nil {
-		return "refused: " + r.Error.Message
+	switch {
+	case r.Error != nil:
+		return r.Error.Message
+	case len(r.Changes) > 0:
+		return describeChanges(r.Changes)
 	}
 
 	var item struct {

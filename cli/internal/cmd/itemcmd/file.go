@@ -12,12 +12,14 @@ import (
 	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/node/api"
 	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/web/reconcile"
 	"github.com/belfryhq/belfry/node/web/sheet"
 )
 
 // file is a file of items.
 type file struct {
 	*sheet.File
+	in   sheet.Import
 	path string
 	unit string // "line", or "item" if the rows are numbered as in a JSON array
 }
@@ -34,10 +36,13 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 	in.Zone = o.due.zone
 	in.Overdue = o.due.overdue
 	in.TextCells = o.textCells
-	in.Check = !in.Exact || o.dryRun
+	in.Check = !in.Exact || o.dryRun || o.list.name != "" || o.list.choices != reconcile.Choices{}
 	in.User = user
 	in.Salt = s.Conn.Options.RequestID
 
+	if err := o.list.addTo(&in); err != nil {
+		return file{}, err
+	}
 	if err := o.load(s, path, &in); err != nil {
 		return file{}, err
 	}
@@ -59,12 +64,13 @@ func (o *createManyOptions) readFile(ctx context.Context, s *cmdkit.Session, pat
 		return file{}, fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w; to pass all cells as strings, add --text-cells", err)
 	case err != nil:
 		return file{}, fmt.Errorf("nothing was stored, because the types of the parameters cannot be read: %w", err)
+	case items.Skipped > 0:
 	case len(items.Rows) == 0 && len(items.Sheets) > 1:
 		return file{}, input.Usagef("%s: the sheet has no items: choose one of %s with --sheet", path, render.Printable(strings.Join(items.Sheets, ", ")))
 	case len(items.Rows) == 0:
 		return file{}, input.Usagef("%s: it has no items", path)
 	}
-	return file{items, path, in.Unit}, nil
+	return file{items, in, path, in.Unit}, nil
 }
 
 // load gives an import its sheet, or the items of JSON.
@@ -85,7 +91,7 @@ func (o *createManyOptions) load(s *cmdkit.Session, path string, in *sheet.Impor
 		return err
 	}
 
-	if o.sheet.needsSheet() {
+	if o.sheet.needsSheet() || o.list.needsSheet() {
 		return input.Usagef("%s is JSON, whose items have all their fields: leave out the flags for the columns of a sheet", path)
 	}
 
@@ -139,6 +145,10 @@ func (o *createManyOptions) review(s *cmdkit.Session, f file) error {
 		}
 	}
 
+	if err := o.list.checkIdentity(f); err != nil {
+		return err
+	}
+
 	for _, note := range f.Notes {
 		s.Term.Note("%s", render.Printable(note))
 	}
@@ -148,7 +158,7 @@ func (o *createManyOptions) review(s *cmdkit.Session, f file) error {
 		return input.Usagef("nothing was stored: %s: %s", f.place(f.Rows[n]), render.Printable(reason.Message))
 	}
 
-	if o.sheet.mapsColumns() { // people keep past rows in their sheets, so the import refuses each of these alone
+	if o.sheet.mapsColumns() || f.in.List != "" { // people keep past rows in their sheets, so the import refuses each of these alone
 		return nil
 	}
 
@@ -174,7 +184,7 @@ func (o *createManyOptions) reviewColumns(s *cmdkit.Session, f file) error {
 			used = append(used, name+"=due")
 		case column.Field != "":
 			used = append(used, name+"="+render.Printable(column.Field))
-		case !column.InValue && column.Example != "":
+		case !column.InValue && !column.Selects && column.Example != "":
 			unused = append(unused, name)
 		}
 	}
@@ -199,14 +209,14 @@ func (o *createManyOptions) reviewColumns(s *cmdkit.Session, f file) error {
 }
 
 // firstQuestion repeats a refusal that a flag would answer, for the end of a long table; else it is "".
-func (f file) firstQuestion() string {
-	for _, row := range f.Rows {
+func (f file) firstQuestion(plan *reconcile.Plan) string {
+	for _, row := range plan.Rows {
 		if row.Refusal == nil {
 			continue
 		}
 
 		if reason, isQuestion := withFlag(row.Refusal); isQuestion {
-			return fmt.Sprintf(" (%s: %s)", f.place(row), render.Printable(reason.Message))
+			return fmt.Sprintf(" (%s: %s)", f.place(row.Row), render.Printable(reason.Message))
 		}
 	}
 	return ""

@@ -1,81 +1,102 @@
 package itemcmd
 
 import (
+	"context"
+	"encoding/json/jsontext"
+	"errors"
 	"fmt"
-	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/belfryhq/belfry/cli/internal/show/render"
 	"github.com/belfryhq/belfry/cli/internal/show/terminal"
 	"github.com/belfryhq/belfry/node/api"
-	"github.com/belfryhq/belfry/node/web/sheet"
+	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/web/reconcile"
 )
 
-// itemResults prints and counts what became of the items of a file.
+// itemResults prints what became of the rows of a file.
 type itemResults struct {
-	file  file
-	term  *terminal.Terminal
-	json  bool
-	shown int // results, including those of items that were not sent
-	// Counts of items. existing waited or ran already, ran had ended, and canceled will not run.
-	stored, existing, ran, canceled, refused, failed int
-	all                                              manyAnswer // for -o json
-	failure                                          error      // the first error of a whole part
+	file file
+	term *terminal.Terminal
+	json bool
+
+	shown int // rows, including those that were not sent
+	all   jsonResults
 
 	warned  int    // stored items with a note
 	warning string // the first such note, with its place
 }
 
-// add prints the results of a part. Items of a failed part appear only in JSON; people read
-// the error at the end.
-func (s *itemResults) add(part []sheet.Row, answer manyAnswer) error {
-	rows := make([]result, len(part))
-	for n, raw := range answer.Results {
-		r, err := render.Decode[api.ItemResult](raw)
-		if err != nil {
-			return err
-		}
-		rows[n] = result{at: part[n].Line, ItemResult: r}
-		if r.Error != nil {
-			rows[n].name = part[n].Field("name")
-		}
-		switch {
-		case answer.failed:
-		case unsettled(raw):
-			s.failed++
-			if s.failure == nil {
-				s.failure = fmt.Errorf("%s: %w", s.file.place(part[n]), r.Error)
-			}
-		case slices.Contains(answer.Existing, n):
-			s.all.Existing = append(s.all.Existing, s.shown+n)
-			s.countExisting(r)
-			if r.Error != nil && part[n].DerivedID {
-				r.Error.Message = "it was stored before and then canceled"
-			}
-		case isStoredOtherwise(part[n], r.Error):
-			s.all.Existing = append(s.all.Existing, s.shown+n)
-			s.existing++
-			r.Error.Message = "it was stored before with other types or settings, and is unchanged: see belfry item get " + part[n].Field("id")
-		case r.Error != nil:
-			s.refused++
-			if r.Error.Code == api.AlreadyExists && r.Error.Field != "key" && part[n].DerivedID {
-				r.Error.Message = "it was stored before, for another function or user of this name: to store it once more, add --request-id with an id of your choice"
-			}
-		default:
-			s.stored++
-			s.countWarning(part[n], r.Note)
-		}
-	}
-	first := s.shown == 0
-	s.shown += len(part)
+// jsonResults is an api.ItemResults for the whole file.
+type jsonResults struct {
+	Results  []jsontext.Value `json:"results"`
+	Existing []int            `json:"existing,omitzero"`
+	Counts   reconcile.Tally  `json:"counts"`
+}
+
+// store carries out a plan. It returns an error unless each row has its item.
+func (s *itemResults) store(ctx context.Context, c *client.Client, plan *reconcile.Plan) (reconcile.Tally, error) {
+	tally, err := plan.Store(ctx, c, s.add)
+	s.term.EndProgress()
+
+	failed, hasFailed := errors.AsType[*reconcile.FailedError](err)
 	switch {
-	case s.json:
-		s.all.Results = append(s.all.Results, answer.Results...)
-		return nil
-	case answer.failed:
+	case err != nil && ctx.Err() != nil:
+		return tally, fmt.Errorf("interrupted: %s: run the command again to continue", s.summary(tally))
+	case err != nil && !hasFailed:
+		return tally, err
+	}
+
+	if s.warned > 0 {
+		s.term.Note("%s (data is missing in %s)", s.warning, render.Count(s.warned, "item"))
+	}
+
+	if s.json {
+		s.all.Counts = tally
+		if err := s.term.PrintAsJSON(s.all); err != nil {
+			return tally, err
+		}
+	}
+
+	noteChoices(s.term, plan, tally)
+
+	switch {
+	case hasFailed:
+		return tally, fmt.Errorf("%s (%s %d: %w): run the same command again to continue, nothing is stored twice", s.summary(tally), s.file.unit, failed.Line, err)
+	case tally.Refused > 0:
+		return tally, fmt.Errorf("%s%s: correct those and run the same command again, nothing is stored twice", s.summary(tally), s.file.firstQuestion(plan))
+	case tally.Ran+tally.Canceled > 0 && s.file.in.List == "":
+		s.term.Note("%s: to store the file once more, add --request-id with an id of your choice", s.summary(tally))
+	default:
+		s.term.Note("%s", s.summary(tally))
+	}
+	return tally, nil
+}
+
+// add prints the results of a part. Rows that have failed appear only in JSON; people read the error at the end.
+func (s *itemResults) add(results []reconcile.Result, _ reconcile.Tally) error {
+	var rows []reconcile.Result
+	isFirst := s.shown == 0
+
+	for _, r := range results {
+		if r.Failure == nil {
+			rows = append(rows, r)
+		}
+		if r.Stores && r.Record != nil {
+			s.countWarning(r)
+		}
+		if s.json {
+			s.addJSON(r)
+		}
+		s.shown++
+	}
+
+	if s.json || len(rows) == 0 {
 		return nil
 	}
-	if err := s.term.Print(render.Table(resultColumns(placeHead(s.file.unit)), rows, first)); err != nil {
+
+	if err := s.term.Print(render.Table(resultColumns(placeHead(s.file.unit)), rows, isFirst)); err != nil {
 		return err
 	}
 	if !s.term.IsTerminal(s.term.Out) { // on a terminal, the rows show the progress
@@ -84,87 +105,95 @@ func (s *itemResults) add(part []sheet.Row, answer manyAnswer) error {
 	return nil
 }
 
-// isStoredOtherwise reports whether an earlier import has stored the row, for example before its function had annotations.
-func isStoredOtherwise(row sheet.Row, err *api.Error) bool {
-	return row.MayDiffer && row.DerivedID && err != nil && err.Code == api.AlreadyExists && err.Field != "key"
+func (s *itemResults) addJSON(r reconcile.Result) {
+	if r.Failure == nil && !r.Stores && r.State != reconcile.Refused {
+		s.all.Existing = append(s.all.Existing, s.shown)
+	}
+
+	result := r.JSON
+	switch err := errorOf(r); {
+	case err != nil:
+		result = api.JSON(api.ErrorBody{Error: err})
+	case result == nil:
+		result = api.JSON(r.Record)
+	}
+	s.all.Results = append(s.all.Results, result)
 }
 
-func (s *itemResults) countWarning(row sheet.Row, note string) {
-	if note == "" {
+// errorOf says why a row has no item to show; else nil.
+func errorOf(r reconcile.Result) *api.Error {
+	switch {
+	case r.Failure != nil:
+		if err, isOfBelfry := errors.AsType[*api.Error](r.Failure); isOfBelfry {
+			return err
+		}
+		return api.Errorf(api.Timeout, "", "%v", r.Failure)
+	case r.State == reconcile.Refused:
+		reason, _ := withFlag(r.Refusal)
+		return reason
+	case r.State == reconcile.Canceled && !r.Stores:
+		return api.Errorf(api.AlreadyExists, "id", "it was stored before and then canceled")
+	case r.State == reconcile.Superseded:
+		return api.Errorf(api.AlreadyExists, "key", "a later row has its key, and replaces it")
+	case r.Record != nil:
+		return nil
+	case r.State == reconcile.Ran:
+		return api.Errorf(api.AlreadyExists, "id", "it was due before the history begins, so it may have run")
+	}
+	return api.Errorf(api.AlreadyExists, "id", "it was stored before with other types or settings, and is unchanged: see belfry item get %s", r.Field("id"))
+}
+
+func (s *itemResults) countWarning(r reconcile.Result) {
+	if r.Record.Note == "" {
 		return
 	}
 
 	if s.warned == 0 {
-		s.warning = s.file.place(row) + ": " + render.Printable(note)
+		s.warning = s.file.place(r.Row.Row) + ": " + render.Printable(r.Record.Note)
 	}
 	s.warned++
 }
 
-// addFailed adds a part that has no answer.
-func (s *itemResults) addFailed(part []sheet.Row, err error) error {
-	if s.failure == nil {
-		s.failure = fmt.Errorf("%s %d to %d: %w", s.file.unit+"s", part[0].Line, part[len(part)-1].Line, err)
-	}
-	s.failed += len(part)
-	return s.add(part, failedAnswer(part, err))
+func (s *itemResults) summary(t reconcile.Tally) string {
+	return "stored " + render.Count(t.New, "item") + otherCounts(t, s.file.Skipped)
 }
 
-// end prints what comes after the last part. It returns an error unless all items are stored.
-func (s *itemResults) end() error {
-	s.term.EndProgress()
-	if s.warned > 0 {
-		s.term.Note("%s (data is missing in %s)", s.warning, render.Count(s.warned, "item"))
-	}
-	if s.json {
-		if err := s.term.PrintAsJSON(s.all); err != nil {
-			return err
-		}
-	}
-	switch {
-	case s.failed > 0:
-		return fmt.Errorf("%s (%w): run the same command again to continue, nothing is stored twice", s.summary(), s.failure)
-	case s.refused > 0:
-		return fmt.Errorf("%s%s: correct those and run the same command again, nothing is stored twice", s.summary(), s.file.firstQuestion())
-	case s.ran+s.canceled > 0:
-		s.term.Note("%s: to store the file once more, add --request-id with an id of your choice", s.summary())
-	default:
-		s.term.Note("%s", s.summary())
-	}
-	return nil
-}
-
-// summary counts the results.
-func (s *itemResults) summary() string {
-	text := "stored " + render.Count(s.stored, "item")
+// otherCounts continues a summary that begins with the new rows.
+func otherCounts(t reconcile.Tally, skipped int) string {
+	var text strings.Builder
 	for _, more := range []struct {
 		n    int
 		what string
-	}{{s.refused, "refused"}, {s.failed, "failed"}, {s.existing, "stored before"}, {s.ran, "already run"}, {s.canceled, "canceled before"}} {
+	}{
+		{t.Changed, "changed"}, {t.Restored, "restored"}, {t.RunAgain, "to run again"}, {t.MissingCanceled, "missing and canceled"},
+		{t.Refused, "refused"}, {t.Failed, "failed"}, {t.Unchanged, "stored before"}, {t.Ran, "already run"}, {t.Canceled, "canceled before"},
+		{t.Superseded, "replaced by a later row"}, {skipped, "skipped"},
+	} {
 		if more.n > 0 {
-			text += fmt.Sprintf(", %d %s", more.n, more.what)
+			fmt.Fprintf(&text, ", %d %s", more.n, more.what)
 		}
 	}
-	return text
+	return text.String()
 }
 
-// countExisting counts an item that was there before. One that was canceled has an error, unless a duplicate
-// request has returned its record.
-func (s *itemResults) countExisting(r api.ItemResult) {
-	switch {
-	case r.Error != nil, r.Status == api.Canceled:
-		s.canceled++
-	case r.Status == api.Completed, r.Status == api.Failed:
-		s.ran++
-	default:
-		s.existing++
+// noteChoices names the flags for what an import leaves as it is.
+func noteChoices(term *terminal.Terminal, plan *reconcile.Plan, t reconcile.Tally) {
+	edited := 0
+	for _, row := range plan.Rows {
+		if row.State == reconcile.Ran && !row.Stores && len(row.Changes) > 0 {
+			edited++
+		}
 	}
-}
 
-// result is the result of an item of a file.
-type result struct {
-	at   int
-	name string // of a refused item, as the file has it
-	api.ItemResult
+	if edited > 0 {
+		term.Note("%s changed after running: to run those with a new due time again, add --run-again moved", render.Count(edited, "row"))
+	}
+	if t.Canceled > 0 {
+		term.Note("to schedule the canceled rows again, add --restore-canceled")
+	}
+	if t.MissingKept > 0 && !plan.CancelsMissing {
+		term.Note("the file no longer has %s, such as %s: to cancel them, add --cancel-missing", render.Count(t.MissingKept, "queued item"), plan.Missing[0].ID)
+	}
 }
 
 func placeHead(unit string) string {
@@ -174,30 +203,31 @@ func placeHead(unit string) string {
 	return "N"
 }
 
-func resultColumns(at string) []render.Column[result] {
-	record := func(cell func(*api.Item) string) func(result) string {
-		return func(r result) string {
-			if r.Error != nil {
+func resultColumns(at string) []render.Column[reconcile.Result] {
+	record := func(cell func(*api.Item) string) func(reconcile.Result) string {
+		return func(r reconcile.Result) string {
+			if errorOf(r) != nil {
 				return ""
 			}
-			return cell(r.Item)
+			return cell(r.Record)
 		}
 	}
-	return []render.Column[result]{
-		{Head: at, Cell: func(r result) string { return strconv.Itoa(r.at) }},
+
+	return []render.Column[reconcile.Result]{
+		{Head: at, Cell: func(r reconcile.Result) string { return strconv.Itoa(r.Line) }},
 		{Head: "ID", Cell: record(func(i *api.Item) string { return i.ID })},
-		{Head: "NAME", Cell: func(r result) string {
-			if r.Error != nil {
-				return r.name
+		{Head: "NAME", Cell: func(r reconcile.Result) string {
+			if errorOf(r) != nil {
+				return r.Field("name")
 			}
-			return r.Name
+			return r.Record.Name
 		}},
 		{Head: "DUE", Cell: record(func(i *api.Item) string { return render.Time(i.RunDateTime) })},
-		{Head: "REFUSED", Cell: func(r result) string {
-			if r.Error == nil {
-				return ""
+		{Head: "REFUSED", Cell: func(r reconcile.Result) string {
+			if err := errorOf(r); err != nil {
+				return err.Error()
 			}
-			return r.Error.Error()
+			return ""
 		}},
 	}
 }

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks"
 import { Options } from "../fields"
 import { useParameters } from "../parameters"
 import { Field, InputField } from "../parts"
+import { type Mapping, namesOf, type Values } from "./import-choices"
 import type { Column, Sheet } from "./import-sheet"
 
 const encodings = {
@@ -47,8 +48,7 @@ const itemFields = {
   again: "If the key is taken", id: "Item id", status: "Item status",
 }
 
-/** The fields that the user has chosen, by the index of their column. The node proposes the others. */
-export type Mapping = Record<number, string>
+export const labelOf = (field: string) => itemFields[field as keyof typeof itemFields] ?? "Argument " + field.slice("data.".length)
 
 function FieldOptions({ keys, chosen }: { keys: string[]; chosen: string }) {
   return <>
@@ -59,15 +59,16 @@ function FieldOptions({ keys, chosen }: { keys: string[]; chosen: string }) {
 
 export function ColumnFields({ columns, target, mapping, choose }: { columns: Column[]; target?: string; mapping: Mapping; choose: (mapping: Mapping) => void }) {
   const parameters = useParameters(target) ?? []
-  const fields = columns.map((column, n) => mapping[n] ?? column.field)
+  const names = namesOf(columns)
+  const fields = columns.map((column, n) => Object.hasOwn(mapping, names[n]!) ? mapping[names[n]!]! : column.field)
 
   // A date and a time of day may both set the due time. The node proposes no due column beside a chosen one, so the other becomes a choice too.
   const set = (column: number, field: string) => {
     const due = fields.flatMap((other, n) => other === "run_date_time" && n !== column ? [n] : [])
     const kept = field === "run_date_time" ? due.slice(0, 1) : due
-    const others = Object.entries(mapping).map(([n, other]) => [n, other === field ? "" : other])
+    const others = Object.entries(mapping).map(([name, other]) => [name, other === field ? "" : other])
 
-    choose({ ...Object.fromEntries(others), ...Object.fromEntries(kept.map(n => [n, "run_date_time"])), [column]: field })
+    choose({ ...Object.fromEntries(others), ...Object.fromEntries(kept.map(n => [names[n], "run_date_time"])), [names[column]!]: field })
   }
 
   return <div class="fields">{columns.map(({ head, example, in_value }, n) => {
@@ -85,13 +86,9 @@ export function ColumnFields({ columns, target, mapping, choose }: { columns: Co
   })}</div>
 }
 
-/** The values for all rows, by field. In them, {{ NAME }} stands for the cell of a column. */
-export type Values = Record<string, string>
-
 export function ValueFields({ columns, target, values, choose }: { columns: Column[]; target?: string; values: Values; choose: (values: Values) => void }) {
   const parameters = useParameters(target) ?? []
   const placeholder = `{{ ${columns.find(column => column.head)?.head ?? 1} }}`
-  const labelOf = (field: string) => itemFields[field as keyof typeof itemFields] ?? "Argument " + field.slice("data.".length)
 
   const add = (select: HTMLSelectElement) => {
     choose({ ...values, [select.value]: values[select.value] ?? "" })
@@ -99,9 +96,9 @@ export function ValueFields({ columns, target, values, choose }: { columns: Colu
   }
 
   return <>
-    {Object.entries({ key: "", ...values }).map(([field, value]) =>
+    {Object.entries(values).map(([field, value]) =>
       <InputField key={field} label={labelOf(field)} name={"values." + field} autocomplete="off" value={value}
-        hint={field === "key" ? `Prevents duplicates, such as visit/${placeholder}` : `In it, ${placeholder} stands for a cell.`}
+        hint={field === "key" ? `Lets an application find the item, such as visit/${placeholder}` : `In it, ${placeholder} stands for a cell.`}
         onInput={event => choose({ ...values, [field]: event.currentTarget.value })} />)}
     <Field label="Add a value" name="values">
       <select onChange={event => add(event.currentTarget)}>

@@ -1,16 +1,34 @@
-// Has the node read a sheet, with the same code as the command line. node/web/sheet defines the types.
+// Has the node read a sheet, with the same code as the command line. node/web/import_response.go defines the types.
 import { useEffect, useState } from "preact/hooks"
 import { ApiError, type Data, failure, parseJSON } from "../api"
 import { post } from "../post"
 
 export interface Column { head: string; example: string; field: string; in_value?: boolean }
-export interface Refused { line: number; reason: string; field?: string }
-export interface Preview { sheets?: string[]; columns: Column[]; parts: Accepted[][]; refused: Refused[]; notes: string[] }
+export interface Change { field: string; from: string; to: string; hidden?: boolean }
+export interface Missing { id: string; name: string; run_date_time: string; data?: Data }
+export interface Question { new: number; known: number; similar: number; line?: number; changes?: Change[] }
+export type State = "new" | "changed" | "unchanged" | "ran" | "canceled" | "superseded" | "refused"
 
-export interface Accepted {
+export interface Row {
   line: number
-  item: { name: string; key?: string; run_date_time?: string; after?: string; data?: Data }
-  derived_id: boolean
+  state: State
+  stores?: boolean
+  item?: { name: string; key?: string; run_date_time?: string; after?: string; data?: Data }
+  changes?: Change[]
+  refusal?: { message: string; field?: string }
+}
+
+export interface Preview {
+  sheets?: string[]
+  columns: Column[]
+  unique_column?: string
+  error?: { code: string; message: string; field?: string }
+  rows: Row[]
+  skipped: number
+  missing: Missing[]
+  cancels_missing: boolean
+  question?: Question
+  notes: string[]
 }
 
 export interface Sheet {
@@ -30,7 +48,7 @@ function toUTF8(stored: ArrayBuffer, encoding: string): Uint8Array {
   }
 }
 
-async function inBase64({ content, encoding }: Sheet): Promise<string> {
+export async function inBase64({ content, encoding }: Sheet): Promise<string> {
   if (content.size > mebibytesMax << 20) throw new ApiError("too_large", `The file has more than ${mebibytesMax} MiB: split it, or use belfry item create-many.`)
 
   const stored = await content.arrayBuffer().catch(() => { throw new ApiError("invalid", "The file has changed or cannot be read: choose it again.") })
@@ -42,10 +60,14 @@ async function inBase64({ content, encoding }: Sheet): Promise<string> {
   return btoa(binary)
 }
 
-/** The latest preview. While reading is true, it is that of earlier choices, and must not be imported. */
-export function usePreview(sheet: Sheet | undefined, choices: object) {
-  const key = JSON.stringify(choices)
+/**
+ * The latest preview. While reading is true, it is that of earlier choices, and must not be imported. The choices name columns,
+ * so they depend on the preview before.
+ */
+export function usePreview(sheet: Sheet | undefined, requestOf: (last?: Preview) => object) {
   const [state, setState] = useState<{ sheet?: Sheet; key?: string; preview?: Preview; error?: ApiError }>({})
+  const request = requestOf(state.preview)
+  const key = JSON.stringify(request)
 
   useEffect(() => {
     if (!sheet) return setState({})
@@ -54,9 +76,10 @@ export function usePreview(sheet: Sheet | undefined, choices: object) {
     const { signal } = abort
     const read = async () => {
       try {
-        const response = await post("import-preview", { ...choices, file: await inBase64(sheet) }, "Belfry does not respond: is the node running?", signal)
+        const response = await post("import-preview", { ...request, file: await inBase64(sheet) }, "Belfry does not respond: is the node running?", signal)
         const preview = parseJSON(await response.text()) as Preview
-        if (!signal.aborted) setState({ sheet, key, preview })
+        const error = preview.error && new ApiError(preview.error.code, preview.error.message, preview.error.field)
+        if (!signal.aborted) setState({ sheet, key, preview, error })
       } catch (error) {
         if (!signal.aborted) setState(last => ({ sheet, key, error: failure(error), preview: last.sheet === sheet ? last.preview : undefined }))
       }
@@ -69,5 +92,5 @@ export function usePreview(sheet: Sheet | undefined, choices: object) {
     }
   }, [sheet, key])
 
-  return { preview: sheet && state.preview, error: state.error, reading: !!sheet && (state.sheet !== sheet || state.key !== key) }
+  return { request, preview: sheet && state.preview, error: state.error, reading: !!sheet && (state.sheet !== sheet || state.key !== key) }
 }

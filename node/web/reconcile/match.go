@@ -1,0 +1,238 @@
+package reconcile
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/api/rowid"
+	"github.com/belfryhq/belfry/node/client"
+	"github.com/belfryhq/belfry/node/web/sheet"
+)
+
+// matcher finds the item that stands for each row. An item stands for at most one.
+type matcher struct {
+	client *client.Client
+	now    eventlog.Time
+	in     sheet.Import
+	file   *sheet.File
+	rows   []Row
+	notes  []string
+
+	items map[string]*api.Item // all that were read, by id
+	taken map[*api.Item]bool
+
+	// versions has the items of the list by their row, the latest last.
+	versions     map[string][]*api.Item
+	historySince eventlog.Time
+
+	// batches are the requests that have stored rows of this sheet under the ids of their content.
+	batches map[string]bool
+	similar map[*Row]*api.Item
+}
+
+func newMatcher(c *client.Client, now eventlog.Time, in sheet.Import, f *sheet.File) *matcher {
+	m := &matcher{
+		client: c, now: now, in: in, file: f, rows: make([]Row, len(f.Rows)),
+		items: map[string]*api.Item{}, taken: map[*api.Item]bool{}, versions: map[string][]*api.Item{},
+		batches: map[string]bool{}, similar: map[*Row]*api.Item{},
+	}
+
+	replacedKeys := map[string]bool{}
+	for n, from := range slices.Backward(f.Rows) {
+		row := Row{Row: from, content: contentOf(from.Item)}
+
+		switch key := row.content.Key; {
+		case key == "", row.Refusal != nil:
+		case replacedKeys[key]:
+			row.State = Superseded
+		default:
+			replacedKeys[key] = row.content.Again == eventlog.AgainReplace
+		}
+		m.rows[n] = row
+	}
+	return m
+}
+
+// findItems tries the surest way first.
+func (m *matcher) findItems(ctx context.Context) error {
+	if err := m.findInList(ctx); err != nil {
+		return err
+	}
+	if err := m.findByID(ctx); err != nil {
+		return err
+	}
+
+	if m.in.Salt != "" { // the user wants the same content once more
+		return nil
+	}
+	return m.findByContent(ctx)
+}
+
+func (m *matcher) note(format string, args ...any) {
+	if note := fmt.Sprintf(format, args...); !slices.Contains(m.notes, note) {
+		m.notes = append(m.notes, note)
+	}
+}
+
+// keep returns the one record that the matcher has of an item.
+func (m *matcher) keep(item *api.Item) *api.Item {
+	if m.items[item.ID] == nil {
+		m.items[item.ID] = item
+	}
+	return m.items[item.ID]
+}
+
+func (m *matcher) take(row *Row, item *api.Item) {
+	row.Stored = item
+	m.taken[item] = true
+}
+
+func (m *matcher) findInList(ctx context.Context) error {
+	if m.in.List == "" {
+		return nil
+	}
+
+	list, err := readItems(ctx, m.client, api.ItemList{ItemFilter: api.ItemFilter{ListName: m.in.List}}, math.MaxInt)
+	if err != nil {
+		return err
+	}
+	m.historySince = list.HistorySince
+
+	slices.SortFunc(list.Records, func(a, b *api.Item) int { return cmp.Compare(a.ID, b.ID) })
+	for _, item := range list.Records {
+		row, _ := rowid.Split(item.ID)
+		m.versions[row] = append(m.versions[row], m.keep(item))
+	}
+
+	for n := range m.rows {
+		row := &m.rows[n]
+		versions := m.versions[row.Identity]
+
+		for age, item := range slices.Backward(versions) {
+			if row.Stored == nil && (hasBegun(item) || age == len(versions)-1 && !isWithdrawn(item)) {
+				row.Stored = item
+			}
+			m.taken[item] = true
+		}
+	}
+	return nil
+}
+
+// findByID finds the items that have the id of a row's content, or the id that the row names.
+func (m *matcher) findByID(ctx context.Context) error {
+	var ids []string
+	for _, row := range m.rows {
+		if row.Stored == nil && strings.HasPrefix(row.content.ID, eventlog.PrefixItem) {
+			ids = append(ids, row.content.ID)
+		}
+		if row.Stored == nil && row.FormerID != "" {
+			ids = append(ids, row.FormerID)
+		}
+	}
+
+	for part := range slices.Chunk(ids, api.ManyMax) {
+		found, err := readByID(ctx, m.client, part)
+		if err != nil {
+			return err
+		}
+
+		for _, item := range found {
+			m.keep(item)
+		}
+	}
+
+	for n := range m.rows {
+		row := &m.rows[n]
+		item := cmp.Or(m.items[row.content.ID], m.items[row.FormerID])
+
+		switch {
+		case item == nil, m.taken[item], row.Stored != nil, row.State == Superseded:
+		case !row.DerivedID: // Belfry compares it, and refuses other content
+			m.taken[item] = true
+			if len(differences(item, row.content, m.file.Sets)) == 0 {
+				row.Stored = item
+			}
+		default:
+			m.batches[item.Batch] = true
+			if !isWithdrawn(item) {
+				m.take(row, item)
+				row.isSame = true
+			}
+		}
+	}
+
+	delete(m.batches, "")
+	return nil
+}
+
+// changesOf compares a row with its item.
+func (m *matcher) changesOf(row *Row) []Change {
+	if !row.isSame {
+		return differences(row.Stored, row.content, m.file.Sets)
+	}
+
+	// The id is that of the cells, which may be read with other types now. Only a list overrules what a person has edited.
+	changes := differences(row.Stored, row.content, func(string) bool { return false })
+	isEdited := row.Stored.Revision > 1 && m.in.List == ""
+
+	return slices.DeleteFunc(changes, func(c Change) bool { return c.IsHidden || isEdited || !isWaiting(row.Stored) })
+}
+
+// joinsList reports whether the item of a row is outside of its list. A new item must replace it, or else the next
+// correction of the row would not find it.
+func (m *matcher) joinsList(row *Row) bool {
+	stored, _ := rowid.Split(row.Stored.ID)
+	return row.Identity != "" && row.Identity != stored
+}
+
+// giveID gives the item of a row an id that no earlier item has, and that a repeated import would give it too.
+func (m *matcher) giveID(row *Row) {
+	id := row.content.ID
+
+	switch versions := m.versions[row.Identity]; {
+	case row.Identity != "" && len(versions) > 0:
+		_, latest := rowid.Split(versions[len(versions)-1].ID)
+		id = rowid.Join(row.Identity, latest+1)
+	case row.Identity != "":
+		id = rowid.Join(row.Identity, 0)
+	case row.DerivedID:
+		for m.items[id] != nil {
+			id = sheet.NextID(id)
+		}
+	}
+
+	if id != row.content.ID {
+		row.Set("id", id)
+	}
+
+	if row.State == Unchanged && row.content.due == 0 { // its delay must not begin again
+		row.Set("after", "")
+		row.Set(dueField, row.Stored.RunDateTime.String())
+	}
+}
+
+// missing returns Plan.Missing, the soonest first.
+func (m *matcher) missing() []*api.Item {
+	items := slices.DeleteFunc(slices.Collect(maps.Values(m.items)), func(item *api.Item) bool {
+		return m.taken[item] || !isWaiting(item) || !m.isInOwnList(item) && !m.batches[item.Batch]
+	})
+
+	slices.SortFunc(items, bySoonest)
+	return items
+}
+
+func bySoonest(a, b *api.Item) int {
+	return cmp.Or(cmp.Compare(a.RunDateTime, b.RunDateTime), cmp.Compare(a.ID, b.ID))
+}
+
+func (m *matcher) isInOwnList(item *api.Item) bool {
+	row, _ := rowid.Split(item.ID)
+	return row != "" && m.versions[row] != nil
+}

@@ -1,0 +1,194 @@
+package reconcile
+
+import (
+	"cmp"
+	"encoding/json/jsontext"
+	"slices"
+
+	"github.com/belfryhq/belfry/eventlog"
+	"github.com/belfryhq/belfry/node/api"
+)
+
+// candidatesMax is how many items with one value a row is compared with. A value that more of them share says little.
+const candidatesMax = 50
+
+// traits are the values by which a corrected row resembles its item, by their fields.
+type traits map[string]string
+
+type trait struct{ field, value string }
+
+func traitsOf(due eventlog.Time, name string, data jsontext.Value) traits {
+	all := traits(argumentsOf(data))
+	if due != 0 {
+		all[dueField] = due.String()
+	}
+	if name != "" {
+		all["name"] = name
+	}
+	return all
+}
+
+// likeness counts the fields that both a row and an item have.
+type likeness struct {
+	equal, different int
+	hasEqualDue      bool
+}
+
+func (t traits) compare(other traits) (l likeness) {
+	for field, value := range t {
+		switch otherValue, has := other[field]; {
+		case !has:
+		case value == otherValue:
+			l.equal++
+			l.hasEqualDue = l.hasEqualDue || field == dueField
+		default:
+			l.different++
+		}
+	}
+	return l
+}
+
+// candidates are the items that new rows may be corrections of.
+type candidates struct {
+	traits  map[*api.Item]traits
+	sharing map[trait][]*api.Item
+	inBatch map[string]int
+	rows    int // that are new
+}
+
+func (c candidates) add(item *api.Item) {
+	c.inBatch[item.Batch]++
+
+	c.traits[item] = traitsOf(item.RunDateTime, item.Name, item.Data)
+	for field, value := range c.traits[item] {
+		c.sharing[trait{field, value}] = append(c.sharing[trait{field, value}], item)
+	}
+}
+
+// findSimilar finds the item that each new row may be a correction of. That is a guess, so it only raises a question.
+func (m *matcher) findSimilar(rows []*Row, neighbours []*api.Item) {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *Row) bool { return row.Stored != nil || row.Refusal != nil })
+	if len(rows) == 0 {
+		return
+	}
+
+	others := candidates{traits: map[*api.Item]traits{}, sharing: map[trait][]*api.Item{}, inBatch: map[string]int{}, rows: len(rows)}
+
+	for _, item := range neighbours {
+		if m.taken[item] || m.isInOwnList(item) { // the list shows such an item as missing
+			continue
+		}
+		others.add(item)
+	}
+
+	type pair struct {
+		row   *Row
+		item  *api.Item
+		equal int
+	}
+	var pairs []pair
+
+	for _, row := range rows {
+		if item, equal := m.mostSimilar(row, others); item != nil {
+			pairs = append(pairs, pair{row, item, equal})
+		}
+	}
+
+	slices.SortStableFunc(pairs, func(a, b pair) int { return cmp.Compare(b.equal, a.equal) })
+	for _, p := range pairs {
+		if others.traits[p.item] != nil {
+			m.similar[p.row] = p.item
+			delete(others.traits, p.item)
+		}
+	}
+}
+
+// mostSimilar returns nil unless one item has more in common with the row than all others.
+func (m *matcher) mostSimilar(row *Row, others candidates) (best *api.Item, equal int) {
+	if len(others.traits) == 0 {
+		return nil, 0
+	}
+
+	own := traitsOf(row.content.due, row.content.Name, row.content.Data)
+	if !row.content.hasOwnName() {
+		delete(own, "name")
+	}
+
+	isTied := false
+	for field, value := range own {
+		items := others.sharing[trait{field, value}]
+		if len(items) > candidatesMax {
+			continue
+		}
+
+		for _, item := range items {
+			switch l := own.compare(others.traits[item]); {
+			case item == best, l.equal < equal, !m.resembles(row, item, l, others):
+			case l.equal == equal:
+				isTied = true
+			default:
+				best = item
+				equal = l.equal
+				isTied = false
+			}
+		}
+	}
+
+	if isTied {
+		return nil, 0
+	}
+	return best, equal
+}
+
+func (m *matcher) resembles(row *Row, item *api.Item, l likeness, others candidates) bool {
+	switch {
+	case row.content.Key != "" && item.Key != "" && row.content.Key != item.Key:
+		return false
+	case m.batches[item.Batch]: // it came with other rows of this sheet
+		return true
+	case item.Status == api.Canceled:
+		return false
+	case l.hasEqualDue && l.different == 0: // of another user or another list, or the function has gained a parameter
+		return true
+	}
+
+	// The sheet was imported before, and the row may have come later than the others. But a large batch is another sheet,
+	// which may well have the same times.
+	isImported := len(m.batches) > 0 && item.Batch != "" && item.CreatedBy == m.in.User && !isInAList(item)
+	hasOnlyDue := l.hasEqualDue && l.equal == 1
+	return isImported && l.equal >= l.different && (!hasOnlyDue || others.inBatch[item.Batch] <= others.rows)
+}
+
+// question returns Plan.Question.
+func (m *matcher) question() *Question {
+	q := Question{Similar: len(m.similar)}
+	isAnonymous := false
+
+	for n := range m.rows {
+		row := &m.rows[n]
+
+		switch {
+		case row.Stored != nil:
+			q.Known++
+		case row.Refusal == nil && row.State != Superseded:
+			q.New++
+			isAnonymous = isAnonymous || row.Identity == "" && row.content.Key == "" && row.DerivedID
+		}
+
+		if item := m.similar[row]; item != nil && q.Line == 0 {
+			q.Line = row.Line
+			q.Changes = differences(item, row.content, m.file.Sets)
+		}
+	}
+
+	if q.Similar > 0 || isAnonymous && q.Known > 0 {
+		return &q
+	}
+	return nil
+}
+
+func (m *matcher) acceptSimilar() {
+	for row, item := range m.similar {
+		m.take(row, item)
+	}
+}
