@@ -43,5 +43,5 @@ def execute(current_user: User, to: Annotated[str, "required"] = "", text: Annot
     recipients = {address: address if to else "MAIL_FROM"}  # a result must not contain a secret
     for one in copies:
         recipients.setdefault(one, one)
-    deliver(mail, recipients, test)
+    deliver(mail, recipients, test, at_most_once=True)
     return f"sent to {', '.join(recipients.values())}"

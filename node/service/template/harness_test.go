@@ -39,6 +39,18 @@ func install(t *testing.T, name string, cfg python.Config) ready {
 	return f
 }
 
+// withShort sets a timeout of the code to a fraction of a second. The case must not depend on a response within that time.
+func (f ready) withShort(t *testing.T, timeout string) ready {
+	t.Helper()
+	before, after, found := strings.Cut(f.Code, "\n"+timeout+" = ")
+	if !found {
+		t.Fatalf("%s has no %s", f.Name, timeout)
+	}
+
+	f.Code = before + "\n" + timeout + " = 0.2  # " + after
+	return f
+}
+
 // run plays a run with its retries in fake time. It returns the result, or the message of the error.
 func (f ready) run(t *testing.T, data string) (end string, report rehearsal.Report) {
 	t.Helper()

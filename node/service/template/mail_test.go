@@ -18,6 +18,9 @@ import (
 type mailServer struct {
 	auth      string // the ways to log in that it offers
 	extension string // what else it offers
+	// faults has the next answers to a command, to "greeting", or to "receipt", which follows a mail. It takes that mail
+	// unless it refuses it. The answer "hang" is silence, "close" hangs up, and %s repeats the client's line.
+	faults map[string][]string
 
 	mu       sync.Mutex
 	refusals map[string][]string // the next answers for a recipient, by the name before the @
@@ -50,11 +53,34 @@ func (s *mailServer) talk(c *textproto.Conn) {
 		text, _ := base64.StdEncoding.DecodeString(line)
 		return string(text)
 	}
+	faultOr := func(point, answer string) string {
+		if next := s.faults[point]; len(next) > 0 {
+			answer = next[0]
+			s.faults[point] = next[1:]
+		}
+		return answer
+	}
+	reply := func(answer string) {
+		switch answer {
+		case "hang":
+		case "close":
+			_ = c.Close()
+		default:
+			_ = c.PrintfLine("%s", answer)
+		}
+	}
+
 	var to []string
-	_ = c.PrintfLine("220 ready")
+	reply(faultOr("greeting", "220 ready"))
 	for line, err := c.ReadLine(); err == nil; line, err = c.ReadLine() {
+		verb, rest, _ := strings.Cut(strings.ToLower(line), " ")
+		if fault := faultOr(verb, ""); fault != "" {
+			reply(strings.ReplaceAll(fault, "%s", line))
+			continue
+		}
+
 		answer := "250 ok"
-		switch verb, rest, _ := strings.Cut(strings.ToLower(line), " "); verb {
+		switch verb {
 		case "ehlo":
 			answer = "250-hello\r\n250-" + cmp.Or(s.extension, "HELP") + "\r\n250 AUTH " + s.auth
 		case "auth":
@@ -72,9 +98,12 @@ func (s *mailServer) talk(c *textproto.Conn) {
 		case "data":
 			_ = c.PrintfLine("354 go on")
 			mail, _ := c.ReadDotBytes()
-			s.mailed, s.last = append(s.mailed, strings.Join(to, "+")), string(mail)
+			answer = faultOr("receipt", answer)
+			if !strings.HasPrefix(answer, "4") && !strings.HasPrefix(answer, "5") {
+				s.mailed, s.last = append(s.mailed, strings.Join(to, "+")), string(mail)
+			}
 		}
-		_ = c.PrintfLine("%s", answer)
+		reply(answer)
 	}
 }
 
@@ -86,14 +115,20 @@ type mailCase struct {
 	spec                    string // a Python dict with further fields of the attempt
 	extension               string // of the server
 	want, mailed, mail      string
+
+	faults   map[string][]string // of the server
+	shortens string              // the timeout of the code that a hang has to outlast
 }
 
 func (c mailCase) check(t *testing.T, function string) {
 	t.Helper()
-	s := &mailServer{auth: cmp.Or(c.auth, "PLAIN"), extension: c.extension, refusals: map[string][]string{"ann": strings.Fields(c.ann), "bob": strings.Fields(c.bob)}}
+	s := &mailServer{auth: cmp.Or(c.auth, "PLAIN"), extension: c.extension, faults: c.faults, refusals: map[string][]string{"ann": strings.Fields(c.ann), "bob": strings.Fields(c.bob)}}
 	f := install(t, function, python.Config{Env: map[string]string{
 		"SMTP_URL": "smtp://" + c.login + s.start(t), "MAIL_FROM": "Shop <shop@example.com>", "MAIL_TO": "ann@example.com, Bob <bob@example.com>",
 	}})
+	if c.shortens != "" {
+		f = f.withShort(t, c.shortens)
+	}
 	if c.files != "" {
 		f.Code = strings.Replace(f.Code, "def execute(", "def template(", 1) +
 			"\ndef execute(current_user, **data):\n    return template(current_user, attachments=" + c.files + ", **data)\n"
@@ -123,11 +158,11 @@ func TestMailToTheTeam(t *testing.T) {
 		{what: "both are to be tried later", ann: "451 451 451", bob: "451", want: sent, mailed: "bob ann"},
 		{what: "the server hangs up before the mail", bob: "421", want: sent, mailed: "ann+bob"},
 		{what: "one is unknown, and one is to be tried later", ann: "550", bob: "451 451", want: "refused address 1 of MAIL_TO: .*550", mailed: "bob"},
-		{what: "one is never taken", bob: strings.Repeat("451 ", 20), want: "try later: .*bob@example.com.*451", mailed: "ann"},
+		{what: "one is never taken", bob: strings.Repeat("451 ", 20), want: "try later for address 2 of MAIL_TO: 451 no", mailed: "ann"},
 		{what: "a test does not wait", data: `{"belfry_test": true}`, ann: "451", bob: "451", want: "try later"},
 		{what: "a login beyond ASCII", login: "jürgen:grün@", want: sent, mailed: "ann+bob"},
 		{what: "a server without PLAIN", login: "jürgen:gr%C3%BCn@", auth: "LOGIN", want: sent, mailed: "ann+bob"},
-		{what: "a wrong password", login: "jürgen:müde@", want: "^the mail server answered 535 b'wrong password'$"},
+		{what: "a wrong password", login: "jürgen:müde@", want: "^the mail server answered 535 wrong password$"},
 	} {
 		c.check(t, "email")
 	}

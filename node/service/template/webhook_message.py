@@ -23,7 +23,7 @@ def execute(current_user: User, text: Any = ..., belfry_test: bool = False, **da
     # A repeated attempt has the same id, so the receiver can drop it. To cover reruns too, send run.work_id.
     body = {"id": run.id, "text": message, "rule": run.rule, "key": run.key, "count": run.count}
     try:
-        post("WEBHOOK_URL", {**body, "data": data})
+        post("WEBHOOK_URL", {**body, "data": data}, reads_text=False)
     except valstorm.Retry as error:
         raise (valstorm.Fail(error) if belfry_test else error) from None  # a person waits for the test
     return "sent"
