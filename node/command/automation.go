@@ -52,11 +52,16 @@ func (by By) checkSteps(steps []eventlog.Step) error {
 			err = by.checkUntil(step.Wait.Until)
 		}
 		if err != nil {
-			wrong := api.AsError(err)
-			return api.Errorf(wrong.Code, fmt.Sprintf("steps.%d.%s", n, wrong.Field), "step %d, %s: %v", n+1, show(step.Name), errors.New(wrong.Message))
+			return inStep(steps, n, err)
 		}
 	}
-	return nil
+	return checkAnswersAreRead(steps)
+}
+
+// inStep makes an error name the step that it is about.
+func inStep(steps []eventlog.Step, n int, err error) error {
+	wrong := api.AsError(err)
+	return api.Errorf(wrong.Code, fmt.Sprintf("steps.%d.%s", n, wrong.Field), "step %d, %s: %v", n+1, show(steps[n].Name), errors.New(wrong.Message))
 }
 
 // count counts the conditions that hold.

@@ -8,10 +8,42 @@ import (
 
 	"github.com/belfryhq/belfry/eventlog"
 	"github.com/belfryhq/belfry/node/api"
+	"github.com/belfryhq/belfry/node/command/expression"
 )
 
 // plainName matches a name that may stand after a dot.
 var plainName = regexp.MustCompile(`^[\pL_][\pL\d_]*$`)
+
+// variableOf returns the expression for a step.
+func variableOf(step string) string {
+	if plainName.MatchString(step) {
+		return "steps." + step
+	}
+	return "steps[" + show(step) + "]"
+}
+
+// checkAnswersAreRead refuses an approval whose later steps would do the same after each of its answers, also after a refusal.
+// Runs do not check this, as stored automations must go on.
+func checkAnswersAreRead(steps []eventlog.Step) error {
+	var read [][]string // by the steps after n
+	for n := len(steps) - 2; n >= 0; n-- {
+		read = append(read, expression.PathsOf(&steps[n+1])...)
+
+		wait := steps[n].Wait
+		if wait == nil || wait.By == nil || len(wait.Signal) < 2 {
+			continue
+		}
+
+		answer := []string{"steps", steps[n].Name, "result", "name"}
+		hasAnswer := func(path []string) bool { return len(path) <= len(answer) && slices.Equal(path, answer[:len(path)]) }
+		if !slices.ContainsFunc(read, hasAnswer) {
+			return inStep(steps, n+1, api.Errorf(api.Invalid, "when",
+				"no step reads the answer to %s, so %s and %s would do the same: give each step that depends on it a condition, such as %s.result == %[2]s",
+				show(steps[n].Name), show(wait.Signal[0]), show(wait.Signal[1]), variableOf(steps[n].Name)))
+		}
+	}
+	return nil
+}
 
 // checkCanEqual refuses a text that a part of an earlier step never equals. With != the step would always run, also after
 // a refusal. Runs do not check this, as stored automations must go on.
@@ -20,10 +52,7 @@ func checkCanEqual(before []eventlog.Step, path []string, text string) error {
 	if at < 0 {
 		return nil
 	}
-	step, wait := "steps."+path[1], before[at].Wait
-	if !plainName.MatchString(path[1]) {
-		step = "steps[" + show(path[1]) + "]"
-	}
+	step, wait := variableOf(path[1]), before[at].Wait
 	isStatus := slices.Contains([]api.Status{api.Completed, api.Failed, api.Skipped}, api.Status(text))
 	switch part := strings.Join(path[2:], "."); {
 	case part == "" && isStatus:

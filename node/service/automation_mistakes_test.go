@@ -1,6 +1,7 @@
 package service
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -45,6 +46,57 @@ func TestAConditionThatCanNeverBeRightIsRefused(t *testing.T) {
 				}
 			}
 		}
+	})
+}
+
+func TestAnApprovalWhoseAnswerNoStepReadsIsRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		c.createFunction()
+		c.tellLine(`automation.create {"name":"x","steps":[{"name":"a","function":"hello"}]}`, nil)
+
+		const approval = `{"name":"lead","wait":{"signal":["approved","declined"],"by":["ada"]}}`
+		const pay = `,{"name":"pay","function":"hello"`
+		for n, of := range []struct {
+			steps   string
+			refused bool
+		}{
+			{approval + pay + `}`, true},
+			{approval + pay + `,"when":"data.amount > 5"}`, true},
+			{approval + pay + `,"when":"not steps.lead.timed_out and steps.lead.status == 'Completed'"}`, true},
+			{approval + pay + `,"data":{"note":"{{ steps.lead.result?.data?.note }}","text":"steps.lead.result"}}`, true},
+			{approval + `,{"name":"boss","wait":{"signal":["yes","no"],"by":["bob"]}}` + pay + `,"when":"steps.boss.result == 'yes'"}`, true},
+			{approval, false},
+			{approval + pay + `,"when":"steps.lead.result == 'approved'"}`, false},
+			{approval + pay + `,"when":"steps['lead'].result?.name in ['approved']"}`, false},
+			{approval + pay + `,"when":"steps[data.step].result == 'approved'"}`, false},
+			{approval + pay + `,"data":{"answer":"{{ steps.lead.result }}"}}`, false},
+			{approval + pay + `,"data":{"all":["{{ steps.lead }}"]}}`, false},
+			{approval + pay + `,"each":"steps.lead.result == 'approved' ? data.all : []"}`, false},
+			{approval + `,{"name":"log","function":"hello"}` + pay + `,"when":"steps.lead.result != nil"}`, false},
+			{`{"name":"lead","wait":{"signal":["approved"],"by":["ada"]}}` + pay + `}`, false},
+			{`{"name":"lead","wait":{"signal":["paid","settled"]}}` + pay + `}`, false},
+		} {
+			for verb, record := range map[string]string{"automation.create": fmt.Sprintf(`{"name":"a%d",`, n), "automation.update": `{"id":"x",`} {
+				_, err := c.ask("a", verb, "", record+`"steps":[`+of.steps+`]}`)
+				if (err != nil) != of.refused || err != nil && (api.FieldOf(err) != "steps.1.when" || !strings.HasSuffix(err.Error(), `steps.lead.result == "approved"`)) {
+					t.Errorf("%s with %s: got %v, want a refusal: %t", verb, of.steps, err, of.refused)
+				}
+			}
+		}
+	})
+}
+
+func TestAStoredApprovalWhoseAnswerNoStepReadsGoesOn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, "a")
+		defer c.stop()
+		approval := &eventlog.StepWait{Signal: []string{"yes", "no"}, By: []string{"ada"}, Timeout: 1}
+		steps := []eventlog.Step{{Name: "a", Wait: approval}, {Name: "b", Wait: &eventlog.StepWait{For: 1}}}
+		c.fold("a", eventlog.EntityAutomation, "aut_1234567890123456", "aut_1234567890123456", 1, &eventlog.AutomationCreated{Name: "old", Spec: eventlog.AutomationSpec{Steps: steps}})
+		c.tellLine(`automation.update {"id":"old","name":"renamed"} => {"name":"renamed"}`, nil)
+		c.tellLine(`automation.run {"id":"renamed","wait":"1s"} => {"status":"Completed","steps":[{},{"status":"Completed"}]}`, nil)
 	})
 }
 

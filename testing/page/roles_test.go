@@ -17,7 +17,8 @@ func TestAPersonWithoutARoleApprovesFromAChatOnAPhone(t *testing.T) {
 	n := startClosed(t)
 	token := n.addUser("ada", "none")
 	n.ask("automation.create", `{"name": "Refund", "steps": [
-		{"name": "team lead", "wait": {"signal": ["approved", "declined"], "by": ["ada"]}}, {"name": "finance", "wait": {"signal": ["approved"], "by": ["admin"]}}]}`)
+		{"name": "team lead", "wait": {"signal": ["approved", "declined"], "by": ["ada"]}},
+		{"name": "finance", "when": "steps['team lead'].result == 'approved'", "wait": {"signal": ["approved"], "by": ["admin"]}}]}`)
 	run := n.ask("automation.run", `{"id": "Refund", "data": {"customer": "Ann", "amount": 249.5}}`).ID
 	wait.Until(t, "the run waits", func() bool { return n.ask("run.get", `{"id": "`+run+`"}`).Waiting != nil })
 	_, chat := serveSite(t, fmt.Sprintf(`<a href="http://%s/runs/%s">Approve the refund</a>`, n.HTTP, run))

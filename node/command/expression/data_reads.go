@@ -15,7 +15,7 @@ func DataReads(step *eventlog.Step, visit func(name string, needed bool)) {
 	guarded := step.ContinueOnError
 	readsData := false
 
-	l := Language{Variables: []string{"data", "steps", "user", "run", "item"}}
+	l := ofAnyStep()
 	l.onRewritten = func(tree ast.Node) {
 		mayBeSkipped := guarded || ast.Find(tree, branches) != nil
 		ast.Find(tree, func(n ast.Node) bool {
@@ -37,6 +37,16 @@ func DataReads(step *eventlog.Step, visit func(name string, needed bool)) {
 	_, _ = l.compile(step.When)
 	guarded = guarded || readsData
 
+	l.compileBody(step)
+}
+
+// ofAnyStep has all variables that a step may have.
+func ofAnyStep() Language {
+	return Language{Variables: []string{"data", "steps", "user", "run", "item"}}
+}
+
+// compileBody compiles the expressions of a valid step besides its condition, for the sake of onRewritten.
+func (l Language) compileBody(step *eventlog.Step) {
 	_, _ = l.List(step.Each)
 	_, _ = l.Data(string(step.Arguments()))
 
